@@ -1,5 +1,5 @@
 // Pure. AddressPool, MetalLB's legacy kind: addresses and their advertisements in one object.
-import { z } from 'zod'
+import * as z from 'zod'
 import { addressBlocks } from './address-block.ts'
 import { nameList } from './fields.ts'
 import { aggregationLength, aggregationLengthV6, localPref } from './route-fields.ts'

@@ -33,10 +33,21 @@ export const unknownAnnotations = (annotations: Labels): string[] =>
     (key) => /^metallb\.(?:io|universe\.tf)\//.test(key) && !READ.includes(key),
   )
 
-/** The annotations that users write. */
-export const USER_ANNOTATIONS = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP].map(
-  (name) => PREFIX + name,
-)
+/** The annotations that users write: value and meaning, for docs/service-annotations.md. */
+export const USER_ANNOTATIONS: Readonly<Record<string, readonly [value: string, about: string]>> = {
+  [PREFIX + LOAD_BALANCER_IPS]: [
+    'an IP address, or an IPv4 and an IPv6 address with a comma between them',
+    'The Service gets exactly these addresses, or none.',
+  ],
+  [PREFIX + ADDRESS_POOL]: [
+    'the name of a pool',
+    'The Service gets an address of this pool, or none.',
+  ],
+  [PREFIX + ALLOW_SHARED_IP]: [
+    'any text',
+    'Services with the same text may have the same address, if their ports differ.',
+  ],
+}
 
 /**
  * Drops the annotations that Ferrule never reads. Otherwise anybody who may create a Service could fill the memory of

@@ -1,5 +1,5 @@
 // Pure. BFDProfile: timers of BFD sessions (RFC 5880). FRR's default applies to a missing field.
-import { z } from 'zod'
+import * as z from 'zod'
 
 const interval = z.int().min(10).max(60000).meta({ format: 'int32' })
 

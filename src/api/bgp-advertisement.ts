@@ -1,5 +1,5 @@
 // Pure. BGPAdvertisement: announces the addresses of some pools to BGP neighbours.
-import { z } from 'zod'
+import * as z from 'zod'
 import { nameList, selectors, shortNameList } from './fields.ts'
 import { aggregationLength, aggregationLengthV6, routeAttributes } from './route-fields.ts'
 import { addIssue } from './rules.ts'

@@ -1,5 +1,5 @@
 // Pure. BGPPeer v1beta1, the old version. Parses to the same values as v1beta2, so no other code has to know it.
-import { z } from 'zod'
+import * as z from 'zod'
 import { BgpPeerSpec } from './bgp-peer.ts'
 import { SHARED_PEER_RULES } from './bgp-peer-rules.ts'
 import { parseDuration } from './duration.ts'

@@ -1,5 +1,5 @@
 // Pure. BGPPeer v1beta2: a BGP neighbour of the selected nodes, and the settings of the session with it.
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Address } from '../net/address.ts'
 import { PEER_RULES, SHARED_PEER_RULES, timersOf } from './bgp-peer-rules.ts'
 import { parseDuration } from './duration.ts'

@@ -1,6 +1,6 @@
 // Pure. Community: names for BGP communities, for use in BGPAdvertisements. Also parses community values (RFC 1997,
 // RFC 8092), for both kinds.
-import { z } from 'zod'
+import * as z from 'zod'
 import { duplicates } from './fields.ts'
 import { addIssue, celRuleOf, celText, type ServerRule } from './rules.ts'
 

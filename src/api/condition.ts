@@ -1,5 +1,5 @@
 // Pure. Kubernetes' Condition (meta/v1), for kinds with `status.conditions`.
-import { z } from 'zod'
+import * as z from 'zod'
 
 const TYPE =
   /^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$/

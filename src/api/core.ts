@@ -1,7 +1,7 @@
 // Pure. Kubernetes' own kinds, with the fields that Ferrule keeps in memory. Every other field is dropped as an
 // object arrives, from a cluster or from a folder, because a cluster has thousands of these objects. To read
 // another field, add it to its schema here; nothing else has to change.
-import { z } from 'zod'
+import * as z from 'zod'
 import { SERVICE_NAME_LABEL, shortText } from './annotations.ts'
 import { type Metadata, metadata, orDefaults } from './fields.ts'
 import { Secret } from './secret.ts'

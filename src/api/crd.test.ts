@@ -49,6 +49,13 @@ for (const [kind, name, singular, versions] of [
   ['ConfigurationState', 'configurationstates.metallb.io', 'configurationstate', 'v1beta1*'],
   ['BGPSessionState', 'bgpsessionstates.frrk8s.metallb.io', 'bgpsessionstate', 'v1beta1*'],
   ['FRRConfiguration', 'frrconfigurations.frrk8s.metallb.io', 'frrconfiguration', 'v1beta1*'],
+  [
+    'FRRK8sConfiguration',
+    'frrk8sconfigurations.frrk8s.metallb.io',
+    'frrk8sconfiguration',
+    'v1beta1*',
+  ],
+  ['FRRNodeState', 'frrnodestates.frrk8s.metallb.io', 'frrnodestate', 'v1beta1*'],
   ['AddressPool', 'addresspools.metallb.io', 'addresspool', 'v1alpha1 v1beta1*'],
   ['MetalLB', 'metallbs.metallb.io', 'metallb', 'v1beta1*'],
 ] as const) {
@@ -63,7 +70,7 @@ for (const [kind, name, singular, versions] of [
       singular,
     })
     assert.equal(spec.group, name.slice(plural.length + 1))
-    assert.equal(spec.scope, 'Namespaced')
+    assert.equal(spec.scope, kind === 'FRRNodeState' ? 'Cluster' : 'Namespaced')
     const printed = spec.versions.map((one) => `${one.name}${one.storage ? '*' : ''}`).join(' ')
     assert.equal(printed, versions)
     for (const one of spec.versions) {
@@ -73,7 +80,7 @@ for (const [kind, name, singular, versions] of [
   })
 }
 
-test('there are no other kinds', () => assert.equal(CRDS.length, 13))
+test('there are no other kinds', () => assert.equal(CRDS.length, 15))
 
 test('only deprecated versions have a warning', () => {
   const warnings = CRDS.flatMap(({ spec }) =>
@@ -125,7 +132,10 @@ for (const [kind, columns] of [
     'IPAddressPool',
     `Auto Assign:boolean:.spec.autoAssign
 Avoid Buggy IPs:boolean:.spec.avoidBuggyIPs
-Addresses:string:.spec.addresses`,
+Addresses:string:.spec.addresses
+Assigned IPv4:integer:.status.assignedIPv4:10
+Available IPv4:integer:.status.availableIPv4:10
+Assigned IPv6:integer:.status.assignedIPv6:10`,
   ],
   [
     'BGPPeer',
@@ -163,7 +173,9 @@ Multiplier:integer:.spec.detectMultiplier`,
 Peer:string:.status.peer
 VRF:string:.status.vrf
 BGP:string:.status.bgpStatus
-BFD:string:.status.bfdStatus`,
+BFD:string:.status.bfdStatus
+Down For:date:.status.downSince
+Last Reset:string:.status.lastReset`,
   ],
   [
     'ConfigurationState',

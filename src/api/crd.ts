@@ -1,6 +1,6 @@
 // Pure. Builds the CustomResourceDefinition of a kind. The CRD contains the same schemas that parse the objects at run
 // time, so the two always agree.
-import type { z } from 'zod'
+import type * as z from 'zod'
 import type { CrdDefinition, CrdVersionDefinition, PrinterColumn } from './definitions.ts'
 import { type JsonSchema, jsonSchemaOf, structuralSchemaOf } from './json-schema.ts'
 import { GROUP } from './kinds.ts'
@@ -22,7 +22,7 @@ export interface CustomResourceDefinition {
       readonly plural: string
       readonly singular: string
     }
-    readonly scope: 'Namespaced'
+    readonly scope: 'Namespaced' | 'Cluster'
     readonly conversion?: object
     readonly versions: readonly CrdVersion[]
   }
@@ -40,7 +40,7 @@ export interface CrdVersion {
 }
 
 export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
-  const { kind, plural, versions, group = GROUP } = definition
+  const { kind, plural, versions, group = GROUP, scope = 'Namespaced' } = definition
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -48,7 +48,7 @@ export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
     spec: {
       group,
       names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase() },
-      scope: 'Namespaced',
+      scope,
       ...(versions.length > 1 ? { conversion: conversion() } : {}),
       versions: versions.map((version) => buildVersion(definition, version)),
     },

@@ -1,6 +1,6 @@
 // Pure. The list of all kinds that an installation of Ferrule adds to a cluster: names, versions with their schemas,
 // and the columns of `kubectl get`. `crd.ts` and `reference.ts` generate CRDs and pages from it.
-import { z } from 'zod'
+import * as z from 'zod'
 import { AddressPoolSpec } from './address-pool.ts'
 import { BfdProfileSpec } from './bfd-profile.ts'
 import { BgpAdvertisementSpec } from './bgp-advertisement.ts'
@@ -8,6 +8,7 @@ import { BgpPeerSpec } from './bgp-peer.ts'
 import { WrittenBgpPeerV1Beta1 } from './bgp-peer-v1beta1.ts'
 import { CommunitySpec } from './community.ts'
 import { FrrConfigurationSpec } from './frr-configuration.ts'
+import { FRR_K8S_CONFIGURATION_NAME, FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
 import { IpAddressPoolSpec, IpAddressPoolStatus } from './ip-address-pool.ts'
 import { L2AdvertisementSpec } from './l2-advertisement.ts'
 import { MetalLbSpec, MetalLbStatus, ONLY_ONE } from './metallb.ts'
@@ -16,6 +17,7 @@ import {
   BgpSessionStateStatus,
   ConfigurationStateStatus,
   FRR_K8S_GROUP,
+  FrrNodeStateStatus,
   ServiceBgpStatusStatus,
   ServiceL2StatusStatus,
 } from './status-kinds.ts'
@@ -23,6 +25,8 @@ import {
 export interface CrdDefinition {
   /** Absent: `metallb.io`. */
   readonly group?: string
+  /** Absent: the objects are in namespaces. */
+  readonly scope?: 'Cluster'
   readonly kind: string
   readonly plural: string
   readonly description: string
@@ -87,6 +91,9 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       column('Auto Assign', 'boolean', '.spec.autoAssign'),
       column('Avoid Buggy IPs', 'boolean', '.spec.avoidBuggyIPs'),
       column('Addresses', 'string', '.spec.addresses'),
+      wide(column('Assigned IPv4', 'integer', '.status.assignedIPv4')),
+      wide(column('Available IPv4', 'integer', '.status.availableIPv4')),
+      wide(column('Assigned IPv6', 'integer', '.status.assignedIPv6')),
     ],
   },
   {
@@ -175,6 +182,15 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
   },
   {
     group: FRR_K8S_GROUP,
+    kind: 'FRRK8sConfiguration',
+    plural: 'frrk8sconfigurations',
+    description: `Settings of all speakers. Only the object with the name \`${FRR_K8S_CONFIGURATION_NAME}\` has an effect.`,
+    storage: 'v1beta1',
+    versions: [{ name: 'v1beta1', spec: FrrK8sConfigurationSpec, status: nothing }],
+    columns: [],
+  },
+  {
+    group: FRR_K8S_GROUP,
     kind: 'BGPSessionState',
     plural: 'bgpsessionstates',
     description: 'One BGP session of a node, as FRR sees it. Written by the speakers.',
@@ -186,7 +202,20 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       column('VRF', 'string', '.status.vrf'),
       column('BGP', 'string', '.status.bgpStatus'),
       column('BFD', 'string', '.status.bfdStatus'),
+      column('Down For', 'date', '.status.downSince'),
+      column('Last Reset', 'string', '.status.lastReset'),
     ],
+  },
+  {
+    group: FRR_K8S_GROUP,
+    scope: 'Cluster',
+    kind: 'FRRNodeState',
+    plural: 'frrnodestates',
+    description:
+      'What FRR runs on a node, and whether all FRRConfigurations for the node are in use. Written by the speakers of nodes that have such objects.',
+    storage: 'v1beta1',
+    versions: [{ name: 'v1beta1', spec: nothing, status: FrrNodeStateStatus }],
+    columns: [],
   },
   {
     kind: 'ConfigurationState',

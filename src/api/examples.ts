@@ -111,6 +111,15 @@ spec:
                   - prefix: 203.0.113.0/24
                     le: 28
 `,
+  FRRK8sConfiguration: `\
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRK8sConfiguration
+metadata:
+  name: config
+  namespace: metallb-system
+spec:
+  logLevel: debug
+`,
   ServiceL2Status: `\
 apiVersion: metallb.io/v1beta1
 kind: ServiceL2Status
@@ -144,6 +153,20 @@ status:
   serviceNamespace: default
   peers: [tor-1, tor-2]
   receivedBy: [tor-1]
+`,
+  FRRNodeState: `\
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRNodeState
+metadata:
+  name: node-a
+  labels:
+    metallb.io/node: node-a
+status:
+  lastConversionResult: success
+  lastReloadResult: success
+  runningConfig: |
+    router bgp 64500
+     neighbor 198.51.100.1 remote-as 64501
 `,
   BGPSessionState: `\
 apiVersion: frrk8s.metallb.io/v1beta1

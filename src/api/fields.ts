@@ -1,6 +1,6 @@
 // Pure. The schemas of fields that several kinds share. Most turn the user's text into a value, such as a selector, so
 // that no other code has to parse it.
-import { z } from 'zod'
+import * as z from 'zod'
 import { type Address, parseAddress } from '../net/address.ts'
 import { isAddressInCel } from './address-in-cel.ts'
 import { keptAnnotations } from './annotations.ts'

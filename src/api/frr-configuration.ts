@@ -1,6 +1,6 @@
 // Pure. FRRConfiguration of frr-k8s: sessions, prefixes and filters that a node's FRR gets beside what BGPPeers and
 // Services say. All objects that select a node count together there; `config/join-parts.ts` joins them.
-import { z } from 'zod'
+import * as z from 'zod'
 import { parseAddress } from '../net/address.ts'
 import { type Prefix, parseCidr } from '../net/prefix.ts'
 import { BfdProfileSpec } from './bfd-profile.ts'
@@ -70,6 +70,15 @@ const ToAdvertise = z.strictObject({
       community: community.optional().meta({ description: '`A:B` or `large:A:B:C`.' }),
     }),
   ).meta({ description: 'Communities of announced prefixes.' }),
+  withAsPathPrepend: list(
+    z.strictObject({
+      prefixes: z.array(prefix).min(1).meta({ description: 'Prefixes with a longer AS path.' }),
+      asPathPrepend: z.int().min(1).max(10).meta({
+        format: 'int32',
+        description: 'How often the own AS number is added.',
+      }),
+    }),
+  ).meta({ description: 'Longer AS paths of announced prefixes. Not supported.' }),
   nextHop: z
     .strictObject({
       ipv4: address.optional().meta({ description: 'Next hop of IPv4 routes.' }),
@@ -101,7 +110,7 @@ const ToReceive = z.strictObject({
       ).meta({ description: 'Prefixes that the node accepts.' }),
     })
     .prefault({})
-    .meta({ description: 'What the node learns from the neighbour.' }),
+    .meta({ description: 'Routes that the node learns from the neighbour.' }),
 })
 
 const Neighbor = z
@@ -156,6 +165,9 @@ const Neighbor = z
     disableMP: flag.meta({ description: 'Deprecated, without effect.' }),
     dualStackAddressFamily: flag.meta({
       description: 'Carry IPv4 and IPv6 routes over this session.',
+    }),
+    allowAsIn: z.string().optional().meta({
+      description: 'Learn routes that have the own AS number in their path. Not supported.',
     }),
     addressFamilies: z
       .array(z.enum(['unicast', 'evpn']))

@@ -1,5 +1,5 @@
 // Pure. IPAddressPool: addresses for Services, and the Services that may use them.
-import { z } from 'zod'
+import * as z from 'zod'
 import { addressBlocks } from './address-block.ts'
 import { nameList, selectors } from './fields.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { z } from 'zod'
+import * as z from 'zod'
 import { jsonSchemaOf, structuralSchemaOf } from './json-schema.ts'
 
 const crdOf = (schema: z.ZodType) => structuralSchemaOf(jsonSchemaOf(schema), 'Kind spec')

@@ -6,7 +6,7 @@
 //   crd     keys with another value in the CRD than in the parser; null removes a key
 //   x-kubernetes-*   copied into the CRD
 import assert from 'node:assert/strict'
-import { z } from 'zod'
+import * as z from 'zod'
 
 export interface JsonSchema {
   readonly title?: string

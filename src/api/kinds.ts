@@ -1,5 +1,5 @@
 // Pure. The kinds that Ferrule reads, with the schema of each version. `config/parse.ts` parses objects with them.
-import { z } from 'zod'
+import * as z from 'zod'
 import { AddressPoolSpec } from './address-pool.ts'
 import { BfdProfileSpec } from './bfd-profile.ts'
 import { BgpAdvertisementSpec } from './bgp-advertisement.ts'
@@ -22,6 +22,7 @@ import {
 } from './core.ts'
 import { type ApiObject, metadata, orDefaults } from './fields.ts'
 import { FrrConfigurationSpec } from './frr-configuration.ts'
+import { FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
 import { IpAddressPoolSpec } from './ip-address-pool.ts'
 import { L2AdvertisementSpec } from './l2-advertisement.ts'
 import { METALLB_NAME, MetalLbSpec, ONLY_ONE } from './metallb.ts'
@@ -35,6 +36,7 @@ export type L2Advertisement = ApiObject<L2AdvertisementSpec>
 export type BfdProfileObject = ApiObject<BfdProfileSpec>
 export type Community = ApiObject<CommunitySpec>
 export type FrrConfiguration = ApiObject<FrrConfigurationSpec>
+export type FrrK8sConfiguration = ApiObject<FrrK8sConfigurationSpec>
 export type MetalLb = ApiObject<MetalLbSpec>
 
 /** Every kind that Ferrule reads. */
@@ -47,6 +49,7 @@ export interface ObjectsByKind {
   BFDProfile: BfdProfileObject
   Community: Community
   FRRConfiguration: FrrConfiguration
+  FRRK8sConfiguration: FrrK8sConfiguration
   MetalLB: MetalLb
   Service: Service
   EndpointSlice: EndpointSlice
@@ -98,6 +101,7 @@ export const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType
   ['metallb.io/v1beta1/BFDProfile', custom(BfdProfileSpec)],
   ['metallb.io/v1beta1/Community', custom(CommunitySpec)],
   ['frrk8s.metallb.io/v1beta1/FRRConfiguration', custom(FrrConfigurationSpec)],
+  ['frrk8s.metallb.io/v1beta1/FRRK8sConfiguration', custom(FrrK8sConfigurationSpec)],
   ['metallb.io/v1beta1/MetalLB', custom(MetalLbSpec).superRefine(isOnlyOne)],
   ['v1/Service', serviceSchema],
   ['discovery.k8s.io/v1/EndpointSlice', endpointSliceSchema],
@@ -107,4 +111,4 @@ export const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType
   ['v1/ConfigMap', configMapSchema],
 ])
 
-export const CLUSTER_SCOPED: ReadonlySet<string> = new Set(['Node', 'Namespace'])
+export const CLUSTER_SCOPED: ReadonlySet<string> = new Set(['Node', 'Namespace', 'FRRNodeState'])

@@ -1,5 +1,5 @@
 // Pure. L2Advertisement: the nodes and interfaces that may answer ARP and NDP for the addresses of some pools.
-import { z } from 'zod'
+import * as z from 'zod'
 import { nameList, printableWord, selector, selectors } from './fields.ts'
 
 export const L2AdvertisementSpec = z.strictObject({

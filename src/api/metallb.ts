@@ -1,5 +1,5 @@
 // Pure. MetalLB: the object from which the operator installs and upgrades Ferrule.
-import { z } from 'zod'
+import * as z from 'zod'
 import { parseCidr } from '../net/prefix.ts'
 import { isPrefixInCel } from './address-in-cel.ts'
 import { Condition } from './condition.ts'
@@ -19,7 +19,7 @@ export const ONLY_ONE: ServerRule = {
 }
 
 /** `all` is everything, `none` nothing. */
-const LogLevel = z.enum(['all', 'debug', 'info', 'warn', 'error', 'none'])
+export const LogLevel = z.enum(['all', 'debug', 'info', 'warn', 'error', 'none'])
 export type LogLevel = z.output<typeof LogLevel>
 
 const labels = z.record(z.string(), z.string())

@@ -1,6 +1,6 @@
 // Pure. Kubernetes' types (core/v1) for the nodes and resources of a Pod. The CRD of the MetalLB kind must contain them
 // completely, because a CRD cannot refer to a built-in type.
-import { z } from 'zod'
+import * as z from 'zod'
 
 const atomicList = <Item extends z.ZodType>(item: Item) =>
   z.array(item).meta({ 'x-kubernetes-list-type': 'atomic' })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { type CrdDefinition, DEFINITIONS } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
 import { GROUP } from './kinds.ts'

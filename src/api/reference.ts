@@ -1,13 +1,14 @@
 // Pure. Renders the reference page of a kind for `docs/reference`: every field with type, default, validation and
 // description. Uses the same schemas as parser and CRD, so a new field appears on its page by itself.
 import assert from 'node:assert/strict'
+import { USER_ANNOTATIONS } from './annotations.ts'
 import type { CrdDefinition, CrdVersionDefinition } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
 import { type JsonSchema, jsonSchemaOf } from './json-schema.ts'
 import { GROUP } from './kinds.ts'
 
 export function renderReference(definition: CrdDefinition): string {
-  const { kind, plural, description, storage, versions, group = GROUP } = definition
+  const { kind, plural, description, storage, versions, group = GROUP, scope } = definition
   const example = EXAMPLES[kind]
   assert(example, `examples.ts has no example of ${kind}`)
   // The newest version first, because users should use that one.
@@ -15,7 +16,7 @@ export function renderReference(definition: CrdDefinition): string {
   return paragraphs([
     `# ${kind}`,
     description,
-    `Namespaced, \`${group}/${storage}\`; \`kubectl get ${plural}.${group}\`.`,
+    `${scope === 'Cluster' ? 'Without a namespace' : 'Namespaced'}, \`${group}/${storage}\`; \`kubectl get ${plural}.${group}\`.`,
     `\`\`\`yaml\n${example}\`\`\``,
     ...sections,
   ])
@@ -32,6 +33,12 @@ export function renderReferenceIndex(definitions: readonly CrdDefinition[]): str
     `Kinds of the API group \`${GROUP}\`. A field that its page does not name is a problem that \`ferrule check\` reports; an API server drops it with a warning.`,
     renderTable(['Kind', 'Versions', 'Meaning'], rows),
   ])
+}
+
+/** The table of docs/service-annotations.md. */
+export function renderAnnotations(): string {
+  const rows = Object.entries(USER_ANNOTATIONS).map(([key, texts]) => [`\`${key}\``, ...texts])
+  return `${renderTable(['annotation', 'value', 'meaning'], rows)}\n`
 }
 
 export const pageOf = (kind: string): string => `${kind.toLowerCase()}.md`

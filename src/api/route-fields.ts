@@ -1,6 +1,6 @@
 // Pure. The length and the attributes of announced routes: fields of BGPAdvertisement and of the legacy AddressPool.
 // MetalLB checks their limits in its parser. Ferrule's CRDs contain the same limits as rules, with MetalLB's words.
-import { z } from 'zod'
+import * as z from 'zod'
 import { type ObjectRule, withRules } from './rules.ts'
 
 const atLeast = (min: number): ObjectRule<number> => ({

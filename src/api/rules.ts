@@ -1,7 +1,7 @@
 // Pure. Rules within one object. Each is written twice, side by side: in TypeScript for Ferrule's parser, and in CEL for
 // the API server, which then refuses the object with the same sentence even while no webhook runs.
 import assert from 'node:assert/strict'
-import type { z } from 'zod'
+import type * as z from 'zod'
 import type { CelRule } from './json-schema.ts'
 
 /** The half of a rule that the API server gets. */

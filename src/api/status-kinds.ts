@@ -1,6 +1,6 @@
-// Pure. The kinds in which controller and speakers report: ConfigurationState, ServiceL2Status, ServiceBGPStatus and
-// BGPSessionState. Ferrule writes them, users and their tools read them, and they have no spec.
-import { z } from 'zod'
+// Pure. The kinds in which controller and speakers report: ConfigurationState, ServiceL2Status, ServiceBGPStatus,
+// BGPSessionState and FRRNodeState. Ferrule writes them, users and their tools read them, and they have no spec.
+import * as z from 'zod'
 import { Condition } from './condition.ts'
 
 /** The type of the condition that the controller reports. */
@@ -71,7 +71,7 @@ export const ServiceBgpStatusStatus = z.strictObject({
 })
 export type ServiceBgpStatusStatus = z.output<typeof ServiceBgpStatusStatus>
 
-/** The group of BGPSessionState. frr-k8s defined the kind, and tools of MetalLB's users look for it there. */
+/** The group of the kinds that frr-k8s defined. Tools of MetalLB's users look for them there. */
 export const FRR_K8S_GROUP = 'frrk8s.metallb.io'
 
 /** `bfdStatus` of a session without BFD. */
@@ -114,5 +114,30 @@ export const BgpSessionStateStatus = z.strictObject({
       description:
         'Changed settings that take effect when the session restarts (`ferrule clear`). frr-k8s does not write this field.',
     }),
+  downSince: z.string().optional().meta({
+    format: 'date-time',
+    description:
+      'When the session went down. If it was never up, when FRR got the neighbour. Absent while it is up. frr-k8s does not write this field.',
+  }),
+  lastReset: z.string().optional().meta({
+    description:
+      "Why the session is down, in FRR's words. Absent while it is up. frr-k8s does not write this field.",
+  }),
 })
 export type BgpSessionStateStatus = z.output<typeof BgpSessionStateStatus>
+
+/** What FRR runs on one node. The object has the name of the node. */
+export const FrrNodeStateStatus = z.strictObject({
+  lastConversionResult: z.string().optional().meta({
+    description:
+      '`success` if all FRRConfigurations that select the node are in use as written. Otherwise `failed: ` and the problems.',
+  }),
+  lastReloadResult: z.string().optional().meta({
+    description: '`success` if FRR accepted everything. Otherwise `failed: ` and its answers.',
+  }),
+  runningConfig: z.string().optional().meta({
+    description:
+      "FRR's running configuration without passwords. A long one is cut, and the last line says so.",
+  }),
+})
+export type FrrNodeStateStatus = z.output<typeof FrrNodeStateStatus>

@@ -6,7 +6,15 @@ import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
 import type { BfdProfile, BgpAd, Config, L2Ad } from './config.ts'
 import type { FrrPart } from './frr-parts.ts'
-import { type ConfigObjects, isInNamespace, OWN_KINDS, type OwnKind, refOfKind } from './objects.ts'
+import {
+  type ConfigObjects,
+  type HomeNamespaces,
+  homeNamespaceOf,
+  isInNamespace,
+  OWN_KINDS,
+  type OwnKind,
+  refOfKind,
+} from './objects.ts'
 import type { PeerDraft } from './peers.ts'
 import type { PoolDraft } from './pools.ts'
 import { compareText, type ObjectRef, type Problem, problemAt, refKey } from './problem.ts'
@@ -58,14 +66,16 @@ export const IN_FORCE = '; the version accepted last stays in force'
 export function withForce(
   problems: readonly Problem[],
   accepted: AcceptedObjects,
-  namespace: string,
+  namespaces: HomeNamespaces,
 ): Problem[] {
   return problems.map((problem) => {
     const { kind, name, path, message } = problem
     // A problem with the name is that of a second object, and the first one is in force.
-    const isOwn = problem.namespace === namespace && path !== 'metadata.name'
+    const isOwn =
+      problem.namespace === homeNamespaceOf(kind, namespaces) && path !== 'metadata.name'
     const inForce = isOwn ? accepted[kind as OwnKind]?.get(name) : undefined
-    if (!inForce || isPartly(inForce.draft)) return problem
+    if (!inForce) return problem
+    if (isPartly(inForce.draft)) return { ...problem, isPartlyInForce: true }
     return { ...problem, message: message + IN_FORCE, isInForce: true }
   })
 }
@@ -134,7 +144,8 @@ export function admissionCandidates<Kind extends OwnKind>(
   kind: Kind,
   rules: KindRules<Kind>,
 ): Candidate[] {
-  const { namespace, refused = [] } = round.objects
+  const { refused = [] } = round.objects
+  const namespace = homeNamespaceOf(kind, round.objects)
   const { current, duplicates } = byName(round.objects, kind)
   const previous = round.previous[kind] as Map<string, AcceptedObject<Kind>>
   // The schema refused these texts, but the accepted version of the object may still be served.
@@ -227,7 +238,7 @@ function byName<Kind extends OwnKind>(objects: ConfigObjects, kind: Kind) {
   const list = (objects[kind] ?? []) as readonly ObjectsByKind[Kind][]
   const current = new Map<string, ObjectsByKind[Kind]>()
   const duplicates: ObjectRef[] = []
-  for (const object of list.filter((one) => isInNamespace(one, objects.namespace))) {
+  for (const object of list.filter((one) => isInNamespace(one, homeNamespaceOf(kind, objects)))) {
     const { name } = object.metadata
     const other = current.get(name)
     if (other) duplicates.push(refOfKind(object, kind))

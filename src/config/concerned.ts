@@ -3,7 +3,7 @@
 import type { FrrNeighbor } from '../api/frr-configuration.ts'
 import { matchesAny, type Selector } from '../api/selector.ts'
 import type { AcceptedObjects } from './acceptance.ts'
-import { type ConfigObjects, nodeSelectorsOf, refOfKind } from './objects.ts'
+import { type ConfigObjects, homeNamespaceOf, nodeSelectorsOf, refOfKind } from './objects.ts'
 import { type ObjectRef, type Problem, refKey } from './problem.ts'
 import { labelsOfNode, type World } from './world.ts'
 
@@ -46,7 +46,7 @@ function ownSelectors(
   const current = (objects[kind] ?? []).filter(
     (one) => refKey(refOfKind(one, kind)) === refKey(problem),
   )
-  const isServed = problem.namespace === objects.namespace
+  const isServed = problem.namespace === homeNamespaceOf(problem.kind, objects)
   const last = isServed ? accepted[kind].get(problem.name)?.object : undefined
   return [...current, ...(last ? [last] : [])].map(nodeSelectorsOf)
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  basicAuth,
   build,
   configObjects,
   type Given,
@@ -12,6 +13,7 @@ import {
 import { joinParts } from './join-parts.ts'
 import { printProblem } from './problem.ts'
 import { type Accepted, resolveConfig } from './resolve.ts'
+import { acceptedBefore, parseStored, storedObjectsOf } from './stored-objects.ts'
 
 const ROUTER = { asn: 64501, address: '10.0.0.1' }
 const part = (name: string, neighbor: object, more: object = {}, created = 1) =>
@@ -56,7 +58,7 @@ for (const [field, own, others, sentence] of [
   ['port', { port: 1179 }, { peerPort: 1180 }, 'port 1179 differs from 1180'],
   ['AS number', { asn: 64502 }, {}, 'AS number 64502 differs from 64501'],
   ['kind of AS', { asn: 0, dynamicASN: 'internal' }, {}, 'AS number internal differs from 64501'],
-  ['password', { password: 'one' }, { password: 'two' }, 'password is another than that'],
+  ['password', { password: 'one' }, { password: 'two' }, 'password is not the same as that'],
 ] as const) {
   test(`a contradiction to a BGPPeer: ${field}`, () => {
     const result = run([peer('r1', others, { created: 0 }), part('a', own)])
@@ -93,6 +95,29 @@ test('two objects that meet on one node only are both served elsewhere', () => {
     ],
   )
   assert.match(problems.join(), /on node n1$/)
+})
+
+test('a new node with the labels of two objects that contradict each other gets the older one', () => {
+  const row = { nodeSelector: { matchLabels: { row: '1' } } }
+  const old = [
+    ...[node('n1', { rack: 'a' }), node('n2', { row: '1' })],
+    ...[part('old', {}, rack('a'), 1), part('new', { asn: 64502 }, row, 2)],
+  ]
+  const before = run(old)
+  assert.deepEqual(before.problems, [])
+  const all = [...old, node('n3', { rack: 'a', row: '1' })]
+  // A restarted speaker may know nothing of the time before.
+  for (const previous of [before.accepted, undefined]) {
+    const { config, problems } = run(all, previous)
+    assert.deepEqual(
+      config.parts.map(({ name, exceptOn }) => [name, [...exceptOn]]),
+      [
+        ['new', ['n3']],
+        ['old', []],
+      ],
+    )
+    assert.match(problems.join(), /^FRRConfiguration metallb-system\/new .* on node n3$/)
+  }
 })
 
 test('an edit that contradicts an older object leaves the last accepted version in service', () => {
@@ -135,4 +160,36 @@ test('the order of the objects changes nothing that a router notices', () => {
     [one?.ebgpMultiHop, one?.enableGracefulRestart, one?.learns?.all],
     [true, true, true],
   )
+})
+
+test('with a namespace of their own, objects and Secrets of the other one do not count, also after a restart', () => {
+  const place = { namespace: NAMESPACE, frrk8sNamespace: 'frr-k8s-system' }
+  const there = { namespace: 'frr-k8s-system' }
+  const neighbors = [
+    { ...ROUTER, passwordSecret: { name: 'tor' } },
+    { ...ROUTER, address: '10.0.0.2', bfdProfile: 'fast' },
+  ]
+  const spec = { bgp: { routers: [{ asn: 64500, neighbors }] } }
+  const objects = {
+    ...configObjects([
+      build('FRRConfiguration', 'a', { spec }, there),
+      part('b', {}),
+      basicAuth('tor', 'of another session'),
+      basicAuth('tor', 'right', there),
+    ]),
+    ...place,
+  }
+  const { config, problems, accepted } = resolveConfig(objects)
+  const passwordIn = ({ parts }: typeof config) =>
+    joinParts([], parts).sessions[0]?.password?.reveal()
+  assert.equal(passwordIn(config), 'right')
+  assert.deepEqual(problems.map(printProblem), [
+    'FRRConfiguration frr-k8s-system/a spec.bgp.routers[0].neighbors[1].bfdProfile: BFDProfile "fast" does not exist in namespace metallb-system; create it',
+    'FRRConfiguration metallb-system/b metadata.namespace: resource must be created in frr-k8s-system namespace; here it has no effect',
+  ])
+  const stored = parseStored(
+    JSON.parse(JSON.stringify(storedObjectsOf(accepted, NAMESPACE))),
+    NAMESPACE,
+  )
+  assert.equal(passwordIn(acceptedBefore(stored, objects)!.config), 'right')
 })

@@ -18,6 +18,7 @@ import { differences, neighborKey } from './session-differences.ts'
 /** A FRRConfiguration with its references resolved. */
 export interface FrrPart {
   readonly name: string
+  readonly namespace: string
   /** None, or the one of the object. */
   readonly nodeSelectors: readonly Selector[]
   /** Nodes on which it has no effect, because it contradicts an older object there. */
@@ -25,9 +26,13 @@ export interface FrrPart {
   /** A neighbour is missing, because it waits for its Secret or BFD profile. */
   readonly isIncomplete: boolean
   readonly routers: readonly PartRouter[]
+  /** Fields that frr-k8s serves and Ferrule does not. */
+  readonly unserved: readonly UnservedField[]
   /** Lines for the end of FRR's configuration. */
   readonly raw: { readonly priority: number; readonly text: string }
 }
+
+export type UnservedField = Pick<Problem, 'path' | 'message'>
 
 export interface PartRouter {
   readonly asn: number
@@ -136,14 +141,40 @@ export function resolveFrrPart(
   const isIncomplete = routers.flatMap(({ sessions }) => sessions).length < count
   const value: FrrPart = {
     name: metadata.name,
+    namespace: ref.namespace,
     nodeSelectors: spec.nodeSelector ? [spec.nodeSelector] : [],
     exceptOn: new Set(),
     isIncomplete,
     routers,
+    unserved: unservedFields(object),
     raw: { priority: spec.raw.priority, text: spec.raw.rawConfig },
   }
   return { value, isIncomplete, problems }
 }
+
+export const unservedFields = ({ spec }: FrrConfiguration): UnservedField[] =>
+  spec.bgp.routers.flatMap(({ imports, evpn, neighbors }, at) => {
+    const path = `spec.bgp.routers[${at}]`
+    const unserved = (field: string, what: string): UnservedField => ({
+      path: `${path}.${field}`,
+      message: `${what} not supported; everything else of this object counts`,
+    })
+    return [
+      ...(imports.length > 0 ? [unserved('imports', 'imports of VRFs are')] : []),
+      ...(evpn ? [unserved('evpn', 'EVPN is')] : []),
+      ...neighbors.flatMap(({ addressFamilies = [], allowAsIn, toAdvertise }, index) => {
+        const isPrepending = toAdvertise.withAsPathPrepend.length > 0
+        const found: [field: string, what: string, isUsed: boolean][] = [
+          ['addressFamilies', 'the family "evpn" is', addressFamilies.includes('evpn')],
+          ['allowAsIn', 'this field is', !['', 'none', undefined].includes(allowAsIn)],
+          ['toAdvertise.withAsPathPrepend', 'longer AS paths are', isPrepending],
+        ]
+        return found.flatMap(([field, what, isUsed]) =>
+          isUsed ? [unserved(`neighbors[${index}].${field}`, what)] : [],
+        )
+      }),
+    ]
+  })
 
 function* ownContradictions(routers: readonly PartRouter[]) {
   const known = new Map<string, PartSession>()
@@ -208,10 +239,11 @@ function asPeer(
 function referencesOf(
   { metadata, spec }: FrrConfiguration,
   { password, bfdProfile = '' }: FrrNeighbor,
-  { secrets, profiles }: PeerReferences,
+  { secrets, profiles, namespace }: PeerReferences,
 ): PeerReferences {
   const own = spec.bgp.bfdProfiles.find(({ name }) => name === bfdProfile)
   return {
+    namespace,
     secrets: password ? NO_SECRETS : secrets,
     // bfdd has one list of names, and other objects may use this one for other values.
     profiles: own

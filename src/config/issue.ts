@@ -1,6 +1,6 @@
 // Pure. Words zod's issues for users: zod names the type it expected, and Ferrule says what to write. An issue with a
 // sentence of its own, from one of Ferrule's rules, keeps it.
-import type { z } from 'zod'
+import type * as z from 'zod'
 import { nearest } from './nearest.ts'
 
 const NAMES: Readonly<Record<string, string>> = {

@@ -20,9 +20,29 @@ export type OwnKind = (typeof OWN_KINDS)[number]
 
 export type ConfigKind = OwnKind | 'Secret' | 'Node' | 'Namespace' | 'ConfigMap'
 
-export type ConfigObjects = {
-  /** Ferrule's namespace. Configuration objects in other namespaces have no effect. */
+/** Configuration objects in other namespaces have no effect. */
+export interface HomeNamespaces {
+  /** Ferrule's namespace. */
   readonly namespace: string
+  /** `--frrk8s-namespace`: that of the kinds of frr-k8s and of the Secrets that they name. Empty or absent: Ferrule's. */
+  readonly frrk8sNamespace?: string | undefined
+}
+
+const OF_FRR_K8S: ReadonlySet<string> = new Set(['FRRConfiguration', 'FRRK8sConfiguration'])
+
+/** The namespace in which objects of the kind count. */
+export const homeNamespaceOf = (
+  kind: string,
+  { namespace, frrk8sNamespace }: HomeNamespaces,
+): string => (OF_FRR_K8S.has(kind) && frrk8sNamespace) || namespace
+
+/** BGPPeers and FRRConfigurations may be in two namespaces, each with its Secrets. */
+export function homeNamespacesOf(kind: string, namespaces: HomeNamespaces): readonly string[] {
+  const users = kind === 'Secret' ? ['BGPPeer', 'FRRConfiguration'] : [kind]
+  return [...new Set(users.map((one) => homeNamespaceOf(one, namespaces)))]
+}
+
+export type ConfigObjects = HomeNamespaces & {
   /** Problems that the schemas found. Their objects are missing in the lists below. */
   readonly refused?: readonly Problem[]
 } & { readonly [Kind in ConfigKind]?: readonly ObjectsByKind[Kind][] }
@@ -38,8 +58,9 @@ export const labelled = (object: { readonly metadata: ShortMetadata }): Labelled
   labels: object.metadata.labels,
 })
 
-export function secretsOf(objects: ConfigObjects): Map<string, SecretObject> {
-  const ours = (objects.Secret ?? []).filter((one) => isInNamespace(one, objects.namespace))
+export function secretsFor(kind: ConfigKind, objects: ConfigObjects): Map<string, SecretObject> {
+  const home = homeNamespaceOf(kind, objects)
+  const ours = (objects.Secret ?? []).filter((one) => isInNamespace(one, home))
   return new Map(ours.map((one) => [one.metadata.name, one]))
 }
 
@@ -52,14 +73,15 @@ export function extrasOf(objects: ConfigObjects): string {
 }
 
 export function wrongNamespaces(objects: ConfigObjects): Problem[] {
-  return OWN_KINDS.flatMap((kind) =>
-    (objects[kind] ?? [])
-      .filter((object) => !isInNamespace(object, objects.namespace))
+  return OWN_KINDS.flatMap((kind) => {
+    const home = homeNamespaceOf(kind, objects)
+    return (objects[kind] ?? [])
+      .filter((object) => !isInNamespace(object, home))
       .map((object) => {
-        const message = `resource must be created in ${objects.namespace} namespace; here it has no effect`
+        const message = `resource must be created in ${home} namespace; here it has no effect`
         return problemAt(refOfKind(object, kind), 'metadata.namespace', 'wrong-namespace', message)
-      }),
-  )
+      })
+  })
 }
 
 export const isInNamespace = (

@@ -153,30 +153,37 @@ function whereOf(nodes: readonly Labelled[], selected: number): string {
   return ` on node ${shown}${names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : ''}`
 }
 
-function* contradictionsOn(
+/** One for each difference, although many objects may say the same as the first one of them. */
+function contradictionsOn(
   places: PartsByNode,
-  { sessions, routers }: Claims,
+  claims: Claims,
   node: string,
-): Generator<Contradiction> {
-  for (const { vrf, asn, routerID, path } of routers) {
-    for (const other of places.routers.get(`${node} ${vrf}`) ?? []) {
+): Iterable<Contradiction> {
+  const found = new Map<string, Contradiction>()
+  const add = (path: string, code: string, difference: string, rest: string) => {
+    const key = `${path} ${difference}`
+    if (!found.has(key)) found.set(key, { path, code, message: `${difference} of ${rest}` })
+  }
+  for (const { vrf, asn, routerID, path } of claims.routers) {
+    for (const { owner, ...other } of places.routers.get(`${node} ${vrf}`) ?? []) {
+      const rest = `${owner}; a router has one`
       if (other.asn !== asn) {
-        const message = `AS number ${asn} differs from ${other.asn} of ${other.owner}; a router has one`
-        yield { path, code: 'asn-conflict', message }
+        add(path, 'asn-conflict', `AS number ${asn} differs from ${other.asn}`, rest)
       }
       if (routerID !== undefined && other.routerID !== undefined && other.routerID !== routerID) {
-        const message = `router ID ${routerID} differs from ${other.routerID} of ${other.owner}; a router has one`
-        yield { path, code: 'router-id-conflict', message }
+        const difference = `router ID ${routerID} differs from ${other.routerID}`
+        add(path, 'router-id-conflict', difference, rest)
       }
     }
   }
-  for (const session of sessions) {
+  for (const session of claims.sessions) {
     const place = neighborKey(session.peer)
     for (const { owner, session: other } of places.sessions.get(`${node} ${place}`) ?? []) {
       for (const difference of differences(session, other)) {
-        const message = `${difference} of ${owner}; make them equal, or leave one out`
-        yield { path: session.path, code: 'session-conflict', message }
+        const rest = `${owner}; make them equal, or leave one out`
+        add(session.path, 'session-conflict', difference, rest)
       }
     }
   }
+  return found.values()
 }

@@ -20,6 +20,8 @@ export interface PeerDraft {
 export interface PeerReferences {
   readonly secrets: ReadonlyMap<string, SecretObject>
   readonly profiles: ReadonlyMap<string, BfdProfile>
+  /** The namespace of these profiles. */
+  readonly namespace: string
 }
 
 /** `last`: the accepted draft of the same peer. It stands in for a Secret or profile that no longer exists. */
@@ -30,7 +32,7 @@ export function resolvePeer(
 ): ResolvedDraft<PeerDraft> {
   const ref = refOfKind({ metadata }, 'BGPPeer')
   const password = resolvePassword(ref, spec, references.secrets, last)
-  const bfd = resolveBfd(ref, spec.bfdProfile, references.profiles, last)
+  const bfd = resolveBfd(ref, spec.bfdProfile, references, last)
   const problems = [...password.problems, ...bfd.problems]
   if (!password.value || !bfd.value) return { problems }
   const { password: _written, passwordSecret: _secret, bfdProfile: _profile, ...rest } = spec
@@ -144,14 +146,14 @@ function kept(
 function resolveBfd(
   ref: ObjectRef,
   name: string | undefined,
-  profiles: PeerReferences['profiles'],
+  { profiles, namespace }: PeerReferences,
   last?: PeerDraft,
 ): ResolvedDraft<{ profile?: BfdProfile }> {
   if (!name) return { value: {}, problems: [] }
   const profile = profiles.get(name)
   if (profile) return { value: { profile }, problems: [] }
   const remedy = didYouMean(name, [...profiles.keys()]) || '; create it'
-  const message = `BFDProfile "${name}" does not exist in namespace ${ref.namespace}${remedy}`
+  const message = `BFDProfile "${name}" does not exist in namespace ${namespace}${remedy}`
   const problem: Problem = {
     ...problemAt(ref, 'spec.bfdProfile', 'unknown-bfd-profile', message),
     transient: true,
@@ -247,7 +249,7 @@ export function peerConflictsOnNodes(
       say(
         'spec.myASN',
         'asn-conflict',
-        `myASN ${peer.myASN} differs from ${router.myASN} of BGPPeer "${router.name}"${where}; a router has one AS number, use localASN to show this neighbour another`,
+        `myASN ${peer.myASN} differs from ${router.myASN} of BGPPeer "${router.name}"${where}; a router has one AS number, use localASN to show this neighbour another one`,
       )
     }
   }

@@ -1,6 +1,6 @@
 // Pure. A problem with an object: the object, the field, the rule, and a sentence for its user. Webhook, status, events,
 // log and `ferrule check` all show the same sentence.
-import type { z } from 'zod'
+import type * as z from 'zod'
 import type { Selector } from '../api/selector.ts'
 import { fieldsAt, unknownField, withoutMiddle } from './issue.ts'
 
@@ -25,6 +25,8 @@ export interface Problem extends ObjectRef {
   readonly transient?: true
   /** The object stays in force as it was accepted last. Absent: it is left out. */
   readonly isInForce?: true
+  /** A part of the object is in force. */
+  readonly isPartlyInForce?: true
   /** The nodes that the problem concerns; any may match. Absent: all nodes. */
   readonly nodeSelectors?: readonly Selector[]
 }
@@ -99,3 +101,10 @@ function codeOf(issue: z.core.$ZodIssue): string {
   if (issue.code === 'invalid_type') return 'wrong-type'
   return issue.code.replaceAll('_', '-')
 }
+
+/**
+ * `namespace/name`, or only the name for a kind without namespaces. Large maps keep these keys, and V8 would store the result
+ * of a template as a tree of its parts, in twice the memory.
+ */
+export const keyInKind = ({ namespace, name }: Omit<ObjectRef, 'kind'>): string =>
+  namespace === '' ? name : [namespace, name].join('/')

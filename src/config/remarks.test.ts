@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   bgpAd,
+  build,
   configObjects,
   type Given,
   l2Ad,
@@ -23,6 +24,26 @@ const inNamespaces = (...namespaces: string[]) => ({
   addresses: ['198.51.100.0/24'],
   serviceAllocation: { namespaces },
 })
+
+const ROUTER = { address: '10.0.0.1', asn: 64501 }
+/** The object that MetalLB's speaker on n1 writes for frr-k8s. */
+const OF_METALLB = build('FRRConfiguration', 'metallb-n1', {
+  spec: {
+    nodeSelector: { matchLabels: { 'kubernetes.io/hostname': 'n1' } },
+    bgp: { routers: [{ asn: 64500 }] },
+  },
+})
+
+const NEIGHBOR = {
+  address: '192.0.2.1',
+  asn: 64501,
+  addressFamilies: ['unicast', 'evpn'],
+  allowAsIn: 'origin',
+  toAdvertise: {
+    allowed: { mode: 'all' },
+    withAsPathPrepend: [{ prefixes: ['192.0.2.0/24'], asPathPrepend: 3 }],
+  },
+}
 
 const remarks = (given: readonly Given[]): string[] =>
   remarksOn(configObjects(given)).map((one) => `${one.severity}: ${printProblem(one)}`)
@@ -113,6 +134,69 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
     [namespace('shop'), l2Ad('all'), pool('one', inNamespaces('shop', 'shpo'))],
     [
       'note: IPAddressPool metallb-system/one spec.serviceAllocation.namespaces[1]: there is no Namespace "shpo"; did you mean "shop"?',
+    ],
+  ],
+  [
+    'a BGPPeer has fields that MetalLB ignores when it runs with frr-k8s',
+    [OF_METALLB, peer('tor', { sourceAddress: '192.0.2.11', localASN: 64999 })],
+    [
+      'warning: BGPPeer metallb-system/tor spec.localASN: MetalLB ignores this field when it runs with frr-k8s, and Ferrule uses it; check that the neighbor accepts this AS number',
+      'warning: BGPPeer metallb-system/tor spec.sourceAddress: MetalLB ignores this field when it runs with frr-k8s, and Ferrule uses it; check that the neighbor accepts this address',
+      "note: FRRConfiguration metallb-system/metallb-n1: MetalLB's speaker wrote this for its own node; Ferrule ignores it, and reads BGPPeers and Services itself",
+    ],
+  ],
+  [
+    'a neighbour of an FRRConfiguration has fields that Ferrule does not support',
+    [
+      build('FRRConfiguration', 'parts', {
+        spec: {
+          bgp: { routers: [{ asn: 64500, prefixes: ['192.0.2.0/24'], neighbors: [NEIGHBOR] }] },
+        },
+      }),
+    ],
+    [
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].addressFamilies: the family "evpn" is not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].allowAsIn: this field is not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].toAdvertise.withAsPathPrepend: longer AS paths are not supported; everything else of this object counts',
+    ],
+  ],
+  [
+    'an FRRConfiguration has VRFs and EVPN',
+    [
+      build('FRRConfiguration', 'vrfs', {
+        spec: {
+          bgp: {
+            routers: [
+              { asn: 64500, imports: [{ vrf: 'tenant' }], neighbors: [ROUTER] },
+              {
+                asn: 64500,
+                vrf: 'red',
+                imports: [{ vrf: 'default' }],
+                evpn: { l3vni: { vni: 7 } },
+              },
+            ],
+          },
+        },
+      }),
+    ],
+    [
+      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[0].imports: imports of VRFs are not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].evpn: EVPN is not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].imports: imports of VRFs are not supported; everything else of this object counts',
+    ],
+  ],
+  [
+    'an FRRConfiguration announces addresses of a pool',
+    [
+      pool('public', ['198.51.100.10-198.51.100.20']),
+      build('FRRConfiguration', 'own', {
+        spec: {
+          bgp: { routers: [{ asn: 64500, prefixes: ['203.0.113.0/24', '198.51.100.12/32'] }] },
+        },
+      }),
+    ],
+    [
+      'warning: FRRConfiguration metallb-system/own spec.bgp.routers[0].prefixes[1]: 198.51.100.12/32 has addresses of pool "public"; the node announces it even when no Service has endpoints there',
     ],
   ],
   ['a folder has no Nodes and Namespaces', [l2Ad('all'), TOR, pool('one', inNamespaces('x'))], []],

@@ -2,10 +2,12 @@
 // `resolve.ts` finds the problems. A remark never takes an object out of service.
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
 import { type Labels, matches, matchesAny, type Selector } from '../api/selector.ts'
-import { isOfMetalLB } from './frr-parts.ts'
+import { overlaps, type Prefix } from '../net/prefix.ts'
+import { isOfMetalLB, unservedFields } from './frr-parts.ts'
 import { didYouMean, nearest } from './nearest.ts'
 import {
   type ConfigObjects,
+  homeNamespaceOf,
   isInNamespace,
   nodeSelectorsOf,
   OWN_KINDS,
@@ -26,33 +28,45 @@ export function remarksOn(objects: ConfigObjects): Problem[] {
   return OWN_KINDS.flatMap(remarksOfKind).sort(compareProblems)
 }
 
-/** Fields that frr-k8s serves and Ferrule does not. */
 function remarksOnPart(object: FrrConfiguration): Remark[] {
   if (isOfMetalLB(object)) {
     const message =
       "MetalLB's speaker wrote this for its own node; Ferrule ignores it, and reads BGPPeers and Services itself"
     return [remark('of-metallb', '', message, 'note')]
   }
-  const unserved = (path: string, what: string) =>
-    remark('unsupported', path, `${what} not supported; everything else of this object counts`)
-  return object.spec.bgp.routers.flatMap(({ imports, evpn, neighbors }, at) => {
-    const path = `spec.bgp.routers[${at}]`
-    return [
-      ...(imports.length > 0 ? [unserved(`${path}.imports`, 'imports of VRFs are')] : []),
-      ...(evpn ? [unserved(`${path}.evpn`, 'EVPN is')] : []),
-      ...neighbors.flatMap(({ addressFamilies = [] }, index) =>
-        addressFamilies.includes('evpn')
-          ? [unserved(`${path}.neighbors[${index}].addressFamilies`, 'the family "evpn" is')]
-          : [],
-      ),
-    ]
-  })
+  return unservedFields(object).map(({ path, message }) => remark('unsupported', path, message))
 }
+
+/** Such a route stays when its Service has no endpoints, so its traffic is lost there. */
+const prefixesOfPools = (
+  { spec }: FrrConfiguration,
+  addresses: KnownObjects['addresses'],
+): Remark[] =>
+  spec.bgp.routers.flatMap(({ prefixes }, at) =>
+    prefixes.flatMap((prefix, index) => {
+      const owner = addresses.find((one) => overlaps(one.prefix, prefix))
+      if (!owner) return []
+      const message = `${prefix.text} has addresses of pool "${owner.pool}"; the node announces it even when no Service has endpoints there`
+      return [remark('prefix-of-pool', `spec.bgp.routers[${at}].prefixes[${index}]`, message)]
+    }),
+  )
+
+/** A field of a BGPPeer that MetalLB reads only when it runs FRR itself. */
+const newlyUsed = (path: string, what: string): Remark =>
+  remark(
+    'ignored-by-metallb',
+    path,
+    `MetalLB ignores this field when it runs with frr-k8s, and Ferrule uses it; check that the neighbor accepts this ${what}`,
+  )
 
 const REMARKS: {
   readonly [Kind in OwnKind]?: (object: ObjectsByKind[Kind], known: KnownObjects) => Remark[]
 } = {
-  BGPPeer: ({ spec }, { nodes }) => unmatched(nodes, 'spec.nodeSelectors', spec.nodeSelectors),
+  BGPPeer: ({ spec }, { nodes, hasFrrK8s }) => [
+    ...unmatched(nodes, 'spec.nodeSelectors', spec.nodeSelectors),
+    ...(hasFrrK8s && spec.sourceAddress ? [newlyUsed('spec.sourceAddress', 'address')] : []),
+    ...(hasFrrK8s && spec.localASN ? [newlyUsed('spec.localASN', 'AS number')] : []),
+  ],
   BGPAdvertisement: ({ spec }, known) => {
     const found = [
       ...remarksOnAdvertisement(spec, known),
@@ -60,9 +74,10 @@ const REMARKS: {
     ]
     return found.length > 0 ? found : unheard(spec, known)
   },
-  FRRConfiguration: (object, { nodes }) => [
+  FRRConfiguration: (object, { nodes, addresses }) => [
     ...unmatched(nodes, 'spec.nodeSelector', nodeSelectorsOf(object)),
     ...remarksOnPart(object),
+    ...(isOfMetalLB(object) ? [] : prefixesOfPools(object, addresses)),
   ],
   L2Advertisement: ({ spec }, known) => [
     ...remarksOnAdvertisement(spec, known),
@@ -114,17 +129,20 @@ type Advertisement = ObjectsByKind['BGPAdvertisement' | 'L2Advertisement']['spec
 
 interface KnownObjects {
   readonly pools: KnownOfKind
+  readonly addresses: readonly { readonly pool: string; readonly prefix: Prefix }[]
   readonly legacyPools: ReadonlySet<string>
   readonly peers: KnownOfKind
   readonly nodes: KnownOfKind
   readonly namespaces: KnownOfKind
+  /** Whether MetalLB runs with frr-k8s on a node of this cluster, or did. */
+  readonly hasFrrK8s: boolean
   /** Undefined when one of them has a mistake. */
   readonly advertisements: readonly Advertisement[] | undefined
 }
 
 const ownObjects = <Kind extends OwnKind>(objects: ConfigObjects, kind: Kind) =>
   ((objects[kind] ?? []) as readonly ObjectsByKind[Kind][]).filter((one) =>
-    isInNamespace(one, objects.namespace),
+    isInNamespace(one, homeNamespaceOf(kind, objects)),
   )
 
 function knownObjects(objects: ConfigObjects): KnownObjects {
@@ -143,6 +161,11 @@ function knownObjects(objects: ConfigObjects): KnownObjects {
   ]
   return {
     pools: of('pool', 'IPAddressPool', ownObjects(objects, 'IPAddressPool').map(plain)),
+    addresses: ownObjects(objects, 'IPAddressPool').flatMap(({ metadata, spec }) =>
+      spec.addresses.flatMap(({ prefixes }) =>
+        prefixes.map((prefix) => ({ pool: metadata.name, prefix })),
+      ),
+    ),
     legacyPools: new Set(ownObjects(objects, 'AddressPool').map(({ metadata }) => metadata.name)),
     peers: of(
       'BGPPeer',
@@ -151,6 +174,7 @@ function knownObjects(objects: ConfigObjects): KnownObjects {
     ),
     nodes: of('Node', 'Node', (objects.Node ?? []).map(plain)),
     namespaces: of('Namespace', 'Namespace', (objects.Namespace ?? []).map(plain)),
+    hasFrrK8s: ownObjects(objects, 'FRRConfiguration').some(isOfMetalLB),
     advertisements: isWhole ? ads.map(({ spec }) => spec) : undefined,
   }
 }

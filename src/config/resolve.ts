@@ -19,7 +19,7 @@ import {
   extrasOf,
   type Labelled,
   labelled,
-  secretsOf,
+  secretsFor,
   wrongNamespaces,
 } from './objects.ts'
 import { resolvePeer } from './peers.ts'
@@ -122,7 +122,9 @@ function runRound(round: Round): RoundResult {
   )
   const nodes = sortedByName((objects.Node ?? []).map(labelled))
   const namespaces = sortedByName((objects.Namespace ?? []).map(labelled))
-  const references = { secrets: secretsOf(objects), profiles }
+  const { namespace } = objects
+  const references = { secrets: secretsFor('BGPPeer', objects), profiles, namespace }
+  const ofParts = { ...references, secrets: secretsFor('FRRConfiguration', objects) }
   const served = noServedObjects(nodes, objects.BGPPeer ?? [], objects.FRRConfiguration ?? [])
   const mainAdmission = admitInOrder([
     ...admissionCandidates(round, 'IPAddressPool', {
@@ -153,7 +155,7 @@ function runRound(round: Round): RoundResult {
       serve: (draft) => addAd(served.l2, draft),
     }),
     ...admissionCandidates(round, 'FRRConfiguration', {
-      resolve: (object, last) => resolveFrrPart(object, references, last),
+      resolve: (object, last) => resolveFrrPart(object, ofParts, last),
       conflicts: (part, ref) => partConflicts(served, part, ref),
       withoutConflicts: (part, ref) => partWithoutConflicts(served, part, ref),
       serve: (part) => addPart(served, part),

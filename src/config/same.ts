@@ -35,6 +35,7 @@ export const keepIdentity = <T>(before: T | undefined, now: T): T =>
 
 /** An undefined field equals a missing one. */
 function sameFields(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
-  const keys = new Set([...Object.keys(a), ...Object.keys(b)])
-  return [...keys].every((key) => sameValue(a[key], b[key]))
+  for (const key in a) if (!sameValue(a[key], b[key])) return false
+  for (const key in b) if (!Object.hasOwn(a, key) && b[key] !== undefined) return false
+  return true
 }

@@ -18,7 +18,7 @@ interface Difference {
 export function* differences(a: PartSession, b: PartSession): Generator<string> {
   const neighbor = a.peer.peerAddress?.text ?? a.peer.interface
   for (const { field, own, others } of settingsThatDiffer(a, b)) {
-    const values = own === undefined ? 'is another than that' : `${own} differs from ${others}`
+    const values = own === undefined ? 'is not the same as that' : `${own} differs from ${others}`
     yield `for neighbour ${neighbor}, ${field} ${values}`
   }
 }

@@ -8,20 +8,20 @@ export interface ListChange<T> {
   readonly fresh: readonly T[]
 }
 
+// All comparisons use `Object.is`. For `===`, V8 reads each object from memory to learn its type, which takes ten times as long.
 export const hasSameItems = (a: readonly unknown[], b: readonly unknown[]): boolean =>
-  a === b || (a.length === b.length && a.every((one, at) => one === b[at]))
+  a.length === b.length && differingPart(a, b).start === a.length
 
 /** The part in which two lists differ: from `start` to the end in each of them. */
-export function differingPart(before: readonly unknown[], after: readonly unknown[]) {
+function differingPart(before: readonly unknown[], after: readonly unknown[]) {
   const shorter = Math.min(before.length, after.length)
   let start = before === after ? shorter : 0
-  while (start < shorter && before[start] === after[start]) start++
-  let [beforeEnd, afterEnd] = [before.length, after.length]
-  while (Math.min(beforeEnd, afterEnd) > start && before[beforeEnd - 1] === after[afterEnd - 1]) {
-    beforeEnd--
-    afterEnd--
-  }
-  return { start, beforeEnd, afterEnd }
+  while (start < shorter && Object.is(before[start], after[start])) start++
+  const growth = after.length - before.length
+  const first = start + Math.max(0, -growth)
+  let end = before.length
+  while (end > first && Object.is(before[end - 1], after[end - 1 + growth])) end--
+  return { start, beforeEnd: end, afterEnd: end + growth }
 }
 
 /** Both keep the order of their lists. */
@@ -38,32 +38,51 @@ export type Compare<T> = (a: T, b: T) => number
 export class SortedResults<T, Result> {
   readonly #compare: Compare<T>
   #items: readonly T[] = []
+  /** One for each item. Edited in place, because each copy of a long list is work for the garbage collector. */
+  #ofItems: (Result | undefined)[] = []
   #results: readonly Result[] = []
 
   constructor(compare: Compare<T>) {
     this.#compare = compare
   }
 
-  /** Returns the same list for the same items. */
-  of(items: readonly T[], build: (item: T) => Result): readonly Result[] {
-    const [known, results] = [this.#items, this.#results]
-    if (items === known) return results
+  /** Leaves out items whose result is undefined. Returns the same list as long as it has the same results. */
+  of(items: readonly T[], build: (item: T) => Result | undefined): readonly Result[] {
+    const [known, ofItems] = [this.#items, this.#ofItems]
+    if (items === known) return this.#results
     const { start, beforeEnd, afterEnd } = differingPart(known, items)
     let at = start
     const middle = items.slice(start, afterEnd).map((item) => {
       while (at < beforeEnd && known[at] !== item && this.#compare(known[at]!, item) < 0) at++
-      return at < beforeEnd && known[at] === item ? results[at++]! : build(item)
+      return at < beforeEnd && known[at] === item ? ofItems[at++] : build(item)
     })
-    this.#results = results.slice(0, start).concat(middle, results.slice(beforeEnd))
+    const [gone, fresh] = [defined(ofItems.slice(start, beforeEnd)), defined(middle)]
+    if (!hasSameItems(gone, fresh)) {
+      let place = 0
+      for (let one = 0; one < start; one++) if (ofItems[one] !== undefined) place++
+      this.#results = spliced(this.#results, place, gone.length, fresh)
+    }
+    if (middle.length <= FEW) ofItems.splice(start, beforeEnd - start, ...middle)
+    else this.#ofItems = spliced(ofItems, start, beforeEnd - start, middle)
     this.#items = items
     return this.#results
   }
 
   forget(): void {
     this.#items = []
+    this.#ofItems = []
     this.#results = []
   }
 }
+
+const defined = <T>(list: readonly (T | undefined)[]): T[] =>
+  list.filter((one) => one !== undefined)
+
+/** As `toSpliced`, also for more items than a function takes arguments. */
+const spliced = <T>(list: readonly T[], start: number, count: number, fresh: readonly T[]): T[] =>
+  fresh.length <= FEW
+    ? list.toSpliced(start, count, ...fresh)
+    : list.slice(0, start).concat(fresh, list.slice(start + count))
 
 /** So many single edits of a list take less time than to look at all of its items. */
 const FEW = 8
@@ -75,7 +94,9 @@ export function withChange<T>(
   compare: Compare<T>,
 ): readonly T[] {
   if (gone.length + fresh.length <= FEW) {
-    const next = [...list]
+    // With room for the new items, so that the list is copied only once.
+    const next = list.concat(fresh)
+    next.length = list.length
     for (const one of gone) next.splice(placeOf(one, next, compare), 1)
     for (const one of fresh) next.splice(placeOf(one, next, compare), 0, one)
     return next
@@ -99,8 +120,8 @@ export function placeOf<Key, T extends Key>(
   compare: Compare<Key>,
   start = 0,
 ): number {
-  let [low, high] = [start, list.length]
-  while (low < high) {
+  let low = start
+  for (let high = list.length; low < high; ) {
     const middle = (low + high) >> 1
     if (compare(list[middle]!, item) < 0) low = middle + 1
     else high = middle

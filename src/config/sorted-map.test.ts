@@ -18,7 +18,7 @@ test('after any edits the map equals a sorted Map, and older copies are unchange
         map = map.with(edits)
         const changed = edits.map(([key]) => key).filter((key) => last.get(key) !== map.get(key))
         const told = map.changedKeys(last)
-        assert.deepEqual([...told!].sort(), [...new Set(changed)].sort())
+        assert.deepEqual([...told].sort(), [...new Set(changed)].sort())
         for (const [key, value] of edits) {
           if (value === undefined) model.delete(key)
           else model.set(key, value)
@@ -40,6 +40,40 @@ test('after any edits the map equals a sorted Map, and older copies are unchange
         }
       }
       for (const [copy, then] of older) assert.equal(JSON.stringify([...copy]), then)
+    }),
+  )
+})
+
+test('long runs of new and removed keys split and join leaves', () => {
+  const run = fc.record({
+    from: fc.nat(900),
+    count: fc.nat(400),
+    value: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
+  })
+  const all = Array.from({ length: 1300 }, (_, at) => String(at).padStart(4, '0'))
+  fc.assert(
+    fc.property(fc.array(fc.array(run, { maxLength: 3 }), { maxLength: 6 }), (rounds) => {
+      const copies = [new SortedMap<number>()]
+      const model = new Map<string, number | undefined>()
+      for (const runs of rounds) {
+        const edits = runs.flatMap(({ from, count, value }) =>
+          all.slice(from, from + count).map((key) => [key, value] as const),
+        )
+        for (const [key, value] of edits) model.set(key, value)
+        const map = copies.at(-1)!.with(edits)
+        const keys = all.filter((key) => model.get(key) !== undefined)
+        assert.deepEqual(
+          [map.size, [...map]],
+          [keys.length, keys.map((key) => [key, model.get(key)])],
+        )
+        for (const old of copies) {
+          assert.deepEqual(
+            [...map.changedKeys(old)],
+            all.filter((key) => old.get(key) !== model.get(key)),
+          )
+        }
+        copies.push(map)
+      }
     }),
   )
 })

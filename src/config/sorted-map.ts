@@ -1,57 +1,67 @@
-// Pure. An immutable map, sorted by key. A copy with a few changes takes microseconds, because copies share one large
-// layer and have a small layer of changes of their own. Copying a Map with 10,000 entries takes 1 ms.
+// Pure. An immutable map, sorted by key. Its entries lie in short leaves, and a copy shares all leaves without a change. So a
+// copy with a few changes takes microseconds, and so does the comparison with it. Copying a Map with 10,000 entries takes 1 ms.
 import { compareText } from './problem.ts'
+import { listChange, placeOf } from './sorted-lists.ts'
 
-/** More changes than this are merged into the large layer. */
-const TOP_MAX = 64
+const LEAF_MAX = 128
+/** A shorter leaf joins the next one. */
+const LEAF_MIN = 32
 
-/** A large layer, and the keys that changed when the next one followed it. */
-interface EarlierLayer {
-  readonly base: WeakRef<ReadonlyMap<string, unknown>>
+/** Sorted, and never empty. */
+interface Leaf<V> {
   readonly keys: readonly string[]
+  readonly values: readonly V[]
 }
 
+/** The value undefined removes a key. */
+type Edit<V> = readonly [string, V | undefined]
+
 export class SortedMap<V> implements ReadonlyMap<string, V> {
-  readonly #base: ReadonlyMap<string, V>
-  /** Sorted. Undefined marks a removed key. */
-  readonly #top: ReadonlyMap<string, V | undefined>
-  readonly #earlier: EarlierLayer | undefined
+  readonly #leaves: readonly Leaf<V>[]
   readonly size: number
 
-  constructor(
-    base: ReadonlyMap<string, V> = new Map(),
-    top: ReadonlyMap<string, V | undefined> = new Map(),
-    earlier?: EarlierLayer,
-  ) {
-    this.#base = base
-    this.#top = top
-    this.#earlier = earlier
-    let size = base.size
-    for (const [key, value] of top) size += Number(value !== undefined) - Number(base.has(key))
+  constructor(leaves: readonly Leaf<V>[] = [], size = 0) {
+    this.#leaves = leaves
     this.size = size
   }
 
-  /** Returns a copy with these values. The value undefined removes a key. */
-  with(changes: Iterable<readonly [string, V | undefined]>): SortedMap<V> {
-    const top = new Map([...this.#top, ...changes])
-    const sorted = new Map([...top].sort(([a], [b]) => compareText(a, b)))
-    if (sorted.size <= TOP_MAX) return new SortedMap(this.#base, sorted, this.#earlier)
-    const earlier = { base: new WeakRef(this.#base), keys: [...sorted.keys()] }
-    return new SortedMap(merge(this.#base, sorted), new Map(), earlier)
+  /** Returns a copy with these edits. Of several for one key, the last one counts. */
+  with(edits: Iterable<Edit<V>>): SortedMap<V> {
+    const sorted = [...new Map(edits)].sort(([a], [b]) => compareText(a, b))
+    const byLeaf = Map.groupBy(sorted, ([key]) => this.#leafAt(key))
+    const leaves = [...this.#leaves]
+    let { size } = this
+    // From the end, so that the leaves before keep their places.
+    for (const [at, own] of [...byLeaf].reverse()) {
+      const leaf = leaves[at] ?? NO_ENTRIES
+      const edited = withEdits(leaf, own)
+      size += edited.keys.length - leaf.keys.length
+      const next = edited.keys.length < LEAF_MIN ? leaves[at + 1] : undefined
+      leaves.splice(at, next ? 2 : 1, ...split(next ? joined(edited, next) : edited))
+    }
+    return new SortedMap(leaves, size)
   }
 
-  /** The keys whose values differ from those of an earlier copy. Undefined when too much has changed since. */
-  changedKeys(before: SortedMap<V>): Set<string> | undefined {
-    const isNext = before.#base === this.#earlier?.base.deref()
-    if (before.#base !== this.#base && !isNext) return undefined
-    const merged = before.#base === this.#base ? [] : this.#earlier!.keys
-    const keys = new Set([...merged, ...before.#top.keys(), ...this.#top.keys()])
-    for (const key of keys) if (before.get(key) === this.get(key)) keys.delete(key)
-    return keys
+  /** The keys whose values differ from those of another copy. */
+  changedKeys(before: SortedMap<V>): Set<string> {
+    const { gone, fresh } = listChange(before.#leaves, this.#leaves)
+    const [old, now] = [joined(...gone), joined(...fresh)]
+    const changed = new Set<string>()
+    for (let from = 0, to = 0; from < old.keys.length || to < now.keys.length; ) {
+      const a = old.keys[from]
+      const b = now.keys[to]
+      if (Object.is(a, b)) {
+        if (!Object.is(old.values[from++], now.values[to++])) changed.add(b!)
+      } else if (b === undefined || (a !== undefined && a < b)) changed.add(old.keys[from++]!)
+      else changed.add(now.keys[to++]!)
+    }
+    return changed
   }
 
   get(key: string): V | undefined {
-    return this.#top.has(key) ? this.#top.get(key) : this.#base.get(key)
+    const { keys, values } = this.#leaves[this.#leafAt(key)] ?? NO_ENTRIES
+    const at = placeOf(key, keys, compareText)
+    return keys[at] === key ? values[at] : undefined
   }
 
   has(key: string): boolean {
@@ -59,26 +69,17 @@ export class SortedMap<V> implements ReadonlyMap<string, V> {
   }
 
   *entries(): MapIterator<[string, V]> {
-    const changes = this.#top.entries()
-    let change = changes.next()
-    for (const entry of this.#base) {
-      while (!change.done && change.value[0] < entry[0]) {
-        if (change.value[1] !== undefined) yield [change.value[0], change.value[1]]
-        change = changes.next()
-      }
-      if (change.done || change.value[0] !== entry[0]) yield entry
-    }
-    for (; !change.done; change = changes.next()) {
-      if (change.value[1] !== undefined) yield [change.value[0], change.value[1]]
+    for (const { keys, values } of this.#leaves) {
+      for (let at = 0; at < keys.length; at++) yield [keys[at]!, values[at]!]
     }
   }
 
   *keys(): MapIterator<string> {
-    for (const [key] of this.entries()) yield key
+    for (const { keys } of this.#leaves) yield* keys
   }
 
   *values(): MapIterator<V> {
-    for (const [, value] of this.entries()) yield value
+    for (const { values } of this.#leaves) yield* values
   }
 
   [Symbol.iterator](): MapIterator<[string, V]> {
@@ -88,20 +89,51 @@ export class SortedMap<V> implements ReadonlyMap<string, V> {
   forEach(callback: (value: V, key: string, map: ReadonlyMap<string, V>) => void): void {
     for (const [key, value] of this.entries()) callback(value, key, this)
   }
+
+  /** The place of the last leaf that does not begin after the key, or 0. */
+  #leafAt(key: string): number {
+    let low = 0
+    for (let high = this.#leaves.length - 1; low < high; ) {
+      const middle = (low + high + 1) >> 1
+      if (key < this.#leaves[middle]!.keys[0]!) high = middle - 1
+      else low = middle
+    }
+    return low
+  }
 }
 
-function merge<V>(
-  base: ReadonlyMap<string, V>,
-  changes: ReadonlyMap<string, V | undefined>,
-): ReadonlyMap<string, V> {
-  // Only a new key needs another order.
-  for (const key of changes.keys()) {
-    if (!base.has(key)) return new Map(new SortedMap(base, changes))
+const NO_ENTRIES: Leaf<never> = { keys: [], values: [] }
+
+/** `edits` are sorted, so that each one moves at most the entries that the leaf had before. */
+function withEdits<V>(leaf: Leaf<V>, edits: readonly Edit<V>[]): Leaf<V> {
+  const [keys, values] = [[...leaf.keys], [...leaf.values]]
+  let at = 0
+  for (const [key, value] of edits) {
+    at = placeOf(key, keys, compareText, at)
+    const isThere = keys[at] === key
+    if (isThere && value !== undefined) values[at] = value
+    else if (isThere) {
+      keys.splice(at, 1)
+      values.splice(at, 1)
+    } else if (value !== undefined) {
+      keys.splice(at, 0, key)
+      values.splice(at, 0, value)
+    }
   }
-  const merged = new Map(base)
-  for (const [key, value] of changes) {
-    if (value === undefined) merged.delete(key)
-    else merged.set(key, value)
+  return { keys, values }
+}
+
+const joined = <V>(...leaves: readonly Leaf<V>[]): Leaf<V> => ({
+  keys: ([] as string[]).concat(...leaves.map(({ keys }) => keys)),
+  values: ([] as V[]).concat(...leaves.map(({ values }) => values)),
+})
+
+/** Leaves of about equal size; none for no entries. */
+function split<V>({ keys, values }: Leaf<V>): Leaf<V>[] {
+  const size = Math.ceil(keys.length / Math.ceil(keys.length / LEAF_MAX))
+  const leaves: Leaf<V>[] = []
+  for (let at = 0; at < keys.length; at += size) {
+    leaves.push({ keys: keys.slice(at, at + size), values: values.slice(at, at + size) })
   }
-  return merged
+  return leaves
 }

@@ -6,18 +6,18 @@ import type { ApiObject } from '../api/fields.ts'
 import { type AnyObject, GROUP, type RawObject } from '../api/kinds.ts'
 import type { Accepted } from './acceptance.ts'
 import { addCommunity, noCommunityNames, resolveCommunities } from './communities.ts'
-import type { Peer } from './config.ts'
 import { partSessions } from './frr-parts.ts'
 import { type ConfigObjects, OWN_KINDS, refOfKind } from './objects.ts'
-import { parseObject, writtenSpec } from './parse.ts'
-import type { ObjectRef } from './problem.ts'
+import { parseObject, refOf, writtenSpec } from './parse.ts'
+import type { PeerDraft } from './peers.ts'
+import { type ObjectRef, refKey } from './problem.ts'
 import { acceptAll } from './resolve.ts'
 
 /** The objects contain passwords. */
 export function storedObjectsOf({ objects, config }: Accepted, namespace: string): RawObject[] {
   const stored = new Map<string, RawObject>()
   const store = (object: RawObject): void => {
-    const key = `${object.kind}/${object.metadata.name}`
+    const key = refKey(refOf(object))
     if (!stored.has(key)) stored.set(key, object)
   }
   const make = (apiVersion: string, kind: string, name: string, content: object): void =>
@@ -51,22 +51,30 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
   for (const kind of OWN_KINDS) {
     for (const { object } of objects[kind].values()) store(rawOf(object))
   }
-  const storeReferences = ({ bfd, password }: Peer, passwordFrom?: string): void => {
+  /** A Secret is in the namespace of the object that names it. */
+  const storeReferences = (
+    { peer: { bfd, password }, passwordFrom }: PeerDraft,
+    { metadata }: Pick<AnyObject, 'metadata'>,
+  ): void => {
     // A name with a slash is a profile within a FRRConfiguration.
     if (bfd && !bfd.name.includes('/')) {
       const { name, ...spec } = bfd
       make(`${GROUP}/v1beta1`, 'BFDProfile', name, { spec })
     }
     if (passwordFrom !== undefined) {
-      const stringData = { password: password?.reveal() ?? '' }
-      make('v1', 'Secret', passwordFrom, { type: 'kubernetes.io/basic-auth', stringData })
+      const secret = {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name: passwordFrom, namespace: metadata.namespace ?? namespace },
+        type: 'kubernetes.io/basic-auth',
+        stringData: { password: password?.reveal() ?? '' },
+      }
+      store(secret)
     }
   }
-  for (const { draft } of objects.BGPPeer.values()) storeReferences(draft.peer, draft.passwordFrom)
-  for (const session of [...objects.FRRConfiguration.values()].flatMap(({ draft }) =>
-    partSessions(draft),
-  )) {
-    storeReferences(session.peer, session.passwordFrom)
+  for (const { object, draft } of objects.BGPPeer.values()) storeReferences(draft, object)
+  for (const { object, draft } of objects.FRRConfiguration.values()) {
+    for (const session of partSessions(draft)) storeReferences(session, object)
   }
   const { extras } = config
   if (extras !== '') make('v1', 'ConfigMap', 'bgpextras', { data: { extras } })
@@ -85,9 +93,9 @@ export function parseStored(stored: readonly RawObject[], namespace: string): Co
 /** The last process had accepted these. Selectors refer to the nodes and namespaces of now. */
 export function acceptedBefore(
   stored: ConfigObjects | undefined,
-  { Node = [], Namespace = [] }: ConfigObjects,
+  { Node = [], Namespace = [], frrk8sNamespace }: ConfigObjects,
 ): Accepted | undefined {
-  return stored && acceptAll({ ...stored, Node, Namespace })
+  return stored && acceptAll({ ...stored, Node, Namespace, frrk8sNamespace })
 }
 
 /** Adds the stored objects that the source cannot read at the moment. Returns the same `found` when there is none. */
@@ -99,11 +107,12 @@ export function withUnread(
   const kinds = [...OWN_KINDS, 'Secret', 'ConfigMap'] as const
   const lists = kinds.flatMap((kind) => {
     const present: readonly AnyObject[] = found[kind] ?? []
-    const names = new Set(present.map(({ metadata }) => metadata.name))
+    const keys = new Set(present.map((one) => refKey(refOfKind(one, kind))))
     const absent: readonly AnyObject[] = stored[kind] ?? []
-    const unread = absent.filter(
-      (one) => !names.has(one.metadata.name) && isUnread(refOfKind(one, kind)),
-    )
+    const unread = absent.filter((one) => {
+      const ref = refOfKind(one, kind)
+      return !keys.has(refKey(ref)) && isUnread(ref)
+    })
     return unread.length > 0 ? [[kind, [...present, ...unread]] as const] : []
   })
   return lists.length > 0 ? { ...found, ...Object.fromEntries(lists) } : found

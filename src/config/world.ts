@@ -1,20 +1,22 @@
 // Pure. The world: one immutable snapshot of everything that a plan may depend on, including the time.
 // `process/snapshot.ts` builds it.
+
+import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
-import type { MetalLb } from '../api/kinds.ts'
+import { FRR_K8S_CONFIGURATION_NAME } from '../api/frr-k8s-configuration.ts'
+import type { AnyObject, ObjectsByKind } from '../api/kinds.ts'
 import { type LogLevel, METALLB_NAME } from '../api/metallb.ts'
 import type { Labels } from '../api/selector.ts'
 import type { Config } from './config.ts'
-import type { Problem } from './problem.ts'
+import { type HomeNamespaces, homeNamespaceOf } from './objects.ts'
+import { keyInKind, type Problem } from './problem.ts'
 
-export interface World {
+export interface World extends HomeNamespaces {
   /** Milliseconds since the epoch. */
   readonly now: number
-  /** Ferrule's namespace, with its configuration objects. */
-  readonly namespace: string
   /** `--lb-class`; empty: only Services without a class. */
   readonly lbClass: string
-  /** The log level of the MetalLB object. Undefined when it has none; then the flag decides. */
+  /** The log level that an object asks for. Undefined when none does; then the flag decides. */
   readonly installedLogLevel?: LogLevel | undefined
   readonly config: Config
   /** Sorted by object. */
@@ -35,19 +37,36 @@ export interface World {
 export const labelsOfNode = (nodes: World['nodes'], name: string): Labels =>
   nodes.get(name)?.metadata.labels ?? { 'kubernetes.io/hostname': name }
 
-/** From the one MetalLB object on which the operator acts. */
-export function installedLogLevelOf(
-  installations: Iterable<MetalLb>,
-  namespace: string,
+/** The objects that may have a log level, each with its only name that counts. The first one comes first. */
+const WITH_LOG_LEVEL = [
+  ['FRRK8sConfiguration', FRR_K8S_CONFIGURATION_NAME],
+  ['MetalLB', METALLB_NAME],
+] as const
+type KindWithLogLevel = (typeof WITH_LOG_LEVEL)[number][0]
+
+export function installedLogLevelIn(
+  all: (kind: KindWithLogLevel) => Iterable<ObjectsByKind[KindWithLogLevel]>,
+  namespaces: HomeNamespaces,
 ): LogLevel | undefined {
-  for (const { metadata, spec } of installations) {
-    if (metadata.name === METALLB_NAME && metadata.namespace === namespace) return spec.logLevel
+  for (const [kind, name] of WITH_LOG_LEVEL) {
+    for (const { metadata, spec } of all(kind)) {
+      if (metadata.name !== name || metadata.namespace !== homeNamespaceOf(kind, namespaces))
+        continue
+      if (spec.logLevel) return spec.logLevel
+    }
   }
   return undefined
 }
 
 export const serviceKey = (service: Service): string =>
   `${service.metadata.namespace}/${service.metadata.name}`
+
+/** A slice without the label belongs to no Service. Its key here matches no Service either. */
+export const serviceKeyOfSlice = ({ metadata }: AnyObject): string =>
+  keyInKind({
+    namespace: metadata.namespace ?? '',
+    name: metadata.labels[SERVICE_NAME_LABEL] ?? '',
+  })
 
 /** Ferrule ignores Services of other load balancer classes. */
 export function hasServedClass(world: Pick<World, 'lbClass'>, service: Service): boolean {

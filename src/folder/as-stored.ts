@@ -155,7 +155,7 @@ const hasContent = (value: unknown): boolean =>
 function familiesAskedFor({ metadata }: RawObject, { loadBalancerIP }: WrittenSpec): string[] {
   const { annotations } = metadata as { readonly annotations?: Labels }
   const written = userAnnotation(annotations ?? {}, LOAD_BALANCER_IPS) ?? loadBalancerIP
-  const addresses = String(written ?? '').split(',')
+  const addresses = typeof written === 'string' ? written.split(',') : []
   const families = addresses.flatMap((text) => parseAddress(text.trim())?.family ?? [])
   return [...new Set(families)].map((family) => `IPv${family}`)
 }

@@ -96,7 +96,7 @@ function remarksOnAnnotations({ metadata }: RawObject, place: string): ObjectMis
     .slice(0, UNKNOWN_MAX)
     .map((key) => {
       const written = key.replace('metallb.universe.tf/', 'metallb.io/')
-      const message = `${place}: unknown annotation "${key}"${didYouMean(written, USER_ANNOTATIONS)}`
+      const message = `${place}: unknown annotation "${key}"${didYouMean(written, Object.keys(USER_ANNOTATIONS))}`
       return { code: 'unknown-annotation', message, severity: 'warning' }
     })
 }

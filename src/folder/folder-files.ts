@@ -31,6 +31,7 @@ export interface FolderFilesOptions {
   /** Called when it is time to look again at a file that had to wait. */
   readonly onStill: (path: string) => void
   readonly onError: (error: Error) => void
+  readonly isReadOnly: boolean
 }
 
 export class FolderFiles implements AsyncDisposable {
@@ -48,11 +49,11 @@ export class FolderFiles implements AsyncDisposable {
   /** The content of another directory in the place of the folder, and since when it is the same. */
   #copy = { listing: '', since: 0 }
 
-  constructor({ tree, namespace, onStill, onError }: FolderFilesOptions) {
+  constructor({ tree, namespace, onStill, onError, isReadOnly }: FolderFilesOptions) {
     this.#tree = tree
     this.#namespace = namespace
     this.#onStill = onStill
-    this.#valid = new ValidTexts(tree, onError)
+    this.#valid = new ValidTexts(tree, { onError, isReadOnly })
     this.#root = tree.identityOf(tree.root)
     for (const [path, stamp] of tree.list(tree.root)) {
       // At the start there is no earlier content to protect, so no file waits.

@@ -29,6 +29,8 @@ export interface FolderOptions {
   readonly onError: (error: Error) => void
   /** False: read the folder once. */
   readonly watch?: boolean
+  /** True: never write into the folder. */
+  readonly isReadOnly?: boolean
   /** How often to look at every file, also without events. */
   readonly rescanMs?: number
 }
@@ -66,7 +68,7 @@ export class Folder implements ObjectSource {
   #mayHaveOrphans = true
 
   constructor(options: FolderOptions) {
-    const { dir, namespace, onError } = options
+    const { dir, namespace, onError, isReadOnly = false } = options
     this.#options = options
     this.#statusDir = join(dir, '.status')
     // Watch before reading. A change in between is then seen twice instead of never.
@@ -80,7 +82,7 @@ export class Folder implements ObjectSource {
     const onStill = (path: string) => this.#touch(path)
     this.#tree = new ReadTree(dir)
     using _held = this.#tree.hold()
-    this.#user = new FolderFiles({ tree: this.#tree, namespace, onStill, onError })
+    this.#user = new FolderFiles({ tree: this.#tree, namespace, onStill, onError, isReadOnly })
     this.#status = new StatusFolder(this.#statusDir, this.#tree)
   }
 
@@ -293,8 +295,11 @@ function remarksOnFiles(files: FileSet): Pick<Problem, 'code' | 'message' | 'sev
   return [{ code: 'other-file', message, severity: 'note' }]
 }
 
+/** No namespace can have this name. */
+const NO_NAMESPACE = '_cluster'
+
 const keyOfStatus = ({ kind, metadata }: StatusObject): string =>
-  `${kind}/${metadata.namespace}/${metadata.name}`
+  `${kind}/${metadata.namespace ?? NO_NAMESPACE}/${metadata.name}`
 
 function refOfKey(key: string): ObjectRef {
   const [kind = '', namespace = '', name = ''] = key.split('/')

@@ -7,7 +7,8 @@ import { parseDocument, stringify } from 'yaml'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
 import type { Problem } from '../config/problem.ts'
-import { isHidden, type ReadTree } from './read-tree.ts'
+import type { ServiceReport } from '../kube/service-reports.ts'
+import { isHidden, ReadTree } from './read-tree.ts'
 import { forEachFile, writeWhole } from './write-file.ts'
 
 /** Annotations that only Ferrule sets. Their values in the user's file do not count. */
@@ -175,6 +176,20 @@ export class StatusFolder {
   contains(path: string): boolean {
     return path === this.root || path.startsWith(`${this.root}/`)
   }
+}
+
+/** Reads what the speakers of a folder report. Leaves out files without the word, which is quicker than to parse them. */
+export function readReports<Report = ServiceReport>(
+  dir: string,
+  kind: 'ServiceL2Status' | 'ServiceBGPStatus' | 'BGPSessionState',
+  word: string,
+): Report[] {
+  const tree = new ReadTree(dir)
+  return [...tree.list(join(dir, '.status', kind)).keys()].flatMap((path) => {
+    const text = tree.text(path) ?? ''
+    const object: unknown = text.includes(word) ? parseDocument(text).toJS() : undefined
+    return isWhole(object) ? [object as Report] : []
+  })
 }
 
 const digestOf = (text: string): string => hash('sha1', text, 'base64')

@@ -16,7 +16,11 @@ export function storedSecret(secret: RawObject): StoredObject {
   const { type, data, stringData } = secret as WrittenSecret
   if (type === '') return storedSecret({ ...secret, type: 'Opaque' } as RawObject)
   const { password, ...others } = data ?? {}
-  if ([password, stringData?.password].some((one) => /^ENC\[/.test(String(one)))) {
+  if (
+    [password, stringData?.password].some(
+      (one) => typeof one === 'string' && one.startsWith('ENC['),
+    )
+  ) {
     const raw = { ...secret, data: {}, stringData: {}, encryptedBy: 'SOPS' }
     return { raw, remarks: [] }
   }

@@ -216,8 +216,8 @@ test('the reason for an address in use names the other Service and the conflict'
     const answer = allocate(inventory, asked)
     return isAllocation(answer) ? 'given' : answer.detail
   }
-  assert.equal(why({}), '1.0.0.0 by default/s0: not both are marked as sharing')
-  assert.equal(why({ key: 'x' }), '1.0.0.0 by default/s0: their sharing keys differ')
+  assert.equal(why({}), '1.0.0.0 by default/s0: both need the annotation allow-shared-ip')
+  assert.equal(why({ key: 'x' }), '1.0.0.0 by default/s0: their values of allow-shared-ip differ')
   assert.equal(why({ key: 'k', ports: [443] }), '1.0.0.0 by default/s1: both use port TCP/443')
   assert.equal(why({ key: 'k', ports: [8080] }), 'given')
 })

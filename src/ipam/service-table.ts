@@ -130,8 +130,7 @@ export class ServiceTable {
   #differingKeys(services: Services): Iterable<string> {
     const before = this.#services
     const areSorted = services instanceof SortedMap && before instanceof SortedMap
-    const few = areSorted ? services.changedKeys(before) : undefined
-    if (few) return few
+    if (areSorted) return services.changedKeys(before)
     const gone = [...this.#cases.keys()].filter((key) => !services.has(key))
     const fresh = [...services].filter(([key, one]) => this.#cases.get(key)?.service !== one)
     return [...gone, ...fresh.map(([key]) => key)]

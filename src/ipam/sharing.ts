@@ -29,8 +29,8 @@ export function sharingTermsOf({ metadata, spec }: Service): SharingTerms {
 
 /** Why two Services cannot share an address; undefined when they can. */
 export function whyNotShared(a: SharingTerms, b: SharingTerms): string | undefined {
-  if (a.sharing === '' || b.sharing === '') return 'not both are marked as sharing'
-  if (a.sharing !== b.sharing) return 'their sharing keys differ'
+  if (a.sharing === '' || b.sharing === '') return 'both need the annotation allow-shared-ip'
+  if (a.sharing !== b.sharing) return 'their values of allow-shared-ip differ'
   if (a.backend !== b.backend) return 'their externalTrafficPolicy or pod selectors differ'
   const port = a.ports.find((one) => b.ports.includes(one))
   return port === undefined ? undefined : `both use port ${port}`
