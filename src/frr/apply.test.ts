@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pino } from 'pino'
+import { eventually } from '../../test/support/eventually.ts'
 import { SimulatedFrr } from '../../test/support/frr/simulated-frr.ts'
 import { VtyServer, type VtyServerOptions } from '../../test/support/frr/vty-server.ts'
 import { type FrrClient, openFrr } from './apply.ts'
@@ -277,7 +278,7 @@ test('only the short texts of a change are compared, unless FRR runs another con
   const change = { before: withNetworks(0), after: CONFIG.replace(NETWORK, added) }
   await frr.apply(withNetworks(1001), { ...change, since: withNetworks(1000) })
   lab.assertRuns(withNetworks(1001))
-  assert.equal(await lab.file(), withNetworks(1001))
+  await eventually(async () => assert.ok((await lab.file()) === withNetworks(1001)))
   await frr.apply(withNetworks(1003), { ...change, since: withNetworks(999) })
   lab.assertRuns(withNetworks(1003))
 })

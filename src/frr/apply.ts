@@ -1,17 +1,17 @@
 // Makes FRR run a configuration: reads what FRR runs, sends the difference, reads it back, and rolls back
 // when FRR refuses a line. frr.conf, which FRR reads at its next start, gets only accepted configurations.
-// FRR has a writer of its own: after a daemon's start, vtysh loads frr.conf into it line by line, also over
-// lines that Ferrule has just sent. So FRR is read again in growing intervals, most often after a start.
 import { EventEmitter } from 'node:events'
 import type { Logger } from 'pino'
 import type { SessionPlace } from '../reconciler/sessions/sessions.ts'
-import { type ConfPerms, readConf, type StoredConf, writeConf } from './conf-file.ts'
-import { DaemonLinks, type RunningSnapshot } from './daemon-links.ts'
-import { DaemonWatch, LOADED_AFTER_MS } from './daemons.ts'
+import { CheckTimer } from './check-timer.ts'
+import { withoutCommonRoutes } from './common-routes.ts'
+import { type ConfPerms, readConf } from './conf-file.ts'
+import { ConfWriter } from './conf-writer.ts'
+import { DaemonLinks, type RunningSnapshot, type ShortenConf } from './daemon-links.ts'
+import { DaemonWatch } from './daemons.ts'
 import { type ConfigDifference, countCommands, diffTrees } from './diff.ts'
 import { extrasIn, FatalLines } from './fatal-lines.ts'
 import { DAEMONS, type Daemon } from './grammar.ts'
-import { confForVersion } from './old-versions.ts'
 import { OtherWriter } from './other-writer.ts'
 import { ReadBack } from './read-back.ts'
 import type { LateSetting, SessionReset } from './resets.ts'
@@ -59,6 +59,8 @@ export interface ShortChange {
   readonly since: string
   readonly before: string
   readonly after: string
+  /** The whole text of the new configuration, in parts. */
+  readonly parts?: readonly string[]
 }
 
 export type ApplyResult =
@@ -89,14 +91,6 @@ export type ApplyResult =
 
 /** A configuration up to this size, some 300 routes, reads in a millisecond: read it around each change. */
 const SMALL_BYTES = 16 * 1024
-/** A larger one is read back this long after a change, and for at most this share of the time. */
-const CHECK_AFTER_MS = 500
-const CHECK_AFTER_SHARE = 1 / 100
-/** FRR is read again this long after a daemon's start, then in growing intervals. */
-const FIRST_CHECK_MS = 250
-/** From then on at most this often, and never for more than a small part of bgpd's time. */
-const CHECK_EVERY_MS = 10_000
-const CHECK_SHARE = 1 / 500
 
 export async function openFrr(options: FrrClientOptions): Promise<FrrClient> {
   const watch = await DaemonWatch.open({ runDir: options.runDir, daemons: DAEMONS })
@@ -121,29 +115,25 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   #accepted: AppliedConfig | undefined
   readonly #otherWriter = new OtherWriter()
   #foreignLines = ''
-  /** Size of FRR's configuration when it was last read, and how long that took. */
+  /** Size of FRR's configuration when it was last read. */
   #bytes = 0
-  #readMs = 0
   #version: string | undefined
-  /** The last text for frr.conf, and the configuration that it was made from. */
-  #conf: { from?: string; version?: string | undefined; conf: string } = { conf: '' }
-  /** frr.conf at the last look. */
-  #stored: StoredConf | undefined
-  /** When a daemon started, or this client did. */
-  #startedAt = performance.now()
-  #nextCheck: { readonly timer: NodeJS.Timeout; readonly at: number } | undefined
+  readonly #conf: ConfWriter
+  readonly #checks = new CheckTimer(() => this.#checkNow())
 
   constructor(options: FrrClientOptions, watch: DaemonWatch) {
     super()
     this.#options = options
     this.#watch = watch
     this.#startupLines = new StartupLines(options)
+    // The next pass writes the file again, and reports why that fails.
+    this.#conf = new ConfWriter({ ...options, onLateFailure: () => this.#forgetApplied() })
     this.#fatalLines = new FatalLines(options.stateDir || options.configDir, options.log)
     const onLost = (): void => {
       this.#startupLines.forget()
       this.#readBack.forget()
       this.#accepted = undefined
-      this.#startedAt = performance.now()
+      this.#checks.noteStart()
       this.#forgetApplied()
     }
     this.#links = new DaemonLinks(options.runDir, onLost)
@@ -194,9 +184,10 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearTimeout(this.#nextCheck?.timer)
+    this.#checks[Symbol.dispose]()
     this.#watch[Symbol.dispose]()
     await this.#queue
+    await this.#conf[Symbol.asyncDispose]()
     await this.#startupLines[Symbol.asyncDispose]()
     await this.#links[Symbol.asyncDispose]()
   }
@@ -216,7 +207,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   async #apply(text: string, change?: ShortChange): Promise<ApplyResult> {
     const started = performance.now()
     const known = await this.#known()
-    if (known?.text === text) return { kind: 'unchanged', ...(await this.#persist(text)) }
+    const persist = (mayWait: boolean) =>
+      this.#conf.write({ parts: change?.parts ?? [text], version: this.#version, mayWait })
+    if (known?.text === text) return { kind: 'unchanged', ...(await persist(true)) }
     const isShort = change !== undefined && change.since === known?.text && !this.#readBack.hasForms
     const wanted = parseTree(isShort ? change.after : text)
     if (!isShort && known) this.#readBack.forgetDefaults(wanted)
@@ -262,9 +255,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     if (lacking) throw missing.get(lacking)
     this.#applied = { text, daemons: reachable }
     this.#accepted = this.#applied
-    const checkAfterMs = Math.max(CHECK_AFTER_MS, this.#readMs / CHECK_AFTER_SHARE)
-    this.#checkLater(known ? (this.#options.checkAfterMs ?? checkAfterMs) : undefined)
-    const file = await this.#persist(text)
+    if (known) this.#checks.planAfterChange(this.#options.checkAfterMs)
+    else this.#checks.plan()
+    const file = await persist(isShort)
     if (commands === 0) return { kind: 'unchanged', ...file }
     const ms = performance.now() - started
     const { resets, late } = difference
@@ -296,7 +289,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
    */
   #leaveForeign(read: ConfigTree, accepted: ConfigTree | undefined): boolean {
     this.#readBack.foreign = []
-    const isLoading = performance.now() < this.#startedAt + LOADED_AFTER_MS
+    const isLoading = performance.now() < this.#checks.loadedAt
     if (!accepted || isLoading || this.#lasting.length > 0) return false
     const running = this.#readBack.asSent(read)
     const { forms, lines } = this.#otherWriter.waiting(running, accepted, performance.now())
@@ -369,30 +362,20 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     }
   }
 
-  /** Checks soon after a daemon's start, then in growing intervals, and at the latest after `withinMs`. */
-  #checkLater(withinMs = Number.POSITIVE_INFINITY): void {
-    const now = performance.now()
-    const everyMs = Math.max(CHECK_EVERY_MS, this.#readMs / CHECK_SHARE)
-    const growingMs = Math.max(FIRST_CHECK_MS, now - this.#startedAt)
-    const delayMs = Math.min(withinMs, everyMs, growingMs)
-    if (this.#nextCheck && this.#nextCheck.at <= now + delayMs) return
-    clearTimeout(this.#nextCheck?.timer)
-    const timer = setTimeout(() => {
-      this.#nextCheck = undefined
-      this.#enqueue(() => this.#check()).catch((error: unknown) => {
-        this.#options.log.warn({ error }, "cannot read FRR's configuration back")
-        this.#forgetApplied()
-      })
-    }, delayMs).unref()
-    this.#nextCheck = { timer, at: now + delayMs }
+  #checkNow(): void {
+    this.#enqueue(() => this.#check()).catch((error: unknown) => {
+      this.#options.log.warn({ error }, "cannot read FRR's configuration back")
+      this.#forgetApplied()
+    })
   }
 
   async #check(): Promise<void> {
     const applied = this.#applied
     const vtys = applied && (await this.#links.openVtys(applied.daemons))
     if (!vtys) return
+    if (await this.#runsPlainly(applied)) return this.#checks.plan()
     const target = partOf(applied.daemons, parseTree(applied.text))
-    const loadedAt = this.#startedAt + LOADED_AFTER_MS
+    const { loadedAt } = this.#checks
     const isLoaded = performance.now() > loadedAt
     if (isLoaded && this.#readBack.hasFormsFrom(loadedAt)) {
       // Lines of the old frr.conf may have appeared during the measurement.
@@ -401,36 +384,32 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     }
     const read = await this.#readReachable(vtys)
     this.#leaveForeign(read, target)
-    if (equalTrees(this.#readBack.asSent(read), target)) return this.#checkLater()
-    const sentence = 'FRR runs another configuration than it got; the next pass repairs it'
+    if (equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
+    const sentence =
+      'FRR does not run the configuration that it received; the next pass corrects it'
     const isNews = isLoaded && this.#lasting.length === 0
     this.#options.log[isNews ? 'warn' : 'debug']({}, sentence)
     this.#forgetApplied()
   }
 
-  /** A disk that is full does not fail the change: the daemons have it. */
-  async #persist(text: string): Promise<{ fileError?: string }> {
-    try {
-      const { from, version } = this.#conf
-      if (from !== text || version !== this.#version) {
-        const conf = confForVersion(text, this.#version)
-        this.#conf = { from: text, version: this.#version, conf }
-      }
-      const { conf } = this.#conf
-      const { configDir, confPerms } = this.#options
-      this.#stored = await writeConf(configDir, conf, { ...confPerms, last: this.#stored })
-      return {}
-    } catch (error) {
-      return { fileError: (error as Error).message }
-    }
+  /** The quick way to the usual result for a large configuration: FRR prints what it got. False leaves the question open. */
+  async #runsPlainly({ text, daemons }: AppliedConfig): Promise<boolean> {
+    if (this.#bytes <= SMALL_BYTES || this.#readBack.hasForms) return false
+    let wanted = text
+    const { tree } = await this.#read((running) => {
+      const short = withoutCommonRoutes({ wanted, running })
+      wanted = short.wanted
+      return short.running
+    })
+    return equalTrees(tree, partOf(daemons, parseTree(wanted)))
   }
 
-  async #read(): Promise<RunningSnapshot> {
+  async #read(shorten?: ShortenConf): Promise<RunningSnapshot> {
     const started = performance.now()
-    const snapshot = await this.#links.read()
+    const snapshot = await this.#links.read(shorten)
     this.#bytes = snapshot.bytes
     this.#version = snapshot.version ?? this.#version
-    this.#readMs = performance.now() - started
+    this.#checks.noteRead(performance.now() - started)
     return snapshot
   }
 

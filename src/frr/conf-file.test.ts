@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { writeConf } from './conf-file.ts'
+import { ConfFile } from './conf-file.ts'
 
 async function scratch() {
   const dir = await mkdtemp(join(tmpdir(), 'conf-'))
@@ -15,7 +15,7 @@ test('the file is replaced as a whole, readable by its owner and group only', as
   await using at = await scratch()
   await writeFile(at.path, 'old', { mode: 0o666 })
   const before = await stat(at.path)
-  await writeConf(at.dir, 'new\n')
+  await new ConfFile(at.dir).write(['new\n'])
   const after = await stat(at.path)
   assert.equal(await readFile(at.path, 'utf8'), 'new\n')
   assert.equal(after.mode & 0o777, 0o640)
@@ -25,25 +25,26 @@ test('the file is replaced as a whole, readable by its owner and group only', as
 
 test('the same text is not written again', async () => {
   await using at = await scratch()
-  await writeConf(at.dir, 'same\n', { mode: 0o600 })
+  await new ConfFile(at.dir, { mode: 0o600 }).write(['same\n'])
   const before = await stat(at.path)
-  await writeConf(at.dir, 'same\n', { mode: 0o600 })
+  await new ConfFile(at.dir, { mode: 0o600 }).write(['same\n'])
   assert.equal((await stat(at.path)).ino, before.ino)
 })
 
 test('an edit by hand since the last call is overwritten', async () => {
   await using at = await scratch()
-  const last = await writeConf(at.dir, 'ours\n')
+  const file = new ConfFile(at.dir)
+  await file.write(['ours\n'])
   await writeFile(at.path, 'mine\n')
-  await writeConf(at.dir, 'ours\n', { last })
+  await file.write(['ours\n'])
   assert.equal(await readFile(at.path, 'utf8'), 'ours\n')
 })
 
 test('a failure names the file, keeps the old text and leaves no draft', async () => {
   await using at = await scratch()
-  await writeConf(at.dir, 'good\n')
+  await new ConfFile(at.dir).write(['good\n'])
   const broken = { uid: -2 }
-  await assert.rejects(writeConf(at.dir, 'bad\n', broken), /cannot write .*frr\.conf: /)
+  await assert.rejects(new ConfFile(at.dir, broken).write(['bad\n']), /cannot write .*frr\.conf: /)
   assert.equal(await readFile(at.path, 'utf8'), 'good\n')
   assert.deepEqual(await readdir(at.dir), ['frr.conf'])
 })

@@ -20,9 +20,13 @@ export interface RunningConfig {
   readonly version: string | undefined
 }
 
+/** Leaves out lines of a running configuration that need not be parsed. */
+export type ShortenConf = (text: string) => string
+
 export class DaemonLink implements AsyncDisposable {
   readonly #options: DaemonLinkOptions
   #vty: Vty | undefined
+  #opening: Promise<Vty> | undefined
   #disposed = false
 
   constructor(options: DaemonLinkOptions) {
@@ -33,24 +37,27 @@ export class DaemonLink implements AsyncDisposable {
     return this.#vty?.isOpen ?? false
   }
 
-  /** The open connection, in FRR's enable node: `configure terminal` and `show` work there. */
-  async vty(): Promise<Vty> {
-    if (this.#vty?.isOpen) return this.#vty
-    const { runDir, daemon, onLost } = this.#options
-    const vty = await Vty.open(socketOf(runDir, daemon), this.#options)
-    this.#vty = vty
-    void vty.closed.then(() => {
-      if (!this.#disposed) onLost()
+  /**
+   * The open connection, in FRR's enable node: `configure terminal` and `show` work there. Callers at the same time get
+   * the same one, because nobody would close a second one, which keeps the process from ending.
+   */
+  vty(): Promise<Vty> {
+    if (this.#vty?.isOpen) return Promise.resolve(this.#vty)
+    this.#opening ??= this.#open().finally(() => {
+      this.#opening = undefined
     })
-    await this.#ask(vty, 'enable')
-    return vty
+    return this.#opening
   }
 
   /** The configuration this daemon runs, without the lines of other daemons. */
-  async running(): Promise<RunningConfig> {
+  async running(shorten: ShortenConf = (text) => text): Promise<RunningConfig> {
     const { daemon } = this.#options
     const text = await this.show('show running-config')
-    return { tree: ownedBy(daemon, parseTree(text)), bytes: text.length, version: versionIn(text) }
+    return {
+      tree: ownedBy(daemon, parseTree(shorten(text))),
+      bytes: text.length,
+      version: versionIn(text),
+    }
   }
 
   /** Runs a `show` command and returns its output. */
@@ -61,6 +68,20 @@ export class DaemonLink implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed = true
     await this.#vty?.[Symbol.asyncDispose]()
+    await Promise.allSettled([this.#opening])
+  }
+
+  async #open(): Promise<Vty> {
+    const { runDir, daemon, onLost } = this.#options
+    if (this.#disposed) throw new Error(`the connections to ${daemon} are closed`)
+    const vty = await Vty.open(socketOf(runDir, daemon), this.#options)
+    if (this.#disposed) await vty[Symbol.asyncDispose]()
+    this.#vty = vty
+    void vty.closed.then(() => {
+      if (!this.#disposed) onLost()
+    })
+    await this.#ask(vty, 'enable')
+    return vty
   }
 
   async #ask(vty: Vty, line: string): Promise<string> {
@@ -105,13 +126,13 @@ export class DaemonLinks implements AsyncDisposable {
     return this.#links.get(daemon)!.show(command)
   }
 
-  async read(): Promise<RunningSnapshot> {
+  async read(shorten?: ShortenConf): Promise<RunningSnapshot> {
     const vtys = new Map<Daemon, Vty>()
     const missing = new Map<Daemon, Error>()
     const running: RunningConfig[] = []
     for (const [daemon, link] of this.#links) {
       try {
-        running.push(await link.running())
+        running.push(await link.running(shorten))
         vtys.set(daemon, await link.vty())
       } catch (error) {
         missing.set(daemon, error as Error)

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
-import { z } from 'zod'
+import * as z from 'zod'
 import { replaceFile } from '../tasks/replace-file.ts'
 import type { PlacedLine } from './change.ts'
 import { EXTRAS_MARK } from './drift.ts'

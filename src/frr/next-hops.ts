@@ -1,7 +1,7 @@
 // Restarts a session whose routes lead to an address that the node no longer has. FRR chooses the next hop for the other
 // IP family when a session opens, and keeps it when the node's address changes. That family would stay a black hole.
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Log } from '../process/log.ts'
 import { placeKey } from '../reconciler/sessions/sessions.ts'
 import { bgpIn } from './agreements.ts'

@@ -28,7 +28,12 @@ const bfdd = (status: string): Answers => ({
 /** Daemons with fixed answers. They never reply to a command without one. */
 async function open({ starts = true, silenceMs = 60_000 } = {}) {
   const folder = temporaryFolder()
-  const answers: Answers = { ...bgpd('Idle'), ...bfdd('down'), enable: '' }
+  const answers: Answers = {
+    ...bgpd('Idle'),
+    ...bfdd('down'),
+    enable: '',
+    'show version': 'FRRouting 10.3 (n1) on Linux(6.12.0).',
+  }
   const asked: string[] = []
   const lines: unknown[][] = []
   const log = {
@@ -72,6 +77,7 @@ test('FRR is not polled before the start', async () => {
   assert.equal(it.observer.hasLooked, true)
   assert.deepEqual(states(it.observer), ['Idle'])
   assert.equal(it.observer.observed.bfd[0]!.status, 'down')
+  assert.equal(it.observer.observed.version, '10.3')
 })
 
 test('a change is reported, and without one the observed object stays the same', async () => {

@@ -24,6 +24,9 @@ import {
   readSessions,
 } from './sessions.ts'
 
+/** `FRRouting 10.3 (n1) on Linux(6.12.0).` */
+const readVersion = (text: string): string[] => text.match(/(?<=^FRRouting )\S+/m) ?? []
+
 export interface ObserverOptions {
   readonly runDir: string
   readonly log: Pick<Logger, 'info' | 'warn'>
@@ -35,6 +38,8 @@ export interface ObserverOptions {
 export interface Observed extends ObservedSessions {
   /** Why each daemon that does not answer is silent. */
   readonly silent: ReadonlyMap<Daemon, string>
+  /** Such as `10.3`; absent until bgpd has answered. */
+  readonly version?: string
 }
 
 /** Counters change all the time, so they are read only for a scrape or a report. */
@@ -169,14 +174,21 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
       this.#ask('bgpd', sessions, readAll, silent),
       this.#ask('bfdd', bfd, readBfdSessions, silent),
     ])
+    const version = silent.has('bgpd') ? undefined : await this.#version()
     if (this.#disposed) return
     this.#logSilence(silent)
-    const next: Observed = { sessions: seen, bfd: seenBfd, silent }
+    const next = { sessions: seen, bfd: seenBfd, silent, ...(version ? { version } : {}) }
     const isFirst = !this.#hasLooked
     this.#hasLooked = true
     if (isDeepStrictEqual(next, this.#observed) && !isFirst) return
     this.#observed = next
     this.emit('change')
+  }
+
+  /** Asks once. A daemon that was silent may be another version, so it is asked again. */
+  async #version(): Promise<string | undefined> {
+    const { version } = this.#observed
+    return version ?? (await this.#read('bgpd', 'show version', readVersion))?.[0]
   }
 
   /** Returns `before` when the summary shows no change. */
@@ -187,11 +199,16 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     silent: Map<Daemon, string>,
   ): Promise<readonly T[]> {
     const watched = this.#watched.get(daemon)!
+    const now = performance.now()
+    const isRecent = now - watched.fullAt < FULL_MS
+    // Many nodes have no BFD, and polls are most of the work of an idle speaker.
+    const isUnused = daemon === 'bfdd' && before.length === 0 && watched.quick !== ''
+    if (isUnused && isRecent && watched.link.isOpen) return before
     try {
       const quick = await watched.link.show(QUICK[daemon])
-      const now = performance.now()
-      if (quick === watched.quick && now - watched.fullAt < FULL_MS) return before
-      const found = await read(await watched.link.show(FULL[daemon]))
+      if (quick === watched.quick && isRecent) return before
+      const isStillUnused = isUnused && quick === watched.quick
+      const found = isStillUnused ? before : await read(await watched.link.show(FULL[daemon]))
       watched.quick = quick
       watched.fullAt = now
       return found

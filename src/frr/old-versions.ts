@@ -6,15 +6,23 @@ export const versionIn = (config: string): string | undefined =>
   /^frr version (\S+)$/m.exec(config)?.[1]
 
 /** Both are such as `8.4.4`. False while no daemon has said its version. */
-export const isOlderThan = (version: string | undefined, other: string): boolean =>
-  version !== undefined && version.localeCompare(other, 'en', { numeric: true }) < 0
+export function isOlderThan(version: string | undefined, other: string): boolean {
+  if (version === undefined) return false
+  // Not with `localeCompare`: it loads megabytes of Unicode tables.
+  const own = version.split('.').map((part) => Number.parseInt(part, 10))
+  const differences = other.split('.').map((part, at) => (own[at] ?? 0) - Number(part))
+  return (differences.find((one) => one !== 0) ?? 0) < 0
+}
+
+/** Whether `confForVersion` adds anything. */
+export const hasOwnLines = (version: string | undefined): boolean => isOlderThan(version, '9.1')
 
 export function confForVersion(conf: string, version: string | undefined): string {
   let text = conf
   // These give their daemons /dev/null as stdout, so a host without this line has no log of FRR.
   if (isOlderThan(version, '9')) text = text.replace(/^log stdout (\w+)$/m, '$&\nlog syslog $1')
   // These have the setting off in each VRF, and the line at the top counts for the default VRF only.
-  if (isOlderThan(version, '9.1')) {
+  if (hasOwnLines(version)) {
     text = text.replace(/^ipv6 nht resolve-via-default$/m, (line) => line + vrfLines(conf))
   }
   return text

@@ -48,7 +48,7 @@ const whenEdited =
 
 const TCP = resets('the TCP connection must be opened again')
 const OPEN = resets('a new session must agree on it (OPEN message)')
-const ROLE = resets('the neighbor gets another role')
+const ROLE = resets('the neighbor gets another BGP role')
 
 const NEIGHBOR: ReadonlyMap<string, EffectRule> = new Map([
   ['remote-as', resets('the neighbor gets another AS')],
@@ -99,7 +99,10 @@ const FAMILY: ReadonlyMap<string, EffectRule> = new Map([
 const ROUTER: readonly (readonly [RegExp, EffectRule])[] = [
   [/^bgp router-id$/, OPEN],
   [/^bgp suppress-fib-pending$/, resets('the router announces routes at another time')],
-  [/^bgp (cluster-id|confederation)/, resets('the router gets another role')],
+  [
+    /^bgp (cluster-id|confederation)/,
+    resets('the router gets another cluster ID or confederation'),
+  ],
   [/^bgp graceful-restart(-disable)?$/, until('9', late, OPEN)],
   [/^bgp graceful-restart (restart-time|preserve-fw-state|notification)$/, late],
   [/^bgp (long-lived-graceful-restart|minimum-holdtime|tcp-keepalive)/, late],

@@ -1,7 +1,7 @@
 // Reads which BGP identifiers FRR uses and may keep. Without `bgp router-id` FRR takes the highest IPv4 address of the machine, and
 // another one after a restart. Some of these addresses are on every node, and two nodes must not have the same identifier.
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { ConfigTree } from './tree.ts'
 
 /** kube-proxy and NodeLocal DNSCache put addresses of Services there, Docker and libvirt the same address on each machine. */

@@ -1,6 +1,6 @@
 // Pure. Parses the JSON that bgpd and bfdd print about their sessions. Fields come and go with FRR's
 // versions, so a schema names only the fields Ferrule reads, and a missing number is 0.
-import { z } from 'zod'
+import * as z from 'zod'
 import {
   type BfdCounters,
   type BfdSession,
@@ -85,9 +85,11 @@ export function readAgreed(text: string, peer: string): AgreedSettings | undefin
   }
 }
 
+const PrefixCounts = z.object({ sentPrefixCounter: count, acceptedPrefixCounter: count })
 const Neighbor = z.object({
   bgpState: z.string(),
   lastResetDueTo: z.string().default(''),
+  lastResetTimerMsecs: z.number().optional(),
   lastNotificationReason: z.string().default(''),
   messageStats: z
     .object({
@@ -104,7 +106,7 @@ const Neighbor = z.object({
       totalRecv: count,
     })
     .prefault({}),
-  addressFamilyInfo: z.record(z.string(), z.object({ sentPrefixCounter: count })).default({}),
+  addressFamilyInfo: z.record(z.string(), PrefixCounts).default({}),
 })
 
 type CountedNeighbor = z.output<typeof Neighbor>
@@ -122,12 +124,15 @@ export function readCounters(text: string): SessionCounters[] {
 
 function countersOf(place: SessionPlace, row: CountedNeighbor): SessionCounters {
   const { messageStats: stats, addressFamilyInfo: families } = row
-  const sent = Object.values(families).map(({ sentPrefixCounter }) => sentPrefixCounter)
+  const sumOf = (name: keyof z.output<typeof PrefixCounts>) =>
+    Object.values(families).reduce((sum, one) => sum + one[name], 0)
   return {
     ...place,
     isUp: row.bgpState === UP,
     lastReset: resetOf(row),
-    sentPrefixes: sent.reduce((sum, one) => sum + one, 0),
+    sinceResetMs: row.lastResetTimerMsecs,
+    sentPrefixes: sumOf('sentPrefixCounter'),
+    receivedPrefixes: sumOf('acceptedPrefixCounter'),
     opensSent: stats.opensSent,
     opensReceived: stats.opensRecv,
     notificationsSent: stats.notificationsSent,
@@ -169,10 +174,11 @@ const BfdPeer = z.object({
   'remote-transmit-interval': count,
   'remote-detect-multiplier': count,
 })
+const BfdPeers = z.array(BfdPeer)
 
 /** Parses `show bfd peers json`. */
 export function readBfdSessions(text: string): BfdSession[] {
-  const rows = parse(z.array(BfdPeer), text).map((row): BfdSession => {
+  const rows = parse(BfdPeers, text).map((row): BfdSession => {
     const { vrf, peer, multihop, status, local } = row
     return {
       vrf,

@@ -29,6 +29,9 @@ const SILENCE_MS = 30_000
 /** A connection to a daemon that is just starting may stay silent. A second one is cheap. */
 const FIRST_SILENCE_MS = 5_000
 
+/** For all connections. A stream would ask the kernel for this much memory at each read, and give it back. */
+const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024)
+
 export interface VtyOptions {
   /** The connection fails when a reply takes longer: the daemon hangs. */
   readonly silenceMs?: number
@@ -56,12 +59,18 @@ export class Vty implements AsyncDisposable {
   /** The error of a socket that does not accept the connection says what to check. */
   static open(path: string, options: VtyOptions = {}): Promise<Vty> {
     return new Promise((resolve, reject) => {
-      const socket = createConnection(path)
+      let vty: Vty | undefined
+      const callback = (bytes: number): boolean => {
+        vty!.#receive(Buffer.from(READ_BUFFER.subarray(0, bytes)))
+        return true
+      }
+      const socket = createConnection({ path, onread: { buffer: READ_BUFFER, callback } })
       const refuse = (cause: Error): void => reject(unreachable(path, cause))
       socket.once('error', refuse)
       socket.once('connect', () => {
         socket.off('error', refuse)
-        resolve(new Vty(path, socket, options))
+        vty = new Vty(path, socket, options)
+        resolve(vty)
       })
     })
   }
@@ -75,7 +84,6 @@ export class Vty implements AsyncDisposable {
     this.#socket = socket
     this.#silenceMs = silenceMs
     this.#firstSilenceMs = Math.min(silenceMs, firstSilenceMs)
-    socket.on('data', (chunk) => this.#receive(chunk))
     socket.on('error', (cause) => this.#fail(`the connection to ${path} broke`, cause))
     socket.on('timeout', () => this.#silent())
     socket.on('close', () => {
@@ -145,7 +153,8 @@ export class Vty implements AsyncDisposable {
     const mayEnd = this.#waiting.length === 0 || this.#receivedBytes > REPLY_BYTES_MAX
     if (!mayEnd && !chunk.includes(0) && !this.#received.at(-2)?.includes(0)) return
     const parsed = parseReplies(Buffer.concat(this.#received))
-    this.#received = [parsed.rest]
+    // Even an empty rest would keep the whole reply in memory.
+    this.#received = parsed.rest.length > 0 ? [parsed.rest] : []
     this.#receivedBytes = parsed.rest.length
     this.#hasAnswered ||= parsed.replies.length > 0
     const surplus = parsed.replies.length > this.#waiting.length

@@ -9,7 +9,7 @@ import type { AdvertisedPrefix, Session } from '../config/join-parts.ts'
 import { hasSameItems, SortedResults } from '../config/sorted-lists.ts'
 import type { Address, Family } from '../net/address.ts'
 import { comparePrefixes } from '../net/prefix.ts'
-import { classKey } from './classes.ts'
+import { classKey, countsOf } from './classes.ts'
 import { filterOf, type Unlearned } from './learned-routes.ts'
 import type {
   BgpNeighbor,
@@ -178,9 +178,10 @@ export class NetworkMemo {
 
 class RouterNetworks {
   readonly inputs: readonly unknown[]
-  readonly #networks = new SortedResults<AdvertisedPrefix, BgpNetwork | undefined>((a, b) =>
+  readonly #networks = new SortedResults<AdvertisedPrefix, BgpNetwork>((a, b) =>
     comparePrefixes(a.prefix, b.prefix),
   )
+  #last: readonly BgpNetwork[] = []
   readonly #idOf = new Map<BgpAd, number>()
   readonly #classes = new Map<string, RouteClass | undefined>()
 
@@ -197,10 +198,10 @@ class RouterNetworks {
       // FRR does not originate a prefix that no neighbour may get.
       return found && { family, prefix: text, class: found }
     })
-    const hasAll = !networks.includes(undefined)
-    return hasAll
-      ? (networks as readonly BgpNetwork[])
-      : networks.filter((one) => one !== undefined)
+    // Counted here, where the last version is at hand.
+    countsOf(networks, this.#last)
+    this.#last = networks
+    return networks
   }
 
   #id(ad: BgpAd): number {

@@ -20,6 +20,12 @@ export interface RouteFilter {
   readonly entries: readonly { readonly sequence: number; readonly text: string }[]
 }
 
+/**
+ * A shorter route counts as a default route: 0.0.0.0/1 and 128.0.0.0/1 together replace it, and 2000::/3 has the whole
+ * Internet. The largest networks that anybody owns have this length.
+ */
+const SHORTEST = 8
+
 /** Undefined when the node learns no routes of this family. */
 export function filterOf(
   learns: Learned | undefined,
@@ -32,13 +38,13 @@ export function filterOf(
   const within = (prefixes: readonly Prefix[]): string[] =>
     prefixes.filter((one) => one.family === family).map(({ text }) => `deny ${text} le ${width}`)
   const isAskedFor = ({ prefix, lengths }: PrefixRange): boolean =>
-    prefix.length === 0
+    prefix.length < SHORTEST
       ? lengths === undefined
       : subnets.some((one) => overlaps(one, prefix) && one.length <= prefix.length)
   const texts = new Set([
     ...within(blocked),
     ...ranges.filter(isAskedFor).map(permit),
-    `deny ${family === 4 ? '0.0.0.0/0' : '::/0'}`,
+    `deny ${family === 4 ? '0.0.0.0/0' : '::/0'} le ${SHORTEST - 1}`,
     ...within(subnets),
     ...ranges.map(permit),
     ...(learns.all ? ['permit any'] : []),

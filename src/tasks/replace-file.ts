@@ -19,7 +19,7 @@ export interface ReplaceOptions {
 /** The draft has a hidden name, so that no reader of the directory takes it for a file of its own. */
 export async function replaceFile(
   path: string,
-  text: string,
+  text: string | Uint8Array,
   options: ReplaceOptions = {},
 ): Promise<void> {
   const draft = join(dirname(path), `.${basename(path)}.${randomUUID()}`)
@@ -35,7 +35,7 @@ export async function replaceFile(
 
 async function writeNew(
   path: string,
-  text: string,
+  text: string | Uint8Array,
   { mode, owner, isSynced }: ReplaceOptions,
 ): Promise<void> {
   await using file = await open(path, 'wx', mode)
