@@ -1,4 +1,4 @@
-#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --expose-gc --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=80
+#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --expose-gc --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
 // each kind of machine. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
 // save a speaker 65 MB after a burst of Services (docs/adr/0006-memory.md). They stand only there.

@@ -5,8 +5,8 @@ import { printHelp } from './cmd/help.ts'
 import { warn } from './cmd/print.ts'
 import { nearest } from './config/nearest.ts'
 import { describe } from './net/describe.ts'
+import { versionAndCommit } from './process/commit.ts'
 import { UsageError } from './process/flags.ts'
-import { version } from './process/installed-file.ts'
 
 const USAGE = 2
 const HELP = new Set(['--help', '-help', '-h'])
@@ -18,7 +18,7 @@ async function main(args: readonly string[], signal: AbortSignal): Promise<numbe
     return USAGE
   }
   if (HELP.has(name)) return print(overview())
-  if (name === '--version' || name === '-version') return print(`ferrule ${version()}\n`)
+  if (name === '--version' || name === '-version') return print(`ferrule ${versionAndCommit()}\n`)
   const entry = COMMANDS.get(name)
   if (!entry) throw new UsageError(unknownCommand(name))
   const command = await entry.load()

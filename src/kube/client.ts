@@ -3,6 +3,7 @@
 import { pipeline, type Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createGunzip } from 'node:zlib'
+import { TimeLimit } from '../tasks/time-limit.ts'
 import type { Access, ClientTls, Credentials } from './access.ts'
 import { ApiError, type ErrorResponse, noAnswer, parseErrorResponse } from './api-error.ts'
 import { type Answer, Connection, type ConnectionError } from './connection.ts'
@@ -98,16 +99,16 @@ class KubeClient implements Client {
   async request<T>(request: ApiRequest): Promise<T> {
     const { method = 'GET', timeoutMs = TIMEOUT_MS } = request
     const sentAt = performance.now()
-    const limit = AbortSignal.timeout(timeoutMs)
-    const signal = request.signal ? AbortSignal.any([request.signal, limit]) : limit
+    using limit = new TimeLimit(timeoutMs, request.signal)
+    const { signal } = limit
     try {
       const response = await this.#answer({ ...request, signal })
       const text = await readBody(response)
       return (request.exact ? parseExact(text) : JSON.parse(text)) as T
     } catch (error) {
-      const isAlone = limit.aborted && method !== 'GET' && this.#answeredAt > sentAt
+      const isAlone = limit.isOver && method !== 'GET' && this.#answeredAt > sentAt
       if (isAlone && !request.signal?.aborted) throw noAnswer(nameOf(request), timeoutMs)
-      throw this.#failed(request, error, limit.aborted)
+      throw this.#failed(request, error, limit.isOver)
     }
   }
 

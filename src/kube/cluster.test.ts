@@ -8,6 +8,7 @@ import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import { printProblem } from '../config/problem.ts'
 import { LASTING_MS } from './outages.ts'
+import { RESOURCES } from './resources.ts'
 import type { ObjectChange, StatusObject } from './source.ts'
 
 const LB = { spec: { type: 'LoadBalancer', clusterIPs: ['10.96.0.1'], ports: [{ port: 80 }] } }
@@ -681,6 +682,127 @@ suite('a cluster as a source', { concurrency: true }, () => {
       await eventually(() => assert.ok(fake.server.get(path)?.status, 'the status is written'))
     })
   }
+
+  test('a speaker keeps only the FRRConfigurations that select its node, also after its labels have changed', async () => {
+    const part = (labels: object) => ({
+      spec: { bgp: { routers: [] }, nodeSelector: { matchLabels: labels } },
+    })
+    await using fake = await fakeCluster({ role: 'speaker', node: 'n1' }, ({ put }) => {
+      put('Node', 'n1', {}, { labels: { rack: 'a' } })
+      put('FRRConfiguration', 'all', { spec: { bgp: { routers: [] } } })
+      put('FRRConfiguration', 'rack-a', part({ rack: 'a' }))
+      put('FRRConfiguration', 'rack-b', part({ rack: 'b' }))
+    })
+    const { cluster } = fake
+    await cluster.ready
+    const parts = () =>
+      cluster
+        .takeChanges()
+        .filter(({ ref }) => ref.kind === 'FRRConfiguration')
+        .map(({ ref, object }) => `${ref.name}${object ? '' : ' removed'}`)
+    assert.deepEqual(parts(), ['all', 'rack-a'])
+    // Known objects stay known, so that the pass sees the edit itself.
+    fake.put('FRRConfiguration', 'rack-a', part({ rack: 'c' }))
+    await eventually(() => assert.deepEqual(parts(), ['rack-a']))
+    fake.put('Node', 'n1', {}, { labels: { rack: 'b' } })
+    await eventually(() => assert.deepEqual(parts(), ['rack-b']))
+  })
+
+  for (const isAllowed of [true, false]) {
+    test(`reads FRRConfigurations and their Secrets in another namespace${isAllowed ? '' : ', or reports that it may not'}`, async () => {
+      const frrk8sNamespace = 'frr-k8s-system'
+      const there = `/namespaces/${frrk8sNamespace}/`
+      let now = 0
+      await using fake = await fakeCluster({ frrk8sNamespace, clock: () => now }, (given) => {
+        const { server, put, path } = given
+        put('BGPPeer', 'here', { spec: { myASN: 1, peerASN: 2, peerAddress: '192.0.2.1' } })
+        put('FRRConfiguration', 'here', {})
+        for (const kind of ['FRRConfiguration', 'Secret'] as const) {
+          const { apiVersion } = RESOURCES[kind]
+          const metadata = { name: 'there', namespace: frrk8sNamespace }
+          const at = path(kind).replace(`/namespaces/${NAMESPACE}/`, there)
+          server.put(at, { apiVersion, kind, metadata })
+        }
+        server.intercept = (asked, response) => {
+          if (isAllowed || !asked.path.includes(there)) return false
+          refuse(response, 403, 'Forbidden', 'no')
+          return true
+        }
+      })
+      const { cluster, server } = fake
+      await cluster.ready
+      const read = ['FRRConfiguration/there', 'Secret/there']
+      assert.deepEqual(taken(fake), ['BGPPeer/here', ...(isAllowed ? read : [])])
+      const mayExist = (namespace: string) =>
+        cluster.isUnread({ kind: 'Secret', namespace, name: 'there' })
+      assert.deepEqual([mayExist(frrk8sNamespace), mayExist(NAMESPACE)], [!isAllowed, false])
+      now = LASTING_MS
+      const forbidden = ['frrconfigurations', 'secrets'].map(
+        (one) => `${one} in ${frrk8sNamespace}`,
+      )
+      const problems = () => cluster.problems().map(({ name }) => name)
+      await eventually(() => assert.deepEqual(problems(), isAllowed ? [] : forbidden))
+      server.intercept = () => false
+      if (!isAllowed) await next(fake, ...read)
+      assert.equal(mayExist(frrk8sNamespace), false)
+      await eventually(() => assert.deepEqual(problems(), []))
+    })
+  }
+
+  const nodeState = (lastConversionResult: string): StatusObject => ({
+    apiVersion: 'frrk8s.metallb.io/v1beta1',
+    kind: 'FRRNodeState',
+    metadata: { name: 'n1', labels: OURS },
+    status: { lastConversionResult },
+  })
+
+  test('a FRRNodeState belongs to its node, and is not created again while another program deletes it', async () => {
+    await using fake = await fakeCluster({ role: 'speaker' }, ({ put }) =>
+      put('Node', 'n1', {}, { uid: 'of-n1' }),
+    )
+    const { cluster, server } = fake
+    await cluster.ready
+    const path = fake.path('FRRNodeState', 'n1')
+    assert.equal(path, '/apis/frrk8s.metallb.io/v1beta1/frrnodestates/n1')
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    const { status, metadata } = server.get(path)!
+    assert.deepEqual(status, { lastConversionResult: 'success' })
+    const [owner] = metadata.ownerReferences as object[]
+    assert.deepEqual(owner, { apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'of-n1' })
+    const before = fake.writes()
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    assert.deepEqual(fake.writes(), before, 'an equal state is not written')
+    server.remove(path)
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('failed: a')])
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('failed: b')])
+    assert.equal(fake.writes()['POST frrnodestates'], 1)
+    assert.equal(server.get(path), undefined)
+    assert.deepEqual([cluster.problems(), fake.errors], [[], []])
+  })
+
+  test('a FRRNodeState that is deleted before its status is written is no failure', async () => {
+    await using fake = await fakeCluster({ role: 'speaker' }, ({ server }) => {
+      server.intercept = ({ method, path }) => {
+        if (method === 'PATCH') server.remove(path.replace('/status', ''))
+        return false
+      }
+    })
+    await fake.cluster.ready
+    await fake.cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    assert.deepEqual([fake.cluster.problems(), fake.errors], [[], []])
+  })
+
+  test('a speaker without FRRConfigurations asks once for its FRRNodeState, and removes an old one', async () => {
+    await using fake = await fakeCluster({ role: 'speaker' })
+    const { cluster, server } = fake
+    await cluster.ready
+    const asked = () => server.asked.filter(({ path }) => path.includes('frrnodestates')).length
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [])
+    assert.equal(asked(), 1)
+    fake.put('FRRNodeState', 'n1', { status: {} }, { labels: OURS })
+    await cluster.writeStatusObjects('FRRNodeState', OURS, [])
+    assert.equal(server.get(fake.path('FRRNodeState', 'n1')), undefined)
+  })
 
   test('does not report the 403 of a server that has just started', async () => {
     let isStarting = false

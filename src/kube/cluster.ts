@@ -1,12 +1,12 @@
 // The objects of a Kubernetes cluster as an `ObjectSource`: one watch for each kind that the role reads, and
 // the writes of statuses. During an outage of the API server, known objects stay in force.
 import assert from 'node:assert/strict'
-import type { Service } from '../api/core.ts'
-import type { AnyObject, RawObject } from '../api/kinds.ts'
+import type { Node, Service } from '../api/core.ts'
+import type { AnyObject } from '../api/kinds.ts'
 import type { Labels } from '../api/selector.ts'
+import type { HomeNamespaces } from '../config/objects.ts'
 import { type ObjectRef, type Problem, problemAt } from '../config/problem.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
-import { isStatus } from './api-error.ts'
 import type { Client } from './client.ts'
 import { hasWritten } from './corrections.ts'
 import {
@@ -20,10 +20,12 @@ import { HeldWrites } from './held-writes.ts'
 import { isServiceNeeded, KindCopy, SliceIndex } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { Outages } from './outages.ts'
+import { OwnParts } from './own-parts.ts'
 import {
   isOptionalKind,
+  type KindPlace,
   kindsOf,
-  pathOf,
+  placesOf,
   RESOURCES,
   type ServedKind,
   type StatusKind,
@@ -40,15 +42,17 @@ import {
   type StatusObject,
   type Takeover,
 } from './source.ts'
-import { type OwnerReference, StatusMirror, type TroubleReporter } from './status-mirror.ts'
+import type { TroubleReporter } from './status-mirror.ts'
+import { OPTIONAL_STATUSES, StatusMirrors } from './status-mirrors.ts'
 import { type Sink, watch } from './watch.ts'
 import { type Fence, NO_FENCE, writePool, writeService } from './write.ts'
 
-export interface ClusterOptions {
+/** Ferrule writes its statuses in `namespace`. */
+export interface ClusterOptions extends HomeNamespaces {
   readonly client: Client
   readonly role: 'controller' | 'speaker'
-  /** The namespace of the configuration and of the statuses that Ferrule writes. */
-  readonly namespace: string
+  /** The speaker's node. FRRConfigurations of other nodes are not even kept. Absent: all objects are. */
+  readonly node?: string | undefined
   /** The Pod of this process. Kubernetes deletes the statuses that it wrote together with it. */
   readonly podName?: string
   /** Limits writes to the time in which this process leads. Absent: it may always write. */
@@ -68,9 +72,6 @@ export interface ClusterOptions {
 /** Simultaneous writes to Services. The API server allows more, but has other clients too. */
 const AT_ONCE = 32
 
-/** Kinds that an older installation may lack. That is logged, but it is no problem to report. */
-const OPTIONAL: ReadonlySet<string> = new Set([RESOURCES.BGPSessionState.plural])
-
 export function openCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
 }
@@ -80,19 +81,22 @@ export class Cluster implements ObjectSource {
   readonly #options: ClusterOptions
   /** The kinds that the API server has listed. */
   readonly #read = new Set<ServedKind>()
-  readonly #copies = new Map<ServedKind, KindCopy>()
+  readonly #copies: KindCopy[] = []
+  /** The permission to read these is missing in the namespace of FRRConfigurations. */
+  readonly #forbidden = new Set<KindCopy>()
   readonly #slices = new SliceIndex()
   readonly #outages: Outages
-  readonly #mirrors = new Map<string, StatusMirror>()
+  readonly #statuses: StatusMirrors
   readonly #services: HeldWrites
   readonly #pools: HeldWrites
   /** The writes to Services that have no answer yet, by key. */
   readonly #sent = new Map<string, ServiceWrite>()
   readonly #stop = new AbortController()
   readonly #watches: readonly Promise<void>[]
+  /** Absent: all FRRConfigurations are kept. */
+  readonly #ownParts: OwnParts | undefined
   /** The status that this process last wrote to each pool. */
   readonly #counters = new Map<string, PoolCounters>()
-  #owner: OwnerReference | undefined
   #isReady = false
   #dirty: () => void = () => {}
 
@@ -114,7 +118,15 @@ export class Cluster implements ObjectSource {
       onDue: restorePools,
       isRival: hasWritten('f:status'),
     })
-    const started = kindsOf(options.role).map((kind) => this.#start(kind))
+    this.#statuses = new StatusMirrors({
+      ...options,
+      nodeNamed: (name) => this.#nodeNamed(name),
+      trouble: this.#trouble,
+      onContested: () => this.#reportDirty(),
+    })
+    const { node } = options
+    if (node !== undefined) this.#ownParts = new OwnParts(() => this.#labelsOfNode(node))
+    const started = placesOf(kindsOf(options.role), options).map((place) => this.#start(place))
     this.#watches = started.map(({ watching }) => watching)
     this.ready = Promise.all(started.map(({ synced }) => synced)).then(() => {
       this.#isReady = true
@@ -127,7 +139,13 @@ export class Cluster implements ObjectSource {
 
   takeChanges(): ObjectChange[] {
     assert(this.#isReady, 'a plan without all objects would give addresses away twice')
-    return [...this.#copies.values()].flatMap((copy) => copy.take())
+    return this.#copies.flatMap((copy) => copy.take())
+  }
+
+  isUnread({ kind, namespace }: ObjectRef): boolean {
+    return [...this.#forbidden].some(
+      (copy) => copy.resource.kind === kind && copy.namespace === namespace,
+    )
   }
 
   problems(): readonly Problem[] {
@@ -144,16 +162,12 @@ export class Cluster implements ObjectSource {
       ...[...this.#pools.rivals()].map(([name, rival]) =>
         contestedStatus({ kind: 'IPAddressPool', namespace, name }, keepsChanging(rival)),
       ),
-      ...[...this.#mirrors.values()].flatMap((mirror) =>
-        [...mirror.rivals()].map(([name, rival]) =>
-          contestedStatus({ kind: mirror.kind, namespace, name }, keepsChanging(rival)),
-        ),
-      ),
+      ...this.#statuses.rivals().map(([ref, rival]) => contestedStatus(ref, keepsChanging(rival))),
     ]
     const pools = [...this.#pools.refusals()].map(([name, { detail }]) =>
       refusedStatus({ kind: 'IPAddressPool', namespace, name }, 'its status', detail),
     )
-    const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL.has(name))
+    const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL_STATUSES.has(name))
     return [...ofServer, ...services, ...pools, ...rivals]
   }
 
@@ -232,7 +246,7 @@ export class Cluster implements ObjectSource {
     labels: Labels,
     wanted: readonly StatusObject[],
   ): Promise<void> {
-    await this.#mirror(kind as StatusKind, labels).write(wanted)
+    await this.#statuses.write(kind as StatusKind, labels, wanted)
   }
 
   async removeRivals(kind: string, takeover: Takeover): Promise<void> {
@@ -248,8 +262,7 @@ export class Cluster implements ObjectSource {
   }
 
   async settled(): Promise<void> {
-    const mirrors = [...this.#mirrors.values()]
-    await Promise.all([this.#services, this.#pools, ...mirrors].map((one) => one.settled()))
+    await Promise.all([this.#services, this.#pools, this.#statuses].map((one) => one.settled()))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -259,8 +272,7 @@ export class Cluster implements ObjectSource {
     await this.#services.settled()
     this.#services[Symbol.dispose]()
     this.#pools[Symbol.dispose]()
-    const mirrors = [...this.#mirrors.values()].map((one) => one[Symbol.asyncDispose]())
-    await Promise.all([...this.#watches, ...mirrors])
+    await Promise.all([...this.#watches, this.#statuses[Symbol.asyncDispose]()])
   }
 
   get #writing() {
@@ -269,34 +281,46 @@ export class Cluster implements ObjectSource {
   }
 
   #copy(kind: ServedKind): KindCopy {
-    const copy = this.#copies.get(kind)
+    const copy = this.#copies.find(({ resource }) => resource.kind === kind)
     assert(copy, `the ${this.#options.role} does not read ${kind}`)
     return copy
   }
 
-  #start(kind: ServedKind): { watching: Promise<void>; synced: Promise<void> } {
-    const { client, namespace, role } = this.#options
+  #start(place: KindPlace): { watching: Promise<void>; synced: Promise<void> } {
+    const [kind, namespace] = place
     const isNeeded = (change: ObjectChange) =>
       kind === 'EndpointSlice'
         ? this.#slices.isNeeded(change)
         : kind !== 'Service' || isServiceNeeded(change)
     const copy = new KindCopy(RESOURCES[kind], namespace, isNeeded)
-    this.#copies.set(kind, copy)
+    this.#copies.push(copy)
     const synced = Promise.withResolvers<void>()
-    const watching = watch({
+    const sink = this.#sinkOf(kind, copy, synced.resolve)
+    const { signal } = this.#stop
+    const watching =
+      kind === 'FRRConfiguration' && this.#ownParts
+        ? this.#ownParts.follow((both) => this.#watch(place, sink, both), signal)
+        : this.#watch(place, sink, signal)
+    return { watching, synced: synced.promise }
+  }
+
+  #watch(place: KindPlace, sink: Sink, signal: AbortSignal): Promise<void> {
+    const { client, role } = this.#options
+    return watch({
       client,
-      selection: selectionOf(kind, namespace),
-      sink: this.#sinkOf(kind, copy, synced.resolve),
-      signal: this.#stop.signal,
+      selection: selectionOf(place),
+      sink,
+      signal,
       // There are as many speakers as nodes, and the watch tells them at once what they have missed. A controller
       // must know every Service before its first plan, or it could give an address to two.
       mayBeOld: role === 'speaker',
     })
-    return { watching, synced: synced.promise }
   }
 
   #sinkOf(kind: ServedKind, copy: KindCopy, synced: () => void): Sink {
     const { plural } = copy.resource
+    const isElsewhere = copy.namespace !== this.#options.namespace
+    const what = isElsewhere ? `${plural} in ${copy.namespace}` : plural
     return {
       begin: () => copy.begin(),
       put: (object) => this.#put(kind, copy, object),
@@ -309,17 +333,23 @@ export class Cluster implements ObjectSource {
       },
       synced: () => {
         this.#read.add(kind)
+        if (kind === 'Node') this.#ownParts?.noteNodes()
+        if (this.#forbidden.delete(copy)) this.#reportDirty()
         synced()
       },
       flush: () => {
         if (copy.hasPending) this.#reportDirty()
       },
       failed: (failure) => {
-        if (isOptionalKind(kind, failure.status, this.#read)) synced()
-        else this.#trouble.failed(plural, failure)
+        // Users give this permission themselves. Everything else is served without it.
+        if (isElsewhere && failure.status === 403 && this.#read.has('BGPPeer')) {
+          this.#forbidden.add(copy)
+          synced()
+        } else if (isOptionalKind(kind, failure.status, this.#read)) return synced()
+        this.#trouble.failed(what, failure)
       },
-      recovered: () => this.#trouble.recovered(plural),
-      expired: (message) => this.#trouble.expired(plural, message),
+      recovered: () => this.#trouble.recovered(what),
+      expired: (message) => this.#trouble.expired(what, message),
     }
   }
 
@@ -341,7 +371,10 @@ export class Cluster implements ObjectSource {
   }
 
   #put(kind: ServedKind, copy: KindCopy, object: VersionedObject): void {
+    if (kind === 'FRRConfiguration' && this.#ownParts?.isOfOtherNodes(copy, object)) return
     const change = copy.put(object)
+    if (kind === 'Node' && object.metadata.name === this.#options.node)
+      this.#ownParts?.noteOwnNode()
     if (kind === 'IPAddressPool') {
       this.#pools.see(object.metadata.name, object.metadata)
       this.#restorePool(object.metadata.name)
@@ -351,6 +384,15 @@ export class Cluster implements ObjectSource {
       this.#services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
       this.#noteService(change)
     }
+  }
+
+  #nodeNamed(name: string): Node | undefined {
+    return this.#copy('Node').object(name) as Node | undefined
+  }
+
+  /** The same as `labelsOfNode` of a world. */
+  #labelsOfNode(name: string): Labels {
+    return this.#nodeNamed(name)?.metadata.labels ?? { 'kubernetes.io/hostname': name }
   }
 
   #forget(kind: ServedKind, last: ObjectChange): void {
@@ -368,71 +410,8 @@ export class Cluster implements ObjectSource {
   }
 
   #noteService(change: ObjectChange): void {
-    const slices = this.#copies.get('EndpointSlice')
+    const slices = this.#copies.find(({ resource }) => resource.kind === 'EndpointSlice')
     for (const key of this.#slices.noteService(change)) slices?.report(key)
-  }
-
-  #mirror(kind: StatusKind, labels: Labels): StatusMirror {
-    const key = `${kind} ${JSON.stringify(labels)}`
-    const existing = this.#mirrors.get(key)
-    if (existing) return existing
-    const resource = RESOURCES[kind]
-    const mirror = new StatusMirror({
-      ...this.#writing,
-      resource,
-      namespace: this.#options.namespace,
-      labels,
-      owner: () => this.#ownerOf(kind),
-      trouble: this.#trouble,
-      isOptional: OPTIONAL.has(resource.plural),
-      onContested: () => this.#reportDirty(),
-      lateMs: this.#options.lateMs,
-    })
-    this.#mirrors.set(key, mirror)
-    return mirror
-  }
-
-  /**
-   * There is a ServiceBGPStatus for each Service and node. With the DaemonSet as owner, a restart of the speaker does not
-   * remove and create them all. `departed-speakers.ts` removes those of nodes without a speaker.
-   */
-  async #ownerOf(kind: StatusKind): Promise<OwnerReference | undefined> {
-    if (kind !== 'ServiceBGPStatus') return await this.#ownPod()
-    // Asked each time: a DaemonSet that is replaced without its Pods has another uid.
-    const pod = await this.#readPod()
-    const owner = pod?.metadata.ownerReferences?.find((one) => one.kind === 'DaemonSet')
-    if (!owner) return await this.#ownPod()
-    const { apiVersion, kind: ownerKind, name, uid } = owner
-    return { apiVersion, kind: ownerKind, name, uid }
-  }
-
-  async #ownPod(): Promise<OwnerReference | undefined> {
-    if (this.#owner) return this.#owner
-    const pod = await this.#readPod()
-    if (!pod) return undefined
-    const { name, uid } = pod.metadata
-    this.#owner = { apiVersion: 'v1', kind: 'Pod', name, uid }
-    return this.#owner
-  }
-
-  async #readPod(): Promise<OwnPod | undefined> {
-    const { podName: name, namespace, client } = this.#options
-    if (!name) return undefined
-    const path = pathOf({ apiVersion: 'v1', plural: 'pods' }, { namespace, name })
-    try {
-      return await client.request<OwnPod>({ path })
-    } catch (error) {
-      // A process that a person has started by hand has no Pod in this cluster.
-      if (isStatus(error, 404)) return undefined
-      throw error
-    }
-  }
-}
-
-interface OwnPod extends RawObject {
-  readonly metadata: RawObject['metadata'] & {
-    readonly uid: string
-    readonly ownerReferences?: readonly OwnerReference[]
   }
 }
 

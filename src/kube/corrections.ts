@@ -38,6 +38,8 @@ const OWN_MANAGERS: ReadonlySet<string> = new Set([
 export class Corrections {
   /** By key, the latest write last. */
   readonly #writes = new Map<string, LastWrite>()
+  /** The keys that may have a rival. Every pass asks for those, and there may be thousands of writes. */
+  readonly #contested = new Set<string>()
   readonly #isRival: (fields: FieldsOfWriter) => boolean
 
   /** `isRival` tells whether a program has written the fields that Ferrule writes. */
@@ -60,9 +62,10 @@ export class Corrections {
     this.#writes.delete(key)
     const isTold = isCorrection && last.isTold
     this.#writes.set(key, { content, at: now, corrections, writer: last?.writer, isTold })
+    if (corrections >= AT_ONCE) this.#contested.add(key)
     for (const [old, write] of this.#writes) {
       if (isRecent(write, now)) break
-      this.#writes.delete(old)
+      this.forget(old)
     }
   }
 
@@ -75,13 +78,14 @@ export class Corrections {
 
   forget(key: string): void {
     this.#writes.delete(key)
+    this.#contested.delete(key)
   }
 
   /** The other program for each object that it keeps changing, as the beginning of a sentence. */
   rivals(now: number): ReadonlyMap<string, string> {
     const rivals = new Map<string, string>()
-    // Every pass asks, and there may be thousands of writes.
-    for (const [key, write] of this.#writes) {
+    for (const key of this.#contested) {
+      const write = this.#writes.get(key)!
       if (isContested(write, now)) rivals.set(key, rivalOf(write))
     }
     return rivals

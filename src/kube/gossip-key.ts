@@ -1,4 +1,4 @@
-// Changes the key of the speakers' gossip in its Secret. The previous key stays beside the new one for a while, because
+// Changes the memberlist key in its Secret. The previous key stays beside the new one for a while, because
 // Kubernetes updates the files of the nodes within some minutes, and speakers without a common key do not hear each
 // other.
 import { randomBytes } from 'node:crypto'

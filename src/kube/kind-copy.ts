@@ -1,19 +1,21 @@
 // Pure. Copies of the objects of one kind for the passes: parsed once per version, and reported to a pass
 // once per change. A new version without a difference that Ferrule reads is no change, and neither is one of
 // a Service that gets no address, or of its EndpointSlices.
-import { ALLOCATED_FROM_POOL, SERVICE_NAME_LABEL } from '../api/annotations.ts'
+import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import type { AnyObject, RawObject } from '../api/kinds.ts'
+import { type Labels, matches, parseSelector, type WrittenSelector } from '../api/selector.ts'
 import { parseObject, refOf } from '../config/parse.ts'
-import type { ObjectRef } from '../config/problem.ts'
+import { keyInKind, type ObjectRef } from '../config/problem.ts'
 import { sameValue } from '../config/same.ts'
+import { serviceKeyOfSlice } from '../config/world.ts'
 import type { Resource, VersionedObject } from './resources.ts'
 import type { ObjectChange } from './source.ts'
 import { Store } from './store.ts'
 
 export class KindCopy {
   readonly resource: Resource
-  readonly #namespace: string
+  readonly namespace: string
   readonly #isNeeded: (change: ObjectChange) => boolean
   readonly #store = new Store<ObjectChange>()
   /** Changes that no pass has taken yet. */
@@ -31,7 +33,7 @@ export class KindCopy {
     isNeeded: (change: ObjectChange) => boolean = () => true,
   ) {
     this.resource = resource
-    this.#namespace = namespace
+    this.namespace = namespace
     this.#isNeeded = isNeeded
   }
 
@@ -42,6 +44,11 @@ export class KindCopy {
   /** The latest version, whether a pass has taken it or not. */
   object(key: string): AnyObject | undefined {
     return this.#store.get(key)?.object
+  }
+
+  /** Also true for an object that its schema rejects. */
+  has(object: VersionedObject): boolean {
+    return this.#store.get(keyInKind(this.#refOf(object))) !== undefined
   }
 
   /** Whether a pass has taken the latest version. */
@@ -61,7 +68,7 @@ export class KindCopy {
 
   /** Returns the last state of the removed object. */
   remove(object: VersionedObject): ObjectChange | undefined {
-    const key = keyIn(this.#refOf(object))
+    const key = keyInKind(this.#refOf(object))
     const removed = this.#store.remove(key, object.metadata.resourceVersion)
     return removed && this.#reportRemoved(key, removed)
   }
@@ -101,11 +108,11 @@ export class KindCopy {
     // The items of a list lack their apiVersion and kind.
     const whole = { ...object, apiVersion, kind }
     const ref = this.#refOf(whole)
-    const key = keyIn(ref)
+    const key = keyInKind(ref)
     const version = object.metadata.resourceVersion ?? ''
     if (!isNews(key, version)) return undefined
     const before = this.#store.get(key)
-    const change = { ref, ...parseObject(whole, this.#namespace) }
+    const change = { ref, ...parseObject(whole, this.namespace) }
     this.#store[how](key, version, change)
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
@@ -124,13 +131,9 @@ export class KindCopy {
 
   #refOf({ metadata }: Pick<RawObject, 'metadata'>): ObjectRef {
     const { apiVersion, kind } = this.resource
-    return refOf({ apiVersion, kind, metadata } as RawObject, this.#namespace)
+    return refOf({ apiVersion, kind, metadata } as RawObject, this.namespace)
   }
 }
-
-/** `namespace/name`, or only the name for a kind without namespaces. */
-const keyIn = ({ namespace, name }: ObjectRef): string =>
-  namespace === '' ? name : `${namespace}/${name}`
 
 /**
  * Whether a pass would see no difference. A kubelet writes its Node every few minutes and changes nothing that
@@ -158,50 +161,59 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
   return spec.type === 'LoadBalancer' || hasTrace
 }
 
+/** Whether a FRRConfiguration selects a node with these labels. True when its selector is invalid, so that this is reported. */
+export function selectsLabels(object: VersionedObject, labels: Labels): boolean {
+  const { spec } = object as { readonly spec?: { readonly nodeSelector?: WrittenSelector } }
+  const selector = parseSelector(spec?.nodeSelector ?? {})
+  return typeof selector === 'string' || matches(selector, labels)
+}
+
 /**
  * Finds the EndpointSlices that passes need: those of LoadBalancer Services. All the others make most of the
  * changes in a cluster, and must not cause passes.
  */
 export class SliceIndex {
-  /** Key of a Service → keys of its EndpointSlices. */
-  readonly #slices = new Map<string, Set<string>>()
+  /** Key of a Service → keys of its EndpointSlices. Most have one, and a Set takes 150 bytes. */
+  readonly #slices = new Map<string, string | Set<string>>()
   /** Keys of the LoadBalancer Services. */
   readonly #needed = new Set<string>()
 
   noteSlice({ ref, object }: ObjectChange): void {
     if (!object) return
-    const service = serviceOf(object)
-    const keys = this.#slices.get(service) ?? new Set()
-    this.#slices.set(service, keys.add(keyIn(ref)))
+    const service = serviceKeyOfSlice(object)
+    const keys = this.#keysOf(service).add(keyInKind(ref))
+    this.#slices.set(service, keys.size > 1 ? keys : keyInKind(ref))
   }
 
   /** Takes the last state of a removed slice. */
   forgetSlice({ ref, object }: ObjectChange): void {
     if (!object) return
-    const keys = this.#slices.get(serviceOf(object))
-    keys?.delete(keyIn(ref))
-    if (keys?.size === 0) this.#slices.delete(serviceOf(object))
+    const keys = this.#keysOf(serviceKeyOfSlice(object))
+    keys.delete(keyInKind(ref))
+    if (keys.size === 0) this.#slices.delete(serviceKeyOfSlice(object))
   }
 
   /** Returns the keys of the slices that passes need because of this change. */
   noteService({ ref, object, problems }: ObjectChange): Iterable<string> {
     // A rejected Service keeps its last valid state.
     if (problems) return []
-    const key = keyIn(ref)
+    const key = keyInKind(ref)
     if ((object as Service | undefined)?.spec.type !== 'LoadBalancer') {
       this.#needed.delete(key)
       return []
     }
     if (this.#needed.has(key)) return []
     this.#needed.add(key)
-    return this.#slices.get(key) ?? []
+    return this.#keysOf(key)
   }
 
   /** A slice that its schema rejects is always needed, so that its problems are reported. */
   isNeeded({ object }: ObjectChange): boolean {
-    return object === undefined || this.#needed.has(serviceOf(object))
+    return object === undefined || this.#needed.has(serviceKeyOfSlice(object))
+  }
+
+  #keysOf(service: string): Set<string> {
+    const keys = this.#slices.get(service) ?? new Set()
+    return typeof keys === 'string' ? new Set([keys]) : keys
   }
 }
-
-const serviceOf = ({ metadata }: AnyObject): string =>
-  `${metadata.namespace}/${metadata.labels[SERVICE_NAME_LABEL] ?? ''}`

@@ -10,7 +10,7 @@ import { type FakeCluster, fakeCluster } from '../../test/support/fake-cluster.t
 import type { Labels } from '../api/selector.ts'
 import { openAccess } from './access.ts'
 import { openClient } from './client.ts'
-import { listHolders, watchHolders } from './layer2-holders.ts'
+import { listReports, watchHolders } from './layer2-holders.ts'
 import { isRival } from './source.ts'
 
 const STATUSES = '/apis/metallb.io/v1beta1/namespaces/ours/servicel2statuses'
@@ -141,8 +141,8 @@ test('listing once returns every page, or undefined where the kind may not be re
     server.put(STATUSES, statusOf(`l2-${at}`, `shop/web-${at}`, 'n1'))
   }
   const { signal } = new AbortController()
-  const look = () => listHolders({ client, namespace: 'ours', signal })
-  assert.equal((await look())?.size, 501)
+  const look = () => listReports({ client, namespace: 'ours', kind: 'ServiceL2Status', signal })
+  assert.equal((await look())?.length, 501)
   for (const [code, reason] of [
     [403, 'Forbidden'],
     [404, 'NotFound'],

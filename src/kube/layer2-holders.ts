@@ -9,7 +9,14 @@ import { forEachAtOnce } from '../tasks/at-once.ts'
 import { isStatus } from './api-error.ts'
 import type { ApiRequest, Client } from './client.ts'
 import { watchCollection } from './collection.ts'
-import { pathOf, RESOURCES, type Resource, type VersionedObject } from './resources.ts'
+import {
+  pathOf,
+  RESOURCES,
+  type Resource,
+  type StatusKind,
+  type VersionedObject,
+} from './resources.ts'
+import { claimIn, holdersIn, type ServiceReport } from './service-reports.ts'
 import { isRival, type Takeover } from './source.ts'
 import { removeObject, type Writing } from './write.ts'
 
@@ -77,7 +84,7 @@ class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch 
         client,
         selection: { path: pathOf(RESOURCES.ServiceL2Status, { namespace }) },
         signal: AbortSignal.any([this.#stop.signal, this.#round.signal]),
-        keep: claimIn,
+        keep: (object) => claimIn(object as ListedStatus),
         onChange: (claims) => this.#take(holdersIn(claims.values())),
         onRefused: (error, status) => {
           onRefused(error)
@@ -89,24 +96,25 @@ class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch 
   }
 }
 
-/** Lists the holders once. Resolves with undefined when the kind may not be read, or is not installed. */
-export async function listHolders(options: {
+/** Lists all once. Resolves with undefined when the kind may not be read, or is not installed. */
+export async function listReports<Report = ServiceReport>(options: {
   readonly client: Client
-  readonly namespace: string
+  /** Absent: every namespace. */
+  readonly namespace?: string
+  readonly kind: StatusKind | 'FRRConfiguration'
+  readonly labelSelector?: string
   readonly signal: AbortSignal
-}): Promise<Holders | undefined> {
-  const { client, namespace, signal } = options
-  const path = pathOf(RESOURCES.ServiceL2Status, { namespace })
-  const claims: Claim[] = []
+}): Promise<Report[] | undefined> {
+  const { client, namespace, kind, ...asked } = options
+  const path = pathOf(RESOURCES[kind], { namespace })
+  const reports: Report[] = []
   try {
-    for await (const items of pagesOf(client, path, { signal })) {
-      claims.push(...items.flatMap((one) => claimIn(one) ?? []))
-    }
+    for await (const items of pagesOf(client, path, asked)) reports.push(...(items as Report[]))
   } catch (error) {
     if (isStatus(error, 403, 404)) return undefined
     throw error
   }
-  return holdersIn(claims)
+  return reports
 }
 
 const AT_ONCE = 8
@@ -142,15 +150,13 @@ function selectorOf({ node, services }: Takeover): string {
   return names.length > NAMES_MAX ? others : `${others},${GROUP}/service-name in (${names.join()})`
 }
 
-type Texts = Readonly<Record<string, string | undefined>>
-
 export interface ListedStatus extends VersionedObject {
   readonly metadata: VersionedObject['metadata'] & {
     readonly uid?: string
     readonly labels?: Readonly<Record<string, string>>
     readonly ownerReferences?: readonly { readonly kind: string }[]
   }
-  readonly status?: Texts
+  readonly status?: NonNullable<ServiceReport['status']>
 }
 
 const PAGE_SIZE = 500
@@ -177,34 +183,4 @@ export async function* pagesOf(
     yield list.items
     next = list.metadata.continue || undefined
   } while (next !== undefined)
-}
-
-interface Claim {
-  /** `namespace/name` */
-  readonly service: string
-  readonly node: string
-  /** The status' resourceVersion. It orders claims better than the creation time, which has whole seconds. */
-  readonly since: number
-}
-
-function claimIn(object: VersionedObject): Claim | undefined {
-  const { metadata, status = {} } = object as ListedStatus
-  // The labels arrive first: the API server writes a status only after the object exists.
-  const labels: Texts = metadata.labels ?? {}
-  const node = labels[`${GROUP}/node`] ?? status.node
-  const name = labels[`${GROUP}/service-name`] ?? status.serviceName
-  const namespace = labels[`${GROUP}/service-namespace`] ?? status.serviceNamespace
-  if (!node || !name || !namespace) return undefined
-  const since = Number(metadata.resourceVersion ?? 0)
-  return { service: `${namespace}/${name}`, node, since: Number.isNaN(since) ? 0 : since }
-}
-
-function holdersIn(claims: Iterable<Claim>): Holders {
-  const holders = new Map<string, Map<string, number>>()
-  for (const { service, node, since } of claims) {
-    const nodes = holders.get(service) ?? new Map<string, number>()
-    holders.set(service, nodes)
-    nodes.set(node, Math.min(since, nodes.get(node) ?? since))
-  }
-  return holders
 }

@@ -88,6 +88,19 @@ suite('listing the objects of a cluster once', { concurrency: true }, () => {
     assert.match(listed.unread[0]!.message, /GET .*\/secrets: 403 Forbidden: says the server/)
   })
 
+  test('names the namespace of FRRConfigurations when only that may not be read', async () => {
+    await using server = await startFakeApiServer()
+    const [own, other] = [NAMESPACE, 'frr-k8s-system']
+    put(server, 'Secret', 'tor', own)
+    refusing(server, FORBIDDEN, ({ path }) => path.includes(other))
+    const listed = await list(server, { frrk8sNamespace: other })
+    assert.deepEqual(names(listed), [`Secret ${own}/tor`])
+    assert.deepEqual(
+      listed.unread.map(({ kind, namespace }) => `${kind} ${namespace}`),
+      [`FRRConfiguration ${other}`, `Secret ${other}`, `FRRK8sConfiguration ${other}`],
+    )
+  })
+
   test('reads Services in one namespace when the user may not read all namespaces', async () => {
     await using server = await startFakeApiServer()
     put(server, 'Service', 'web', 'shop')

@@ -1,11 +1,14 @@
 // Lists the objects of a cluster once, for commands that answer and exit, like `ferrule explain`. The objects
 // are the same that a role would watch. Kinds that the user may not read are returned by name.
+import type { HomeNamespaces } from '../config/objects.ts'
 import type { Client } from './client.ts'
 import { KindCopy } from './kind-copy.ts'
 import {
   isOptionalKind,
+  type KindPlace,
   type ObjectSelection,
   pathOf,
+  placesOf,
   RESOURCES,
   type ServedKind,
   selectionOf,
@@ -14,10 +17,8 @@ import type { ObjectChange } from './source.ts'
 import type { UnreadKind } from './unread.ts'
 import { type Sink, type WatchFailure, watch } from './watch.ts'
 
-export interface ListOptions {
+export interface ListOptions extends HomeNamespaces {
   readonly client: Client
-  /** The namespace that Ferrule is installed in. */
-  readonly namespace: string
   readonly kinds: readonly ServedKind[]
   /** The namespace to read Services and endpoints from when the user may not read all namespaces. */
   readonly within?: string
@@ -34,7 +35,9 @@ export async function listOnce(options: ListOptions): Promise<ClusterListing> {
   const stop = new AbortController()
   const signal = AbortSignal.any([options.signal, stop.signal])
   try {
-    const lists = await Promise.all(kinds.map((kind) => listKind(kind, { ...options, signal })))
+    const lists = await Promise.all(
+      placesOf(kinds, options).map((place) => listKind(place, { ...options, signal })),
+    )
     return {
       changes: lists.flatMap(({ changes }) => changes),
       unread: lists.flatMap(({ unread }) => unread),
@@ -45,14 +48,17 @@ export async function listOnce(options: ListOptions): Promise<ClusterListing> {
   }
 }
 
-async function listKind(kind: ServedKind, options: ListOptions): Promise<ClusterListing> {
-  const { namespace, within } = options
+async function listKind(place: KindPlace, options: ListOptions): Promise<ClusterListing> {
+  const [kind, namespace] = place
+  const { within } = options
   const copy = new KindCopy(RESOURCES[kind], namespace)
-  const selection = selectionOf(kind, namespace)
+  const selection = selectionOf(place)
   const refusal = await fill(copy, selection, options)
   if (!refusal) return { changes: copy.take(), unread: [] }
-  if (isOptionalKind(kind, refusal.status)) return { changes: [], unread: [] }
-  const unread = { kind, ...refusal }
+  // Nobody names another namespace without wanting its objects.
+  const isWanted = refusal.status === 403 && namespace !== options.namespace
+  if (!isWanted && isOptionalKind(kind, refusal.status)) return { changes: [], unread: [] }
+  const unread = { kind, namespace, ...refusal }
   const isInEveryNamespace = kind === 'Service' || kind === 'EndpointSlice'
   if (isInEveryNamespace && within !== undefined && refusal.status === 403) {
     const path = pathOf(RESOURCES[kind], { namespace: within })

@@ -1,4 +1,4 @@
-// Creates the Secret with the key of the speakers' gossip where it is missing, as MetalLB's controller does.
+// Creates the Secret with the memberlist key where it is missing, as MetalLB's controller does.
 // The controller never overwrites an existing key: speakers with different keys do not see each other, and
 // then two nodes answer for one address.
 import { Secret } from '../api/secret.ts'

@@ -1,15 +1,17 @@
 // Pure. The kinds that Ferrule reads and writes: the API path of each, which role reads it, and which of its
 // objects.
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
+import { FRR_K8S_CONFIGURATION_NAME } from '../api/frr-k8s-configuration.ts'
 import { GROUP, type KindName, type RawObject } from '../api/kinds.ts'
 import { METALLB_NAME } from '../api/metallb.ts'
 import { FRR_K8S_GROUP } from '../api/status-kinds.ts'
-import { OWN_KINDS } from '../config/objects.ts'
+import { type HomeNamespaces, homeNamespacesOf, OWN_KINDS } from '../config/objects.ts'
 
 export type StatusKind =
   | 'ServiceBGPStatus'
   | 'ServiceL2Status'
   | 'BGPSessionState'
+  | 'FRRNodeState'
   | 'ConfigurationState'
 export type ServedKind = KindName | StatusKind
 
@@ -40,10 +42,16 @@ export const RESOURCES: { readonly [Kind in ServedKind]: Resource } = {
   BFDProfile: resource(V1BETA1, 'BFDProfile', 'bfdprofiles'),
   Community: resource(V1BETA1, 'Community', 'communities'),
   FRRConfiguration: resource(`${FRR_K8S_GROUP}/v1beta1`, 'FRRConfiguration', 'frrconfigurations'),
+  FRRK8sConfiguration: resource(
+    `${FRR_K8S_GROUP}/v1beta1`,
+    'FRRK8sConfiguration',
+    'frrk8sconfigurations',
+  ),
   MetalLB: resource(V1BETA1, 'MetalLB', 'metallbs'),
   ServiceBGPStatus: resource(V1BETA1, 'ServiceBGPStatus', 'servicebgpstatuses'),
   ServiceL2Status: resource(V1BETA1, 'ServiceL2Status', 'servicel2statuses'),
   BGPSessionState: resource(`${FRR_K8S_GROUP}/v1beta1`, 'BGPSessionState', 'bgpsessionstates'),
+  FRRNodeState: resource(`${FRR_K8S_GROUP}/v1beta1`, 'FRRNodeState', 'frrnodestates'),
   ConfigurationState: resource(V1BETA1, 'ConfigurationState', 'configurationstates'),
   Service: resource('v1', 'Service', 'services'),
   EndpointSlice: resource('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices'),
@@ -97,7 +105,7 @@ export function kindsOf(role: 'controller' | 'speaker'): ServedKind[] {
     'ConfigMap',
     'MetalLB',
   ]
-  return role === 'speaker' ? [...both, 'EndpointSlice'] : both
+  return role === 'speaker' ? [...both, 'EndpointSlice', 'FRRK8sConfiguration'] : both
 }
 
 /** Which objects to list and watch. */
@@ -109,8 +117,14 @@ export interface ObjectSelection {
   readonly exact?: boolean
 }
 
-/** The objects of a kind that a role reads. `namespace` is the one that Ferrule is installed in. */
-export function selectionOf(kind: ServedKind, namespace: string): ObjectSelection {
+/** A kind, and the namespace in which its objects count if the kind has namespaces. */
+export type KindPlace = readonly [kind: ServedKind, namespace: string]
+
+export const placesOf = (kinds: readonly ServedKind[], namespaces: HomeNamespaces): KindPlace[] =>
+  kinds.flatMap((kind) => homeNamespacesOf(kind, namespaces).map((home): KindPlace => [kind, home]))
+
+/** The objects of a kind that a role reads. */
+export function selectionOf([kind, namespace]: KindPlace): ObjectSelection {
   const everywhere = { path: pathOf(RESOURCES[kind]) }
   const installed = { path: pathOf(RESOURCES[kind], { namespace }) }
   switch (kind) {
@@ -122,6 +136,8 @@ export function selectionOf(kind: ServedKind, namespace: string): ObjectSelectio
       return { ...everywhere, labelSelector: SERVICE_NAME_LABEL }
     case 'MetalLB':
       return { ...installed, fieldSelector: `metadata.name=${METALLB_NAME}` }
+    case 'FRRK8sConfiguration':
+      return { ...installed, fieldSelector: `metadata.name=${FRR_K8S_CONFIGURATION_NAME}` }
     case 'ConfigMap':
       return { ...installed, fieldSelector: 'metadata.name=bgpextras' }
     case 'Secret':
@@ -137,8 +153,9 @@ export function selectionOf(kind: ServedKind, namespace: string): ObjectSelectio
 /**
  * True when a cluster may lack the kind and nobody needs to know. Only clusters that come from an old
  * MetalLB have AddressPool; a 403 does not count there, because an API server that has just started answers
- * 403 to everything. Only the operator installs MetalLB, and a role reads nothing but a log level from it.
- * Installations older than FRRConfiguration have neither its CRD nor the permission to read it. `read` has the kinds that
+ * 403 to everything. Only the operator installs MetalLB. A role reads nothing but a log level from it and from
+ * FRRK8sConfiguration.
+ * Installations older than the kinds of frr-k8s have neither their CRDs nor the permissions to read them. `read` has the kinds that
  * the API server allowed before.
  */
 export const isOptionalKind = (
@@ -149,4 +166,4 @@ export const isOptionalKind = (
   (status === 404 && kind === 'AddressPool') ||
   (status === 404 && kind === 'FRRConfiguration') ||
   (status === 403 && kind === 'FRRConfiguration' && read.has('BGPPeer')) ||
-  ((status === 404 || status === 403) && kind === 'MetalLB')
+  ((status === 404 || status === 403) && (kind === 'MetalLB' || kind === 'FRRK8sConfiguration'))

@@ -23,7 +23,8 @@ export interface StatusObject {
   readonly kind: string
   readonly metadata: {
     readonly name: string
-    readonly namespace: string
+    /** Absent for a kind without namespaces. */
+    readonly namespace?: string
     readonly labels?: Labels
   }
   readonly status: unknown
@@ -62,7 +63,10 @@ export interface ObjectSource extends AsyncDisposable {
    * `STATUS_REFUSED`.
    */
   problems(): readonly Problem[]
-  /** Whether the object may be in a file that cannot be read. An API server has no such files. */
+  /**
+   * Whether the object may exist although `takeChanges` has not returned it: in a file that cannot be read, or in a namespace
+   * without the permission.
+   */
   isUnread?(ref: ObjectRef): boolean
   /**
    * Why the objects cannot be read at the moment; undefined while they can. Known objects stay in force.

@@ -1,10 +1,12 @@
-// Tests one case that needs a certain order of answers and events. `cluster.test.ts` has the others.
+// Tests cases that need a certain order or time of answers and events. `cluster.test.ts` has the others.
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import type { ApiRequest, Client } from './client.ts'
+import { startFakeApiServer } from '../../test/support/fake-api-server.ts'
+import { openAccess } from './access.ts'
+import { type ApiRequest, type Client, openClient } from './client.ts'
 import type { ListPart } from './list-items.ts'
-import { RESOURCES } from './resources.ts'
+import { pathOf, RESOURCES } from './resources.ts'
 import { StatusMirror } from './status-mirror.ts'
 import { NO_FENCE } from './write.ts'
 
@@ -71,4 +73,29 @@ test('corrects a status that another writer edits during the write', async () =>
   const { resourceVersion: _none, ...metadata } = object('', {}).metadata
   await mirror.write([{ ...object('', {}), metadata, status }])
   await eventually(() => assert.deepEqual(client.written, [status, status]))
+})
+
+test('creates an object that was deleted again when its time has come', async () => {
+  await using server = await startFakeApiServer()
+  using client = openClient(openAccess(server.url))
+  const resource = RESOURCES.FRRNodeState
+  const path = pathOf(resource, { name: 'n1' })
+  await using mirror = new StatusMirror({
+    client,
+    fence: NO_FENCE,
+    resource,
+    labels: LABELS,
+    createEveryMs: 300,
+    owner: async () => undefined,
+    trouble: { failed: assert.fail, recovered: () => {}, expired: assert.fail },
+    onContested: assert.fail,
+  })
+  const { apiVersion, kind } = resource
+  const status = { lastReloadResult: 'success' }
+  // Taken before the write: on a busy machine its answer may come long after the object was created.
+  const startedAt = performance.now()
+  await mirror.write([{ apiVersion, kind, metadata: { name: 'n1', labels: LABELS }, status }])
+  server.remove(path)
+  await eventually(() => assert.deepEqual(server.get(path)?.status, status))
+  assert.ok(performance.now() - startedAt >= 300, 'not at once')
 })

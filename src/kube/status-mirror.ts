@@ -25,12 +25,15 @@ export interface OwnerReference {
 
 export interface MirrorOptions extends Writing {
   readonly resource: Resource
-  readonly namespace: string
+  /** Absent for a kind without namespaces. */
+  readonly namespace?: string
   readonly labels: Labels
   /** Resolves with the object with which Kubernetes deletes the statuses. */
   readonly owner: () => Promise<OwnerReference | undefined>
   /** Writes nothing, and does not fail, where the kind is not installed or may not be read. */
   readonly isOptional?: boolean
+  /** An object that somebody deletes is created again only so long after the last time. Absent: at once. */
+  readonly createEveryMs?: number
   readonly trouble: TroubleReporter
   /** Another program keeps changing an object: `rivals` says which. */
   readonly onContested: () => void
@@ -91,10 +94,13 @@ export class StatusMirror implements AsyncDisposable {
   readonly #corrections: Loop
   readonly #correcting: Promise<void>
   #wanted: ReadonlyMap<string, StatusObject> | undefined
-  /** The wanted and the current object that were last found equal. The same two need no comparison. */
-  readonly #equal = new Map<string, readonly [StatusObject, CurrentStatus]>()
+  /** For a wanted object, the current one that was last found equal. The same two need no comparison. */
+  readonly #equal = new WeakMap<StatusObject, CurrentStatus>()
   readonly #held: HeldWrites
   #turn: Promise<void> = Promise.resolve()
+  /** When each object was created last, with `createEveryMs`. */
+  readonly #createdAt = new Map<string, number>()
+  #createTimer: NodeJS.Timeout | undefined
 
   constructor(options: MirrorOptions) {
     this.#options = options
@@ -154,6 +160,7 @@ export class StatusMirror implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort()
+    clearTimeout(this.#createTimer)
     this.#held[Symbol.dispose]()
     await Promise.all([this.#watching, this.#correcting])
   }
@@ -181,7 +188,7 @@ export class StatusMirror implements AsyncDisposable {
     // Before the first list, every object would seem to be missing.
     if (!wanted || !this.#isSynced || this.#isRefused) return
     const stale = [...this.#store.keys()].filter((name) => !wanted.has(name))
-    const wrong = [...wanted.values()].filter((one) => !this.#isEqual(one))
+    const wrong = [...wanted.values()].filter((one) => !this.#isEqual(one) && !this.#isTooSoon(one))
     const names = new Set([...stale, ...wrong.map(({ metadata }) => metadata.name)])
     this.#held.keep((name) => names.has(name))
     if (names.size === 0) return
@@ -191,7 +198,7 @@ export class StatusMirror implements AsyncDisposable {
       ...wrong.map((one) => ({
         name: one.metadata.name,
         subject: one,
-        send: () => this.#write(one, owner),
+        send: () => this.#write(one, owner).catch((error: unknown) => this.#ifDeleted(one, error)),
       })),
     ]
     await forEachAtOnce(writes, AT_ONCE, async ({ name, subject, send }) => {
@@ -199,11 +206,28 @@ export class StatusMirror implements AsyncDisposable {
     })
   }
 
+  #isTooSoon({ metadata: { name } }: StatusObject): boolean {
+    const { createEveryMs } = this.#options
+    const createdAt = this.#createdAt.get(name)
+    if (!createEveryMs || createdAt === undefined || this.#store.get(name)) return false
+    const leftMs = createdAt + createEveryMs - performance.now()
+    if (leftMs <= 0) return false
+    clearTimeout(this.#createTimer)
+    // A timer may end a moment early.
+    this.#createTimer = setTimeout(this.#corrections.markDirty, leftMs + 1).unref()
+    return true
+  }
+
   #isEqual(wanted: StatusObject): boolean {
-    const { name } = wanted.metadata
-    const current = this.#store.get(name)
-    const equal = this.#equal.get(name)
-    return current !== undefined && equal?.[0] === wanted && equal[1] === current
+    const current = this.#store.get(wanted.metadata.name)
+    return current !== undefined && this.#equal.get(wanted) === current
+  }
+
+  /** Another program may delete each new object. With `createEveryMs` that is no failure. */
+  #ifDeleted({ metadata: { name } }: StatusObject, error: unknown): undefined {
+    if (!this.#options.createEveryMs || !isStatus(error, 404)) throw error
+    this.#store.remove(name, undefined)
+    this.#corrections.markDirty()
   }
 
   async #write(
@@ -225,7 +249,7 @@ export class StatusMirror implements AsyncDisposable {
     if (patch) current = await this.#patch(name, { status: patch }, 'status')
     // Remember the answer to the write, and not the stored object: another writer may have changed that
     // one in the meantime.
-    this.#equal.set(name, [wanted, current])
+    this.#equal.set(wanted, current)
     return current === before ? undefined : current
   }
 
@@ -267,6 +291,7 @@ export class StatusMirror implements AsyncDisposable {
     const path = pathOf(resource, { namespace })
     try {
       const created = await sendWrite<CurrentStatus>(this.#options, { method: 'POST', path, body })
+      if (this.#options.createEveryMs) this.#createdAt.set(object.metadata.name, performance.now())
       return this.#wrote(created)
     } catch (error) {
       // The object exists, but another writer has removed the labels that the watch selects by.
@@ -288,7 +313,6 @@ export class StatusMirror implements AsyncDisposable {
     const uid = this.#store.get(name)?.metadata.uid
     await removeObject(this.#options, pathOf(resource, { namespace, name }), uid)
     this.#store.remove(name, undefined)
-    this.#equal.delete(name)
     return true
   }
 

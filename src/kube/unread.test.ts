@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import {
+  basicAuth,
   build,
   NAMESPACE,
   namespace as namespaceObject,
@@ -18,6 +19,7 @@ import { isUnread, NOT_READABLE, placeholdersFor, problemOf, type UnreadKind } f
 const asChange = (object: AnyObject): ObjectChange => ({ ref: refOf(object, NAMESPACE), object })
 const forbidden = (kind: ServedKind, readIn?: string): UnreadKind => ({
   kind,
+  namespace: NAMESPACE,
   status: 403,
   message: 'GET /x: 403 Forbidden',
   ...(readIn === undefined ? {} : { readIn }),
@@ -42,6 +44,25 @@ test('a peer whose Secret may not be read stays valid and gets a placeholder as 
 })
 
 const FAR = { peerAddress: '10.0.0.2' }
+
+test('without the Secrets of one namespace, passwords of the other one stay', () => {
+  const place = { frrk8sNamespace: 'frr-k8s-system', namespace: NAMESPACE }
+  const passwordSecret = { name: 'tor' }
+  const neighbors = [{ address: '10.0.0.2', asn: 64501, passwordSecret }]
+  const spec = { bgp: { routers: [{ asn: 64500, neighbors }] } }
+  const changes = [
+    peer('r1', { passwordSecret }),
+    basicAuth('tor', 'right'),
+    build('FRRConfiguration', 'a', { spec }, { namespace: 'frr-k8s-system' }),
+  ].map(asChange)
+  const snapshot = new WorldSnapshot({ ...place, lbClass: '' })
+  const unread = { ...forbidden('Secret'), namespace: 'frr-k8s-system' }
+  snapshot.update([...changes, ...placeholdersFor([unread], changes, '')])
+  const { config, problems } = snapshot.world(0)
+  assert.deepEqual(problems, [])
+  assert.equal(config.peers[0]?.password?.reveal(), 'right')
+  assert.equal(config.parts[0]?.routers[0]?.sessions[0]?.peer.password?.reveal(), NOT_READABLE)
+})
 
 test('a Service whose endpoints may not be read gets one on every node, also on the one asked about', () => {
   const { slices } = worldWithout(forbidden('EndpointSlice'), [web('shop'), node('n1')], 'n9')
@@ -72,7 +93,7 @@ test('a pool that names the namespace still serves it', () => {
 
 test('a kind that is not installed gets no placeholders', () => {
   const changes = [web('shop'), namespaceObject('shop')].map(asChange)
-  const unread = { kind: 'EndpointSlice', status: 404, message: '' } as const
+  const unread = { ...forbidden('EndpointSlice'), status: 404 }
   assert.deepEqual(placeholdersFor([unread], changes, ''), [])
 })
 
@@ -99,7 +120,7 @@ test('the problem names the one namespace that could be read', () => {
 })
 
 test('a kind that is not installed is reported as such, and not as a missing permission', () => {
-  const { code, message } = problemOf({ kind: 'BGPPeer', status: 404, message: 'GET /x: 404' })
+  const { code, message } = problemOf({ ...forbidden('BGPPeer'), status: 404 })
   assert.equal(code, 'not-served')
   assert.match(message, /not installed/)
 })

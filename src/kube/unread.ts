@@ -1,7 +1,8 @@
 // Pure. The answer of a command when the user may not read some kinds of a cluster: a sentence about what is
 // unknown, and placeholders for the missing objects, so that the rest of the answer is still right.
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
-import type { AnyObject, BgpPeer } from '../api/kinds.ts'
+import type { FrrNeighbor } from '../api/frr-configuration.ts'
+import type { AnyObject, BgpPeer, FrrConfiguration } from '../api/kinds.ts'
 import { Secret } from '../api/secret.ts'
 import { refOf } from '../config/parse.ts'
 import type { Problem } from '../config/problem.ts'
@@ -10,6 +11,8 @@ import type { ObjectChange } from './source.ts'
 
 export interface UnreadKind {
   readonly kind: ServedKind
+  /** The namespace of a Secret. */
+  readonly namespace: string
   /** 403: the permission is missing. 404: the kind is not installed. */
   readonly status: number
   /** The API server's words. */
@@ -62,7 +65,7 @@ export function placeholdersFor(
 }
 
 function placeholdersOfKind(
-  { kind, status, readIn }: UnreadKind,
+  { kind, namespace, status, readIn }: UnreadKind,
   objects: readonly AnyObject[],
   node: string,
 ): AnyObject[] {
@@ -70,7 +73,9 @@ function placeholdersOfKind(
   const ofKind = (wanted: ServedKind) => objects.filter((object) => object.kind === wanted)
   switch (kind) {
     case 'Secret':
-      return (ofKind('BGPPeer') as BgpPeer[]).flatMap(passwordSecretOf)
+      return [...secretNamesIn(objects.filter((one) => one.metadata.namespace === namespace))].map(
+        (name) => passwordSecret(name, namespace),
+      )
     case 'Namespace':
       return namespacesOf(ofKind('Service'))
     case 'EndpointSlice': {
@@ -85,19 +90,23 @@ function placeholdersOfKind(
 
 const EMPTY = { labels: {}, annotations: {} }
 
-function passwordSecretOf({ metadata, spec }: BgpPeer): AnyObject[] {
-  const name = spec.passwordSecret?.name
-  if (!name) return []
-  return [
-    {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      type: 'kubernetes.io/basic-auth',
-      metadata: { ...EMPTY, name, namespace: metadata.namespace },
-      password: new Secret(NOT_READABLE),
-    },
-  ]
+/** Names of the Secrets that BGPPeers and FRRConfigurations refer to. */
+function secretNamesIn(objects: readonly AnyObject[]): ReadonlySet<string> {
+  const sessions = objects.flatMap((one): readonly Pick<FrrNeighbor, 'passwordSecret'>[] => {
+    if (one.kind === 'BGPPeer') return [(one as BgpPeer).spec]
+    if (one.kind !== 'FRRConfiguration') return []
+    return (one as FrrConfiguration).spec.bgp.routers.flatMap(({ neighbors }) => neighbors)
+  })
+  return new Set(sessions.flatMap(({ passwordSecret }) => passwordSecret?.name || []))
 }
+
+const passwordSecret = (name: string, namespace: string): AnyObject => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  type: 'kubernetes.io/basic-auth',
+  metadata: { ...EMPTY, name, namespace },
+  password: new Secret(NOT_READABLE),
+})
 
 /** A namespace that contains a Service exists. Every API server sets this one label by itself. */
 function namespacesOf(services: readonly AnyObject[]): AnyObject[] {

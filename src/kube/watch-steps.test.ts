@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { HOLD_MS } from '../process/held-deletions.ts'
 import { type ErrorResponse, parseErrorEvent } from './api-error.ts'
 import {
   initialWatch,
@@ -274,4 +275,18 @@ test('takes the status of an ERROR event from its object, not from HTTP', () => 
     message: 'Expired: m',
     response: parseErrorEvent({ code: 410, reason: 'Expired', message: 'm' }),
   })
+})
+
+test('a kind whose CRD was deleted is asked for every second until its objects count as deleted', () => {
+  const delayAfter = (failures: number, first: WatchEvent[]) => {
+    const { state } = play([{ kind: 'start' }, ...first, ...Array(failures).fill(refused(404))])
+    return state.wait!.until
+  }
+  const listed = [part(['a'], '5')]
+  for (let failures = 1, waitedMs = 0; waitedMs < 2 * HOLD_MS; failures++) {
+    assert.ok(delayAfter(failures, listed) < 1000, `after ${waitedMs} ms`)
+    waitedMs += delayAfter(failures, listed)
+  }
+  assert.ok(delayAfter(50, listed) > 15_000, 'it may be gone for good')
+  assert.ok(delayAfter(10, []) > 15_000, 'a kind that never existed')
 })

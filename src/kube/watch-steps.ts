@@ -22,6 +22,11 @@ const MALFORMED_MAX = 3
 const OUTAGE_MIN = 2
 const BACKOFF = { firstMs: 200, maxMs: 30_000 }
 /**
+ * A kind that disappears may have its CRD replaced. The deletion of its objects counts after 10 s, so the watch must find them
+ * again in time: for at least as long, the delay stays below a second.
+ */
+const AWAITED = { failuresMax: 40, delayStepsMax: 3 }
+/**
  * A watch that ends sooner than this counts as a failure. Without this rule, a server that ends each watch
  * at once would be asked in an endless loop.
  */
@@ -262,7 +267,9 @@ function fail(state: WatchState, trouble: WatchTrouble, at: WatchMoment): Step {
     ...(response ? { status: response.status } : {}),
   }
   const demandedMs = Math.min(response?.retryAfterMs ?? 0, BACKOFF.maxMs)
-  const ms = Math.max(demandedMs, requestDelayMs(failures, at.random))
+  const isAwaited = response?.status === 404 && state.isSynced && failures <= AWAITED.failuresMax
+  const steps = isAwaited ? Math.min(failures, AWAITED.delayStepsMax) : failures
+  const ms = Math.max(demandedMs, requestDelayMs(steps, at.random))
   const wait = { until: at.now + ms, demandedUntil: at.now + demandedMs }
   return [
     { ...(isExpired || isOutage ? listAgain(counted, response) : counted), wait },

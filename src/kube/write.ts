@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress } from '../api/core.ts'
 import type { RawObject } from '../api/kinds.ts'
+import { abortWith } from '../tasks/time-limit.ts'
 import { isStatus } from './api-error.ts'
 import type { ApiRequest, Client } from './client.ts'
 import { pathOf, RESOURCES, type Resource, type VersionedObject } from './resources.ts'
@@ -54,9 +55,13 @@ function whilePermitted(fence: Fence): Disposable & { readonly signal: AbortSign
     else if (leftMs < TIMEOUT_MS) timer = setTimeout(look, Math.min(leftMs, 250))
   }
   look()
+  const following = abortWith(end, fence.signal)
   return {
-    signal: fence.signal ? AbortSignal.any([fence.signal, end.signal]) : end.signal,
-    [Symbol.dispose]: () => clearTimeout(timer),
+    signal: end.signal,
+    [Symbol.dispose]: () => {
+      clearTimeout(timer)
+      following[Symbol.dispose]()
+    },
   }
 }
 

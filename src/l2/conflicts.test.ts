@@ -228,6 +228,22 @@ test('the previous owner has two seconds to notice; further claims are reported'
   }
 })
 
+test('an address that came from another node: its last claims are no conflict, an answer two seconds later is one', () => {
+  const entry = addressEntryOf({ ...VIP, interfaces: [], slot: 0, sinceMs: LATER })
+  const { claim, until, take } = run({ allAlive: true })
+  claim(LATER + 100, RIVAL, '192.0.2.1', { entry })
+  until(LATER + TAKEOVER_MS)
+  assert.deepEqual(take(), [
+    `${LATER + 100 + DEFEND_AFTER_MS} ${defend}`,
+    `${LATER + TAKEOVER_MS} ${probe}`,
+  ])
+  until(LATER + QUIET_MS)
+  assert.deepEqual(take(), [])
+  claim(LATER + QUIET_MS, RIVAL, '192.0.2.1', { entry })
+  until(LATER + QUIET_MS + SETTLE_MS)
+  assert.deepEqual(take().at(-1), `${LATER + QUIET_MS + SETTLE_MS} report 2 ${rival}`)
+})
+
 test('a claim has no effect if the address moves away from this node in time', () => {
   const { claim, remove, until, take } = run({ allAlive: true })
   claim(LATER)

@@ -13,8 +13,8 @@
 //                      ── it claims the address again ─ 0.85 s ─▶ Report the conflict.
 //                      ── it is silent ───────────────▶ Wait for its next claim. Report its third series of claims.
 //
-// After this node began to announce an address, it first gives the previous owner two seconds to notice. After other
-// nodes believed that this one was dead, they get five seconds to give back what they took over.
+// After this node began to announce an address, it first gives the previous owner two seconds to notice, and then asks it.
+// After other nodes believed that this one was dead, they get five seconds to give back what they took over.
 //
 // The classes change in place, because a flood of claims must cost as little as a flood of requests.
 import type { Mac } from './bytes.ts'
@@ -332,7 +332,10 @@ class Claimant {
       return 'probe'
     }
     const isKnown = isCalm || this.#series >= SERIES_MAX
-    if (this.#state === 'insisting' || (this.#state === 'waiting' && isKnown)) return 'report'
+    // The previous owner may have claimed the address until it noticed the move. An answer would prove a conflict.
+    const isOfMove = this.heardAt < this.claim.entry.sinceMs + TAKEOVER_MS
+    if (this.#state === 'insisting') return 'report'
+    if (this.#state === 'waiting' && isKnown && !isOfMove) return 'report'
     this.#state = 'probed'
     this.judgeAt = Number.POSITIVE_INFINITY
     return 'probe'

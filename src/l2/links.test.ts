@@ -54,7 +54,7 @@ for (const [name, change, address, expected] of [
   ['no broadcast', { flags: 0x1_0041 }, linkLocal, 'ndp no ARP: it cannot broadcast'],
   ['down', { flags: 0x1002 }, linkLocal, 'it is down'],
   ['no carrier', { flags: 0x1003 }, linkLocal, 'it has no carrier'],
-  ['NOARP', { flags: UP | 0x80 }, linkLocal, 'it is set to NOARP'],
+  ['NOARP', { flags: UP | 0x80 }, linkLocal, 'its flag NOARP is set'],
   ['loopback', { flags: 0x1_0049, mac: 0 }, undefined, 'it is a loopback'],
   ['a tunnel', { mac: undefined }, linkLocal, 'it has no Ethernet address'],
   [

@@ -172,7 +172,7 @@ export class LinkTable {
     const { flags, mac, master, masterKind } = link
     if (flags & IFF_LOOPBACK) return 'it is a loopback'
     if (!(flags & IFF_UP)) return 'it is down'
-    if (flags & IFF_NOARP) return 'it is set to NOARP'
+    if (flags & IFF_NOARP) return 'its flag NOARP is set'
     if (isPort(link)) {
       const name = this.#known.get(master!)?.link.name ?? `interface ${master}`
       return `it is a port of ${masterKind ? `${masterKind} ` : ''}${name}`

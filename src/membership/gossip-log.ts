@@ -52,13 +52,13 @@ export class GossipLog {
   }
 
   keyChanged(): void {
-    this.#log.info({ event: 'keyTaken' }, 'all speakers have the new key of the gossip and use it')
+    this.#log.info({ event: 'keyTaken' }, 'all speakers have and use the new memberlist key')
   }
 
   keyChangeUnfinished(): void {
     this.#log.warn(
       { event: 'keyChangeUnfinished' },
-      'the previous key of the gossip has ended before all speakers said that they have the new one; a speaker without it is alone now, and has to restart',
+      'the previous memberlist key expired before all speakers confirmed the new one; a speaker without the new key is alone, and has to restart',
     )
   }
 

@@ -1,4 +1,4 @@
-// The folder with the key of the gossip, a mounted Secret. While the key is being changed it also holds the previous one.
+// The folder with the memberlist key, a mounted Secret. While the key is being changed it also holds the previous one.
 // A running speaker reads the folder again and again: Kubernetes updates the mounts of all nodes within some two
 // minutes, and a member with only one of the two keys must not be left alone.
 import { readFile } from 'node:fs/promises'
@@ -25,7 +25,7 @@ export async function readGossipSecrets(dir: string): Promise<GossipSecrets> {
     return { current, previous, previousUntil: timeIn(until) }
   } catch (cause) {
     throw new Error(
-      `the key of the speakers' gossip cannot be read; ${dir} has to hold the Secret "memberlist" with its key "${KEY_FILES.current}"`,
+      `the memberlist key cannot be read; ${dir} has to hold the Secret "memberlist" with its key "${KEY_FILES.current}"`,
       { cause },
     )
   }
@@ -94,8 +94,7 @@ async function lookAgainAndAgain(
     const isRead = !(read instanceof Error) && read.current.length > 0
     if (!isRead && isReadable) {
       const error = read instanceof Error ? read : undefined
-      const sentence =
-        'the key of the gossip cannot be read now; this speaker goes on with the last one'
+      const sentence = 'cannot read the memberlist key; this speaker keeps the last one'
       log.warn({ event: 'keyUnreadable', ...(error && { error }) }, sentence)
     }
     isReadable = isRead

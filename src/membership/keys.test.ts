@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
 import { test } from 'node:test'
 import { hex, VECTORS } from '../../test/support/gossip-vectors.ts'
 import { GossipKeys } from './keys.ts'
-import { deriveKey } from './seal.ts'
+import { deriveKey, hashKey } from './seal.ts'
 
 const [OLD, NEW] = ['old', 'new'].map((text) => Buffer.from(text)) as [Buffer, Buffer]
 const nameOf = (key: Uint8Array | undefined) =>
@@ -19,9 +20,30 @@ test('without a secret nothing is sealed', () => {
   assert.deepEqual([keys.all, keys.keyFor('a')], [[], undefined])
 })
 
-test('the default key length is that of MetalLB since v0.14', () => {
-  const keys = changing(Buffer.from('AAECAwQFBgcICQoLDA0ODw'))
-  assert.deepEqual(keys.all, [hex(VECTORS.keys.aes256)])
+test('a secret gives the keys of MetalLB v0.14 and v0.16', () => {
+  const secret = Buffer.from('AAECAwQFBgcICQoLDA0ODw')
+  const keys = changing(secret)
+  assert.deepEqual(keys.all, [
+    hex(VECTORS.keys.aes256),
+    new Uint8Array(createHash('sha256').update(secret).digest()),
+  ])
+  const short = new GossipKeys(16)
+  short.replace([secret])
+  assert.equal(short.all.length, 1)
+})
+
+test('a member gets the key that it uses: MetalLB v0.16 has another one', () => {
+  for (const keys of [changing(OLD), changing(NEW, OLD)]) {
+    const hashed = keys.all.find((key) => Buffer.from(key).equals(hashKey(OLD)))!
+    keys.noteUse('a', hashed)
+    keys.noteUse('b', deriveKey(OLD, 32))
+    assert.equal(keys.keyFor('a'), hashed)
+    assert.equal(nameOf(keys.keyFor('b')), 'old')
+    assert.equal(nameOf(keys.keyFor('c')), 'old')
+    // Ferrule replaces MetalLB on that node.
+    keys.noteUse('a', deriveKey(OLD, 32))
+    assert.equal(nameOf(keys.keyFor('a')), 'old')
+  }
 })
 
 test('a member gets the newest key once it says that it has it', () => {

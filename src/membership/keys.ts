@@ -1,7 +1,8 @@
 // Pure. The keys of the gossip. While the key is being changed there are two, and for some minutes not every member has both.
-// This member opens what either of them sealed, and seals for each receiver with a key that the receiver has.
+// This member opens what either of them sealed, and seals for each receiver with a key that the receiver has. The same
+// holds for MetalLB's speakers since v0.16, which make another key from the same secret.
 import { hash } from 'node:crypto'
-import { deriveKey, type KeyBytes } from './seal.ts'
+import { deriveKey, hashKey, type KeyBytes } from './seal.ts'
 
 /** The names in the Secret. `ferrule rotate-key` writes all three. */
 export const KEY_FILES = {
@@ -25,9 +26,13 @@ const nameOfKey = (key: Uint8Array): string => hash('sha256', key, 'hex').slice(
 
 export class GossipKeys {
   readonly #keyBytes: KeyBytes
+  /** Those that open a packet. */
+  all: readonly Uint8Array[] = []
   /** The newest first. Empty: the gossip is not encrypted. */
   #all: readonly Uint8Array[] = []
-  /** By address: the key of the last packet from there. */
+  /** The keys that MetalLB since v0.16 makes from the same secrets. */
+  #hashed: readonly Uint8Array[] = []
+  /** By address: the key of the last packet from there, where it matters. */
   readonly #usedBy = new Map<string, Uint8Array>()
   /** The addresses of the members that say that they have the newest key. */
   #updated: ReadonlySet<string> = new Set()
@@ -36,10 +41,6 @@ export class GossipKeys {
 
   constructor(keyBytes: KeyBytes = 32) {
     this.#keyBytes = keyBytes
-  }
-
-  get all(): readonly Uint8Array[] {
-    return this.#all
   }
 
   get isChanging(): boolean {
@@ -52,6 +53,9 @@ export class GossipKeys {
     const keys = new Map(given.map((secret) => deriveKey(secret, this.#keyBytes)).map(byName))
     if ([...keys.keys()].join() === this.#all.map(nameOfKey).join()) return false
     this.#all = [...keys.values()]
+    // The shorter keys belong to MetalLB up to v0.13.
+    this.#hashed = this.#keyBytes === 32 ? given.map(hashKey) : []
+    this.all = [...this.#all, ...this.#hashed]
     this.#usedBy.clear()
     this.#updated = new Set()
     this.areAllUpdated = false
@@ -76,14 +80,17 @@ export class GossipKeys {
   }
 
   noteUse(address: string, key: Uint8Array): void {
-    if (this.isChanging) this.#usedBy.set(address, key)
+    if (this.isChanging || this.#hashed.includes(key)) this.#usedBy.set(address, key)
+    else this.#usedBy.delete(address)
   }
 
   /** Undefined: there is no key. */
   keyFor(address: string): Uint8Array | undefined {
     const [newest, previous] = this.#all
+    const used = this.#usedBy.get(address)
+    if (used && this.#hashed.includes(used)) return used
     if (!previous || this.#updated.has(address)) return newest
-    return this.#usedBy.get(address) ?? (this.areAllUpdated ? newest : previous)
+    return used ?? (this.areAllUpdated ? newest : previous)
   }
 }
 

@@ -19,6 +19,10 @@ export function deriveKey(secret: Uint8Array, keyBytes: KeyBytes): Uint8Array {
   return new Uint8Array(filled.subarray(0, keyBytes))
 }
 
+/** MetalLB since v0.16 hashes the secret. */
+export const hashKey = (secret: Uint8Array): Uint8Array =>
+  new Uint8Array(hash('sha256', secret, 'buffer'))
+
 export interface Seal {
   readonly key: Uint8Array
   /** 12 random bytes, new for each frame: a nonce that repeats under one key breaks AES-GCM. */

@@ -196,7 +196,7 @@ export function openCodec(keys: GossipKeys, settings: GossipSettings): GossipCod
     receiving: (from) => ({
       keys: keys.all,
       acceptPlain,
-      onOpened: keys.isChanging ? (key) => keys.noteUse(from, key) : undefined,
+      onOpened: (key) => keys.noteUse(from, key),
     }),
     sending: (to) => {
       const key = verifyOutgoing ? keys.keyFor(to) : undefined

@@ -2,7 +2,7 @@
 // that has a mistake by now. Only the speaker's user can read the file, because it contains passwords.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { RawObject } from '../api/kinds.ts'
 import type { Accepted } from '../config/resolve.ts'
 import { storedObjectsOf } from '../config/stored-objects.ts'

@@ -1,10 +1,11 @@
 // Finds the files that ship with Ferrule, such as templates and manifests, and reads its version. The files are
 // beside `src/` in a checkout, and beside `dist/` in a package.
-
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const ROOT = join(import.meta.dirname, import.meta.url.endsWith('.ts') ? '../..' : '..')
+/** Not in a bundle. */
+export const isCheckout = import.meta.url.endsWith('.ts')
+const ROOT = join(import.meta.dirname, isCheckout ? '../..' : '..')
 
 export const installedFile = (...path: string[]): string => join(ROOT, ...path)
 

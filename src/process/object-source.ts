@@ -2,7 +2,6 @@
 // process may write there: of several controllers in a cluster, one leads.
 import { once } from 'node:events'
 import { hostname } from 'node:os'
-import { openFolder } from '../folder/folder.ts'
 import type { Access } from '../kube/access.ts'
 import type { Client } from '../kube/client.ts'
 import type { ObjectEvent } from '../kube/event-book.ts'
@@ -56,6 +55,8 @@ export async function openSource(options: OpenSourceOptions): Promise<OpenedSour
   const { flags, log } = options
   if (flags.objects === '') return await openClusterOf(options)
   const onError = (error: Error) => log.error({ op: 'watch', error }, 'cannot read the folder')
+  // Imported only here, because a cluster needs no parser of YAML.
+  const { openFolder } = await import('../folder/folder.ts')
   const source = openFolder({
     dir: flags.objects,
     namespace: flags.namespace,
@@ -76,7 +77,7 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
   // Imported only here, because a folder needs none of these modules.
   const { openClient } = await import('../kube/client.ts')
   const { openCluster } = await import('../kube/cluster.ts')
-  const { namespace, podName } = flags
+  const { namespace, frrk8sNamespace, podName } = flags
   await using stack = new AsyncDisposableStack()
   const client = stack.use(openClient(await accessOf(flags)))
   // Closed after the source, so that all writes have ended when another controller gets the Lease.
@@ -85,7 +86,9 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
     openCluster({
       client,
       role,
+      node: host,
       namespace,
+      frrk8sNamespace,
       podName,
       ...(lease ? { fence: lease.fence } : {}),
       // There is no later pass for what a late answer has held up.

@@ -5,12 +5,16 @@ import { QuietMemory } from './quiet-memory.ts'
 const MB = 1024 * 1024
 
 function memory() {
-  const heap = { usedMb: 60, collected: 0 }
+  const heap = { usedMb: 60, collected: 0, workMs: 0 }
   const collect = () => {
     heap.collected++
     heap.usedMb = 25
   }
-  const quiet = new QuietMemory({ collect, usedBytes: () => heap.usedMb * MB })
+  const quiet = new QuietMemory({
+    collect,
+    usedBytes: () => heap.usedMb * MB,
+    workMs: () => heap.workMs,
+  })
   quiet[Symbol.dispose]()
   return { heap, quiet }
 }
@@ -44,4 +48,14 @@ test('nothing is collected again before another 8 MiB are in use', () => {
   heap.usedMb = 34
   quiet.look()
   assert.equal(heap.collected, 2)
+})
+
+test('the collection waits for the end of work in the background', () => {
+  const { heap, quiet } = memory()
+  for (const ms of [1000, 1000, 1000, 20]) {
+    assert.equal(heap.collected, 0)
+    heap.workMs += ms
+    quiet.look()
+  }
+  assert.equal(heap.collected, 1)
 })

@@ -5,23 +5,30 @@ import { getHeapStatistics } from 'node:v8'
 /** A collection stops the process for 20 to 40 ms. Less garbage than this is not worth it. */
 const WORTH_BYTES = 8 * 1024 * 1024
 const LOOK_EVERY_MS = 5_000
+/** With more work between two looks, the burst goes on: statuses and events are written long after the last pass. */
+const QUIET_MS = 150
 
 export interface QuietMemoryOptions {
   /** Undefined when Node.js runs without `--expose-gc`. Then this class does nothing. */
   readonly collect: (() => void) | undefined
   readonly usedBytes?: () => number
+  /** How long the main thread has worked so far. */
+  readonly workMs?: () => number
 }
 
 export class QuietMemory implements Disposable {
   readonly #collect: () => void
   readonly #usedBytes: () => number
+  readonly #workMs: () => number
   readonly #timer: NodeJS.Timeout | undefined
   #isBusy = true
   #leftBytes = 0
+  #workedMs = 0
 
-  constructor({ collect, usedBytes = usedHeap }: QuietMemoryOptions) {
+  constructor({ collect, usedBytes = usedHeap, workMs = activeMs }: QuietMemoryOptions) {
     this.#collect = collect ?? (() => {})
     this.#usedBytes = usedBytes
+    this.#workMs = workMs
     if (collect) this.#timer = setInterval(() => this.look(), LOOK_EVERY_MS).unref()
   }
 
@@ -32,7 +39,9 @@ export class QuietMemory implements Disposable {
 
   /** Collects if there was no work since the last call and enough memory is in use. */
   look(): void {
-    const isQuiet = !this.#isBusy
+    const workedMs = this.#workMs()
+    const isQuiet = !this.#isBusy && workedMs - this.#workedMs < QUIET_MS
+    this.#workedMs = workedMs
     this.#isBusy = false
     if (!isQuiet || this.#usedBytes() - this.#leftBytes < WORTH_BYTES) return
     this.#collect()
@@ -51,3 +60,4 @@ export function collectAll(): (() => void) | undefined {
 }
 
 const usedHeap = (): number => getHeapStatistics().used_heap_size
+const activeMs = (): number => performance.eventLoopUtilization().active

@@ -26,10 +26,16 @@ export const namespaceFlag = textFlag('Namespace of the configuration objects.',
   value: 'NAME',
 })
 
+export const frrk8sNamespaceFlag = textFlag(
+  'Namespace of the FRRConfigurations, of their Secrets, and of the FRRK8sConfiguration. Without this flag: the namespace of the other configuration objects.',
+  '',
+  { env: 'FRRK8S_NAMESPACE', value: 'NAME' },
+)
+
 export const sharedFlags = {
   objects: objectsFlag,
   rescanMs: millisecondsFlag(
-    'How often to read all files in the folder, besides when the kernel reports a change. Use a lower value where the kernel reports none, as on NFS.',
+    'How often to read all files in the folder. The kernel usually reports changes at once; use a lower value if it does not, for example on NFS.',
     30_000,
   ),
   kubeconfig: textFlag('Kubeconfig file for the API server. A Pod does not need one.', '', {
@@ -57,6 +63,7 @@ export const sharedFlags = {
     },
   ),
   namespace: namespaceFlag,
+  frrk8sNamespace: frrk8sNamespaceFlag,
   logLevel: choiceFlag('Lowest level to log.', LEVELS, 'info'),
   lbClass: textFlag(
     'Serve only Services with this loadBalancerClass. Without this flag, serve only Services without a class.',
@@ -97,7 +104,7 @@ export const nodeFlags = {
   frrRunDir: textFlag("Folder of FRR's sockets.", '/var/run/frr', { value: 'DIR' }),
   frrConfigDir: textFlag('Folder of frr.conf.', '/etc/frr', { value: 'DIR' }),
   stateDir: textFlag(
-    'Folder in which the speaker keeps the last accepted version of each object, passwords included. After a restart it serves an object that has a mistake by now as before. Without this flag: the folder of frr.conf.',
+    'Folder in which the speaker keeps the last accepted version of each object, passwords included. If an object has a mistake when the speaker restarts, the speaker uses this version. Without this flag: the folder of frr.conf.',
     '',
     { value: 'DIR' },
   ),
@@ -156,7 +163,6 @@ export const unusedSpeakerFlags = {
   bgpDebounceTimeout: unusedFlag(
     'FRR gets the first change at once, and all later ones in one more change.',
   ),
-  frrk8sNamespace: unusedFlag('Ferrule configures FRR directly.'),
   frrk8sSecretPassthrough: booleanFlag(`${NO_EFFECT}: Ferrule configures FRR directly.`),
 }
 
@@ -167,12 +173,12 @@ export const unusedControllerFlags = {
 
 export const gossipKeyFlags = {
   mlSecretName: textFlag(
-    "Secret with the key of the speakers' gossip. The leading controller creates it with a random key if it is missing, and never overwrites it. Without a name the controller creates no Secret.",
+    'Secret with the memberlist key. The leading controller creates it with a random key if it is missing, and never overwrites it. Without a name the controller creates no Secret.',
     '',
     { env: 'METALLB_ML_SECRET_NAME', value: 'NAME' },
   ),
   deployment: textFlag(
-    'Deployment of the controller. Kubernetes deletes the Secret of the gossip with this Deployment.',
+    'Deployment of the controller. Kubernetes deletes the memberlist key together with this Deployment.',
     '',
     {
       env: 'METALLB_DEPLOYMENT',

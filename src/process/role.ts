@@ -17,6 +17,7 @@ import { together } from '../tasks/at-once.ts'
 import { Loop } from '../tasks/loop.ts'
 import type { AcceptedFile } from './accepted-file.ts'
 import { HeldDeletions } from './held-deletions.ts'
+import { version } from './installed-file.ts'
 import { type ClusterListening, openListeners, type RolePages, roleRoutes } from './listening.ts'
 import { FailureLog, type RootLog } from './log.ts'
 import { aborted, type Leadership, type SharedFlags } from './object-source.ts'
@@ -133,6 +134,7 @@ async function finishInTime(running: RunRolesOptions): Promise<void> {
 class Passes {
   readonly #running: RunRolesOptions
   readonly #snapshot: WorldSnapshot
+  readonly #version = version()
   #isReady = false
   /** Whether it is known which objects were in force before this process. */
   #isSettled = false
@@ -230,6 +232,7 @@ class Passes {
     const { roles, source } = this.#running
     const statuses = roles.flatMap((role) => role.status?.() ?? [])
     return {
+      version: this.#version,
       speaker: statuses.find((one) => one.kind === 'speaker'),
       controller: statuses.find((one) => one.kind === 'controller'),
       unready: this.#unready(serving),

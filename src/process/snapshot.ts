@@ -1,16 +1,27 @@
 // Pure. Turns changes of objects into a World, the input of every plan. Keeps all objects, the last valid version of
 // each, and the resolved configuration, so that a pass costs time for each change and not for each object.
-import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
 import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../api/kinds.ts'
 import { withForce } from '../config/acceptance.ts'
-import { type ConfigKind, type ConfigObjects, OWN_KINDS, refOfKind } from '../config/objects.ts'
-import { compareProblems, type ObjectRef, type Problem, refKey } from '../config/problem.ts'
+import {
+  type ConfigKind,
+  type ConfigObjects,
+  type HomeNamespaces,
+  OWN_KINDS,
+  refOfKind,
+} from '../config/objects.ts'
+import {
+  compareProblems,
+  keyInKind,
+  type ObjectRef,
+  type Problem,
+  refKey,
+} from '../config/problem.ts'
 import { remarksOn } from '../config/remarks.ts'
 import { type Accepted, type Resolution, resolveConfig } from '../config/resolve.ts'
 import { SortedMap } from '../config/sorted-map.ts'
 import { acceptedBefore, parseStored, withUnread } from '../config/stored-objects.ts'
-import { installedLogLevelOf, type World } from '../config/world.ts'
+import { installedLogLevelIn, serviceKeyOfSlice, type World } from '../config/world.ts'
 import type { ObjectChange } from '../kube/source.ts'
 
 const CONFIG_KINDS: ReadonlySet<string> = new Set<ConfigKind>([
@@ -23,9 +34,7 @@ const CONFIG_KINDS: ReadonlySet<string> = new Set<ConfigKind>([
 /** `resolve` keeps the last accepted version of these kinds by itself, so a refused object is dropped here. */
 const KEPT_BY_RESOLVE: ReadonlySet<string> = new Set<string>([...OWN_KINDS, 'ConfigMap'])
 
-export interface SnapshotOptions {
-  /** The namespace of the configuration objects. */
-  readonly namespace: string
+export interface SnapshotOptions extends HomeNamespaces {
   /** `--lb-class` */
   readonly lbClass: string
   /** The objects that the last process accepted, from `storedObjectsOf`. They stay in force like those of this one. */
@@ -35,7 +44,7 @@ export interface SnapshotOptions {
 }
 
 export class WorldSnapshot {
-  readonly #options: Pick<SnapshotOptions, 'namespace' | 'lbClass'>
+  readonly #options: HomeNamespaces & Pick<SnapshotOptions, 'lbClass'>
   readonly #isUnread: (ref: ObjectRef) => boolean
   /** Undefined once every object has been read. From then on the source keeps those that it cannot read. */
   #stored: ConfigObjects | undefined
@@ -49,8 +58,14 @@ export class WorldSnapshot {
   #problems: readonly Problem[] | undefined
   #remarks: readonly Problem[] | undefined
 
-  constructor({ namespace, lbClass, stored, isUnread = () => false }: SnapshotOptions) {
-    this.#options = { namespace, lbClass }
+  constructor({
+    namespace,
+    frrk8sNamespace,
+    lbClass,
+    stored,
+    isUnread = () => false,
+  }: SnapshotOptions) {
+    this.#options = { namespace, frrk8sNamespace, lbClass }
     this.#isUnread = isUnread
     this.#stored = stored && parseStored(stored, namespace)
   }
@@ -64,7 +79,7 @@ export class WorldSnapshot {
       if (change.problems && !KEPT_BY_RESOLVE.has(kind)) continue
       const list = edits.get(kind) ?? []
       edits.set(kind, list)
-      list.push([mapKey(change), change.object])
+      list.push([keyInKind(change.ref), change.object])
     }
     for (const [kind, list] of edits) {
       if (kind === 'EndpointSlice') this.#updateSlices(list)
@@ -73,23 +88,23 @@ export class WorldSnapshot {
     if (changes.length > 0 || !sameList(sourceProblems, this.#sourceProblems)) {
       this.#sourceProblems = sourceProblems
       this.#problems = undefined
-      if (this.#stored) this.#isStale = true
     }
+    // The source may be able to read all objects by now.
+    if (this.#stored) this.#isStale = true
   }
 
   world(now: number): World {
     const { config, problems, accepted } = this.#resolve()
-    const { namespace } = this.#options
     this.#problems ??= [
       ...this.#problemsBesideConfig(),
-      ...withForce(problems, accepted.objects, namespace),
+      ...withForce(problems, accepted.objects, this.#options),
     ].sort(compareProblems)
     const ofSource = this.#sourceProblems.filter(({ severity }) => severity)
     return {
       now,
       ...this.#options,
       // A refused object is not among them; its last accepted version is.
-      installedLogLevel: installedLogLevelOf(this.#all('MetalLB').values(), namespace),
+      installedLogLevel: installedLogLevelIn((kind) => this.#all(kind).values(), this.#options),
       config,
       problems: this.#problems,
       remarks: () => [...ofSource, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
@@ -142,7 +157,8 @@ export class WorldSnapshot {
     const refused = [...this.#refused.values()]
       .flat()
       .filter((problem) => CONFIG_KINDS.has(problem.kind))
-    return { ...objects, namespace: this.#options.namespace, refused } as ConfigObjects
+    const { namespace, frrk8sNamespace } = this.#options
+    return { ...objects, namespace, frrk8sNamespace, refused } as ConfigObjects
   }
 
   #resolve(): Resolution {
@@ -179,8 +195,8 @@ export class WorldSnapshot {
     }
     for (const [key, after] of edits) {
       const before = this.#all('EndpointSlice').get(key)
-      if (before) of(serviceOf(before)).delete(nameOf(before))
-      if (after) of(serviceOf(after)).set(nameOf(after), after as EndpointSlice)
+      if (before) of(serviceKeyOfSlice(before)).delete(nameOf(before))
+      if (after) of(serviceKeyOfSlice(after)).set(nameOf(after), after as EndpointSlice)
     }
     this.#slices = this.#slices.with(
       [...touched].map(([service, slices]) => {
@@ -197,15 +213,7 @@ export class WorldSnapshot {
 
 const EMPTY = new SortedMap<never>()
 
-/** `namespace/name`, or only the name of an object without a namespace. */
-const mapKey = ({ ref }: ObjectChange): string =>
-  ref.namespace === '' ? ref.name : `${ref.namespace}/${ref.name}`
-
 const nameOf = (object: AnyObject): string => object.metadata.name
-
-/** A slice without the label belongs to no Service. Its key here matches no Service either. */
-const serviceOf = ({ metadata }: AnyObject): string =>
-  `${metadata.namespace}/${metadata.labels[SERVICE_NAME_LABEL] ?? ''}`
 
 const labelsOf = (object: AnyObject): string =>
   JSON.stringify(Object.entries(object.metadata.labels).sort())

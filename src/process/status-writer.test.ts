@@ -11,7 +11,7 @@ interface Wish {
 
 const FOREVER_MS = 3_600_000
 
-function writing(everyMs: number, fails: (wish: Wish) => boolean = () => false) {
+function writing(everyMs: number, fails: (wish: Wish) => boolean = () => false, spreadMs = 0) {
   const written: string[] = []
   const writer = new StatusWriter<Wish>({
     write: async (wish) => {
@@ -20,6 +20,7 @@ function writing(everyMs: number, fails: (wish: Wish) => boolean = () => false) 
     },
     log: openLog('none'),
     everyMs,
+    spreadMs: () => spreadMs,
   })
   const wish = (...objects: string[]) => writer.wish({ kind: 'Pool', objects })
   return { written, writer, wish }
@@ -32,6 +33,16 @@ test('the first wish is written at once; of the later ones only the last is writ
   for (const one of ['2', '3', '4']) wish(one)
   await writer.finish()
   assert.deepEqual(written, ['Pool 1', 'Pool 4'])
+})
+
+test('where many nodes write, the first wish waits, too', async () => {
+  const { written, writer, wish } = writing(0, undefined, 100 * FOREVER_MS)
+  wish('1')
+  // The loop makes its first pass before that.
+  await new Promise(setImmediate)
+  assert.deepEqual(written, [])
+  await writer.finish()
+  assert.deepEqual(written, ['Pool 1'])
 })
 
 test('without a pause between writes, a later wish is written without waiting for the end', async () => {

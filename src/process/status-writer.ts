@@ -1,6 +1,7 @@
 // Writes status objects in the background. Thousands of writes take seconds, and no route may wait for the status of
 // another one. Only the latest wish for each kind is written.
 import { setTimeout as delay } from 'node:timers/promises'
+import { hasSameItems } from '../config/sorted-lists.ts'
 import type { StatusObject } from '../kube/source.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import { Loop } from '../tasks/loop.ts'
@@ -19,20 +20,24 @@ export interface StatusWriterOptions<W extends AnyWish> {
   readonly log: Log
   /** The time between two writes. The first write of a burst does not wait. */
   readonly everyMs?: number
+  /** The nodes of a cluster wait different times, up to this one, so that they do not all write together. */
+  readonly spreadMs?: () => number
 }
 
 export class StatusWriter<W extends AnyWish = StatusWish> {
   readonly #write: (wish: W) => Promise<void>
   readonly #everyMs: number
+  readonly #spreadMs: () => number
   readonly #stop = new AbortController()
   readonly #wishes = new Map<string, W>()
   readonly #loop: Loop
   readonly #running: Promise<void>
   #writtenAt = Number.NEGATIVE_INFINITY
 
-  constructor({ write, log, everyMs = 0 }: StatusWriterOptions<W>) {
+  constructor({ write, log, everyMs = 0, spreadMs = () => 0 }: StatusWriterOptions<W>) {
     this.#write = write
     this.#everyMs = everyMs
+    this.#spreadMs = spreadMs
     this.#loop = new Loop({
       signal: this.#stop.signal,
       pass: () => this.#writeInTime(),
@@ -46,7 +51,7 @@ export class StatusWriter<W extends AnyWish = StatusWish> {
   /** Replaces the last wish for the same kind. */
   wish(wish: W): void {
     const before = this.#wishes.get(wish.kind)?.objects
-    if (before && sameObjects(before, wish.objects)) return
+    if (before && hasSameItems(before, wish.objects)) return
     this.#wishes.set(wish.kind, wish)
     this.#loop.markDirty()
   }
@@ -62,7 +67,8 @@ export class StatusWriter<W extends AnyWish = StatusWish> {
     // A loop begins with a pass, even when there is nothing to write yet.
     if (this.#wishes.size === 0) return
     const { signal } = this.#stop
-    const leftMs = this.#writtenAt + this.#everyMs - performance.now()
+    const sinceMs = performance.now() - this.#writtenAt
+    const leftMs = Math.max(this.#everyMs - sinceMs, this.#spreadMs() * Math.random())
     if (leftMs > 0) await delay(leftMs, undefined, { signal }).catch(ifAborted(signal))
     // `finish` writes the rest.
     if (signal.aborted) return
@@ -75,9 +81,6 @@ export class StatusWriter<W extends AnyWish = StatusWish> {
     await forEachAtOnce([...this.#wishes.values()], 1, this.#write)
   }
 }
-
-const sameObjects = (a: readonly unknown[], b: readonly unknown[]): boolean =>
-  a === b || (a.length === b.length && a.every((one, index) => one === b[index]))
 
 /** A delay ends early only when the writer stops. */
 const ifAborted = (signal: AbortSignal) => (error: unknown) => {

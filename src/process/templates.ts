@@ -1,15 +1,21 @@
 // Renders frr.conf with the templates of the installation. Reads them once, at the first call.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compileFrrConf, type RenderFrrConf } from '../render/frr-conf.ts'
+import { compileFrrConf, type RenderConfFrame } from '../render/frr-conf.ts'
+import type { FrrModel } from '../render/model.ts'
 import { installedFile } from './installed-file.ts'
 
-let compiled: RenderFrrConf | undefined
+let compiled: RenderConfFrame | undefined
 
-export const renderFrrConf: RenderFrrConf = (...parts) => {
+export const renderConfFrame: RenderConfFrame = (model, numbers) => {
   compiled ??= compileFrrConf(readTemplates())
-  return compiled(...parts)
+  return compiled(model, numbers)
 }
+
+export const renderFrrConf = (model: FrrModel, numbers: ReadonlyMap<string, number>): string =>
+  renderConfFrame(model, numbers)
+    .partsWith(model.routers.map(({ networks }) => networks))
+    .join('')
 
 function readTemplates() {
   const dir = installedFile('templates')

@@ -3,10 +3,12 @@
 // controller and speakers make from the same world.
 
 import { type BgpAd, includesPeer } from '../config/config.ts'
+import type { ReportedPeers } from '../kube/service-reports.ts'
 import type { L2Decision, L2World } from '../l2/election/announce-l2.ts'
 import type { Holders } from '../l2/election/ownership.ts'
 import type { HeardAttributes } from '../render/model.ts'
 import type { ServiceDecision } from './controller/plan.ts'
+import type { TakenAddress } from './speaker/address-conflicts.ts'
 import {
   ANNOUNCE_REASONS,
   type AnnounceReason,
@@ -33,6 +35,8 @@ export interface Layer2Explanation {
   readonly isAssumed: boolean
   /** Nodes with a ServiceL2Status for the Service. Undefined when these could not be read, or in a folder. */
   readonly answering?: readonly string[]
+  /** Addresses of the Service that other machines have, if no node answers for that reason. */
+  readonly taken?: readonly TakenAddress[]
   readonly nodes: readonly Layer2OnNode[]
 }
 
@@ -51,6 +55,8 @@ export interface NodeExplanation {
   readonly because?: AnnounceReason
   readonly sentence?: string
   readonly routes: readonly RouteExplanation[]
+  /** The BGPPeers that have the Service from this node although the objects, as they are written, do not announce it. */
+  readonly stillAnnouncedTo?: readonly string[]
 }
 
 export interface RouteExplanation {
@@ -85,6 +91,7 @@ export interface ExplainInput {
   readonly nodes: readonly string[]
   /** Known only for a running cluster. */
   readonly holders?: Holders | undefined
+  readonly servicePeers?: ReportedPeers
 }
 
 export function explainService({
@@ -93,16 +100,23 @@ export function explainService({
   service,
   nodes,
   holders,
+  servicePeers,
 }: ExplainInput): Explanation {
   const allocation = decisions.find((one) => one.key === service)
   const plans = nodes.map((node) => planSpeaker({ ...world, node, hostname: node }))
   const isAssumed = world.members === undefined
   const said = holders && { answering: [...(holders.get(service)?.keys() ?? [])].sort() }
+  const peersOf = servicePeers?.get(service)
   return {
     service,
     ...(allocation ? { allocation } : {}),
-    nodes: plans.map((plan) => explainNode(plan, service)),
-    ...(plans.some(({ l2 }) => l2)
+    nodes: plans.map((plan) => {
+      const explained = explainNode(plan, service)
+      const still = explained.announced ? undefined : peersOf?.get(plan.node)
+      return still ? { ...explained, stillAnnouncedTo: still } : explained
+    }),
+    // An L2Advertisement with a mistake may be in force all the same.
+    ...(plans.some(({ l2 }) => l2) || (said?.answering.length ?? 0) > 0
       ? { layer2: { ...explainLayer2(plans, service, isAssumed), ...said } }
       : {}),
   }

@@ -24,7 +24,7 @@ const CASES: readonly (readonly [string, readonly Given[], string])[] = [
   [
     'avoidBuggyIPs excludes the requested address',
     [excluding('192.0.2.0/24'), service('web', {}, annotated('loadBalancerIPs', '192.0.2.255'))],
-    'no pool holds the address: 192.0.2.255; avoidBuggyIPs of pool "one" excludes 192.0.2.255',
+    'no pool contains the address: 192.0.2.255; avoidBuggyIPs of pool "one" excludes 192.0.2.255',
   ],
   [
     'avoidBuggyIPs excludes the whole pool',

@@ -99,8 +99,8 @@ test('the message names the address with its pool, or the Service that uses the 
   assert.deepEqual(
     serviceEvents(undefined, plan([P, web, db])).map((one) => `${one.key}: ${one.message}`),
     [
-      'default/db: "default/db": the address is in use: 1.2.3.0 by default/web: not both are marked as sharing',
-      'default/web: address 1.2.3.0 from pool "p"',
+      'default/db: "default/db": the address is in use: 1.2.3.0 by default/web: both need the annotation allow-shared-ip',
+      'default/web: the Service gets the address 1.2.3.0 from pool "p"',
     ],
   )
 })

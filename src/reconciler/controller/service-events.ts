@@ -65,14 +65,16 @@ function eventsOf(decision: ServiceDecision): EventWithCause[] {
 function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {
   if (!lost) return []
   if (lost.because === 'invalidStatus') return [warning('nolbIPsIPFamily', lost.sentence)]
-  const message = `"${key}" loses its address ${lost.addresses.join(', ')}: ${lost.sentence}; looking for another one`
+  const message = `"${key}" loses the address ${lost.addresses.join(', ')}, and the controller looks for another one: ${lost.sentence}`
   return [normal('ClearAssignment', message, `${lost.addresses} ${causeOf(lost)}`)]
 }
 
 function addressEvents({ addresses, fresh, pool }: ServiceDecision): EventWithCause[] {
   if (fresh.length === 0) return []
   const what = fresh.length < addresses.length ? 'additional address' : 'address'
-  return [normal('IPAllocated', `${what} ${fresh.join(', ')} from pool "${pool}"`)]
+  return [
+    normal('IPAllocated', `the Service gets the ${what} ${fresh.join(', ')} from pool "${pool}"`),
+  ]
 }
 
 /** Reasons that need nothing from a user: the Service is not ready yet, or not for Ferrule. */
@@ -98,6 +100,6 @@ function causeEvents(decision: ServiceDecision): EventWithCause[] {
 
 function deprecationEvents({ deprecated }: ServiceDecision): EventWithCause[] {
   if (deprecated.length === 0) return []
-  const message = `deprecated annotation ${deprecated.join(', ')}; use metallb.io/ instead of metallb.universe.tf/`
+  const message = `the Service has the deprecated annotation ${deprecated.join(', ')}; write metallb.io/ instead of metallb.universe.tf/`
   return [warning('deprecatedAnnotation', message)]
 }

@@ -67,7 +67,7 @@ export class WebhookRunner implements AsyncDisposable {
     const { signal } = this.#stop
     this.#options = options
     const onRefused = (error: Error) =>
-      log.error({ op: 'webhook', error }, 'cannot watch the webhook objects; changes are seen late')
+      log.error({ op: 'webhook', error }, 'cannot watch the webhook objects; corrections come late')
     this.#loop = new Loop({
       signal,
       pass: () => this.#pass(),
@@ -147,7 +147,8 @@ export class WebhookRunner implements AsyncDisposable {
       {
         review: (body) => reviewWrite(body, standing()),
         convert,
-        onError: (error) => log.error({ op: 'webhook', error }, 'a review failed'),
+        onError: (error) =>
+          log.error({ op: 'webhook', error }, 'an admission or conversion request failed'),
       },
     )
     log.info({ op: 'webhook', port: webhook.port }, 'serving admission and conversion')

@@ -5,7 +5,7 @@ import type { InvolvedObject, ObjectEvent } from '../../kube/event-book.ts'
 import { RESOURCES } from '../../kube/resources.ts'
 import type { Log } from '../../process/log.ts'
 import type { PeerDecision } from '../speaker/plan.ts'
-import { endpointOf, type PeerSession, placeKey } from './sessions.ts'
+import { endpointOf, type PeerSession, placeKey, type SessionFall } from './sessions.ts'
 
 /** The sessions at one moment. */
 export interface SessionsSeen {
@@ -80,7 +80,7 @@ export interface SessionNewsOptions {
   readonly log: Log
   readonly record?: ((told: ObjectEvent) => void) | undefined
   /** Asks FRR why sessions went down; by place. */
-  readonly latestResets: () => Promise<ReadonlyMap<string, string>>
+  readonly latestResets: () => Promise<ReadonlyMap<string, SessionFall>>
 }
 
 /** Facts that belong to the time of a change, because the report may come later. */
@@ -114,9 +114,10 @@ export class SessionNews {
     const { namespace, latestResets } = this.#options
     const { silence } = context
     const needsReason = changes.some(({ kind }) => kind === 'sessionDown') && !silence
-    const resets = needsReason ? await latestResets() : new Map<string, string>()
+    const resets = needsReason ? await latestResets() : new Map<string, SessionFall>()
     for (const change of changes) {
-      const reason = silence ?? (resets.get(placeKey(change.session)) || 'FRR does not say why')
+      const reason =
+        silence ?? (resets.get(placeKey(change.session))?.because || 'FRR does not say why')
       this.#reportOne(change, reason, involvedIn(change, namespace, context))
     }
   }

@@ -122,7 +122,12 @@ export class SessionReports {
 
   #writeStates({ node }: SpeakerPlan): number | undefined {
     const { sessions } = this.#options
-    const { objects, nextAt } = this.#states.of(node, sessions.sessions(), performance.now())
+    const { objects, nextAt } = this.#states.of({
+      node,
+      sessions: sessions.sessions(),
+      resets: sessions.resets(),
+      now: performance.now(),
+    })
     this.#writer.wish({ kind: 'BGPSessionState', labels: nodeLabel(node), objects })
     return nextAt
   }

@@ -113,14 +113,14 @@ test('FRR is asked once each time that a session goes down', async () => {
   const { resets, questions, changes } = countedResets()
   assert.equal(resets.known(sessions).size, 0)
   await eventually(() => assert.equal(changes(), 1))
-  assert.equal(resets.known(sessions).get(placeKey(down)), 'reason 1')
+  assert.equal(resets.known(sessions).get(placeKey(down))?.because, 'reason 1')
   assert.equal(resets.known(sessions), resets.known(sessions))
   assert.equal(questions(), 1)
 
   const again = sessions.map((one) => (one === down ? { ...one, dropped: 2 } : one))
   resets.known(again)
   await eventually(() => assert.equal(changes(), 2))
-  assert.equal(resets.known(again).get(placeKey(down)), 'reason 2')
+  assert.equal(resets.known(again).get(placeKey(down))?.because, 'reason 2')
 })
 
 test('after a restart of bgpd, FRR is asked anew why a session went down', async () => {
@@ -130,7 +130,7 @@ test('after a restart of bgpd, FRR is asked anew why a session went down', async
   for (const lastReset of ['Hold Timer Expired', 'Interface down']) {
     observer.counted = { sessions: [{ ...session, lastReset }], bfd: [] }
     observer.see({ sessions: [lost] })
-    assert.equal((await role.latestResets()).get(placeKey(up)), lastReset)
+    assert.equal((await role.latestResets()).get(placeKey(up))?.because, lastReset)
     observer.see({ sessions: [up] })
   }
 })
@@ -139,16 +139,29 @@ test('the log and the status page share one request to FRR', async () => {
   const { resets, questions } = countedResets()
   resets.known(sessions)
   const [first, second] = await Promise.all([resets.latest(sessions), resets.latest(sessions)])
-  assert.equal(first.get(placeKey(down)), 'reason 1')
+  assert.equal(first.get(placeKey(down))?.because, 'reason 1')
   assert.equal(first, second)
   assert.equal(questions(), 1)
   const flapped = sessions.map((one) => (one === down ? { ...one, isUp: true, dropped: 2 } : one))
-  assert.equal((await resets.latest(flapped)).get(placeKey(down)), 'reason 2')
+  assert.equal((await resets.latest(flapped)).get(placeKey(down))?.because, 'reason 2')
 })
 
-test('FRR is not asked while all sessions are up, or about a session that was never up', () => {
+test('FRR is not asked while all sessions are up, or at once about one that was never up', () => {
   const resets = new SessionResets(() => assert.fail('FRR was asked'))
   const never = sessions.map((one) => ({ ...one, isUp: false, dropped: 0 }))
   assert.equal(resets.known(speakerIn().sessions).size, 0)
   assert.equal(resets.known(never).size, 0)
+})
+
+test('FRR is asked again while a session stays down, and its time stays', async () => {
+  let answers = 0
+  const resets = new SessionResets(async () => {
+    const { sessions, bfd } = answer(`reason ${++answers}`)
+    return { sessions: [{ ...sessions[0]!, sinceResetMs: 1_000_000 * answers }], bfd }
+  }, 0)
+  await eventually(() => {
+    const { because, at = 0 } = resets.known([down]).get(placeKey(down))!
+    assert.equal(because, 'reason 3')
+    assert.ok(Math.abs(Date.now() - 1_000_000 - at) < 60_000, String(at))
+  })
 })

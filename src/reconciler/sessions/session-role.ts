@@ -10,7 +10,7 @@ import {
   lateSettingsOf,
   NO_LATE_SETTINGS,
 } from './late-settings.ts'
-import { type PeerSession, peerSessions, placeKey } from './sessions.ts'
+import { type PeerSession, peerSessions, placeKey, type SessionFall } from './sessions.ts'
 
 /** The part of `Observer` that the speaker uses. */
 export interface ObserverEdge {
@@ -106,12 +106,12 @@ export class SessionRole {
   }
 
   /** Why sessions went down, by place, as far as FRR has answered. */
-  resets(): ReadonlyMap<string, string> {
+  resets(): ReadonlyMap<string, SessionFall> {
     return this.#resets.known(this.sessions())
   }
 
   /** The same, after FRR has answered for every session that went down until now. */
-  latestResets(): Promise<ReadonlyMap<string, string>> {
+  latestResets(): Promise<ReadonlyMap<string, SessionFall>> {
     return this.#resets.latest(this.sessions())
   }
 
@@ -128,23 +128,29 @@ function digestOf(session: PeerSession) {
   return [vrf, peer, state, established, dropped, bfd?.status, isSent, pending]
 }
 
+/** Each attempt of a session to come up again may fail for another reason. */
+const AGAIN_MS = 30_000
+
 /**
  * FRR's reasons why sessions went down. FRR names them only in a long answer about every neighbor, so the speaker
- * asks once each time that a session goes down, and keeps the answer.
+ * asks when a session goes down, and twice a minute while one stays down.
  */
 export class SessionResets {
   readonly #counters: () => Promise<FrrCounters>
+  readonly #againMs: number
+  #answeredAt = performance.now()
   /** How often each session had gone down at the last question that FRR answered, by place. */
   #askedAt: ReadonlyMap<string, number> = new Map()
-  #reasons: ReadonlyMap<string, string> = new Map()
+  #reasons: ReadonlyMap<string, SessionFall> = new Map()
   #question: Promise<void> | undefined
   #listener: () => void = () => {}
 
-  constructor(counters: () => Promise<FrrCounters>) {
+  constructor(counters: () => Promise<FrrCounters>, againMs = AGAIN_MS) {
     this.#counters = counters
+    this.#againMs = againMs
   }
 
-  /** Calls back after each answer. */
+  /** Calls back after each answer with news. */
   onChange(listener: () => void): void {
     this.#listener = listener
   }
@@ -158,13 +164,14 @@ export class SessionResets {
   }
 
   /** Does not wait. The same map until FRR answers again. */
-  known(sessions: readonly PeerSession[]): ReadonlyMap<string, string> {
-    const isDue = sessions.some((one) => !one.isUp && this.#isUnexplained(one))
+  known(sessions: readonly PeerSession[]): ReadonlyMap<string, SessionFall> {
+    const isOld = performance.now() >= this.#answeredAt + this.#againMs
+    const isDue = sessions.some((one) => !one.isUp && (isOld || this.#isUnexplained(one)))
     if (isDue) this.#question ??= this.#ask(sessions)
     return this.#reasons
   }
 
-  async latest(sessions: readonly PeerSession[]): Promise<ReadonlyMap<string, string>> {
+  async latest(sessions: readonly PeerSession[]): Promise<ReadonlyMap<string, SessionFall>> {
     while (sessions.some((one) => this.#isUnexplained(one))) {
       this.#question ??= this.#ask(sessions)
       await this.#question
@@ -179,9 +186,21 @@ export class SessionResets {
   async #ask(all: readonly PeerSession[]): Promise<void> {
     const askedAt = new Map(all.map((one) => [placeKey(one), one.dropped]))
     const { sessions } = await this.#counters()
+    const before = this.#reasons
+    const reasons = sessions.map(({ lastReset: because, sinceResetMs, ...place }) => {
+      const key = placeKey(place)
+      const known = before.get(key)
+      const isSameFall = known && this.#askedAt.get(key) === askedAt.get(key)
+      if (isSameFall && because === known.because) return [key, known] as const
+      const at = sinceResetMs === undefined ? undefined : Date.now() - sinceResetMs
+      return [key, { because, at: isSameFall ? known.at : at }] as const
+    })
     this.#askedAt = askedAt
-    this.#reasons = new Map(sessions.map((one) => [placeKey(one), one.lastReset]))
+    this.#answeredAt = performance.now()
     this.#question = undefined
+    if (reasons.length === before.size && reasons.every(([key, one]) => before.get(key) === one))
+      return
+    this.#reasons = new Map(reasons)
     this.#listener()
   }
 }

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto'
 import { type BgpSessionStateStatus, FRR_K8S_GROUP, NO_BFD } from '../../api/status-kinds.ts'
 import { parseAddress } from '../../net/address.ts'
 import { nodeLabel, type WrittenStatus } from '../status-objects.ts'
-import { type PeerSession, placeKey } from './sessions.ts'
+import { type PeerSession, placeKey, type SessionFall } from './sessions.ts'
 
 export type SessionState = WrittenStatus<BgpSessionStateStatus>
 
@@ -25,6 +25,15 @@ interface BuiltState {
   readonly object: SessionState
 }
 
+export interface SessionStatesInput {
+  readonly node: string
+  readonly sessions: readonly PeerSession[]
+  /** By `placeKey`, as far as they are known. */
+  readonly resets: ReadonlyMap<string, SessionFall>
+  /** The time of a monotonic clock in milliseconds. */
+  readonly now: number
+}
+
 export class SessionStates {
   readonly #namespace: string
   #known = new Map<string, BuiltState>()
@@ -33,14 +42,13 @@ export class SessionStates {
     this.#namespace = namespace
   }
 
-  /** `now` is the time of a monotonic clock in milliseconds. */
-  of(node: string, sessions: readonly PeerSession[], now: number): SessionStateList {
+  of({ node, sessions, resets, now }: SessionStatesInput): SessionStateList {
     const next = new Map<string, BuiltState>()
     let nextAt = Number.POSITIVE_INFINITY
     for (const session of sessions) {
       const key = placeKey(session)
       const known = this.#known.get(key)
-      const status = statusOf(node, session)
+      const status = statusOf(node, session, resets.get(key))
       if (known && isSame(known.object.status, status)) next.set(key, known)
       else if (known && isHeld(known, session, status, now)) {
         next.set(key, known)
@@ -71,26 +79,36 @@ export class SessionStates {
   }
 }
 
-function statusOf(node: string, session: PeerSession): BgpSessionStateStatus {
-  const { peer, vrf, state, bfd, holdTime, pending } = session
+function statusOf(
+  node: string,
+  { peer, vrf, state, isUp, bfd, holdTime, pending }: PeerSession,
+  reset: SessionFall | undefined,
+): BgpSessionStateStatus {
+  const { because = '', at } = (isUp ? undefined : reset) ?? {}
   return {
     bgpStatus: state,
     bfdStatus: bfd?.status ?? NO_BFD,
     node,
-    peer: withoutColons(peer),
+    peer: peerInState(peer),
     vrf: vrf === 'default' ? '' : vrf,
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
+    ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),
+    ...(because === '' ? {} : { lastReset: because }),
   }
 }
 
 /** frr-k8s writes IPv6 addresses with dashes, because a label cannot hold a colon. */
-function withoutColons(peer: string): string {
+export function peerInState(peer: string): string {
   const address = parseAddress(peer)
   if (address?.family !== 6) return peer
   const hex = address.bits.toString(16).padStart(32, '0')
   return hex.match(/.{4}/g)!.join('-')
 }
+
+/** The neighbor as people write it. */
+export const peerFromState = (peer: string): string =>
+  parseAddress(peer.replaceAll('-', ':'))?.text ?? peer
 
 /** The name of a node can be too long for a label, and the name of an interface can have forbidden characters. */
 const labelValue = (text: string): string =>
@@ -108,6 +126,9 @@ function isHeld(
   status: BgpSessionStateStatus,
   now: number,
 ) {
-  const isBfdSame = known.object.status.bfdStatus === status.bfdStatus
-  return !known.isUp && !session.isUp && isBfdSame && now < known.at + HOLD_MS
+  const { bfdStatus, lastReset } = known.object.status
+  const isBfdSame = bfdStatus === status.bfdStatus
+  // FRR says a moment later why a session went down.
+  const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
+  return !known.isUp && !session.isUp && isBfdSame && !isReason && now < known.at + HOLD_MS
 }

@@ -3,7 +3,8 @@
 import type { Peer } from '../../config/config.ts'
 import type { LateSetting } from '../../frr/resets.ts'
 import type { Family } from '../../net/address.ts'
-import type { BgpNeighbor, BgpRouter, FrrModel, RouteClass } from '../../render/model.ts'
+import { countsOf } from '../../render/classes.ts'
+import type { BgpNeighbor, BgpRouter, FrrModel } from '../../render/model.ts'
 import { type AgreedSettings, type SettingsInUse, settingsInUse } from './settings-in-use.ts'
 
 /** Identifies a session: peers of two VRFs can have the same address. */
@@ -22,7 +23,10 @@ export interface BgpSession extends SessionPlace {
   readonly upAt?: number
   /** The same by this process's monotonic clock (`performance.now()`), which nobody sets. */
   readonly startedAt?: number
-  /** How often the session came up, and went down, since FRR got the neighbor. */
+  /**
+   * How often the session came up, and went down, since FRR got the neighbor. With BFD, most sessions come up twice: bgpd
+   * knows the source address only then, and starts BFD again with it. The router sees BFD go down, and ends the session.
+   */
   readonly established: number
   readonly dropped: number
   /** Numbers of prefixes that the neighbor has from FRR, by IP family. */
@@ -57,6 +61,8 @@ export interface BfdSession extends SessionPlace {
 export interface SessionCounters extends SessionPlace {
   /** The sum of all IP families; 0 while the session is not up. */
   readonly sentPrefixes: number
+  /** Prefixes that the node accepted, counted in the same way. */
+  readonly receivedPrefixes: number
   readonly isUp: boolean
   readonly opensSent: number
   readonly opensReceived: number
@@ -71,6 +77,16 @@ export interface SessionCounters extends SessionPlace {
   readonly totalReceived: number
   /** Why the session went down last, in FRR's words. Empty when it never went down. */
   readonly lastReset: string
+  /** Milliseconds since then. If the session was never up, since FRR got the neighbor. */
+  readonly sinceResetMs?: number | undefined
+}
+
+/** Why and when a session went down last. */
+export interface SessionFall {
+  /** In FRR's words. */
+  readonly because: string
+  /** Milliseconds since 1970. If the session was never up, the time when FRR got the neighbor. */
+  readonly at?: number | undefined
 }
 
 export interface BfdCounters extends SessionPlace {
@@ -182,8 +198,7 @@ function viewOf(
 
 /** Counts the prefixes that a neighbor should get. Counts by class, because there are few classes. */
 function wantedOf({ networks }: BgpRouter): (neighbor: BgpNeighbor) => BgpSession['sent'] {
-  const classes = countsByClass.get(networks) ?? countByClass(networks)
-  countsByClass.set(networks, classes)
+  const classes = countsOf(networks)
   return ({ id, families }) => {
     const count = (family: Family): number => {
       if (!families.includes(family)) return 0
@@ -192,21 +207,6 @@ function wantedOf({ networks }: BgpRouter): (neighbor: BgpNeighbor) => BgpSessio
     }
     return { 4: count(4), 6: count(6) }
   }
-}
-
-type ClassCounts = ReadonlyMap<RouteClass, Record<Family, number>>
-
-/** Every look at the sessions asks, and there may be thousands of networks. */
-const countsByClass = new WeakMap<BgpRouter['networks'], ClassCounts>()
-
-function countByClass(networks: BgpRouter['networks']): ClassCounts {
-  const classes = new Map<RouteClass, Record<Family, number>>()
-  for (const { family, class: one } of networks) {
-    const counts = classes.get(one) ?? { 4: 0, 6: 0 }
-    counts[family]++
-    classes.set(one, counts)
-  }
-  return classes
 }
 
 const bfdOf = ({ bfd: profile }: Peer, found: BfdSession | undefined): Pick<PeerSession, 'bfd'> =>

@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import { address } from '../../net/address.ts'
-import { type ConflictWorld, serviceConflicts } from './address-conflicts.ts'
+import {
+  type ConflictWorld,
+  serviceConflicts,
+  takenAddressesIn,
+  takerOf,
+} from './address-conflicts.ts'
 
 const l2 = { announce: true, pool: 'p', addresses: [address('192.0.2.1')], interfaces: [] } as const
 const off = { announce: false, because: 'otherOwner' } as const
@@ -43,5 +48,24 @@ for (const [what, changes, expected] of [
     assert.deepEqual([one!.service, more], ['default/web', []])
     if (typeof expected === 'string') assert.equal(one!.sentence, expected)
     else assert.match(one!.sentence, expected)
+  })
+}
+
+for (const [who, changes, by] of [
+  ['a machine', {}, 'another machine'],
+  ['a speaker', { isSpeaker: true }, 'another speaker'],
+  ['the kernel of a node', { ip: '10.0.0.2' }, 'node "n2"'],
+] as const) {
+  test(`the sentence says where this node leaves the address to ${who}`, () => {
+    const sentences = (isSilent: boolean) =>
+      serviceConflicts([{ ...conflict, ...changes, isSilent }], world).map((one) => one.sentence)
+    const taken = { address: '192.0.2.1', interface: 'eth0', node: 'n1', by }
+    assert.deepEqual(takenAddressesIn(sentences(true)), [taken])
+    assert.deepEqual(takenAddressesIn(sentences(false)), [])
+    const takers = [[], ['eth0'], ['eth0', 'eth1']].map((links) =>
+      takerOf('192.0.2.1', links, [taken]),
+    )
+    assert.deepEqual(takers, [by, by, undefined])
+    assert.equal(takerOf('192.0.2.2', [], [taken]), undefined)
   })
 }

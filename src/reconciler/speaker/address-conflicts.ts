@@ -3,6 +3,8 @@
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
+import type { Explanation, Layer2OnNode } from '../explain.ts'
+import { ANNOUNCE_REASONS } from './announce-reasons.ts'
 import type { ServiceAnnouncement } from './announcements.ts'
 
 export interface ServiceConflict {
@@ -39,6 +41,79 @@ export function serviceConflicts(
 export const conflictProblem = ({ service, sentence }: ServiceConflict): Problem => {
   const [namespace = '', name = ''] = service.split('/')
   return problemAt({ kind: 'Service', namespace, name }, '', 'address-conflict', sentence)
+}
+
+/** An address that a node leaves to another machine. */
+export interface TakenAddress {
+  readonly address: string
+  readonly interface: string
+  readonly node: string
+  /** `another machine`, `another speaker` or `node "n2"`. */
+  readonly by: string
+}
+
+const TAKEN =
+  /(another \w+|node "[^"]+") \([^)]+\) answers for "([^"]+)" on interface "([^"]+)" of node "([^"]+)" with protocol "layer2", so this node does not/
+
+/** Parses the sentence of this file, because a ConfigurationState has only the text. */
+export const takenAddressesIn = (texts: readonly string[]): TakenAddress[] =>
+  texts.flatMap((text) => {
+    const [, by, address, link, node] = TAKEN.exec(text) ?? []
+    return by && address && link && node ? [{ address, interface: link, node, by }] : []
+  })
+
+/**
+ * The machine that has the address wherever the node could answer for it. A node that answers on all interfaces counts as
+ * silent, because its clients are in the LAN of that machine.
+ */
+export function takerOf(
+  address: string,
+  interfaces: readonly string[],
+  taken: readonly TakenAddress[],
+): string | undefined {
+  const same = taken.filter((one) => one.address === address)
+  const isSilent = interfaces.every((link) => same.some((one) => one.interface === link))
+  return isSilent ? same[0]?.by : undefined
+}
+
+interface Layer2Plan {
+  readonly addresses: readonly string[]
+  readonly l2?:
+    | { readonly announce: true; readonly interfaces: readonly string[] }
+    | { readonly announce: false }
+    | undefined
+}
+
+const LEFT = { announce: false, because: 'addressTaken' } as const
+
+/** A plan says what a node should do. Replaces the decisions for Services that the node leaves to other machines. */
+export function withoutTaken<Service extends Layer2Plan>(
+  services: readonly Service[],
+  problems: readonly string[],
+): readonly (Service | (Omit<Service, 'l2'> & { readonly l2: typeof LEFT }))[] {
+  const taken = takenAddressesIn(problems)
+  if (taken.length === 0) return services
+  return services.map((service) => {
+    const { l2, addresses } = service
+    const isTaken = l2?.announce && addresses.every((one) => takerOf(one, l2.interfaces, taken))
+    return isTaken ? { ...service, l2: LEFT } : service
+  })
+}
+
+/** A node does not answer for a Service while other machines have all of its addresses. */
+export function withConflicts(explanation: Explanation, conflicts: readonly string[]): Explanation {
+  const { layer2, allocation } = explanation
+  const taken = takenAddressesIn(conflicts)
+  const addresses = allocation?.addresses ?? []
+  if (!layer2 || taken.length === 0) return explanation
+  const because = 'addressTaken'
+  const nodes = layer2.nodes.map((one): Layer2OnNode => {
+    const isTaken = addresses.every((address) => takerOf(address, one.interfaces, taken))
+    if (!one.answers || !isTaken) return one
+    return { ...one, answers: false, interfaces: [], because, sentence: ANNOUNCE_REASONS[because] }
+  })
+  const isSilent = !nodes.some(({ answers }) => answers)
+  return { ...explanation, layer2: { ...layer2, nodes, ...(isSilent ? { taken } : {}) } }
 }
 
 function sentenceOf(conflict: L2Conflict, { node, nodes }: ConflictWorld): string {

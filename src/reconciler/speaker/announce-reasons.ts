@@ -5,30 +5,42 @@ export const ANNOUNCE_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
   otherClass: 'the Service belongs to another load balancer class',
   noIPAllocated: 'no address is allocated yet',
-  invalidIP: 'its status holds something that is not an IP address',
-  ipNotAllowed: 'no pool holds all of its addresses',
-  notOwner: 'no advertisement of its pool includes this node',
+  invalidIP: 'its status has an address that is not valid',
+  ipNotAllowed: 'no pool contains all of its addresses',
+  notOwner: 'its pool has no advertisement, or none that includes this node',
   noMatchingAdvertisement: 'no advertisement of its pool on this node selects this Service',
   conflictingAdvertisements: 'two advertisements give the same route different attributes',
   linkLocal: 'routers do not forward to an IPv6 link-local address, so BGP cannot announce it',
-  refusedByFrr: 'FRR refused its routes; the problems of this node have its words',
-  nodeNetworkUnavailable: 'the network of this node is unavailable (its condition says so)',
+  refusedByFrr: 'FRR refused its routes; "ferrule status" on this node shows why',
+  nodeNetworkUnavailable: 'the condition NetworkUnavailable of this Node is true',
   nodeLabeledExcludeBalancers:
     'this node is labelled node.kubernetes.io/exclude-from-external-load-balancers',
   noLocalEndpoints: 'externalTrafficPolicy is Local and no usable endpoint is on this node',
   noEndpoints: 'no usable endpoint anywhere',
   sharedIPWithServiceSelector:
     'it may share its address, and a layer 2 advertisement of its pool selects Services: two nodes could answer',
-  speakerNotAlive: 'the speaker of this node is dead, or has not met the others yet',
+  speakerNotAlive: 'the speaker of this node is dead, or has not found the other speakers yet',
   noSuchNode: 'there is no Node object of this name',
   otherOwner: 'another node is elected to answer for it',
   otherHolder: 'another node answers for it already, and keeps it',
   noInterface: 'this node has none of the interfaces that the advertisement names',
   interfaceDown: 'the interfaces that may answer for it on this node cannot do so now',
-  noPeers: 'no BGP peer of this node hears its advertisements',
+  addressTaken: 'another machine has its address; this node answers when that machine has stopped',
+  noPeers: 'its advertisements select no BGP peer of this node',
+  sessionsDown: 'no BGP session with its peers is up, so no router has its routes',
+  sessionsUnknown: 'FRR does not report the BGP sessions with its peers',
 } as const
 
 export type AnnounceReason = keyof typeof ANNOUNCE_REASONS
+
+/**
+ * Why no router has the routes that a node announces, from the states of the sessions that should carry them. Undefined if
+ * one has them. A plan knows nothing of sessions, so only reports give these two reasons.
+ */
+export function unheardBecause(states: readonly string[]): AnnounceReason | undefined {
+  if (states.includes('Established')) return undefined
+  return states.every((state) => state === 'Unknown') ? 'sessionsUnknown' : 'sessionsDown'
+}
 
 export interface ReasonInCase {
   readonly because: AnnounceReason

@@ -8,7 +8,7 @@ import {
   type Service,
   type ServiceEndpoint,
 } from '../../api/core.ts'
-import { matchesAny } from '../../api/selector.ts'
+import { type Labels, matchesAny } from '../../api/selector.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
 import { hasServedClass, serviceKey, type World } from '../../config/world.ts'
@@ -34,7 +34,13 @@ export interface AnnouncedRoute {
 
 export type BgpDecision =
   | { readonly announce: true; readonly pool: string; readonly routes: readonly AnnouncedRoute[] }
-  | { readonly announce: false; readonly because: AnnounceReason; readonly pool?: string }
+  | {
+      readonly announce: false
+      readonly because: AnnounceReason
+      readonly pool?: string
+      /** No node announces the Service, because no advertisement of its pool selects it. Layer 2 counts, too. */
+      readonly isUnadvertised?: true
+    }
 
 const no = (because: AnnounceReason, pool?: Pool): BgpDecision =>
   pool ? { announce: false, because, pool: pool.name } : { announce: false, because }
@@ -50,10 +56,13 @@ export function decideBgp(
   const { pool, addresses } = found
 
   const here = pool.bgp.filter((ad) => includesNode(ad, world.node))
-  if (here.length === 0) return no('notOwner', pool)
   const { labels } = service.metadata
   const ads = here.filter((ad) => matchesAny(ad.serviceSelectors, labels))
-  if (ads.length === 0) return no('noMatchingAdvertisement', pool)
+  if (ads.length === 0) {
+    const because = here.length === 0 ? 'notOwner' : 'noMatchingAdvertisement'
+    if (isAdvertised(pool, labels)) return no(because, pool)
+    return { announce: false, because, pool: pool.name, isUnadvertised: true }
+  }
   if (conflicts(pool, ads)) return no('conflictingAdvertisements', pool)
 
   const excluded = whyNodeExcluded(world, world.nodes.get(world.node))
@@ -64,8 +73,13 @@ export function decideBgp(
   }
   if (!usable.anywhere) return no('noEndpoints', pool)
   const routes = routesOf(addresses, ads).filter((route) => !isLinkLocal(route.prefix))
-  return routes.length > 0 ? { announce: true, pool: pool.name, routes } : no('linkLocal', pool)
+  if (routes.length === 0) return no('linkLocal', pool)
+  // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.
+  return { announce: true, pool: pool.name, routes: routes.slice() }
 }
+
+const isAdvertised = ({ bgp, l2 }: Pool, labels: Labels): boolean =>
+  [...bgp, ...l2].some((ad) => ad.nodes?.size !== 0 && matchesAny(ad.serviceSelectors, labels))
 
 const LINK_LOCAL = prefix('fe80::/10')
 

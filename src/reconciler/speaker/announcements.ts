@@ -172,7 +172,7 @@ export function announcementsOf(
   })
 }
 
-/** Undefined when it would take as long to say as to look at every Service. */
+/** Undefined for a world that does not come from a snapshot. */
 function changedKeys(before: Objects, now: Objects): Set<string> | undefined {
   const [services, slices] = (['services', 'slices'] as const).map((kind) => {
     const [then, after] = [before[kind], now[kind]] as ReadonlyMap<string, unknown>[]

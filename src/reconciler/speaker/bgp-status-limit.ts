@@ -4,7 +4,7 @@ import { countFlag } from '../../process/flags.ts'
 
 export const bgpStatusFlags = {
   serviceBgpStatusMax: countFlag(
-    'The most ServiceBGPStatus objects in the cluster. When nodes × Services are more, the speakers write none of them, and no event nodeAssigned for BGP. The status page, the metrics and "ferrule explain" still show every Service. 0: write none.',
+    'Highest number of ServiceBGPStatus objects in the cluster. If nodes × Services are more, the speakers write none of them, and no event nodeAssigned for BGP. The status page, the metrics and "ferrule explain" still show every Service. 0: write none.',
     100_000,
     0,
   ),

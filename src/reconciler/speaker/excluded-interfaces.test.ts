@@ -60,7 +60,7 @@ test('a changed file takes effect, and a wrong one leaves all as it was', async 
     { write: (line) => errors.push(...(JSON.parse(line).level > 40 ? [line] : [])) },
   )
   const l2 = { exclude: (patterns: readonly string[]) => excluded.push(patterns.join()) }
-  using _ = followExcludedInterfaces({ path, l2, log, everyMs: 5 })
+  using _ = followExcludedInterfaces({ path, excluded: [], l2, log, everyMs: 5 })
   const change = (text: string) => {
     // Kubernetes replaces the file as a whole.
     writeFileSync(files.path('draft'), text)

@@ -1,8 +1,9 @@
 // Reads MetalLB's file excludel2.yaml, which names the interfaces where layer 2 never answers, and reads it again when it
 // changes.
-import { readFileSync, type Stats, unwatchFile, watchFile } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
+import { hasSameItems } from '../../config/sorted-lists.ts'
 import { parseExclusion } from '../../l2/exclusion.ts'
 import type { Layer2 } from '../../l2/layer2.ts'
 import { describe } from '../../net/describe.ts'
@@ -37,6 +38,8 @@ export function readExcludedInterfaces(path: string): readonly string[] {
 
 export interface FollowExcludedOptions {
   readonly path: string
+  /** The patterns in force. */
+  readonly excluded: readonly string[]
   readonly l2: Pick<Layer2, 'exclude'>
   readonly log: Log
   readonly everyMs?: number
@@ -45,25 +48,30 @@ export interface FollowExcludedOptions {
 const LOOK_MS = 5_000
 
 /**
- * Compares the file's times: Kubernetes changes a mounted ConfigMap by a link, which not every file watch reports. After a
- * mistake in the file the last interfaces stay excluded.
+ * Reads the file again and again: Kubernetes changes a mounted ConfigMap by a link, which not every file watch reports.
+ * After a mistake in the file the last interfaces stay excluded.
  */
 export function followExcludedInterfaces(options: FollowExcludedOptions): Disposable {
   const { path, l2, log, everyMs = LOOK_MS } = options
-  const onChange = (now: Stats, before: Stats): void => {
-    // Node calls back once for a missing file.
-    if (now.ino === before.ino && now.mtimeMs === before.mtimeMs) return
+  let { excluded } = options
+  let mistake = ''
+  const look = (): void => {
     try {
       const patterns = readExcludedInterfaces(path)
+      mistake = ''
+      if (hasSameItems(patterns, excluded)) return
+      excluded = patterns
       l2.exclude(patterns)
       log.info({ op: 'layer2', patterns }, 'layer 2 excludes other interfaces')
     } catch (error) {
+      if (describe(error) === mistake) return
+      mistake = describe(error)
       const sentence = 'layer 2 excludes the same interfaces as before, because the file is wrong'
       log.error({ op: 'layer2', error }, sentence)
     }
   }
-  watchFile(path, { interval: everyMs, persistent: false }, onChange)
-  return { [Symbol.dispose]: () => unwatchFile(path, onChange) }
+  const timer = setInterval(look, everyMs).unref()
+  return { [Symbol.dispose]: () => clearInterval(timer) }
 }
 
 function parseExcluded(written: string): readonly string[] {

@@ -3,6 +3,7 @@ import test from 'node:test'
 import {
   bfdProfile,
   bgpAd,
+  build,
   extras,
   node,
   PLAN_FLAGS,
@@ -224,6 +225,27 @@ test('a refused line of extra text about a neighbour is a problem of the text, n
     role.problems('ns').map(({ kind }) => kind),
     ['ConfigMap'],
   )
+})
+
+test('when FRR refuses the raw text of a FRRConfiguration, its sessions and all other objects count', async () => {
+  const { frr, role, apply } = start()
+  const part = (name: string, address: string, rawConfig = '') => {
+    const bgp = { routers: [{ asn: 64500, neighbors: [{ address, asn: 64501 }] }] }
+    return build('FRRConfiguration', name, { spec: { bgp, raw: { rawConfig } } })
+  }
+  await apply(world([...objects(good), part('a', '10.0.0.3', 'route-map x permit 5')]))
+  frr.refused = /no such line/
+  const edited = [part('a', '10.0.0.4', 'no such line'), part('b', '10.0.0.5')]
+  await apply(world([...objects(good), ...edited]))
+  for (const address of ['10.0.0.1', '10.0.0.4', '10.0.0.5']) {
+    assert.ok(frr.text.includes(`neighbor ${address} remote-as`), address)
+  }
+  assert.match(frr.text, /route-map x permit 5/, 'the text that FRR took before')
+  assert.deepEqual(
+    role.problems('ns').map(({ kind, name, path }) => [kind, name, path].join(' ')),
+    ['FRRConfiguration a spec.raw.rawConfig'],
+  )
+  assert.match(role.problems('ns')[0]!.message, /no such line/)
 })
 
 const second = pool('second', ['198.51.100.0/24'])

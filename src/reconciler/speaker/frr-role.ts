@@ -23,7 +23,7 @@ import { NOTHING_REFUSED, planSpeaker, type SpeakerPlan } from './plan.ts'
 import type { SentConfig } from './refusal-owner.ts'
 import { type FrrRefusal, problemOfFrr, sentenceOf } from './refusal-problems.ts'
 import { RefusedConfig } from './refused-config.ts'
-import { type RenderedModel, shortChange, textWithoutRoutes } from './short-change.ts'
+import { type RenderedModel, renderModel, shortChange } from './short-change.ts'
 import { StableRouterIds } from './stable-router-ids.ts'
 
 /** The part of `FrrClient` that the speaker uses. */
@@ -157,6 +157,11 @@ export class FrrRole {
     return this.#applied
   }
 
+  /** The size of the configuration that FRR took last. */
+  get bytes(): number {
+    return this.#taken?.text.length ?? 0
+  }
+
   /** Prefixes that FRR announced before this process sent anything: an earlier speaker left them. */
   get announcedBefore(): ReadonlySet<string> {
     return this.#announcedBefore ?? new Set()
@@ -206,12 +211,9 @@ export class FrrRole {
     })
     const numbers = numberClasses(model, this.#numbers)
     const render = (from: FrrModel) => this.#refused.edit(renderFrrConf(from, numbers))
-    const rendered = this.#takenFor(model) ?? {
-      model,
-      numbers,
-      text: render(model),
-      frame: this.#refused.isEditing ? undefined : textWithoutRoutes({ model, numbers }),
-    }
+    const rendered = this.#refused.isEditing
+      ? { model, numbers, text: render(model) }
+      : (this.#takenFor(model) ?? renderModel(model, numbers))
     const { text } = rendered
     const refusedWith = (refusal: FrrRefusal): RefusedSending => {
       const textWithoutExtras = render({ ...model, extras: '', texts: [] })
@@ -245,7 +247,7 @@ export class FrrRole {
   #takenFor(model: FrrModel): RenderedModel | undefined {
     const taken = this.#taken
     const isSame = taken?.model === model && taken.numbers === this.#numbers
-    return isSame && taken.frame !== undefined && !this.#refused.isEditing ? taken : undefined
+    return isSame && taken.source ? taken : undefined
   }
 
   /** Undefined when no FRR can be reached and the node needs none. An FRR that starts later causes a pass. */
@@ -264,7 +266,7 @@ export class FrrRole {
       if (routers.length > 0 || extras !== '' || texts.length > 0) throw error
       if (!this.#isAbsent) {
         const fields = { op: 'frr', event: 'frrAbsent', error }
-        this.#options.log.info(fields, 'no FRR can be reached, and this node needs none')
+        this.#options.log.info(fields, 'FRR does not answer, and this node does not need it')
       }
       this.#isAbsent = true
       return undefined

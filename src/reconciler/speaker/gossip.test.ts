@@ -62,6 +62,27 @@ test('speakers find each other by the labels of their Pods, and a speaker that s
   assert.equal(seen(second), 'n1 n2')
 })
 
+test('speakers with different keys are a split ring, and each one knows whom it does not hear', async () => {
+  const port = await freePort()
+  const addresses = ['127.0.0.1', '127.0.0.2']
+  const open = async (address: string, dir: string) => {
+    const env = { METALLB_ML_BIND_ADDR: address, METALLB_ML_BIND_PORT: String(port) }
+    const args = [`--ml-join=${addresses}`, `--ml-secret-key-path=${dir}`]
+    const { signal } = new AbortController()
+    return await openAble({ flags: flagsOf(env, ...args), node: `n-${address}`, log, signal })
+  }
+  using oneKey = temporaryFolder({ secretkey: 'a key' })
+  using otherKey = temporaryFolder({ secretkey: 'another key' })
+  await using first = await open('127.0.0.1', oneKey.dir)
+  await using second = await open('127.0.0.2', otherKey.dir)
+  const heard = (by: typeof first) =>
+    by!.speakers().map(({ address, isHeard }) => `${address} ${isHeard}`)
+  await eventually(() => {
+    assert.deepEqual(heard(first), ['127.0.0.1 true', '127.0.0.2 false'])
+    assert.deepEqual(heard(second), ['127.0.0.1 false', '127.0.0.2 true'])
+  })
+})
+
 for (const [name, env] of [
   ['without an address', { METALLB_ML_LABELS: 'app=speaker' }],
   ['without labels', { METALLB_ML_BIND_ADDR: '127.0.0.1' }],
@@ -92,7 +113,7 @@ test('a key that cannot be read stops the speaker, because no other speaker woul
   }
   const { signal } = new AbortController()
   const opening = openGossip({ flags: flagsOf(env), node: 'n1', client, log, signal })
-  await assert.rejects(opening, /the key of the speakers' gossip cannot be read; \/nowhere/)
+  await assert.rejects(opening, /the memberlist key cannot be read; \/nowhere/)
 })
 
 test('without a cluster, speakers find each other by the addresses in --ml-join', async (t) => {

@@ -22,11 +22,12 @@ import {
 } from '../../process/flags.ts'
 import type { Log } from '../../process/log.ts'
 import { type Candidacy, RingView } from './ring-view.ts'
+import type { SpeakerContact } from './speaker-contacts.ts'
 
 /** MetalLB's flags have MetalLB's names and environment variables. */
 export const gossipFlags = {
   mlBindaddr: textFlag(
-    'Address of this node for gossip with the other speakers. Gossip tells a speaker which nodes are alive, so that it takes over from a dead one. Without this flag, or without both --ml-labels and --ml-join, there is no gossip: layer 2 takes every node for alive, so a speaker has to run on every node.',
+    'Address of this node for gossip with the other speakers. Gossip tells a speaker which nodes are alive, so that it takes over from a dead one. Without this flag, or without both --ml-labels and --ml-join, there is no gossip. Layer 2 then assumes that every node is alive, so a speaker must run on every node.',
     '',
     { env: 'METALLB_ML_BIND_ADDR', value: 'ADDRESS' },
   ),
@@ -42,7 +43,7 @@ export const gossipFlags = {
     'Addresses of other speakers, separated by commas, for speakers outside Kubernetes. One living speaker is enough, because it knows the others.',
   ),
   mlSecretKeyPath: textFlag(
-    'Folder with the file secretkey, the encryption key of the gossip. All speakers need the same key; ferrule rotate-key changes it while they run. Without this flag the gossip is not encrypted.',
+    'Folder with the file secretkey, the memberlist key. All speakers need the same key; ferrule rotate-key changes it while they run. Without this flag the gossip is not encrypted.',
     '',
     { env: 'METALLB_ML_SECRET_KEY_PATH', value: 'DIR' },
   ),
@@ -53,11 +54,11 @@ export const gossipFlags = {
   ),
   mlWanConfig: booleanFlag('Use longer timeouts, for nodes that are far apart.'),
   mlFastDetection: booleanFlag(
-    'Notice the death of a node within a second, and of one that answers on layer 2 within a third of one. If false, speakers detect it only as those of MetalLB do, which takes about six seconds. The speaker adapts to a network that loses packets; use false where nodes still leave the gossip although they live.',
+    'Notice the death of a node within a second, and of one that answers on layer 2 within a third of one. If false, speakers detect it only as those of MetalLB do, which takes five to seven seconds. The speaker adapts to a network that loses packets; use false if healthy nodes still leave the gossip.',
     true,
   ),
   mlConfigFile: textFlag(
-    'File with all settings of the gossip, as in the ConfigMap metallb-memberlist-config. The speaker reads it at its start. Without the file the other flags count.',
+    'File with all settings of the gossip, as in the ConfigMap metallb-memberlist-config. The speaker reads it at its start. Without the file, the speaker uses the other flags.',
     '/etc/metallb/memberlist/config.json',
     { value: 'FILE' },
   ),
@@ -108,6 +109,8 @@ export interface Gossip
   stand(candidacy: Candidacy | undefined): void
   /** Names of living nodes, this one included. Empty while this one does not stand. The same set until it changes. */
   alive(): ReadonlySet<string>
+  /** All speakers that this one hears or should hear. The same list until it changes. */
+  speakers(): readonly SpeakerContact[]
   /** The interfaces that cannot answer now. Undefined beside speakers that do not know it. */
   unable(): UnableNodes | undefined
   /** True when all living speakers choose owners by the same rule as this one. */
@@ -128,6 +131,7 @@ const NO_MEMBER: Gossip = {
   stand: () => {},
   unable: () => undefined,
   alive: () => NOBODY,
+  speakers: () => [],
   list: () => [],
   counters: () => NO_COUNTERS,
   hurry: () => {},
@@ -155,7 +159,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
   if (flags.once) return undefined
   const selectors = client ? selectorsIn(flags.mlLabels) : []
   if (!asksForGossip(flags, client !== undefined)) {
-    log.info('no gossip: layer 2 takes every node for alive')
+    log.info('no gossip: layer 2 assumes that every node is alive')
     return undefined
   }
   if (options.whyNoLayer2 !== undefined) {
@@ -185,6 +189,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     canStand: true,
     stand: (candidacy) => view.stand(candidacy),
     alive: () => view.alive(),
+    speakers: () => view.speakers(),
     unable: () => view.unable(),
     isUnanimous: () => view.isUnanimous(),
     on: (event, listener) => view.on(event, listener),
@@ -221,7 +226,7 @@ async function memberOptions(
     throw new UsageError('--ml-bindport: the other speakers need a fixed port, not 0')
   }
   if (secret.length === 0) {
-    log.warn('the gossip is not encrypted: anybody who reaches its port can declare nodes dead')
+    log.warn('the gossip is not encrypted: anyone who reaches its port can declare nodes dead')
   }
   return {
     name: node,

@@ -61,7 +61,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const { l2AnnouncementsPerSecond: packetsPerSecond, l2Promiscuous: promiscuous } = flags
   const l2 = stack.use(await openL2({ excluded, log, packetsPerSecond, promiscuous }))
   const { l2ExcludeFile: path } = flags
-  if (!flags.once) stack.use(followExcludedInterfaces({ path, l2, log }))
+  if (!flags.once) stack.use(followExcludedInterfaces({ path, excluded, l2, log }))
   // The gossip closes before layer 2 does: the other nodes take over while this one still answers.
   const gossip = stack.use(
     await openGossip({

@@ -30,9 +30,9 @@ test('a new subnet of the node changes the filter of learned routes at once', ()
     const { routers } = planSpeaker(own, NOTHING_REFUSED, memo).frr
     return routers[0]?.neighbors[0]?.filters[0]?.entries.map(({ text }) => text)
   }
-  assert.deepEqual(entriesWith(), ['deny 0.0.0.0/0', 'permit any'])
+  assert.deepEqual(entriesWith(), ['deny 0.0.0.0/0 le 7', 'permit any'])
   assert.deepEqual(entriesWith('192.0.2.0/24'), [
-    'deny 0.0.0.0/0',
+    'deny 0.0.0.0/0 le 7',
     'deny 192.0.2.0/24 le 32',
     'permit any',
   ])

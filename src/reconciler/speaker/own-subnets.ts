@@ -1,5 +1,6 @@
 // The subnets of this node's interfaces. A route that a neighbour announces must not take their traffic away.
 import { networkInterfaces } from 'node:os'
+import { keepIdentity } from '../../config/same.ts'
 import { widthOf } from '../../net/address.ts'
 import { type Prefix, parseCidr } from '../../net/prefix.ts'
 
@@ -11,4 +12,38 @@ export function ownSubnets(interfaces = networkInterfaces()): readonly Prefix[] 
     if (subnet && subnet.length < widthOf(subnet.family)) found.set(subnet.text, subnet)
   }
   return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1))
+}
+
+const LOOK_EVERY_MS = 1000
+const NONE: readonly Prefix[] = []
+
+/** Reports a new interface, for which no object changes. */
+export class SubnetWatch {
+  #subnets = NONE
+  #timer: NodeJS.Timeout | undefined
+  #changed: (() => void) | undefined
+
+  onChange(changed: () => void): void {
+    this.#changed = changed
+  }
+
+  /** The same list as before while nothing changes. Only a node that may learn routes needs it. */
+  of({ isNeeded }: { readonly isNeeded: boolean }): readonly Prefix[] {
+    if (!isNeeded) {
+      this.finish()
+      return NONE
+    }
+    if (this.#changed) this.#timer ??= setInterval(() => this.#look(), LOOK_EVERY_MS).unref()
+    this.#subnets = keepIdentity(this.#subnets, ownSubnets())
+    return this.#subnets
+  }
+
+  finish(): void {
+    clearInterval(this.#timer)
+    this.#timer = undefined
+  }
+
+  #look(): void {
+    if (keepIdentity(this.#subnets, ownSubnets()) !== this.#subnets) this.#changed?.()
+  }
 }

@@ -139,7 +139,8 @@ function surplusCommunities(frr: FrrModel, namespace: string): Problem[] {
   return [...names].sort().map((name) => {
     const message = `some routes lack its communities, because they have those of other advertisements already: ${COMMUNITY_LIMIT}; remove some`
     const ref = { kind: 'BGPAdvertisement', namespace, name }
-    return problemAt(ref, 'spec.communities', 'too-many-communities', message)
+    const problem = problemAt(ref, 'spec.communities', 'too-many-communities', message)
+    return { ...problem, isPartlyInForce: true }
   })
 }
 
@@ -154,7 +155,7 @@ function decidePeer(world: L2World, peer: Peer, without: ReadonlySet<string>): P
 }
 
 /** Internal addresses first: all nodes have different ones. */
-function addressesOfNode(node: Node | undefined): Address[] {
+export function addressesOfNode(node: Node | undefined): Address[] {
   const own = node?.status.addresses ?? []
   return ['InternalIP', 'ExternalIP'].flatMap((wanted) =>
     own.filter(({ type }) => type === wanted).flatMap((one) => parseAddress(one.address) ?? []),

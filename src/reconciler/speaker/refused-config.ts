@@ -173,7 +173,13 @@ export class RefusedConfig {
   }
 
   problems(namespace: string): Problem[] {
-    const refOf = (kind: string) => (name: string) => ({ kind, namespace, name })
+    // FRRConfigurations may be in a namespace of their own.
+    const refOf =
+      (kind: string) => (one: { readonly name: string; readonly namespace?: string }) => ({
+        kind,
+        namespace: one.namespace ?? namespace,
+        name: one.name,
+      })
     return [
       ...this.#peers.problems(refOf('BGPPeer')),
       ...this.#profiles.problems(refOf('BFDProfile')),
@@ -183,7 +189,7 @@ export class RefusedConfig {
       ...[...this.#routes.values()].flat(),
       ...this.#lines.map(({ refusal, of }) =>
         of
-          ? problemOfField(refOf('BGPPeer')(of.peer.name), { refusal, field: of.field })
+          ? problemOfField(refOf('BGPPeer')(of.peer), { refusal, field: of.field })
           : problemOfFrr(refusal),
       ),
     ]
@@ -202,7 +208,9 @@ export class RefusedConfig {
     if (!newest) return false
     if (owner.kind !== 'extras') return this.#parts.refuse([newest], { refusal, field: '' })
     const withoutText = (part: FrrPart) => ({ ...part, raw: { priority: 0, text: '' } })
-    return this.#parts.refuse([newest], { refusal, field: 'raw.rawConfig' }, withoutText)
+    const withTextOf = (part: FrrPart, { raw }: FrrPart) => ({ ...part, raw })
+    const field = 'raw.rawConfig'
+    return this.#parts.refuse([newest], { refusal, field }, withoutText, withTextOf)
   }
 
   #addEdit(edit: LineEdit): boolean {

@@ -48,19 +48,21 @@ export class RefusedVersions<T extends { readonly name: string }> {
 
   /**
    * Falls back to the version that FRR took last. When FRR refuses that one too, or never took one, `reduce` may return the
-   * refused version without the refused field. Returns false when all of the objects are left out already.
+   * refused version without the refused field. `revert` takes only a part of the earlier version. Returns false when all of
+   * the objects are left out already.
    */
   refuse(
     versions: readonly T[],
     field: RefusedField,
     reduce: (sent: T) => T | undefined = () => undefined,
+    revert: (sent: T, earlier: T) => T = (_sent, earlier) => earlier,
   ): boolean {
     const served = versions.filter((version) => this.servedFor(version) !== undefined)
     for (const version of served) {
       const { name } = version
       const known = this.#refused.get(name)
       const instead = this.hasEarlier(version)
-        ? this.#accepted.get(name)
+        ? revert(version, this.#accepted.get(name)!)
         : reduce(known?.instead ?? version)
       this.#refused.set(name, { version, fields: [...(known?.fields ?? []), field], instead })
     }
@@ -80,9 +82,12 @@ export class RefusedVersions<T extends { readonly name: string }> {
     this.#refused.clear()
   }
 
-  problems(refOf: (name: string) => ObjectRef): Problem[] {
-    return [...this.#refused].flatMap(([name, { fields }]) =>
-      fields.map((field) => problemOfField(refOf(name), field)),
+  problems(refOf: (version: T) => ObjectRef): Problem[] {
+    return [...this.#refused.values()].flatMap(({ version, fields, instead }) =>
+      fields.map((field) => ({
+        ...problemOfField(refOf(version), field),
+        ...(instead && { [this.isAccepted(instead) ? 'isInForce' : 'isPartlyInForce']: true }),
+      })),
     )
   }
 }

@@ -234,3 +234,15 @@ test('a speaker is no member until it stands, although it knows the others', () 
   view.stand(undefined)
   assert.deepEqual([ring.isMember, [...view.alive()]], [false, []])
 })
+
+test('the speakers are unknown until their addresses are', () => {
+  using it = start()
+  const { ring, view } = it
+  ring.become({ n1: 'alive', n2: 'alive' })
+  assert.deepEqual(view.speakers(), [])
+  view.meet(['10.0.0.1', '10.0.0.2', '10.0.0.3'])
+  assert.deepEqual(
+    view.speakers().map(({ isHeard }) => isHeard),
+    [true, true, false],
+  )
+})

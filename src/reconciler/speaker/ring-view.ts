@@ -9,6 +9,7 @@ import {
   type UnableLinks,
   type UnableNodes,
 } from '../../l2/election/unable-links.ts'
+import { type SpeakerContact, speakerContacts } from './speaker-contacts.ts'
 
 /** The part of `Members` that this file uses. */
 export interface SpeakerRing {
@@ -83,6 +84,8 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #isCutOff = false
   /** Living speakers. Undefined after a change of the ring. */
   #living: readonly RingRow[] | undefined
+  #contacts: readonly SpeakerContact[] = []
+  #areContactsOld = true
   #unable: { readonly text: string; readonly nodes: UnableNodes } = { text: '', nodes: ALL_ABLE }
   /** The answers at the moment when this speaker began to leave for good. They stay until its end. */
   #final: RingAnswers | undefined
@@ -97,6 +100,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     this.#meetMs = meetMs
     ring.on('change', () => {
       this.#living = undefined
+      this.#areContactsOld = true
       this.#look()
     })
     ring.on('revived', () => {
@@ -134,9 +138,23 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     return this.#unable.nodes
   }
 
+  /**
+   * All speakers that this one hears or should hear. The same list until it changes. Empty until their addresses are known.
+   */
+  speakers(): readonly SpeakerContact[] {
+    const expected = this.#expected
+    if (this.#areContactsOld && expected) {
+      const ring = { members: this.#livingRows(), expected, now: Date.now() }
+      this.#contacts = speakerContacts(ring, this.#contacts)
+      this.#areContactsOld = false
+    }
+    return this.#contacts
+  }
+
   /** Takes the addresses of all speakers, this one included. Call it again when they change. */
   meet(addresses: readonly string[]): void {
     this.#expected = addresses
+    this.#areContactsOld = true
     this.#ring.join(addresses)
     this.#startMeeting()
   }

@@ -4,7 +4,7 @@ import { type BgpAd, includesPeer, type Peer } from '../../config/config.ts'
 import type { AdvertisedPrefix } from '../../config/join-parts.ts'
 import { compareText } from '../../config/problem.ts'
 import { hasSameItems, listChange, SortedResults, withChange } from '../../config/sorted-lists.ts'
-import { comparePrefixes } from '../../net/prefix.ts'
+import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import { sessionFamilies } from '../../render/build.ts'
 import type { AnnouncedRoute } from './announce.ts'
 import type { ServiceAnnouncement } from './announcements.ts'
@@ -19,41 +19,44 @@ export interface ServicePeers {
   readonly receivedBy: readonly string[]
 }
 
-interface TableEntry {
-  /** Another object as soon as the advertisements differ. Undefined for a new prefix. */
-  advertised?: AdvertisedPrefix
-  /** Of all Services. Those that share an address share its route. */
-  readonly routes: Set<AnnouncedRoute>
+/** A prefix with the number of routes that each advertisement has for it. Services that share an address share its prefix. */
+interface CountedPrefix extends AdvertisedPrefix {
+  /** In the order of `ads`. */
+  counts: readonly number[]
+}
+
+/** The same while it changes. */
+interface PrefixDraft {
+  readonly prefix: Prefix
+  readonly counts: Map<BgpAd, number>
 }
 
 const byPrefix = (a: AdvertisedPrefix, b: AdvertisedPrefix) => comparePrefixes(a.prefix, b.prefix)
 
 export class RouteTable {
   #services: readonly ServiceAnnouncement[] = []
-  readonly #entries = new Map<string, TableEntry>()
+  readonly #entries = new Map<string, CountedPrefix>()
   #prefixes: readonly AdvertisedPrefix[] = []
   #peers: readonly Peer[] = []
-  readonly #servicePeers = new SortedResults<ServiceAnnouncement, ServicePeers | undefined>(
-    (a, b) => compareText(a.key, b.key),
+  readonly #servicePeers = new SortedResults<ServiceAnnouncement, ServicePeers>((a, b) =>
+    compareText(a.key, b.key),
   )
 
   /** All prefixes that these Services announce, sorted. */
   prefixesOf(services: readonly ServiceAnnouncement[]): readonly AdvertisedPrefix[] {
     const { gone, fresh } = listChange(this.#services, services)
     this.#services = services
-    const touched = new Set<string>()
-    for (const route of gone.flatMap(routesOf)) {
-      this.#entries.get(route.prefix.text)!.routes.delete(route)
-      touched.add(route.prefix.text)
+    const drafts = new Map<string, PrefixDraft>()
+    const count = ({ prefix, ad }: AnnouncedRoute, step: number): void => {
+      const draft = drafts.get(prefix.text) ?? this.#draftOf(prefix)
+      drafts.set(prefix.text, draft)
+      const routes = (draft.counts.get(ad) ?? 0) + step
+      if (routes > 0) draft.counts.set(ad, routes)
+      else draft.counts.delete(ad)
     }
-    for (const route of fresh.flatMap(routesOf)) {
-      const { text } = route.prefix
-      const entry = this.#entries.get(text)
-      if (entry) entry.routes.add(route)
-      else this.#entries.set(text, { routes: new Set([route]) })
-      touched.add(text)
-    }
-    if (touched.size > 0) this.#update(touched)
+    for (const route of gone.flatMap(routesOf)) count(route, -1)
+    for (const route of fresh.flatMap(routesOf)) count(route, 1)
+    this.#update(drafts.values())
     return this.#prefixes
   }
 
@@ -62,40 +65,48 @@ export class RouteTable {
     if (!hasSameItems(this.#peers, peers)) this.#servicePeers.forget()
     this.#peers = peers
     const sessions = peers.map((peer) => ({ peer, families: sessionFamilies(peer) }))
+    // Most Services have all peers, and share this list.
+    const all = peers.map(({ name }) => name)
+    const namesOf = (some: typeof sessions) =>
+      some.length === all.length ? all : some.map(({ peer }) => peer.name)
     const isFor = (peer: Peer, { prefix }: AnnouncedRoute) =>
-      this.#entries.get(prefix.text)!.advertised!.ads.some((ad) => includesPeer(ad, peer))
-    const rows = this.#servicePeers.of(this.#services, (one) => {
+      this.#entries.get(prefix.text)!.ads.some((ad) => includesPeer(ad, peer))
+    return this.#servicePeers.of(this.#services, (one) => {
       const routes = routesOf(one)
       const included = sessions.filter(({ peer }) => routes.some((route) => isFor(peer, route)))
       if (included.length === 0) return undefined
       const receiving = included.filter(({ peer, families }) =>
         routes.some((route) => families.includes(route.prefix.family) && isFor(peer, route)),
       )
-      const namesOf = (list: typeof sessions) => list.map(({ peer }) => peer.name)
       return { service: one.key, peers: namesOf(included), receivedBy: namesOf(receiving) }
     })
-    const hasAll = !rows.includes(undefined)
-    return hasAll ? (rows as readonly ServicePeers[]) : rows.filter((row) => row !== undefined)
   }
 
-  #update(touched: ReadonlySet<string>): void {
+  #draftOf(prefix: Prefix): PrefixDraft {
+    const known = this.#entries.get(prefix.text)
+    return { prefix, counts: new Map(known?.ads.map((ad, at) => [ad, known.counts[at]!])) }
+  }
+
+  /** A prefix becomes another object only when its advertisements differ. */
+  #update(drafts: Iterable<PrefixDraft>): void {
     const gone: AdvertisedPrefix[] = []
     const fresh: AdvertisedPrefix[] = []
-    for (const text of touched) {
-      const entry = this.#entries.get(text)!
-      const { advertised: before, routes } = entry
-      const ads = new Set<BgpAd>()
-      for (const { ad } of routes) ads.add(ad)
-      if (before && ads.size === before.ads.length && before.ads.every((ad) => ads.has(ad)))
+    for (const { prefix, counts } of drafts) {
+      const before = this.#entries.get(prefix.text)
+      if (before?.ads.length === counts.size && before.ads.every((ad) => counts.has(ad))) {
+        before.counts = before.ads.map((ad) => counts.get(ad)!)
         continue
+      }
       if (before) gone.push(before)
-      const [route] = routes
-      if (route) {
-        entry.advertised = { prefix: route.prefix, ads: [...ads] }
-        fresh.push(entry.advertised)
-      } else this.#entries.delete(text)
+      if (counts.size === 0) {
+        this.#entries.delete(prefix.text)
+        continue
+      }
+      const entry = { prefix, ads: [...counts.keys()], counts: [...counts.values()] }
+      this.#entries.set(prefix.text, entry)
+      fresh.push(entry)
       // Each peer of one Service gets the others at this address, too.
-      if (before && route) this.#servicePeers.forget()
+      if (before) this.#servicePeers.forget()
     }
     if (gone.length + fresh.length === 0) return
     this.#prefixes = withChange(this.#prefixes, { gone, fresh: fresh.sort(byPrefix) }, byPrefix)

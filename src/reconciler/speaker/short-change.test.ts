@@ -26,7 +26,7 @@ import { numberClasses } from '../../render/classes.ts'
 import { printPlan } from '../../render/print.ts'
 import { AnnouncementMemo } from './announcements.ts'
 import { NOTHING_REFUSED, planSpeaker } from './plan.ts'
-import { type RenderedModel, shortChange, textWithoutRoutes } from './short-change.ts'
+import { type RenderedModel, renderModel, shortChange } from './short-change.ts'
 
 /** Few addresses, so that Services often share one. */
 const ADDRESSES = ['192.0.2.1', '192.0.2.2', '192.0.2.9', '198.51.100.1', 'fd00::1', 'fd00::2']
@@ -106,14 +106,9 @@ test('plans, frr.conf and commands after random changes equal those of a speaker
         const anew = planSpeaker(world)
         assert.equal(printPlan(plan), printPlan(anew))
         const numbers = numberClasses(plan.frr, before?.numbers)
-        const text = renderFrrConf(plan.frr, numbers)
+        const after = renderModel(plan.frr, numbers)
+        const { text } = after
         assert.equal(text, renderFrrConf(anew.frr, numbers))
-        const after = {
-          model: plan.frr,
-          numbers,
-          text,
-          frame: textWithoutRoutes({ model: plan.frr, numbers }),
-        }
         const short = shortChange(before, after)
         if (short) {
           shortened++

@@ -2,47 +2,41 @@
 // route depend only on the lines about this route, as long as everything else is the same.
 import { listChange } from '../../config/sorted-lists.ts'
 import type { ShortChange } from '../../frr/apply.ts'
-import { renderFrrConf } from '../../process/templates.ts'
-import { classesOf } from '../../render/classes.ts'
-import type { BgpNetwork, FrrModel } from '../../render/model.ts'
+import { renderConfFrame } from '../../process/templates.ts'
+import type { ConfFrame } from '../../render/frr-conf.ts'
+import type { FrrModel } from '../../render/model.ts'
 
 export interface RenderedModel {
   readonly model: FrrModel
   /** See `numberClasses`. */
   readonly numbers: ReadonlyMap<string, number>
   readonly text: string
-  /** The text without routes, and with all route classes. Undefined when lines of the rendered text were changed. */
-  readonly frame: string | undefined
+  /** The pieces of the text. Absent when its lines were changed afterwards. */
+  readonly source?: { readonly frame: ConfFrame; readonly parts: readonly string[] }
 }
 
-export const textWithoutRoutes = (rendered: Pick<RenderedModel, 'model' | 'numbers'>): string =>
-  withNetworks(rendered, [])
+export function renderModel(model: FrrModel, numbers: RenderedModel['numbers']): RenderedModel {
+  const frame = renderConfFrame(model, numbers)
+  const parts = frame.partsWith(model.routers.map(({ networks }) => networks))
+  // `join` would copy all parts. A sum only refers to them, until somebody reads it.
+  const text = parts.reduce((sum, part) => sum + part, '')
+  return { model, numbers, text, source: { frame, parts } }
+}
 
 /** Undefined when more than routes differs. */
 export function shortChange(
   before: RenderedModel | undefined,
   after: RenderedModel,
 ): ShortChange | undefined {
-  const { frame } = after
-  if (!before || frame === undefined || frame !== before.frame) return undefined
+  if (!before || !after.source) return undefined
+  const { frame, parts } = after.source
+  if (frame.text !== before.source?.frame.text) return undefined
   const [old, now] = [before.model.routers, after.model.routers]
   const changes = now.map(({ networks }, at) => listChange(old[at]!.networks, networks))
-  const [gone, fresh] = [changes.map((one) => one.gone), changes.map((one) => one.fresh)]
-  if ([...gone, ...fresh].flat().length === 0) {
-    return { since: before.text, before: frame, after: frame }
-  }
   return {
     since: before.text,
-    before: withNetworks(before, gone),
-    after: withNetworks(after, fresh),
+    before: frame.partsWith(changes.map(({ gone }) => gone)).join(''),
+    after: frame.partsWith(changes.map(({ fresh }) => fresh)).join(''),
+    parts,
   }
-}
-
-/** The text with only these networks of each router. */
-function withNetworks(
-  { model, numbers }: Pick<RenderedModel, 'model' | 'numbers'>,
-  networks: readonly (readonly BgpNetwork[])[],
-): string {
-  const routers = model.routers.map((one, at) => ({ ...one, networks: networks[at] ?? [] }))
-  return renderFrrConf({ ...model, routers }, numbers, classesOf(model))
 }

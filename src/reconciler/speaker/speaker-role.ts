@@ -2,7 +2,6 @@
 // of the three works on its own, so that a hanging FRR does not stop layer 2.
 import { problemsOfNode } from '../../config/concerned.ts'
 import type { Problem } from '../../config/problem.ts'
-import { keepIdentity } from '../../config/same.ts'
 import { hasSameItems } from '../../config/sorted-lists.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectEvent } from '../../kube/event-book.ts'
@@ -16,7 +15,6 @@ import {
 import { isMute, unableLinksOf } from '../../l2/election/unable-links.ts'
 import type { L2ApplyOptions, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
-import type { Prefix } from '../../net/prefix.ts'
 import type { Log } from '../../process/log.ts'
 import type { ProcessRole } from '../../process/role.ts'
 import { type PlanFlags, planFlagsIn } from '../../process/role-flags.ts'
@@ -42,7 +40,8 @@ import { type FrrEdge, type FrrOutcome, FrrRole } from './frr-role.ts'
 import type { Gossip } from './gossip.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
 import { Layer2Role } from './layer2-role.ts'
-import { ownSubnets } from './own-subnets.ts'
+import { NodeStates } from './node-states.ts'
+import { SubnetWatch } from './own-subnets.ts'
 import { NOTHING_REFUSED, planSpeaker, type SpeakerPlan } from './plan.ts'
 import { SpeakerNews } from './speaker-news.ts'
 import { addLastOwners, Takeovers } from './takeovers.ts'
@@ -72,6 +71,7 @@ export interface SpeakerEdges {
         | 'isDead'
         | 'on'
         | 'setOwner'
+        | 'speakers'
         | 'stand'
         | 'unable'
       >
@@ -99,11 +99,11 @@ export class SpeakerRole implements ProcessRole {
   readonly #starter: SessionStarter
   readonly #news: SpeakerNews
   readonly #statuses: StatusWriter
+  readonly #nodeStates: NodeStates
   readonly #bgpStatuses: BgpStatuses
   readonly #bgpStatusLimit: BgpStatusLimit
   #wasEachTold = true
-  /** Read only in a cluster with FRRConfigurations. */
-  #subnets: readonly Prefix[] = []
+  readonly #subnets = new SubnetWatch()
   readonly #l2Statuses: L2Statuses
   #plan: SpeakerPlan | undefined
   #configurationState: ConfigurationState | undefined
@@ -118,6 +118,7 @@ export class SpeakerRole implements ProcessRole {
   #isFollowing = false
   /** Set only while a pass runs. */
   #world: World | undefined
+  #nodes: World['nodes'] | undefined
   /** The pools of the configuration by which this node stands for election. Undefined while it does not. */
   #stoodFor: World['config']['pools'] | undefined
   /** All Services at the last election that this node took part in. */
@@ -136,6 +137,7 @@ export class SpeakerRole implements ProcessRole {
     this.#reports = new SessionReports({ ...edges, node, namespace, sessions: this.#sessions })
     this.#starter = new SessionStarter({ frr, observer, log, sessions: () => this.sessions() })
     this.#news = new SpeakerNews({ ...edges, node })
+    this.#nodeStates = new NodeStates({ node, source, frr, log })
     this.#bgpStatuses = new BgpStatuses(namespace)
     this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax)
     this.#l2Statuses = new L2Statuses(namespace)
@@ -159,6 +161,7 @@ export class SpeakerRole implements ProcessRole {
     }
     frr.on('change', dirty)
     this.#frr.onRetry(dirty)
+    this.#subnets.onChange(dirty)
     this.#layer2.onChange(dirty)
     this.#reports.onChange(dirty)
     // The others take over at once, while a pass may wait for FRR.
@@ -194,6 +197,7 @@ export class SpeakerRole implements ProcessRole {
   }
 
   status(): SpeakerStatus {
+    const { gossip } = this.#edges
     return {
       kind: 'speaker',
       node: this.#options.node,
@@ -203,6 +207,9 @@ export class SpeakerRole implements ProcessRole {
       resets: this.#sessions.resets(),
       applied: this.#frr.applied,
       isUnseen: this.#edges.observer?.hasLooked === false,
+      frrVersion: this.#edges.observer?.observed.version,
+      nodes: this.#nodes,
+      speakers: gossip?.canStand ? gossip.speakers() : undefined,
     }
   }
 
@@ -217,6 +224,7 @@ export class SpeakerRole implements ProcessRole {
   async pass(world: World): Promise<void> {
     const refusal = usesLayer2(world) ? await this.#layer2.start() : undefined
     this.#world = world
+    this.#nodes = world.nodes
     const own = this.#ownWorld(world)
     const { config, node, nodes, installedLogLevel, problems } = own
     const services = announcementsOf(own, this.#memo)
@@ -244,6 +252,7 @@ export class SpeakerRole implements ProcessRole {
     // Users need the plan and its reasons also while FRR is away.
     this.#report(plan, isTaken, world)
     this.#reportConfiguration(own)
+    this.#reportNodeState(own, isTaken)
     const errors = [error, layer2Error].filter((one) => one !== undefined)
     if (errors.length === 0) return
     this.#settled = undefined
@@ -253,15 +262,16 @@ export class SpeakerRole implements ProcessRole {
   finish(): Promise<void> {
     this.#starter.finish()
     this.#frr.finish()
-    return together([this.#reports.finish(), this.#statuses.finish()])
+    this.#subnets.finish()
+    return together([this.#reports, this.#statuses, this.#nodeStates].map((one) => one.finish()))
   }
 
   #ownWorld(world: World): L2World {
     const { node } = this.#options
     const { linkNames, linkFaults } = this.#layer2
     const unable = this.#edges.gossip?.unable()
-    this.#subnets = keepIdentity(this.#subnets, world.config.parts.length > 0 ? ownSubnets() : [])
-    const own = { node, hostname: node, subnets: this.#subnets, linkNames, linkFaults, unable }
+    const subnets = this.#subnets.of({ isNeeded: world.config.parts.length > 0 })
+    const own = { node, hostname: node, subnets, linkNames, linkFaults, unable }
     return { ...world, ...planFlagsIn(this.#options), ...own, ...this.#electorate() }
   }
 
@@ -380,6 +390,14 @@ export class SpeakerRole implements ProcessRole {
     this.#configurationState = state
     const labels = reporterLabels(reporter)
     this.#statuses.wish({ kind: 'ConfigurationState', labels, objects: [state] })
+  }
+
+  /** While FRR is away, nobody knows what it will refuse. */
+  #reportNodeState(world: L2World, isTaken: boolean): void {
+    const refused = this.problems()
+    if (!isTaken && refused.length === 0) return
+    const { applied: change, bytes } = this.#frr
+    this.#nodeStates.report(world, { refused, change, bytes })
   }
 }
 

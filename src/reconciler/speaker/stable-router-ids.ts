@@ -77,7 +77,7 @@ export class StableRouterIds {
     if (planned !== undefined && planned !== inUse.id) {
       const fields = { op: 'frr', before: inUse.id, interface: inUse.interface, routerId: planned }
       const sentence =
-        'the BGP identifier was no address of this node alone; it changes, and BGP sessions restart'
+        'another machine may have the same BGP identifier, so it changes, and BGP sessions restart'
       this.#log.warn(fields, sentence)
     }
     return planned

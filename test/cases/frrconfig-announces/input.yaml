@@ -18,7 +18,7 @@ spec:
             toAdvertise:
               allowed:
                 mode: all
-          - address: 10.2.2.253
+          - address: 10.2.2.255
             asn: 64513
             toAdvertise:
               allowed:

@@ -37,6 +37,6 @@ spec:
           - address: 10.2.2.254
             asn: 64513
             bfdProfile: fast
-          - address: 10.2.2.253
+          - address: 10.2.2.255
             asn: 64513
             bfdProfile: own

@@ -13,5 +13,5 @@ spec:
           - address: 10.2.2.254
             asn: 64513
             passwordSecret: { name: later }
-          - address: 10.2.2.253
+          - address: 10.2.2.255
             asn: 64513

@@ -1,4 +1,5 @@
-# The next hop of a session counts for all its routes, those of Services included. A further object with another one is left out.
+# The next hop of a session counts for all its routes of one family, those of Services included. A further object with another
+# one is left out.
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
 metadata:
@@ -9,6 +10,7 @@ spec:
   myASN: 64512
   peerASN: 64513
   peerAddress: 10.2.2.254
+  dualStackAddressFamily: true
 ---
 apiVersion: frrk8s.metallb.io/v1beta1
 kind: FRRConfiguration

@@ -10,3 +10,7 @@ routers:
         nextHop: 10.2.2.77
         asPath: [64512]
         communities: ['64512:80']
+      - prefix: 2001:db8:100::80/128
+        nextHop: node6
+        asPath: [64512]
+        communities: ['64512:80']

@@ -21,7 +21,7 @@ spec:
     routers:
       - asn: 64512
         neighbors:
-          - address: 10.2.2.253
+          - address: 10.2.2.255
             asn: 100
-          - address: 10.2.2.253
+          - address: 10.2.2.255
             asn: 300

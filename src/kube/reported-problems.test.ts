@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { refuse, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { openAccess } from './access.ts'
 import { openClient } from './client.ts'
-import { listFrrRefusals } from './frr-refusals.ts'
+import { listFrrRefusals, listReportedProblems } from './reported-problems.ts'
 
 const PATH = '/apis/metallb.io/v1beta1/namespaces/ours/configurationstates'
 
@@ -21,12 +21,18 @@ test('the states of the speakers say what FRR refuses', async () => {
   server.put(PATH, state('speaker-n2', ''))
   const rejected = 'Service shop/web: the API server rejects the write of its address: a policy'
   server.put(PATH, state('controller', `IPAddressPool ours/a: is wrong\n${rejected}`))
-  const signal = AbortSignal.timeout(10_000)
-  const list = () => listFrrRefusals({ client, namespace: 'ours', signal })
+  const place = { client, namespace: 'ours', signal: AbortSignal.timeout(10_000) }
+  const list = () => listFrrRefusals(place)
+  assert.deepEqual(await listReportedProblems(place), [
+    { reporter: 'controller', message: 'IPAddressPool ours/a: is wrong' },
+    { reporter: 'controller', message: rejected },
+    { reporter: 'speaker-n1', message: 'BGPPeer ours/r2 spec.myASN: is required' },
+    { reporter: 'speaker-n1', message: refused },
+  ])
   assert.deepEqual(await list(), [`controller: ${rejected}`, `speaker-n1: ${refused}`])
   server.intercept = (_asked, response) => {
     refuse(response, 403, 'Forbidden', 'not yours')
     return true
   }
-  assert.deepEqual(await list(), [])
+  assert.deepEqual([await list(), await listReportedProblems(place)], [[], undefined])
 })

@@ -1,0 +1,65 @@
+// Pure. Finds the sessions that are down among those that should carry the routes of a Service.
+import type { BgpSessionStateStatus } from '../../api/status-kinds.ts'
+import type { Explanation, NodeExplanation } from '../explain.ts'
+import { ANNOUNCE_REASONS, unheardBecause } from '../speaker/announce-reasons.ts'
+import { peerInState } from './session-states.ts'
+
+/** A BGPSessionState. */
+export interface SessionReport {
+  readonly status?: BgpSessionStateStatus
+}
+
+export interface SessionDown {
+  readonly node: string
+  /** Name of the BGPPeer. */
+  readonly peer: string
+  readonly neighbor: string
+  readonly vrf?: string
+  /** FRR's word, such as `Active`. */
+  readonly state: string
+}
+
+export function sessionsDownIn(
+  { nodes }: Pick<Explanation, 'nodes'>,
+  reports: readonly SessionReport[],
+): SessionDown[] {
+  const states = new Map(
+    reports.flatMap(({ status }) => {
+      const { node, peer, vrf, bgpStatus = 'Unknown' } = status ?? {}
+      return bgpStatus === 'Established' ? [] : [[keyOf(node, peer, vrf), bgpStatus]]
+    }),
+  )
+  // An IPv4 and an IPv6 route may take the same session.
+  const found = new Map<string, SessionDown>()
+  for (const { node, routes } of nodes) {
+    for (const { peer, neighbor, vrf } of routes.flatMap(({ peers }) => peers)) {
+      const key = keyOf(node, peerInState(neighbor), vrf)
+      const state = states.get(key)
+      if (state) found.set(key, { node, peer, neighbor, ...(vrf ? { vrf } : {}), state })
+    }
+  }
+  return [...found.values()]
+}
+
+/** A node without any session that is up announces its routes to no router. */
+export function withSessions(
+  { nodes, ...rest }: Explanation,
+  sessionsDown: readonly SessionDown[],
+): Explanation {
+  const states = new Map(
+    sessionsDown.map(({ node, neighbor, vrf, state }) => [keyOf(node, neighbor, vrf), state]),
+  )
+  const heard = nodes.map((one): NodeExplanation => {
+    if (!one.announced) return one
+    const peers = one.routes.flatMap((route) => route.peers)
+    const because = unheardBecause(
+      peers.map(({ neighbor, vrf }) => states.get(keyOf(one.node, neighbor, vrf)) ?? 'Established'),
+    )
+    if (!because) return one
+    return { ...one, announced: false, because, sentence: ANNOUNCE_REASONS[because] }
+  })
+  return { ...rest, nodes: heard }
+}
+
+const keyOf = (...place: readonly (string | undefined)[]): string =>
+  place.map((one) => one ?? '').join(' ')

@@ -1,0 +1,29 @@
+# With `ge` and `le` the node learns the prefixes of these lengths, and not the range itself.
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: router
+  namespace: metallb-system
+  creationTimestamp: "2026-01-01T00:00:00Z"
+spec:
+  myASN: 64512
+  peerASN: 64513
+  peerAddress: 10.2.2.254
+---
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRConfiguration
+metadata:
+  name: lengths
+  namespace: metallb-system
+  creationTimestamp: "2026-01-02T00:00:00Z"
+spec:
+  bgp:
+    routers:
+      - asn: 64512
+        neighbors:
+          - address: 10.2.2.254
+            asn: 64513
+            toReceive:
+              allowed:
+                prefixes:
+                  - { prefix: 198.18.0.0/16, ge: 25, le: 28 }

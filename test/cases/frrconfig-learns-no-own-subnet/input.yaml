@@ -1,0 +1,30 @@
+# No route takes the traffic for the subnets of the node away, unless an object names it.
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: router
+  namespace: metallb-system
+  creationTimestamp: "2026-01-01T00:00:00Z"
+spec:
+  myASN: 64512
+  peerASN: 64513
+  peerAddress: 10.2.2.254
+---
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRConfiguration
+metadata:
+  name: all
+  namespace: metallb-system
+  creationTimestamp: "2026-01-02T00:00:00Z"
+spec:
+  bgp:
+    routers:
+      - asn: 64512
+        neighbors:
+          - address: 10.2.2.254
+            asn: 64513
+            toReceive:
+              allowed:
+                mode: all
+                prefixes:
+                  - { prefix: 10.2.3.0/25 }

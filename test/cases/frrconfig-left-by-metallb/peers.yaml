@@ -1,0 +1,12 @@
+# The router hears the Service, and not the address that MetalLB announced.
+with: one-service
+witness: bird
+routers:
+  router:
+    asn: 64513
+    sees: { asn: 64512 }
+    hears:
+      - prefix: 172.16.1.80/32
+        nextHop: node4
+        asPath: [64512]
+        communities: ['64512:80']

@@ -1,0 +1,38 @@
+# The BGPPeer has the Secret with the password. The FRRConfiguration need not know it.
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: router
+  namespace: metallb-system
+  creationTimestamp: "2026-01-01T00:00:00Z"
+spec:
+  myASN: 64512
+  peerASN: 64513
+  peerAddress: 10.2.2.254
+  passwordSecret: { name: tor-password }
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: tor-password
+  namespace: metallb-system
+type: kubernetes.io/basic-auth
+stringData:
+  password: secret-word
+---
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRConfiguration
+metadata:
+  name: return-paths
+  namespace: metallb-system
+  creationTimestamp: "2026-01-02T00:00:00Z"
+spec:
+  bgp:
+    routers:
+      - asn: 64512
+        neighbors:
+          - address: 10.2.2.254
+            asn: 64513
+            toReceive:
+              allowed:
+                mode: all
