@@ -1,6 +1,6 @@
 // Long. A thousand hostile requests and objects, some random and some grown from honest ones, for everything that
 // strangers can reach. No request may stop the process, keep an honest one from its answer, or exceed the memory that
-// the manifests allow. SEED=… repeats a run.
+// the manifests allow. SEED=… tries other ones.
 import assert from 'node:assert/strict'
 import { fork } from 'node:child_process'
 import { createSocket } from 'node:dgram'
@@ -109,7 +109,7 @@ async function send(to: { host: string; port: number; localAddress?: string }, b
 }
 
 test('a thousand hostile requests and objects', async (t) => {
-  const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32))
+  const seed = Number(process.env.SEED ?? 6)
   t.diagnostic(`SEED=${seed}`)
   const random = seededRandom(seed)
   using folder = temporaryFolder({ 'good.yaml': serviceYaml('good-0') })

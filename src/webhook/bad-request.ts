@@ -1,6 +1,6 @@
 // Pure. Parses the body of a review request. The API server sends two sorts of reviews, and both need the same
 // answer to a body that is none.
-import type { z } from 'zod'
+import type * as z from 'zod'
 import { issueSentence } from '../config/issue.ts'
 import { printPath } from '../config/problem.ts'
 

@@ -1,7 +1,7 @@
 // Pure. CA bundles: the certificates with which the API server verifies Ferrule's webhook. Decides whether a
 // bundle is enough for a certificate, reads the bundles of the objects that hold them, and patches those.
 import { X509Certificate } from 'node:crypto'
-import { z } from 'zod'
+import * as z from 'zod'
 
 /** A step of a JSON patch (RFC 6902). */
 export interface JsonPatchStep {

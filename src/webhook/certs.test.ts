@@ -42,7 +42,7 @@ for (const [what, now, data, renew, because] of [
   ],
   ['expired', SERVER_END + DAY, GOOD, 'server', 'the server certificate has expired'],
   ['89 days of the authority', CA_END - 89 * DAY, GOOD, 'both', 'the authority expires in 89 days'],
-  ['a clock of last year', NOW - 365 * DAY, GOOD, 'both', 'the authority is not good yet'],
+  ['a clock of last year', NOW - 365 * DAY, GOOD, 'both', 'the authority is not valid yet'],
   [
     'a server certificate of another authority',
     NOW,

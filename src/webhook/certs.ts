@@ -79,7 +79,7 @@ function readPair(certificate: string, key: string): X509Certificate | string {
 }
 
 function wrongTime(now: number, { validFromDate, validToDate }: X509Certificate) {
-  if (validFromDate.getTime() > now) return 'is not good yet'
+  if (validFromDate.getTime() > now) return 'is not valid yet'
   const left = validToDate.getTime() - now
   if (left >= AHEAD_MS) return undefined
   return left < 0 ? 'has expired' : `expires in ${Math.floor(left / DAY_MS)} days`

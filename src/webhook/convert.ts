@@ -1,7 +1,7 @@
 // Pure. Converts objects between the versions of their kind for the API server: BGPPeer v1beta1 and v1beta2,
 // AddressPool v1alpha1 and v1beta1. Never validates: one object that fails to convert would make the API
 // server unable to list any object of its kind.
-import { z } from 'zod'
+import * as z from 'zod'
 import { CONVERTED_FIELDS } from '../api/annotations.ts'
 import { BGP_PEER_FIELDS } from '../api/bgp-peer.ts'
 import { toV1Beta2, V1BETA1_FIELDS, type WrittenBgpPeerV1Beta1 } from '../api/bgp-peer-v1beta1.ts'

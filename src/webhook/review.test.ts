@@ -93,6 +93,13 @@ for (const [what, kind, spec] of [
   })
 }
 
+test('FRRConfigurations of other namespaces are allowed as they are, because frr-k8s may read them', () => {
+  const spec = { bgp: { routers: 'read by a later frr-k8s' } }
+  const object = written('FRRConfiguration', 'new', spec, { namespace: 'frr-k8s-system' })
+  const warnings = ['Ferrule reads FRRConfigurations in metallb-system only']
+  assert.deepEqual(answerTo(asked('CREATE', object)), { ...ALLOWED, warnings })
+})
+
 for (const [what, answer, message] of [
   [
     'a pool that overlaps another',

@@ -1,6 +1,6 @@
 // Pure. Answers the API server's admission requests: would this write cause a problem beside the objects that
 // exist? `config/resolve.ts` decides, so webhook, speaker, controller and `ferrule check` always agree.
-import { z } from 'zod'
+import * as z from 'zod'
 import { DEFINITIONS } from '../api/definitions.ts'
 import {
   type AddressPool,
@@ -11,7 +11,13 @@ import {
   type ObjectsByKind,
   type RawObject,
 } from '../api/kinds.ts'
-import { type ConfigObjects, isInNamespace, OWN_KINDS, type OwnKind } from '../config/objects.ts'
+import {
+  type ConfigObjects,
+  homeNamespaceOf,
+  isInNamespace,
+  OWN_KINDS,
+  type OwnKind,
+} from '../config/objects.ts'
 import { parseObject } from '../config/parse.ts'
 import type { Problem } from '../config/problem.ts'
 import { NOT_ANNOUNCED, remarksOn } from '../config/remarks.ts'
@@ -94,14 +100,20 @@ const isOwnKind = (kind: string): kind is OwnKind => (OWN_KINDS as readonly stri
 
 function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext): Judgement {
   if (!request.object) return invalid('object: is required: an object with fields')
+  if (request.object.kind !== kind) return invalid(`kind: must be ${kind}`)
+  if (typeof request.object.apiVersion !== 'string') return invalid('apiVersion: must be a text')
   // Allow writes that change neither spec nor labels, however wrong the object is. Otherwise nobody could
   // remove its finalizer, and so nobody could delete it. Labels count because advertisements select pools by them.
   if (request.oldObject && isSameText(request.object, request.oldObject)) return { allowed: true }
+  const namespace = homeNamespaceOf(kind, context.objects)
+  if (kind === 'FRRConfiguration' && request.namespace !== namespace) {
+    // They may be for frr-k8s, which serves other nodes or did so before Ferrule.
+    return { allowed: true, warnings: [`Ferrule reads FRRConfigurations in ${namespace} only`] }
+  }
   const raw = named(request)
   const parsed = parseObject(raw, context.objects.namespace)
   if ('problems' in parsed) return refuseUnread(parsed.problems)
   const { object } = parsed
-  const { namespace } = context.objects
   const warnings = deprecations(request, object)
   if (!isInNamespace(object, namespace)) return judgeOtherNamespace(request, namespace, warnings)
   const found = problemsOf(object, kind, context)
