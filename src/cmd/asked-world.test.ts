@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import test from 'node:test'
 import { refuse, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { onlyFlags, UsageError } from '../process/flags.ts'
 import { nodeFlags, sharedFlags } from '../process/role-flags.ts'
-import { nodeIn, type ReadWorldFlags, readWorld } from './asked-world.ts'
+import { nodeIn, type ReadWorldFlags, readObjects, readWorld } from './asked-world.ts'
 import { accessTo, objectsFlags } from './objects-flags.ts'
 
 const { signal } = new AbortController()
@@ -72,6 +73,88 @@ test('a folder is shown with the addresses that the controller would give', asyn
   assert.deepEqual(ingress(asked), ['192.0.2.0'])
 })
 
+test('an object of a folder with a mistake counts in its version in force, and once', async () => {
+  const pool = (address: string) =>
+    `apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\nspec: {addresses: [${address}]}\n`
+  using files = temporaryFolder({
+    'a.yaml': pool('192.0.2.0/240'),
+    '.status/.valid/a.yaml': pool('192.0.2.0/24'),
+    'b.yaml': serviceYaml('web'),
+  })
+  const flags = flagsOf(['--objects', files.dir])
+  const asked = await readWorld(flags, { signal })
+  assert.deepEqual(ingress(asked), ['192.0.2.0'])
+  assert.match(
+    asked.world.problems[0]?.message ?? '',
+    /; the version accepted last stays in force$/,
+  )
+  assert.equal((await readObjects(flags, { role: 'controller', signal })).count, 2)
+})
+
+test('a question changes nothing in a folder', async () => {
+  const kept = '.status/.valid/a.yaml'
+  using files = temporaryFolder({ 'a.yaml': serviceYaml('web'), [kept]: serviceYaml('old') })
+  await readWorld(flagsOf(['--objects', files.dir]), { signal })
+  assert.ok(existsSync(files.path(kept)))
+})
+
+const report = (service: string, node: string, status: object) => ({
+  apiVersion: 'metallb.io/v1beta1',
+  kind: 'ServiceBGPStatus',
+  metadata: {
+    name: `${service}-${node}`,
+    namespace: 'metallb-system',
+    labels: {
+      'metallb.io/node': node,
+      'metallb.io/service-name': service,
+      'metallb.io/service-namespace': 'default',
+    },
+  },
+  status,
+})
+const REPORTS = [
+  report('web', 'n1', { peers: ['r1', 'r2'], receivedBy: ['r1'] }),
+  report('web', 'n2', { peers: ['r1'] }),
+  report('web', 'n3', { peers: ['r1'], receivedBy: [] }),
+]
+const REPORTED = new Map([
+  [
+    'default/web',
+    new Map([
+      ['n1', ['r1']],
+      ['n2', ['r1']],
+    ]),
+  ],
+])
+const SESSION = {
+  apiVersion: 'frrk8s.metallb.io/v1beta1',
+  kind: 'BGPSessionState',
+  metadata: { name: 'n1', namespace: 'metallb-system' },
+  status: { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active' },
+}
+const reportsOf = { service: 'web' }
+
+test('the reports of the speakers come from the folder or the cluster', async () => {
+  await using cluster = await startCluster()
+  const statuses = '/apis/metallb.io/v1beta1/namespaces/metallb-system/servicebgpstatuses'
+  for (const one of REPORTS) cluster.server.put(statuses, one)
+  const states = '/apis/frrk8s.metallb.io/v1beta1/namespaces/metallb-system/bgpsessionstates'
+  cluster.server.put(states, SESSION)
+  const ofCluster = await readWorld(cluster.flags, { signal, reportsOf })
+  assert.deepEqual(ofCluster.servicePeers, REPORTED)
+  assert.deepEqual(ofCluster.sessionReports[0]?.status, SESSION.status)
+  using files = temporaryFolder({ 'a.yaml': serviceYaml('web') })
+  for (const one of REPORTS) {
+    const path = `.status/ServiceBGPStatus/metallb-system/${one.metadata.name}.yaml`
+    files.write(path, JSON.stringify(one))
+  }
+  files.write('.status/BGPSessionState/metallb-system/n1.yaml', JSON.stringify(SESSION))
+  const ofFolder = await readWorld(flagsOf(['--objects', files.dir]), { signal, reportsOf })
+  assert.deepEqual(ofFolder.servicePeers, REPORTED)
+  assert.deepEqual(ofFolder.sessionReports[0]?.status, SESSION.status)
+  assert.equal(ofFolder.holders, undefined)
+})
+
 test('a kind that the user may not read is listed as a problem', async () => {
   await using cluster = await startCluster()
   cluster.server.intercept = ({ path }, response) => {
@@ -85,6 +168,24 @@ test('a kind that the user may not read is listed as a problem', async () => {
     [['API', 'secrets', 'forbidden']],
   )
   assert.deepEqual(world.problems, unread)
+})
+
+test('FRRConfigurations count in the namespace that a flag names, and are a warning without it', async () => {
+  await using cluster = await startCluster()
+  const apiVersion = 'frrk8s.metallb.io/v1beta1'
+  cluster.server.put(`/apis/${apiVersion}/namespaces/frr-k8s-system/frrconfigurations`, {
+    apiVersion,
+    kind: 'FRRConfiguration',
+    metadata: { name: 'tor', namespace: 'frr-k8s-system' },
+    spec: {},
+  })
+  const answer = async (frrk8sNamespace: string) => {
+    const { world } = await readWorld({ ...cluster.flags, frrk8sNamespace }, { signal })
+    const warnings = world.remarks!().filter(({ code }) => code === 'wrong-namespace')
+    return [world.config.parts.length, warnings.length]
+  }
+  assert.deepEqual(await answer(''), [0, 1])
+  assert.deepEqual(await answer('frr-k8s-system'), [1, 0])
 })
 
 test('the command fails when it cannot read Services', async () => {

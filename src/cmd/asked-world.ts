@@ -1,10 +1,20 @@
 // Reads all objects once, for commands such as `check` and `plan`. For a folder, Services get the addresses that the
 // controller would give. For a cluster, Services stay as they are, and some may still wait for an address.
+import { GROUP } from '../api/kinds.ts'
 import { nearest } from '../config/nearest.ts'
-import type { Problem } from '../config/problem.ts'
+import { type Problem, refKey } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { openFolder } from '../folder/folder.ts'
+import { readReports } from '../folder/status-folder.ts'
+import {
+  claimIn,
+  holdersIn,
+  peersIn,
+  type ReportedPeers,
+  type ServiceReport,
+} from '../kube/service-reports.ts'
 import type { ObjectChange } from '../kube/source.ts'
+import type { SpeakerReadiness } from '../kube/speaker-readiness.ts'
 import { isUnread } from '../kube/unread.ts'
 import type { Holders } from '../l2/election/ownership.ts'
 import { UsageError } from '../process/flags.ts'
@@ -14,6 +24,7 @@ import {
   planController,
   withAddressesGiven,
 } from '../reconciler/controller/plan.ts'
+import type { SessionReport } from '../reconciler/sessions/sessions-down.ts'
 import { accessTo, type ObjectsFlags } from './objects-flags.ts'
 
 export interface ObjectsRead {
@@ -22,8 +33,16 @@ export interface ObjectsRead {
   readonly problems: readonly Problem[]
   /** The number of objects. */
   readonly count: number
-  /** The nodes that answer for each Service on layer 2. Undefined when this could not be read. */
-  readonly holders?: Holders | undefined
+  /** Of a folder: the last valid versions of objects that have a mistake now. The roles of the folder use them on. */
+  readonly inForce?: readonly ObjectChange[]
+  /** The speakers write them. A list is undefined when it could not be read. */
+  readonly reports?: {
+    readonly bgp?: readonly ServiceReport[] | undefined
+    readonly layer2?: readonly ServiceReport[] | undefined
+    readonly sessions?: readonly SessionReport[] | undefined
+  }
+  /** Known only for a cluster. */
+  readonly speakers?: readonly SpeakerReadiness[] | undefined
   /** Lines of FRR's configuration that it refuses, with node and object. Known only for a cluster. */
   readonly refusals?: readonly string[]
 }
@@ -35,8 +54,10 @@ export interface ReadObjectsOptions {
   readonly within?: string
   /** The node that the question is about. */
   readonly node?: string
-  /** Also reads what only the speakers know: `holders` and `refusals`. */
-  readonly isHoldersAsked?: boolean
+  /** Also reads what the speakers report of the Services of this name, or of all Services on this node. */
+  readonly reportsOf?:
+    | { readonly service: string }
+    | { readonly node: string; readonly service?: undefined }
   readonly signal: AbortSignal
 }
 
@@ -44,18 +65,37 @@ export async function readObjects(
   flags: ObjectsFlags,
   asked: ReadObjectsOptions,
 ): Promise<ObjectsRead> {
-  return flags.objects === '' ? await readCluster(flags, asked) : await readFolder(flags)
+  return flags.objects === '' ? await readCluster(flags, asked) : await readFolder(flags, asked)
 }
 
-async function readFolder({ objects, namespace, context }: ObjectsFlags): Promise<ObjectsRead> {
+async function readFolder(
+  { objects, namespace, context }: ObjectsFlags,
+  { reportsOf }: ReadObjectsOptions,
+): Promise<ObjectsRead> {
   if (context !== '')
     throw new UsageError('--context selects a cluster, and cannot be used with --objects')
   const onError = (error: Error) => {
     throw error
   }
-  await using folder = openFolder({ dir: objects, namespace, onError, watch: false })
-  const changes = folder.takeChanges()
-  return { changes, problems: folder.problems(), count: changes.length }
+  await using folder = openFolder({
+    dir: objects,
+    namespace,
+    onError,
+    watch: false,
+    isReadOnly: true,
+  })
+  const all = folder.takeChanges()
+  const newest = new Map(all.map((change) => [refKey(change.ref), change]))
+  const changes = [...newest.values()]
+  const inForce = all.filter((change) => newest.get(refKey(change.ref)) !== change)
+  const read = { changes, inForce, problems: folder.problems(), count: changes.length }
+  if (!reportsOf) return read
+  const word = reportsOf.service ?? reportsOf.node
+  const layer2 = readReports(objects, 'ServiceL2Status', word)
+  const bgp = readReports(objects, 'ServiceBGPStatus', word)
+  const sessions = readReports<SessionReport>(objects, 'BGPSessionState', '')
+  // Without a speaker there are no reports.
+  return { ...read, reports: { bgp, sessions, ...(layer2.length > 0 ? { layer2 } : {}) } }
 }
 
 async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Promise<ObjectsRead> {
@@ -64,21 +104,39 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
   const { kindsOf } = await import('../kube/resources.ts')
   const { listOnce } = await import('../kube/list-once.ts')
   const { placeholdersFor, problemOf } = await import('../kube/unread.ts')
-  const { listHolders } = await import('../kube/layer2-holders.ts')
-  const { listFrrRefusals } = await import('../kube/frr-refusals.ts')
-  const { role, node = '', isHoldersAsked = false, signal } = asked
+  const { listReports } = await import('../kube/layer2-holders.ts')
+  const { listFrrRefusals } = await import('../kube/reported-problems.ts')
+  const { listSpeakers } = await import('../kube/speaker-readiness.ts')
+  const { warnOfUnreadNamespaces } = await import('../kube/unread-namespaces.ts')
+  const { role, node = '', reportsOf, signal } = asked
   using client = openClient(await accessTo(flags))
-  const { namespace } = flags
-  const listed = await listOnce({ ...asked, client, namespace, kinds: kindsOf(role) })
-  const { changes, unread } = listed
-  const holders = isHoldersAsked ? await listHolders({ client, namespace, signal }) : undefined
-  const refusals = isHoldersAsked ? await listFrrRefusals({ client, namespace, signal }) : []
-  return {
+  const { namespace, frrk8sNamespace } = flags
+  const places = { namespace, frrk8sNamespace }
+  const { changes, unread } = await listOnce({ ...asked, ...places, client, kinds: kindsOf(role) })
+  const read = {
     changes: [...changes, ...placeholdersFor(unread, changes, node)],
-    problems: unread.map(problemOf),
+    problems: [
+      ...unread.map(problemOf),
+      ...(await warnOfUnreadNamespaces({ ...places, client, signal })),
+    ],
     count: changes.length,
-    holders,
-    refusals,
+  }
+  if (!reportsOf) return read
+  const { service } = reportsOf
+  const of = service === undefined ? `node=${reportsOf.node}` : `service-name=${service}`
+  const asker = { client, namespace, signal }
+  const list = (kind: 'ServiceL2Status' | 'ServiceBGPStatus') =>
+    listReports({ ...asker, kind, labelSelector: `${GROUP}/${of}` })
+  const sessions = await listReports<SessionReport>({ ...asker, kind: 'BGPSessionState' })
+  return {
+    ...read,
+    reports: {
+      bgp: await list('ServiceBGPStatus'),
+      layer2: await list('ServiceL2Status'),
+      sessions,
+    },
+    refusals: await listFrrRefusals(asker),
+    speakers: await listSpeakers(asker),
   }
 }
 
@@ -89,8 +147,14 @@ export interface WorldRead {
   readonly unread: readonly Problem[]
   /** True for a cluster, where the real controller gives the addresses. */
   readonly isLive: boolean
+  /** The nodes that answer for each Service on layer 2. Undefined when this could not be read. */
   readonly holders?: Holders | undefined
+  /** The peers that have each Service from each node. */
+  readonly servicePeers: ReportedPeers
   readonly refusals: readonly string[]
+  /** Of all nodes. Empty when they could not be read. */
+  readonly sessionReports: readonly SessionReport[]
+  readonly speakers: readonly SpeakerReadiness[]
 }
 
 export interface ReadWorldFlags extends ObjectsFlags {
@@ -100,14 +164,16 @@ export interface ReadWorldFlags extends ObjectsFlags {
 
 export async function readWorld(
   flags: ReadWorldFlags,
-  asked: Pick<ReadObjectsOptions, 'within' | 'signal' | 'isHoldersAsked'>,
+  asked: Pick<ReadObjectsOptions, 'within' | 'signal' | 'reportsOf'>,
 ): Promise<WorldRead> {
-  const { namespace, lbClass, nodeName } = flags
+  const { nodeName } = flags
   const {
     changes,
     problems,
-    holders,
+    inForce = [],
+    reports: { bgp = [], layer2, sessions: sessionReports = [] } = {},
     refusals = [],
+    speakers = [],
   } = await readObjects(flags, {
     ...asked,
     role: 'speaker',
@@ -119,13 +185,20 @@ export async function readWorld(
   if (services && !changes.some(({ ref }) => ref.kind === 'Service')) {
     throw new Error(`Services cannot be read: ${services.message}`)
   }
-  const snapshot = new WorldSnapshot({ namespace, lbClass })
+  const snapshot = new WorldSnapshot(flags)
+  snapshot.update(changes)
+  snapshot.update(inForce)
+  // The snapshot accepts these versions, and keeps them when it reads the mistakes.
+  if (inForce.length > 0) snapshot.world(Date.now())
   snapshot.update(changes, problems)
   const world = snapshot.world(Date.now())
   const allocation = planController(world)
   const isLive = flags.objects === ''
   const settledWorld = isLive ? world : withAddressesGiven(world, allocation)
-  return { allocation, unread, isLive, holders, refusals, world: settledWorld }
+  const holders = layer2 && holdersIn(layer2.flatMap((one) => claimIn(one) ?? []))
+  const servicePeers = peersIn(bgp)
+  const said = { holders, servicePeers, refusals, sessionReports, speakers }
+  return { allocation, unread, isLive, ...said, world: settledWorld }
 }
 
 /** Returns the named node, or the only one. Throws when there are several to choose from. */

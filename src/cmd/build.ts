@@ -3,17 +3,23 @@
 // koffi, because machine code cannot be bundled. The bundle starts in a third of the processor time of the sources
 // and with 40 MB less memory. Templates stay files beside it.
 import { cp, readdir, rm, writeFile } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { join, relative } from 'node:path'
 import type { Plugin } from 'esbuild'
 import { bundledFolders, describePackages } from '../lab/bundled-packages.ts'
+import { COMMIT_FILE, commit } from '../process/commit.ts'
 
-/** zod has its messages in 50 languages, which take 1.2 MB of memory. Ferrule has messages of its own. */
-const ENGLISH_ONLY: Plugin = {
-  name: 'english-only',
+/**
+ * An `import` of one of Node's modules evaluates all of its exports, also those that Node loads only on demand. For `node:http`
+ * that is a whole WebSocket client, which takes 10 MB of memory. This plugin hands out the module's object instead.
+ */
+const LAZY_BUILTINS: Plugin = {
+  name: 'lazy-builtins',
   setup(build) {
-    build.onLoad({ filter: /\/zod\/v4\/locales\/index\.js$/ }, ({ path }) => ({
-      contents: "export { default as en } from './en.js'",
-      resolveDir: dirname(path),
+    build.onResolve({ filter: /^node:(crypto|http|tls)$/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin', sideEffects: false } : undefined,
+    )
+    build.onLoad({ filter: /^node:/, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}')`,
     }))
   },
 }
@@ -44,7 +50,7 @@ export async function buildBundle(
     minifySyntax: true,
     // Node keeps the source text in memory. Names stay readable, because stack traces contain them.
     minifyWhitespace: true,
-    plugins: [ENGLISH_ONLY],
+    plugins: [LAZY_BUILTINS],
     sourcemap: true,
     metafile: true,
     // esbuild builds the bundle, and is not part of it.
@@ -64,6 +70,8 @@ export async function buildBundle(
   const folders = [...bundledFolders(metafile), ...(await koffiFolders(koffi))]
   const packages = await describePackages(ROOT, folders)
   await writeFile(join(outdir, 'packages.json'), `${JSON.stringify(packages, null, 2)}\n`)
+  const id = commit()
+  if (id !== undefined) await writeFile(join(outdir, COMMIT_FILE), id)
 }
 
 /** Copies the files of koffi that run, and its machine code. */

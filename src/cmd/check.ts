@@ -1,10 +1,11 @@
 // `ferrule check`: finds every problem in a folder before the objects are applied, or in a cluster afterwards, and what is
 // allowed but probably not meant. Webhook, status and this command use the same words.
 import { on } from 'node:events'
-import { readdirSync } from 'node:fs'
-import { basename } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { watch } from 'chokidar'
 import { compareProblems, type Problem, printRef, problemAt } from '../config/problem.ts'
+import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
 import { checkSyntax } from '../frr/vtysh.ts'
 import { describe } from '../net/describe.ts'
@@ -44,23 +45,31 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     const remarks = findings.filter(({ severity }) => severity)
     const warnings = remarks.filter(({ severity }) => severity === 'warning')
     // Standard output has problems alone: scripts take each entry and each line there for one.
-    if (remarks.length > 0) warn(`${printRemarks(remarks)}\n`)
+    if (remarks.length > 0) warn(`${printGroups(remarks)}\n`)
     if (flags.json) printData(printJson(flags.strict ? [...problems, ...warnings] : problems))
     else print(printText(problems, count))
-    if (!flags.json && problems.length > 0 && flags.objects === '') print(IN_FORCE)
+    if (!flags.json && problems.length > 0 && hasSpeakers(flags)) print(IN_FORCE)
     const elsewhere = problems.find(({ code }) => code === 'wrong-namespace')
     if (!flags.json && elsewhere) print(otherNamespace(elsewhere))
+    // The last line, because a reader would believe "no problems" there.
+    if (remarks.length > 0) warn(countRemarks(remarks))
     return problems.length > 0 || (flags.strict && warnings.length > 0) ? 1 : 0
   }
   if (!flags.watch) return await check()
   return await again(check, { dir: flags.objects, signal })
 }
 
+/** The roles that run on a folder write their statuses into it. */
+const hasSpeakers = ({ objects }: ObjectsFlags): boolean =>
+  objects === '' || existsSync(join(objects, '.status'))
+
 const IN_FORCE =
   'Speakers that accepted an earlier version of such an object use it on, also after a restart.'
 
-const otherNamespace = ({ namespace }: Problem): string =>
-  `If Ferrule runs in the namespace ${namespace}, check with --namespace ${namespace}.`
+const otherNamespace = ({ kind, namespace }: Problem): string =>
+  kind === 'FRRConfiguration'
+    ? `If controller and speakers have --frrk8s-namespace=${namespace}, check with that flag.`
+    : `If Ferrule runs in the namespace ${namespace}, check with --namespace ${namespace}.`
 
 /** Checks now, and after each change. Returns the exit code of the last check. */
 async function again(
@@ -88,7 +97,7 @@ async function again(
 async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
   const { namespace } = flags
   const read = await readObjects(flags, { role: 'controller', signal })
-  const snapshot = new WorldSnapshot({ namespace, lbClass: '' })
+  const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
   snapshot.update(read.changes, read.problems)
   const world = snapshot.world(0)
   const findings = [
@@ -96,9 +105,20 @@ async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
     ...(await problemsOfExtras(world.config.extras, namespace)),
     ...(world.remarks?.() ?? []),
     ...remarksOnServices(world, planController(world).decisions),
-    ...(flags.objects === '' ? [] : misnamedFiles(flags.objects)),
+    ...(flags.objects === '' ? [] : [...misnamedFiles(flags.objects), ...withoutEndpoints(world)]),
   ]
   return { findings: findings.sort(compareProblems), count: read.count }
+}
+
+/** In a cluster Kubernetes writes the EndpointSlices, so a folder for `kubectl apply` has none. */
+function withoutEndpoints({ services, slices }: World): Problem[] {
+  const [first, ...more] = [...services]
+    .filter(([key, { spec }]) => spec.type === 'LoadBalancer' && !slices.has(key))
+    .map(([, { metadata }]) => ({ kind: 'Service', namespace: '', ...metadata }))
+  if (!first) return []
+  const others = more.length > 0 ? `, like ${counted(more.length, 'other Service')} here` : ''
+  const message = `has no EndpointSlice${others}. Kubernetes writes them in a cluster; without Kubernetes you do, or nothing is announced`
+  return [{ ...problemAt(first, '', 'no-endpoint-slice', message), severity: 'note' }]
 }
 
 /** Editors on Windows save `pools.yaml.txt`, and others leave `pools.yaml.bak` behind. */
@@ -155,13 +175,13 @@ export function printText(problems: readonly Problem[], count: number): string {
   return `${printGroups(problems)}\n\n${countedIn(problems, 'problem')}; ${read}`
 }
 
-function printRemarks(remarks: readonly Problem[]): string {
+function countRemarks(remarks: readonly Problem[]): string {
   const { warning, note } = Object.groupBy(remarks, ({ severity = 'note' }) => severity)
   const counts = [
     ...(warning ? [countedIn(warning, 'warning')] : []),
     ...(note ? [countedIn(note, 'note')] : []),
   ]
-  return `${printGroups(remarks)}\n\n${counts.join(', ')}`
+  return counts.join(', ')
 }
 
 const printGroups = (findings: readonly Problem[]): string =>

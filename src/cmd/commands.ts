@@ -35,7 +35,7 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
   ['clear', entry('restart one BGP session of this node', () => import('./clear.ts'))],
   [
     'rotate-key',
-    entry('change the key of the gossip while speakers run', () => import('./rotate-key.ts')),
+    entry('change the memberlist key while speakers run', () => import('./rotate-key.ts')),
   ],
   [
     'must-gather',

@@ -96,7 +96,7 @@ async function openDepartedSpeakers(
   return { [Symbol.asyncDispose]: () => running }
 }
 
-/** Keeps the Secret with the key of the speakers' gossip. Not with `--once`, where the pass ends too soon. */
+/** Keeps the Secret with the memberlist key. Not with `--once`, where the pass ends too soon. */
 async function openGossipKey(flags: FlagValues<typeof FLAGS>, opened: OpenedSource, log: Log) {
   const { client, leadership } = opened
   const { namespace, mlSecretName: name, deployment, once } = flags

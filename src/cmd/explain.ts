@@ -2,24 +2,28 @@
 // `explanation.ts` prints the result.
 import { nearest } from '../config/nearest.ts'
 import { API_REJECTS } from '../kube/source.ts'
-import { booleanFlag, parseFlags, UsageError } from '../process/flags.ts'
-import { nodeFlags, planFlags } from '../process/role-flags.ts'
+import { booleanFlag, parseFlags, textFlag, UsageError } from '../process/flags.ts'
+import { planFlags } from '../process/role-flags.ts'
 import { explainService } from '../reconciler/explain.ts'
+import { sessionsDownIn, withSessions } from '../reconciler/sessions/sessions-down.ts'
+import { withConflicts } from '../reconciler/speaker/address-conflicts.ts'
 import { printPlan } from '../render/print.ts'
+import { oldReports } from '../status/cluster-status.ts'
 import { nodeIn, readWorld, type WorldRead } from './asked-world.ts'
 import { printExplanation } from './explanation.ts'
 import type { CommandHelp } from './help.ts'
 import { OBJECTS_USAGE, objectsFlags } from './objects-flags.ts'
 import { print, printData } from './print.ts'
 
-const { nodeName } = nodeFlags
+// Not from the environment: in a speaker's Pod, too, the question is about all nodes.
+const nodeName = textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' })
 const json = booleanFlag('Print JSON.')
 const flags = { ...objectsFlags, nodeName, json, ...planFlags }
 
 export const help: CommandHelp = {
   usage: `explain [service] NAMESPACE/NAME [--node NAME] [--json] ${OBJECTS_USAGE}`,
   about:
-    'Follows a Service from its pool to every router. Prints its address and the reason for it, the peers that each node announces it to or the reason why not, and the node that answers on layer 2. --node asks about one node only. In a cluster the command needs no more than your own permissions, and names what you may not read. Use the same --lb-class and --ignore-exclude-lb as the controller and the speakers.',
+    'Follows a Service from its pool to every router. Prints its address and the reason for it, the peers that each node announces it to or the reason why not, and the node that answers on layer 2. --node shows one node only. In a cluster the command uses your permissions, and names the kinds that you may not read. Use the same --lb-class and --ignore-exclude-lb as the controller and the speakers.',
   flags,
 }
 
@@ -27,29 +31,37 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const { flags: given, rest } = parseFlags(flags, args)
   const service = serviceOf(rest)
   const within = service.slice(0, service.indexOf('/'))
-  const asked = { signal, within, isHoldersAsked: true }
+  const asked = { signal, within, reportsOf: { service: service.slice(within.length + 1) } }
   const {
     world,
     allocation,
     unread,
     isLive,
     holders,
+    servicePeers,
     refusals: reported,
+    sessionReports,
+    speakers,
   } = await readWorld(given, asked)
   if (!world.services.has(service)) throw new UsageError(noSuch(service, world.services))
   const nodes = given.nodeName === '' ? [...world.nodes.keys()] : [nodeIn(world, given.nodeName)]
-  const explanation = explainService({
+  const planned = explainService({
     world: { ...world, ...given },
     decisions: allocation.decisions,
     service,
     nodes,
     holders,
+    servicePeers,
   })
   const ofService = reported.filter((line) => line.includes(`: Service ${service}: `))
   const { rejections = [], conflicts = [] } = Object.groupBy(ofService, (line) =>
     line.includes(API_REJECTS) ? 'rejections' : 'conflicts',
   )
   const refusals = reported.filter((line) => !line.includes(': Service '))
+  const sessionsDown = sessionsDownIn(planned, sessionReports)
+  const explanation = withConflicts(withSessions(planned, sessionsDown), conflicts)
+  const announcing = new Set(explanation.nodes.flatMap((one) => (one.announced ? one.node : [])))
+  const doubts = oldReports(speakers.filter(({ node }) => announcing.has(node)))
   const problems = world.problems.filter((problem) => !unread.includes(problem))
   const warnings = world.remarks?.().filter(({ severity }) => severity === 'warning') ?? []
   const text = given.json
@@ -57,6 +69,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         ...explanation,
         ...(unread.length > 0 ? { unread } : {}),
         ...(refusals.length > 0 ? { refusedByFrr: refusals } : {}),
+        ...(sessionsDown.length > 0 ? { sessionsDown } : {}),
+        ...(doubts.length > 0 ? { doubts } : {}),
         ...(conflicts.length > 0 ? { addressConflicts: conflicts } : {}),
         ...(rejections.length > 0 ? { rejectedByApiServer: rejections } : {}),
       })
@@ -65,9 +79,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         warnings,
         unread,
         refusals,
+        sessionsDown,
+        doubts,
         conflicts,
         rejections,
         isLive,
+        hasSlices:
+          world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
       })
   if (given.json) printData(text)
   else print(text)

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import type { Explanation, NodeExplanation, PeerWithRoute } from '../reconciler/explain.ts'
+import { withConflicts } from '../reconciler/speaker/address-conflicts.ts'
+import { oldReports } from '../status/cluster-status.ts'
 import { type ExplanationContext, printExplanation } from './explanation.ts'
 
 const decision = (fields: Partial<ServiceDecision>): ServiceDecision => ({
@@ -112,6 +114,29 @@ test('another machine that has an address of the Service is reported', () => {
   assert.match(lines[at + 1]!, /speaker-n1: Service default\/web: it answers/)
 })
 
+for (const [who, expected] of [
+  ['another machine', 'no node answers on eth0, because another machine has 192.0.2.1'],
+  ['node "n2"', 'node n1 does not answer on eth0, because node "n2" has 192.0.2.1'],
+] as const) {
+  test(`an address that ${who} has is not answered by the elected node`, () => {
+    const { because, sentence } = OTHER
+    const nodes = [
+      { node: 'n1', answers: true, interfaces: [] },
+      { node: 'n3', answers: false, interfaces: [], because, sentence },
+    ]
+    const layer2 = { owner: 'n1', isAssumed: true, answering: ['n1'], nodes }
+    const planned = { service: 'default/web', allocation: HELD, nodes: [], layer2 }
+    const fact = `speaker-n1: Service default/web: ${who} (02:00:00:00:00:02) answers for "192.0.2.1" on interface "eth0" of node "n1" with protocol "layer2"`
+    const layer2Lines = (conflict: string) => print(withConflicts(planned, [conflict])).slice(4, 7)
+    assert.deepEqual(layer2Lines(`${fact}, so this node does not`), [
+      `Layer 2: ${expected}`,
+      '  Node n1: another machine has its address; this node answers when that machine has stopped',
+      '  Node n3: another node is elected',
+    ])
+    assert.equal(layer2Lines(fact)[0], 'Layer 2: node n1 answers, on all its interfaces')
+  })
+}
+
 test('warnings about the configuration stand at the end', () => {
   const ref = { kind: 'L2Advertisement', namespace: 'n', name: 'l2', path: 'spec.x', code: 'x' }
   const lines = print({}, { warnings: [{ ...ref, message: 'no', severity: 'warning' }] })
@@ -124,6 +149,22 @@ test('the refusals of FRR stand below the nodes', () => {
     'FRR refuses parts of the configuration, so these nodes announce less than above:',
     '  n1: no',
   ])
+})
+
+test('sessions that are down stand below the nodes, because the peer has no route', () => {
+  const nodes = [announcing('n1', peerWithRoute('r1'))]
+  const down = { node: 'n1', peer: 'r1', neighbor: '10.0.0.1', state: 'Active' }
+  assert.deepEqual(print({ nodes }, { sessionsDown: [down] }).slice(-2), [
+    'These BGP sessions are down, so the peer has no route of the node:',
+    '  node n1, peer r1 (10.0.0.1): Active',
+  ])
+})
+
+test('a node whose speaker is not ready may announce nothing', () => {
+  const doubts = oldReports([{ node: 'n1', isReady: false }])
+  const lines = print({ nodes: [announcing('n1', peerWithRoute('r1'))] }, { doubts })
+  const sentence = 'speakers that are not ready, so that their reports may be old: n1'
+  assert.equal(lines.at(-1), `In doubt: ${sentence}`)
 })
 
 test('a planned address is pending in a cluster, but shown as given in a folder', () => {
@@ -159,10 +200,10 @@ test('the reason for a pending address includes each pool', () => {
 })
 
 test('an address that the Service will lose is shown with the reason', () => {
-  const sentence = 'no pool holds the address: 192.0.2.9'
+  const sentence = 'no pool contains the address: 192.0.2.9'
   const lost = { because: 'addressNotInPool', sentence, subject: '', addresses: ['192.0.2.9'] }
   const allocation = decision({ lost } as Partial<ServiceDecision>)
-  assert.equal(print({ allocation })[3], `  the controller will take back 192.0.2.9; ${sentence}`)
+  assert.equal(print({ allocation })[3], `  the controller will revoke 192.0.2.9; ${sentence}`)
 })
 
 test('a Service of another class has no address, and without nodes the text suggests --node', () => {
@@ -290,4 +331,64 @@ test('layer 2: the owner is doubtful when L2Advertisements could not be read', (
   assert.match(line!, /elected \(in doubt: l2advertisements could not be read\)$/)
   const bgp = print({ layer2 }, { unread: [{ ...ref, name: 'bgpadvertisements' }] })
   assert.ok(bgp.includes('  Node n1: another node is elected'))
+})
+
+test('says that a Service is announced when its speaker reports so, and what the objects say now', () => {
+  const still = { ...notAnnouncing('n1'), stillAnnouncedTo: ['r1', 'r2'] }
+  const lines = print({ nodes: [still, notAnnouncing('n2')] })
+  assert.deepEqual(lines.slice(4), [
+    'Node n1: announced over BGP to r1, r2, as its speaker reports (ServiceBGPStatus)',
+    '  by the objects as they are written now: not announced, no usable endpoint anywhere',
+    '',
+    'Node n2: not announced, no usable endpoint anywhere',
+  ])
+  const layer2 = { isAssumed: true, answering: ['n3'], nodes: [{ node: 'n3', ...OTHER }] }
+  assert.deepEqual(print({ layer2 }).slice(4, 6), [
+    'Layer 2: node n3 answers, as it reports (ServiceL2Status)',
+    '  by the objects as they are written now: no node answers',
+  ])
+})
+
+test('says that speakers wait after a deletion, unless a mistake explains why they still announce', () => {
+  const gone = { because: 'notOwner', sentence: 'its pool has no advertisement' } as const
+  const nodes = [{ ...notAnnouncing('n1'), ...gone, stillAnnouncedTo: ['r1'] }]
+  const silent = { node: 'n1', answers: false, interfaces: [], ...gone }
+  const layer2 = { isAssumed: true, answering: ['n1'], nodes: [silent] }
+  const sentence =
+    'If you have just deleted an object: speakers act on that only after 10 s, because it may come back.'
+  const endOf = (lines: readonly string[]) =>
+    lines
+      .slice(-2)
+      .map((line) => line.trim())
+      .join(' ')
+  for (const lines of [print({ nodes }), print({ layer2 })]) assert.equal(endOf(lines), sentence)
+  const problem = { kind: 'BGPAdvertisement', namespace: 'metallb-system', name: 'a' }
+  const problems = [{ ...problem, path: '', code: 'invalid', message: 'wrong' }]
+  assert.ok(!print({ nodes }, { problems }).some((line) => line.includes('deleted')))
+})
+
+test('a protocol that the pool does not use is one line, if the other protocol serves the Service', () => {
+  const unused = { because: 'notOwner', sentence: 'its pool has no advertisement' } as const
+  const silent = { node: 'n1', answers: false, interfaces: [], ...unused }
+  const onlyBgp = { isAssumed: true, answering: [], nodes: [silent] }
+  assert.deepEqual(
+    print({ nodes: [announcing('n1', peerWithRoute('r1'))], layer2: onlyBgp }).slice(-2),
+    ['', 'Layer 2: not used, because no L2Advertisement of its pool includes a node'],
+  )
+  const nodes = [{ ...notAnnouncing('n1'), ...unused }]
+  const answers = { node: 'n1', answers: true, interfaces: [] }
+  const onlyLayer2 = { owner: 'n1', isAssumed: false, nodes: [answers] }
+  assert.deepEqual(print({ nodes, layer2: onlyLayer2 }).slice(4, 7), [
+    'BGP: not used, because no BGPAdvertisement of its pool includes a node',
+    '',
+    'Layer 2: node n1 answers, on all its interfaces',
+  ])
+  // Nobody serves it, so both reasons count.
+  assert.equal(print({ nodes, layer2: onlyBgp }).join('\n').includes('not used'), false)
+})
+
+test('says who writes the EndpointSlices when a Service has none', () => {
+  const explain = (isLive: boolean) => print({}, { isLive, hasSlices: false }).join('\n')
+  assert.match(explain(false), /has no EndpointSlice\. .* In a folder you write/s)
+  assert.match(explain(true), /its selector matches no Pod/)
 })

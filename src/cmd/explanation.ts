@@ -3,6 +3,7 @@
 import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
+import { HOLD_MS } from '../process/held-deletions.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import type {
   Explanation,
@@ -11,6 +12,8 @@ import type {
   NodeExplanation,
   PeerWithRoute,
 } from '../reconciler/explain.ts'
+import type { SessionDown } from '../reconciler/sessions/sessions-down.ts'
+import type { TakenAddress } from '../reconciler/speaker/address-conflicts.ts'
 import type { AnnounceReason, PeerReason } from '../reconciler/speaker/announce-reasons.ts'
 import { wrapText } from './help.ts'
 import { oneLine } from './print.ts'
@@ -27,12 +30,18 @@ export interface ExplanationContext {
   readonly unread: readonly Problem[]
   /** Each with its node and object. */
   readonly refusals: readonly string[]
+  /** Those that should carry a route of the Service. */
+  readonly sessionsDown?: readonly SessionDown[]
+  /** Reasons why the nodes above may announce less. */
+  readonly doubts?: readonly string[]
   /** Other machines that have an address of the Service, as the speakers report them. */
   readonly conflicts?: readonly string[]
   /** Writes to the Service that the API server rejects, as the controller reports them. */
   readonly rejections?: readonly string[]
   /** True for a cluster, where the real controller gives the addresses. */
   readonly isLive: boolean
+  /** False when there is no EndpointSlice of the Service at all. */
+  readonly hasSlices?: boolean
 }
 
 export function printExplanation(
@@ -42,18 +51,30 @@ export function printExplanation(
     warnings = [],
     unread,
     refusals,
+    sessionsDown = [],
+    doubts = [],
     conflicts = [],
     rejections = [],
     isLive,
+    hasSlices = true,
   }: ExplanationContext,
 ): string {
   const doubt = doubtOf(unread)
+  const doubtOfLayer2 = doubtOf(unread, 'l2advertisements')
   const lines = [`Service ${service}`, '', ...addressLines(allocation, isLive, doubt)]
-  for (const alike of Map.groupBy(nodes, (one) => digestOf(one, doubt)).values()) {
-    const not = layer2 ? 'not announced over BGP' : 'not announced'
-    lines.push('', ...titleOf(alike, not, doubt), ...routeLines(alike[0]!, doubt))
+  if (layer2?.owner !== undefined && isUnused(nodes, doubt)) {
+    lines.push('', 'BGP: not used, because no BGPAdvertisement of its pool includes a node')
+  } else {
+    for (const alike of Map.groupBy(nodes, (one) => digestOf(one, doubt)).values()) {
+      const not = layer2 ? 'not announced over BGP' : 'not announced'
+      lines.push('', ...titleOf(alike, not, doubt), ...routeLines(alike[0]!, doubt))
+    }
   }
-  if (layer2) lines.push('', ...layer2Lines(layer2, doubtOf(unread, 'l2advertisements')))
+  const isElsewhere = nodes.some(usesBgp) && !layer2?.answering?.length
+  if (layer2 && isElsewhere && isUnused(layer2.nodes, doubtOfLayer2)) {
+    lines.push('', 'Layer 2: not used, because no L2Advertisement of its pool includes a node')
+  } else if (layer2) lines.push('', ...layer2Lines(layer2, doubtOfLayer2))
+  if (!hasSlices) lines.push('', ...hanging(isLive ? NO_PODS : NO_SLICES, 0))
   if (nodes.length === 0) lines.push('', 'No node is known; ask about one with --node NAME.')
   if (unread.length > 0) {
     const said = unread.map(({ name, message }) => `${name}: ${message}`)
@@ -69,6 +90,14 @@ export function printExplanation(
   if (conflicts.length > 0) {
     lines.push('', 'Another machine has an address of this Service:', ...conflicts.flatMap(item))
   }
+  if (sessionsDown.length > 0) {
+    const states = sessionsDown.map(({ node, peer, neighbor, state }) => {
+      return `node ${node}, peer ${peer} (${neighbor}): ${state}`
+    })
+    lines.push('', 'These BGP sessions are down, so the peer has no route of the node:')
+    lines.push(...states.flatMap(item))
+  }
+  for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
   if (refusals.length > 0) {
     lines.push(
       '',
@@ -79,16 +108,55 @@ export function printExplanation(
   if (problems.length > 0) {
     lines.push('', 'Objects with a problem, which do not take effect as written:')
     lines.push(...problems.map(printProblem).flatMap(item))
-    if (isLive)
+    if (isLive || nodes.some(({ stillAnnouncedTo }) => stillAnnouncedTo))
       lines.push(
         'Running controllers and speakers use its last valid version; speakers after a restart, too.',
       )
+  }
+  if (problems.length === 0 && mayFollowDeletion({ nodes, layer2 })) {
+    lines.push('', ...hanging(AFTER_DELETION, 0))
   }
   if (warnings.length > 0) {
     lines.push('', 'Probably not meant:', ...warnings.map(printProblem).flatMap(item))
   }
   return lines.join('\n')
 }
+
+/** Reasons that the deletion of a pool, an advertisement or a peer can cause. */
+const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([
+  'notOwner',
+  'noMatchingAdvertisement',
+  'noPeers',
+  'ipNotAllowed',
+  'noIPAllocated',
+])
+
+/** Whether speakers still announce what the objects do not, as they do while they wait after a deletion. */
+function mayFollowDeletion({ nodes, layer2 }: Pick<Explanation, 'nodes' | 'layer2'>): boolean {
+  const still = nodes.filter(({ stillAnnouncedTo }) => stillAnnouncedTo)
+  const answering = layer2?.owner === undefined ? (layer2?.answering ?? []) : []
+  const others = layer2?.nodes.filter(({ node }) => answering.includes(node)) ?? []
+  return [...still, ...others].some(({ because }) => OF_DELETED.has(because))
+}
+
+const AFTER_DELETION = `If you have just deleted an object: speakers act on that only after ${HOLD_MS / 1000} s, because it may come back.`
+
+const usesBgp = ({ routes, stillAnnouncedTo }: NodeExplanation): boolean =>
+  routes.length > 0 || stillAnnouncedTo !== undefined
+
+/** True if the pool does not use a protocol. Where the other one serves the Service, this is no fault. */
+const isUnused = (
+  nodes: readonly (Pick<NodeExplanation, 'because'> & { readonly stillAnnouncedTo?: unknown })[],
+  doubt: DoubtOf,
+): boolean =>
+  doubt('notOwner') === '' &&
+  nodes.length > 0 &&
+  nodes.every(({ because, stillAnnouncedTo }) => because === 'notOwner' && !stillAnnouncedTo)
+
+const NO_PODS =
+  'The Service has no EndpointSlice: its selector matches no Pod, or it has no selector.'
+const NO_SLICES =
+  'The Service has no EndpointSlice. Kubernetes writes them in a cluster. In a folder you write one, with the label kubernetes.io/service-name, and an endpoint for each node that serves.'
 
 type AnyReason = AnnounceReason | PeerReason | ControllerReason
 /** Returns a remark when a reason may be wrong, because some kinds could not be read. Empty otherwise. */
@@ -146,7 +214,7 @@ function addressLines(
   if (sentence) lines.push(...item(sentence + doubt(because)))
   if (lost) {
     const why = lost.sentence + doubt(lost.because)
-    lines.push(...item(`the controller will take back ${lost.addresses.join(', ')}; ${why}`))
+    lines.push(...item(`the controller will revoke ${lost.addresses.join(', ')}; ${why}`))
   }
   if (addresses.length > 0) return lines
   const reasons = considered.map(
@@ -156,14 +224,25 @@ function addressLines(
 }
 
 /** Equal for nodes with the same answer. */
-const digestOf = ({ sentence = '', ...node }: NodeExplanation, doubt: DoubtOf): string =>
-  [sentence, ...routeLines(node, doubt)].join('\n')
+const digestOf = (node: NodeExplanation, doubt: DoubtOf): string =>
+  [node.sentence, node.stillAnnouncedTo, ...routeLines(node, doubt)].join('\n')
 
 function titleOf(alike: readonly NodeExplanation[], not: string, doubt: DoubtOf): string[] {
-  const { announced, because, sentence = '' } = alike[0]!
-  const what = announced ? 'announced over BGP' : `${not}, ${sentence}${doubt(because)}`
-  return hanging(`${namesOf(alike)}: ${what}`, 0)
+  const { announced, because, sentence = '', stillAnnouncedTo } = alike[0]!
+  const whyNot = `${not}, ${sentence}${doubt(because)}`
+  if (!stillAnnouncedTo) {
+    return hanging(`${namesOf(alike)}: ${announced ? 'announced over BGP' : whyNot}`, 0)
+  }
+  const to = stillAnnouncedTo.join(', ')
+  const who = alike.length > 1 ? 'their speakers report' : 'its speaker reports'
+  return [
+    ...hanging(`${namesOf(alike)}: announced over BGP to ${to}, as ${who} (ServiceBGPStatus)`, 0),
+    ...item(`${AS_WRITTEN} ${whyNot}`),
+  ]
 }
+
+/** Begins what the objects say, where the speakers report something else. */
+const AS_WRITTEN = 'by the objects as they are written now:'
 
 function namesOf(nodes: readonly { readonly node: string }[]): string {
   const names = nodes.map(({ node }) => node).join(', ')
@@ -171,16 +250,26 @@ function namesOf(nodes: readonly { readonly node: string }[]): string {
 }
 
 function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
-  const { owner, isAssumed, nodes } = explanation
+  const { owner, isAssumed, nodes, answering = [], taken } = explanation
   const here = nodes.find(({ answers }) => answers)
   const others = nodes.filter(({ answers }) => !answers)
-  const lines = hanging(`Layer 2: ${whoAnswers(here, owner)}`, 0)
-  lines.push(...saidLines(explanation))
+  const isByEarlierObjects = owner === undefined && answering.length > 0
+  const lines = isByEarlierObjects
+    ? [
+        ...hanging(
+          `Layer 2: node ${answering.join(', ')} answers, as it reports (ServiceL2Status)`,
+          0,
+        ),
+        ...item(`${AS_WRITTEN} no node answers`),
+      ]
+    : taken
+      ? taken.flatMap((one) => hanging(`Layer 2: ${whyTaken(one)}`, 0))
+      : [...hanging(`Layer 2: ${whoAnswers(here, owner)}`, 0), ...saidLines(explanation)]
   for (const alike of Map.groupBy(others, ({ because }) => because).values()) {
     const { because, sentence = '' } = alike[0]!
     lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
   }
-  const isElected = owner !== undefined && isAssumed
+  const isElected = owner !== undefined && isAssumed && !taken
   return isElected ? [...lines, ...item(ASSUMED)] : lines
 }
 
@@ -209,6 +298,10 @@ function whoAnswers(here: Layer2OnNode | undefined, owner: string | undefined): 
   const where = interfaces.length === 0 ? 'all its interfaces' : interfaces.join(', ')
   return `node ${node} answers, on ${where}`
 }
+
+/** A node or a speaker that has the address answers for the Service, too. */
+const whyTaken = ({ address, interface: link, node, by }: TakenAddress): string =>
+  `${by === 'another machine' ? 'no node answers' : `node ${node} does not answer`} on ${link}, because ${by} has ${address}`
 
 const routeLines = ({ routes }: Pick<NodeExplanation, 'routes'>, doubt: DoubtOf): string[] =>
   routes.flatMap(({ prefix, peers, notTo }) => [

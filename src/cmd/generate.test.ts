@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { parse } from 'yaml'
+import { DEFINITIONS } from '../api/definitions.ts'
 import { generatedFiles, staleFiles, writeChanges } from './generate.ts'
 
 const never = new AbortController().signal
@@ -47,7 +48,7 @@ test('only what changed is written', async () => {
 test('a file that is no longer generated is deleted, and a file written by hand stays', async () => {
   const gone = 'docs/reference/gone.md'
   const own = 'docs/reference/own.md'
-  const [marked] = generatedFiles()
+  const [marked] = await generatedFiles()
   await using files = await tree({ [gone]: marked!.content, [own]: '# mine\n' })
   const changes = await staleFiles(files.root, [])
   assert.deepEqual(changes, [{ path: gone }])
@@ -61,11 +62,11 @@ test('an aborted signal stops the writing', async () => {
   await assert.rejects(writeChanges(files.root, changes, AbortSignal.abort()), /aborted/)
 })
 
-test('generated paths are distinct, and each CRD is valid YAML at the path of its name', () => {
-  const files = generatedFiles()
+test('generated paths are distinct, and each CRD is valid YAML at the path of its name', async () => {
+  const files = await generatedFiles()
   assert.equal(new Set(files.map(({ path }) => path)).size, files.length)
   const crds = files.filter(({ path }) => path.startsWith('manifests/crds/'))
-  assert.equal(crds.length, 13)
+  assert.equal(crds.length, DEFINITIONS.length)
   for (const { path, content } of crds) {
     const { metadata } = parse(content)
     const [plural, ...group] = metadata.name.split('.')

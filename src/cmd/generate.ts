@@ -3,21 +3,30 @@
 import { readFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { stringify } from 'yaml'
+import { parse, stringify } from 'yaml'
 import { buildCrd } from '../api/crd.ts'
 import { DEFINITIONS } from '../api/definitions.ts'
 import { GROUP } from '../api/kinds.ts'
-import { pageOf, renderReference, renderReferenceIndex } from '../api/reference.ts'
+import {
+  pageOf,
+  renderAnnotations,
+  renderReference,
+  renderReferenceIndex,
+} from '../api/reference.ts'
 import { containerlabFiles } from '../lab/containerlab.ts'
 import { CONTAINER_NETWORKS } from '../lab/topology.ts'
+import { type AlertRule, renderAlertIndex } from '../metrics/alert-index.ts'
 import { renderMetrics } from '../metrics/reference.ts'
 import { readBaseFiles, readOperatorFiles } from '../operator/base.ts'
 import { buildChart, chartSettings } from '../operator/chart.ts'
 import { fillValueTables } from '../operator/chart-page.ts'
 import { REFUSED_VALUES } from '../operator/chart-refusals.ts'
 import { renderInstallFile, renderOperatorFile } from '../operator/install-file.ts'
+import { fillPage } from '../operator/page-table.ts'
+import { fillPermissions } from '../operator/permissions-page.ts'
 import { booleanFlag, onlyFlags } from '../process/flags.ts'
-import { version } from '../process/installed-file.ts'
+import { installedFile, version } from '../process/installed-file.ts'
+import { renderFlags } from './flags-page.ts'
 import type { CommandHelp } from './help.ts'
 
 export interface GeneratedFile {
@@ -28,13 +37,14 @@ export interface GeneratedFile {
 
 const FLAGS = {
   check: booleanFlag(
-    'write nothing; list the files that are stale and exit with 1 if there are any',
+    'Write nothing. List the files that are stale, and exit with 1 if there are any.',
   ),
 }
 
 export const help: CommandHelp = {
   usage: 'generate [flags]',
-  about: 'Writes the files of this repository that follow from the code: CRDs and reference pages.',
+  about:
+    'Writes the generated files of this repository: CRDs, reference pages, install.yaml, operator.yaml and the Helm chart.',
   flags: FLAGS,
 }
 
@@ -44,15 +54,22 @@ const MARK = `${MARK_BEGINS}; edit the schemas in src/api instead.`
 const FOLDERS = [
   'manifests/crds',
   'docs/reference',
-  ...['', '/controller', '/crds', '/monitoring', '/network-policies', '/speaker', '/webhook'].map(
-    (folder) => `charts/ferrule/templates${folder}`,
-  ),
+  ...[
+    '',
+    '/controller',
+    '/crds',
+    '/frr-k8s-namespace',
+    '/monitoring',
+    '/network-policies',
+    '/speaker',
+    '/webhook',
+  ].map((folder) => `charts/ferrule/templates${folder}`),
 ]
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { check } = onlyFlags(FLAGS, args)
   const root = join(import.meta.dirname, '../..')
-  const stale = await staleFiles(root, generatedFiles())
+  const stale = await staleFiles(root, await generatedFiles())
   if (!check) await writeChanges(root, stale, signal)
   for (const { path } of stale) process.stdout.write(`${check ? 'stale: ' : ''}${path}\n`)
   if (!check || stale.length === 0) return 0
@@ -60,12 +77,17 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return 1
 }
 
-export function generatedFiles(): GeneratedFile[] {
+export async function generatedFiles(): Promise<GeneratedFile[]> {
   const crds = customResourceDefinitions()
   return [
     ...crds,
     ...referencePages(),
     metricsPage(),
+    alertIndex(),
+    await flagsPage(),
+    filled('docs/service-annotations.md', (page) =>
+      fillPage(page, 'annotations', renderAnnotations()),
+    ),
     ...containerlabTopologies(),
     ...waysToInstall(crds),
   ]
@@ -97,6 +119,28 @@ const metricsPage = (): GeneratedFile => ({
   content: `<!-- ${MARK.replace('the schemas in src/api', 'the catalogue in src/metrics')} -->\n\n${renderMetrics()}`,
 })
 
+function alertIndex(): GeneratedFile {
+  const path = 'manifests/monitoring/prometheus-rule.yaml'
+  const { spec } = parse(readFileSync(installedFile(path), 'utf8')) as {
+    spec: { groups: { rules: AlertRule[] }[] }
+  }
+  return {
+    path: 'docs/runbooks/README.md',
+    content: `<!-- ${MARK.replace('the schemas in src/api', path)} -->\n\n${renderAlertIndex(spec.groups.flatMap(({ rules }) => rules))}`,
+  }
+}
+
+const flagsPage = async (): Promise<GeneratedFile> => ({
+  path: 'docs/reference/flags.md',
+  content: `<!-- ${MARK.replace('the schemas in src/api', 'the flags in src')} -->\n\n${await renderFlags()}`,
+})
+
+/** A page that is written by hand, except for its tables. */
+function filled(path: string, fill: (page: string) => string): GeneratedFile {
+  const written = readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
+  return { path, content: fill(written) }
+}
+
 function containerlabTopologies(): GeneratedFile[] {
   const mark = `# ${MARK.replace('the schemas in src/api', 'src/lab/topology.ts')}\n`
   return [...CONTAINER_NETWORKS].flatMap(([folder, network]) =>
@@ -113,20 +157,18 @@ function waysToInstall(crds: readonly GeneratedFile[]): GeneratedFile[] {
   const files = readBaseFiles(new Map(fresh))
   const mark = MARK.replace('the schemas in src/api', 'manifests/')
   const chart = buildChart({ files, version: version(), mark })
-  const page = 'docs/helm.md'
-  const written = readFileSync(join(import.meta.dirname, '../..', page), 'utf8')
+  const operator = readOperatorFiles(files)
   return [
-    {
-      path: page,
-      content: fillValueTables(written, {
-        settings: chartSettings(files),
-        refused: REFUSED_VALUES,
-      }),
-    },
+    filled('docs/helm.md', (page) =>
+      fillValueTables(page, { settings: chartSettings(files), refused: REFUSED_VALUES }),
+    ),
+    filled('docs/security.md', (page) =>
+      fillPermissions(page, [...operator, ...files.filter(({ isOptional }) => isOptional)]),
+    ),
     { path: 'manifests/install.yaml', content: renderInstallFile(files, mark) },
     {
       path: 'manifests/operator.yaml',
-      content: renderOperatorFile(readOperatorFiles(files), mark),
+      content: renderOperatorFile(operator, mark),
     },
     ...chart.map(({ path, content }) => ({ path: `charts/ferrule/${path}`, content })),
   ]

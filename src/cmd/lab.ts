@@ -1,20 +1,23 @@
 // `ferrule lab`: a network of routers and nodes on this machine, in namespaces of its own. `demo` shows
 // Ferrule at work in one; up, status, exec and down are for trying things.
 import { once } from 'node:events'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { execa } from 'execa'
-import { applyConfiguration, bringUp, type DemoOptions, readSamples, runDemo } from '../lab/demo.ts'
+import { applySamples, bringUp, type DemoOptions, runDemo } from '../lab/demo.ts'
 import { attachLab, Lab } from '../lab/lab.ts'
 import { describeRouter, lastLines, type Progress, showProgress, title } from '../lab/output.ts'
+import { saveOwnObjects } from '../lab/own-objects.ts'
 import { missingPackages } from '../lab/packages.ts'
+import { endProcess } from '../lab/process.ts'
 import { TOPOLOGIES } from '../lab/topology.ts'
 import { UsageError } from '../process/flags.ts'
 import { textTable } from './table.ts'
 
 export const help = `Usage: ferrule lab demo|up|status|exec|down [TOPOLOGY] [flags]
 
-A network of routers and nodes on this machine, in network namespaces of its own: nothing of it
+Runs a network of routers and nodes on this machine, in network namespaces of its own. Nothing of it
 reaches the machine's interfaces, and "down" removes all of it. Needs root, FRR and BIRD
 ("npx ferrule setup demo" installs what is missing).
 
@@ -33,6 +36,8 @@ Flags:
 `
 
 const BASE = '/run/ferrule-lab'
+/** Starts this program again, from source or from the bundle. */
+const SELF = [process.execPath, process.argv[1] ?? '']
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { values, positionals } = readArgs(args)
@@ -47,8 +52,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     case 'exec':
       return await exec(labOf(values.lab), rest)
     case 'down':
-      await labOf(rest[0]).down()
-      return 0
+      return await down(labOf(rest[0]))
     default:
       throw new UsageError(`lab ${action ?? ''}: say demo, up, status, exec or down`)
   }
@@ -87,15 +91,15 @@ async function demo(lab: Lab, signal: AbortSignal): Promise<number> {
   const progress = showProgress(process.stderr)
   const earlier = await attachLab(lab.dir)
   if (earlier?.owner) throw new Error(`a demo is running already (process ${earlier.owner})`)
-  if (earlier) await progress.step('Removing what an earlier run left', () => earlier.down())
-  await using _ = { [Symbol.asyncDispose]: () => takeDown(lab, progress) }
+  if (earlier) await remove(earlier, progress, { what: 'Removing what an earlier run left' })
+  await using _ = {
+    [Symbol.asyncDispose]: () => remove(lab, progress, { what: 'Removing all of it' }),
+  }
   try {
     await runDemo(optionsOf(lab, signal))
-    process.stdout.write(`\n${whatNext(lab)}`)
-    if (process.stdin.isTTY && process.stdout.isTTY) {
-      progress.say('\nAll of it stays up until you press Ctrl-C.')
-      await stopped(signal)
-    }
+    const stays = process.stdin.isTTY && process.stdout.isTTY
+    process.stdout.write(`\n${stays ? whatNext(lab) : ENDS}\n`)
+    if (stays) await stopped(signal)
     return 0
   } catch (error) {
     if (signal.aborted) return 130
@@ -112,14 +116,29 @@ async function up(lab: Lab, { empty, signal }: { empty: boolean; signal: AbortSi
   if (why) throw new Error(why)
   const options = optionsOf(lab, signal)
   await bringUp(options)
-  if (!empty) {
-    const samples = await readSamples(lab.topology.samples)
-    await applyConfiguration(options, samples)
-    for (const { file, text } of samples) await lab.writeObjects(file, text)
-  }
+  if (!empty) await applySamples(options)
   process.stdout.write(`The objects are in ${lab.objectsDir}: edit them and watch.\n`)
   return 0
 }
+
+async function down(lab: Lab): Promise<number> {
+  const { name } = lab.topology
+  const found = await attachLab(lab.dir)
+  const demo = found?.owner !== undefined && (await isDemo(found.owner)) ? found.owner : undefined
+  // Also without its folder: an interrupted start leaves parts behind.
+  await remove(lab, showProgress(process.stderr), { what: `Removing the lab "${name}"`, demo })
+  if (!found) process.stderr.write(`The lab "${name}" was not up.\n`)
+  return 0
+}
+
+/** Another process may have the number by now. */
+async function isDemo(pid: number): Promise<boolean> {
+  const argv = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0')
+  return argv.includes('lab') && argv.includes('demo')
+}
+
+/** On a busy machine it takes long to remove the network. */
+const DEMO_ENDS_MS = 60_000
 
 async function status(named: Lab): Promise<number> {
   const lab = await mustBeUp(named)
@@ -138,7 +157,12 @@ async function status(named: Lab): Promise<number> {
 async function exec(named: Lab, [machine, ...argv]: string[]): Promise<number> {
   if (!machine || argv.length === 0) throw new UsageError('lab exec MACHINE -- COMMAND…')
   const lab = await mustBeUp(named)
-  const [file = '', ...args] = await lab.command(machine, argv)
+  // `ferrule` is this program, wherever it is installed.
+  const [program, ...rest] = argv
+  const [file = '', ...args] = lab.command(
+    machine,
+    program === 'ferrule' ? [...SELF, ...rest] : argv,
+  )
   const { exitCode } = await execa(file, args, { stdio: 'inherit', reject: false })
   return exitCode ?? 1
 }
@@ -154,8 +178,7 @@ function optionsOf(lab: Lab, signal: AbortSignal): DemoOptions {
     lab,
     signal,
     progress: showProgress(process.stderr),
-    // As we were started ourselves: from source, or from the bundle.
-    program: [process.execPath, process.argv[1] ?? ''],
+    program: SELF,
     print: (text) => process.stdout.write(`${text}\n`),
   }
 }
@@ -169,8 +192,19 @@ async function whyNotHere(): Promise<string | undefined> {
   return `${needed.map((part) => part.package).join(', ')} missing: run "npx ferrule setup demo"`
 }
 
-async function takeDown(lab: Lab, progress: Progress): Promise<void> {
-  await progress.step('Removing all of it', () => lab.down())
+interface Removal {
+  readonly what: string
+  /** The process of a demo, which removes its lab when it ends. */
+  readonly demo?: number | undefined
+}
+
+async function remove(lab: Lab, progress: Progress, { what, demo }: Removal): Promise<void> {
+  const saved = await saveOwnObjects(lab)
+  await progress.step(what, async () => {
+    if (demo !== undefined) await endProcess(demo, DEMO_ENDS_MS)
+    await lab.down()
+  })
+  if (saved !== undefined) progress.say(saved)
 }
 
 async function stopped(signal: AbortSignal): Promise<void> {
@@ -183,25 +217,25 @@ async function stopped(signal: AbortSignal): Promise<void> {
   }
 }
 
+/** Names nothing that is in the network, because the demo removes it now. */
+const ENDS =
+  'The demo removes its network now, because it does not run in a terminal.\n"npx ferrule lab up" starts the same network, and leaves it running.'
+
 function whatNext({ objectsDir, topology }: Lab): string {
   const router = topology.routers[0]?.name
   const node = topology.nodes[0]?.name
   const tries = [
-    ['npx ferrule lab up', 'the same network, until you remove it'],
     [
       `npx ferrule lab exec ${router} -- vtysh -c 'show bgp ipv4 unicast'`,
-      'show the routes of a router',
+      'the routes of a router',
     ],
-    [
-      `npx ferrule lab exec ${node} -- vtysh -c 'show running-config'`,
-      'show the configuration of FRR',
-    ],
+    [`npx ferrule lab exec ${node} -- ferrule status`, 'the sessions of a node'],
     [`edit the objects in ${objectsDir}`, 'then: npx ferrule lab status'],
-    ['npx ferrule lab down', 'remove it'],
   ]
   return [
-    title('What to try next'),
+    title('What to try next, in another terminal'),
     ...tries.map(([what = '', why]) => `  ${what.padEnd(64)}${why}`),
     '',
+    'All of it stays up until you press Ctrl-C, or until "npx ferrule lab down" from elsewhere.',
   ].join('\n')
 }

@@ -9,6 +9,7 @@ import { execa } from 'execa'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { freePort } from '../../test/support/free-port.ts'
+import { versionAndCommit } from '../process/commit.ts'
 import { buildBundle } from './build.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -66,7 +67,7 @@ for (const [args, expected] of [
   [['help', 'check'], /^Usage: ferrule check/],
   [['speaker', '-help'], /--node-name, --node NAME/],
   [['controller', '--once', '--help'], /--webhook-mode/],
-  [['--version'], /^ferrule \d+\.\d+\.\d+$/],
+  [['--version'], /^ferrule \d+\.\d+\.\d+/],
 ] as const) {
   test(`prints help or the version: ${args.join(' ')}`, async () => {
     const { exitCode, stdout } = await ferrule(args)
@@ -74,6 +75,13 @@ for (const [args, expected] of [
     assert.match(stdout, expected)
   })
 }
+
+test('the bundle names the commit that it was built from', async () => {
+  const { stdout } = await ferrule(['--version'])
+  assert.equal(stdout, `ferrule ${versionAndCommit()}`)
+  const { stdout: id } = await execa('git', ['rev-parse', '--short=12', 'HEAD'], { cwd: ROOT })
+  assert.ok(stdout.endsWith(` (commit ${id})`), stdout)
+})
 
 for (const [args, expected] of [
   [['chekc'], 'ferrule: unknown command "chekc"; did you mean "check"?'],
@@ -123,7 +131,7 @@ spec: {ipAddressPools: [pol]}
     stderr,
     /^L2Advertisement metallb-system\/l2\n {2}warning: spec\.ipAddressPools\[0\]: /m,
   )
-  assert.match(stderr, /\n2 warnings in 2 objects\n$/)
+  assert.match(stderr, /\n\n2 warnings in 2 objects, 1 note in 1 object$/)
   assert.equal((await check('--strict')).exitCode, 1)
   assert.equal((await check('--json')).stdout, '[]')
   const strict = JSON.parse((await check('--json', '--strict')).stdout)
@@ -172,7 +180,7 @@ test('check passes over the files of other programs in a folder for GitOps, with
   assert.deepEqual([exitCode, stdout], [0, 'no problems; 1 object read'])
   assert.match(stderr, /note: passed over kustomization\.yaml and 2 more: no object there /)
   assert.match(stderr, /^File b\.yaml\.txt\n {2}note: passed over; only /m)
-  assert.match(stderr, /\n2 notes in 2 objects\n$/)
+  assert.match(stderr, /\n\n2 notes in 2 objects$/)
 })
 
 test('check says how to check objects for an installation in another namespace', async () => {

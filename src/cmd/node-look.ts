@@ -14,7 +14,7 @@ import { askLoopback, FOLDER_PORT } from '../process/loopback.ts'
 import { nodeFlags } from '../process/role-flags.ts'
 import { type BgpSession, placeKey } from '../reconciler/sessions/sessions.ts'
 import type { NodeObservation } from '../status/node-status.ts'
-import { readRememberedSettings, readServedPlan } from '../status/served-plan.ts'
+import { readServedPlan, readSpeakerMemory } from '../status/served-plan.ts'
 
 const { frrRunDir, frrConfigDir } = nodeFlags
 /** How commands find FRR and the speaker of this node. */
@@ -38,9 +38,9 @@ export interface NodeLookOptions {
 const SILENCE_MS = 3_000
 /** The plan of ten thousand Services has several megabytes. */
 const PLAN = { path: '/plan.json', elsePort: FOLDER_PORT, bytesMax: 32 * 1024 * 1024 }
-/** The sessions that are up, without the Services. */
+/** The sessions and all speakers, without the Services. */
 const REPORT = {
-  path: '/status.json?q=is:up&rows=1000',
+  path: '/status.json?q=is:up+is:down&rows=1000',
   elsePort: FOLDER_PORT,
   bytesMax: 4 * 1024 * 1024,
 }
@@ -75,11 +75,11 @@ export class NodeLook implements AsyncDisposable {
     const silent = new Map<Daemon, string>()
     const show = (command: string) => this.#links.get('bgpd')!.show(command)
     const readAll = (text: string) => this.#agreements.addTo(readSessions(text), show)
-    const [sessions, bfd, speaker, remembered, conf] = await Promise.all([
+    const [sessions, bfd, speaker, memory, conf] = await Promise.all([
       this.#ask('bgpd', readAll, silent),
       this.#ask('bfdd', readBfdSessions, silent),
       this.#speaker(),
-      this.#remembered(),
+      this.#memory(),
       this.#readConf(),
     ])
     const resets = await this.#resets(sessions, silent)
@@ -95,7 +95,7 @@ export class NodeLook implements AsyncDisposable {
       resets,
       silent,
       speaker,
-      remembered,
+      ...(memory ? { memory } : {}),
       conf:
         'text' in conf
           ? { sessions: sessionsOfConf(conf.text), drift: driftOf(conf.text, running) }
@@ -155,13 +155,13 @@ export class NodeLook implements AsyncDisposable {
     }
   }
 
-  /** Empty when the speaker does not answer; `#speaker` says why. */
-  async #remembered(): Promise<NonNullable<NodeObservation['remembered']>> {
+  /** Undefined when the speaker does not answer; `#speaker` says why. */
+  async #memory(): Promise<NodeObservation['memory']> {
     const { healthProbePort: port } = this.#options
     try {
-      return readRememberedSettings(await askLoopback({ ...REPORT, port }))
+      return readSpeakerMemory(await askLoopback({ ...REPORT, port }))
     } catch {
-      return new Map()
+      return undefined
     }
   }
 

@@ -5,7 +5,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Access } from '../kube/access.ts'
 import { type FlagValues, textFlag, UsageError } from '../process/flags.ts'
-import { namespaceFlag, sharedFlags } from '../process/role-flags.ts'
+import { frrk8sNamespaceFlag, namespaceFlag, sharedFlags } from '../process/role-flags.ts'
 import { warn } from './print.ts'
 
 const { kubernetesHost, kubernetesPort } = sharedFlags
@@ -27,14 +27,17 @@ export const objectsFlags = {
   kubernetesHost,
   kubernetesPort,
   namespace: namespaceFlag,
+  frrk8sNamespace: frrk8sNamespaceFlag,
 }
 
 export type ObjectsFlags = FlagValues<typeof objectsFlags>
 
+type AccessFlags = Omit<ObjectsFlags, 'frrk8sNamespace'>
+
 /** For the usage line of a command. */
 export const OBJECTS_USAGE = '[--objects DIR | --kubeconfig FILE]'
 
-export async function accessTo(flags: ObjectsFlags, home = homedir()): Promise<Access> {
+export async function accessTo(flags: AccessFlags, home = homedir()): Promise<Access> {
   const { kubeconfigAccess, podAccess } = await import('../kube/access.ts')
   const { kubernetesHost, kubernetesPort, context } = flags
   const file = kubeconfigOf(flags, home)
@@ -52,14 +55,18 @@ export async function accessTo(flags: ObjectsFlags, home = homedir()): Promise<A
   )
 }
 
-function kubeconfigOf({ kubeconfig }: ObjectsFlags, home: string): string {
+/** Empty without a kubeconfig. */
+export function kubeconfigOf(
+  { kubeconfig }: Pick<AccessFlags, 'kubeconfig'>,
+  home = homedir(),
+): string {
   if (kubeconfig !== '') return kubeconfig
   const usual = join(home, '.kube/config')
   return existsSync(usual) ? usual : ''
 }
 
 /** An answer about the wrong cluster misleads, so this prints which cluster was asked. */
-function announceCluster(access: Access, { namespace }: ObjectsFlags, by: string): Access {
+function announceCluster(access: Access, { namespace }: AccessFlags, by: string): Access {
   const context = access.context === undefined ? '' : `context ${access.context} of `
   const server = `${access.server.origin}${access.server.pathname.replace(/\/$/, '')}`
   warn(`cluster ${server} (${context}${by}), configuration in ${namespace}`)

@@ -76,7 +76,7 @@ type OperatorFlags = FlagValues<typeof FLAGS>
 export const help: CommandHelp = {
   usage: 'operator [flags]',
   about:
-    'Installs controller, speakers and everything that they need as the MetalLB object "metallb" in its namespace asks for. Keeps the installation that way, and writes its state into the status of the object.',
+    'Installs the controller, the speakers and everything that they need, as the MetalLB object "metallb" in its namespace describes. Reverts changes to these objects, and writes the state of the installation to the status of the MetalLB object.',
   flags: FLAGS,
 }
 

@@ -27,7 +27,8 @@ export const help: CommandHelp = {
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
-  const { world, allocation } = await readWorld(given, { signal })
+  const reportsOf = { node: given.nodeName }
+  const { world, allocation, servicePeers } = await readWorld(given, { signal, reportsOf })
   const name = nodeIn(world, given.nodeName)
   const speaker = planSpeaker({ ...world, ...given, node: name, hostname: name })
   if (given.json) {
@@ -35,7 +36,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     return 0
   }
   const pending = new Map(allocation.decisions.map((one) => [one.key, wholeSentence(one)]))
-  const services = speaker.services.map((one) => serviceRow(one, pending.get(one.key)))
+  const services = speaker.services.map((one) =>
+    serviceRow(one, pending.get(one.key), servicePeers.get(one.key)?.get(name)),
+  )
   const sections = [
     `Node ${name}`,
     textTable(['SERVICE', 'ADDRESSES', 'ROUTES', 'WHY NOT'], services),
@@ -50,10 +53,17 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return 0
 }
 
-function serviceRow({ key, addresses, bgp }: ServiceAnnouncement, pending = ''): string[] {
+/** `reported`: the peers that have the Service from this node, as its speaker reports it. */
+function serviceRow(
+  { key, addresses, bgp }: ServiceAnnouncement,
+  pending = '',
+  reported: readonly string[] = [],
+): string[] {
   const routes = bgp.announce ? [...new Set(bgp.routes.map((one) => one.prefix.text))] : []
   const because = bgp.announce ? '' : ANNOUNCE_REASONS[bgp.because]
-  const whyNot = addresses.length === 0 && pending !== '' ? pending : because
+  const asWritten = addresses.length === 0 && pending !== '' ? pending : because
+  const still = `announced to ${reported.join(', ')}, as the speaker reports; by the objects as written not: `
+  const whyNot = bgp.announce || reported.length === 0 ? asWritten : still + asWritten
   return [key, addresses.join(' ') || '<pending>', routes.join(' '), whyNot]
 }
 

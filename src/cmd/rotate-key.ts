@@ -5,12 +5,12 @@ import { type Flag, onlyFlags, textFlag } from '../process/flags.ts'
 import type { CommandHelp } from './help.ts'
 import { accessTo, objectsFlags } from './objects-flags.ts'
 
-const { objects: _, ...cluster } = objectsFlags
+const { objects: _folder, frrk8sNamespace: _namespace, ...cluster } = objectsFlags
 const LEAST_SECONDS = 300
 
 const previousFor: Flag<string> = {
   about:
-    'How long speakers accept the previous key beside the new one. Choose a short time, but at least 5m, when the previous key is known to others: a speaker whose files are not updated by then is alone.',
+    'How long speakers accept the previous key beside the new one. The shortest time is 5m. Choose a short time if other people know the previous key. A speaker that does not have the new key by then loses contact with the others.',
   value: 'DURATION',
   fallback: '24h',
   env: [],
@@ -20,7 +20,7 @@ const previousFor: Flag<string> = {
       : { refusal: 'is not a duration of at least 5m, as "24h"' },
 }
 const flags = {
-  secret: textFlag('Secret with the key of the gossip.', 'memberlist', { value: 'NAME' }),
+  secret: textFlag('Secret with the memberlist key.', 'memberlist', { value: 'NAME' }),
   previousFor,
   ...cluster,
 }
@@ -28,7 +28,7 @@ const flags = {
 export const help: CommandHelp = {
   usage: 'rotate-key [--previous-for DURATION] [--kubeconfig FILE]',
   about:
-    'Gives the gossip of the speakers a new random key. Nothing restarts, and no address moves: the Secret keeps the previous key for a while, and speakers accept both. Needs the permissions get and patch for this one Secret. Prints no key. Speakers of MetalLB read the key only when they start, and so do older speakers of Ferrule: replace them first.',
+    'Gives the speakers a new random memberlist key. Nothing restarts, and no address moves: the Secret keeps the previous key for a while, and speakers accept both. Needs the permissions get and patch for this one Secret. Prints no key. Speakers of MetalLB read the key only when they start, and so do older speakers of Ferrule: replace them first.',
   flags,
 }
 

@@ -19,15 +19,15 @@ import { booleanFlag, parseFlags, UsageError } from '../process/flags.ts'
 import type { CommandHelp } from './help.ts'
 
 const flags = {
-  check: booleanFlag('Only say what is there and what is missing.'),
-  require: booleanFlag('Exit with 1 when something is missing in the end.'),
+  check: booleanFlag('Install nothing. Only list what is missing.'),
+  require: booleanFlag('Exit with 1 if something is still missing at the end.'),
   noFrr10: booleanFlag('Leave out FRR 10; the demo runs without it.'),
 }
 
 export const help: CommandHelp = {
   usage: 'setup [demo] [--check] [--require] [--no-frr10]',
   about:
-    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs what the demo needs: FRR, BIRD, iproute2 and ping. "setup" alone also installs what the tests need: etcd, Docker, Chromium and others as Debian packages, and two versions of FRR 10, unpacked into the cache directory of the user. No service is started. Go, which builds a Kubernetes API server for the tests, is only looked for.',
+    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs what the demo needs: FRR, BIRD, iproute2 and ping. "setup" alone also installs what the tests need: etcd, Docker, Chromium and others as Debian packages, and two versions of FRR 10, unpacked into the cache directory of the user. It starts no service. It does not install Go, which the tests need to build a Kubernetes API server.',
   flags,
 }
 

@@ -24,7 +24,7 @@ const FLAGS = {
 export const help: CommandHelp = {
   usage: 'speaker [--objects DIR] --node-name NAME [flags]',
   about:
-    'Announces the addresses of Services from this node. Configures FRR through its sockets, answers ARP and NDP where this node is elected, and writes to which peers each Service is announced. FRR may start later, or restart, at any time.',
+    'Announces the addresses of Services from this node. Configures FRR through its sockets, answers ARP and NDP where this node is elected, and reports which peers receive each Service. FRR may start later, or restart, at any time.',
   flags: FLAGS,
 }
 

@@ -17,7 +17,7 @@ const FLAGS = { ...sharedFlags, ...speakerFlags }
 export const help: CommandHelp = {
   usage: 'standalone --objects DIR [--node-name NAME] [flags]',
   about:
-    'Runs controller and speaker in one process. Gives addresses to the Services in a folder and announces them from this host. The node has the name of the machine unless --node-name says otherwise.',
+    'Runs controller and speaker in one process. Gives addresses to the Services in a folder and announces them from this host. Without --node-name the node has the name of the machine.',
   flags: FLAGS,
 }
 

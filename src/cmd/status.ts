@@ -1,14 +1,18 @@
 // `ferrule status`: shows the state of this node. Asks FRR directly, so that it works also while the speaker hangs. The
-// speaker adds what only it knows.
+// speaker adds what only it knows. On a machine that is no node, it shows all nodes of the cluster instead.
 import { setTimeout as delay } from 'node:timers/promises'
-import { booleanFlag, type Flag, onlyFlags, UsageError } from '../process/flags.ts'
+import { booleanFlag, type Flag, type FlagValues, onlyFlags, UsageError } from '../process/flags.ts'
 import { printPlan } from '../render/print.ts'
-import { type NodeStatusReport, nodeStatus } from '../status/node-status.ts'
+import { clusterStatus, layoutClusterStatus } from '../status/cluster-status.ts'
+import { isNode, nodeStatus } from '../status/node-status.ts'
 import { layoutStatus } from '../status/status-layout.ts'
-import { paint, Screen } from '../status/terminal.ts'
+import { paint, Screen, type TerminalLine } from '../status/terminal.ts'
 import type { CommandHelp } from './help.ts'
 import { NodeLook, nodeLookFlags } from './node-look.ts'
+import { accessTo, kubeconfigOf, objectsFlags } from './objects-flags.ts'
 import { printData } from './print.ts'
+
+const { objects: _, frrk8sNamespace: __, ...clusterFlags } = objectsFlags
 
 /** As https://no-color.org asks, any value of NO_COLOR turns colors off, except for an explicit false. */
 const noColor: Flag<boolean> = {
@@ -25,21 +29,29 @@ const width: Flag<number> = {
     /^\d{1,4}$/.test(text) ? { value: Number(text) } : { refusal: 'is not a number of columns' },
 }
 const flags = {
-  watch: booleanFlag('Update the output every second, until Ctrl-C.'),
-  json: booleanFlag('Print JSON. With --watch, print one line each second.'),
+  watch: booleanFlag(
+    'Update the output every second, until Ctrl-C. With --cluster, every five seconds.',
+  ),
+  json: booleanFlag('Print JSON. With --watch, print one line each time.'),
+  cluster: booleanFlag(
+    'Show all nodes, as they report to the API server: the BGP sessions that are down, invalid objects, and addresses that another machine has. With a kubeconfig, this is the default on a machine without a speaker.',
+  ),
   ...nodeLookFlags,
+  ...clusterFlags,
   width,
   noColor,
 }
 
 export const help: CommandHelp = {
-  usage: 'status [--watch] [--json] [--frr-run-dir DIR]',
+  usage: 'status [--cluster] [--watch] [--json] [--frr-run-dir DIR]',
   about:
-    'Shows the state of this node: BGP and BFD sessions as FRR reports them, the node that answers on layer 2, Services that are not announced with the reason, and whether FRR runs what frr.conf says. Works also while the speaker hangs, but then lacks what only the speaker knows. The exit code is 0 when all is well, 1 when something is wrong, and 2 for a wrong command line.',
+    'Shows the state of this node: BGP and BFD sessions as FRR reports them, the node that answers on layer 2, Services that are not announced with the reason, and whether FRR runs what frr.conf says. DROPS counts how often a session went down; a new one with BFD often starts with 1. Also works while the speaker hangs, but then shows only what FRR reports. With --cluster, shows the sessions of all nodes that are down, since when and why, and the problems that controller and speakers report. The exit code is 0 when all is well, 1 when something is wrong or the speaker still listens for others, and 2 for a wrong command line.',
   flags,
 }
 
 const EVERY_MS = 1_000
+/** Each look reads the reports of all nodes. */
+const CLUSTER_EVERY_MS = 5_000
 const UNLIMITED = 10_000
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
@@ -49,35 +61,71 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     throw new UsageError('--watch needs a terminal; use --json for other outputs')
   }
   const hasColor = stdout.isTTY === true && !given.noColor
-  await using look = new NodeLook(given)
+  await using stack = new AsyncDisposableStack()
+  const look = await lookIn(given, signal, stack)
   if (given.watch) {
-    if (given.json) return await repeat(look, signal, (status) => printData(printPlan(status, 0)))
+    if (given.json)
+      return await repeat(look, signal, ({ report }) => printData(printPlan(report, 0)))
     using screen = new Screen(stdout, hasColor)
-    return await repeat(look, signal, (status) => {
-      screen.draw((columns) => layoutStatus(status, columns))
-    })
+    return await repeat(look, signal, ({ layout }) => screen.draw(layout))
   }
-  const status = nodeStatus(await look.look())
+  const { report, layout } = await look()
   const columns = given.width || stdout.columns || UNLIMITED
-  const lines = () => layoutStatus(status, columns).map((line) => paint(line, hasColor))
-  if (given.json) printData(printPlan(status))
+  const lines = () => layout(columns).map((line) => paint(line, hasColor))
+  if (given.json) printData(printPlan(report))
   // The lines are safe already, and have colours.
   else process.stdout.write(`${lines().join('\n')}\n`)
-  return exitCode(status)
+  return exitCode(report)
+}
+
+interface Shown {
+  readonly everyMs: number
+  readonly report: { readonly wrong: readonly string[]; readonly isListening?: boolean }
+  readonly layout: (columns: number) => readonly TerminalLine[]
+}
+
+async function lookIn(
+  given: FlagValues<typeof flags>,
+  signal: AbortSignal,
+  stack: AsyncDisposableStack,
+): Promise<() => Promise<Shown>> {
+  const node = stack.use(new NodeLook(given))
+  if (!given.cluster && !(await isElsewhere(node, given))) {
+    return async () => {
+      const report = nodeStatus(await node.look())
+      return { everyMs: EVERY_MS, report, layout: (columns) => layoutStatus(report, columns) }
+    }
+  }
+  // Imported only here, because a node needs none of these modules.
+  const { openClient } = await import('../kube/client.ts')
+  const { lookAtCluster } = await import('./cluster-look.ts')
+  const client = stack.use(openClient(await accessTo({ ...given, objects: '' })))
+  return async () => {
+    const report = clusterStatus(await lookAtCluster({ client, ...given, signal }))
+    const layout = (columns: number) => layoutClusterStatus(report, columns)
+    return { everyMs: CLUSTER_EVERY_MS, report, layout }
+  }
+}
+
+/** True with a kubeconfig on a machine that is no node. A user who names the folder of FRR asks about a node. */
+async function isElsewhere(node: NodeLook, given: FlagValues<typeof flags>): Promise<boolean> {
+  const namesNode = given.frrRunDir !== nodeLookFlags.frrRunDir.fallback
+  return !namesNode && kubeconfigOf(given) !== '' && !isNode(await node.look())
 }
 
 async function repeat(
-  look: NodeLook,
+  look: () => Promise<Shown>,
   signal: AbortSignal,
-  show: (status: NodeStatusReport) => void,
+  show: (shown: Shown) => void,
 ): Promise<number> {
   for (;;) {
-    const status = nodeStatus(await look.look())
-    if (!signal.aborted) show(status)
+    const shown = await look()
+    if (!signal.aborted) show(shown)
     // Ctrl-C ends the wait, and is no failure.
-    await delay(EVERY_MS, undefined, { signal }).catch(() => {})
-    if (signal.aborted) return exitCode(status)
+    await delay(shown.everyMs, undefined, { signal }).catch(() => {})
+    if (signal.aborted) return exitCode(shown.report)
   }
 }
 
-const exitCode = ({ wrong }: NodeStatusReport): number => (wrong.length === 0 ? 0 : 1)
+const exitCode = ({ wrong, isListening }: Shown['report']): number =>
+  wrong.length === 0 && !isListening ? 0 : 1

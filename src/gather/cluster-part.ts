@@ -3,6 +3,7 @@
 import { stringify } from 'yaml'
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import { GROUP } from '../api/kinds.ts'
+import { homeNamespacesOf } from '../config/objects.ts'
 import { pathOf } from '../kube/resources.ts'
 import type { Collection } from './collection.ts'
 import { type GatheredPod, gatherPods, type PodPartOptions } from './pod-part.ts'
@@ -64,6 +65,7 @@ const GATHERED_KINDS: readonly GatheredKind[] = [
   inNamespace('v1', 'Secret', 'secrets'),
   inNamespace(`${GROUP}/v1beta2`, 'BGPPeer', 'bgppeers'),
   inNamespace(`frrk8s.${GROUP}/v1beta1`, 'FRRConfiguration', 'frrconfigurations'),
+  inNamespace(`frrk8s.${GROUP}/v1beta1`, 'FRRK8sConfiguration', 'frrk8sconfigurations'),
   inNamespace('v1', 'ConfigMap', 'configmaps'),
   inNamespace(BETA1, 'MetalLB', 'metallbs'),
   inNamespace(BETA1, 'IPAddressPool', 'ipaddresspools'),
@@ -116,7 +118,11 @@ const PAGES_MAX = 60
 export async function gatherCluster(files: Collection, options: PodPartOptions): Promise<void> {
   const found: FoundObjects = { services: new Set(), pods: [] }
   options.say('objects')
-  for (const kind of GATHERED_KINDS) await gatherKind(files, kind, found, options)
+  for (const kind of GATHERED_KINDS) {
+    for (const namespace of homeNamespacesOf(kind.kind, options)) {
+      await gatherKind(files, kind, found, { ...options, namespace })
+    }
+  }
   await files.try('cluster/version.txt', () => gatherVersion(files, options))
   await gatherPods(files, found.pods, options)
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { Vty } from '../frr/vty.ts'
 import { describe } from '../net/describe.ts'
-import { version } from '../process/installed-file.ts'
+import { versionAndCommit } from '../process/commit.ts'
 import { askLoopback, FOLDER_PORT } from '../process/loopback.ts'
 import { type Collection, type KeptPart, LIMITS } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES, fileOfCommand } from './frr-part.ts'
@@ -40,7 +40,7 @@ export async function gatherNode(files: Collection, options: NodePartOptions): P
 }
 
 const versions = (): string =>
-  `ferrule ${version()}\nnode ${process.version}\nkernel ${release()} ${process.arch}\n`
+  `ferrule ${versionAndCommit()}\nnode ${process.version}\nkernel ${release()} ${process.arch}\n`
 
 async function addFile(
   files: Collection,

@@ -1,5 +1,6 @@
 // Gathers logs of the Pods in Ferrule's namespace, and from each speaker's Pod the files of FRR and the
 // output of its commands.
+import type { HomeNamespaces } from '../config/objects.ts'
 import type { Access } from '../kube/access.ts'
 import type { Client } from '../kube/client.ts'
 import { pathOf } from '../kube/resources.ts'
@@ -22,11 +23,9 @@ export interface GatheredPod {
   }
 }
 
-export interface PodPartOptions {
+export interface PodPartOptions extends HomeNamespaces {
   readonly client: Client
   readonly access: Access
-  /** Where Ferrule and its configuration are. */
-  readonly namespace: string
   readonly signal: AbortSignal
   readonly say: (line: string) => void
 }

@@ -57,6 +57,10 @@ export class Bird implements RouterState, AsyncDisposable {
     return parseBirdRoutes(await this.birdc('show route all'))
   }
 
+  async refused(): Promise<RouterPath[]> {
+    return parseBirdRoutes(await this.birdc('show route filtered all'))
+  }
+
   async sessions(): Promise<RouterSession[]> {
     const protocols = await this.birdc('show protocols all')
     return parseBirdSessions(protocols, await this.birdc('show bfd sessions'))

@@ -38,6 +38,7 @@ const MEANING: Readonly<Record<string, string>> = {
   '5-advertisements.yaml': 'four advertisements: a community for each router',
 }
 const SERVICE = '6-service.yaml'
+const APPLYING_SERVICE = 'Applying a Service of type LoadBalancer'
 
 /** The sample objects of a topology, in the order to apply them. Users get the same files. */
 export async function readSamples(folder: string): Promise<SampleFile[]> {
@@ -77,8 +78,23 @@ export async function bringUp({ lab, program, progress, signal }: DemoOptions): 
   })
 }
 
+/** Applies all samples, the Service last. */
+export async function applySamples(options: DemoOptions): Promise<void> {
+  const { lab, progress } = options
+  const samples = await readSamples(lab.topology.samples)
+  await applyConfiguration(options, samples)
+  const { file, text } = serviceIn(samples)
+  await progress.step(APPLYING_SERVICE, () => lab.writeObjects(file, text))
+}
+
+function serviceIn(samples: readonly SampleFile[]): SampleFile {
+  const service = samples.find(({ file }) => file === SERVICE)
+  if (!service) throw new Error(`the samples have no ${SERVICE}`)
+  return service
+}
+
 /** Applies all samples but the Service, and waits until every router has a session with every node. */
-export async function applyConfiguration(
+async function applyConfiguration(
   options: DemoOptions,
   samples: readonly SampleFile[],
 ): Promise<void> {
@@ -112,7 +128,7 @@ interface LearnedRoutes {
 }
 
 /** Writes the Service and waits until every router has its route from every node, in all IP families. */
-export async function announceService(
+async function announceService(
   options: DemoOptions,
   service: SampleFile,
 ): Promise<LearnedRoutes[]> {
@@ -123,9 +139,9 @@ export async function announceService(
     router,
     watch: watches.use(watchRoutes(lab.net.netns(router.spec.name))),
   }))
-  const { v6 } = lab.topology.pools
+  const v6 = lab.topology.lans[0]?.v6
   const families = v6 ? 2 : 1
-  const written = await progress.step('Applying a Service of type LoadBalancer', async () => {
+  const written = await progress.step(APPLYING_SERVICE, async () => {
     const at = performance.timeOrigin + performance.now()
     await lab.writeObjects(service.file, service.text)
     return at
@@ -153,11 +169,9 @@ export async function announceService(
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { lab, program, print } = options
   const samples = await readSamples(lab.topology.samples)
-  const service = samples.find(({ file }) => file === SERVICE)
-  if (!service) throw new Error(`the samples of ${lab.topology.name} have no ${SERVICE}`)
   await bringUp(options)
   await applyConfiguration(options, samples)
-  const learned = await announceService(options, service)
+  const learned = await announceService(options, serviceIn(samples))
 
   for (const { router } of learned) print(`\n${await describeRouter(lab.topology, router)}`)
   print(`\n${title('Ferrule explains the Service')} (ferrule explain service default/web)`)
@@ -210,7 +224,7 @@ async function waitFor<T>(
       ended = gone && `${gone.name} has ended. Its last lines:\n${lastLines(gone.log)}`
       return ended !== undefined || (await check())
     },
-    { timeoutMs: 45_000, everyMs: 50, signal },
+    { timeoutMs: 180_000, everyMs: 50, signal },
   )
   if (ended !== undefined) throw new Error(ended)
   return result as Exclude<T, undefined | false>

@@ -114,6 +114,8 @@ export class LabFrr implements AsyncDisposable {
 
   #ownArgs(daemon: string): readonly string[] {
     const { listen = false, bgpdArgs = [] } = this.#options
+    // As in images/frr/daemons: a new zebra keeps the routes that the last one learned until they are learned again.
+    if (daemon === 'zebra') return ['-K', '120']
     if (daemon !== 'bgpd') return []
     return listen ? bgpdArgs : ['-p', '0', ...bgpdArgs]
   }

@@ -85,12 +85,3 @@ export async function stageContext(
   await execa(process.execPath, [build, join(dir, 'dist'), koffi], { cwd: ROOT })
   await rm(join(dir, 'download'), { recursive: true, force: true })
 }
-
-/** Ferrule's version, and the commit if this is a git checkout. */
-export async function readVersion(): Promise<{ version: string; commit?: string }> {
-  const text = await readFile(join(ROOT, 'package.json'), 'utf8')
-  const { version } = JSON.parse(text) as { version: string }
-  const argv = ['-C', ROOT, 'rev-parse', 'HEAD']
-  const { stdout, failed } = await execa('git', argv, { reject: false })
-  return { version, ...(failed ? {} : { commit: stdout }) }
-}

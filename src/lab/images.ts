@@ -3,20 +3,17 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { commit } from '../process/commit.ts'
+import { version } from '../process/installed-file.ts'
 import type { Docker } from './docker.ts'
 import { engineDir } from './docker-engine.ts'
 import { type Architecture, HOST, localName, setArchitecture } from './image-architecture.ts'
 import { findBase, mirrorArgs } from './image-base.ts'
-import {
-  dockerfile,
-  fingerprint,
-  type ImageName,
-  readVersion,
-  stageContext,
-} from './image-context.ts'
+import { dockerfile, fingerprint, type ImageName, stageContext } from './image-context.ts'
 import { holdLock } from './process.ts'
 
 const SOURCES = 'ferrule.sources'
+const VERSION = 'org.opencontainers.image.version'
 const BASE_NAME = 'org.opencontainers.image.base.name'
 
 export interface ImageOptions {
@@ -64,7 +61,9 @@ export async function ensureImagesFor(
     for (const [name, image] of builds) {
       const sources = await fingerprint(name, architecture)
       const asked = fresh || base !== undefined
-      if (!asked && (await labelOf(docker, image, SOURCES)) === sources) continue
+      const isSame = async (label: string, value: string) =>
+        (await labelOf(docker, image, label)) === value
+      if (!asked && (await isSame(SOURCES, sources)) && (await isSame(VERSION, version()))) continue
       found ??= await findBase(docker, { say, fresh })
       const wanted = { name, image, architecture, sources, base: found, fresh }
       await timed(say, image, () => build(docker, say, wanted))
@@ -111,12 +110,12 @@ async function build(
   await using _ = { [Symbol.asyncDispose]: () => rm(dir, { recursive: true, force: true }) }
   say('  collecting the sources')
   await stageContext(name, architecture, dir)
-  const { version, commit } = await readVersion()
+  const revision = commit()
   const labels = {
     [SOURCES]: sources,
     [BASE_NAME]: base,
-    'org.opencontainers.image.version': version,
-    ...(commit === undefined ? {} : { 'org.opencontainers.image.revision': commit }),
+    [VERSION]: version(),
+    ...(revision === undefined ? {} : { 'org.opencontainers.image.revision': revision }),
   }
   const args = [
     'build',

@@ -6,6 +6,7 @@ import { stringify } from 'yaml'
 import { replaceFile } from '../tasks/replace-file.ts'
 import { Bird, startBird } from './bird.ts'
 import { attachFrr, type LabFrr, startFrr } from './frr.ts'
+import { commandInside } from './frr-dirs.ts'
 import { Net, type Netns, openNet } from './netns.ts'
 import { endProcess, isRunning, startDetached } from './process.ts'
 import { routerConfig } from './router-config.ts'
@@ -100,8 +101,8 @@ export class Lab implements AsyncDisposable {
     return await attachFrr(this.#nodeFrr(name))
   }
 
-  /** The command line that runs `argv` on a machine of the lab. vtysh and birdc find their daemons. */
-  async command(machine: string, argv: readonly string[]): Promise<string[]> {
+  /** The command line that runs `argv` on a machine of the lab. vtysh, birdc and `ferrule status` find its daemons. */
+  command(machine: string, argv: readonly string[]): string[] {
     const netns = this.net.netns(machine)
     const router = this.topology.routers.find(({ name }) => name === machine)
     const isNode = this.topology.nodes.some(({ name }) => name === machine)
@@ -112,21 +113,24 @@ export class Lab implements AsyncDisposable {
       const { socket } = new Bird(netns, join(this.dir, machine))
       return netns.command(['birdc', '-s', socket, ...args])
     }
-    if (program !== 'vtysh') return netns.command(argv)
-    const frr = router
-      ? await attachFrr({ netns, dir: join(this.dir, machine) })
-      : await this.node(machine)
-    return frr.command(argv)
+    if (machine === CONTROLLER || router?.implementation === 'bird') return netns.command(argv)
+    const frr = router ? { netns, dir: join(this.dir, machine) } : this.#nodeFrr(machine)
+    // An unpacked FRR has its own vtysh. All other programs are those of this machine.
+    return commandInside(program === 'vtysh' ? frr : { ...frr, root: '' }, argv)
   }
 
   get machines(): string[] {
     return [...this.topology.routers, ...this.topology.nodes].map(({ name }) => name)
   }
 
-  /** Writes the Node objects, which a cluster has by itself. */
-  async writeNodeObjects(): Promise<void> {
+  /** The Node objects, which a cluster has by itself. */
+  get nodesFile(): { readonly file: string; readonly text: string } {
     const nodes = nodeObjects(this.topology).map((node) => stringify(node))
-    await this.writeObjects('0-nodes.yaml', nodes.join('---\n'))
+    return { file: '0-nodes.yaml', text: nodes.join('---\n') }
+  }
+
+  async writeNodeObjects(): Promise<void> {
+    await this.writeObjects(this.nodesFile.file, this.nodesFile.text)
   }
 
   /** The file appears as a whole, as with `kubectl apply`: Ferrule ignores names that begin with a dot. */

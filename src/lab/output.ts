@@ -55,13 +55,21 @@ export async function describeRouter(topology: Topology, router: LabRouter): Pro
     path.asPath.join(' '),
     [...path.communities, ...path.largeCommunities].join(' '),
   ])
+  const refused = [...Map.groupBy(await state.refused(), ({ prefix }) => prefix)].map(
+    ([prefix, by]) =>
+      `Refused: ${prefix} from ${by.map(({ nextHop }) => owner(nextHop)).join(', ')}. ${WHY_REFUSED}`,
+  )
   return [
     `${title(`Router ${spec.name}`)}, ${make}, AS ${spec.asn}`,
     textTable(['NODE', 'SESSION WITH', 'BGP', 'BFD'], sessions.sort(byColumns)),
     '',
     textTable(['PREFIX', 'NEXT HOP', 'AS PATH', 'COMMUNITIES'], paths.sort(byColumns)),
+    ...(refused.length > 0 ? ['', ...refused.sort()] : []),
   ].join('\n')
 }
+
+const WHY_REFUSED =
+  'It covers a machine of the lab, and would cut its sessions. Take other addresses for the pool.'
 
 /** The machine that has this address. */
 function ownerOf(topology: Topology, address: string): string {

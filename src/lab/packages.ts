@@ -15,7 +15,7 @@ export interface NeededPackage {
   readonly isForDemo?: true
 }
 
-const PACKAGES: readonly NeededPackage[] = [
+export const PACKAGES: readonly NeededPackage[] = [
   {
     package: 'iproute2',
     files: ['/usr/sbin/ip', '/sbin/ip', '/usr/bin/ip'],

@@ -1,6 +1,7 @@
 // Pure. Writes the configuration of a lab's routers as a network engineer would: named neighbors, import
-// filters, a prefix limit, BFD, and no routes towards the nodes.
+// filters, a prefix limit, BFD, and no routes towards the nodes. The filters are open: people try their own pools.
 import {
+  addressesOf,
   bareAddress,
   type LabNetwork,
   legOf,
@@ -20,7 +21,7 @@ export function frrConfig(topology: LabNetwork, router: RouterSpec): string {
   const v4 = nodesOf(topology, router, 'v4')
   const v6 = nodesOf(topology, router, 'v6')
   const others = routerPeers(topology, router)
-  const { pools, bfd, prefixMax } = topology
+  const { bfd, prefixMax } = topology
   return lines(
     `hostname ${router.name}`,
     bfd && [
@@ -31,13 +32,12 @@ export function frrConfig(topology: LabNetwork, router: RouterSpec): string {
       `  transmit-interval ${bfd.intervalMs}`,
       'exit',
     ],
-    // Accepts the whole pool and any part of it, because a node may announce an aggregate or single addresses.
-    `ip prefix-list SERVICES seq 10 permit ${pools.v4} le 32`,
-    pools.v6 && `ipv6 prefix-list SERVICES6 seq 10 permit ${pools.v6} le 128`,
+    prefixList('ip prefix-list SERVICES', harmfulRoutes(topology, 'v4')),
+    v6.length > 0 && prefixList('ipv6 prefix-list SERVICES6', harmfulRoutes(topology, 'v6')),
     'route-map FROM-NODES permit 10',
     ' match ip address prefix-list SERVICES',
     'exit',
-    pools.v6 && [
+    v6.length > 0 && [
       'route-map FROM-NODES permit 20',
       ' match ipv6 address prefix-list SERVICES6',
       'exit',
@@ -73,6 +73,36 @@ export function frrConfig(topology: LabNetwork, router: RouterSpec): string {
   )
 }
 
+interface RouteRange {
+  readonly prefix: string
+  /** The longest prefixes within it that count. */
+  readonly longest: number
+}
+
+/**
+ * The routes that would cut the sessions of the lab: to one of its machines, and to a part of one of its LANs. A Service may have
+ * any other address, also one of a LAN.
+ */
+function harmfulRoutes(topology: LabNetwork, family: 'v4' | 'v6'): RouteRange[] {
+  const hostLength = family === 'v4' ? 32 : 128
+  const lans = topology.lans.flatMap((lan) => lan[family] ?? [])
+  const machines = [...topology.routers, ...topology.nodes].flatMap(addressesOf)
+  return [
+    ...lans.map((prefix) => ({ prefix, longest: hostLength - 1 })),
+    ...machines
+      .filter((address) => address.includes(':') === (family === 'v6'))
+      .map((address) => ({ prefix: `${address}/${hostLength}`, longest: hostLength })),
+  ]
+}
+
+const prefixList = (list: string, denied: readonly RouteRange[]) => [
+  ...denied.map(({ prefix, longest }) => {
+    const parts = prefix.endsWith(`/${longest}`) ? '' : ` le ${longest}`
+    return `${list} deny ${prefix}${parts}`
+  }),
+  `${list} permit any`,
+]
+
 function group(name: string, nodes: readonly RouterNeighbor[], router: RouterSpec, bfd: boolean) {
   const asn = nodes[0]?.asn
   if (asn === undefined) throw new Error(`${router.name} has no nodes on LAN ${router.lan}`)
@@ -100,13 +130,11 @@ const family = (name: string, prefixMax: number) => [
 ]
 
 export function birdConfig(topology: LabNetwork, router: RouterSpec): string {
-  const { pools, bfd, prefixMax } = topology
+  const { bfd, prefixMax } = topology
   const leg = legOf(router, router.lan)
   const families = [
-    { family: 'v4', channel: 'ipv4', pool: orLonger(pools.v4, 32) },
-    ...(pools.v6
-      ? [{ family: 'v6', channel: 'ipv6', pool: orLonger(pools.v6, 128) } as const]
-      : []),
+    { family: 'v4', channel: 'ipv4' },
+    ...(leg.v6 ? [{ family: 'v6', channel: 'ipv6' } as const] : []),
   ] as const
   return lines(
     `router id ${bareAddress(leg.v4)};`,
@@ -123,8 +151,11 @@ export function birdConfig(topology: LabNetwork, router: RouterSpec): string {
       '  };',
       '}',
     ],
-    families.map(({ family, channel, pool }) => [
-      `filter services_${family} { if net ~ [ ${pool} ] then accept; reject; }`,
+    families.map(({ family, channel }) => [
+      `filter services_${family} {`,
+      `  if net ~ [ ${harmfulRoutes(topology, family).map(birdRange).join(', ')} ] then reject;`,
+      '  accept;',
+      '}',
       `template bgp nodes_${family} {`,
       `  local as ${router.asn};`,
       '  passive on;',
@@ -136,6 +167,8 @@ export function birdConfig(topology: LabNetwork, router: RouterSpec): string {
       `    import filter services_${family};`,
       `    import limit ${prefixMax} action restart;`,
       '    import table;',
+      // Lists what the filter refuses, for `ferrule lab status`.
+      '    import keep filtered;',
       '    export none;',
       '  };',
       '}',
@@ -146,8 +179,8 @@ export function birdConfig(topology: LabNetwork, router: RouterSpec): string {
   )
 }
 
-/** BIRD's notation for a prefix and all parts of it. */
-const orLonger = (prefix: string, max: number) => `${prefix}{${prefix.split('/')[1]},${max}}`
+const birdRange = ({ prefix, longest }: RouteRange) =>
+  `${prefix}{${prefix.split('/')[1]},${longest}}`
 
 type Lines = string | false | undefined | readonly Lines[]
 

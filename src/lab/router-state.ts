@@ -20,8 +20,12 @@ export interface RouterSession {
   bfdUp: boolean
 }
 
+/** A route that a node announces and the router's filter refuses. */
+export type RefusedRoute = Pick<RouterPath, 'prefix' | 'nextHop'>
+
 export interface RouterState {
   paths(): Promise<RouterPath[]>
+  refused(): Promise<readonly RefusedRoute[]>
   sessions(): Promise<RouterSession[]>
 }
 
@@ -60,7 +64,11 @@ export interface ShowsJson {
 }
 
 export function frrState(frr: ShowsJson): RouterState {
-  return { paths: () => frrPaths(frr), sessions: () => frrSessions(frr) }
+  return {
+    paths: () => frrPaths(frr),
+    refused: () => frrRefused(frr),
+    sessions: () => frrSessions(frr),
+  }
 }
 
 async function frrPaths(frr: ShowsJson): Promise<RouterPath[]> {
@@ -71,6 +79,18 @@ async function frrPaths(frr: ShowsJson): Promise<RouterPath[]> {
       const one = await frr.show<FrrPrefix>(`show bgp ${family} unicast ${prefix}`)
       found.push(...pathsOf(prefix, one))
     }
+  }
+  return found
+}
+
+async function frrRefused(frr: ShowsJson): Promise<RefusedRoute[]> {
+  const found: RefusedRoute[] = []
+  for (const { peer } of await frrSessions(frr)) {
+    const family = peer.includes(':') ? 'ipv6' : 'ipv4'
+    const { receivedRoutes = {} } = await frr.show<{ receivedRoutes?: object }>(
+      `show bgp ${family} unicast neighbors ${peer} filtered-routes`,
+    )
+    found.push(...Object.keys(receivedRoutes).map((prefix) => ({ prefix, nextHop: peer })))
   }
   return found
 }

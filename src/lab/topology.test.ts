@@ -42,7 +42,6 @@ for (const [name, make] of TOPOLOGIES) {
       for (const { address } of nodesOf(topology, router, 'v4')) assert.ok(config.includes(address))
       assert.equal(nodesOf(topology, router, 'v4').length, topology.nodes.length)
       assert.match(config, /maximum-prefix|import limit/)
-      assert.ok(config.includes(topology.pools.v4))
     }
   })
 }
@@ -76,18 +75,22 @@ test('a node has an address in each data centre, and its Node object lists them'
   )
 })
 
-test('an FRR router accepts only the pools from the nodes, and announces nothing to them', () => {
+test('an FRR router accepts any pool from the nodes but no route to a machine, and announces nothing', () => {
   const config = routerConfig(demo, demo.routers[0]!)
   for (const line of [
-    'ip prefix-list SERVICES seq 10 permit 198.51.100.0/24 le 32',
-    'ipv6 prefix-list SERVICES6 seq 10 permit 2001:db8:64::/120 le 128',
+    'ip prefix-list SERVICES deny 192.0.2.0/24 le 31',
+    'ip prefix-list SERVICES deny 192.0.2.11/32',
+    'ip prefix-list SERVICES permit any',
+    'ipv6 prefix-list SERVICES6 deny 2001:db8:2::/64 le 127',
+    'ipv6 prefix-list SERVICES6 deny 2001:db8:2::11/128',
+    'ipv6 prefix-list SERVICES6 permit any',
     'route-map TO-NODES deny 10',
     ' neighbor NODES passive',
     ' neighbor NODES password ferrule-demo',
     ' neighbor NODES bfd profile NODES',
     ' neighbor 2001:db8:2::11 peer-group NODES6',
     '  neighbor NODES6 route-map FROM-NODES in',
-    '  neighbor NODES6 maximum-prefix 100',
+    '  neighbor NODES6 maximum-prefix 10000',
   ]) {
     assert.ok(config.split('\n').includes(line), line)
   }
@@ -96,8 +99,8 @@ test('an FRR router accepts only the pools from the nodes, and announces nothing
 test('a BIRD router has the same policy', () => {
   const config = routerConfig(demo, demo.routers[1]!)
   for (const part of [
-    'net ~ [ 198.51.100.0/24{24,32} ]',
-    'net ~ [ 2001:db8:64::/120{120,128} ]',
+    'net ~ [ 192.0.2.0/24{24,31}, 192.0.2.1/32{32,32}, ',
+    'net ~ [ 2001:db8:2::/64{64,127}, 2001:db8:2::1/128{128,128}, ',
     'password "ferrule-demo";',
     'bfd on;',
     'protocol bgp n3_v6 from nodes_v6 { neighbor 2001:db8:2::13 as 64513; }',
@@ -113,13 +116,7 @@ test('a network without BFD, password and IPv6 has no lines for them', () => {
   const node = { name: 'n1', asn: 64513, legs: [{ ...leg, v4: '192.0.2.11/24' }] }
   for (const implementation of ['frr', 'bird'] as const) {
     const router = { name: 'r1', asn: 64512, lan: 'rack', legs: [leg], implementation }
-    const plain = {
-      ...rest,
-      lans: [lan],
-      routers: [router],
-      nodes: [node],
-      pools: { v4: '198.51.100.0/24' },
-    }
+    const plain = { ...rest, lans: [lan], routers: [router], nodes: [node] }
     assert.doesNotMatch(
       routerConfig(plain, router),
       /bfd|password|ipv6 (prefix|address)|_v6|NODES6/,

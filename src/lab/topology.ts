@@ -57,8 +57,6 @@ export interface LabNetwork {
   /** Sessions between routers. Both routers have a leg on the LAN. */
   readonly peerings: readonly { readonly a: string; readonly b: string; readonly lan: string }[]
   readonly bfd?: BfdTimers
-  /** The routers accept only these prefixes, and parts of them, from the nodes. */
-  readonly pools: { readonly v4: string; readonly v6?: string }
   /** A router closes the session with a node that announces more prefixes. */
   readonly prefixMax: number
 }
@@ -93,8 +91,7 @@ export function demoTopology(): Topology {
     nodes: rackNodes(3),
     peerings: [],
     bfd: { intervalMs: 300, multiplier: 3 },
-    pools: { v4: '198.51.100.0/24', v6: '2001:db8:64::/120' },
-    prefixMax: 100,
+    prefixMax: 10_000,
     samples: 'demo',
   }
 }
@@ -136,8 +133,7 @@ export function multiRouterTopology(): Topology {
       { a: 'r2', b: 'r4', lan: 'wan' },
     ],
     bfd: { intervalMs: 300, multiplier: 3 },
-    pools: { v4: '10.100.0.0/24' },
-    prefixMax: 256,
+    prefixMax: 10_000,
     samples: 'multi-router',
   }
 }
@@ -157,7 +153,6 @@ export function oneRouterNetwork(): LabNetwork {
     nodes: rackNodes(2),
     peerings: [],
     bfd: { intervalMs: 300, multiplier: 3 },
-    pools: { v4: '198.51.100.0/24', v6: '2001:db8:64::/120' },
     prefixMax: 100,
   }
 }
@@ -171,7 +166,6 @@ export function layer2Network(): LabNetwork {
     nodes: rackNodes(3),
     clients: [{ name: 'client', legs: [legOn(RACK, 100)] }],
     peerings: [],
-    pools: { v4: RACK.v4 },
     prefixMax: 0,
   }
 }

@@ -38,7 +38,10 @@ export const SHARED_METRICS = {
     'metallb_k8s_client_config_stale_bool',
     '1 while an object that concerns this node or controller is invalid; Ferrule ignores it or keeps its last valid version.',
   ),
-  updates: counter('metallb_k8s_client_updates_total', 'Changes of objects that were processed.'),
+  updates: counter(
+    'metallb_k8s_client_updates_total',
+    'Changes of objects that the process has handled.',
+  ),
   updateErrors: counter(
     'metallb_k8s_client_update_errors_total',
     'Passes that failed, completely or in part.',
@@ -53,12 +56,12 @@ export const SHARED_METRICS = {
 export const API_METRICS = {
   requests: counter(
     'ferrule_api_requests_total',
-    'Requests to the API server, by HTTP status; the code "error" means no answer. Statuses are resources of their own.',
+    'Requests to the API server, by HTTP status; the code "error" means no answer. Writes of a status have a resource of their own.',
     ['method', 'resource', 'code'],
   ),
   events: counter(
     'ferrule_events_total',
-    'Events on objects: "sent", "dropped" (too many for one object) or "lost" (the API server did not accept them in time).',
+    'Events on Kubernetes objects: "sent", "dropped" (too many for one object) or "lost" (the API server did not accept them in time).',
     ['result'],
   ),
 } as const satisfies MetricGroup
@@ -178,6 +181,10 @@ export const BGP_METRICS = {
     'metallb_bgp_announced_prefixes_total',
     'Prefixes announced to the peer at present, of all address families.',
   ),
+  receivedPrefixes: sessionGauge(
+    'metallb_bgp_received_prefixes_total',
+    'Prefixes that this node accepts from the peer at present, of all address families.',
+  ),
   wantedPrefixes: sessionGauge(
     'ferrule_bgp_wanted_prefixes',
     'Prefixes that this node should announce to the peer, of all address families.',
@@ -245,7 +252,7 @@ export const BFD_COUNTER_METRICS = {
 
 export const SESSION_METRICS = {
   wanted: gauge('ferrule_bgp_sessions_wanted', 'BGP sessions that the configuration asks for.'),
-  established: gauge('ferrule_bgp_sessions_established', 'Those of them that are established.'),
+  established: gauge('ferrule_bgp_sessions_established', 'BGP sessions that are established.'),
   silent: gauge(
     'ferrule_frr_silent_bool',
     '1 while the daemon of FRR does not answer, so that the state of its sessions is unknown.',

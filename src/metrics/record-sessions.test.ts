@@ -36,7 +36,10 @@ const MESSAGES = {
   totalSent: 20,
   totalRecv: 21,
 }
-const families = { ipv4Unicast: { sentPrefixCounter: 2 }, ipv6Unicast: { sentPrefixCounter: 1 } }
+const families = {
+  ipv4Unicast: { sentPrefixCounter: 2, acceptedPrefixCounter: 4 },
+  ipv6Unicast: { sentPrefixCounter: 1, acceptedPrefixCounter: 5 },
+}
 const messagesOf = (neighbors: Record<string, object>, vrf = 'default') =>
   readCounters(JSON.stringify({ [vrf]: { vrfId: 0, vrfName: vrf, ...neighbors } }))
 const ESTABLISHED = {
@@ -94,6 +97,7 @@ test('each counter of a session has the name of MetalLB', async () => {
   assert.deepEqual(await linesOf(metrics), [
     `metallb_bgp_session_up${bgp} 1`,
     `metallb_bgp_announced_prefixes_total${bgp} 3`,
+    `metallb_bgp_received_prefixes_total${bgp} 9`,
     `ferrule_bgp_wanted_prefixes${bgp} 3`,
     `ferrule_bgp_session_established_total${bgp} 3`,
     `ferrule_bgp_session_dropped_total${bgp} 2`,
@@ -175,7 +179,7 @@ test('neighbours from elsewhere and peers without BFD have no series', async () 
     lines.filter((line) => line.includes('10.9.0.77') || line.includes('_bfd_')),
     [],
   )
-  assert.equal(lines.length, 16)
+  assert.equal(lines.length, 17)
 })
 
 test('scrapes at the same time share one answer of FRR', async () => {

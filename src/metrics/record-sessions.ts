@@ -78,6 +78,7 @@ export class SessionMetrics {
       series.sampled(metric, () => samplesOf(this.#all, ({ session }) => bgpLabel(session), value))
     each(BGP_METRICS.up, (one) => Number(isUp(one)))
     each(BGP_METRICS.announcedPrefixes, ({ bgp }) => bgp?.sentPrefixes)
+    each(BGP_METRICS.receivedPrefixes, ({ bgp }) => bgp?.receivedPrefixes)
     each(BGP_METRICS.wantedPrefixes, ({ session: { wanted } }) => wanted[4] + wanted[6])
     each(BGP_METRICS.established, ({ session, bgp }) => bgp && session.established)
     each(BGP_METRICS.dropped, ({ session, bgp }) => bgp && session.dropped)

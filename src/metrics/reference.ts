@@ -8,12 +8,13 @@ const GROUPS: Readonly<Record<MetricGroupName, Readonly<Record<string, catalogue
 export const ALL_METRICS = Object.values(GROUPS).flatMap((group) => Object.values(group))
 
 const BOTH = 'Controller and speaker.'
+const PASS = 'In a pass, the process reads all objects, plans, and carries the plan out.'
 const SPEAKER = 'Speaker.'
 const COUNTED_BY_FRR = `${SPEAKER} FRR starts to count when it first knows the session. A session that FRR does not know has no series.`
 
 /** In the order of the page. */
 const SECTIONS: Readonly<Record<MetricGroupName, { title: string; about: string }>> = {
-  SHARED_METRICS: { title: 'Configuration and passes', about: BOTH },
+  SHARED_METRICS: { title: 'Configuration and passes', about: `${BOTH} ${PASS}` },
   CONTROLLER_METRICS: { title: 'Addresses', about: 'The controller that leads.' },
   SPEAKER_METRICS: { title: 'Announcements', about: SPEAKER },
   BGP_METRICS: {
@@ -55,12 +56,13 @@ export function renderMetrics(): string {
   return [
     '# Metrics',
     '',
-    'Controller and speaker serve metrics at `/metrics`, in the text format of Prometheus. Metrics that begin with',
-    "`metallb_` have the same meaning as in MetalLB. MetalLB's container `frr-metrics` is not needed: the speaker",
-    'itself serves the metrics of sessions. The last column says where else a metric is known: in *MetalLB*, and in',
-    '*OpenShift* if the chapter "MetalLB metrics for BGP and BFD" of its documentation lists the metric.',
-    '`manifests/monitoring` has alerts and a dashboard that use the metrics; `docs/runbooks` has a page for each',
-    'alert.',
+    'This page lists every metric with its labels. Each controller and speaker serves its metrics at `/metrics`, in the',
+    'text format of Prometheus: on port 7472 to every client, and on port 9120 to clients with a token ([ports](ports.md)).',
+    '`manifests/monitoring` has alerts and a dashboard, and each alert has [a page](runbooks/README.md).',
+    '',
+    'Metrics that begin with `metallb_` have the same meaning as in MetalLB. The speaker also serves the metrics of BGP and',
+    'BFD sessions, for which MetalLB has the container `frr-metrics`. The last column says where else a metric is known: in',
+    '*MetalLB*, and in *OpenShift* if the chapter "MetalLB metrics for BGP and BFD" of its documentation lists it.',
     '',
     ...Object.entries(SECTIONS).flatMap(([section, { title, about }]) => [
       `## ${title}`,

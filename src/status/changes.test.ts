@@ -168,7 +168,10 @@ test('keeps the newest 50 changes', () => {
 })
 
 test('adds the reason that FRR gives a moment later to the last change', () => {
-  const late = { ...down, resets: new Map([['default 10.0.0.2', 'Hold Timer Expired']]) }
+  const late = {
+    ...down,
+    resets: new Map([['default 10.0.0.2', { because: 'Hold Timer Expired' }]]),
+  }
   const states = [well, down, well, down, late]
   const last = states.reduce(
     (all, one, at) => remember(all, { speaker: one }, at + 1),

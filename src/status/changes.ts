@@ -1,12 +1,13 @@
 // Pure. Compares two states of a process and describes the differences as sentences for "Last changes" on
 // the status page. No other code has to report changes.
+
 import { type Problem, printRef } from '../config/problem.ts'
-import { listChange } from '../config/sorted-lists.ts'
+import { hasSameItems, listChange } from '../config/sorted-lists.ts'
 import { serviceEvents } from '../reconciler/controller/service-events.ts'
 import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import { announcementChanges } from '../reconciler/speaker/speaker-news.ts'
-import { isSameList } from './report-list.ts'
+import { countedNoun } from './report-list.ts'
 import {
   type ControllerStatus,
   type ProcessStatus,
@@ -106,12 +107,12 @@ function configChanges(
   const applied = after?.applied
   if (!applied || applied === before?.applied) return []
   const { commands, resets, ms, isDrift, late = [] } = applied
-  const cost = resets === 0 ? 'no session reset' : `${count(resets, 'session')} reset`
+  const cost = resets === 0 ? 'no session reset' : `${countedNoun(resets, 'session')} reset`
   const why = isDrift ? 'had lost or changed lines, now restored: ' : ''
   const isOne = late.length === 1
-  const rest = `${count(late.length, 'setting')} ${isOne ? 'waits' : 'wait'} for a new session`
+  const rest = `${countedNoun(late.length, 'setting')} ${isOne ? 'waits' : 'wait'} for a new session`
   const effects = late.length === 0 ? cost : `${cost}, ${rest}`
-  const text = `${why}took ${count(commands, 'command')} in ${Math.round(ms)} ms, ${effects}`
+  const text = `${why}took ${countedNoun(commands, 'command')} in ${Math.round(ms)} ms, ${effects}`
   const tone = isDrift || resets > 0 ? 'bad' : 'plain'
   return [{ topic: 'config', tone, subject: 'FRR', text }]
 }
@@ -130,7 +131,7 @@ function announceChanges(
   after: SpeakerStatus | undefined,
 ): UntimedChange[] {
   const [old, now] = [before?.plan?.services ?? [], after?.plan?.services ?? []]
-  if (isSameList(old, now)) return []
+  if (hasSameItems(old, now)) return []
   const moves = layer2Moves(old, now)
   const moved = new Set(moves.map(({ subject }) => subject))
   const others = announcementChanges(old, now).filter(
@@ -189,7 +190,8 @@ function addressChanges(
       topic: 'service',
       tone: type === 'Warning' ? 'bad' : 'good',
       subject: key,
-      text: message,
+      // The subject stands before the text.
+      text: message.replace(/^the Service gets the /, ''),
     }
   })
 }
@@ -205,7 +207,7 @@ function groupAlike(all: readonly UntimedChange[]): UntimedChange[] {
     if (group.length <= ONE_BY_ONE_MAX) return group
     const { topic, tone, text } = group[0]!
     const some = group.slice(0, EXAMPLES).map(({ subject }) => subject)
-    const subject = count(group.length, NOUNS[topic] ?? 'change')
+    const subject = countedNoun(group.length, NOUNS[topic] ?? 'change')
     return [{ topic, tone, subject, text: `${outlineOf(text)}: ${some.join(', ')}, …` }]
   })
 }
@@ -222,6 +224,3 @@ const outlineOf = (text: string): string =>
     .replace(/ \([^()]*\)$/, '')
     .replace(/\b(address) .* (from pool)/, '$1 $2')
     .replace(/^"[^"]*": /, '')
-
-const count = (number: number, noun: string): string =>
-  `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`

@@ -2,9 +2,10 @@
 // a short summary; a page fetches the report itself. So a slow connection gets fewer reports, not older
 // ones.
 import { isDeepStrictEqual } from 'node:util'
+import { hasSameItems } from '../config/sorted-lists.ts'
 import { remember, type StatusMemory, startMemory } from './memory.ts'
 import { reportOf, summaryOf } from './report.ts'
-import { isSameList, parseReportQuery } from './report-list.ts'
+import { parseReportQuery } from './report-list.ts'
 import type { ControllerStatus, ProcessStatus, SpeakerStatus } from './role-status.ts'
 import type { EventListener, HttpRoute } from './routes.ts'
 
@@ -116,14 +117,16 @@ function isSameStatus(a: ProcessStatus, b: ProcessStatus): boolean {
 function isSameSpeaker(a: SpeakerStatus | undefined, b: SpeakerStatus | undefined): boolean {
   if (!a?.plan || !b?.plan) return a?.plan === b?.plan
   return (
-    isSameList(a.plan.services, b.plan.services) &&
+    hasSameItems(a.plan.services, b.plan.services) &&
     isDeepStrictEqual(a.sessions, b.sessions) &&
     isDeepStrictEqual(a.silent, b.silent) &&
     isDeepStrictEqual(a.resets, b.resets) &&
     a.applied === b.applied &&
     a.isUnseen === b.isUnseen &&
+    a.frrVersion === b.frrVersion &&
+    a.speakers === b.speakers &&
     isDeepStrictEqual(a.plan.peers, b.plan.peers) &&
-    isSameList(a.plan.problems, b.plan.problems)
+    hasSameItems(a.plan.problems, b.plan.problems)
   )
 }
 
@@ -134,9 +137,9 @@ function isSameController(
   if (a?.isLeading !== b?.isLeading) return false
   if (!a?.plan || !b?.plan) return a?.plan === b?.plan
   return (
-    isSameList(a.plan.decisions, b.plan.decisions) &&
-    isSameList(a.warnings ?? [], b.warnings ?? []) &&
+    hasSameItems(a.plan.decisions, b.plan.decisions) &&
+    hasSameItems(a.warnings ?? [], b.warnings ?? []) &&
     isDeepStrictEqual(a.plan.pools, b.plan.pools) &&
-    isSameList(a.plan.problems, b.plan.problems)
+    hasSameItems(a.plan.problems, b.plan.problems)
   )
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { service, world } from '../../test/support/build.ts'
+import { bgpAd, node, pool, service, slice, world } from '../../test/support/build.ts'
 import { BAD_POOL, controllerIn, speakerIn, worldOf } from '../../test/support/status-scenes.ts'
 import { headlineOf } from './headline.ts'
 import { remember, startMemory } from './memory.ts'
@@ -10,7 +10,7 @@ import type { ProcessStatus } from './role-status.ts'
 function headline(status: ProcessStatus): string {
   const before = status.speaker ? { speaker: speakerIn({ upAt: 1 }) } : {}
   const memory = remember(remember(startMemory(0), before, 10), status, 20)
-  const { mood, text, since, because } = headlineOf(memory)
+  const { mood, text, since, because } = headlineOf(memory, 20_000)
   const rest = [since === undefined ? '' : ` since ${since}`, because ? ` (${because})` : '']
   return `${mood}: ${text}${rest.join('')}`
 }
@@ -43,13 +43,16 @@ for (const [status, expected] of [
   ],
   [
     { speaker: speakerIn({ world: bad }) },
-    'warn: 3 of 3 sessions up, 11 addresses announced, but 1 problem: IPAddressPool metallb-system/guests spec.addresses[0]',
+    'warn: 3 of 3 sessions up, 11 addresses announced, but 1 problem: IPAddressPool metallb-system/guests (invalid CIDR "203.0.113.0/33": write a prefix like 192.0.2.0/24 or a range like 192.0.2.1-192.0.2.9)',
   ],
-  [{ speaker: speakerIn({ world: world([]) }) }, 'well: All is well: no address announced'],
+  [
+    { speaker: speakerIn({ world: world([node('node-a')]) }) },
+    'well: All is well: no address announced',
+  ],
   [{ controller: given }, 'well: All is well: 11 of 11 Services have an address'],
   [
     { controller: controllerIn(asking) },
-    'warn: 1 of 12 Services waits for an address: shop/asks (no pool holds the address: 203.0.113.9)',
+    'warn: 1 of 12 Services waits for an address: shop/asks (no pool contains the address: 203.0.113.9)',
   ],
   [{ controller: controllerIn(worldOf(), false) }, 'idle: Standby: another controller leads'],
   [
@@ -60,6 +63,28 @@ for (const [status, expected] of [
 ] as const) {
   test(expected, () => assert.equal(headline(status), expected))
 }
+
+test('a node without peers announces nothing over BGP', () => {
+  const selected = [
+    pool('p', ['192.0.2.1/32']),
+    bgpAd('all'),
+    service('web', {}, { ips: ['192.0.2.1'] }),
+  ]
+  const on = [{ nodeName: 'node-a', addresses: ['10.1.0.1'] }]
+  const speaker = speakerIn({ world: world([node('node-a'), ...selected, slice('web', on)]) })
+  assert.equal(headline({ speaker }), 'well: All is well: no address announced')
+})
+
+test('a speaker that does not hear all others yet is still listening, and then misses them', () => {
+  const speaker = speakerIn({ unheard: ['node-b'], upAt: 20_000 })
+  const textAt = (now: number) =>
+    headlineOf(remember(startMemory(0), { speaker }, 20_000), now).text
+  const share = '3 of 3 sessions up, 11 addresses announced'
+  assert.equal(textAt(21_000), `${share}, still listening for other speakers`)
+  assert.equal(textAt(60_000), `${share}, but this speaker hears 2 of 3 speakers`)
+  const alone = remember(startMemory(0), { speaker: { ...speaker, speakers: [] } }, 20_000)
+  assert.match(headlineOf(alone, 60_000).text, /still listening/)
+})
 
 test('names three of many sessions that are down', () => {
   const names = ['tor-a', 'tor-b', 'tor-c', 'tor-d', 'tor-e']

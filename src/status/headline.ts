@@ -1,20 +1,23 @@
 // Pure. Describes the state of a process in one sentence. Of several problems it names the worst.
+
 import { printRef } from '../config/problem.ts'
 import { wholeSentence } from '../ipam/decision.ts'
 import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
+import { isListening, isMissing, STILL_LISTENING } from '../reconciler/speaker/speaker-contacts.ts'
 import { isWaiting, servedDecisions } from './controller-report.ts'
 import type { StatusMemory } from './memory.ts'
+import { countedNoun } from './report-list.ts'
 import { type ControllerStatus, type SpeakerStatus, statusProblems } from './role-status.ts'
 import { overviewOf } from './speaker-report.ts'
 import type { Headline, Mood } from './status-report.ts'
 
-export function headlineOf(memory: StatusMemory): Headline {
+export function headlineOf(memory: StatusMemory, now: number): Headline {
   const { status, troubles, problems } = memory
   const { unready, speaker, controller } = status
   const [trouble] = troubles
   if (unready !== undefined && !trouble) return { mood: 'idle', text: `Starting: ${unready}` }
   const roles = [
-    ...(speaker ? [ofSpeaker(speaker, memory)] : []),
+    ...(speaker ? [ofSpeaker(speaker, memory, now)] : []),
     ...(controller ? [ofController(controller)] : []),
   ]
   const [worst] = roles.toSorted((a, b) => MOODS.indexOf(a.mood) - MOODS.indexOf(b.mood))
@@ -27,11 +30,14 @@ export function headlineOf(memory: StatusMemory): Headline {
   const [problem] = statusProblems(status).values()
   if (problem) {
     const what = problems.size === 1 ? '1 problem' : `${problems.size} problems, the first`
-    const where = `${printRef(problem)} ${problem.path}`.trim()
-    return { mood: 'warn', text: `${joinTexts(roles)}, but ${what}: ${where}` }
+    const text = `${joinTexts(roles)}, but ${what}: ${printRef(problem)}`
+    return { mood: 'warn', text, because: problem.message }
   }
   if (!worst) return { mood: 'idle', text: 'This process only serves webhooks' }
   if (roles.every(({ mood }) => mood === 'idle')) return { mood: 'idle', text: joinTexts(roles) }
+  if (speaker?.speakers && isListening(speaker.speakers, now)) {
+    return { mood: 'idle', text: `${joinTexts(roles)}, ${STILL_LISTENING}` }
+  }
   return { mood: 'well', text: `All is well: ${joinTexts(roles)}` }
 }
 
@@ -40,8 +46,12 @@ const MOODS: readonly Mood[] = ['bad', 'warn', 'well', 'idle']
 
 const joinTexts = (roles: readonly Headline[]): string => roles.map(({ text }) => text).join(', ')
 
-function ofSpeaker(speaker: SpeakerStatus, { sessions: known }: StatusMemory): Headline {
-  const { plan, sessions, silent, isUnseen } = speaker
+function ofSpeaker(
+  speaker: SpeakerStatus,
+  { sessions: known }: StatusMemory,
+  now: number,
+): Headline {
+  const { plan, sessions, silent, isUnseen, speakers = [] } = speaker
   if (!plan) return { mood: 'idle', text: 'the first pass is not done yet' }
   if (isUnseen && sessions.length > 0) {
     return { mood: 'idle', text: 'FRR has not reported its sessions yet' }
@@ -54,12 +64,19 @@ function ofSpeaker(speaker: SpeakerStatus, { sessions: known }: StatusMemory): H
     return { mood: 'bad', ...downText(share, sessions, known) }
   }
   const { addresses, counts } = overviewOf(speaker, plan)
-  const what = addresses === 0 ? 'no address' : count(addresses, 'address', 'addresses')
+  const what = addresses === 0 ? 'no address' : countedNoun(addresses, 'address', 'addresses')
   const text = `${sessions.length > 0 ? `${share}, ` : ''}${what} announced`
   const { fault } = counts
-  if (fault === 0) return { mood: 'well', text }
-  const faults = fault === 1 ? '1 Service has' : `${fault} Services have`
-  return { mood: 'warn', text: `${text}, but ${faults} a problem here` }
+  if (fault > 0) {
+    const faults = fault === 1 ? '1 Service has' : `${fault} Services have`
+    return { mood: 'warn', text: `${text}, but ${faults} a problem here` }
+  }
+  if (speakers.some((one) => isMissing(one, now))) {
+    const heard = speakers.filter(({ isHeard }) => isHeard).length
+    const share = `hears ${heard} of ${speakers.length} speakers`
+    return { mood: 'warn', text: `${text}, but this speaker ${share}` }
+  }
+  return { mood: 'well', text }
 }
 
 const NAMES_MAX = 3
@@ -100,6 +117,3 @@ function ofController({ isLeading, plan }: ControllerStatus): Headline {
     ...(first.sentence ? { because: wholeSentence(first) } : {}),
   }
 }
-
-const count = (number: number, one: string, many: string): string =>
-  `${number.toLocaleString('en')} ${number === 1 ? one : many}`

@@ -18,7 +18,7 @@ export interface StatusMemory {
 
 export interface SessionMemory {
   readonly isUp: boolean
-  /** When the session went up or down; absent until that happens while this process runs. */
+  /** When the session went up or down; absent if unknown. */
   readonly since?: number
   /** Why the session is down. */
   readonly because?: string
@@ -65,8 +65,8 @@ function rememberSessions(
       const { isUp } = session
       const key = placeKey(session)
       const last = before.get(key)
-      const since = last && last.isUp !== isUp ? now : last?.since
-      const because = isUp ? undefined : speaker?.resets?.get(key)
+      const { because, at } = (isUp ? undefined : speaker?.resets?.get(key)) ?? {}
+      const since = last && last.isUp !== isUp ? now : (last?.since ?? at)
       return [
         key,
         { isUp, ...(since === undefined ? {} : { since }), ...(because ? { because } : {}) },
@@ -82,7 +82,7 @@ function addReasons(
 ): readonly StatusChange[] {
   const resets = new Map<string, string>()
   for (const one of speaker?.sessions ?? []) {
-    const because = one.isUp ? undefined : speaker?.resets?.get(placeKey(one))
+    const because = one.isUp ? undefined : speaker?.resets?.get(placeKey(one))?.because
     if (because) resets.set(one.name, because)
   }
   // Only the newest change of a session: older ones had other reasons.

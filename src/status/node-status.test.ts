@@ -5,9 +5,10 @@ import { PLAN_FLAGS } from '../../test/support/build.ts'
 import { worldOfFiles } from '../../test/support/world-of-files.ts'
 import { planController, withAddressesGiven } from '../reconciler/controller/plan.ts'
 import { type BgpSession, placeKey } from '../reconciler/sessions/sessions.ts'
+import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { printPlan } from '../render/print.ts'
-import { type NodeObservation, nodeStatus } from './node-status.ts'
+import { isNode, type NodeObservation, nodeStatus } from './node-status.ts'
 import { readServedPlan } from './served-plan.ts'
 import { layoutStatus, since } from './status-layout.ts'
 import { paint } from './terminal.ts'
@@ -92,8 +93,36 @@ test('the speaker knows the settings of a session, although FRR tells its start 
   const holdTime = { seconds: 180, configuredSeconds: 90 }
   const pending = [{ setting: 'tcp-mss', inUse: 'not set', configured: '1000' }]
   const since = first!.upAt! + 1_000
-  const remembered = new Map([[placeKey(first!), { since, holdTime, pending }]])
-  assert.deepEqual(nodeStatus({ ...GUIDE, remembered }).sessions[0]!.pending, pending)
+  const memory = { settings: new Map([[placeKey(first!), { since, holdTime, pending }]]) }
+  assert.deepEqual(nodeStatus({ ...GUIDE, memory }).sessions[0]!.pending, pending)
+})
+
+/** This speaker hears n1, and does not hear two others for so long. */
+const splitFor = (ms: number): NodeObservation => {
+  const since = NOW - ms
+  const rows = [
+    { node: 'n2', address: '10.0.0.2', isHeard: false, since },
+    { address: '10.0.0.3', isHeard: false, since },
+    { node: 'n1', address: '10.0.0.1', isHeard: true, since: 0 },
+  ]
+  return { ...GUIDE, memory: { settings: new Map(), speakers: { total: 3, heard: 1, rows } } }
+}
+
+test('a split ring is wrong, and names the speakers that this one does not hear', () => {
+  const lines = drawn(splitFor(61_000), 100)
+  assert.match(lines[0]!, /1 thing wrong$/)
+  assert.equal(lines[1], '! this speaker hears 1 of 3 speakers, and not those of n2, 10.0.0.3')
+  assert.deepEqual(lines.slice(-4), [
+    'Speakers: 1 of 3 heard from here',
+    'NOT HEARD  ADDRESS   SINCE',
+    'n2         10.0.0.2  1m1s',
+    '           10.0.0.3  1m1s',
+  ])
+})
+
+test('a speaker that starts is not wrong at once, and still listens', () => {
+  assert.deepEqual(nodeStatus(splitFor(2_000)).wrong, [])
+  assert.match(drawn(splitFor(2_000), 100)[0]!, / still listening for other speakers$/)
 })
 
 const wrong = (change: Partial<NodeObservation>) => nodeStatus({ ...GUIDE, ...change }).wrong
@@ -135,6 +164,25 @@ test('a session that is down, on a narrow terminal', () => {
   ])
 })
 
+for (const [what, sessions, because] of [
+  ['no session is up', ROUTERS.map((peer) => ({ ...DOWN, peer })), 'sessionsDown'],
+  ['FRR does not report the sessions', [], 'sessionsUnknown'],
+] as const) {
+  test(`no Service is announced when ${what}`, () => {
+    const look = { ...GUIDE, sessions }
+    const lines = drawn(look, 120)
+    const at = lines.indexOf('Services: 0 of 1 announced from here')
+    assert.match(lines[at + 2]!, new RegExp(`${ANNOUNCE_REASONS[because]}$`))
+    // The sessions are the problem, not each Service that needs them.
+    assert.ok(nodeStatus(look).wrong.every((one) => one.startsWith('session down')))
+  })
+}
+
+test('one session that is up is enough to announce a Service', () => {
+  const sessions = [session(ROUTERS[0]!), { ...DOWN, peer: ROUTERS[1]! }]
+  assert.ok(drawn({ ...GUIDE, sessions }, 80).includes('Services: 1 of 1 announced from here'))
+})
+
 test('only a session that is down has the reason of its last reset', () => {
   const resets = new Map(GUIDE.sessions.map((one) => [placeKey(one), `${one.peer} went away`]))
   const [first, ...others] = GUIDE.sessions
@@ -174,6 +222,20 @@ test('the speaker does not answer: sessions come from FRR and frr.conf', () => {
     [['dc1-router-primary', true, undefined, 'up']],
   )
   assert.equal(status.services, undefined)
+})
+
+test('a machine without a speaker and without a neighbour is no node', () => {
+  const machine = { ...GUIDE, sessions: [], bfd: [], silent: DEAD, speaker: { silent: 'refused' } }
+  const neighbor = { vrf: 'default', peer: ROUTERS[0]!, name: 'r1' }
+  for (const [change, expected] of [
+    [{}, false],
+    [{ conf: { unread: 'no such file' } }, false],
+    [{ conf: { sessions: [neighbor], drift: [] } }, true],
+    [{ sessions: GUIDE.sessions, conf: { unread: 'no such file' } }, true],
+    [{ speaker: { plan: planOf('layer2-elected') } }, true],
+  ] as const) {
+    assert.equal(isNode({ ...machine, ...change }), expected, JSON.stringify(change))
+  }
 })
 
 test('neither speaker nor frr.conf can be read: sessions come from FRR', () => {
@@ -229,12 +291,49 @@ test('a Service without endpoints is listed, but no problem', () => {
   assert.ok(!status.wrong.some((one) => one.includes('is not announced')), status.wrong.join('\n'))
 })
 
+test('a Service that no advertisement selects is named in the first line, but no problem', () => {
+  const speaker = { plan: planOf('advertisement-none') }
+  const status = nodeStatus({ ...GUIDE, sessions: [session('10.2.2.254')], speaker })
+  const lines = layoutStatus(status, 120).map((line) => paint(line, false))
+  assert.match(lines[0]!, / all is well, but default\/web is not announced$/)
+  assert.match(lines.at(-1)!, /^default\/web +172\.16\.1\.0 +its pool has no advertisement/)
+})
+
+for (const name of [
+  'advertisement-not-here',
+  'endpoints-local-elsewhere',
+  'layer2-node-selectors',
+]) {
+  test(`a Service that only other nodes announce is not named: ${name}`, () => {
+    const { services } = nodeStatus({ ...GUIDE, speaker: { plan: planOf(name) } })
+    assert.ok(services!.announced < services!.count)
+    assert.deepEqual(services!.unannounced, [])
+  })
+}
+
 test('an address of another node is listed, but no problem', () => {
   const status = nodeStatus({ ...GUIDE, speaker: { plan: planOf('layer2-and-bgp') } })
   const lines = layoutStatus(status, 80).map((line) => paint(line, false))
   assert.ok(lines.includes('Layer 2: 1 answered from here'))
   assert.ok(lines.includes('192.0.2.2  this node    all         default/two'), lines.join('\n'))
   assert.ok(lines.includes('192.0.2.1  n2                       default/one'), lines.join('\n'))
+})
+
+test('an address that another machine has is not answered from here', () => {
+  const plan = planOf('layer2-and-bgp')
+  const conflict = `Service default/two: another machine (02:00:00:00:00:02) answers for "192.0.2.2" on interface "eth0" of node "n1" with protocol "layer2"`
+  const seen = (problem: string) => {
+    const status = nodeStatus({ ...GUIDE, speaker: { plan: { ...plan, problems: [problem] } } })
+    return { status, lines: layoutStatus(status, 100).map((line) => paint(line, false)) }
+  }
+  const { status, lines } = seen(`${conflict}, so this node does not`)
+  assert.ok(lines.includes('Layer 2: 0 answered from here'), lines.join('\n'))
+  assert.ok(lines.includes('192.0.2.2  another machine  default/two'), lines.join('\n'))
+  assert.equal(status.wrong.filter((one) => one.includes('default/two')).length, 1)
+  // This node defends the address.
+  const defended = seen(conflict)
+  assert.ok(defended.lines.includes('Layer 2: 1 answered from here'))
+  assert.equal(defended.status.services!.announced, status.services!.announced + 1)
 })
 
 test('shows the first lines of a long difference', () => {

@@ -8,13 +8,21 @@ import {
   bfdOfPeer,
   isSameTime,
   type ObservedSessions,
+  type PeerSession,
   placeKey,
   type SessionPlace,
 } from '../reconciler/sessions/sessions.ts'
 import { type SettingsInUse, settingsInUse } from '../reconciler/sessions/settings-in-use.ts'
+import { takenAddressesIn, takerOf, withoutTaken } from '../reconciler/speaker/address-conflicts.ts'
 import { ANNOUNCE_REASONS, type AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
-import { type ServedPlan, type ServedService, sessionsOf } from './served-plan.ts'
-import { STATE_OF_REASON } from './speaker-report.ts'
+import {
+  isListening,
+  isMissing,
+  type SpeakerContact,
+} from '../reconciler/speaker/speaker-contacts.ts'
+import { type ServedPlan, sessionsOf } from './served-plan.ts'
+import { audienceOf, bgpState, noRouterBecause, STATE_OF_REASON } from './speaker-report.ts'
+import type { AnnouncedState } from './status-report.ts'
 
 /** Everything that the command read from the node at one moment. */
 export interface NodeObservation extends ObservedSessions {
@@ -26,12 +34,27 @@ export interface NodeObservation extends ObservedSessions {
   readonly silent: ReadonlyMap<string, string>
   /** The speaker's plan, or why the speaker does not answer. */
   readonly speaker: { readonly plan: ServedPlan } | { readonly silent: string }
-  /** `placeKey` of a session that is up → the settings in use, as far as the speaker remembers them. */
-  readonly remembered?: ReadonlyMap<string, RememberedSettings>
+  /** Absent while the speaker does not answer. */
+  readonly memory?: SpeakerMemory
   /** The content of frr.conf, or why it cannot be read. */
   readonly conf:
     | { readonly sessions: readonly ConfSession[]; readonly drift: readonly Drift[] }
     | { readonly unread: string }
+}
+
+/** The speaker alone knows this, neither FRR nor the plan. */
+export interface SpeakerMemory {
+  /** `placeKey` of a session that is up → the settings in use, as far as the speaker remembers them. */
+  readonly settings: ReadonlyMap<string, RememberedSettings>
+  readonly speakers?: SpeakerContacts
+}
+
+/** The speakers that this one hears over the gossip, itself included, and those that it should hear. */
+export interface SpeakerContacts {
+  readonly total: number
+  readonly heard: number
+  /** Those that this speaker does not hear come first. */
+  readonly rows: readonly SpeakerContact[]
 }
 
 export interface RememberedSettings extends Partial<SettingsInUse> {
@@ -59,6 +82,8 @@ export interface Layer2Address {
   /** The node that answers for the address; absent if none does. */
   readonly owner?: string
   readonly isHere: boolean
+  /** The machine that has the address, so that this node does not answer for it. */
+  readonly takenBy?: string
   /** Empty: all interfaces. */
   readonly interfaces: readonly string[]
   readonly service: string
@@ -84,16 +109,21 @@ export interface NodeStatusReport {
     readonly announced: number
     readonly unannounced: readonly UnannouncedService[]
   }
+  /** Absent where speakers do not gossip. */
+  readonly speakers?: SpeakerContacts
   readonly drift: readonly Drift[]
   /** One sentence for each problem. */
   readonly wrong: readonly string[]
+  /** True while the speaker does not know yet whether it hears all others; absent otherwise. */
+  readonly isListening?: true
 }
 
 export function nodeStatus(look: NodeObservation): NodeStatusReport {
   const plan = 'plan' in look.speaker ? look.speaker.plan : undefined
   const found = plan ? sessionsOf(plan, look) : confSessions(look)
-  const sessions = withRemembered(withResets(found, look.resets), look.remembered)
-  const services = plan && servicesOf(plan.services)
+  const { settings, speakers } = look.memory ?? {}
+  const sessions = withRemembered(withResets(found, look.resets), settings)
+  const services = plan && servicesOf(plan, sessionsOf(plan, look))
   const drift = 'drift' in look.conf ? look.conf.drift : []
   return {
     at: look.at,
@@ -102,8 +132,11 @@ export function nodeStatus(look: NodeObservation): NodeStatusReport {
     bfd: look.bfd,
     drift,
     ...(services ? { services } : {}),
+    ...(speakers ? { speakers } : {}),
+    ...(speakers && isListening(speakers.rows, look.at) ? { isListening: true } : {}),
     wrong: [
       ...missingAnswers(look, plan),
+      ...missingSpeakers(look.at, speakers),
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
       ...(services?.unannounced ?? [])
@@ -113,6 +146,10 @@ export function nodeStatus(look: NodeObservation): NodeStatusReport {
     ],
   }
 }
+
+/** False on the machine of an administrator, also if FRR is installed there. */
+export const isNode = (look: NodeObservation): boolean =>
+  'plan' in look.speaker || confSessions(look).length > 0
 
 const withResets = (
   sessions: readonly NodeSession[],
@@ -129,7 +166,7 @@ const BGP_PORT = 179
 /** The speaker knows more than FRR shows: which settings were changed since the session came up. */
 const withRemembered = (
   sessions: readonly NodeSession[],
-  remembered: NodeObservation['remembered'] = new Map(),
+  remembered: SpeakerMemory['settings'] = new Map(),
 ): NodeSession[] =>
   sessions.map((one) => {
     const { since, holdTime, pending } = remembered.get(placeKey(one)) ?? {}
@@ -172,41 +209,67 @@ function confSessions({ conf, sessions, bfd }: NodeObservation): NodeSession[] {
   })
 }
 
-function layer2Of({ node, services }: ServedPlan): Layer2Address[] {
-  return services.flatMap(({ key, addresses, l2 }) => {
+function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
+  const taken = takenAddressesIn(problems)
+  return services.flatMap(({ key: service, addresses, l2 }) => {
     if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
     const owner = l2.announce ? node : l2.owner
-    return addresses.map((address) => ({
-      address,
-      service: key,
-      isHere: l2.announce,
-      interfaces: l2.interfaces,
-      ...(owner === undefined ? {} : { owner }),
-    }))
+    return addresses.map((address) => {
+      const takenBy = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
+      if (takenBy) return { address, service, isHere: false, takenBy, interfaces: [] }
+      return {
+        address,
+        service,
+        isHere: l2.announce,
+        interfaces: l2.announce ? l2.interfaces : [],
+        ...(owner === undefined ? {} : { owner }),
+      }
+    })
   })
 }
 
-/** True if this node should not announce the Service: by configuration, or because another node does. */
-const isExpected = (because: AnnounceReason): boolean =>
-  ['off', 'elsewhere'].includes(STATE_OF_REASON[because])
+/** This node should not announce the Service: by configuration, or because another node does. */
+const EXPECTED: readonly AnnouncedState[] = ['off', 'elsewhere']
 
-/** A Service without endpoints appears in the list, but is no problem of the node. */
-const isProblem = (because: AnnounceReason | undefined): boolean =>
-  because !== undefined && !isExpected(because) && because !== 'noEndpoints'
+const isExpected = (because: AnnounceReason): boolean => EXPECTED.includes(STATE_OF_REASON[because])
 
-function servicesOf(services: readonly ServedService[]): NonNullable<NodeStatusReport['services']> {
-  const isAnnounced = ({ bgp, l2 }: ServedService) => bgp.announce || l2?.announce === true
-  const unannounced = services
-    .filter((service) => !isAnnounced(service))
-    .flatMap(({ key, addresses, bgp, l2 }) => {
-      const reasons = [bgp.because, l2?.because].filter((one) => one !== undefined)
-      const because = reasons.find((one) => !isExpected(one))
-      // If another node answers on layer 2, the Service is reachable, whatever BGP does.
-      const isElsewhere = l2?.because && STATE_OF_REASON[l2.because] === 'elsewhere'
-      if (because === undefined || isElsewhere) return []
-      return [{ service: key, addresses, because, sentence: ANNOUNCE_REASONS[because] ?? because }]
-    })
-  return { count: services.length, announced: services.filter(isAnnounced).length, unannounced }
+/**
+ * These Services appear in the list, and are no problem of their own: without endpoints the node is not at fault, one
+ * session that is down is one problem, however many Services need it, and the speaker reports the machine that has an
+ * address.
+ */
+const LISTED_ONLY: readonly AnnounceReason[] = [
+  'noEndpoints',
+  'noPeers',
+  'sessionsDown',
+  'sessionsUnknown',
+  'addressTaken',
+]
+
+const isProblem = (because: AnnounceReason): boolean =>
+  !isExpected(because) && !LISTED_ONLY.includes(because)
+
+function servicesOf(
+  plan: ServedPlan,
+  sessions: readonly PeerSession[],
+): NonNullable<NodeStatusReport['services']> {
+  const audience = audienceOf(plan, sessions)
+  const silent = withoutTaken(plan.services, plan.problems).flatMap((service) => {
+    const because = noRouterBecause(service, audience)
+    return because && !service.l2?.announce ? [{ service, because }] : []
+  })
+  const unannounced = silent.flatMap(({ service, because: ofBgp }) => {
+    const { key, addresses, l2 } = service
+    const isOff = EXPECTED.includes(bgpState(service, audience))
+    const ofLayer2 = l2 && !l2.announce && !isExpected(l2.because) ? l2.because : undefined
+    const because = isOff ? ofLayer2 : ofBgp
+    // If another node answers on layer 2, the Service is reachable, whatever BGP does.
+    const isElsewhere = l2 && !l2.announce && STATE_OF_REASON[l2.because] === 'elsewhere'
+    if (because === undefined || isElsewhere) return []
+    return [{ service: key, addresses, because, sentence: ANNOUNCE_REASONS[because] ?? because }]
+  })
+  const { length: count } = plan.services
+  return { count, announced: count - silent.length, unannounced }
 }
 
 /** Ignores FRR on a node whose plan has no BGP. */
@@ -224,6 +287,20 @@ function missingAnswers(
     ...('unread' in conf && needsFrr ? [conf.unread] : []),
   ]
 }
+
+/** One sentence for all: a split ring may lack hundreds. */
+function missingSpeakers(now: number, speakers: SpeakerContacts | undefined): string[] {
+  if (!speakers) return []
+  const { total, heard, rows } = speakers
+  const missing = rows.filter((one) => isMissing(one, now))
+  if (missing.length === 0) return []
+  const some = missing.slice(0, NAMED_MAX).map(({ node, address }) => node ?? address)
+  const more = total - heard - some.length
+  const names = [...some, ...(more > 0 ? [`${more} more`] : [])].join(', ')
+  return [`this speaker hears ${heard} of ${total} speakers, and not those of ${names}`]
+}
+
+const NAMED_MAX = 5
 
 function sessionProblems(session: NodeSession): string[] {
   const { name, state, isUp, lastReset, sent, wanted, bfd } = session

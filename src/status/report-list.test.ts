@@ -5,14 +5,14 @@ import { listRows, parseReportQuery } from './report-list.ts'
 const parsed = (query: string) => parseReportQuery(new URLSearchParams(query))
 
 for (const [query, expected] of [
-  ['', { terms: [], limit: 100 }],
-  ['q=Web%20%20192.0.2', { terms: ['web', '192.0.2'], limit: 100 }],
-  ['q=is:waiting+shop', { terms: ['shop'], state: 'waiting', limit: 100 }],
-  ['rows=300', { terms: [], limit: 300 }],
-  ['rows=9999', { terms: [], limit: 1000 }],
-  ['rows=-1', { terms: [], limit: 100 }],
-  ['rows=99999999999', { terms: [], limit: 100 }],
-  [`q=${'a'.repeat(9_000)}`, { terms: ['a'.repeat(200)], limit: 100 }],
+  ['', { terms: [], states: [], limit: 100 }],
+  ['q=Web%20%20192.0.2', { terms: ['web', '192.0.2'], states: [], limit: 100 }],
+  ['q=is:waiting+shop', { terms: ['shop'], states: ['waiting'], limit: 100 }],
+  ['rows=300', { terms: [], states: [], limit: 300 }],
+  ['rows=9999', { terms: [], states: [], limit: 1000 }],
+  ['rows=-1', { terms: [], states: [], limit: 100 }],
+  ['rows=99999999999', { terms: [], states: [], limit: 100 }],
+  [`q=${'a'.repeat(9_000)}`, { terms: ['a'.repeat(200)], states: [], limit: 100 }],
 ] as const) {
   test(`parses the query: ${query.slice(0, 40)}`, () => assert.deepEqual(parsed(query), expected))
 }
@@ -29,6 +29,7 @@ for (const [query, matching, rows] of [
   ['rows=3', 4, ['BAD B', 'BAD D', 'GOOD A']],
   ['q=GOOD+c', 1, ['GOOD C']],
   ['q=is:bad', 2, ['BAD B', 'BAD D']],
+  ['q=is:bad+is:good&rows=1', 4, ['BAD B']],
   ['q=is:odd', 0, []],
   ['q=e', 0, []],
 ] as const) {

@@ -5,8 +5,8 @@ import type { ListedRows } from './status-report.ts'
 export interface ReportQuery {
   /** In lower case. A row matches if its text contains all of them. */
   readonly terms: readonly string[]
-  /** From `is:waiting`: the state of the rows to show, in lists whose rows have a state. */
-  readonly state?: string
+  /** From `is:waiting`: the states of the rows to show, in lists whose rows have a state. Empty: all. */
+  readonly states: readonly string[]
   /** Rows per list. */
   readonly limit: number
 }
@@ -20,10 +20,10 @@ export function parseReportQuery(query: URLSearchParams): ReportQuery {
   const text = (query.get('q') ?? '').slice(0, SEARCH_LENGTH_MAX).toLowerCase()
   const rows = query.get('rows') ?? ''
   const words = text.split(/\s+/).filter((word) => word !== '')
-  const state = words.find((word) => word.startsWith(IS))?.slice(IS.length)
+  const isState = (word: string) => word.startsWith(IS)
   return {
-    terms: words.filter((word) => !word.startsWith(IS)),
-    ...(state === undefined ? {} : { state }),
+    terms: words.filter((word) => !isState(word)),
+    states: words.filter(isState).map((word) => word.slice(IS.length)),
     limit: /^[0-9]{1,4}$/.test(rows) ? Math.min(Number(rows), ROWS_MAX) : ROWS_DEFAULT,
   }
 }
@@ -40,12 +40,13 @@ export interface ListSource<Item, Row> {
 
 export function listRows<Item, Row>(
   all: readonly Item[],
-  { terms, state, limit }: ReportQuery,
+  { terms, states: wanted, limit }: ReportQuery,
   { textOf, rowOf, states = NO_STATES }: ListSource<Item, Row>,
 ): ListedRows<Row> {
   const found = terms.length === 0 ? all : all.filter((item) => matchesTerms(textOf(item), terms))
   const byState = Map.groupBy(found, states.of)
-  const isWanted = (one: string) => state === undefined || states === NO_STATES || state === one
+  const isWanted = (one: string) =>
+    wanted.length === 0 || states === NO_STATES || wanted.includes(one)
   const matching = states.order.filter(isWanted).flatMap((one) => byState.get(one) ?? [])
   return {
     total: all.length,
@@ -61,6 +62,10 @@ export function matchesTerms(text: string, terms: ReportQuery['terms']): boolean
   return terms.every((term) => lower.includes(term))
 }
 
-/** Compares the items themselves, not their content. */
-export const isSameList = (a: readonly unknown[], b: readonly unknown[]): boolean =>
-  a === b || (a.length === b.length && a.every((one, at) => one === b[at]))
+/** Such as `1,200 Services`. Not with `toLocaleString`: it loads megabytes of Unicode tables. */
+export function countedNoun(number: number, one: string, many = `${one}s`): string {
+  return `${withCommas(String(number))} ${number === 1 ? one : many}`
+}
+
+const withCommas = (digits: string): string =>
+  digits.length > 3 ? `${withCommas(digits.slice(0, -3))},${digits.slice(-3)}` : digits

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { basicAuth, bgpAd, peer, service, slice } from '../../test/support/build.ts'
+import { basicAuth, bgpAd, peer, pool, service, slice } from '../../test/support/build.ts'
 import {
   BAD_POOL,
   controllerIn,
@@ -10,6 +10,7 @@ import {
   WAITING,
   worldOf,
 } from '../../test/support/status-scenes.ts'
+import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import { remember, startMemory } from './memory.ts'
 import { reportOf } from './report.ts'
 import { parseReportQuery } from './report-list.ts'
@@ -80,6 +81,11 @@ const well = { speaker: speakerIn() }
 const oneDown = { speaker: speakerIn({ down: { 'tor-b': '' } }) }
 const allDown = { speaker: speakerIn({ down: { 'tor-a': '', 'tor-b': '', 'tor-c': '' } }) }
 const noEndpoint = { speaker: speakerIn({ world: worldOf(WAITING) }) }
+const OWN = [
+  pool('own', ['203.0.113.0/24']),
+  service('own', {}, { ips: ['203.0.113.1'], namespace: 'shop' }),
+]
+const noAdvertisement = { speaker: speakerIn({ world: worldOf(OWN) }) }
 
 for (const [name, status, key, state] of [
   ['all peers are up', well, 'shop/web', 'announced'],
@@ -89,9 +95,23 @@ for (const [name, status, key, state] of [
   ['another node answers', well, 'office/printer', 'elsewhere'],
   ['no endpoint here', well, 'shop/local-only', 'off'],
   ['no endpoint anywhere', noEndpoint, 'shop/reports', 'waiting'],
+  ['no advertisement of its pool', noAdvertisement, 'shop/own', 'waiting'],
 ] as const) {
   test(`state of a Service: ${name}`, () => assert.equal(rowOf(status, key).state, state))
 }
+
+test('a Service whose address another machine has is not announced on layer 2', () => {
+  const { plan, ...rest } = speakerIn({ down: { 'tor-a': '', 'tor-b': '', 'tor-c': '' } })
+  const message = `another machine (02:00:00:00:00:02) answers for "192.0.2.18" on interface "eth1" of node "${NODE}" with protocol "layer2", so this node does not`
+  const ref = { kind: 'Service', namespace: 'office', name: 'wiki', path: '' }
+  const problems = [{ ...ref, code: 'address-conflict', message }]
+  const taken = { speaker: { ...rest, plan: { ...plan!, problems } } }
+  const { state, layer2 } = rowOf(taken, 'office/wiki')
+  const because = 'addressTaken'
+  const sentence = ANNOUNCE_REASONS[because]
+  assert.deepEqual([state, layer2], ['fault', { announced: false, because, sentence }])
+  assert.equal(speaker(taken).addresses, speaker(allDown).addresses - 1)
+})
 
 test('BGP: pool, prefixes and peers, those that are down first', () => {
   const { addresses, pool, bgp, layer2 } = rowOf(oneDown, 'shop/web')
@@ -108,6 +128,15 @@ test('BGP: pool, prefixes and peers, those that are down first', () => {
     peersTotal: 3,
   })
   assert.equal(layer2?.announced, false)
+})
+
+test('BGP: the reason why no router has the routes', () => {
+  const sentenceIn = (status: ProcessStatus) => {
+    const { bgp } = rowOf(status, 'shop/web')
+    return bgp.announced && bgp.sentence
+  }
+  assert.equal(sentenceIn(oneDown), undefined)
+  assert.equal(sentenceIn(allDown), ANNOUNCE_REASONS.sessionsDown)
 })
 
 test('layer 2: the interfaces, or the other node that answers', () => {

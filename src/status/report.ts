@@ -1,4 +1,6 @@
 // Pure. Builds the report for `/status.json`. Its size has a limit, however large the cluster is.
+import { IN_FORCE } from '../config/acceptance.ts'
+import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { controllerReport } from './controller-report.ts'
 import { headlineOf } from './headline.ts'
@@ -13,7 +15,7 @@ type ReportMoment = Pick<StatusSummary, 'now' | 'revision'>
 export const summaryOf = (
   memory: StatusMemory,
   { now, revision }: ReportMoment,
-): StatusSummary => ({ now, revision, headline: headlineOf(memory) })
+): StatusSummary => ({ now, revision, headline: headlineOf(memory, now) })
 
 export function reportOf(
   memory: StatusMemory,
@@ -26,6 +28,7 @@ export function reportOf(
   return {
     ...summaryOf(memory, moment),
     who: roleNames(status),
+    ...(status.version === undefined ? {} : { version: status.version }),
     troubles,
     problems: listRows([...statusProblems(status).values()], query, {
       textOf: printProblem,
@@ -43,6 +46,15 @@ function roleNames({ speaker, controller }: StatusMemory['status']): string {
 }
 
 function problemRow(problem: Problem, { problems }: StatusMemory, now: number): ProblemRow {
-  const { kind, namespace, name, path, message } = problem
-  return { kind, namespace, name, path, message, since: problems.get(printProblem(problem)) ?? now }
+  const { kind, namespace, name, path } = problem
+  const message = problem.message.replace(IN_FORCE, '')
+  const since = problems.get(printProblem(problem)) ?? now
+  const inForce = inForceOf(problem)
+  return { kind, namespace, name, path, message, since, ...(inForce ? { inForce } : {}) }
+}
+
+function inForceOf({ kind, isInForce, isPartlyInForce }: Problem): ProblemRow['inForce'] {
+  if (isInForce) return 'lastVersion'
+  if (isPartlyInForce) return 'part'
+  return OWN_KINDS.some((one) => one === kind) ? 'nothing' : undefined
 }

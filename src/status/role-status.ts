@@ -1,10 +1,12 @@
 // Pure. The state of a process at one moment, as its roles know it. The status page and the list of last
 // changes are computed from it.
 import { type Problem, printProblem } from '../config/problem.ts'
+import type { World } from '../config/world.ts'
 import type { LateSetting } from '../frr/resets.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
-import type { PeerSession } from '../reconciler/sessions/sessions.ts'
+import type { PeerSession, SessionFall } from '../reconciler/sessions/sessions.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { SpeakerContact } from '../reconciler/speaker/speaker-contacts.ts'
 
 export interface SpeakerStatus {
   readonly kind: 'speaker'
@@ -16,10 +18,15 @@ export interface SpeakerStatus {
   readonly isUnseen?: boolean | undefined
   /** Daemons of FRR that do not answer, each with the reason. */
   readonly silent: ReadonlyMap<string, string>
-  /** `placeKey` of a session → why it went down last, in FRR's words. */
-  readonly resets?: ReadonlyMap<string, string> | undefined
+  /** `placeKey` of a session → why and when it went down last. */
+  readonly resets?: ReadonlyMap<string, SessionFall> | undefined
   /** The last configuration change of FRR. A new change is a new object. */
   readonly applied?: FrrReload | undefined
+  readonly frrVersion?: string | undefined
+  /** Absent before the first pass. */
+  readonly nodes?: World['nodes'] | undefined
+  /** Absent without gossip. The same list until it changes. */
+  readonly speakers?: readonly SpeakerContact[] | undefined
 }
 
 /** One change of the configuration that FRR runs. */
@@ -47,6 +54,8 @@ export interface ControllerStatus {
 export type RoleStatus = SpeakerStatus | ControllerStatus
 
 export interface ProcessStatus {
+  /** Ferrule's version. */
+  readonly version?: string | undefined
   readonly speaker?: SpeakerStatus | undefined
   readonly controller?: ControllerStatus | undefined
   /** Why the process is not ready yet. */

@@ -1,5 +1,5 @@
 // Pure. Parses the fields of the speaker's /plan.json that `ferrule status` needs.
-import { z } from 'zod'
+import * as z from 'zod'
 import { printProblem } from '../config/problem.ts'
 import {
   type ObservedSessions,
@@ -9,15 +9,18 @@ import {
 } from '../reconciler/sessions/sessions.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
-import type { RememberedSettings } from './node-status.ts'
+import type { SpeakerMemory } from './node-status.ts'
 
 const reason = z.string().transform((word) => word as AnnounceReason)
-const Decision = z.object({
-  announce: z.boolean(),
-  because: reason.optional(),
-  owner: z.string().optional(),
-  interfaces: z.array(z.string()).default([]),
-})
+const Decision = z.discriminatedUnion('announce', [
+  z.object({ announce: z.literal(true), interfaces: z.array(z.string()).default([]) }),
+  z.object({
+    announce: z.literal(false),
+    because: reason,
+    owner: z.string().exactOptional(),
+    isUnadvertised: z.literal(true).exactOptional(),
+  }),
+])
 const Service = z.object({
   key: z.string(),
   addresses: z.array(z.string()),
@@ -62,12 +65,12 @@ const Speaker = z.object({
   node: z.string(),
   services: z.array(Service),
   frr: z.object({ routers: z.array(Router) }),
+  bgpStatuses: z.array(z.object({ service: z.string(), receivedBy: z.array(z.string()) })),
   problems: z.array(Problem).transform((all) => all.map(printProblem)),
 })
 const Plans = z.object({ speaker: Speaker })
 
 export type ServedPlan = z.output<typeof Speaker>
-export type ServedService = z.output<typeof Service>
 
 export function readServedPlan(text: string): ServedPlan {
   return Plans.parse(JSON.parse(text)).speaker
@@ -87,14 +90,30 @@ const SessionSettings = z.object({
     .exactOptional(),
   pending: z.array(Pending).exactOptional(),
 })
+const Speakers = z.object({
+  total: z.number(),
+  heard: z.number(),
+  rows: z.array(
+    z.object({
+      node: z.string().exactOptional(),
+      address: z.string(),
+      isHeard: z.boolean(),
+      since: z.number(),
+    }),
+  ),
+})
 const Report = z.object({
-  speaker: z.object({ sessions: z.object({ rows: z.array(SessionSettings) }) }),
+  speaker: z.object({
+    sessions: z.object({ rows: z.array(SessionSettings) }),
+    speakers: Speakers.exactOptional(),
+  }),
 })
 
-/** Parses the sessions of `/status.json`: the settings in use, as far as the speaker remembers them. */
-export function readRememberedSettings(text: string): Map<string, RememberedSettings> {
-  const { speaker } = Report.parse(JSON.parse(text))
-  return new Map(speaker.sessions.rows.map((row) => [placeKey(row), row]))
+/** Parses what only the speaker remembers, from its `/status.json`. */
+export function readSpeakerMemory(text: string): SpeakerMemory {
+  const { sessions, speakers } = Report.parse(JSON.parse(text)).speaker
+  const settings = new Map(sessions.rows.map((row) => [placeKey(row), row]))
+  return { settings, ...(speakers ? { speakers } : {}) }
 }
 
 export function sessionsOf({ frr }: ServedPlan, seen: ObservedSessions): PeerSession[] {

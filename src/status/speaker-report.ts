@@ -2,14 +2,18 @@
 // announces it, to which peers, or why not.
 import type { L2Decision } from '../l2/election/announce-l2.ts'
 import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
+import { withoutTaken } from '../reconciler/speaker/address-conflicts.ts'
 import {
   ANNOUNCE_REASONS,
   type AnnounceReason,
   explainReason,
   PEER_REASONS,
+  unheardBecause,
 } from '../reconciler/speaker/announce-reasons.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import { addressesOfNode, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
+import type { SpeakerContact } from '../reconciler/speaker/speaker-contacts.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type { SpeakerStatus } from './role-status.ts'
@@ -30,10 +34,14 @@ export function speakerReport(
 ): SpeakerReport | undefined {
   const { node, plan, sessions } = status
   if (!plan) return undefined
-  const { audience, states, counts, addresses } = overviewOf(status, plan)
+  const { audience, services, states, counts, addresses } = overviewOf(status, plan)
   const others = plan.peers.flatMap(({ name, because }) => (because ? [{ name, because }] : []))
   return {
     node,
+    nodeAddresses: addressesOfNode(status.nodes?.get(node)).map(({ text }) => text),
+    asNumbers: [...new Set(plan.frr.routers.map(({ asn }) => asn))],
+    ...(status.frrVersion === undefined ? {} : { frrVersion: status.frrVersion }),
+    ...(status.speakers ? { speakers: speakerList(status, status.speakers, query) } : {}),
     addresses,
     states: counts,
     sessionsUp: sessions.filter(({ isUp }) => isUp).length,
@@ -46,12 +54,36 @@ export function speakerReport(
       textOf: ({ name, because }) => `${name} ${because}`,
       rowOf: ({ name, because }) => ({ name, because, sentence: PEER_REASONS[because] }),
     }),
-    services: listRows(plan.services, query, {
+    services: listRows(services, query, {
       textOf: (one) => searchText(one, audience),
       states: { order: STATE_ORDER, of: (one) => states.get(one)! },
       rowOf: (one) => announcedRow(one, audience),
     }),
   }
+}
+
+/** A speaker that was never heard has only an address, by which its Node can be found. */
+function speakerList(
+  { nodes = new Map() }: SpeakerStatus,
+  speakers: readonly SpeakerContact[],
+  query: ReportQuery,
+): SpeakerReport['speakers'] {
+  const isComplete = speakers.every(({ node }) => node !== undefined)
+  const names = new Map(
+    [...(isComplete ? [] : nodes)].flatMap(([name, node]) =>
+      addressesOfNode(node).map(({ text }) => [text, name] as const),
+    ),
+  )
+  const named = speakers.map((one): SpeakerContact => {
+    const node = one.node ?? names.get(one.address)
+    return node === undefined ? one : { ...one, node }
+  })
+  const listed = listRows(named, query, {
+    textOf: ({ node = '', address }) => `${node} ${address}`,
+    states: { order: ['down', 'up'], of: ({ isHeard }) => (isHeard ? 'up' : 'down') },
+    rowOf: (one) => one,
+  })
+  return { ...listed, heard: speakers.filter(({ isHeard }) => isHeard).length }
 }
 
 function sessionRow(session: PeerSession, { sessions }: StatusMemory): SessionRow {
@@ -80,6 +112,8 @@ function sessionRow(session: PeerSession, { sessions }: StatusMemory): SessionRo
 /** Facts about all Services that headline and report both need. */
 interface ServiceOverview {
   readonly audience: BgpAudience
+  /** Those of the plan, apart from layer 2 where another machine has the address. */
+  readonly services: readonly ServiceAnnouncement[]
   readonly states: ReadonlyMap<ServiceAnnouncement, AnnouncedState>
   readonly counts: Readonly<Record<AnnouncedState, number>>
   /** Number of addresses that this node announces, by any protocol. */
@@ -93,22 +127,28 @@ export function overviewOf(status: SpeakerStatus, plan: SpeakerPlan): ServiceOve
   const known = overviews.get(status)
   if (known) return known
   const audience = audienceOf(plan, status.sessions)
-  const states = new Map(plan.services.map((one) => [one, announcedState(one, audience)]))
+  const problems = plan.problems.map(({ message }) => message)
+  const services = withoutTaken(plan.services, problems)
+  const states = new Map(services.map((one) => [one, announcedState(one, audience)]))
   const counts = Object.fromEntries(STATE_ORDER.map((state) => [state, 0])) as Record<
     AnnouncedState,
     number
   >
   for (const state of states.values()) counts[state] += 1
-  const overview = { audience, states, counts, addresses: countAnnounced(plan) }
+  const addresses = countAnnounced(services, audience)
+  const overview = { audience, services, states, counts, addresses }
   overviews.set(status, overview)
   return overview
 }
 
-/** Counts what the plan announces, also to peers that are down at the moment. */
-function countAnnounced({ services }: SpeakerPlan): number {
+/** Counts what the plan announces, also to peers that are down at the moment, but not routes without any peer. */
+function countAnnounced(
+  services: readonly ServiceAnnouncement[],
+  { peersOf }: BgpAudience,
+): number {
   const announced = new Set<string>()
-  for (const { addresses, bgp, l2 } of services) {
-    if (!bgp.announce && !l2?.announce) continue
+  for (const { key, addresses, l2 } of services) {
+    if (!peersOf.get(key)?.length && !l2?.announce) continue
     for (const address of addresses) announced.add(address)
   }
   return announced.size
@@ -146,24 +186,57 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   otherHolder: 'elsewhere',
   noInterface: 'fault',
   interfaceDown: 'elsewhere',
+  addressTaken: 'fault',
   noPeers: 'fault',
+  sessionsDown: 'fault',
+  sessionsUnknown: 'fault',
 }
 
 /** The peers that get routes of this node. */
-interface BgpAudience {
+export interface BgpAudience {
   /** Service → names of its peers. */
   readonly peersOf: ReadonlyMap<string, readonly string[]>
-  /** Names of peers whose session is up. */
-  readonly up: ReadonlySet<string>
-  readonly hasSessions: boolean
+  /** Name of a peer → state of its session. */
+  readonly states: ReadonlyMap<string, string>
 }
 
-function audienceOf(plan: SpeakerPlan, sessions: readonly PeerSession[]): BgpAudience {
+export function audienceOf(
+  {
+    bgpStatuses,
+  }: { readonly bgpStatuses: readonly Pick<ServicePeers, 'service' | 'receivedBy'>[] },
+  sessions: readonly PeerSession[],
+): BgpAudience {
+  // A peer with two sessions gets the routes while one of them is up.
+  const upLast = sessions.toSorted((a, b) => Number(a.isUp) - Number(b.isUp))
   return {
-    peersOf: new Map(plan.bgpStatuses.map(({ service, receivedBy }) => [service, receivedBy])),
-    up: new Set(sessions.filter(({ isUp }) => isUp).map(({ name }) => name)),
-    hasSessions: sessions.length > 0,
+    peersOf: new Map(bgpStatuses.map(({ service, receivedBy }) => [service, receivedBy])),
+    states: new Map(upLast.map(({ name, state }) => [name, state])),
   }
+}
+
+/** The announcement as the plan has it. */
+interface PlannedRoutes {
+  /** `namespace/name` */
+  readonly key: string
+  readonly bgp:
+    | { readonly announce: true }
+    | {
+        readonly announce: false
+        readonly because: AnnounceReason
+        readonly isUnadvertised?: true
+      }
+}
+
+/** Why no router has the routes of the Service from this node. Undefined if one has them. */
+export function noRouterBecause(
+  { key, bgp }: PlannedRoutes,
+  { peersOf, states }: BgpAudience,
+): AnnounceReason | undefined {
+  if (!bgp.announce) return bgp.because
+  const peers = peersOf.get(key) ?? []
+  return peers.length === 0
+    ? 'noPeers'
+    : unheardBecause(peers.map((name) => states.get(name) ?? 'Unknown'))
 }
 
 function announcedState(one: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
@@ -174,15 +247,20 @@ function announcedState(one: ServiceAnnouncement, audience: BgpAudience): Announ
   return states.includes('fault') || states.includes('degraded') ? 'degraded' : 'announced'
 }
 
-function bgpState({ key, bgp }: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
-  if (!bgp.announce) return STATE_OF_REASON[bgp.because]
-  const peers = audience.peersOf.get(key) ?? []
+export function bgpState(one: PlannedRoutes, audience: BgpAudience): AnnouncedState {
+  // An advertisement may leave out this node, but a Service without any is probably not meant.
+  if (!one.bgp.announce && one.bgp.isUnadvertised) return 'waiting'
+  const because = noRouterBecause(one, audience)
   // A node without any session has no BGP by configuration, which is no fault.
-  if (peers.length === 0) return audience.hasSessions ? 'fault' : 'off'
-  const up = peers.filter((name) => audience.up.has(name)).length
-  if (up === peers.length) return 'announced'
-  return up === 0 ? 'fault' : 'degraded'
+  if (because === 'noPeers' && audience.states.size === 0) return 'off'
+  if (because) return STATE_OF_REASON[because]
+  return audience.peersOf.get(one.key)!.every(isUpIn(audience)) ? 'announced' : 'degraded'
 }
+
+const isUpIn =
+  ({ states }: BgpAudience) =>
+  (peer: string): boolean =>
+    states.get(peer) === 'Established'
 
 function announcedRow(one: ServiceAnnouncement, audience: BgpAudience): AnnouncedRow {
   const { key, addresses, bgp, l2 } = one
@@ -200,14 +278,13 @@ function announcedRow(one: ServiceAnnouncement, audience: BgpAudience): Announce
 /** Peers in one row. /plan.json has all of them. */
 const PEERS_MAX = 12
 
-function bgpCell(
-  { key, bgp }: ServiceAnnouncement,
-  audience: BgpAudience,
-): BgpAnnounced | NotAnnounced {
-  if (!bgp.announce) return notAnnounced(bgp.because)
+function bgpCell(one: ServiceAnnouncement, audience: BgpAudience): BgpAnnounced | NotAnnounced {
+  const { key, bgp } = one
+  const because = noRouterBecause(one, audience)
   const names = audience.peersOf.get(key) ?? []
-  if (names.length === 0) return notAnnounced('noPeers')
-  const peers = names.map((name) => ({ name, isUp: audience.up.has(name) }))
+  if (!bgp.announce || names.length === 0) return notAnnounced(because!)
+  const isUp = isUpIn(audience)
+  const peers = names.map((name) => ({ name, isUp: isUp(name) }))
   const up = peers.filter(({ isUp }) => isUp)
   const downFirst = [...peers.filter(({ isUp }) => !isUp), ...up]
   return {
@@ -216,6 +293,7 @@ function bgpCell(
     peers: downFirst.slice(0, PEERS_MAX),
     peersUp: up.length,
     peersTotal: peers.length,
+    ...(because ? { sentence: ANNOUNCE_REASONS[because] } : {}),
   }
 }
 

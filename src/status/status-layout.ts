@@ -1,11 +1,13 @@
 // Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
 // terminal cuts the end.
+import { STILL_LISTENING } from '../reconciler/speaker/speaker-contacts.ts'
 import {
   countText,
   type Layer2Address,
   type NodeSession,
   type NodeStatusReport,
   placeText,
+  type UnannouncedService,
 } from './node-status.ts'
 import {
   fitLine,
@@ -21,32 +23,48 @@ const ROWS_MAX = 50
 const DRIFT_MAX = 8
 
 export function layoutStatus(status: NodeStatusReport, width: number): TerminalLine[] {
+  const name = status.node === undefined ? 'This node' : `Node ${status.node}`
   const sections = [
-    [titleLine(status), ...status.wrong.map((one) => toned('bad', `! ${one}`))],
+    [titleLine(name, status), ...status.wrong.map((one) => toned('bad', `! ${one}`))],
     sessionLines(status, width),
     pendingLines(status, width),
     bfdLines(status, width),
     layer2Lines(status, width),
     serviceLines(status, width),
+    speakerLines(status, width),
     driftLines(status),
   ].filter((lines) => lines.length > 0)
   const spaced = sections.flatMap((lines, at) => (at === 0 ? lines : [[], ...lines]))
   return spaced.map((line) => fitLine(line, width))
 }
 
-const toned = (tone: TextTone, text: string): TerminalLine => [{ text, tone }]
+export const toned = (tone: TextTone, text: string): TerminalLine => [{ text, tone }]
 
-function titleLine({ node, wrong, at }: NodeStatusReport): TerminalLine {
+export function titleLine(
+  name: string,
+  {
+    wrong,
+    at,
+    isListening,
+    services,
+  }: Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services'>,
+): TerminalLine {
   const clock = new Date(at).toISOString().slice(11, 19)
+  const silent = silentText(services?.unannounced ?? [])
+  const well: TextSpan = silent
+    ? { text: `all is well, but ${silent}` }
+    : { text: 'all is well', tone: 'good' }
+  const calm: TextSpan = isListening ? { text: STILL_LISTENING } : well
   const verdict: TextSpan =
-    wrong.length === 0
-      ? { text: 'all is well', tone: 'good' }
-      : { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
-  return [
-    { text: node === undefined ? 'This node' : `Node ${node}`, tone: 'title' },
-    { text: `  ${clock} UTC  ` },
-    verdict,
-  ]
+    wrong.length === 0 ? calm : { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
+  return [{ text: name, tone: 'title' }, { text: `  ${clock} UTC  ` }, verdict]
+}
+
+/** The list of these Services is at the end, where a small terminal may cut it. */
+function silentText([first, ...more]: readonly UnannouncedService[]): string {
+  if (!first) return ''
+  const are = more.length === 0 ? 'is' : `and ${more.length} more are`
+  return `${first.service} ${are} not announced`
 }
 
 function sessionLines({ sessions, at }: NodeStatusReport, width: number): TerminalLine[] {
@@ -161,11 +179,12 @@ function layer2Lines({ layer2 }: NodeStatusReport, width: number): TerminalLine[
   )
 }
 
-function layer2Row({ address, owner, isHere, interfaces, service }: Layer2Address): TableCell[] {
+function layer2Row(one: Layer2Address): TableCell[] {
+  const { address, owner, isHere, takenBy, interfaces, service } = one
   const by: TableCell = isHere
     ? { text: 'this node', tone: 'good' }
     : owner === undefined
-      ? { text: 'nobody', tone: 'bad' }
+      ? { text: takenBy ?? 'nobody', tone: 'bad' }
       : owner
   return [address, by, isHere ? interfaces.join(' ') || 'all' : '', service]
 }
@@ -183,6 +202,18 @@ function serviceLines({ services }: NodeStatusReport, width: number): TerminalLi
   return section(title, rows, (kept) => fitTable(columns, kept, width))
 }
 
+function speakerLines({ speakers, at }: NodeStatusReport, width: number): TerminalLine[] {
+  if (!speakers || speakers.total === 0) return []
+  const { total, heard, rows } = speakers
+  const missing = rows.filter(({ isHeard }) => !isHeard)
+  const columns = [{ title: 'NOT HEARD' }, { title: 'ADDRESS' }, { title: 'SINCE' }]
+  return section(
+    `Speakers: ${heard} of ${total} heard from here`,
+    missing.map(({ node = '', address, since: from }) => [node, address, since(at - from)]),
+    (kept) => fitTable(columns, kept, width),
+  )
+}
+
 function driftLines({ drift }: NodeStatusReport): TerminalLine[] {
   const lines = drift.flatMap(({ missing, extra }) => [
     ...missing.map((line) => `- ${line}`),
@@ -198,7 +229,7 @@ function firstLines(lines: readonly string[], max: number): string[] {
   return [...lines.slice(0, max - 1), `… ${lines.length - max + 1} lines more`]
 }
 
-function section(
+export function section(
   title: string,
   rows: TableCell[][],
   draw: (rows: TableCell[][]) => TerminalLine[],

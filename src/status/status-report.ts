@@ -27,6 +27,8 @@ export interface StatusSummary {
 export interface StatusReport extends StatusSummary {
   /** For the title of the page, such as `speaker of node-a`. */
   readonly who: string
+  /** Ferrule's version. */
+  readonly version?: string
   /**
    * Causes that keep this process from its work, such as a daemon of FRR or an API server that does not answer.
    */
@@ -63,6 +65,8 @@ export interface ProblemRow {
   readonly path: string
   readonly message: string
   readonly since: number
+  /** What Ferrule uses of the object: the version that it accepted last, a part, or nothing. Absent for other kinds. */
+  readonly inForce?: 'lastVersion' | 'part' | 'nothing'
 }
 
 export interface StatusChange {
@@ -75,6 +79,16 @@ export interface StatusChange {
 
 export interface SpeakerReport {
   readonly node: string
+  /** Of the Node object: internal addresses first. */
+  readonly nodeAddresses: readonly string[]
+  /** AS numbers of this node, more than one only with VRFs. */
+  readonly asNumbers: readonly number[]
+  readonly frrVersion?: string
+  /** The speakers that gossip with each other, this one included. Absent where speakers do not gossip. */
+  readonly speakers?: ListedRows<SpeakerContactRow> & {
+    /** Number of speakers that this one hears, itself included. */
+    readonly heard: number
+  }
   readonly sessionsUp: number
   /** Number of addresses that this node announces, by any protocol. */
   readonly addresses: number
@@ -83,6 +97,14 @@ export interface SpeakerReport {
   /** Peers of the configuration without a session on this node. */
   readonly otherPeers: ListedRows<OtherPeer>
   readonly services: ListedRows<AnnouncedRow>
+}
+
+export interface SpeakerContactRow {
+  /** Absent if no Node has this address. */
+  readonly node?: string
+  readonly address: string
+  readonly isHeard: boolean
+  readonly since: number
 }
 
 export interface SessionRow {
@@ -126,7 +148,7 @@ export interface OtherPeer {
  * The state of a Service on this node, in the order of the list:
  * `fault`: no peer gets the route, or the address has no answer, and a user has to fix that.
  * `degraded`: announced, but not to every peer or not by every protocol.
- * `waiting`: the Service has no address or no endpoint yet.
+ * `waiting`: the Service has no address, no endpoint or no advertisement yet.
  * `elsewhere`: another node answers for the address.
  * `off`: this node should not announce the Service.
  */
@@ -150,6 +172,8 @@ export interface BgpAnnounced {
   readonly peers: readonly { readonly name: string; readonly isUp: boolean }[]
   readonly peersUp: number
   readonly peersTotal: number
+  /** Why no router has the routes. Absent if one has them. */
+  readonly sentence?: string
 }
 
 export interface Layer2Announced {
@@ -180,7 +204,7 @@ export interface ControllerReport {
   readonly warnings: ListedRows<WarningRow>
 }
 
-export type WarningRow = Omit<ProblemRow, 'since'>
+export type WarningRow = Omit<ProblemRow, 'since' | 'inForce'>
 
 export interface PoolRow {
   readonly name: string

@@ -1,9 +1,11 @@
-// `node test/page/screenshots.ts` takes the screenshots for docs/status-page.md.
+// `node test/page/screenshots.ts [NAME…]` takes the screenshots for docs/status-page.md, or those with these names.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import { version } from '../../src/process/installed-file.ts'
 import type { ProcessStatus } from '../../src/status/role-status.ts'
 import {
+  BAD_EDIT,
   BAD_POOL,
   controllerIn,
   crowdedWorld,
@@ -31,7 +33,7 @@ interface Picture {
 
 const well = speakerIn({ upAt: UP_AT })
 const down = speakerIn({ upAt: UP_AT, down: { 'tor-b': 'Hold Timer Expired' } })
-const bad = worldOf([...BAD_POOL, ...WAITING])
+const bad = worldOf([...BAD_POOL, ...BAD_EDIT, ...WAITING])
 const crowd = crowdedWorld(1000)
 
 const PICTURES: readonly Picture[] = [
@@ -40,7 +42,7 @@ const PICTURES: readonly Picture[] = [
   {
     name: 'bad-object',
     moments: [{ speaker: well }, { speaker: speakerIn({ upAt: UP_AT, world: bad }) }],
-    ready: '1 problem',
+    ready: '2 problems',
   },
   {
     name: 'thousand-services',
@@ -75,7 +77,7 @@ async function draw(browser: Browser, picture: Picture): Promise<void> {
   await using scene = await openScene({}, { now: () => at })
   for (const moment of picture.moments) {
     at += 23 * 60_000 + 4_000
-    scene.show(moment)
+    scene.show({ version: version(), ...moment })
   }
   const { options = {}, name, ready, before } = picture
   await using seen = await visit(browser, 'about:blank', {
@@ -95,10 +97,13 @@ async function draw(browser: Browser, picture: Picture): Promise<void> {
   process.stdout.write(`${path}\n`)
 }
 
+const names = process.argv.slice(2)
 await mkdir(OUT, { recursive: true })
 const browser = await openBrowser()
 try {
-  for (const picture of PICTURES) await draw(browser, picture)
+  for (const picture of PICTURES) {
+    if (names.length === 0 || names.includes(picture.name)) await draw(browser, picture)
+  }
 } finally {
   await browser.close()
 }

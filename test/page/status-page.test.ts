@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import { ANNOUNCE_REASONS } from '../../src/reconciler/speaker/announce-reasons.ts'
 import type { ProcessStatus, SpeakerStatus } from '../../src/status/role-status.ts'
 import { service } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import {
+  BAD_EDIT,
   BAD_POOL,
   controllerIn,
   crowdedWorld,
@@ -23,7 +25,7 @@ after(async () => {
   if (!skip) await browser.close()
 })
 
-const well = { speaker: speakerIn({ upAt: Date.UTC(2026, 0, 1) }) }
+const well = { version: '0.1.0', speaker: speakerIn({ upAt: Date.UTC(2026, 0, 1) }) }
 const down = { speaker: speakerIn({ down: { 'tor-b': 'Hold Timer Expired' } }) }
 
 type Seen = Scene & Visit
@@ -64,14 +66,22 @@ page('a healthy speaker: the headline and the tables say so', well, async ({ pag
   const [peer, state, since, hold, bfd, v4, v6, drops] = await cellsOf(on, 'sessions', 2)
   assert.deepEqual(
     [peer, state, hold, bfd, v4, v6, drops],
-    ['tor-c 10.0.0.3', 'up', '30 s', 'up fast', '7 of 7', '2 of 2', '0'],
+    ['tor-c 10.0.0.3', 'up', '30 s', 'up profile fast', '7 of 7', '2 of 2', '0'],
   )
   assert.match(since!, /^1 Jan, 00:00:00 \d+ d/)
-  const [name, here, addresses, pool, bgp] = await cellsOf(on, 'announced')
+  const [name, here, addresses, pool, bgp, layer2] = await cellsOf(on, 'announced')
   assert.deepEqual(
-    [name, here, addresses, pool, bgp],
-    ['build/registry', 'announced', '198.51.100.40', 'public', 'tor-a, tor-b, tor-c'],
+    [name, here, addresses, pool, bgp, layer2],
+    ['build/registry', 'announced', '198.51.100.40', 'public', 'tor-a, tor-b, tor-c', '–'],
   )
+  assert.equal(await textOf(on, '#facts'), '10.0.0.11 · AS 64500 · FRR 10.3 · Ferrule 0.1.0')
+  const counts = await on.locator('#counts a').allInnerTexts()
+  assert.deepEqual(counts, [
+    'Configuration valid',
+    '9 of 11 Services announced here',
+    '3 of 3 speakers heard',
+  ])
+  assert.doesNotMatch(await textOf(on, '#report'), /notOwner/)
   assert.equal(await on.locator('#problems, #troubles').count(), 0)
 })
 
@@ -81,7 +91,7 @@ page('a session that goes down shows without a reload', well, async ({ page: on,
   await on.getByText('tor-b is down since').waitFor()
   assert.match(
     await headline(on),
-    /^2 of 3 sessions up: tor-b is down since \d\d:\d\d:\d\d \(Hold Timer Expired\)$/,
+    /^2 of 3 sessions up: tor-b is down since \d\d:\d\d:\d\d UTC \(Hold Timer Expired\)$/,
   )
   const first = rowsOf(on, 'sessions').first()
   await first.getByText('Active; Hold Timer Expired').waitFor()
@@ -92,6 +102,18 @@ page('a session that goes down shows without a reload', well, async ({ page: on,
   await on.getByText('All is well').waitFor()
   assert.equal(await on.locator('[data-loaded=once]').count(), 1)
 })
+
+const alone = { speaker: speakerIn({ down: { 'tor-a': '', 'tor-b': '', 'tor-c': '' } }) }
+
+page(
+  'no session is up: the page says that no router has the routes',
+  alone,
+  async ({ page: on }) => {
+    const [, here, , , bgp] = await cellsOf(on, 'announced')
+    const sentence = ANNOUNCE_REASONS.sessionsDown
+    assert.deepEqual([here, bgp], ['problem', `${sentence}: tor-a, tor-b, tor-c`])
+  },
+)
 
 const edited = { speaker: speakerIn({ holding: { 'tor-b': 9, 'tor-c': 90 } }) }
 
@@ -112,16 +134,34 @@ page(
   },
 )
 
-const bad = { speaker: speakerIn({ world: worldOf(BAD_POOL) }) }
+const bad = { speaker: speakerIn({ world: worldOf([...BAD_EDIT, ...BAD_POOL]) }) }
 
 page(
-  'an invalid object: the page shows its name, the field and the reason',
+  'an invalid object: the page shows its name, the field, the reason and the effect',
   bad,
   async ({ page: on }) => {
-    assert.match(await headline(on), /but 1 problem: IPAddressPool metallb-system\/guests spec/)
-    const [object, field, what] = await cellsOf(on, 'problems')
+    assert.match(
+      await headline(on),
+      /but 2 problems, the first: BGPPeer metallb-system\/tor-b \(invalid hold time 1s/,
+    )
+    const [peer, , , kept] = await cellsOf(on, 'problems')
+    assert.deepEqual([peer, kept], ['BGPPeer metallb-system/tor-b', 'last valid version in use'])
+    const [object, field, what, effect] = await cellsOf(on, 'problems', 1)
     assert.deepEqual([object, field], ['IPAddressPool metallb-system/guests', 'spec.addresses[0]'])
     assert.match(what!, /^invalid CIDR "203.0.113.0\/33"/)
+    assert.equal(effect, 'ignored')
+  },
+)
+
+const split = { speaker: speakerIn({ unheard: ['node-b'] }) }
+
+page(
+  'a split ring: the page names the speakers that are not heard',
+  split,
+  async ({ page: on }) => {
+    assert.match(await headline(on), /, but this speaker hears 2 of 3 speakers$/)
+    const [node, address, state] = await cellsOf(on, 'speakers')
+    assert.deepEqual([node, address, state], ['node-b', '10.0.0.12', 'not heard'])
   },
 )
 
@@ -362,7 +402,7 @@ page('every part of the page has a name for screen readers', bad, async ({ page:
     assert.equal(await on.getByRole(role).count(), 1, role)
   }
   assert.equal(await on.getByRole('heading', { level: 1 }).count(), 1)
-  for (const name of ['Sessions', 'Announcements of this node', 'Problems of objects']) {
+  for (const name of ['BGP sessions', 'Announcements of this node', 'Invalid configuration']) {
     await on.getByRole('table', { name }).waitFor()
     await on.getByRole('region', { name }).waitFor()
   }
@@ -384,12 +424,12 @@ page(
   async ({ page: on }) => {
     assert.equal(
       await headline(on),
-      '1 of 12 Services waits for an address: shop/asks (no pool holds the address: 203.0.113.9)',
+      '1 of 12 Services waits for an address: shop/asks (no pool contains the address: 203.0.113.9)',
     )
     assert.deepEqual((await cellsOf(on, 'pools', 1)).slice(0, 3), ['public', '8', '8 of 256'])
     const [name, state, , , why] = await cellsOf(on, 'addresses')
     assert.deepEqual([name, state], ['shop/asks', 'waiting'])
-    assert.match(why!, /^no pool holds the address: 203.0.113.9 addressNotInPool/)
+    assert.match(why!, /^no pool contains the address: 203.0.113.9 addressNotInPool/)
     await on.getByRole('button', { name: 'office' }).first().click()
     await on.getByText('1 of 2 match').waitFor()
     assert.equal(await rowsOf(on, 'addresses').count(), 4)

@@ -3,7 +3,7 @@ import { connect } from './connection.js'
 import { h, icon, tick, time } from './element.js'
 import { belongsTo, makeSections } from './sections.js'
 import { place } from './table.js'
-import { clock } from './words.js'
+import { clock, ZONE } from './words.js'
 
 /** @import { Headline, StatusReport } from '../status-report.ts' */
 
@@ -55,7 +55,7 @@ function showHeadline(headline) {
   at('mood').replaceChildren(icon(mood))
   at('words').replaceChildren(
     words,
-    ...(since === undefined ? [] : [' since ', time(since)]),
+    ...(since === undefined ? [] : [' since ', time(since), ` ${ZONE}`]),
     ...(because === undefined ? [] : [` (${because})`]),
   )
   showTitle()
@@ -72,6 +72,7 @@ function showTitle() {
 function showReport(report) {
   who = report.who
   at('who').textContent = who
+  at('facts').textContent = factsIn(report).join(' · ')
   showHeadline(report.headline)
   const shown = sections.filter((one) => belongsTo(report, one.id) && one.isShown(report))
   for (const one of shown) one.update(report)
@@ -79,20 +80,25 @@ function showReport(report) {
     at('report'),
     shown.map(({ element }) => element),
   )
-  const counts = shown.flatMap((one) => {
+  const counts = sections.flatMap((one) => {
     const count = one.count(report)
     if (!count) return []
     const { word, number, mood } = count
-    const link = h(
-      'a',
-      { href: `#${one.id}`, class: mood },
-      icon(mood),
-      h('b', {}, number),
-      ` ${word}`,
-    )
-    return [link]
+    const href = shown.includes(one) ? `#${one.id}` : undefined
+    return [h('a', { href, class: mood }, icon(mood), h('b', {}, number), ` ${word}`)]
   })
   showCounts(counts)
+}
+
+/** What people ask for first in a report of a fault. @param {StatusReport} report */
+function factsIn({ version, speaker }) {
+  const { nodeAddresses = [], asNumbers = [], frrVersion } = speaker ?? {}
+  return [
+    ...nodeAddresses,
+    ...asNumbers.map((number) => `AS ${number}`),
+    ...(frrVersion === undefined ? [] : [`FRR ${frrVersion}`]),
+    ...(version === undefined ? [] : [`Ferrule ${version}`]),
+  ]
 }
 
 /** @param {readonly HTMLElement[]} counts */

@@ -1,13 +1,13 @@
 // The columns of each table, and what their cells show.
 import { age, h, icon, joined, quiet, state, time } from './element.js'
-import { amount } from './words.js'
+import { amount, ZONE } from './words.js'
 
 /**
  * @import { Child, Shape } from './element.js'
  * @import { Column } from './table.js'
  * @import {
  *   AddressRow, AnnouncedRow, AnnouncedState, Layer2Announced, NotAnnounced, PoolRow, ProblemRow, SessionRow,
- *   BgpAnnounced, WarningRow,
+ *   BgpAnnounced, SpeakerContactRow, WarningRow,
  * } from '../status-report.ts'
  * @import { HoldTimeInUse, PendingSetting } from '../../reconciler/sessions/settings-in-use.ts'
  */
@@ -34,8 +34,17 @@ const why = ({ because = '', sentence = '' }) => [
   h('span', { class: 'why' }, sentence, ' ', h('code', {}, because)),
 ]
 
-/** Short, for a Service that the other protocol announces. @param {NotAnnounced} reason */
-const inShort = ({ because, sentence }) => [h('code', { class: 'quiet', title: sentence }, because)]
+/** MetalLB's word for "no advertisement". */
+const NOT_ASKED = 'notOwner'
+
+/**
+ * Short, for a Service that the other protocol announces. Most Services have an advertisement for one protocol only, which
+ * is no reason to read anything. @param {NotAnnounced} reason
+ */
+const inShort = ({ because, sentence }) =>
+  because === NOT_ASKED
+    ? [h('span', { class: 'quiet', title: sentence }, '–')]
+    : [h('code', { class: 'quiet', title: sentence }, because)]
 
 /** @param {HoldTimeInUse} holdTime @returns {Child[]} */
 function holdTimeIn({ seconds, configuredSeconds, isOfNeighbor }) {
@@ -56,6 +65,7 @@ const pendingSetting = ({ setting, inUse, configured }) =>
   )
 
 const UNKNOWN = 'Unknown'
+const SINCE = `Since (${ZONE})`
 
 /** @type {readonly Column<SessionRow>[]} */
 export const SESSION_COLUMNS = [
@@ -81,7 +91,7 @@ export const SESSION_COLUMNS = [
     },
   },
   {
-    head: 'Since',
+    head: SINCE,
     cell: ({ since }, now) => (since === undefined ? [] : [time(since), ' ', age(since, now)]),
   },
   {
@@ -93,10 +103,12 @@ export const SESSION_COLUMNS = [
   {
     head: 'BFD',
     isUsed: (rows) => rows.some(({ bfd }) => bfd),
-    cell: ({ bfd }) =>
-      bfd === undefined
-        ? []
-        : [state(bfd.status === 'up' ? 'well' : 'bad', bfd.status), ' ', quiet(bfd.profile)],
+    cell: ({ bfd, isUp }) => {
+      if (bfd === undefined) return []
+      // The session of a router without BFD stays up.
+      const shape = bfd.status === 'up' ? 'well' : isUp ? 'warn' : 'bad'
+      return [state(shape, bfd.status), ' ', quiet(`profile ${bfd.profile}`)]
+    },
   },
   {
     head: 'IPv4 sent',
@@ -110,7 +122,12 @@ export const SESSION_COLUMNS = [
     isUsed: (rows) => rows.some(({ sent, wanted }) => sent[6] + wanted[6] > 0),
     cell: ({ sent, wanted }) => prefixes(sent[6], wanted[6]),
   },
-  { head: 'Drops', kind: 'number', cell: ({ dropped }) => [amount(dropped)] },
+  {
+    head: 'Drops since FRR started',
+    label: 'Drops',
+    kind: 'number',
+    cell: ({ dropped }) => [amount(dropped)],
+  },
 ]
 
 /** @param {number} sent @param {number} wanted @returns {Child[]} */
@@ -122,7 +139,7 @@ function prefixes(sent, wanted) {
 
 /** @type {Readonly<Record<AnnouncedState, readonly [Shape, string]>>} */
 export const STATE_WORDS = {
-  fault: ['bad', 'problem'],
+  fault: ['warn', 'problem'],
   degraded: ['warn', 'partly'],
   waiting: ['idle', 'waiting'],
   announced: ['well', 'announced'],
@@ -133,15 +150,14 @@ export const STATE_WORDS = {
 /** @type {readonly Column<AnnouncedRow>[]} */
 export const ANNOUNCED_COLUMNS = [
   { head: 'Service', cell: ({ service }) => serviceName(service) },
-  { head: 'Here', cell: ({ state: word }) => [state(...STATE_WORDS[word])] },
+  { head: 'This node', cell: ({ state: word }) => [state(...STATE_WORDS[word])] },
   { head: 'Addresses', cell: ({ addresses }) => addressList(addresses) },
   { head: 'Pool', cell: ({ pool }) => poolName(pool) },
   {
     head: 'BGP',
     cell: ({ bgp, layer2, addresses }) => {
       if (bgp.announced) return heardBy(bgp, addresses)
-      const isShort = layer2 && (layer2.announced || layer2.owner !== undefined)
-      return isShort ? inShort(bgp) : why(bgp)
+      return layer2 && saysMore(layer2, bgp) ? inShort(bgp) : why(bgp)
     },
   },
   {
@@ -149,14 +165,27 @@ export const ANNOUNCED_COLUMNS = [
     isUsed: (rows) => rows.some(({ layer2 }) => layer2),
     cell: ({ bgp, layer2 }) => {
       if (layer2 === undefined) return []
-      const isShort = bgp.announced && !layer2.announced && layer2.owner === undefined
+      const isShort = !layer2.announced && layer2.owner === undefined && saysMore(bgp, layer2)
       return isShort ? inShort(layer2) : answeredBy(layer2)
     },
   },
 ]
 
+/**
+ * Whether the first protocol explains the state of the Service, so that the other one may be short.
+ * @param {BgpAnnounced | Layer2Announced | NotAnnounced} one
+ * @param {NotAnnounced} other
+ */
+const saysMore = (one, other) =>
+  one.announced ||
+  one.owner !== undefined ||
+  (other.because === NOT_ASKED && one.because !== NOT_ASKED)
+
 /** @param {BgpAnnounced} bgp @param {readonly string[]} addresses @returns {Child[]} */
-function heardBy({ peers, peersTotal, prefixes: routes }, addresses) {
+function heardBy({ peers, peersTotal, prefixes: routes, sentence }, addresses) {
+  if (sentence !== undefined) {
+    return [h('span', { class: 'why' }, `${sentence}: `), ...joined(peers.map(({ name }) => name))]
+  }
   const names = peers.map(({ name, isUp }) =>
     isUp ? name : h('span', { class: 'down' }, icon('bad'), `${name} (down)`),
   )
@@ -195,9 +224,13 @@ export const POOL_COLUMNS = [
   ),
 ]
 
+/** Nobody runs out of so many addresses. */
+const ENDLESS = 2 ** 32
+
 /** @param {number} used @param {number} all @param {number} family @returns {Child[]} */
 function usage(used, all, family) {
   if (all === 0) return []
+  if (all > ENDLESS) return [amount(used)]
   const max = String(all)
   const label = `IPv${family} addresses in use`
   const bar = { max, high: String(all * 0.9), value: String(used), 'aria-label': label }
@@ -210,9 +243,9 @@ function usage(used, all, family) {
 
 /** @type {Readonly<Record<AddressRow['state'], readonly [Shape, string]>>} */
 const ADDRESS_WORDS = {
-  waiting: ['bad', 'waiting'],
+  waiting: ['warn', 'waiting'],
   partial: ['warn', 'not all'],
-  given: ['well', 'given'],
+  given: ['well', 'assigned'],
 }
 
 /** @type {readonly Column<AddressRow>[]} */
@@ -249,8 +282,30 @@ export const WARNING_COLUMNS = [
   { head: 'Problem', cell: ({ message }) => [message] },
 ]
 
+const EFFECTS = /** @type {const} */ ({
+  lastVersion: 'last valid version in use',
+  part: 'partly in use',
+  nothing: 'ignored',
+})
+
 /** @type {readonly Column<ProblemRow>[]} */
 export const PROBLEM_COLUMNS = [
   ...WARNING_COLUMNS,
-  { head: 'Since', cell: ({ since }, now) => [time(since), ' ', age(since, now)] },
+  {
+    head: 'Effect',
+    isUsed: (rows) => rows.some(({ inForce }) => inForce !== undefined),
+    cell: ({ inForce }) => (inForce === undefined ? [] : [h('b', {}, EFFECTS[inForce])]),
+  },
+  { head: SINCE, cell: ({ since }, now) => [time(since), ' ', age(since, now)] },
+]
+
+/** @type {readonly Column<SpeakerContactRow>[]} */
+export const SPEAKER_COLUMNS = [
+  { head: 'Node', cell: ({ node, address }) => [h('b', {}, node ?? address)] },
+  { head: 'Address', cell: ({ address }) => [h('span', { class: 'code' }, address)] },
+  {
+    head: 'Gossip',
+    cell: ({ isHeard }) => [isHeard ? state('well', 'heard') : state('warn', 'not heard')],
+  },
+  { head: SINCE, cell: ({ since }, now) => [time(since), ' ', age(since, now)] },
 ]

@@ -6,12 +6,13 @@ import {
   POOL_COLUMNS,
   PROBLEM_COLUMNS,
   SESSION_COLUMNS,
+  SPEAKER_COLUMNS,
   STATE_WORDS,
   WARNING_COLUMNS,
 } from './rows.js'
 import { frame, tableSection } from './section.js'
 import { place } from './table.js'
-import { amount } from './words.js'
+import { amount, count, ZONE } from './words.js'
 
 /**
  * @import { Section } from './section.js'
@@ -51,17 +52,12 @@ function sessionSection() {
   const others = h('div', { class: 'others' })
   return tableSection({
     id: 'sessions',
-    title: 'Sessions',
+    title: 'BGP sessions',
     noun: 'session',
     columns: SESSION_COLUMNS,
     keyOf: ({ vrf, peer }) => `${vrf ?? ''} ${peer}`,
     list: ({ speaker }) => speaker?.sessions,
-    count: ({ speaker }) => {
-      if (!speaker) return undefined
-      const { sessionsUp: up, sessions } = speaker
-      const mood = up === sessions.total ? 'well' : 'bad'
-      return { word: 'sessions up', number: `${amount(up)} of ${amount(sessions.total)}`, mood }
-    },
+    count: () => undefined,
     none: 'No BGP session on this node.',
     below: [others],
     also: ({ speaker }) => {
@@ -93,10 +89,12 @@ function announcedSection() {
     list: ({ speaker }) => speaker?.services,
     count: ({ speaker }) => {
       if (!speaker) return undefined
-      const { fault, degraded } = speaker.states
-      const mood = fault > 0 ? 'bad' : degraded > 0 ? 'warn' : 'well'
-      const word = speaker.addresses === 1 ? 'address announced' : 'addresses announced'
-      return { word, number: amount(speaker.addresses), mood }
+      const { services, states } = speaker
+      const { fault, degraded } = states
+      const number = `${amount(fault + degraded || states.announced)} of ${count(services.total, 'Service')}`
+      if (fault > 0) return { word: 'with a problem here', number, mood: 'warn' }
+      if (degraded > 0) return { word: 'announced only partly', number, mood: 'warn' }
+      return { word: 'announced here', number, mood: 'well' }
     },
     none: 'No Service of type LoadBalancer.',
     above: [states],
@@ -146,28 +144,22 @@ const addressSection = () =>
     columns: ADDRESS_COLUMNS,
     keyOf: ({ service }) => service,
     list: ({ controller }) => (controller?.isLeading ? controller.services : undefined),
-    count: ({ controller }) => {
-      if (!controller?.isLeading) return undefined
-      const { waiting, services } = controller
-      if (waiting > 0) return { word: 'without an address', number: amount(waiting), mood: 'bad' }
-      const word = services.total === 1 ? 'Service with addresses' : 'Services with addresses'
-      return { word, number: amount(services.total), mood: 'well' }
-    },
+    count: () => undefined,
     none: 'No Service asks for an address.',
   })
 
 const problemSection = () =>
   tableSection({
     id: 'problems',
-    title: 'Problems of objects',
+    title: 'Invalid configuration',
     noun: 'problem',
     columns: PROBLEM_COLUMNS,
     keyOf: ({ kind, namespace, name, path, message }) =>
       [kind, namespace, name, path, message].join(' '),
     list: ({ problems }) => problems,
     count: ({ problems: { total } }) => {
-      const mood = total > 0 ? 'warn' : 'well'
-      return { word: total === 1 ? 'problem' : 'problems', number: amount(total), mood }
+      if (total === 0) return { word: 'valid', number: 'Configuration', mood: 'well' }
+      return { word: 'in the configuration', number: count(total, 'problem'), mood: 'warn' }
     },
     none: '',
   })
@@ -185,13 +177,36 @@ const warningSection = () =>
     none: '',
   })
 
-const TONES = /** @type {const} */ ({ good: 'well', bad: 'bad', plain: 'plain' })
+const speakerSection = () =>
+  tableSection({
+    id: 'speakers',
+    title: 'Speakers',
+    noun: 'speaker',
+    columns: SPEAKER_COLUMNS,
+    keyOf: ({ address }) => address,
+    list: ({ speaker }) => speaker?.speakers,
+    count: ({ speaker }) => {
+      const { heard = 0, total = 0 } = speaker?.speakers ?? {}
+      if (total === 0) return undefined
+      const mood = heard === total ? 'well' : 'warn'
+      return { word: 'heard', number: `${amount(heard)} of ${count(total, 'speaker')}`, mood }
+    },
+    none: '',
+  })
+
+/** Red is for what the headline shows in red. @param {StatusChange} change */
+function shapeOf({ topic, tone }) {
+  if (tone === 'good') return 'well'
+  if (tone === 'plain') return 'plain'
+  return topic === 'session' || topic === 'trouble' ? 'bad' : 'warn'
+}
 
 /** @returns {Section} */
 function changeSection() {
   const list = h('ol', { class: 'changes' })
   const empty = h('p', { class: 'empty' }, 'No change matches the search.')
-  const { element } = frame('changes', 'Last changes', list, empty)
+  const { element, note } = frame('changes', 'Last changes', list, empty)
+  note.textContent = ZONE
   /** @type {Map<string, HTMLElement>} */
   let known = new Map()
   return {
@@ -215,8 +230,10 @@ function changeSection() {
 }
 
 /** @param {StatusChange} change */
-const changeItem = ({ at, tone, subject, text }) =>
-  h('li', {}, time(at), icon(TONES[tone]), h('p', {}, h('b', {}, subject), ` ${text}`))
+function changeItem(change) {
+  const { at, subject, text } = change
+  return h('li', {}, time(at), icon(shapeOf(change)), h('p', {}, h('b', {}, subject), ` ${text}`))
+}
 
 export const makeSections = () => [
   troubleSection(),
@@ -224,6 +241,7 @@ export const makeSections = () => [
   warningSection(),
   sessionSection(),
   announcedSection(),
+  speakerSection(),
   poolSection(),
   addressSection(),
   changeSection(),

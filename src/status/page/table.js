@@ -7,6 +7,7 @@ import { h } from './element.js'
  * @template Row
  * @typedef {object} Column
  * @property {string} head
+ * @property {string} [label] a shorter head, for narrow windows
  * @property {(row: Row, now: number) => readonly Child[]} cell
  * @property {'number'} [kind]
  * @property {(rows: readonly Row[]) => boolean} [isUsed] whether to show the column; absent: always
@@ -61,10 +62,10 @@ export function makeTable(labelledBy, columns, keyOf) {
    * @param {{ row: HTMLElement } | undefined} before
    */
   function make(row, used, now, before) {
-    const cells = columns.flatMap(({ head, kind, cell }, at) => {
+    const cells = columns.flatMap(({ head, label: short = head, kind, cell }, at) => {
       if (!used[at]) return []
       const content = cell(row, now)
-      const label = content.length === 0 ? undefined : head
+      const label = content.length === 0 ? undefined : short
       const attributes = { class: kind, 'data-label': label }
       return at === 0
         ? h('th', { ...attributes, scope: 'row', role: 'rowheader' }, ...content)

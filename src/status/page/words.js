@@ -15,6 +15,12 @@ const isToday = (at) => new Date(at).toDateString() === new Date().toDateString(
 export const clock = (at) =>
   isToday(at) ? CLOCK.format(at) : `${DAY.format(at)}, ${CLOCK.format(at)}`
 
+/** The time zone of the browser, such as `CET`. */
+export const ZONE =
+  new Intl.DateTimeFormat(undefined, { timeZoneName: 'short' })
+    .formatToParts()
+    .find(({ type }) => type === 'timeZoneName')?.value ?? ''
+
 const UNITS = /** @type {const} */ ([
   ['d', 86_400],
   ['h', 3_600],
