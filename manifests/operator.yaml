@@ -95,6 +95,15 @@ spec:
                       - setting
                       - inUse
                       - configured
+                downSince:
+                  description: When the session went down. If it was never up, when FRR got the neighbour. Absent while it is
+                    up. frr-k8s does not write this field.
+                  type: string
+                  format: date-time
+                lastReset:
+                  description: Why the session is down, in FRR's words. Absent while it is up. frr-k8s does not write this
+                    field.
+                  type: string
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -113,6 +122,12 @@ spec:
         - name: BFD
           type: string
           jsonPath: .status.bfdStatus
+        - name: Down For
+          type: date
+          jsonPath: .status.downSince
+        - name: Last Reset
+          type: string
+          jsonPath: .status.lastReset
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -302,6 +317,27 @@ spec:
                                             type: string
                                         required:
                                           - prefixes
+                                    withAsPathPrepend:
+                                      description: Longer AS paths of announced prefixes. Not supported.
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          prefixes:
+                                            description: Prefixes with a longer AS path.
+                                            type: array
+                                            minItems: 1
+                                            items:
+                                              type: string
+                                          asPathPrepend:
+                                            description: How often the own AS number is added.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 10
+                                        required:
+                                          - prefixes
+                                          - asPathPrepend
                                     nextHop:
                                       description: Next hops of all routes that the neighbour hears, in place of the node itself.
                                       type: object
@@ -317,7 +353,7 @@ spec:
                                   type: object
                                   properties:
                                     allowed:
-                                      description: What the node learns from the neighbour.
+                                      description: Routes that the node learns from the neighbour.
                                       type: object
                                       properties:
                                         mode:
@@ -355,6 +391,9 @@ spec:
                                 dualStackAddressFamily:
                                   description: Carry IPv4 and IPv6 routes over this session.
                                   type: boolean
+                                allowAsIn:
+                                  description: Learn routes that have the own AS number in their path. Not supported.
+                                  type: string
                                 addressFamilies:
                                   description: Only `unicast`, the default, is supported.
                                   type: array
@@ -478,6 +517,106 @@ spec:
             status:
               description: What was observed.
               type: object
+      subresources:
+        status: {}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: frrk8sconfigurations.frrk8s.metallb.io
+spec:
+  group: frrk8s.metallb.io
+  names:
+    kind: FRRK8sConfiguration
+    listKind: FRRK8sConfigurationList
+    plural: frrk8sconfigurations
+    singular: frrk8sconfiguration
+  scope: Namespaced
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema:
+          description: Settings of all speakers. Only the object with the name `config` has an effect.
+          type: object
+          properties:
+            apiVersion:
+              description: Group and version of this object.
+              type: string
+            kind:
+              description: Kind of this object.
+              type: string
+            metadata:
+              type: object
+            spec:
+              description: What is wanted.
+              type: object
+              properties:
+                logLevel:
+                  description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object counts,
+                    then `--log-level`.
+                  type: string
+                  enum:
+                    - all
+                    - debug
+                    - info
+                    - warn
+                    - error
+                    - none
+            status:
+              description: What was observed.
+              type: object
+      subresources:
+        status: {}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: frrnodestates.frrk8s.metallb.io
+spec:
+  group: frrk8s.metallb.io
+  names:
+    kind: FRRNodeState
+    listKind: FRRNodeStateList
+    plural: frrnodestates
+    singular: frrnodestate
+  scope: Cluster
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema:
+          description: What FRR runs on a node, and whether all FRRConfigurations for the node are in use. Written by
+            the speakers of nodes that have such objects.
+          type: object
+          properties:
+            apiVersion:
+              description: Group and version of this object.
+              type: string
+            kind:
+              description: Kind of this object.
+              type: string
+            metadata:
+              type: object
+            spec:
+              description: What is wanted.
+              type: object
+            status:
+              description: What was observed.
+              type: object
+              properties:
+                lastConversionResult:
+                  description: "`success` if all FRRConfigurations that select the node are in use as written. Otherwise
+                    `failed: ` and the problems."
+                  type: string
+                lastReloadResult:
+                  description: "`success` if FRR accepted everything. Otherwise `failed: ` and its answers."
+                  type: string
+                runningConfig:
+                  description: FRR's running configuration without passwords. A long one is cut, and the last line says so.
+                  type: string
       subresources:
         status: {}
 ---
@@ -2032,6 +2171,18 @@ spec:
         - name: Addresses
           type: string
           jsonPath: .spec.addresses
+        - name: Assigned IPv4
+          type: integer
+          jsonPath: .status.assignedIPv4
+          priority: 10
+        - name: Available IPv4
+          type: integer
+          jsonPath: .status.availableIPv4
+          priority: 10
+        - name: Assigned IPv6
+          type: integer
+          jsonPath: .status.assignedIPv6
+          priority: 10
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -3941,6 +4092,15 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  # In a cluster with FRRConfigurations, reports what FRR runs on this node. The kind has no namespace. The speaker
+  # creates the object of its node, restores it, and deletes it with the last FRRConfiguration for the node.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrnodestates]
+    verbs: [get, list, watch, create, patch, delete]
+  # The content of that report.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrnodestates/status]
+    verbs: [patch]
   # Checks the bearer token of a client that asks for metrics on the TLS port (first question: whose token is
   # this?). The API server stores nothing and answers only about that token.
   - apiGroups: [authentication.k8s.io]
@@ -4071,12 +4231,12 @@ rules:
     resources: [configmaps]
     resourceNames: [bgpextras]
     verbs: [list, watch]
-  # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the key
-  # of the gossip protocol exists.
+  # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the
+  # memberlist key exists.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch]
-  # Creates the key of the gossip protocol, and the webhook's keys if someone deleted them. The controller
+  # Creates the memberlist key, and the webhook's keys if someone deleted them. The controller
   # applies these Secrets (`patch`), so the rule can name them: an account that may create any Secret can get
   # the token of every account in this namespace.
   - apiGroups: [""]
@@ -4089,7 +4249,7 @@ rules:
     resources: [secrets]
     resourceNames: [metallb-webhook-cert]
     verbs: [get]
-  # The Deployment owns the key of the gossip protocol, so that both are deleted together.
+  # The Deployment owns the memberlist key, so that both are deleted together.
   - apiGroups: [apps]
     resources: [deployments]
     resourceNames: [controller]
@@ -4142,6 +4302,11 @@ rules:
   - apiGroups: [metallb.io]
     resources: [metallbs]
     resourceNames: [metallb]
+    verbs: [list, watch]
+  # The log level, as clusters with frr-k8s set it.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrk8sconfigurations]
+    resourceNames: [config]
     verbs: [list, watch]
   # The speaker reports what this node announces and what is wrong with its configuration in objects that it
   # owns. It creates them, restores them when someone edits them, and deletes them when they no longer apply.
@@ -4228,7 +4393,7 @@ rules:
     verbs: [create, patch]
   # The controller stores the webhook's keys in this Secret. The operator creates the Secret empty, so that it
   # is deleted with the installation, and does not keep its content in memory. The operator can read no other
-  # Secret. Some clusters (OpenShift) ask for `delete` of whoever becomes the owner of an existing object.
+  # Secret. Some clusters (OpenShift) ask for `delete` from the new owner of an existing object.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [metallb-webhook-cert]

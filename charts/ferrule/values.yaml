@@ -65,7 +65,7 @@ prometheus:
 controller:
   # Log level of the controller. `logLevel` of a MetalLB object takes precedence.
   logLevel: info
-  # Image of the controller. Without a tag: the version of this chart. A digest takes precedence
+  # Image of the controller. Without a tag: the one in the manifests. A digest takes precedence
   # over a tag.
   image:
     repository: ferrule
@@ -146,7 +146,7 @@ speaker:
   tolerateMaster: true
   # Update strategy of the DaemonSet. Empty: one node at a time.
   updateStrategy: {}
-  # Secret with the key of the gossip. The controller creates a missing Secret.
+  # Secret with the memberlist key. The controller creates a missing Secret.
   secretName: memberlist
   # Also announce from nodes with the label
   # node.kubernetes.io/exclude-from-external-load-balancers.
@@ -157,8 +157,8 @@ speaker:
   # Use longer gossip timeouts, for nodes that are far apart.
   wanConfig: false
   memberlist:
-    # Let speakers gossip, so that they notice a lost node. If false, layer 2 takes every node for
-    # alive.
+    # Let speakers gossip, so that they notice a lost node. If false, layer 2 assumes that every
+    # node is alive.
     enabled: true
     # Port of the gossip, TCP and UDP.
     mlBindPort: 7946
@@ -187,7 +187,7 @@ speaker:
       resources: {}
   # Log level of the speaker. `logLevel` of a MetalLB object takes precedence.
   logLevel: info
-  # Image of the speaker. Without a tag: the version of this chart. A digest takes precedence over
+  # Image of the speaker. Without a tag: the one in the manifests. A digest takes precedence over
   # a tag.
   image:
     repository: ferrule
@@ -253,6 +253,11 @@ speaker:
     # Failures in a row before the kubelet acts.
     failureThreshold: 2
 
+frrk8s:
+  # Namespace of the FRRConfigurations, of their Secrets, and of the FRRK8sConfiguration, such as
+  # frr-k8s-system. Empty: the namespace of Ferrule.
+  namespace: ""
+
 networkpolicies:
   # Install a NetworkPolicy for the controller.
   enabled: false
@@ -264,6 +269,6 @@ networkpolicies:
 crds:
   # Install the CRDs, and update them with every upgrade.
   enabled: true
-  # What the API server does with a change while no controller answers its webhook: accept the
-  # change (Ignore; Ferrule reports problems later), or reject it (Fail).
+  # While no controller answers the webhook, the API server accepts every change (Ignore; Ferrule
+  # reports problems later), or rejects it (Fail).
   validationFailurePolicy: Ignore

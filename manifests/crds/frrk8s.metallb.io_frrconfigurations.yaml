@@ -187,6 +187,27 @@ spec:
                                             type: string
                                         required:
                                           - prefixes
+                                    withAsPathPrepend:
+                                      description: Longer AS paths of announced prefixes. Not supported.
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          prefixes:
+                                            description: Prefixes with a longer AS path.
+                                            type: array
+                                            minItems: 1
+                                            items:
+                                              type: string
+                                          asPathPrepend:
+                                            description: How often the own AS number is added.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 10
+                                        required:
+                                          - prefixes
+                                          - asPathPrepend
                                     nextHop:
                                       description: Next hops of all routes that the neighbour hears, in place of the node itself.
                                       type: object
@@ -202,7 +223,7 @@ spec:
                                   type: object
                                   properties:
                                     allowed:
-                                      description: What the node learns from the neighbour.
+                                      description: Routes that the node learns from the neighbour.
                                       type: object
                                       properties:
                                         mode:
@@ -240,6 +261,9 @@ spec:
                                 dualStackAddressFamily:
                                   description: Carry IPv4 and IPv6 routes over this session.
                                   type: boolean
+                                allowAsIn:
+                                  description: Learn routes that have the own AS number in their path. Not supported.
+                                  type: string
                                 addressFamilies:
                                   description: Only `unicast`, the default, is supported.
                                   type: array

@@ -50,7 +50,7 @@ rules:
     verbs: [create, patch]
   # The controller stores the webhook's keys in this Secret. The operator creates the Secret empty, so that it
   # is deleted with the installation, and does not keep its content in memory. The operator can read no other
-  # Secret. Some clusters (OpenShift) ask for `delete` of whoever becomes the owner of an existing object.
+  # Secret. Some clusters (OpenShift) ask for `delete` from the new owner of an existing object.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [metallb-webhook-cert]

@@ -26,6 +26,15 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  # In a cluster with FRRConfigurations, reports what FRR runs on this node. The kind has no namespace. The speaker
+  # creates the object of its node, restores it, and deletes it with the last FRRConfiguration for the node.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrnodestates]
+    verbs: [get, list, watch, create, patch, delete]
+  # The content of that report.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrnodestates/status]
+    verbs: [patch]
   # Checks the bearer token of a client that asks for metrics on the TLS port (first question: whose token is
   # this?). The API server stores nothing and answers only about that token.
   - apiGroups: [authentication.k8s.io]

@@ -28,6 +28,11 @@ rules:
     resources: [metallbs]
     resourceNames: [metallb]
     verbs: [list, watch]
+  # The log level, as clusters with frr-k8s set it.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrk8sconfigurations]
+    resourceNames: [config]
+    verbs: [list, watch]
   # The speaker reports what this node announces and what is wrong with its configuration in objects that it
   # owns. It creates them, restores them when someone edits them, and deletes them when they no longer apply.
   - apiGroups: [metallb.io]

@@ -1,5 +1,5 @@
 # The webhook's keys. The Secret is empty here: the controller fills it in, and applying this file again
-# removes nothing. The Secret memberlist, with the key of the gossip protocol, is in no file, because the
+# removes nothing. The Secret memberlist, with the memberlist key, is in no file, because the
 # controller creates it.
 apiVersion: v1
 kind: Secret

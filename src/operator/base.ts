@@ -16,8 +16,8 @@ export interface BaseFile {
   readonly isOptional: boolean
 }
 
-/** Folders that the main kustomization leaves out, because not every cluster has their CRDs. */
-const OPTIONAL_FOLDERS = ['monitoring', 'network-policies']
+/** Folders that the main kustomization leaves out, because not every cluster has their CRDs or namespaces. */
+const OPTIONAL_FOLDERS = ['monitoring', 'network-policies', 'frr-k8s-namespace']
 
 /** In an order in which the API server accepts them. */
 export const readBase = (): KubeObject[] => objectsOf(readBaseFiles())

@@ -1,7 +1,7 @@
 // Pure. Renders the two generated tables of docs/helm.md: all values of the chart, and the values of
 // MetalLB's chart that it rejects. The rest of the page is written by hand.
-import assert from 'node:assert/strict'
 import type { RefusedValue } from './chart-refusals.ts'
+import { fillPage, markdownTable, type TableRow } from './page-table.ts'
 import type { InstallSetting } from './setting.ts'
 
 export interface ValueTables {
@@ -10,31 +10,17 @@ export interface ValueTables {
 }
 
 export function fillValueTables(page: string, tables: ValueTables): string {
-  const values = table(['value', 'default', 'meaning'], valueRows(tables.settings))
-  const refused = table(['values', 'why'], refusedRows(tables))
-  return fill(fill(page, 'values', values), 'refused', refused)
+  const values = markdownTable(['value', 'default', 'meaning'], valueRows(tables.settings))
+  const refused = markdownTable(['values', 'why'], refusedRows(tables))
+  return fillPage(fillPage(page, 'values', values), 'refused', refused)
 }
 
-/** Replaces the text between the two marks of a table. */
-function fill(page: string, name: string, text: string): string {
-  const [begin, end] = [`<!-- generated: ${name} -->\n`, `<!-- end: ${name} -->\n`]
-  const [before, rest] = page.split(begin)
-  const [, after] = (rest ?? '').split(end)
-  assert(before !== undefined && after !== undefined, `the page has no place for its ${name}`)
-  return `${before}${begin}\n${text}\n${end}${after}`
-}
-
-type Row = readonly string[]
-
-const table = (head: Row, rows: readonly Row[]): string =>
-  [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('')
-
-/** Settings that both roles have share one row, with ROLE in the name. */
-function valueRows(settings: readonly InstallSetting[]): Row[] {
+/** A setting that the controller and the speaker have under the same name takes one row. */
+function valueRows(settings: readonly InstallSetting[]): TableRow[] {
   const rows = settings.map(({ path, initial, about }) => {
     const [role = '', ...rest] = path
     const name = `\`${path.join('.')}\``
-    return { role, rest: rest.join('.'), name, cells: [code(initial), cell(about)] }
+    return { role, rest: rest.join('.'), name, cells: [code(initial), about] }
   })
   const ofBoth = (row: (typeof rows)[number]) =>
     rows.find(
@@ -47,18 +33,19 @@ function valueRows(settings: readonly InstallSetting[]): Row[] {
     .map((row) => {
       const isShared = row.role === 'controller' && ofBoth(row) !== undefined
       return isShared
-        ? [`\`ROLE.${row.rest}\``, ...row.cells.map(ofRole)]
+        ? [`\`controller.${row.rest}\`, \`speaker.${row.rest}\``, ...row.cells.map(ofEither)]
         : [row.name, ...row.cells]
     })
 }
 
-const isSame = (one: Row, other: Row) =>
-  one.every((text, at) => asRole(text) === asRole(other[at] ?? ''))
-const ofRole = (text: string) => text.replaceAll('the controller', 'the role')
-const asRole = (text: string) => text.replaceAll(/controller|speaker/g, 'role')
+const isSame = (one: TableRow, other: TableRow) =>
+  one.every((text, at) => withoutOwner(text) === withoutOwner(other[at] ?? ''))
+const ofEither = (text: string) =>
+  text.replaceAll('the controller', 'the controller or the speaker')
+const withoutOwner = (text: string) => text.replaceAll(/controller|speaker/g, '')
 
 /** One row for each reason. `group.*` stands for a group of values that all have this reason. */
-const refusedRows = ({ settings, refused }: ValueTables): Row[] =>
+const refusedRows = ({ settings, refused }: ValueTables): TableRow[] =>
   [...Map.groupBy(refused, ({ why }) => why)].map(([why, all]) => {
     const names = all.map(({ path }) => {
       const group = path.slice(0, path.lastIndexOf('.') + 1)
@@ -68,8 +55,7 @@ const refusedRows = ({ settings, refused }: ValueTables): Row[] =>
         !settings.some((one) => one.path.join('.').startsWith(group))
       return `\`${isWholeGroup ? `${group}*` : path}\``
     })
-    return [[...new Set(names)].join(', '), cell(why)]
+    return [[...new Set(names)].join(', '), why]
   })
 
 const code = (value: unknown): string => `\`${JSON.stringify(value)}\``
-const cell = (text: string): string => text.replaceAll('|', '\\|')

@@ -11,7 +11,8 @@ export interface RefusedValue {
 
 const NAMES =
   "names are fixed: they equal those in MetalLB's manifests, so that a cluster can move node by node, and a cluster has one installation"
-const ONE_MONITOR = 'one ServiceMonitor covers both roles; use prometheus.serviceMonitor.'
+const ONE_MONITOR =
+  'one ServiceMonitor covers controller and speakers; use prometheus.serviceMonitor.'
 const ALERTS = 'the alerts have no settings; for other alerts create your own PrometheusRule'
 const NO_CONTAINER =
   'there is no such container: the speaker itself configures FRR and serves its metrics'
@@ -96,7 +97,7 @@ export const REFUSED_VALUES: readonly RefusedValue[] = [
   {
     path: 'controller.enabled',
     harmless: [true],
-    why: 'the controller is required: it assigns addresses, creates the key of the gossip and converts old versions of objects',
+    why: 'the controller is required: it assigns addresses, creates the memberlist key and converts old versions of objects',
   },
   { path: 'controller.command', harmless: [], why: ENTRYPOINT },
   { path: 'speaker.command', harmless: [], why: ENTRYPOINT },
@@ -126,7 +127,6 @@ export const REFUSED_VALUES: readonly RefusedValue[] = [
   { path: 'speaker.initContainers.cpMetrics.resources', harmless: [{}], why: NO_CONTAINER },
   { path: 'frrk8s.enabled', harmless: [false], why: NO_FRR_K8S },
   { path: 'frrk8s.external', harmless: [false], why: NO_FRR_K8S },
-  { path: 'frrk8s.namespace', harmless: [], why: NO_FRR_K8S },
   {
     path: 'frrk8s.secretPassthrough',
     harmless: [false],

@@ -1,6 +1,6 @@
 // Pure. Renders values.yaml and values.schema.json of the chart from the settings.
 import { Document, isMap, Pair, Scalar, YAMLMap } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { REFUSED_VALUES } from './chart-refusals.ts'
 import type { InstallSetting } from './setting.ts'
 

@@ -1,5 +1,5 @@
 // Pure. Settings that controller and speaker both have: placement, resources, labels, account and probes.
-import { z } from 'zod'
+import * as z from 'zod'
 import { Affinity, ResourceRequirements, Toleration } from '../api/pod-placement.ts'
 import {
   appendAt,
@@ -58,7 +58,7 @@ export function componentSettings(role: RoleName) {
       ],
     }),
     image: setting(ImageSetting, {
-      about: `Image of the ${role}. Without a tag: the version of this chart. A digest takes precedence over a tag.`,
+      about: `Image of the ${role}. Without a tag: the one in the manifests. A digest takes precedence over a tag.`,
       initial: defaultImage('ferrule'),
       edits: [imageAt(container)],
     }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { z } from 'zod'
+import * as z from 'zod'
 import { INSTALLATION_FIELDS, valueAt } from '../../test/support/installation-fields.ts'
 import { read } from '../../test/support/source.ts'
 import { MetalLbSpec } from '../api/metallb.ts'
@@ -46,7 +46,8 @@ for (const { field, spec, shows, note } of INSTALLATION_FIELDS) {
       assert.deepEqual(valueAt(after.get(object), path), value)
     }
     const changed = [...after].filter(
-      ([key, object]) => JSON.stringify(object) !== JSON.stringify(before.get(key)),
+      ([key, object]) =>
+        isOperated(object) && JSON.stringify(object) !== JSON.stringify(before.get(key)),
     )
     const objects = [...new Set(shows.map(({ object }) => object))]
     assert.deepEqual(changed.map(([key]) => key).toSorted(), objects.toSorted())

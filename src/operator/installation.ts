@@ -53,6 +53,7 @@ export function settingsOf(spec: MetalLbSpec, given: OperatorEnvironment): Insta
       alwaysBlock: spec.frrk8sConfig?.alwaysBlock?.join(',') ?? '',
       frr: { image: imageOf(given.frrImage) },
     },
+    frrk8s: { namespace: spec.frrk8sConfig?.namespace ?? '' },
   }
 }
 
@@ -84,12 +85,12 @@ export function fieldsWithoutEffect({
   bgpBackend = '',
   frrk8sConfig = {},
 }: MetalLbSpec): string[] {
-  const { namespace, secretPassthrough } = frrk8sConfig
   return [
     ...(image ? ['image (the operator knows its images)'] : []),
     ...(bgpBackend === 'native' ? ['bgpBackend native (FRR speaks BGP)'] : []),
     ...(bgpBackend === 'frr-k8s' ? ['bgpBackend frr-k8s (FRR runs beside each speaker)'] : []),
-    ...(namespace ? ['frrk8sConfig.namespace (no frr-k8s is asked)'] : []),
-    ...(secretPassthrough ? ['frrk8sConfig.secretPassthrough (no frr-k8s is asked)'] : []),
+    ...(frrk8sConfig.secretPassthrough
+      ? ['frrk8sConfig.secretPassthrough (no frr-k8s is asked)']
+      : []),
   ]
 }

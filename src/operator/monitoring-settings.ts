@@ -1,5 +1,5 @@
 // Pure. Settings of metrics: their ports, and the objects that the Prometheus operator reads.
-import { z } from 'zod'
+import * as z from 'zod'
 import {
   CONTAINER,
   itemNamed,

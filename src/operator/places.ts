@@ -109,11 +109,18 @@ export const SPEAKER_OBJECTS: readonly Spot[] = [
   spot('Service/speaker-monitor-service'),
 ]
 
+/** In the namespace of FRRConfigurations. */
+export const OUTER_PERMISSIONS: Readonly<Record<RoleName, readonly Spot[]>> = {
+  controller: [spot('Role/ferrule-controller'), spot('RoleBinding/ferrule-controller')],
+  speaker: [spot('Role/ferrule-speaker'), spot('RoleBinding/ferrule-speaker')],
+}
+
 const permissionsOf = (role: RoleName): readonly Spot[] => [
   spot(`ClusterRole/metallb-system:${role}`),
   spot(`ClusterRoleBinding/metallb-system:${role}`),
   spot(`Role/${role}`),
   spot(`RoleBinding/${role}`),
+  ...OUTER_PERMISSIONS[role],
 ]
 export const PERMISSIONS: Readonly<Record<RoleName, readonly Spot[]>> = {
   controller: permissionsOf('controller'),

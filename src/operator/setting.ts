@@ -1,6 +1,6 @@
 // Pure. One setting of an installation: schema, help text, default and the edits it makes. Also holds the
 // schemas that several settings share.
-import { z } from 'zod'
+import * as z from 'zod'
 import { CONTAINER, insertAt, type ObjectEdit, within } from './places.ts'
 
 export interface SettingDetails {

@@ -1,7 +1,7 @@
 // Pure. Every setting of an installation, and which edits of the manifests it makes. Names are those of
 // MetalLB's chart where they mean the same. The MetalLB object, the chart's values and docs/helm.md all
 // follow from this table.
-import { z } from 'zod'
+import * as z from 'zod'
 import { componentSettings } from './component-settings.ts'
 import { prometheusSettings } from './monitoring-settings.ts'
 import {
@@ -11,6 +11,7 @@ import {
   insertAt,
   itemNamed,
   keepAt,
+  OUTER_PERMISSIONS,
   PERMISSIONS,
   POD_SPEC,
   PROMETHEUS_PERMISSIONS,
@@ -160,6 +161,21 @@ export const InstallSettings = z.strictObject({
     }),
   }),
   speaker: settingGroup({ ...speakerSettings, ...componentSettings('speaker') }),
+  frrk8s: settingGroup({
+    namespace: setting(z.string(), {
+      about:
+        'Namespace of the FRRConfigurations, of their Secrets, and of the FRRK8sConfiguration, such as frr-k8s-system. Empty: the namespace of Ferrule.',
+      initial: '',
+      edits: (['controller', 'speaker'] as const).flatMap((role) => [
+        // Not a flag, so that commands in the container use the same namespace.
+        insertAt(within(CONTAINER[role], 'env'), (value) => ({ name: 'FRRK8S_NAMESPACE', value })),
+        ...OUTER_PERMISSIONS[role].flatMap((at) => [
+          setAt(within(at, 'metadata', 'namespace')),
+          keepAt(at),
+        ]),
+      ]),
+    }),
+  }),
   networkpolicies: networkPolicySettings,
   crds: settingGroup({
     enabled: setting(z.boolean(), {
@@ -169,7 +185,7 @@ export const InstallSettings = z.strictObject({
     }),
     validationFailurePolicy: setting(z.enum(['Ignore', 'Fail']), {
       about:
-        'What the API server does with a change while no controller answers its webhook: accept the change (Ignore; Ferrule reports problems later), or reject it (Fail).',
+        'While no controller answers the webhook, the API server accepts every change (Ignore; Ferrule reports problems later), or rejects it (Fail).',
       initial: 'Ignore',
       edits: [setAt(within(WEBHOOKS, 'webhooks', itemNamed('*'), 'failurePolicy'))],
     }),

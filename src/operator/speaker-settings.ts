@@ -1,5 +1,5 @@
 // Pure. Settings that only the speaker has: gossip, excluded interfaces and FRR.
-import { z } from 'zod'
+import * as z from 'zod'
 import { ResourceRequirements } from '../api/pod-placement.ts'
 import {
   CONTAINER,
@@ -48,7 +48,7 @@ export const speakerSettings = {
     edits: [setAt(within(WORKLOAD.speaker, 'spec', 'updateStrategy'))],
   }),
   secretName: setting(z.string(), {
-    about: 'Secret with the key of the gossip. The controller creates a missing Secret.',
+    about: 'Secret with the memberlist key. The controller creates a missing Secret.',
     initial: 'memberlist',
     edits: [
       setAt(within(POD_SPEC.speaker, 'volumes', itemNamed('memberlist'), 'secret', 'secretName')),
@@ -84,7 +84,7 @@ export const speakerSettings = {
   memberlist: settingGroup({
     enabled: setting(z.boolean(), {
       about:
-        'Let speakers gossip, so that they notice a lost node. If false, layer 2 takes every node for alive.',
+        'Let speakers gossip, so that they notice a lost node. If false, layer 2 assumes that every node is alive.',
       initial: true,
       edits: [
         ...['BIND_ADDR', 'BIND_PORT', 'LABELS', 'SECRET_KEY_PATH'].map((name) =>

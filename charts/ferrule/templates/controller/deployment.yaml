@@ -131,6 +131,10 @@ spec:
               value: {{ .Values.speaker.secretName | default "memberlist" | quote }}
             - name: METALLB_DEPLOYMENT
               value: controller
+            {{- with .Values.frrk8s.namespace }}
+            - name: FRRK8S_NAMESPACE
+              value: {{ . | quote }}
+            {{- end }}
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
             # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals

@@ -50,12 +50,12 @@ rules:
     resources: [configmaps]
     resourceNames: [bgpextras]
     verbs: [list, watch]
-  # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the key
-  # of the gossip protocol exists.
+  # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the
+  # memberlist key exists.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch]
-  # Creates the key of the gossip protocol, and the webhook's keys if someone deleted them. The controller
+  # Creates the memberlist key, and the webhook's keys if someone deleted them. The controller
   # applies these Secrets (`patch`), so the rule can name them: an account that may create any Secret can get
   # the token of every account in this namespace.
   - apiGroups: [""]
@@ -68,7 +68,7 @@ rules:
     resources: [secrets]
     resourceNames: [metallb-webhook-cert]
     verbs: [get]
-  # The Deployment owns the key of the gossip protocol, so that both are deleted together.
+  # The Deployment owns the memberlist key, so that both are deleted together.
   - apiGroups: [apps]
     resources: [deployments]
     resourceNames: [controller]

@@ -77,6 +77,15 @@ spec:
                       - setting
                       - inUse
                       - configured
+                downSince:
+                  description: When the session went down. If it was never up, when FRR got the neighbour. Absent while it is
+                    up. frr-k8s does not write this field.
+                  type: string
+                  format: date-time
+                lastReset:
+                  description: Why the session is down, in FRR's words. Absent while it is up. frr-k8s does not write this
+                    field.
+                  type: string
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -95,4 +104,10 @@ spec:
         - name: BFD
           type: string
           jsonPath: .status.bfdStatus
+        - name: Down For
+          type: date
+          jsonPath: .status.downSince
+        - name: Last Reset
+          type: string
+          jsonPath: .status.lastReset
 {{- end }}

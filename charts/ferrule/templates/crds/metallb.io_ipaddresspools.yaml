@@ -223,4 +223,16 @@ spec:
         - name: Addresses
           type: string
           jsonPath: .spec.addresses
+        - name: Assigned IPv4
+          type: integer
+          jsonPath: .status.assignedIPv4
+          priority: 10
+        - name: Available IPv4
+          type: integer
+          jsonPath: .status.availableIPv4
+          priority: 10
+        - name: Assigned IPv6
+          type: integer
+          jsonPath: .status.assignedIPv6
+          priority: 10
 {{- end }}

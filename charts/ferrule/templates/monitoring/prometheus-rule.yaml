@@ -67,7 +67,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage75Percent.md
+            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
         - alert: MetalLBAddressPoolUsage85Percent
           expr: >-
             100 * metallb_allocator_ipv4_addresses_in_use_total / metallb_allocator_ipv4_addresses_total > 85
@@ -79,7 +79,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage85Percent.md
+            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
         - alert: MetalLBAddressPoolUsage95Percent
           expr: >-
             100 * metallb_allocator_ipv4_addresses_in_use_total / metallb_allocator_ipv4_addresses_total > 95
@@ -91,7 +91,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage95Percent.md
+            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
         - alert: MetalLBBGPSessionDown
           expr: metallb_bgp_session_up == 0
           for: 1m
@@ -209,8 +209,8 @@ spec:
           annotations:
             summary: A BFD session is down
             description: >-
-              BFD reports that the path from {{`{{ $labels.pod }}`}} to {{`{{ $labels.peer }}`}} (VRF {{`{{ $labels.vrf }}`}})
-              is down, so its BGP session is down, too.
+              BFD gets no answer on the path from {{`{{ $labels.pod }}`}} to {{`{{ $labels.peer }}`}} (VRF {{`{{ $labels.vrf
+              }}`}}). The BGP session is down, too, unless the router does not run BFD.
             runbook_url: docs/runbooks/FerruleBFDSessionDown.md
         - alert: FerruleLayer2AddressConflict
           expr: increase(ferrule_layer2_conflicts_total[5m]) > 0
@@ -230,7 +230,7 @@ spec:
           annotations:
             summary: A speaker does not see all other speakers
             description: >-
-              {{`{{ $labels.pod }}`}} sees {{`{{ $value }}`}} speakers, but more are running. Two nodes may answer for one
-              address.
+              {{`{{ $labels.pod }}`}} sees {{`{{ $value }}`}} speakers, but more are running. On layer 2, another node
+              replaces a dead one later than usual.
             runbook_url: docs/runbooks/FerruleGossipIncomplete.md
 {{- end }}

@@ -210,6 +210,10 @@ spec:
             - name: METALLB_ML_SECRET_KEY_PATH
               value: {{ .Values.speaker.memberlist.mlSecretKeyPath | quote }}
             {{- end }}
+            {{- with .Values.frrk8s.namespace }}
+            - name: FRRK8S_NAMESPACE
+              value: {{ . | quote }}
+            {{- end }}
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
             # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals

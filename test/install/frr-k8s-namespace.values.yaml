@@ -1,0 +1,3 @@
+# values.yaml
+frrk8s:
+  namespace: openshift-frr-k8s
