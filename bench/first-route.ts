@@ -30,7 +30,9 @@ export const bench: Bench = {
     const rows: Row[] = []
     for (const version of await frrVersions()) {
       for (const present of options.quick ? [0, 1000] : [0, 1000, 5000]) {
-        options.say(`${version.name}, ${present} Services present`)
+        const name = `${version.name}, ${present} Services present`
+        if (!options.wants(name)) continue
+        options.say(name)
         const measured = await measureWith({ program, version, present }, options)
         rows.push(...measured.map((row) => ({ ...row, what: `${version.name}: ${row.what}` })))
       }

@@ -1,4 +1,4 @@
-// `npm run bench [name…] [--quick] [--json FILE]` measures Ferrule and compares the medians with their budgets.
+// `npm run bench [name…] [--quick] [--only TEXT] [--json FILE]` measures Ferrule and compares the medians with their budgets.
 // Machines are noisy, so look at the ratio to the baseline, which each benchmark measures in the same run.
 import { writeFile } from 'node:fs/promises'
 import { cpus, loadavg } from 'node:os'
@@ -15,11 +15,22 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['scrape', async () => (await import('./scrape.ts')).bench],
   ['memory', async () => (await import('./memory.ts')).bench],
   ['folder', async () => (await import('./folder.ts')).bench],
+  ['service', async () => (await import('./service.ts')).bench],
+  ['bfd', async () => (await import('./bfd.ts')).bench],
+  ['restarts', async () => (await import('./restarts.ts')).bench],
+  ['leader', async () => (await import('./leader.ts')).bench],
+  ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
 ])
+/** Failures take minutes, and have no budget: they run only by name. */
+const BY_NAME = ['service', 'bfd', 'restarts', 'leader', 'layer2-failover']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { quick: { type: 'boolean', default: false }, json: { type: 'string' } },
+  options: {
+    quick: { type: 'boolean', default: false },
+    only: { type: 'string', default: '' },
+    json: { type: 'string' },
+  },
 })
 const unknown = positionals.filter((name) => !BENCHES.has(name))
 if (unknown.length > 0) {
@@ -27,10 +38,12 @@ if (unknown.length > 0) {
 }
 
 const say = (line: string) => process.stderr.write(`bench: ${line}\n`)
+const wants = (name: string) => name.includes(values.only)
+const all = [...BENCHES.keys()].filter((name) => !BY_NAME.includes(name))
 const started = performance.now()
 const results: Record<string, Row[]> = {}
 const skipped: string[] = []
-for (const name of positionals.length > 0 ? positionals : BENCHES.keys()) {
+for (const name of positionals.length > 0 ? positionals : all) {
   const bench = await BENCHES.get(name)!()
   const why = await bench.whyNot?.()
   if (why !== undefined) {
@@ -38,7 +51,7 @@ for (const name of positionals.length > 0 ? positionals : BENCHES.keys()) {
     continue
   }
   say(`${name}: ${bench.about}`)
-  results[name] = await bench.run({ quick: values.quick, say })
+  results[name] = await bench.run({ quick: values.quick, wants, say })
   process.stdout.write(`\n${print(name, results[name])}\n`)
 }
 for (const line of skipped) say(`skipped ${line}`)
@@ -89,8 +102,9 @@ function asJson() {
         n: row.samples.length,
         median: median(row.samples),
         p90: quantile(row.samples, 0.9),
+        max: Math.max(...row.samples),
         budget: row.budget,
-        baseline: row.baseline?.what,
+        baseline: row.baseline && { what: row.baseline.what, median: median(row.baseline.samples) },
         ratio: ratio(row),
       })),
     ]),

@@ -3,7 +3,7 @@
 
 export interface Row {
   readonly what: string
-  readonly unit: 'µs' | 'ms' | 's' | '/s' | 'MB' | '%' | 'files'
+  readonly unit: 'µs' | 'ms' | 's' | '/s' | 'MB' | '%' | 'files' | 'requests' | 'writes'
   readonly samples: readonly number[]
   /** The highest median that the design allows. */
   readonly budget?: number
@@ -14,6 +14,8 @@ export interface Row {
 export interface BenchOptions {
   /** Fewer measurements and smaller worlds. */
   readonly quick: boolean
+  /** Whether to measure the case of this name. `--only` chooses. */
+  readonly wants: (name: string) => boolean
   /** Progress for the person who waits. */
   readonly say: (line: string) => void
 }

@@ -28,6 +28,8 @@ export const bench: Bench = {
 /** The memory that MetalLB's processes take with 1,000 Services, in MB. */
 const MEMORY_BUDGETS = { controller: 85, speaker: 110 }
 const CPU_BUDGET_PERCENT = 0.5
+/** Ferrule, and later V8, collect the garbage of the start. That is no work of an idle process. */
+const SETTLE_MS = 30_000
 
 async function measureIdle(
   { entry }: Program,
@@ -43,6 +45,7 @@ async function measureIdle(
   await node.start(entry)
   await node.hearing.counts(present)
   await allWritten(node)
+  await delay(SETTLE_MS)
   const roles = [
     ['controller', node.controller],
     ['speaker', node.speaker],

@@ -5,10 +5,9 @@
 //                  Leases, which Ferrule does not read.
 //   EndpointSlices one change a second for each 100 nodes, as if every Pod were replaced two or three times a day: half of
 //                  the changes replace Pods one by one, as an update does, the others make a Pod unready for some seconds
-//   Services       two a second are created, and deleted half a minute later. These are 170,000 a day, far more than any
-//                  cluster has, so that ten minutes give enough of them for a 99th percentile. They cause most of
-//                  Ferrule's work here; `--services-a-second 0.1` is the rate of a cluster that replaces each of its 10,000
-//                  Services once a day.
+//   Services       are created, and deleted half a minute later, at two rates. With 0.1 a second, the cluster replaces
+//                  nearly all of its 10,000 Services every day. Two a second are 170,000 a day, far more than any cluster
+//                  has, so that ten minutes give enough of them for a 99th percentile.
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, isStatus } from '../../src/kube/api-error.ts'
 import type { Client } from '../../src/kube/client.ts'
@@ -45,10 +44,16 @@ export interface Size {
 
 const NOTHING: Size = { nodes: 0, services: 0 }
 
-/** Creates the objects by which a cluster of one size differs from a smaller one. */
+/** Creates the objects by which a cluster of one size differs from a smaller one, and spreads the old Pods over all nodes. */
 export async function grow(client: Client, to: Size, from = NOTHING): Promise<void> {
   await forEachAtOnce(range(from.nodes, to.nodes), AT_ONCE, async (at) => {
     await client.request({ method: 'POST', path: pathOf(RESOURCES.Node), body: node(at) })
+  })
+  await forEachAtOnce(range(0, from.services), AT_ONCE, async (at) => {
+    for (const body of slicesOf(serviceName('web', at), endpointsAt(at, to.nodes))) {
+      const path = pathOf(RESOURCES.EndpointSlice, { namespace: SHOP, name: body.metadata.name })
+      await client.request({ method: 'PUT', path, body })
+    }
   })
   await forEachAtOnce(range(from.services, to.services), AT_ONCE, async (at) => {
     const name = serviceName('web', at)

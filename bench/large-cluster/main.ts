@@ -1,11 +1,11 @@
 // Measures Ferrule in a cluster of 1,000 nodes, 10,000 Services of type LoadBalancer and 100,000 endpoints, which changes
 // all the time (`changes.ts`), and in one of a tenth of that size. Prints a table; not a test.
 //
-//   node bench/large-cluster/main.ts [--minutes 10] [--nodes 100,1000] [--services-a-second 2] [--profile DIR]
-//   node bench/large-cluster/main.ts --minutes 60 --nodes 100      an hour of changes: does memory stay flat?
+//   node bench/large-cluster/main.ts [--minutes 10] [--nodes 100,1000] [--services-a-second 0.1,2] [--profile DIR]
+//   node bench/large-cluster/main.ts --minutes 60 --nodes 100 --services-a-second 2      an hour of changes: does memory stay flat?
 //
 // The two API servers and etcd are real, and so are the controller, one speaker, its FRR and its router. The other nodes
-// exist only as objects, so there is no gossip. The last size is measured for `--minutes`, others for three at most. At
+// exist only as objects, so there is no gossip. Each rate takes `--minutes` at the last size, and three at most before. At
 // the end, all connections to the API server break, and then the server of the roles restarts, while the other one goes on:
 // neither must cause a list. When all servers have restarted, each refuses to continue an older watch. With `--profile`, the
 // roles write CPU profiles into DIR when they end, and heap snapshots at SIGUSR2.
@@ -19,7 +19,7 @@ import { until } from '../../src/lab/until.ts'
 import type { Shown } from '../../test/cluster/support/control-plane.ts'
 import type { Role } from '../../test/net/support/role-process.ts'
 import { median, quantile } from '../measure.ts'
-import { grow, keepChanging, type Size } from './changes.ts'
+import { type ChangeOptions, grow, keepChanging, type Size } from './changes.ts'
 import { Journeys } from './journeys.ts'
 import { endpoint, endpointsOf, isLocal, nodeName, SHOP } from './objects.ts'
 import { countByWhat, type RoleRequest } from './request-log.ts'
@@ -29,7 +29,7 @@ const { values: flags } = parseArgs({
   options: {
     minutes: { type: 'string', default: '10' },
     nodes: { type: 'string', default: '100,1000' },
-    'services-a-second': { type: 'string', default: '2' },
+    'services-a-second': { type: 'string', default: '0.1,2' },
     profile: { type: 'string' },
   },
 })
@@ -204,14 +204,13 @@ async function listsAfter(site: Site, title: string, outage: () => Promise<void>
 
 async function changing(
   site: Site,
-  size: Size,
+  { size, servicesPerSecond }: Pick<ChangeOptions, 'size' | 'servicesPerSecond'>,
   work: (journeys: Journeys) => Promise<void>,
 ): Promise<void> {
   await using journeys = new Journeys(site.node)
   const stop = new AbortController()
   const { client } = site
   const onCreate = journeys.begin
-  const servicesPerSecond = Number(flags['services-a-second'])
   const { signal } = stop
   const changes = keepChanging({ client, size, servicesPerSecond, signal, onCreate })
   try {
@@ -237,7 +236,9 @@ const sizes = flags.nodes.split(',').map((text): Size => {
   const nodes = Number(text)
   return { nodes, services: nodes * 10 }
 })
-const columns: Figures[] = []
+const rates = flags['services-a-second'].split(',').map(Number)
+/** By their titles. */
+const columns = new Map<string, Figures>()
 let present: Size | undefined
 for (const size of sizes) {
   say(`${size.nodes} nodes, ${size.services} Services`)
@@ -245,43 +246,48 @@ for (const size of sizes) {
   await grow(site.client, size, present)
   present = size
   say('starting the roles')
-  const figures = await begin(site, size)
-  columns.push(figures)
-  say(`measuring: ${[...figures].map(([what, value]) => `${what} ${figure(value)}`).join(', ')}`)
+  const ofStart = await begin(site, size)
+  say(`measuring: ${[...ofStart].map(([what, value]) => `${what} ${figure(value)}`).join(', ')}`)
   await site.useBothServers()
   const isLast = size === sizes.at(-1)
   const minutes = Math.min(Number(flags.minutes), isLast ? Infinity : FIRST_SIZES_MINUTES)
-  await changing(site, size, async (journeys) => {
-    await measure(site, figures, minutes * 60_000)
-    for (const [what, samples] of [
-      ['Service created → frr.conf', journeys.toFile],
-      ['Service created → router', journeys.toRouter],
-    ] as const) {
-      figures.set(`${what}, median, ms`, median(samples))
-      figures.set(`${what}, p99, ms`, quantile(samples, 0.99))
-    }
-    say(`${journeys.toFile.length} new Services had a route, ${journeys.unfinished.length} not yet`)
-    if (!isLast) return
-    for (const [title, outage] of [
-      ['all connections broke', () => site.cutConnections()],
-      ['one of two API servers restarted', () => site.restartOneServer()],
-      // Back to the server that began anew.
-      ['all connections broke again', () => site.cutConnections()],
-      ['all API servers restarted', () => site.restartAllServers()],
-    ] as const) {
-      figures.set(`lists after ${title}`, await listsAfter(site, title, outage))
-    }
-  })
+  for (const servicesPerSecond of rates) {
+    const figures = new Map(ofStart)
+    columns.set(`${size.nodes} NODES, ${servicesPerSecond}/S`, figures)
+    await changing(site, { size, servicesPerSecond }, async (journeys) => {
+      await measure(site, figures, minutes * 60_000)
+      for (const [what, samples] of [
+        ['Service created → frr.conf', journeys.toFile],
+        ['Service created → router', journeys.toRouter],
+      ] as const) {
+        figures.set(`${what}, median, ms`, median(samples))
+        figures.set(`${what}, p99, ms`, quantile(samples, 0.99))
+      }
+      say(
+        `${journeys.toFile.length} new Services had a route, ${journeys.unfinished.length} not yet`,
+      )
+      if (!isLast || servicesPerSecond !== rates.at(-1)) return
+      for (const [title, outage] of [
+        ['all connections broke', () => site.cutConnections()],
+        ['one of two API servers restarted', () => site.restartOneServer()],
+        // Back to the server that began anew.
+        ['all connections broke again', () => site.cutConnections()],
+        ['all API servers restarted', () => site.restartAllServers()],
+      ] as const) {
+        figures.set(`lists after ${title}`, await listsAfter(site, title, outage))
+      }
+    })
+  }
 }
 for (const role of roles) await role.kill('SIGTERM')
 
-const rows = [...columns.at(-1)!.keys()].map((what) => [
+const rows = [...[...columns.values()].at(-1)!.keys()].map((what) => [
   what,
-  ...columns.map((figures) => {
+  ...columns.values().map((figures) => {
     const value = figures.get(what)
     return value === undefined ? '' : figure(value)
   }),
   String(GOALS.get(what) ?? ''),
 ])
-const header = ['', ...sizes.map(({ nodes }) => `${nodes} NODES`), 'GOAL']
+const header = ['', ...columns.keys(), 'GOAL']
 process.stdout.write(`${textTable(header, rows)}\n`)

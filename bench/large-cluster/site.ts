@@ -20,6 +20,7 @@ import { serverFlags } from '../../test/kube/support/api-server-flags.ts'
 import { kubeCommands } from '../../test/kube/support/commands.ts'
 import { Daemon } from '../../test/kube/support/daemon.ts'
 import { type FrrPair, openFrrPair } from '../../test/net/support/frr-node.ts'
+import { imageFrr } from '../../test/net/support/frr-versions.ts'
 import { Role } from '../../test/net/support/role-process.ts'
 import { NEIGHBOUR } from '../../test/net/support/whole-node.ts'
 import { buildProgram } from '../program.ts'
@@ -159,7 +160,9 @@ export async function openSite(): Promise<Site> {
   const far = await net.addNetns('other')
   await attach(far, 101)
   const controller = await machine('controller', far)
-  const node = stack.use(await openFrrPair({ net, name: 'own', dir, neighbour: NEIGHBOUR }))
+  const { root } = await imageFrr()
+  const pair = { net, name: 'own', dir, neighbour: NEIGHBOUR, ...(root && { root }) }
+  const node = stack.use(await openFrrPair(pair))
   await attach(node.netns, 102)
   const { runDir, configDir } = node.frr
   const frrFlags = ['--frr-run-dir', runDir, '--frr-config-dir', configDir]

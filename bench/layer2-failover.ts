@@ -1,24 +1,35 @@
 // Measures how long a client sends to the old owner of an address after that owner fails, and how long two nodes answer
 // for the address. Each node has two interfaces: the gossip and the API server use one, the client is behind the other.
-// A client sends to each address every few milliseconds, another one asks for them all the time. Prints a table; it is not a
-// test.
-//
-//   node test/cluster/failover.ts [ROUNDS] [FAILURE,…] [NODES]     by default 20 rounds of every failure, with 3, 5 and 10 nodes
-//
-// Run `npm run build` first and set FERRULE_TEST_MAIN=$PWD/dist/main.js: the bundle starts in a third of the time.
+// A client sends to each address every few milliseconds, another one asks for them all the time.
 import { setTimeout as delay } from 'node:timers/promises'
-import { quantile, wallNow } from '../../bench/measure.ts'
-import { kill } from '../../src/lab/process.ts'
-import { BLOCK_MS } from './support/block.ts'
-import type { CapturedFrame } from './support/frame-capture.ts'
-import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
-import { ElectedAddresses, layer2ServiceText } from './support/layer2-objects.ts'
-import { ALL_NAMES, endpointsText, type NodeName } from './support/objects.ts'
-import type { Visitor } from './support/visitor.ts'
+import { kill } from '../src/lab/process.ts'
+import { BLOCK_MS } from '../test/cluster/support/block.ts'
+import { skipWithoutCluster } from '../test/cluster/support/cluster.ts'
+import type { CapturedFrame } from '../test/cluster/support/frame-capture.ts'
+import { type Layer2Cluster, openLayer2Cluster } from '../test/cluster/support/layer2-cluster.ts'
+import { ElectedAddresses, layer2ServiceText } from '../test/cluster/support/layer2-objects.ts'
+import { ALL_NAMES, endpointsText, type NodeName } from '../test/cluster/support/objects.ts'
+import type { Visitor } from '../test/cluster/support/visitor.ts'
+import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'
 
-const ROUNDS = Number(process.argv[2] ?? 20)
-const CHOSEN = process.argv[3]?.split(',').filter(Boolean)
-const SIZES = process.argv[4] ? [Number(process.argv[4])] : [3, 5, 10]
+export const bench: Bench = {
+  about: 'from the failure of a node to the traffic at another one, on layer 2',
+  whyNot: async () => (await skipWithoutCluster()) || undefined,
+  run: async (options) => {
+    const rows: Row[] = []
+    for (const size of options.quick ? [3] : [3, 5, 10]) {
+      const chosen = FAILURES.filter(
+        (one) => options.wants(caseOf(size, one)) && !(options.quick && one.isRare),
+      )
+      if (chosen.length === 0) continue
+      rows.push(...(await oneSize(ALL_NAMES.slice(0, size), chosen, options)))
+    }
+    return rows
+  },
+}
+
+const caseOf = (nodes: number, { name }: Failure): string => `${nodes} nodes, ${name}`
+
 /** Between rounds, the gossip needs this time until no more messages are pending. */
 const REST_MS = 1_000
 /** Until then, the time in which two nodes answer is counted. */
@@ -34,13 +45,14 @@ const APART_MS = 1_500
 const ASK_EVERY_MS = 50
 /** Two nodes that both answer do so within this time. */
 const WINDOW_MS = 250
-const PRELOAD = new URL('./support/block.ts', import.meta.url).pathname
+const PRELOAD = new URL('../test/cluster/support/block.ts', import.meta.url).pathname
 
 interface Failure {
   readonly name: string
   readonly begin: (cluster: Layer2Cluster, node: NodeName) => unknown
   readonly end: (cluster: Layer2Cluster, node: NodeName) => unknown
   readonly isSameProcess?: true
+  readonly isRare?: true
   /** An interface that failed repeatedly counts for elections only after minutes. */
   readonly staysAway?: true
 }
@@ -50,24 +62,30 @@ const signal = (name: NodeJS.Signals) => (cluster: Layer2Cluster, node: NodeName
 const start = (cluster: Layer2Cluster, node: NodeName) => cluster.node(node).speaker.start()
 
 const FAILURES: readonly Failure[] = [
-  { name: 'SIGTERM', begin: signal('SIGTERM'), end: start },
-  { name: 'SIGKILL', begin: signal('SIGKILL'), end: start },
-  { name: 'SIGSTOP', begin: signal('SIGSTOP'), end: signal('SIGCONT'), isSameProcess: true },
+  { name: 'the speaker is told to end', begin: signal('SIGTERM'), end: start },
+  { name: 'the speaker is killed', begin: signal('SIGKILL'), end: start },
+  {
+    name: 'the speaker hangs',
+    begin: signal('SIGSTOP'),
+    end: signal('SIGCONT'),
+    isSameProcess: true,
+  },
   // The thread goes on by itself.
   {
-    name: 'main thread blocked',
+    name: 'the speaker computes for too long',
     begin: signal('SIGUSR2'),
     end: () => delay(BLOCK_MS - SAME_PROCESS_AWAY_MS),
     isSameProcess: true,
+    isRare: true,
   },
   {
-    name: 'gossip card down',
+    name: 'the card of the gossip fails',
     begin: (cluster, node) => cluster.unplug(node),
     end: (cluster, node) => cluster.plug(node),
     isSameProcess: true,
   },
   {
-    name: 'power off',
+    name: 'the node loses its power',
     begin: async (cluster, node) => {
       await Promise.all([cluster.unplug(node), cluster.unplugServing(node)])
       signal('SIGKILL')(cluster, node)
@@ -79,7 +97,7 @@ const FAILURES: readonly Failure[] = [
   },
   // Last, because its addresses come back only after minutes.
   {
-    name: 'serving card down',
+    name: 'the card of the address fails',
     begin: (cluster, node) => cluster.unplugServing(node),
     end: (cluster, node) => cluster.plugServing(node),
     staysAway: true,
@@ -93,11 +111,6 @@ interface Round {
   /** The time in which two nodes answered for the address, from the failure until the owner is back. */
   readonly twice: number
 }
-
-const COLUMNS: readonly (readonly [string, keyof Round])[] = [
-  ["client's kernel sends to a new owner", 'moved'],
-  ['two nodes answer for the address', 'twice'],
-]
 
 interface Testbed {
   readonly cluster: Layer2Cluster
@@ -157,7 +170,11 @@ function twice(frames: readonly CapturedFrame[], address: string): number {
   return sum
 }
 
-async function oneSize(names: readonly NodeName[]): Promise<void> {
+async function oneSize(
+  names: readonly NodeName[],
+  failures: readonly Failure[],
+  { quick, say }: BenchOptions,
+): Promise<Row[]> {
   await using cluster = await openLayer2Cluster({
     names,
     // Each address gets its own datagrams, and a capture of them all takes CPU from the speakers.
@@ -183,17 +200,27 @@ async function oneSize(names: readonly NodeName[]): Promise<void> {
   }
   const testbed = { cluster, asker, addresses, begin }
   const lanes = Math.max(1, Math.floor(0.4 * names.length))
-  for (const failure of FAILURES.filter(({ name }) => !CHOSEN?.length || CHOSEN.includes(name))) {
+  const rows: Row[] = []
+  for (const failure of failures) {
+    say(`${names.length} nodes, ${failure.name}`)
+    const wanted = quick ? 5 : 20
+    // Each node loses its card once. A quick run has no time for many long rounds.
+    const isFew = failure.staysAway || (quick && failure.isSameProcess)
+    const count = isFew ? Math.min(wanted, names.length) : wanted
     const rounds: Round[] = []
     const lane = async (first: number) => {
-      for (let at = first; at < ROUNDS; at += lanes) {
+      for (let at = first; at < count; at += lanes) {
         rounds.push(await oneRound(testbed, failure, at))
       }
     }
     await Promise.all(Array.from({ length: lanes }, (_, first) => lane(first)))
-    report(names.length, failure.name, rounds)
+    const what = caseOf(names.length, failure)
+    const [moved, twice] = [rounds.map((one) => one.moved), rounds.map((one) => one.twice)]
+    rows.push({ what: `${what}: another node gets the traffic`, unit: 'ms', samples: moved })
+    rows.push({ what: `${what}: two nodes answer`, unit: 'ms', samples: twice })
   }
   say(`${names.length} nodes: ${await conflictsIn(cluster)} address conflicts were reported`)
+  return rows
 }
 
 /** Each node that considers itself the owner answers. */
@@ -219,19 +246,3 @@ async function conflictsIn({ nodes }: Layer2Cluster): Promise<number> {
   const lines = logs.flatMap((log) => log.split('\n'))
   return lines.filter((line) => line.includes('"event":"conflict"')).length
 }
-
-const say = (line: string) => process.stdout.write(`${line}\n`)
-const ms = (value: number) => `${value.toFixed(0).padStart(6)} ms`
-
-function report(nodes: number, failure: string, rounds: readonly Round[]): void {
-  for (const [what, column] of COLUMNS) {
-    const samples = rounds.map((round) => round[column])
-    const [half, most, all] = [0.5, 0.9, 1].map((share) => ms(quantile(samples, share)))
-    say(
-      `${String(nodes).padStart(2)} nodes  ${failure.padEnd(20)} ${what.padEnd(44)} ${half} ${most} ${all}`,
-    )
-  }
-}
-
-say(`${' '.repeat(76)}median     p90       max   (${ROUNDS} rounds each)`)
-for (const size of SIZES) await oneSize(ALL_NAMES.slice(0, size))

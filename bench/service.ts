@@ -1,25 +1,55 @@
-// Measures the time from the creation of a Service until its address is in the status, and until the router has its
-// route. Also counts the requests for that, and the writes while nothing happens. Prints a table; it is not a test.
+// Measures the time from the creation of a Service in Kubernetes until its address is in the status, and until the router has
+// its route from three nodes. Also counts the requests for that, and those while nothing happens.
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAllDocuments } from 'yaml'
-import { quantile, wallNow } from '../../bench/measure.ts'
-import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
-import { watch } from '../../src/kube/watch.ts'
-import { until } from '../../src/lab/until.ts'
-import { forEachAtOnce } from '../../src/tasks/at-once.ts'
-import { serviceName } from '../support/many-services.ts'
-import { type Cluster, openCluster, type Shown } from './support/cluster.ts'
-import { endpointsText, SHOP, serviceText } from './support/objects.ts'
-import { countsSince, type RequestCounts, requestCounts } from './support/request-counts.ts'
+import { pathOf, RESOURCES } from '../src/kube/resources.ts'
+import { watch } from '../src/kube/watch.ts'
+import { until } from '../src/lab/until.ts'
+import { forEachAtOnce } from '../src/tasks/at-once.ts'
+import {
+  type Cluster,
+  openCluster,
+  type Shown,
+  skipWithoutCluster,
+} from '../test/cluster/support/cluster.ts'
+import { endpointsText, SHOP, serviceText } from '../test/cluster/support/objects.ts'
+import {
+  countsSince,
+  type RequestCounts,
+  requestCounts,
+} from '../test/cluster/support/request-counts.ts'
+import { serviceName } from '../test/support/many-services.ts'
 
-const ROUNDS = 20
+import { type Bench, type Row, wallNow } from './measure.ts'
+
 const MANY = 1000
 const AT_ONCE = 16
 const IDLE_MS = 60_000
 const PATIENCE = { timeoutMs: 120_000, everyMs: 3 }
 
-const say = (line: string) => process.stdout.write(`${line}\n`)
-const ms = (value: number) => `${value.toFixed(0).padStart(7)} ms`
+export const bench: Bench = {
+  about: 'from a new Service in Kubernetes to the route at the router',
+  whyNot: async () => (await skipWithoutCluster()) || undefined,
+  run: async ({ quick, say }) => {
+    await using cluster = await openCluster()
+    await using stack = new AsyncDisposableStack()
+    const stop = new AbortController()
+    const addresses = new AddressWatch(cluster, stop.signal)
+    stack.defer(async () => {
+      stop.abort()
+      await addresses.watching
+    })
+    say('one Service after another')
+    const rows = await measureMany(cluster, addresses, { present: 0, rounds: quick ? 10 : 20 })
+    if (quick) return rows
+    say(`${MANY} Services at once`)
+    rows.push(...(await measureBurst(cluster)))
+    say(`one Service after another beside ${MANY}`)
+    rows.push(...(await measureMany(cluster, addresses, { present: MANY, rounds: 20 })))
+    say('an idle minute')
+    return [...rows, ...(await measureIdle(cluster))]
+  },
+}
 
 /** Watches Services, and records when each got its address. */
 class AddressWatch {
@@ -35,7 +65,7 @@ class AddressWatch {
     }
     const remove = (object: unknown) => this.given.delete((object as Shown).metadata.name)
     const sink = { begin: nothing, put, remove, sweep: nothing, synced: nothing, flush: nothing }
-    const failed = ({ message }: { message: string }) => say(`watch: ${message}`)
+    const failed = ({ message }: { message: string }) => process.stderr.write(`${message}\n`)
     const selection = { path: pathOf(RESOURCES.Service, { namespace: SHOP }) }
     this.watching = watch({
       client,
@@ -84,36 +114,57 @@ async function measureOne(cluster: Cluster, addresses: AddressWatch, name: strin
   }
 }
 
-async function measureMany(cluster: Cluster, addresses: AddressWatch, present: number) {
+async function measureMany(
+  cluster: Cluster,
+  addresses: AddressWatch,
+  { present, rounds }: { readonly present: number; readonly rounds: number },
+): Promise<Row[]> {
   const found: Awaited<ReturnType<typeof measureOne>>[] = []
-  for (let round = -2; round < ROUNDS; round++) {
+  for (let round = -2; round < rounds; round++) {
     const one = await measureOne(cluster, addresses, `one-${present}-${round + 2}`)
     if (round >= 0) found.push(one)
   }
-  for (const [what, samples] of [
-    ['Service accepted by the API server', found.map(({ accepted }) => accepted)],
-    ['address in the status', found.map(({ given }) => given)],
-    ['UPDATE from the first node', found.map(({ first }) => first)],
-    ['UPDATE from all three nodes', found.map(({ last }) => last)],
-  ] as const) {
-    const [half, most, all] = [0.5, 0.9, 1].map((share) => ms(quantile(samples, share)))
-    say(`${String(present).padStart(5)} present  ${what.padEnd(36)} ${half} ${most} ${all}`)
-  }
+  const beside = `beside ${present} Services`
+  return [
+    [`the API server accepts the Service, ${beside}`, found.map(({ accepted }) => accepted)],
+    [`the Service has its address, ${beside}`, found.map(({ given }) => given)],
+    [`the router has the route from one node, ${beside}`, found.map(({ first }) => first)],
+    [`the router has the route from all three nodes, ${beside}`, found.map(({ last }) => last)],
+  ].map(([what, samples]) => ({ what, unit: 'ms', samples }) as Row)
 }
 
-async function measureBurst(cluster: Cluster): Promise<void> {
+async function measureBurst(cluster: Cluster): Promise<Row[]> {
+  const before = await quiet(cluster)
   const names = Array.from({ length: MANY }, (_, at) => serviceName('many', at))
-  const started = wallNow()
   await forEachAtOnce(names, AT_ONCE, async (name) => {
     await post(cluster, 'EndpointSlice', endpointsText(name, 'n1'))
     await post(cluster, 'Service', serviceText(name))
   })
   const created = wallNow()
   const last = await Promise.all(cluster.nodes.map(({ hearing }) => hearing.counts(MANY)))
-  say(`${MANY} Services created in ${ms(created - started)}`)
-  say(
-    `all at the router, from all nodes, after the last was created: ${ms(Math.max(...last) - created)}`,
-  )
+  const { byRoles } = countsSince(before, await quiet(cluster))
+  const what = `${MANY} Services at once`
+  return [
+    {
+      what: `${what}: the router has all routes after the last Service`,
+      unit: 'ms',
+      samples: [Math.max(...last) - created],
+    },
+    { what: `${what}: requests for each`, unit: 'requests', samples: [byRoles / MANY] },
+  ]
+}
+
+async function measureIdle(cluster: Cluster): Promise<Row[]> {
+  const idle = await quiet(cluster)
+  await delay(IDLE_MS)
+  const { byRoles } = countsSince(idle, await requestCounts(await cluster.server.access()))
+  const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
+  const memory = await Promise.all(roles.map((role) => role.memoryMb()))
+  return [
+    { what: 'requests of all processes in an idle minute', unit: 'requests', samples: [byRoles] },
+    { what: `controller with ${MANY} Services`, unit: 'MB', samples: memory.slice(0, 1) },
+    { what: `speaker with ${MANY} Services`, unit: 'MB', samples: memory.slice(1) },
+  ]
 }
 
 /** Waits until three checks in a row find no new write of a status, so that all statuses are written. */
@@ -130,31 +181,3 @@ async function quiet(cluster: Cluster): Promise<RequestCounts> {
 }
 
 const isStatus = (what: string) => /status/.test(what)
-
-function printCounts(title: string, { byRoles, writes }: RequestCounts, divisor = 1): void {
-  say(`${title}: ${(byRoles / divisor).toFixed(2)} requests of Ferrule's roles`)
-  for (const [what, count] of writes) say(`    ${what.padEnd(44)} ${(count / divisor).toFixed(2)}`)
-}
-
-await using cluster = await openCluster()
-const stop = new AbortController()
-const addresses = new AddressWatch(cluster, stop.signal)
-say('                                                         p50       p90       max')
-await measureMany(cluster, addresses, 0)
-const before = await quiet(cluster)
-await measureBurst(cluster)
-const after = await quiet(cluster)
-printCounts(`per Service, ${MANY} at once`, countsSince(before, after), MANY)
-await measureMany(cluster, addresses, MANY)
-const idle = await quiet(cluster)
-await delay(IDLE_MS)
-printCounts(
-  'in an idle minute',
-  countsSince(idle, await requestCounts(await cluster.server.access())),
-)
-const speakers = cluster.nodes.map(({ name, speaker }) => [`speaker of ${name}`, speaker] as const)
-for (const [what, role] of [['controller', cluster.controller] as const, ...speakers]) {
-  say(`${what}, with ${MANY} Services: ${(await role.memoryMb()).toFixed(0)} MB resident`)
-}
-stop.abort()
-await addresses.watching

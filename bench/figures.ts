@@ -1,0 +1,102 @@
+// Pure. The tables of docs/measurements.md: which figures they show, in which words, and where they stand in the page.
+
+/** One row of `npm run bench -- --json`. */
+export interface Measured {
+  readonly what: string
+  readonly unit: string
+  readonly n: number
+  readonly median: number
+  readonly max: number
+  readonly baseline?: { readonly what: string; readonly median: number }
+}
+
+export interface Part {
+  /** Arguments of `bench/main.ts`; the first is the name of the benchmark. */
+  readonly bench: readonly string[]
+  /** Turns the name of a row into the words of the page. Undefined: the page does not show the row. */
+  readonly say?: (what: string) => string | undefined
+}
+
+const shown =
+  (pattern: RegExp, words: string) =>
+  (what: string): string | undefined =>
+    pattern.test(what) ? what.replace(pattern, words) : undefined
+
+/** By name, in the order of the page. Each has a place there. */
+export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
+  ['service', { bench: ['service'], say: shown(/, beside 0 Services$/, '') }],
+  [
+    'frr',
+    {
+      bench: ['first-route', '--only', '1000 Services'],
+      say: shown(
+        /^(.*): one more Service → UPDATE, (\d+) present$/,
+        '$1, beside $2 other Services',
+      ),
+    },
+  ],
+  ['bfd', { bench: ['bfd'] }],
+  ['restarts', { bench: ['restarts'] }],
+  [
+    'layer2',
+    {
+      bench: ['layer2-failover'],
+      say: shown(/^3 nodes, (.*): another node gets the traffic$/, '$1'),
+    },
+  ],
+  ['leader', { bench: ['leader'], say: shown(/: a new Service has its address$/, '') }],
+  [
+    'arp',
+    {
+      bench: ['layer2'],
+      say: shown(/^(answers in a flood|answer), (\d+ addresses)(, p50)?$/, '$1, $2'),
+    },
+  ],
+  ['memory', { bench: ['memory'], say: shown(/: memory, (\d+) Services$/, ', $1 Services') }],
+  ['speaker', { bench: ['speaker'], say: shown(/^(a .*), (\d+) nodes$/, '$1, $2 nodes') }],
+])
+
+const LARGER: Readonly<Record<string, string>> = { µs: 'ms', ms: 's' }
+
+/** Two significant digits, or the whole number: more would be noise. */
+function printed(value: number, unit: string): string {
+  const larger = LARGER[unit]
+  if (larger !== undefined && value >= 1000) return printed(value / 1000, larger)
+  const rounded = Number(value.toPrecision(2))
+  if (unit === '/s') return `${rounded.toLocaleString('en')} a second`
+  return `${value < 100 ? rounded : Math.round(value)} ${unit}`
+}
+
+/** A table in Markdown, with the machine and the versions below it. */
+export function tableOf(
+  { say = (what) => what }: Part,
+  rows: readonly Measured[],
+  site: string,
+): string {
+  const figures = rows.flatMap((row) => {
+    const what = say(row.what)
+    return what === undefined ? [] : [{ ...row, what }]
+  })
+  if (figures.length === 0) throw new Error('the benchmark has none of the figures of the page')
+  const hasBaseline = figures.some(({ baseline }) => baseline)
+  const lines = figures.map(({ what, unit, n, median, max, baseline }) => [
+    what,
+    printed(median, unit),
+    n > 1 ? printed(max, unit) : '',
+    String(n),
+    ...(hasBaseline ? [baseline ? `${baseline.what}: ${printed(baseline.median, unit)}` : ''] : []),
+  ])
+  const heads = ['', 'median', 'highest', 'measured', ...(hasBaseline ? ['for comparison'] : [])]
+  const rule = heads.map((_, at) => (at >= 1 && at <= 3 ? '--:' : '---'))
+  const table = [heads, rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
+  return `${table}\n\n${site}`
+}
+
+const placeOf = (name: string): RegExp =>
+  new RegExp(`(?<=<!-- measured: ${name} -->\n)[^]*?(?=<!-- end -->)`)
+
+export const hasPlace = (page: string, name: string): boolean => placeOf(name).test(page)
+
+/** Replaces the table of this part. */
+export const putInto = (page: string, name: string, table: string): string =>
+  page.replace(placeOf(name), () => `${table}\n`)

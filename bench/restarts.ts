@@ -1,0 +1,13 @@
+// Measures how long the neighbour lacks the right routes after bgpd was killed while 300 Services changed.
+import { imageFrr } from '../test/net/support/frr-versions.ts'
+import { restartUnderChange } from '../test/net/support/restarts.ts'
+import type { Bench } from './measure.ts'
+
+export const bench: Bench = {
+  about: 'from a new bgpd to the right routes at the neighbour',
+  whyNot: async () => (await imageFrr()).missing,
+  run: async ({ quick }) => {
+    const samples = await restartUnderChange(await imageFrr(), quick ? 10 : 100)
+    return [{ what: 'bgpd was killed while Services changed', unit: 'ms', samples }]
+  },
+}
