@@ -17,6 +17,7 @@ import { COMPARED } from './support/docs/router-blocks.ts'
 import { isInRepository, type Names, Reader } from './support/docs/run.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { isExec, type Tier, tierOf, typedOn } from './support/docs/tiers.ts'
+import { paragraphsOf, wrongWords } from './support/docs/words.ts'
 import { fileNameOf, isObjects, objectsOf, problemsOf } from './support/docs/yaml-blocks.ts'
 import { find, ROOT, read } from './support/source.ts'
 
@@ -90,6 +91,38 @@ for (const page of ALL) {
     }
   })
 }
+
+const MESSAGES = find('src/**/*.{ts,js}').filter((path) => !path.endsWith('.test.ts'))
+
+test('docs/README.md lists every page', () => {
+  const { links } = ALL.find(({ path }) => path === 'docs/README.md')!
+  const linked = links.map(({ text }) => `docs/${text}`)
+  // These folders have an index of their own, or are listed as a whole.
+  const listed = ALL.filter(({ path }) => /^docs\/(?!README|adr|reference|runbooks)/.test(path))
+  const missing = listed.filter(({ path }) => !linked.includes(path))
+  none(
+    missing.map(({ path }) => path),
+    'pages that docs/README.md does not link',
+  )
+})
+
+test('measured times and sizes stand only in docs/measurements.md', () => {
+  // Settings are whole numbers. An ADR compares its options.
+  const measured = /(?<![\w.])\d+\.\d+ (?:ms|s|seconds?|[kMG]B)\b/g
+  const others = ALL.filter(({ path }) => !/^docs\/(?:measurements\.md|adr\/)/.test(path))
+  const found = others.flatMap(({ path }) =>
+    paragraphsOf(read(path)).flatMap((text) =>
+      [...text.matchAll(measured)].map(([figure]) => `${path}: ${figure}`),
+    ),
+  )
+  none(found, 'write "within a second", and link to the measurement')
+})
+
+suite('a thing has one name', () => {
+  for (const path of [...ALL.map((page) => page.path), ...MESSAGES]) {
+    test(path, () => none(wrongWords(path), 'words that pages and messages do not use'))
+  }
+})
 
 const TYPED = ALL.flatMap(typedOn)
 
@@ -219,9 +252,12 @@ async function wrongInSentences(page: Page): Promise<string[]> {
   return wrong
 }
 
-/** The names of the files that the page shows. */
+/** The names of the files that the page shows, or that its commands write. */
 const filesOf = (page: Page): string[] =>
-  page.blocks.map(fileNameOf).filter((name) => name !== undefined)
+  page.blocks.flatMap((block) => {
+    const written = [...block.text.matchAll(/ > ([\w.-]+)$/gm)].map(([, name]) => name!)
+    return [fileNameOf(block) ?? [], written].flat()
+  })
 
 const TIERS: Readonly<Record<Tier, string>> = {
   offline: 'run on a folder of objects',

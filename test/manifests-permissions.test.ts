@@ -14,7 +14,7 @@ const WORKLOADS = ALL.filter(({ kind }) => kind === 'Deployment' || kind === 'Da
 const ROLES = ALL.filter(({ kind }) => kind.endsWith('Role'))
 
 test('every RBAC rule has a comment that explains it', () => {
-  assert.equal(ROLES.length, 6)
+  assert.equal(ROLES.length, 8)
   const paths = [...new Set(ROLES.map(({ path }) => path))]
   assert.deepEqual(paths.flatMap(silentRules), [])
 })
@@ -31,7 +31,17 @@ for (const { path, name, object } of ROLES) {
 
 for (const [role, unread] of [
   // Only the speakers read endpoints and the reports that speakers write.
-  ['controller', ['BGPSessionState', 'EndpointSlice', 'ServiceBGPStatus', 'ServiceL2Status']],
+  [
+    'controller',
+    [
+      'BGPSessionState',
+      'EndpointSlice',
+      'FRRK8sConfiguration',
+      'FRRNodeState',
+      'ServiceBGPStatus',
+      'ServiceL2Status',
+    ],
+  ],
   ['speaker', []],
 ] as const) {
   test(`the ${role} may list and watch every kind it reads`, () => {
@@ -45,7 +55,7 @@ for (const [role, unread] of [
           apiGroups?.includes(group) &&
           resources?.includes(plural) &&
           // The controller and the speaker read one object of these kinds, by its name.
-          (!resourceNames || ['configmaps', 'metallbs'].includes(plural)) &&
+          (!resourceNames || ['configmaps', 'frrk8sconfigurations', 'metallbs'].includes(plural)) &&
           ['list', 'watch'].every((verb) => verbs.includes(verb)),
       )
     }

@@ -85,8 +85,11 @@ test('manifests/kustomization.yaml sets every image, and no image names a regist
 
 test("every object has MetalLB's labels and namespace", () => {
   const clusterWide = /^(?:Namespace|Cluster|CustomResourceDefinition|ValidatingWebhook)/
+  const homeOf = (path: string) =>
+    path.startsWith('manifests/frr-k8s-namespace/') ? 'frr-k8s-system' : NAMESPACE
   const stray = ALL.filter(
-    ({ kind, namespace }) => namespace !== (clusterWide.test(kind) ? undefined : NAMESPACE),
+    ({ kind, namespace, path }) =>
+      namespace !== (clusterWide.test(kind) ? undefined : homeOf(path)),
   )
   const unlabelled = ALL.filter(({ kind, object }) => {
     const { app, 'app.kubernetes.io/name': name } = object.metadata.labels ?? {}

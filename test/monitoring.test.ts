@@ -50,28 +50,32 @@ for (const { alert, expr, labels, annotations } of alerts()) {
     assert.deepEqual(unknownIn(expr), [])
     assert.match(labels.severity ?? '', /^(?:warning|critical)$/)
     assert.ok(annotations.summary && annotations.description)
-    const path = `docs/runbooks/${alert}.md`
-    assert.equal(annotations.runbook_url, path)
+    const path = annotations.runbook_url ?? ''
+    // The alerts about the use of a pool share a page. Alerts of earlier versions link a page of their own.
+    assert.equal(path, `docs/runbooks/${alert.replace(/(?<=Usage)\d+Percent$/, '')}.md`)
+    assert.ok(runbooks().includes(`docs/runbooks/${alert}.md`))
     const text = read(path)
-    assert.ok(text.startsWith(`# ${alert}\n`))
+    assert.match(
+      text.split('\n')[0]!,
+      new RegExp(`^# ${alert.replace(/(?=\d+Percent$)/, '.*')}\\b`),
+    )
     const titles = [...text.matchAll(/^## (.*)$/gm)].map(([, title]) => title)
     assert.deepEqual(titles, [
       'What it means',
       'What users notice',
       'What to look at',
-      'How to mend it',
+      'How to fix it',
     ])
   })
 }
 
 test('every runbook belongs to an alert', () => {
   const pages = runbooks().map((path) => basename(path, '.md'))
-  assert.deepEqual(
-    pages,
-    alerts()
-      .map(({ alert }) => alert)
-      .toSorted(),
-  )
+  const named = alerts().flatMap(({ alert, annotations }) => [
+    alert,
+    basename(annotations.runbook_url ?? '', '.md'),
+  ])
+  assert.deepEqual(pages, [...new Set(named)].toSorted())
 })
 
 for (const path of runbooks()) {
@@ -84,7 +88,7 @@ for (const path of runbooks()) {
       [],
     )
     const named = text.match(/\b(?:MetalLB|Ferrule)[A-Z]\w+/g) ?? []
-    const known = alerts().map(({ alert }) => alert)
+    const known = runbooks().map((path) => basename(path, '.md'))
     assert.deepEqual(
       named.filter((name) => !known.includes(name)),
       [],

@@ -25,7 +25,7 @@ function none(offenders: readonly string[], what: string) {
 
 test('generated files are fresh (npm run generate)', async () => {
   none(
-    (await staleFiles(ROOT, generatedFiles())).map(({ path }) => path),
+    (await staleFiles(ROOT, await generatedFiles())).map(({ path }) => path),
     'stale files',
   )
 })

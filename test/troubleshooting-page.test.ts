@@ -26,17 +26,17 @@ for (const [what, reasons] of Object.entries({
 }
 
 test('the page contains no reason that Ferrule never shows', () => {
-  const known = [CONTROLLER_REASONS, ANNOUNCE_REASONS].flatMap((one) => Object.values<string>(one))
-  const given = ['A Service has no address', 'It has an address, and no node'].flatMap(
-    (heading) => {
-      const section =
-        read(PAGE)
-          .split(/^## /m)
-          .find((one) => one.startsWith(heading)) ?? ''
-      const cells = [...section.matchAll(/^\| (?!it says|---)(.+?) \| /gm)]
-      return cells.flatMap(([, cell = '']) => cell.split(' · '))
-    },
+  const known = [CONTROLLER_REASONS, ANNOUNCE_REASONS, PEER_REASONS].flatMap((one) =>
+    Object.values<string>(one),
   )
+  const given = ['A Service has no address', 'No node announces the address'].flatMap((heading) => {
+    const section =
+      read(PAGE)
+        .split(/^## /m)
+        .find((one) => one.startsWith(heading)) ?? ''
+    const cells = [...section.matchAll(/^\| (?!message|---)(.+?) \| /gm)]
+    return cells.flatMap(([, cell = '']) => cell.split(' · '))
+  })
   assert.ok(given.length > 20, `only ${given.length} reasons were found`)
   assert.deepEqual(
     given.filter((sentence) => !known.includes(sentence)),

@@ -89,6 +89,7 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
     await untilOwnedBy('n2')
     await untilAnnounced(moving, 'n2')
     const [before, mark] = [await statusesOf('moving'), cluster.visitor.capture.mark()]
+    const { length } = await n2.speaker.log()
     await start(n1)
     // n1 announces another address completely, and does not announce this one during that time.
     await untilAnnounced(await answersForNew('n1'), 'n1')
@@ -97,7 +98,7 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
     assert.equal(claimsOf(moving, 'n1', mark), 0)
     const again = claimsOf(moving, 'n2', mark)
     assert.ok(again < BURST, `${again} announcements by the owner, which did not change`)
-    assert.doesNotMatch(await n2.speaker.log(), /serviceWithdrawn/)
+    assert.doesNotMatch((await n2.speaker.log()).slice(length), /serviceWithdrawn/)
   })
 
   test('one speaker without the flag makes all use the hash, and its result stays afterwards', async () => {

@@ -1,4 +1,5 @@
 // One patch of the MetalLB object changes the log level of the controller, of every speaker and of every daemon of FRR.
+// FRRK8sConfiguration does so for speakers and FRR.
 // Nothing restarts, and the router receives no update.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -15,7 +16,7 @@ suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => 
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('follows the MetalLB object, and returns to the flag when the object is deleted', async () => {
+  test('follows the MetalLB object and FRRK8sConfiguration, and returns to the flag when they are deleted', async () => {
     const marks = cluster.nodes.map((node) => ({ node, mark: node.hearing.mark() }))
     const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
     const pids = roles.map(({ pid }) => pid)
@@ -36,6 +37,10 @@ suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => 
       roles.map(({ pid }) => pid),
       pids,
     )
+    await cluster.apply(frrK8sConfiguration('debug'))
+    for (const node of cluster.nodes) await logsAt(node, 'debugging')
+    await cluster.remove('FRRK8sConfiguration', 'config', 'metallb-system')
+    for (const node of cluster.nodes) await logsAt(node, 'informational')
     for (const { node, mark } of marks) assert.deepEqual(node.hearing.told(mark), [], node.name)
     // The next route proves that the sessions still work.
     await cluster.apply(webText('web', 'n1'))
@@ -45,6 +50,9 @@ suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => 
 
 const metalLb = (logLevel: string): string =>
   `{apiVersion: metallb.io/v1beta1, kind: MetalLB, metadata: {name: metallb, namespace: metallb-system}, spec: {logLevel: ${logLevel}}}\n`
+
+const frrK8sConfiguration = (logLevel: string): string =>
+  `{apiVersion: frrk8s.metallb.io/v1beta1, kind: FRRK8sConfiguration, metadata: {name: config, namespace: metallb-system}, spec: {logLevel: ${logLevel}}}\n`
 
 async function logsAt({ frr }: BgpNode, level: string): Promise<void> {
   for (const daemon of ['zebra', 'bgpd', 'bfdd']) {

@@ -30,6 +30,8 @@ const LOOK_MS = 1_000
 const PATIENCE = { timeoutMs: 900_000, everyMs: 500 }
 /** The roles are idle when each uses less CPU time than this between two looks, three times in a row. */
 const QUIET_MS = 30
+/** Ferrule, and later V8, collect the garbage of a burst. That is no work of an idle process. */
+const SETTLE_MS = 30_000
 const LIVE_HEAP = join(import.meta.dirname, 'support/live-heap.js')
 
 const { values: flags } = parseArgs({
@@ -120,6 +122,7 @@ for (const stage of stages) {
   const all = roles.map(([, role]) => role)
   await quiet(all)
   const settled = await Promise.all(all.map((role) => role.memoryMb()))
+  await delay(SETTLE_MS)
   const before = await cpuOf(all)
   await delay(Number(flags.idle) * 1000)
   const idle = await Promise.all(all.map((role) => role.memoryMb()))

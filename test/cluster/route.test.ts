@@ -80,7 +80,10 @@ suite('from objects to routes', { skip: await skipWithoutCluster() }, () => {
       '-l',
       label,
     )
-    assert.match(shown, /^NAME +NODE +PEER +VRF +BGP +BFD\nn2-[0-9a-f]+ +n2 .* Established +N\/A/)
+    assert.match(
+      shown,
+      /^NAME +NODE +PEER +VRF +BGP +BFD +DOWN FOR +LAST RESET *\nn2-[0-9a-f]+ +n2 .* Established +N\/A/,
+    )
   })
 
   test('a BGPPeer has an event about its session with each node', async () => {

@@ -65,7 +65,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await shop.shows('any', '203.0.113.1')
     await announcedBy('203.0.113.1')
     const allocated =
-      'Normal IPAllocated metallb-controller address 203.0.113.1 from pool "doc-example"'
+      'Normal IPAllocated metallb-controller the Service gets the address 203.0.113.1 from pool "doc-example"'
     await shop.untilEvents('any', (events) => assert.deepEqual(events, [allocated, ...BY_ALL]))
     const described = await shop.kubectl('describe service any')
     assert.match(described, /LoadBalancer Ingress: +203\.0\.113\.1/)

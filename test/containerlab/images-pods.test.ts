@@ -19,6 +19,8 @@ import {
 } from './support/image-pods.ts'
 
 const IDLE: Partial<V1Container> = { command: ['sleep', 'infinity'], args: [] }
+/** Images are built from a checkout, which knows its commit. */
+const VERSION = /^ferrule \d+\.\d+\.\d+ \(commit [0-9a-f]{12}\)$/
 
 interface Row {
   readonly capability: string
@@ -103,7 +105,7 @@ suite('one container in a Pod', { skip: await skipWithoutNodes() }, () => {
 
   test('the controller runs as user 65534 without capabilities, and changes no file', async () => {
     await using pod = await startAlone(cluster, podWith('controller', IDLE))
-    assert.match(await pod.exec('ferrule', '--version'), /^ferrule \d+\.\d+\.\d+$/)
+    assert.match(await pod.exec('ferrule', '--version'), VERSION)
     assert.match(await pod.exec('ferrule', 'status', '--help'), /^Usage: ferrule status/)
     const status = await pod.exec('cat', '/proc/self/status')
     assert.match(status, /^Uid:\s+65534\s/m)

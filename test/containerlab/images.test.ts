@@ -7,10 +7,11 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { type Docker, openDocker } from '../../src/lab/docker.ts'
-import { readVersion } from '../../src/lab/image-context.ts'
 import { compressedBytes, saveImage } from '../../src/lab/image-files.ts'
 import { ensureImages, type Images, labelOf } from '../../src/lab/images.ts'
 import { anyExists } from '../../src/lab/packages.ts'
+import { version } from '../../src/process/installed-file.ts'
+import { IMAGE_PROGRAMS } from '../support/docs/image-programs.ts'
 import { skipWithoutDocker } from './support/container-images.ts'
 
 suite('the container images', { skip: await skipWithoutDocker() }, () => {
@@ -24,7 +25,7 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
 
   test('the arguments of a container become the arguments of ferrule', async () => {
     const said = await docker.run(['run', '--rm', '--network=none', images.ferrule, '--version'])
-    assert.match(said, /^ferrule \d+\.\d+\.\d+$/)
+    assert.match(said, /^ferrule \d+\.\d+\.\d+ \(commit [0-9a-f]{12}\)$/)
   })
 
   for (const which of ['ferrule', 'frr'] as const) {
@@ -50,6 +51,17 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
     })
   }
 
+  for (const [container, which] of Object.entries({ speaker: 'ferrule', frr: 'frr' } as const)) {
+    test(`${which}: the programs that the documentation starts are there`, async () => {
+      const paths = new Set((await filesOf(docker, images[which])).map(({ path }) => path))
+      const folders = ['usr/local/bin', 'usr/bin', 'usr/sbin']
+      const missing = IMAGE_PROGRAMS[container]!.filter(
+        (name) => !folders.some((folder) => paths.has(`${folder}/${name}`)),
+      )
+      assert.deepEqual(missing, [])
+    })
+  }
+
   test('FRR’s folders have the owners that the DaemonSet relies on', async () => {
     const files = new Map((await filesOf(docker, images.frr)).map((one) => [one.path, one.owner]))
     assert.equal(files.get('etc/frr/'), '0/101')
@@ -69,9 +81,8 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
     const loaded = await docker.run(['load', '--input', path])
     assert.equal(loaded, `Loaded image: ${images.frr}`)
     await importIntoContainerd(docker, path, images.frr)
-    const { version } = await readVersion()
     const label = 'org.opencontainers.image.version'
-    assert.equal(await labelOf(docker, images.frr, label), version)
+    assert.equal(await labelOf(docker, images.frr, label), version())
   })
 
   test('the image has koffi only for this architecture, and its history has no address of a package mirror', async () => {

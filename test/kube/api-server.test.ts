@@ -25,7 +25,7 @@ suite('a real API server', { skip: await skipWithoutKube() }, () => {
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [SPEAKER] })
     await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('create', 'namespace', 'metallb-system')
   })
   after(async () => {

@@ -39,9 +39,9 @@ suite('the code of other API servers', { skip: await skipWithoutGo() }, () => {
 
 async function problemsOf(version: string, ...files: string[]): Promise<string> {
   const flags = [`-modfile=${version}.mod`, '-mod=readonly', '-trimpath']
-  const argv = ['-n', '10', 'go', 'run', ...flags, './check-crds', ...files]
+  const argv = ['run', ...flags, './check-crds', ...files]
   const options = { cwd: join(ROOT, 'test/kube/apiserver'), env: { CGO_ENABLED: '0' } }
-  const { stdout, stderr, failed } = await execa('nice', argv, { ...options, reject: false })
+  const { stdout, stderr, failed } = await execa('go', argv, { ...options, reject: false })
   assert.equal(failed, stdout !== '', stderr)
   return stdout
 }

@@ -32,7 +32,7 @@ const NAMES: Names = [
 const ASKS = /^kubectl (?:get|describe|auth can-i|api-resources)\b.* /
 
 /** Commands that install everything. test/kube/install-paths.test.ts and test/containerlab check their results. */
-const INSTALLS = /\s(?:-k\s|(?:-f|--filename)\s+(?:manifests|charts|https:))/
+const INSTALLS = /\s(?:-k\s|(?:-f|--filename)\s+(?:manifests|installation|charts|https:))/
 
 const followed = ALL.filter(
   (page) =>

@@ -17,6 +17,7 @@ const ENGINEER = 'engineer'
 /** A user who may read the configuration, and the Services and endpoints of one namespace. */
 const TENANT = 'tenant'
 const STRANGER = 'stranger'
+const SPEAKER = 'speaker'
 const PASSWORD = 'not-for-everybody'
 
 const OBJECTS = `
@@ -99,9 +100,9 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   before(async () => {
-    server = await startApiServer({ dir: folder.dir, users: [ENGINEER, TENANT, STRANGER] })
+    server = await startApiServer({ dir: folder.dir, users: [ENGINEER, TENANT, STRANGER, SPEAKER] })
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('create', 'namespace', NAMESPACE)
     await server.kubectl('create', 'namespace', 'shop')
     await server.apply(OBJECTS)
@@ -185,6 +186,36 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     const pending = await ferrule(['explain', 'shop/db'])
     assert.match(pending.stdout, /Address: <pending>\n.*\n {2}pool blue: all addresses .* in use/)
     assert.match(pending.stdout, /^Nodes n1, n2: not announced, no address is allocated yet$/m)
+  })
+
+  test('the service account of a speaker may ask, too, so the commands work in its Pod', async () => {
+    const files = ['role', 'cluster-role'].map((name) =>
+      join(ROOT, `manifests/speaker/${name}.yaml`),
+    )
+    await server.kubectl('apply', ...files.flatMap((file) => ['-f', file]))
+    const subject = `--user=${SPEAKER}`
+    const cluster = ['clusterrolebinding', 'ask', '--clusterrole=metallb-system:speaker', subject]
+    await server.kubectl('create', ...cluster)
+    await server.kubectl('create', 'rolebinding', 'ask', '-n', NAMESPACE, '--role=speaker', subject)
+    for (const args of [['explain', 'shop/web'], ['check']]) {
+      const { stdout, exitCode } = await ferrule(args, SPEAKER)
+      const whole = await ferrule(args)
+      assert.deepEqual([stdout, exitCode], [whole.stdout, whole.exitCode])
+    }
+    const kind = 'bgpsessionstates.frrk8s.metallb.io'
+    const metadata = `metadata: {name: n1, namespace: ${NAMESPACE}}`
+    await server.apply(
+      `{apiVersion: frrk8s.metallb.io/v1beta1, kind: BGPSessionState, ${metadata}}`,
+    )
+    const down = { downSince: '2026-05-17T03:12:05Z', lastReset: 'Bad Peer AS' }
+    const status = { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active', ...down }
+    const patch = ['--subresource=status', '--type=merge', '-p', JSON.stringify({ status })]
+    await server.kubectl('patch', kind, 'n1', '-n', NAMESPACE, ...patch)
+    const { stdout, exitCode } = await ferrule(['status', '--cluster'], SPEAKER)
+    assert.match(stdout, /^n1 +10\.0\.0\.1 +Active +\w+ +Bad Peer AS$/m)
+    assert.doesNotMatch(stdout, /cannot be read/)
+    assert.equal(exitCode, 1)
+    await server.kubectl('delete', kind, 'n1', '-n', NAMESPACE)
   })
 
   test('a user who may not read Secrets gets the same answer, and a note about what is missing', async () => {

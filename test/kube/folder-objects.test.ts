@@ -5,8 +5,6 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { inspect } from 'node:util'
-import { parse } from 'yaml'
-import { EXAMPLES } from '../../src/api/examples.ts'
 import { CLUSTER_SCOPED, type RawObject } from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { readYamlFile } from '../../src/folder/yaml-file.ts'
@@ -16,36 +14,17 @@ import { type Client, openClient } from '../../src/kube/client.ts'
 import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/resources.ts'
 import { NAMESPACE } from '../support/build.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import {
+  type Fields,
+  type Path,
+  placesIn,
+  SAMPLE_OBJECTS,
+  withValue,
+} from '../support/sample-objects.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/commands.ts'
 
 const CRDS = join(import.meta.dirname, '../../manifests/crds')
-const CONFIGURATION = [
-  'IPAddressPool',
-  'BGPPeer',
-  'BGPAdvertisement',
-  'L2Advertisement',
-  'BFDProfile',
-  'Community',
-].map((kind) => EXAMPLES[kind]!)
-
-const OBJECTS = [
-  ...CONFIGURATION,
-  `{apiVersion: v1, kind: Service, metadata: {name: web, labels: {a: b}, annotations: {a: b}}, spec: {type: LoadBalancer,
-    externalTrafficPolicy: Local, loadBalancerIP: 192.0.2.1, loadBalancerClass: a/b, ipFamilyPolicy: SingleStack,
-    ipFamilies: [IPv4], selector: {app: web}, ports: [{name: http, port: 80, protocol: TCP}]}}`,
-  `{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: web-1, labels: {kubernetes.io/service-name: web}},
-    addressType: IPv4, endpoints: [{addresses: [10.0.0.1], nodeName: n1, conditions: {ready: true, serving: true,
-    terminating: false}}]}`,
-  '{apiVersion: v1, kind: Node, metadata: {name: n1, labels: {a: b}}}',
-  '{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {a: b}}}',
-  `{apiVersion: v1, kind: Secret, metadata: {name: s}, type: kubernetes.io/basic-auth, data: {password: YWJj},
-    stringData: {username: a}}`,
-  '{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {a: b}}',
-].map((text) => parse(text) as RawObject)
-
-type Path = readonly (string | number)[]
-type Fields = Record<string | number, unknown>
 
 const MAPS = new Set<unknown>([
   'labels',
@@ -61,28 +40,11 @@ const isChanged = ([first, second]: Path): boolean =>
   first !== 'kind' &&
   !(first === 'metadata' && [undefined, 'name', 'namespace'].includes(second as string))
 
-/** Every place in an object but its type and name. */
-function placesIn(value: unknown, path: Path = []): Path[] {
-  if (typeof value !== 'object' || value === null) return [path]
-  const inside = Object.entries(value).flatMap(([key, one]) =>
-    placesIn(one, [...path, Array.isArray(value) ? Number(key) : key]),
-  )
-  return path.length === 0 ? inside : [path, ...inside]
-}
-
 function changesOf(value: unknown): unknown[] {
   if (typeof value === 'string') return [null, '', value.toLowerCase(), value.toUpperCase(), 5]
   if (typeof value === 'number') return [null, 0, String(value)]
   if (typeof value === 'boolean') return [null, !value, String(value)]
   return [null, Array.isArray(value) ? [] : {}, 'text']
-}
-
-function withValue(object: unknown, [step, ...rest]: Path, value: unknown): unknown {
-  if (step === undefined) return value
-  const copy = Array.isArray(object) ? [...object] : { ...(object as object) }
-  const fields = copy as Fields
-  fields[step] = withValue(fields[step], rest, value)
-  return copy
 }
 
 const REFUSED = 'refused'
@@ -117,7 +79,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
     await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('create', 'namespace', NAMESPACE)
     client = openClient(await kubeconfigAccess((await server.access()).kubeconfig))
   })
@@ -141,7 +103,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
     }
   }
 
-  for (const object of OBJECTS) {
+  for (const object of SAMPLE_OBJECTS) {
     test(object.kind, async () => {
       const differences: string[] = []
       let accepted = 0

@@ -93,12 +93,17 @@ suite('installing at a real API server', { skip }, () => {
       .filter((one) => plain.get(installKey(one)) !== JSON.stringify(one))
       // The CRDs of Prometheus' operator are missing here. install-paths.test.ts compares objects of its kinds.
       .filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.coreos.com/'))
+    // That of frr-k8s, which the cluster has already.
+    const others = new Set(made.map(({ metadata }) => metadata.namespace))
+    for (const name of others.difference(new Set([undefined, 'metallb-system']))) {
+      await server.kubectl('create', 'namespace', name!)
+    }
     const output = await server.apply(asYaml(made), '--dry-run=server')
     assert.equal(output.trim().split('\n').length, made.length)
   })
 
   test('Helm takes over an installation from install.yaml without creating any object again', async () => {
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.apply(JSON.stringify(POOL))
     const uids = (await installedObjects()).map((one) => one.metadata!.uid)
     await helm.run(['install', ...RELEASE, CHART, '--take-ownership'])

@@ -13,6 +13,7 @@ import { skipWithoutKube } from './support/commands.ts'
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 const NAMESPACE = 'metallb-system'
 const OTHER = 'default'
+const OF_FRR_K8S = 'frr-k8s-system'
 const VERBS = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection']
 
 const READ = 'list watch'
@@ -54,12 +55,24 @@ const TABLE = [
   ['bgpsessionstates.frrk8s.metallb.io/status', NAMESPACE, '', 'patch'],
   ['bgpsessionstates.frrk8s.metallb.io', OTHER, '', ''],
 
+  ['frrconfigurations.frrk8s.metallb.io', NAMESPACE, READ, READ],
+  ['frrconfigurations.frrk8s.metallb.io', OTHER, '', ''],
+  ['frrconfigurations.frrk8s.metallb.io', OF_FRR_K8S, READ, READ],
+  ['frrk8sconfigurations.frrk8s.metallb.io', `${NAMESPACE}/config`, '', READ],
+  ['frrk8sconfigurations.frrk8s.metallb.io', `${OF_FRR_K8S}/config`, '', READ],
+  ['frrk8sconfigurations.frrk8s.metallb.io', `${OF_FRR_K8S}/another`, '', ''],
+  ['frrk8sconfigurations.frrk8s.metallb.io', `${NAMESPACE}/another`, '', ''],
+  ['frrnodestates.frrk8s.metallb.io', '', '', MIRROR],
+  ['frrnodestates.frrk8s.metallb.io/status', '', '', 'patch'],
+
   ['configmaps', `${NAMESPACE}/bgpextras`, READ, READ],
   ['configmaps', `${NAMESPACE}/frr-startup`, '', ''],
   ['secrets', `${NAMESPACE}/password`, READ, READ],
   ['secrets', `${NAMESPACE}/memberlist`, 'list watch create patch', READ],
   ['secrets', `${NAMESPACE}/metallb-webhook-cert`, 'get list watch create patch', READ],
   ['secrets', OTHER, '', ''],
+  ['secrets', OF_FRR_K8S, READ, READ],
+  ['configmaps', OF_FRR_K8S, '', ''],
   ['pods', NAMESPACE, 'get', 'get list watch'],
   ['pods', OTHER, '', ''],
   ['pods/exec', NAMESPACE, '', ''],
@@ -98,6 +111,8 @@ suite('the permissions of the roles at a real API server', {
   before(async () => {
     server = await startApiServer({ dir: folder.path('server') })
     await server.apply(await server.kubectl('kustomize', MANIFESTS))
+    await server.kubectl('create', 'namespace', OF_FRR_K8S)
+    await server.kubectl('apply', '-k', join(MANIFESTS, 'frr-k8s-namespace'))
     client = openClient(await kubeconfigAccess(server.kubeconfig))
   })
   after(async () => {

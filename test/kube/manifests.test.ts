@@ -20,7 +20,7 @@ suite('the manifests at a real API server', { skip: await skipWithoutKube() }, (
     rendered = await server.kubectl('kustomize', MANIFESTS)
     await server.apply(rendered)
     for (const one of strictNamespace()) await server.apply(JSON.stringify(one))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
   })
   after(async () => {
     await server?.[Symbol.asyncDispose]()

@@ -53,7 +53,7 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     await server.apply(JSON.stringify(metallbMemberlist()))
     await server.apply(OBJECTS)

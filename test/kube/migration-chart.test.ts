@@ -1,113 +1,159 @@
-// Migrates from MetalLB's Helm chart to Ferrule as docs/from-metallb.md describes it. Two DaemonSets exist at the same
-// time, and a label on each node decides which of them runs there.
+// Compares every object after a migration from MetalLB's Helm chart to Ferrule and back, with the commands of
+// docs/from-metallb.md. Two speakers' DaemonSets exist at the same time, and a label on each node decides which of them runs
+// there. A fake kubelet is enough for that; test/nodes/migration-chart.test.ts runs the real programs, with clients.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
 import { eventually } from '../support/eventually.ts'
-import { metallbChart } from '../support/metallb-chart.ts'
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
 import { skipWithoutControllers } from './support/commands.ts'
+import { buildHelm, openHelm, skipWithoutHelm } from './support/helm.ts'
 import { differences, installationIn } from './support/installation.ts'
+import { metallbChart } from './support/metallb-module.ts'
 import { MigrationCluster, NODES, PATIENCE_MS, type Pod } from './support/migration-cluster.ts'
 
 const PAGE = 'docs/from-metallb.md'
-const CHART = "Installed by MetalLB's chart"
+const SYSTEM = ['-n', METALLB_NAMESPACE]
+const ONE_NODE = 'Chart, step 4: one node after the other'
 const KEY = metallbMemberlist().data.secretkey
+/** No webhook answers here. */
+const NO_WEBHOOKS = ['', 'frr-k8s.'].map((of) => `--set=${of}crds.validationFailurePolicy=Ignore`)
+const MODES = [
+  { mode: 'frr-k8s', values: [] },
+  {
+    mode: 'FRR in the speaker',
+    values: ['--set=frrk8s.enabled=false', '--set=speaker.frr.enabled=true'],
+  },
+] as const
 
-/** The part of frr-k8s that decides on which nodes its Pods run. */
-const FRR_K8S = `
-apiVersion: apps/v1
-kind: DaemonSet
-metadata: { name: frr-k8s-daemon, namespace: ${METALLB_NAMESPACE} }
-spec:
-  selector: { matchLabels: { app: frr-k8s } }
-  template:
-    metadata: { labels: { app: frr-k8s } }
-    spec: { hostNetwork: true, containers: [{ name: frr, image: nobody/runs:it }] }
-`
+/** One object of a user, and the one that MetalLB's speaker on n1 writes for frr-k8s. */
+const FRR_CONFIGURATIONS = ['return-paths', 'metallb-n1'].map((name) => ({
+  apiVersion: 'frrk8s.metallb.io/v1beta1',
+  kind: 'FRRConfiguration',
+  metadata: { name, namespace: METALLB_NAMESPACE },
+  spec: {
+    nodeSelector: { matchLabels: { 'kubernetes.io/hostname': 'n1' } },
+    bgp: { routers: [{ asn: 64500, neighbors: [{ address: '192.0.2.1', asn: 64501 }] }] },
+  },
+}))
 const imageOf = ({ spec }: Pod) => spec.containers[0]!.image
 
-suite('migration from MetalLB’s chart', { skip: await skipWithoutControllers() }, () => {
-  let cluster: MigrationCluster
-  let userObjectsBefore: unknown
+for (const { mode, values } of MODES) {
+  const hasFrrK8s = mode === 'frr-k8s'
 
-  before(async () => {
-    cluster = await MigrationCluster.start(PAGE)
-    const [namespace, ...objects] = metallbChart()
-    await cluster.prepare(namespace!)
-    for (const one of objects) {
-      await cluster.server.apply(stringify(one), '--field-manager=helm')
+  suite(`migration from MetalLB’s chart with ${mode}`, {
+    skip: (await skipWithoutControllers()) || (await skipWithoutHelm()),
+  }, () => {
+    let cluster: MigrationCluster
+    let userObjectsBefore: unknown
+    let metallbBefore: Record<string, unknown>
+
+    before(async () => {
+      cluster = await MigrationCluster.start(PAGE, await buildHelm(() => {}))
+      const { folder, server } = cluster
+      const helm = await openHelm(folder.path('helm-home'), (await server.access()).kubeconfig)
+      await server.kubectl('create', 'namespace', METALLB_NAMESPACE)
+      const options = [...SYSTEM, ...NO_WEBHOOKS, ...values]
+      await helm.run(['install', 'metallb', await metallbChart(), ...options])
+      await server.crdsEstablished()
+      // MetalLB's controller creates this Secret.
+      const { metadata, ...secret } = metallbMemberlist()
+      const named = { ...secret, metadata: { ...metadata, name: 'metallb-memberlist' } }
+      await server.apply(stringify(named))
+      await cluster.createUserObjects()
+      if (hasFrrK8s) for (const one of FRR_CONFIGURATIONS) await server.apply(stringify(one))
+      userObjectsBefore = await cluster.userObjects()
+      metallbBefore = await installationIn(server, METALLB_NAMESPACE)
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+    })
+    after(() => cluster?.[Symbol.asyncDispose]())
+
+    test('the page tells this installation from others', async () => {
+      const [list = ''] = await cluster.run('How was MetalLB installed, and which BGP mode?')
+      assert.match(list, /daemonset\.apps\/metallb-speaker /)
+      assert.equal(list.includes('daemonset.apps/metallb-frr-k8s '), hasFrrK8s)
+    })
+
+    async function frrConfigurations(): Promise<string> {
+      return hasFrrK8s
+        ? await cluster.jsonpath('{.items[*].metadata.name}', 'frrconfigurations')
+        : ''
     }
-    const { metadata, ...secret } = metallbMemberlist()
-    const labels = { owner: 'helm', name: 'metallb' }
-    const release = { name: 'sh.helm.release.v1.metallb.v1', namespace: METALLB_NAMESPACE, labels }
-    for (const one of [{ ...metadata, name: 'metallb-memberlist' }, release]) {
-      await cluster.server.apply(stringify({ ...secret, metadata: one }))
+
+    async function startMove(): Promise<void> {
+      await cluster.run('Chart, step 1: the CRDs')
+      await cluster.run('Chart, step 2: the controller')
+      const before = await cluster.speakerUids()
+      await cluster.run('Chart, step 3: the speakers')
+      await eventually(async () => {
+        const { items } = await cluster.get('daemonsets')
+        for (const { metadata, status } of items) {
+          assert.equal(status.observedGeneration, metadata.generation, metadata.name)
+        }
+      }, PATIENCE_MS)
+      assert.deepEqual(await cluster.speakerUids(), before)
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
     }
-    await cluster.server.apply(FRR_K8S)
-    userObjectsBefore = await cluster.userObjects()
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-  })
-  after(() => cluster?.[Symbol.asyncDispose]())
 
-  async function frrK8sNodes(): Promise<string> {
-    const nodes = await cluster.jsonpath('{.items[*].spec.nodeName}', 'pods', '-l', 'app=frr-k8s')
-    return nodes.split(' ').toSorted().join(' ')
-  }
+    test('Ferrule’s controller replaces MetalLB’s, and no speaker changes', async () => {
+      await startMove()
+      assert.equal(await cluster.jsonpath('{.data.secretkey}', 'secret', 'memberlist'), KEY)
+      const replicas = ['{.status.replicas}', 'deployment', 'metallb-controller'] as const
+      assert.equal(await cluster.jsonpath(...replicas), '')
+      const { spec } = await cluster.get('service', 'metallb-webhook-service')
+      const selector = Object.entries(spec.selector).map((pair) => pair.join('='))
+      const pods = await cluster.get('pods', '-l', selector.join())
+      assert.deepEqual(pods.items.map(imageOf), ['ferrule:dev', 'ferrule:dev'])
+    })
 
-  test('Ferrule’s controller replaces MetalLB’s, keeps the gossip key and serves the webhook', async () => {
-    await cluster.run(CHART)
-    assert.equal(await cluster.jsonpath('{.data.secretkey}', 'secret', 'memberlist'), KEY)
-    assert.equal(
-      await cluster.jsonpath('{.status.replicas}', 'deployment', 'metallb-controller'),
-      '',
-    )
-    const { spec } = await cluster.get('service', 'metallb-webhook-service')
-    const selector = Object.entries(spec.selector).map((pair) => pair.join('='))
-    const pods = await cluster.get('pods', '-l', selector.join())
-    assert.deepEqual(pods.items.map(imageOf), ['ferrule:dev', 'ferrule:dev'])
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-  })
+    test('a label moves a node, and frr-k8s leaves it', async () => {
+      const before = await cluster.speakerUids()
+      await cluster.moveNode(ONE_NODE, 0, 'n1')
+      await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
+      await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
+      assert.deepEqual((await cluster.speakerUids()).slice(1), before.slice(1))
+      assert.equal(await frrConfigurations(), hasFrrK8s ? 'return-paths' : '')
+    })
 
-  test('a second DaemonSet beside MetalLB’s changes no Pod', async () => {
-    const before = await cluster.speakerUids()
-    await cluster.run(CHART, 1)
-    const [keepOff] = cluster.page.blocks('In frr-k8s mode')[0]!
-    await cluster.page.run([keepOff!])
-    await eventually(async () => {
-      const { metadata, status } = await cluster.get('daemonset', 'metallb-speaker')
-      assert.equal(status.observedGeneration, metadata.generation)
-    }, PATIENCE_MS)
-    assert.deepEqual(await cluster.speakerUids(), before)
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-  })
+    test('the way back restores MetalLB in every field but those that keep its Pods running', async () => {
+      await cluster.run('Chart: going back')
+      await cluster.moveNode('Chart: going back', 1, 'n1')
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+      await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
+      const pods = await cluster.speakerUids()
+      await cluster.run('Chart: going back', 2)
+      if (!hasFrrK8s) await cluster.run('Chart: going back', 3)
+      const now = await installationIn(cluster.server, METALLB_NAMESPACE)
+      const isKept = /^\/DaemonSet [^/]+\/spec\/(?:updateStrategy|template\/spec\/affinity)/
+      assert.deepEqual(
+        differences(now, metallbBefore).filter((line) => !isKept.test(line)),
+        [],
+      )
+      assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
+      assert.deepEqual(await cluster.speakerUids(), pods)
+    })
 
-  test('a label moves a node to Ferrule, and removing the label moves it back', async () => {
-    const before = await cluster.speakerUids()
-    await cluster.moveNode(CHART, 2, 'n2')
-    await cluster.speakersBecome('MetalLB', 'Ferrule', 'MetalLB')
-    await eventually(async () => assert.equal(await frrK8sNodes(), 'n1 n3'), PATIENCE_MS)
-    await cluster.server.kubectl('label', 'node', 'n2', 'speaker-')
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-    await eventually(async () => assert.equal(await frrK8sNodes(), 'n1 n2 n3'), PATIENCE_MS)
-    const now = await cluster.speakerUids()
-    assert.deepEqual([now[0], now[2]], [before[0], before[2]])
+    test('after the last step, the result equals a new installation', async () => {
+      await startMove()
+      for (const node of NODES) await cluster.moveNode(ONE_NODE, 0, node)
+      await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
+      await cluster.frrK8sBecomes([])
+      await cluster.run('Chart, step 5: remove MetalLB')
+      await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
+      assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
+      assert.equal(await frrConfigurations(), hasFrrK8s ? 'return-paths' : '')
+      await using fresh = await startApiServer({ dir: cluster.folder.path('fresh') })
+      await fresh.apply(await fresh.kubectl('kustomize', join(ROOT, 'manifests')))
+      const migrated = await installationIn(cluster.server, METALLB_NAMESPACE)
+      const found = differences(migrated, await installationIn(fresh, METALLB_NAMESPACE))
+      // A server-side apply leaves the fields of the CRDs that only Helm has set.
+      assert.deepEqual(
+        found.filter((line) => !line.startsWith('/CustomResourceDefinition ')),
+        [],
+      )
+    })
   })
-
-  test('after all nodes have moved, the result equals a new installation', async () => {
-    for (const node of NODES) await cluster.moveNode(CHART, 2, node)
-    await eventually(async () => assert.equal(await frrK8sNodes(), ''), PATIENCE_MS)
-    await cluster.server.kubectl('delete', 'daemonset', 'frr-k8s-daemon', '-n', METALLB_NAMESPACE)
-    await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
-    await cluster.run(CHART, 3)
-    await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
-    assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
-    await using fresh = await startApiServer({ dir: cluster.folder.path('fresh') })
-    await fresh.apply(await fresh.kubectl('kustomize', join(ROOT, 'manifests')))
-    const migrated = await installationIn(cluster.server, METALLB_NAMESPACE)
-    assert.deepEqual(differences(migrated, await installationIn(fresh, METALLB_NAMESPACE)), [])
-  })
-})
+}

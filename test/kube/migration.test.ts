@@ -1,123 +1,150 @@
-// Compares every object after a migration from MetalLB to Ferrule and back. The commands are those of
+// Compares every object after a migration from MetalLB's manifests to Ferrule and back. The commands are those of
 // docs/from-metallb.md. A fake kubelet is enough for that, and checks that no node ever had two speakers.
 // test/nodes/migration.test.ts runs the real MetalLB, with clients.
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
-import {
-  METALLB_NAMESPACE,
-  metallbInstallation,
-  metallbMemberlist,
-} from '../support/metallb-installation.ts'
+import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
 import { skipWithoutControllers } from './support/commands.ts'
 import { differences, installationIn } from './support/installation.ts'
-import { MigrationCluster, metallbCrds, NODES } from './support/migration-cluster.ts'
+import { METALLB, sourceOf } from './support/metallb-module.ts'
+import { MigrationCluster, NODES } from './support/migration-cluster.ts'
 
 const PAGE = 'docs/from-metallb.md'
+const SPEAKERS = 'Manifests, step 3: the speakers'
+const ONE_NODE = 'Manifests, step 4: one node after the other'
+const PLAIN = 'Manifests, step 5: the plain installation'
+const BACK = 'Manifests: going back'
 
-suite('migration from MetalLB and back', { skip: await skipWithoutControllers() }, () => {
-  let cluster: MigrationCluster
-  let userObjectsBefore: unknown
-  let metallbBefore: unknown
+for (const manifest of ['metallb-frr', 'metallb-frr-k8s']) {
+  const hasFrrK8s = manifest === 'metallb-frr-k8s'
 
-  before(async () => {
-    cluster = await MigrationCluster.start(PAGE)
-    await cluster.prepare(metallbInstallation()[0]!)
-    await installMetallb()
-    userObjectsBefore = await cluster.userObjects()
-    metallbBefore = await installationIn(cluster.server, METALLB_NAMESPACE)
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-  })
-  after(() => cluster?.[Symbol.asyncDispose]())
+  suite(`migration from ${manifest}.yaml and back`, {
+    skip: await skipWithoutControllers(),
+  }, () => {
+    let cluster: MigrationCluster
+    let userObjectsBefore: unknown
+    let metallbBefore: unknown
 
-  async function installMetallb(): Promise<void> {
-    const { folder, page, server } = cluster
-    const objects = [...metallbCrds(), ...metallbInstallation()]
-    const text = objects.map((one) => `---\n${stringify(one)}`).join('')
-    folder.write('BACK/METALLB.yaml', text)
-    folder.write('BACK/kustomization.yaml', page.file('BACK/kustomization.yaml'))
-    await server.kubectl('apply', '-f', folder.path('BACK/METALLB.yaml'))
-    // MetalLB's controller creates this Secret with its Deployment as the owner.
-    const uid = await cluster.jsonpath('{.metadata.uid}', 'deployment', 'controller')
-    const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'controller', uid }
-    const { metadata, ...secret } = metallbMemberlist()
-    await server.apply(
-      stringify({ ...secret, metadata: { ...metadata, ownerReferences: [owner] } }),
-    )
-  }
+    before(async () => {
+      cluster = await MigrationCluster.start(PAGE)
+      const { folder, page, server } = cluster
+      const text = await readFile(
+        await sourceOf(METALLB, `config/manifests/${manifest}.yaml`),
+        'utf8',
+      )
+      // No webhook answers here.
+      folder.write(
+        'BACK/METALLB.yaml',
+        text.replaceAll('failurePolicy: Fail', 'failurePolicy: Ignore'),
+      )
+      folder.write('BACK/kustomization.yaml', page.file('BACK/kustomization.yaml'))
+      await server.kubectl('apply', '--server-side', '-f', folder.path('BACK/METALLB.yaml'))
+      await server.crdsEstablished()
+      await createGossipKey()
+      await cluster.createUserObjects()
+      userObjectsBefore = await cluster.userObjects()
+      metallbBefore = await installationIn(server, METALLB_NAMESPACE)
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+      await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
+    })
+    after(() => cluster?.[Symbol.asyncDispose]())
 
-  async function goBack(nodes: readonly string[]): Promise<void> {
-    await cluster.run('Going back')
-    for (const node of nodes) await cluster.moveNode('Going back', 1, node)
-  }
-
-  /** Finishes the rollback, and checks that every object is again as MetalLB's manifests define it. */
-  async function assertMetallbRestored(): Promise<void> {
-    const pods = await cluster.speakerUids()
-    await cluster.run('Going back', 2)
-    await cluster.daemonSetObserved()
-    assert.deepEqual(await cluster.speakerUids(), pods)
-    assert.deepEqual(
-      differences(await installationIn(cluster.server, METALLB_NAMESPACE), metallbBefore),
-      [],
-    )
-    assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
-  }
-
-  async function moveTo(nodes: readonly string[]): Promise<void> {
-    await cluster.run('1. The CRDs')
-    await cluster.run('2. The controller')
-    await cluster.run('3. The speakers')
-    for (const node of nodes) await cluster.moveNode('3. The speakers', 1, node)
-  }
-
-  test('in the middle, MetalLB’s speakers still have their permissions and their token', async () => {
-    await moveTo(['n1'])
-    await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
-    const [listed] = await cluster.run('3. The speakers', 2)
-    assert.match(listed!, /^n1 +ferrule:dev$/m)
-    assert.match(listed!, /^n2 +\S*metallb\S*$/m)
-    for (const verb of ['list', 'watch', 'create', 'delete', 'update']) {
-      const asked = ['auth', 'can-i', verb, 'servicel2statuses.metallb.io', '-A']
-      const as = `--as=system:serviceaccount:${METALLB_NAMESPACE}:speaker`
-      assert.equal((await cluster.server.kubectl(...asked, as)).trim(), 'yes')
+    /** MetalLB's controller creates this Secret with its Deployment as the owner. */
+    async function createGossipKey(): Promise<void> {
+      const uid = await cluster.jsonpath('{.metadata.uid}', 'deployment', 'controller')
+      const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'controller', uid }
+      const { metadata, ...secret } = metallbMemberlist()
+      const owned = { ...secret, metadata: { ...metadata, ownerReferences: [owner] } }
+      await cluster.server.apply(stringify(owned))
     }
-    // Pods of MetalLB that are created now must get a token too.
-    const token = '{.automountServiceAccountToken}'
-    assert.equal(await cluster.jsonpath(token, 'serviceaccount', 'speaker'), 'true')
-  })
 
-  test('a rollback in the middle restores MetalLB in every field', async () => {
-    await goBack(['n1'])
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-    await assertMetallbRestored()
-  })
+    async function moveTo(nodes: readonly string[]): Promise<void> {
+      await cluster.run('Manifests, step 1: the CRDs')
+      await cluster.run('Manifests, step 2: the controller')
+      await cluster.run(SPEAKERS)
+      if (hasFrrK8s) await cluster.run(SPEAKERS, 1)
+      for (const node of nodes) {
+        await cluster.moveNode(ONE_NODE, 0, node)
+        if (hasFrrK8s) await cluster.moveNode(ONE_NODE, 1, node)
+      }
+    }
 
-  test('after the move, the result equals a new installation in every field', async () => {
-    await moveTo(NODES)
-    await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
-    await cluster.run('4. The plain installation')
-    assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
-    assert.deepEqual(
-      [
-        await cluster.jsonpath('{.data.secretkey}', 'secret', 'memberlist'),
-        await cluster.jsonpath('{.metadata.ownerReferences}', 'secret', 'memberlist'),
-      ],
-      [metallbMemberlist().data.secretkey, ''],
-    )
-    await cluster.daemonSetObserved()
-    await using fresh = await startApiServer({ dir: cluster.folder.path('fresh') })
-    await fresh.apply(await fresh.kubectl('kustomize', join(ROOT, 'manifests')))
-    const migrated = await installationIn(cluster.server, METALLB_NAMESPACE)
-    assert.deepEqual(differences(migrated, await installationIn(fresh, METALLB_NAMESPACE)), [])
-  })
+    async function goBack(nodes: readonly string[]): Promise<void> {
+      await cluster.run(BACK)
+      for (const node of nodes) await cluster.moveNode(BACK, 1, node)
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+      await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
+    }
 
-  test('a rollback after the last step restores MetalLB in every field', async () => {
-    await goBack(NODES)
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-    await assertMetallbRestored()
+    /** Finishes the rollback, and checks that every object is again as MetalLB's manifests define it. */
+    async function assertMetallbRestored(): Promise<void> {
+      const pods = await cluster.speakerUids()
+      await cluster.run(BACK, 2)
+      await cluster.run(BACK, hasFrrK8s ? 4 : 3)
+      await cluster.daemonSetObserved()
+      assert.deepEqual(await cluster.speakerUids(), pods)
+      const now = await installationIn(cluster.server, METALLB_NAMESPACE)
+      assert.deepEqual(
+        differences(now, metallbBefore).filter((line) => !IS_KEPT.test(line)),
+        [],
+      )
+      assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
+    }
+
+    test('in the middle, MetalLB’s speakers still have their permissions and their token', async () => {
+      await moveTo(['n1'])
+      await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
+      await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
+      const [listed] = await cluster.run(ONE_NODE, 2)
+      assert.match(listed!, /^n1 +ferrule:dev$/m)
+      assert.match(listed!, /^n2 +\S*metallb\S*$/m)
+      for (const verb of ['list', 'watch', 'create', 'delete', 'update']) {
+        const asked = ['auth', 'can-i', verb, 'servicel2statuses.metallb.io', '-A']
+        const as = `--as=system:serviceaccount:${METALLB_NAMESPACE}:speaker`
+        assert.equal((await cluster.server.kubectl(...asked, as)).trim(), 'yes')
+      }
+      // Pods of MetalLB that are created now must get a token too.
+      const token = '{.automountServiceAccountToken}'
+      assert.equal(await cluster.jsonpath(token, 'serviceaccount', 'speaker'), 'true')
+    })
+
+    test('a rollback in the middle restores MetalLB in every field', async () => {
+      await goBack(['n1'])
+      await assertMetallbRestored()
+    })
+
+    test('after the move, the result equals a new installation in every field', async () => {
+      await moveTo(NODES)
+      await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
+      await cluster.run(PLAIN)
+      if (hasFrrK8s) await cluster.run(PLAIN, 1)
+      assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
+      assert.deepEqual(
+        [
+          await cluster.jsonpath('{.data.secretkey}', 'secret', 'memberlist'),
+          await cluster.jsonpath('{.metadata.ownerReferences}', 'secret', 'memberlist'),
+        ],
+        [metallbMemberlist().data.secretkey, ''],
+      )
+      await cluster.daemonSetObserved()
+      await using fresh = await startApiServer({ dir: cluster.folder.path('fresh') })
+      await fresh.apply(await fresh.kubectl('kustomize', join(ROOT, 'manifests')))
+      const migrated = await installationIn(cluster.server, METALLB_NAMESPACE)
+      assert.deepEqual(differences(migrated, await installationIn(fresh, METALLB_NAMESPACE)), [])
+    })
+
+    test('a rollback after the last step restores MetalLB in every field', async () => {
+      if (hasFrrK8s) await cluster.server.kubectl('label', 'node', '--all', 'speaker=ferrule')
+      await goBack(NODES)
+      await assertMetallbRestored()
+    })
   })
-})
+}
+
+/** Without these fields, Kubernetes would restart frr-k8s on each node. */
+const IS_KEPT = /^\/DaemonSet frr-k8s-daemon\/spec\/(?:updateStrategy|template\/spec\/affinity)/

@@ -13,6 +13,7 @@ import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/commands.ts'
 
 const NAMESPACE = 'metallb-system'
+const OF_FRR_K8S = 'frr-k8s-system'
 /** A user who may read the configuration, but no Secret, no Pod and nothing outside of the namespace. */
 const ENGINEER = 'engineer'
 const SECRET = {
@@ -22,10 +23,26 @@ const SECRET = {
   extras: 'planted-in-bgpextras',
   annotation: 'planted-in-an-annotation',
   variable: 'planted-in-a-variable',
+  part: 'planted-in-a-frrconfiguration',
+  other: 'planted-in-the-other-namespace',
   key: 'cGxhbnRlZC1pbi1hLXByaXZhdGUta2V5',
 }
 const OBJECTS = `
 {apiVersion: v1, kind: Node, metadata: {name: n1, annotations: {note: "it is ${SECRET.secret}"}}}
+---
+{apiVersion: v1, kind: Namespace, metadata: {name: ${OF_FRR_K8S}}}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: tor, namespace: ${OF_FRR_K8S}}
+type: kubernetes.io/basic-auth
+stringData: {password: ${SECRET.other}}
+---
+apiVersion: frrk8s.metallb.io/v1beta1
+kind: FRRConfiguration
+metadata: {name: tor, namespace: ${OF_FRR_K8S}}
+spec:
+  bgp: {routers: [{asn: 64512, neighbors: [{address: 10.0.0.3, asn: 64513, password: ${SECRET.part}}]}]}
 ---
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
@@ -119,7 +136,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [ENGINEER] })
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('create', 'namespace', NAMESPACE)
     folder.write('objects.yaml', OBJECTS)
     // A client-side apply, as users do it, stores the applied text in an annotation.
@@ -133,7 +150,8 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
 
   async function gather(kubeconfig: string, name: string): Promise<Map<string, string>> {
     const dir = folder.path(name)
-    await execa(process.execPath, [MAIN, 'must-gather', '--kubeconfig', kubeconfig, '--dir', dir])
+    const flags = ['--kubeconfig', kubeconfig, '--frrk8s-namespace', OF_FRR_K8S, '--dir', dir]
+    await execa(process.execPath, [MAIN, 'must-gather', ...flags])
     const found = readdirSync(dir, { recursive: true, withFileTypes: true })
     const files = found.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name))
     return new Map(files.map((path) => [path.slice(dir.length + 1), readFileSync(path, 'utf8')]))
@@ -151,6 +169,8 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
       [`${own}/ipaddresspools.yaml`, /192\.0\.2\.0\/24/],
       [`${own}/pods.yaml`, /name: BGP_PASSWORD\n +value: "\*\*\*"/],
       [`${own}/events.yaml`, /message: it said \*\*\*/],
+      [`cluster/namespaces/${OF_FRR_K8S}/frrconfigurations.yaml`, /password: "\*\*\*"/],
+      [`cluster/namespaces/${OF_FRR_K8S}/secrets.yaml`, /password: "\*\*\*"/],
       ['cluster/everywhere/customresourcedefinitions.yaml', /name: bgppeers\.metallb\.io/],
       ['cluster/everywhere/nodes.yaml', /note: it is \*\*\*/],
       ['cluster/everywhere/services.yaml', /name: web/],

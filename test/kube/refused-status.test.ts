@@ -51,7 +51,7 @@ suite('a policy refuses the status of one Service', { skip: await skipWithoutKub
     await using server = await startApiServer({ dir: folder.dir })
     const kubectl = (...args: string[]) => server.kubectl(...args)
     await kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     const good = Array.from({ length: 9 }, (_, at) => service(`web-${at}`, '{ team: blue }'))
     await server.apply([POOL, POLICY, ...good, service('old', '{}')].join('---\n'))

@@ -56,7 +56,7 @@ suite('a cluster at a real API server', { skip: await skipWithoutKube() }, () =>
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [CONTROLLER] })
     await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     await server.kubectl('create', 'namespace', NAMESPACE)
     const { kubeconfig } = await server.access()
     admin = openClient(await kubeconfigAccess(kubeconfig))

@@ -44,7 +44,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     server = await startApiServer({ dir: folder.path('server'), users: [CONTROLLER] })
     admin = await server.access()
     await server.apply(await server.kubectl('kustomize', MANIFESTS))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     const port = await freePort()
     await callThisProcess(port)
     const { kubeconfig } = await server.access(CONTROLLER)

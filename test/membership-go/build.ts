@@ -37,7 +37,7 @@ export async function buildGoMember(
   await using _work = { [Symbol.asyncDispose]: () => rm(work, { recursive: true, force: true }) }
   const fresh = join(work, 'member')
   const flags = [`-modfile=${mod}.mod`, '-mod=readonly', '-trimpath', '-o', fresh]
-  await execa('nice', ['-n', '10', 'go', 'build', ...flags, '.'], {
+  await execa('go', ['build', ...flags, '.'], {
     cwd: import.meta.dirname,
     env: { CGO_ENABLED: '0' },
   })

@@ -1,5 +1,5 @@
 // BFD between a real FRR, configured by BFDProfile and BGPPeer objects, and a router. The hold times are so
-// long that only BFD can end a session here. bfd-measure.ts measures how fast that is.
+// long that only BFD can end a session here. bench/bfd.ts measures how fast that is.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'

@@ -4,9 +4,10 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { RouterPath } from '../../src/lab/router-state.ts'
+import { worldOfCase } from '../support/case-options.ts'
 import { eventually } from '../support/eventually.ts'
 import { worldOfFiles } from '../support/world-of-files.ts'
-import { type BirdRouter, ROUTER_ROUTES, startBirdRouter } from './support/bird-router.ts'
+import { type BirdRouter, startBirdRouter } from './support/bird-router.ts'
 import { type CaseRouter, caseRoutersOf, nextHopAt } from './support/case-routers.ts'
 import { type Case, casesWithPeers, readCase } from './support/expectation.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
@@ -34,7 +35,7 @@ for (const version of await frrVersions()) {
 }
 
 async function runCase(one: Case, { network, node, dir }: Testbed): Promise<void> {
-  const plan = planOf(worldOfFiles(...one.dirs))
+  const plan = planOf(worldOfCase(...one.dirs))
   await using routers = new AsyncDisposableStack()
   // The routers stop one by one. A node that still had them as peers would wait before it connects to the
   // next ones.
@@ -49,7 +50,7 @@ async function runCase(one: Case, { network, node, dir }: Testbed): Promise<void
   await nodeLearnsOnly(node, listening)
   assert.equal((await node.apply(plan)).kind, 'unchanged', 'FRR already runs this plan')
 
-  await node.apply(planAfterwards(one.dirs))
+  await node.apply(planAfterwards(one))
   for (const router of listening) await hasOnly(router, oneMoreOn(router.spec.session.families))
 }
 
@@ -83,6 +84,11 @@ async function hasOnly(router: BirdRouter, prefixes: readonly string[]): Promise
   })
 }
 
+interface BgpTable {
+  /** The node's own routes have the peer "(unspec)". */
+  readonly routes?: Readonly<Record<string, readonly { readonly peerId: string }[]>>
+}
+
 /** Checks that the node accepts only the routes that the case allows, which is usually none. */
 async function nodeLearnsOnly({ frr }: Node, routers: readonly BirdRouter[]): Promise<void> {
   interface Neighbors {
@@ -95,12 +101,16 @@ async function nodeLearnsOnly({ frr }: Node, routers: readonly BirdRouter[]): Pr
       assert.ok(updates > 0, `${spec.name} has sent the node no update yet`)
     }
   })
+  const announced = new Set(routers.flatMap(({ spec }) => spec.expected.announces))
   const wanted = routers.flatMap(({ spec }) => spec.expected.nodeLearns)
   await eventually(async () => {
     const known: string[] = []
     for (const family of ['ipv4', 'ipv6']) {
-      const { routes } = await frr.show<{ routes?: object }>(`show bgp ${family} unicast`)
-      known.push(...Object.keys(routes ?? {}).filter((prefix) => ROUTER_ROUTES.includes(prefix)))
+      const { routes = {} } = await frr.show<BgpTable>(`show bgp ${family} unicast`)
+      for (const [prefix, paths] of Object.entries(routes)) {
+        const isLearned = paths.some(({ peerId }) => peerId !== '(unspec)')
+        if (announced.has(prefix) && isLearned) known.push(prefix)
+      }
     }
     assert.deepEqual(known, wanted, 'routes that the node accepted from its routers')
   })

@@ -2,6 +2,7 @@
 // get exactly the routes that the case's `peers.yaml` lists.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { worldOfCase } from '../support/case-options.ts'
 import { worldOfFiles } from '../support/world-of-files.ts'
 import { type CaseReceiver, CaseReceivers } from './support/case-receivers.ts'
 import { type CaseRouter, caseRoutersOf } from './support/case-routers.ts'
@@ -49,7 +50,7 @@ async function runCase(
   { network, node }: Testbed,
   receivers: CaseReceivers,
 ): Promise<void> {
-  const plan = planOf(worldOfFiles(...one.dirs))
+  const plan = planOf(worldOfCase(...one.dirs))
   const routers = caseRoutersOf(one, plan, network)
   // If a router is replaced while its session is up, the node waits before it connects to the new one.
   // Removing all peers first avoids that wait.
@@ -61,7 +62,7 @@ async function runCase(
   for (const [receiver] of listening) await receiver.hasExpectedRoutes()
   assert.equal((await node.apply(plan)).kind, 'unchanged', 'FRR already runs this plan')
 
-  await node.apply(planAfterwards(one.dirs))
+  await node.apply(planAfterwards(one))
   for (const [receiver, { session }] of listening) {
     const rest = oneMoreOn(session.families)
     await receiver.hasOnly(rest)

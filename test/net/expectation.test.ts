@@ -21,6 +21,7 @@ test('absent fields get their defaults', () => {
       r1: {
         asn: 200,
         sees: { asn: 100 },
+        announces: ['0.0.0.0/0', '198.51.100.0/24', '::/0', '2001:db8:77::/64'],
         nodeLearns: [],
         hears: [
           {

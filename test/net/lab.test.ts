@@ -195,15 +195,14 @@ test(
 )
 
 test(
-  'a BIRD router and an FRR router receive the same routes from the same node',
+  'a BIRD router and an FRR router accept the same routes of any pool, and refuse one to a machine',
   need('iproute2', 'frr', 'bird2'),
   async () => {
     const topology = demoTopology()
-    const oneNode = { ...topology, nodes: topology.nodes.slice(0, 1) }
     const prefix = uniquePrefix('labtwo')
-    await using lab = new Lab({ topology: oneNode, prefix, dir: join(tmpdir(), prefix) })
+    await using lab = new Lab({ topology, prefix, dir: join(tmpdir(), prefix) })
     await lab.buildNetwork()
-    for (const router of oneNode.routers) await lab.startRouter(router)
+    for (const router of topology.routers) await lab.startRouter(router)
     const node = await lab.startNode('n1')
     const neighbours = ['192.0.2.1', '192.0.2.2', '2001:db8:2::1', '2001:db8:2::2']
     const [maps = '', bgp = ''] = NODE_CONFIG.split('router bgp 64513')
@@ -218,29 +217,33 @@ test(
         ...[`neighbor ${address} activate`, 'exit-address-family'],
       ]),
       ...['address-family ipv4 unicast', 'network 198.51.100.1/32 route-map SERVICE'],
-      // This prefix is outside the range that the routers accept, so their filters must reject it.
-      ...['network 203.0.113.1/32 route-map SERVICE', 'exit-address-family'],
+      ...['network 203.0.113.1/32 route-map SERVICE'],
+      // The other node has this address, so the route would cut its sessions.
+      ...['network 192.0.2.12/32 route-map SERVICE', 'exit-address-family'],
       ...['address-family ipv6 unicast', 'network 2001:db8:64::1/128 route-map SERVICE'],
     )
     for (const { spec, state } of await lab.routers()) {
-      const what = `${spec.implementation} has both routes and BFD`
+      const what = `${spec.implementation} has all routes and BFD`
       const paths = await until(
         what,
         async () => {
           const sessions = await state.sessions()
           const found = await state.paths()
-          const allUp =
-            sessions.length === 2 && sessions.every((one) => one.established && one.bfdUp)
-          return allUp && found.length === 2 && found
+          const up = sessions.filter((one) => one.established && one.bfdUp)
+          return up.length === 2 && found.length === 3 && found
         },
         { timeoutMs: 180_000, everyMs: 100 },
       )
       assert.deepEqual(
         // The node did not send these two fields; each router adds them itself.
-        paths.map(({ best: _, localPref: __, ...path }) => path),
-        EXPECTED,
+        paths
+          .map(({ best: _, localPref: __, ...path }) => path)
+          .sort((a, b) => a.prefix.localeCompare(b.prefix)),
+        [...EXPECTED, { ...EXPECTED[0], prefix: '203.0.113.1/32' }],
         spec.implementation,
       )
+      const refused = (await state.refused()).map(({ prefix, nextHop }) => [prefix, nextHop])
+      assert.deepEqual(refused, [['192.0.2.12/32', '192.0.2.11']], spec.implementation)
     }
   },
 )

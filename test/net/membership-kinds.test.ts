@@ -28,6 +28,20 @@ suite('one member of Ferrule and one of memberlist', { skip: await skipWithoutGo
   })
 
   for (const first of ['ours', 'go'] as const) {
+    test(`MetalLB v0.16 hashes the secret: ${first === 'ours' ? 'Ferrule' : 'memberlist'} joins the other`, async (t) => {
+      const go = await openGo(t, 'v0.5.1', { address: '127.79.5.1', isKeyHashed: true })
+      const ferrule = await openFerrule(t, { address: '127.79.5.2' })
+      if (first === 'ours') ferrule.join(['127.79.5.1'])
+      else go.join(['127.79.5.2'])
+      await agreed([ferrule, go])
+      // Speakers of MetalLB v0.15 and v0.16 cannot hear each other, but Ferrule asks each of them for the other.
+      const older = await openGo(t, 'v0.5.1', { address: '127.79.5.3', name: 'older' })
+      older.join(['127.79.5.2'])
+      await agreed([ferrule, go, older])
+      await go.leave()
+      await agreed([ferrule, older])
+    })
+
     test(`without a key, ${first === 'ours' ? 'Ferrule' : 'memberlist'} joins the other`, async (t) => {
       const go = await openGo(t, 'v0.5.1', { address: '127.79.3.1', secret: '' })
       const ferrule = await openFerrule(t, { address: '127.79.3.2', secret: '' })
@@ -68,6 +82,8 @@ type Place = {
   port?: number
   secret?: string
   keyBytes?: 16
+  name?: string
+  isKeyHashed?: true
   fastDetector?: false
 }
 

@@ -21,6 +21,11 @@ const BGP_NUMBERS: Readonly<Record<string, (neighbor: Neighbor) => number>> = {
   metallb_bgp_session_up: ({ bgpState }) => Number(bgpState === 'Established'),
   metallb_bgp_announced_prefixes_total: ({ addressFamilyInfo = {} }) =>
     Object.values(addressFamilyInfo).reduce((sum, one) => sum + number(one.sentPrefixCounter), 0),
+  metallb_bgp_received_prefixes_total: ({ addressFamilyInfo = {} }) =>
+    Object.values(addressFamilyInfo).reduce(
+      (sum, one) => sum + number(one.acceptedPrefixCounter),
+      0,
+    ),
   metallb_bgp_opens_sent: ({ messageStats }) => number(messageStats.opensSent),
   metallb_bgp_opens_received: ({ messageStats }) => number(messageStats.opensRecv),
   metallb_bgp_notifications_sent: ({ messageStats }) => number(messageStats.notificationsSent),
@@ -135,7 +140,8 @@ for (const version of await frrVersions()) {
       const absent = { [sessionUp(ABSENT)]: 0, [bfdUp(ABSENT)]: 0 }
       await untilMetrics(node, { ...Object.fromEntries([...up, ...bfd]), ...absent })
       const sent = series('metallb_bgp_announced_prefixes_total', `${IPV4}:179`)
-      await untilMetrics(node, { [sent]: 2, ferrule_bgp_sessions_established: 3 })
+      const received = series('metallb_bgp_received_prefixes_total', `${IPV4}:179`)
+      await untilMetrics(node, { [sent]: 2, [received]: 1, ferrule_bgp_sessions_established: 3 })
       earlier = await compare(node)
     })
 

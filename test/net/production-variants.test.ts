@@ -30,7 +30,7 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
     assertThere(version)
     await using site = await openSite({ version })
     await routersUse(site, ALL)
-    await site.lab.writeObjects('guide.yaml', withPeer(guideBlock('GTSM', 'yaml')))
+    await writeGuide(site, 'peerAddress: 192.168.1.2\n', '$&  ebgpMultiHop: true\n')
     await becomes(() => sessionsOf(site, '192.168.1.2'), 0)
     assert.deepEqual(await spreadAt(site, 'r1'), ALL)
     await site.r2[Symbol.asyncDispose]()
@@ -100,12 +100,4 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
 function changed(text: string, that: string, by: string): string {
   assert.ok(text.includes(that), `the guide has no ${that}`)
   return text.replace(that, by)
-}
-
-/** The guide's objects, with this BGPPeer instead of the one named r2. */
-function withPeer(peer: string): string {
-  const parts = guideBlock('Objects', 'yaml').split('---\n')
-  const isR2 = (part: string) => /kind: BGPPeer\n/.test(part) && /name: r2\n/.test(part)
-  assert.equal(parts.filter(isR2).length, 1)
-  return parts.map((part) => (isR2(part) ? peer : part)).join('---\n')
 }

@@ -68,7 +68,7 @@ for (const version of await frrVersions()) {
     await using it = await openNode(version, ON_ALL_NODES)
     await it.node.start()
     await eventually(async () => assert.equal(await idOf(it.node), NEIGHBOUR.nodeAddress))
-    assert.match(await it.node.speaker.log(), /"before":"203.0.113.5".*no address of this node/)
+    assert.match(await it.node.speaker.log(), /"before":"203.0.113.5".*BGP sessions restart/)
     await eventually(async () =>
       assert.match(await it.node.confText(), /^ bgp router-id 192\.0\.2\.11$/m),
     )

@@ -61,6 +61,12 @@ for (const version of await frrVersions()) {
     }
     const json = async () => JSON.parse((await status('--json')).text) as NodeStatusReport
 
+    const sessionState = async () => {
+      const files = await node.statusFiles()
+      const file = files.find((path) => path.includes('BGPSessionState'))
+      return await readFile(file!, 'utf8')
+    }
+
     test('all is well', async () => {
       await eventually(async () => {
         const { text, exitCode } = await status()
@@ -98,7 +104,11 @@ for (const version of await frrVersions()) {
       await eventually(async () => {
         const { text, exitCode } = await status()
         assert.match(text, /^! session down: router \(.*\): \w+, last reset: .*Bad Peer AS$/m)
+        assert.match(text, /^Services: 0 of 2 announced from here$/m)
         assert.equal(exitCode, 1)
+      })
+      await eventually(async () => {
+        assert.match(await sessionState(), /downSince: .*\n +lastReset: \S/)
       })
       await node.write('peer.yaml', peerText(NEIGHBOUR))
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
@@ -110,12 +120,6 @@ for (const version of await frrVersions()) {
       const texts = pending.map((one) => `${one.setting} ${one.inUse} ${one.configured}`)
       return [holdTime?.seconds, ...texts]
     }
-    const sessionState = async () => {
-      const files = await node.statusFiles()
-      const file = files.find((path) => path.includes('BGPSessionState'))
-      return await readFile(file!, 'utf8')
-    }
-
     test('an edited hold time waits for a new session, until `ferrule clear` restarts it', async () => {
       await node.write('peer.yaml', peerText(NEIGHBOUR, { holdTime: '9s' }))
       const waiting = ['holdTime 90s 9s', 'keepaliveTime 30s 3s']
@@ -243,6 +247,22 @@ for (const version of await frrVersions()) {
       // FRR was stopped for a while above, so the log has errors about bgpd.
       const errors = await execa('bash', ['--norc', '-c', filters[1]!], { input })
       assert.match(errors.stdout, /bgpd/)
+    })
+
+    test('a speaker that does not hear another one is not well', async () => {
+      const address = NEIGHBOUR.nodeAddress
+      await node.speaker.end()
+      node.speaker.setFlags('--ml-bindaddr', address, '--ml-join', `${address},192.0.2.99`)
+      await node.speaker.start()
+      await eventually(async () => {
+        const { text, exitCode } = await status()
+        assert.match(
+          text,
+          /^! this speaker hears 1 of 2 speakers, and not those of 192\.0\.2\.99$/m,
+        )
+        assert.match(text, /^Speakers: 1 of 2 heard from here$/m)
+        assert.equal(exitCode, 1)
+      })
     })
 
     test('--watch fails without a terminal', async () => {

@@ -16,6 +16,9 @@ const PAGE = 'docs/helm.md'
 const OPERATOR_PAGE = 'docs/operator.md'
 /** Its first objects are the same for every way. */
 const FIRST_PAGE = 'docs/install.md'
+const UPGRADE_PAGE = 'docs/upgrade.md'
+/** It has the kustomization. */
+const IMAGES_PAGE = 'docs/images.md'
 const ADDRESS = '198.51.100.10'
 const PREFIX = `${ADDRESS}/32`
 const imagesWith = (tag: string): Images => ({
@@ -34,6 +37,9 @@ const ROLLOUT_MS = 600_000
  */
 const REPLACE_AT_ONCE =
   "sed -i 's/^speaker:/&\\n  updateStrategy: { rollingUpdate: { maxUnavailable: 100% } }/' values.yaml"
+/** Does what `ferrule images --push` does to the file to install. */
+const NAME_IMAGES =
+  "sed -E -i 's#(ferrule|ferrule-frr):dev#registry.example.com/\\1:v2#' installation/operator.yaml"
 const CLUSTER_WIDE = 'crd,clusterrole,clusterrolebinding,validatingwebhookconfiguration,namespace'
 
 const skip = (await skipWithoutNodes()) || (await skipWithoutHelm())
@@ -41,22 +47,24 @@ const skip = (await skipWithoutNodes()) || (await skipWithoutHelm())
 suite('other ways to install', { skip }, () => {
   const folder = temporaryFolder()
   let cluster: Cluster
-  let [operator, helm, first]: FollowedPage[] = []
+  let [operator, helm, first, upgrade, images]: FollowedPage[] = []
   let customer: Customer
 
   before(async () => {
-    cluster = await openCluster({ tags: [V1, V2] })
+    cluster = await openCluster({ tags: [V1, V2], bfd: { intervalMs: 300, multiplier: 3 } })
     const { program } = await openHelm(folder.path('helm'))
     operator = await FollowedPage.open(OPERATOR_PAGE, cluster)
     helm = await FollowedPage.open(PAGE, cluster, { helm: program })
     first = await FollowedPage.open(FIRST_PAGE, cluster)
-    await helm.run(REPLACE_AT_ONCE)
+    upgrade = await FollowedPage.open(UPGRADE_PAGE, cluster, { helm: program })
+    images = await FollowedPage.open(IMAGES_PAGE, cluster)
+    for (const page of [helm, upgrade]) await page.run(REPLACE_AT_ONCE)
     customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
     await cluster.server.apply(webText(cluster.images.ferrule))
   })
   after(async () => {
     await customer?.[Symbol.asyncDispose]()
-    for (const page of [operator, helm, first]) page?.[Symbol.dispose]()
+    for (const page of [operator, helm, first, upgrade, images]) page?.[Symbol.dispose]()
     await cluster?.[Symbol.asyncDispose]()
     folder[Symbol.dispose]()
   })
@@ -80,11 +88,16 @@ suite('other ways to install', { skip }, () => {
     assert.match(await customer.served(), /^web-/)
   }
 
-  /** Waits until the router has no route, and checks that no object of Ferrule is left. */
+  /**
+   * Waits until the router has no route and no object of Ferrule is left. Kubernetes deletes what the namespace owned a moment
+   * after the namespace.
+   */
   async function assertRemoved(): Promise<void> {
     await cluster.router.routes(PREFIX, [])
-    const left = await cluster.server.kubectl('get', CLUSTER_WIDE, '-o', 'name')
-    assert.doesNotMatch(left, /metallb/)
+    await eventually(async () => {
+      const left = await cluster.server.kubectl('get', CLUSTER_WIDE, '-o', 'name')
+      assert.doesNotMatch(left, /metallb/)
+    })
     await cluster.server.kubectl('delete', 'service', 'web')
   }
 
@@ -92,15 +105,16 @@ suite('other ways to install', { skip }, () => {
     await operator!.follow('Installing', t)
     // Here these commands replace Ferrule's own operator.
     await operator!.follow('Coming from MetalLB', t)
-    await operator!.follow('One object', t)
-    await first!.follow('First objects', t)
+    await operator!.follow('The MetalLB object', t)
+    await first!.follow('First address, with BGP', t)
     await serves(cluster.images)
     await operator!.follow('Status', t)
   })
 
   test('a new operator upgrades controller and speakers', async (t) => {
-    await operator!.follow('Upgrading', t)
-    await serves(V1)
+    await upgrade!.run(NAME_IMAGES)
+    await upgrade!.follow('With the operator', t)
+    await serves(V2)
   })
 
   test('after the operator is removed, nothing of Ferrule is left', async (t) => {
@@ -110,12 +124,12 @@ suite('other ways to install', { skip }, () => {
 
   test('Helm installs Ferrule', async (t) => {
     await helm!.follow('Installing', t)
-    await first!.follow('First objects', t)
+    await first!.follow('First address, with BGP', t)
     await serves(V1)
   })
 
   test('Helm upgrades controller and speakers', async (t) => {
-    await helm!.follow('Upgrading', t)
+    await upgrade!.follow('With Helm', t)
     await serves(V2)
   })
 
@@ -125,18 +139,20 @@ suite('other ways to install', { skip }, () => {
   })
 
   test('kustomize installs Ferrule with images from a registry', async (t) => {
-    await first!.run('kubectl apply --server-side -k .')
-    await first!.follow('First objects', t)
+    await images!.run('kubectl apply --server-side -k .')
+    await first!.follow('First address, with BGP', t)
     await serves(V1)
   })
 
   test('Helm takes over the installation of kustomize, and upgrades it', async (t) => {
+    await helm!.run("sed -i 's/tag: v1/tag: v2/' values.yaml")
     await helm!.follow('Replacing another installation', t)
     await serves(V2)
   })
 
   test('after kustomize deletes its objects, nothing of Ferrule is left', async () => {
-    await first!.run('kubectl delete -k .')
+    // Five seconds after the namespace, Kubernetes deletes its objects itself, and a slow kubectl finds them gone.
+    await images!.run('kubectl delete --ignore-not-found -k .')
     await assertRemoved()
   })
 })

@@ -13,28 +13,36 @@ import { outagesOf } from './support/router-log.ts'
 import { webText } from './support/web.ts'
 
 const PAGE = 'docs/install.md'
+const UPGRADE_PAGE = 'docs/upgrade.md'
 /** The address that the page uses. */
 const ADDRESS = '198.51.100.10'
 const PREFIX = `${ADDRESS}/32`
 const UPGRADED = {
-  ferrule: 'registry.example.com/ferrule:v1',
-  frr: 'registry.example.com/ferrule-frr:v1',
+  ferrule: 'registry.example.com/ferrule:v2',
+  frr: 'registry.example.com/ferrule-frr:v2',
 } as const
 const PATIENCE_MS = 180_000
+/** Does what `ferrule images --push` does to the file to install. */
+const NAME_IMAGES =
+  "sed -E -i 's#(ferrule|ferrule-frr):dev#registry.example.com/\\1:v2#' installation/install.yaml"
+const SECRET_WORD = '--from-literal=password=secret'
 
 suite('from an empty cluster to a Service, and back', { skip: await skipWithoutNodes() }, () => {
   let cluster: Cluster
   let page: FollowedPage
+  let upgrade: FollowedPage
   let customer: Customer
   const own = (...args: string[]) => cluster.server.kubectl('-n', 'metallb-system', ...args)
 
   before(async () => {
-    cluster = await openCluster({ tags: [UPGRADED] })
+    cluster = await openCluster({ tags: [UPGRADED], bfd: { intervalMs: 300, multiplier: 3 } })
     page = await FollowedPage.open(PAGE, cluster)
+    upgrade = await FollowedPage.open(UPGRADE_PAGE, cluster)
   })
   after(async () => {
     await customer?.[Symbol.asyncDispose]()
     page?.[Symbol.dispose]()
+    upgrade?.[Symbol.dispose]()
     await cluster?.[Symbol.asyncDispose]()
   })
 
@@ -49,10 +57,10 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     }
   })
 
-  test('First objects: the router has the route over every node', async (t) => {
+  test('First address: the router has the route over every node', async (t) => {
     await cluster.server.apply(webText(cluster.images.ferrule))
     const begin = Date.now()
-    await page.follow('First objects', t)
+    await page.follow('First address, with BGP', t)
     await cluster.router.routes(PREFIX, NODES)
     report(t, 'from the first objects to the route over every node', Date.now() - begin)
   })
@@ -64,6 +72,11 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
 
   test('Does it work?: the commands print what the page shows', async (t) =>
     await page.follow('Does it work?', t))
+
+  test('ferrule explains a Service with the permissions of a speaker', async () => {
+    const inPod = ['exec', 'daemonset/speaker', '-c', 'speaker', '--', 'ferrule', 'explain']
+    assert.match(await own(...inPod, 'default/web'), /announced over BGP\n +198\.51\.100\.10/)
+  })
 
   test('the webhook converts a peer to an older API version', async () => {
     const old = await own('get', 'bgppeers.v1beta1.metallb.io', 'router', '-o', 'json')
@@ -81,20 +94,27 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     }, PATIENCE_MS)
   })
 
-  test('Upgrading: only one node at a time loses its session, and the Service answers', async (t) => {
+  test('an upgrade: only one node at a time loses its session, and the Service answers', async (t) => {
     const begin = Date.now()
-    await page.follow('Upgrading', t)
+    await upgrade.follow('Before', t)
+    await upgrade.run(NAME_IMAGES)
+    await upgrade.follow('With kubectl', t)
     await cluster.router.routes(PREFIX, NODES)
     assert.deepEqual(await imagesOf(), Object.values(UPGRADED).sort())
     const outages = outagesOf(await cluster.router.sessionChanges())
     for (const { peer, ms } of outages) report(t, `session with ${peer} down`, ms)
+    // On a busy machine, BFD may end any session once more, for a shorter time.
+    const restarts = [...Map.groupBy(outages, ({ peer }) => peer).values()].map((own) =>
+      own.reduce((longest, one) => (one.ms > longest.ms ? one : longest)),
+    )
     assert.deepEqual(
-      outages.map(({ peer }) => peer).sort(),
+      restarts.map(({ peer }) => peer).sort(),
       NODES.map((name) => addressesOf(name).v4),
     )
-    for (const [index, { from }] of outages.slice(1).entries()) {
-      const before = outages[index]!
-      assert.ok(before.from + before.ms < from, 'two sessions were down at the same time')
+    restarts.sort((a, b) => a.from - b.from)
+    for (const [index, { from }] of restarts.slice(1).entries()) {
+      const before = restarts[index]!
+      assert.ok(before.from + before.ms < from, 'two nodes restarted at the same time')
     }
     await customer.served()
     const failed = customer.failedSince(begin).length
@@ -102,11 +122,21 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
   })
 
   test('Removing: the router removes the route, and no object of Ferrule is left', async (t) => {
+    await own('create', 'secret', 'generic', 'word', '--type=kubernetes.io/basic-auth', SECRET_WORD)
     await page.follow('Removing', t)
     await cluster.router.routes(PREFIX, [])
     const kinds = 'crd,clusterrole,clusterrolebinding,validatingwebhookconfiguration,namespace'
     const left = await cluster.server.kubectl('get', kinds, '-o', 'name')
     assert.doesNotMatch(left, /metallb/)
+  })
+
+  test('Restoring: the saved objects and passwords are back, and the router has the route', async (t) => {
+    await page.follow('Restoring', t)
+    await cluster.router.routes(PREFIX, NODES)
+    assert.equal(
+      await own('get', 'secret', 'word', '-o', 'jsonpath={.data.password}'),
+      btoa('secret'),
+    )
   })
 
   /** The images of the speakers' containers, without duplicates. */

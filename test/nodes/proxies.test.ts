@@ -32,7 +32,7 @@ suite('modes of kube-proxy', { skip: await skipWithoutNodes() }, () => {
     cluster = await openCluster()
     const { server, images } = cluster
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/install.yaml'))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     const objects = [webText(images.ferrule), CONFIGURATION, ...SERVICES.map(serviceText)]
     // While a controller starts, the API server cannot convert the peers.
     await eventually(() => server.apply(objects.join('---')), PATIENCE_MS)

@@ -12,6 +12,8 @@ export interface Job {
   readonly isAlone?: boolean
   /** It takes minutes. */
   readonly isLong?: boolean
+  /** For a job that may take longer than others without hanging. */
+  readonly limitMs?: number
   /** It waits until Kubernetes is built. */
   readonly needsKube?: boolean
   /**
@@ -35,7 +37,10 @@ export const CHECKS: readonly Job[] = [
 export const BUILD_BUNDLE = command('bundle', 'node', 'src/cmd/build.ts')
 
 /** A job of its own, because a build takes minutes after a new version of Kubernetes. */
-export const BUILD_KUBE = command('Kubernetes for tests', 'node', 'test/kube/build.ts')
+export const BUILD_KUBE: Job = {
+  ...command('Kubernetes for tests', 'node', 'test/kube/build.ts'),
+  limitMs: 90 * 60_000,
+}
 
 /** The files of these tiers share processes, because starting a process takes longer than most of their tests. */
 const SHARED: readonly Tier[] = ['pure', 'local']

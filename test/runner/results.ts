@@ -58,5 +58,18 @@ const fails = ({ failures }: FileReport): boolean => failures.length > 0
 
 const titlesOf = (reports: readonly FileReport[]): string[] =>
   reports.flatMap(({ file, failures }) =>
-    failures.map((failure) => `${failure.split('\n')[0]} in ${file}`),
+    failures.map((failure) => {
+      const [title, ...lines] = failure.split('\n')
+      return `${title} in ${file}: ${causeIn(lines)}`
+    }),
   )
+
+const CAUSE_MAX = 600
+
+/** The error in one line, without its stack. Some CI systems show only the end of a log. */
+const causeIn = (lines: readonly string[]): string =>
+  lines
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('at '))
+    .join(' ')
+    .slice(0, CAUSE_MAX)

@@ -38,7 +38,8 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
   const [command = '', ...args] = job.argv
   const env = { ...ENV, ...job.env }
   const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const
-  const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout: LIMIT_MS })
+  const timeout = job.limitMs ?? LIMIT_MS
+  const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout })
   running.add(child)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {

@@ -94,9 +94,12 @@ test('half of the jobs at a time may have nodes, and the others run meanwhile', 
   assert.ok(events.indexOf('net') < events.indexOf('install ended'))
 })
 
+const FAILURE = '✖ a route\nError: no route\n    at hears (hearing.ts:1)\n  [cause]: timeout'
+const SUMMARY = '✖ a route in net.test.ts: Error: no route [cause]: timeout'
+
 for (const [attempt, failures, says] of [
-  ['passes', [], 'unstable, passed only at the second attempt:\n  ✖ a route in net.test.ts'],
-  ['fails', ['✖ a route'], '✖ a route in net.test.ts'],
+  ['passes', [], `unstable, passed only at the second attempt:\n  ${SUMMARY}`],
+  ['fails', [FAILURE], SUMMARY],
 ] as const) {
   test(`a failed job runs again and ${attempt}`, (t) => {
     const { mock } = t.mock.method(console, 'log', () => {})
@@ -105,7 +108,7 @@ for (const [attempt, failures, says] of [
       return { file: 'net.test.ts', passed, skipped: 0, seconds: 1, failures, skippedBecause: [] }
     }
     const results = new Results()
-    results.add(report(['✖ a route']))
+    results.add(report([FAILURE]))
     results.forget('net.test.ts')
     results.add(report(failures))
     mock.resetCalls()

@@ -7,7 +7,7 @@ import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../../src/ap
 import { parseObject } from '../../src/config/parse.ts'
 import { type Problem, printProblem } from '../../src/config/problem.ts'
 import { type Accepted, type ConfigObjects, resolveConfig } from '../../src/config/resolve.ts'
-import { installedLogLevelOf, type World } from '../../src/config/world.ts'
+import { installedLogLevelIn, type World } from '../../src/config/world.ts'
 import { parseFlags } from '../../src/process/flags.ts'
 import { type PlanFlags, planFlags } from '../../src/process/role-flags.ts'
 
@@ -38,6 +38,7 @@ const API_VERSIONS: Record<KindName, string> = {
   BFDProfile: 'metallb.io/v1beta1',
   Community: 'metallb.io/v1beta1',
   FRRConfiguration: 'frrk8s.metallb.io/v1beta1',
+  FRRK8sConfiguration: 'frrk8s.metallb.io/v1beta1',
   MetalLB: 'metallb.io/v1beta1',
   Service: 'v1',
   EndpointSlice: 'discovery.k8s.io/v1',
@@ -180,7 +181,7 @@ export function world(given: readonly Given[], options: WorldGiven = {}): World 
     now: options.now ?? Date.UTC(2026, 0, 2),
     namespace: NAMESPACE,
     lbClass: options.lbClass ?? '',
-    installedLogLevel: installedLogLevelOf(of('MetalLB'), NAMESPACE),
+    installedLogLevel: installedLogLevelIn(of, { namespace: NAMESPACE }),
     config,
     problems,
     services: new Map(

@@ -1,4 +1,5 @@
 // A `Cluster` connected to the API server in memory. Knows the path of each kind there.
+import { CLUSTER_SCOPED } from '../../src/api/kinds.ts'
 import { openAccess } from '../../src/kube/access.ts'
 import { openClient } from '../../src/kube/client.ts'
 import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster.ts'
@@ -67,7 +68,7 @@ export async function fakeCluster(
 }
 
 function namespaceOf(kind: ServedKind): string | undefined {
-  if (kind === 'Node' || kind === 'Namespace') return undefined
+  if (CLUSTER_SCOPED.has(kind)) return undefined
   return kind === 'Service' || kind === 'EndpointSlice' ? 'default' : NAMESPACE
 }
 

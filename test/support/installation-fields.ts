@@ -117,13 +117,13 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   {
     field: 'logLevel',
     where:
-      'Nowhere: all that run read it in the object and follow it within a second; no Pod starts anew',
+      'Controller and speakers read it in the object, and use it within a second. No Pod restarts',
     spec: { logLevel: 'debug' },
     shows: [],
   },
   {
     field: 'bgpBackend',
-    where: 'Nowhere: FRR beside each speaker, whichever is named. `frr-k8s-external` is not served',
+    where: 'None: each speaker has its own FRR. The operator rejects `frr-k8s-external`',
     spec: { bgpBackend: 'native' },
     shows: [],
     note: 'bgpBackend native (FRR speaks BGP)',
@@ -138,21 +138,26 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'frrk8sConfig.namespace',
-    where: 'Nowhere: no frr-k8s is asked',
+    where:
+      'Both: the variable `FRRK8S_NAMESPACE`. Ferrule reads [FRRConfigurations in that namespace](frr-configuration.md#objects-in-another-namespace), and needs permissions there',
     spec: { frrk8sConfig: { namespace: 'frr-k8s-system' } },
-    shows: [],
-    note: 'frrk8sConfig.namespace (no frr-k8s is asked)',
+    shows: [CONTROLLER, SPEAKER].map((object) =>
+      shown(object, ['containers', 0, 'env', -1], {
+        name: 'FRRK8S_NAMESPACE',
+        value: 'frr-k8s-system',
+      }),
+    ),
   },
   {
     field: 'frrk8sConfig.secretPassthrough',
-    where: 'Nowhere: no frr-k8s is asked',
+    where: 'None: Ferrule does not use frr-k8s',
     spec: { frrk8sConfig: { secretPassthrough: true } },
     shows: [],
     note: 'frrk8sConfig.secretPassthrough (no frr-k8s is asked)',
   },
   {
     field: 'image',
-    where: 'Nowhere: the operator knows its images',
+    where: "None: the operator's variables name the images",
     spec: { image: 'registry.example/speaker' },
     shows: [],
     note: 'image (the operator knows its images)',

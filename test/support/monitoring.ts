@@ -48,7 +48,9 @@ export const DASHBOARD = 'manifests/monitoring/dashboard.json'
 
 export const dashboard = (): Dashboard => JSON.parse(read(DASHBOARD))
 
-export const runbooks = (): string[] => find('docs/runbooks/*.md')
+/** The pages for alerts, without their index. */
+export const runbooks = (): string[] =>
+  find('docs/runbooks/*.md').filter((path) => !path.endsWith('/README.md'))
 
 /**
  * The names of metrics in a PromQL expression: words outside label lists that are not functions.

@@ -1,22 +1,20 @@
-// Finds configurations in docs/production-guide.md by their heading, so that tests run exactly what
+// Finds configurations in the pages of the production guide by their heading, so that tests run exactly what
 // readers copy.
-import { type Block, parsePage } from './docs/page.ts'
+import { parsePage } from './docs/page.ts'
 import { read } from './source.ts'
 
-const PAGE = 'docs/production-guide.md'
-const page = parsePage(PAGE, read(PAGE))
+const PAGES = ['docs/production-guide.md', 'docs/production-routers.md']
+const blocks = PAGES.flatMap((path) => parsePage(path, read(path)).blocks)
 
 /** The only block of this language under the heading. */
 export function guideBlock(section: string, lang: string): string {
-  const found = page.blocks.filter((block) => block.section === section && block.lang === lang)
+  const found = blocks.filter((block) => block.section === section && block.lang === lang)
   const [block] = found
   if (!block || found.length > 1) {
-    throw new Error(`${PAGE}: ${found.length} blocks of ${lang} under "${section}"`)
+    throw new Error(`${PAGES.join(' and ')}: ${found.length} blocks of ${lang} under "${section}"`)
   }
   return `${block.text}\n`
 }
-
-export const guideBlocks = (): readonly Block[] => page.blocks
 
 /**
  * A BIRD configuration in which `parts` replace the sections with the same first line, such as

@@ -29,6 +29,12 @@ const STRING_OR_COMMENT =
 export const withoutComments = (text: string): string =>
   text.replaceAll(STRING_OR_COMMENT, (_, string: string | undefined) => string ?? '')
 
+/** The strings with at least two words: messages, help and descriptions. Inserted values become `…`. */
+export const literalsOf = (text: string): string[] =>
+  [...text.matchAll(STRING_OR_COMMENT)]
+    .map(([, string]) => string?.slice(1, -1).replaceAll(/\$\{[^}]*\}/g, '…') ?? '')
+    .filter((string) => /\w [\w…]/.test(string))
+
 const STATEMENT =
   /^(?:import|export)\s+(?<type>type\s+)?(?:(?<what>[^'"`;]*?)\s*from\s*)?'(?<from>[^']+)'/gm
 const DYNAMIC = /\bimport\(\s*'(?<from>[^']+)'/g

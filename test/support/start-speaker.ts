@@ -144,6 +144,7 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   }
 
   alive = () => this.#alive
+  speakers = () => []
   unable = () => this.unableNodes
 
   stand(candidacy: Candidacy | undefined): void {

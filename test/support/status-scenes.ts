@@ -47,7 +47,10 @@ const CONFIG: readonly Given[] = [
   pool('office', ['192.0.2.16/28']),
   bgpAd('to-all', { ipAddressPools: ['public'] }),
   l2Ad('on-the-lan', { ipAddressPools: ['office'], interfaces: ['eth1'] }),
-  ...['node-a', 'node-b', 'node-c'].map((name) => node(name)),
+  ...['node-a', 'node-b', 'node-c'].map((name, at) => {
+    const address = `10.0.0.${11 + at}`
+    return node(name, {}, { addresses: [{ type: 'InternalIP', address }] })
+  }),
 ]
 
 const ON = (nodeName: string) => [{ nodeName, addresses: ['10.1.0.1'] }]
@@ -89,11 +92,21 @@ export const BAD_POOL: readonly Problem[] = refusal('IPAddressPool', 'guests', {
   addresses: ['203.0.113.0/33'],
 })
 
+/** An edit that Ferrule does not accept. The peer keeps its session. */
+export const BAD_EDIT: readonly Problem[] = refusal('BGPPeer', 'tor-b', {
+  peerASN: 64512,
+  myASN: 64500,
+  peerAddress: '10.0.0.2',
+  holdTime: '1s',
+}).map((one) => ({ ...one, isInForce: true }))
+
 export interface SpeakerScene {
   readonly world?: World
   /** The peers whose session is down, with the reason that FRR gives. */
   readonly down?: Readonly<Record<string, string>>
   readonly silent?: ReadonlyMap<string, string>
+  /** The nodes whose speakers this one does not hear. */
+  readonly unheard?: readonly string[]
   /** The time at which the sessions came up. */
   readonly upAt?: number
   /** Hold times in use other than 30 s, in seconds, by name of the peer. */
@@ -105,6 +118,7 @@ export function speakerIn({
   down = {},
   upAt,
   holding = {},
+  unheard = [],
   ...more
 }: SpeakerScene = {}): SpeakerStatus {
   const plan = planSpeaker({
@@ -141,7 +155,7 @@ export function speakerIn({
   }))
   const resets = planned.flatMap(({ vrf, peer, name }) => {
     const why = down[name]
-    return why === undefined ? [] : [[`${vrf} ${peer}`, why] as const]
+    return why === undefined ? [] : [[`${vrf} ${peer}`, { because: why }] as const]
   })
   return {
     kind: 'speaker',
@@ -149,6 +163,14 @@ export function speakerIn({
     plan,
     sessions: peerSessions(plan.frr, { sessions, bfd }),
     silent: more.silent ?? new Map(),
+    frrVersion: '10.3',
+    nodes: world.nodes,
+    speakers: [...world.nodes.keys()].map((name, at) => ({
+      address: `10.0.0.${11 + at}`,
+      node: name,
+      isHeard: !unheard.includes(name),
+      since: upAt ?? 0,
+    })),
     resets: new Map(resets),
   }
 }

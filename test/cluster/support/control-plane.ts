@@ -152,7 +152,7 @@ export class ControlPlane implements AsyncDisposable {
     const { server } = this
     const apply = (...what: string[]) => server.kubectl('apply', '--server-side', ...what)
     await apply('-f', join(MANIFESTS, 'namespace.yaml'), '-f', join(MANIFESTS, 'crds'))
-    await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await server.crdsEstablished()
     for (const role of ROLES) await apply('-k', join(MANIFESTS, role))
     await this.apply(namespaceText(SHOP))
   }
@@ -183,7 +183,7 @@ export class ControlPlane implements AsyncDisposable {
       '-f',
       join(MANIFESTS, 'crds', `${group.join('.')}_${plural}.yaml`),
     )
-    await this.server.kubectl('wait', '--for=condition=Established', 'crd', name)
+    await this.server.crdsEstablished(name)
   }
 
   /** Returns undefined if the object does not exist. */

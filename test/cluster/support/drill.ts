@@ -18,6 +18,8 @@ import { restoredAfter, whileUnreachable } from './outage.ts'
 
 const SERVICES = 8
 const SERVICES_MAX = 12
+/** A role asks once a second for a kind whose CRD was deleted, and a busy API server takes as long to answer. */
+const NOTICE_MS = 2_000
 const SIGNALS = ['SIGTERM', 'SIGKILL'] as const
 type Signal = (typeof SIGNALS)[number]
 const STATUS_KINDS = ['ServiceBGPStatus', 'BGPSessionState', 'ConfigurationState'] as const
@@ -99,7 +101,7 @@ export class Drill implements AsyncDisposable {
         const standing = old.intersection(now).difference(new Set(moves))
         return absencesOf(events, hearing.peer, standing).map((one) => ({ ...one, node }))
       })
-      const isLate = isReplacement && ended - began >= HOLD_MS
+      const isLate = isReplacement && ended - began >= HOLD_MS - NOTICE_MS
       const wrong = absences.filter(({ node }) => !isLate && !cuts.includes(node))
       assert.deepEqual(wrong, [], 'routes that should stand were missing')
       return { kind, detail, routesMs, settledMs, absences }

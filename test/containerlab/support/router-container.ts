@@ -74,6 +74,7 @@ function birdRouter(show: ShowCommand): RouterQueries {
   return {
     show,
     paths: async () => parseBirdRoutes(await show('show route all')),
+    refused: async () => parseBirdRoutes(await show('show route filtered all')),
     sessions: async () =>
       parseBirdSessions(await show('show protocols all'), await show('show bfd sessions')),
     async countsFor(peer) {

@@ -43,7 +43,7 @@ export async function openAdmission(
   failures: unknown[],
 ): Promise<Admission> {
   await server.kubectl('apply', '--server-side', '-f', join(MANIFESTS, 'crds'))
-  await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+  await server.crdsEstablished()
   await server.kubectl('create', 'namespace', NAMESPACE)
   await server.kubectl('apply', '-f', join(MANIFESTS, 'webhook/certificate.yaml'))
   // The port is known only when the webhook listens, and it cannot listen without a certificate.

@@ -5,6 +5,7 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Netns } from '../../../src/lab/netns.ts'
+import { eventually } from '../../support/eventually.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Access, ADMIN, get, makeUser, type User, writeKubeconfig } from './access.ts'
 import { type Place, serverFlags, writeSecrets } from './api-server-flags.ts'
@@ -125,6 +126,11 @@ export class ApiServer implements AsyncDisposable {
   /** Runs kubectl and returns its output. The user is the administrator, unless an argument names another one. */
   async kubectl(...args: string[]): Promise<string> {
     return await this.#kubectl(args)
+  }
+
+  /** Waits until the server serves this CRD, or all. `kubectl wait` fails at once for a new one that has no conditions yet. */
+  async crdsEstablished(name = '--all'): Promise<void> {
+    await eventually(() => this.kubectl('wait', '--for=condition=Established', 'crd', name))
   }
 
   /** Server-side apply of YAML. */

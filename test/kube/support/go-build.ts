@@ -76,9 +76,9 @@ export async function buildCommand(
   const fresh = join(work, command)
   const { flags = [] } = module
   const all = [...flags, '-mod=readonly', '-trimpath', '-ldflags', linkerFlags(module), '-o', fresh]
-  // nice: a build must not slow down tests that measure time.
-  const argv = ['-n', '10', 'go', 'build', ...all, module.packageOf(command)]
-  await execa('nice', argv, { cwd: module.dir, env: { CGO_ENABLED: '0' } })
+  // Not with `nice`: beside other tests, such a build gets so little CPU time that its own test runs out of time.
+  const argv = ['build', ...all, module.packageOf(command)]
+  await execa('go', argv, { cwd: module.dir, env: { CGO_ENABLED: '0' } })
   await rename(fresh, path)
   say(`${path} is ready`)
   return path

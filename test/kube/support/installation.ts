@@ -13,9 +13,9 @@ const CLUSTER_WIDE = [
 ]
 /** Kubernetes creates these objects in each namespace, or a running controller does. */
 const GENERATED = ['default', 'kube-root-ca.crt', 'memberlist']
-/** Annotations of kubectl and of Kubernetes' own controllers. */
+/** Annotations of kubectl, Helm and Kubernetes' own controllers. */
 const TOOL_ANNOTATIONS =
-  /^(?:kubectl\.kubernetes\.io|deployment\.kubernetes\.io|deprecated\.daemonset)/
+  /^(?:kubectl\.kubernetes\.io|meta\.helm\.sh|deployment\.kubernetes\.io|deprecated\.daemonset)/
 
 interface InstalledObject {
   readonly kind: string

@@ -47,7 +47,8 @@ export class MigrationCluster implements AsyncDisposable {
   readonly #kubelet: FakeKubelet
   readonly #stack: AsyncDisposableStack
 
-  static async start(path: string): Promise<MigrationCluster> {
+  /** Follows this page. One that uses Helm needs `helm`, the path of the program. */
+  static async start(path: string, helm?: string): Promise<MigrationCluster> {
     await using stack = new AsyncDisposableStack()
     const folder = stack.use(temporaryFolder())
     const server = stack.use(await startApiServer({ dir: folder.path('server') }))
@@ -57,7 +58,7 @@ export class MigrationCluster implements AsyncDisposable {
     const kubelet = stack.use(await startFakeKubelet(server, watched))
     const nodes = NODES.map((name, index) => ({ name, address: `192.0.2.${11 + index}` }))
     await addNodes(server, nodes)
-    const page = await pageCommands(path, server, folder.dir)
+    const page = await pageCommands(path, server, { dir: folder.dir, ...(helm && { helm }) })
     return new MigrationCluster({ folder, server, page, kubelet, stack: stack.move() })
   }
 
@@ -82,7 +83,11 @@ export class MigrationCluster implements AsyncDisposable {
   /** Creates CRDs, the namespace and users' objects. Must run before a webhook is registered: none answers here. */
   async prepare(namespace: object): Promise<void> {
     for (const one of [...metallbCrds(), namespace]) await this.server.apply(stringify(one))
-    await this.server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+    await this.server.crdsEstablished()
+    await this.createUserObjects()
+  }
+
+  async createUserObjects(): Promise<void> {
     for (const path of USER_FILES) await this.server.kubectl('apply', '-f', join(ROOT, path))
   }
 
@@ -126,6 +131,15 @@ export class MigrationCluster implements AsyncDisposable {
       )
     }, PATIENCE_MS)
     assert.deepEqual([...this.#kubelet.conflicts], [])
+  }
+
+  /** Waits until frr-k8s runs on these nodes alone. */
+  async frrK8sBecomes(nodes: readonly string[]): Promise<void> {
+    await eventually(async () => {
+      const { items } = await this.get('pods', '-l', 'app.kubernetes.io/component=frr-k8s')
+      const found = (items as Pod[]).map(({ spec }) => spec.nodeName)
+      assert.deepEqual(found.toSorted(), nodes)
+    }, PATIENCE_MS)
   }
 
   /** Runs one block of the page. The blocks below a heading count from 0. */

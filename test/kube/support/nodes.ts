@@ -23,7 +23,12 @@ const nodeObject = ({ name, address, labels }: MadeNode) => ({
   kind: 'Node',
   metadata: {
     name,
-    labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels },
+    labels: {
+      'kubernetes.io/hostname': name,
+      'kubernetes.io/os': 'linux',
+      'kubernetes.io/arch': 'amd64',
+      ...labels,
+    },
   },
   status: {
     addresses: [

@@ -117,7 +117,7 @@ export async function operatorRequests(server: ApiServer): Promise<OperatorReque
 /** Installs everything from the operator's manifests except its Deployment, because the operator is a process here. */
 async function prepare(server: ApiServer): Promise<void> {
   await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/operator.yaml'))
-  await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+  await server.crdsEstablished()
   const deployment = ['deployment', 'metallb-operator-controller-manager']
   await server.kubectl('delete', '-n', NAMESPACE, ...deployment)
 }

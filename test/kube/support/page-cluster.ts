@@ -24,7 +24,8 @@ export async function openInstalledCluster(): Promise<PageCluster> {
   const server = stack.use(await startApiServer({ dir: folder.dir }))
   await installObjects(server)
   await server.apply(foreignCrds())
-  await server.kubectl('wait', '--for=condition=Established', 'crd', '--all')
+  await server.apply(KUBE_PROXY)
+  await server.crdsEstablished()
   const controller = await startController(server)
   stack.defer(() => end(controller))
   const open = stack.move()
@@ -41,6 +42,26 @@ async function startController(server: ApiServer): Promise<ChildProcess> {
   }, PATIENCE_MS)
   return child
 }
+
+/** As kubeadm installs it, for the page that changes its configuration. */
+const KUBE_PROXY = `
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: kube-proxy, namespace: kube-system }
+data:
+  config.conf: |
+    ipvs:
+      strictARP: false
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: kube-proxy, namespace: kube-system }
+spec:
+  selector: { matchLabels: { k8s-app: kube-proxy } }
+  template:
+    metadata: { labels: { k8s-app: kube-proxy } }
+    spec: { containers: [{ name: kube-proxy, image: registry.example.com/kube-proxy }] }
+`
 
 /** Kinds of other projects that the pages use. */
 const FOREIGN_KINDS = [

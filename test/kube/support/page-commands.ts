@@ -25,16 +25,20 @@ export interface PageCommands {
   run(commands: readonly Typed[], names?: Readonly<Record<string, string>>): Promise<string[]>
 }
 
-/** The commands run in `dir`. */
+/** The commands run in `dir`. Pages that use Helm need `helm`, the path of the program. */
 export async function pageCommands(
   path: string,
   server: ApiServer,
-  dir: string,
+  { dir, helm = 'false' }: { readonly dir: string; readonly helm?: string },
 ): Promise<PageCommands> {
   const page = parsePage(path, read(path))
   const { kubectl } = await kubeCommands(() => {})
   symlinkSync(join(ROOT, 'manifests'), join(dir, 'manifests'))
-  const programs = { kubectl: `exec ${kubectl}`, ferrule: `exec node ${MAIN}` }
+  const programs = {
+    kubectl: `exec ${kubectl}`,
+    ferrule: `exec node ${MAIN}`,
+    helm: `exec ${helm}`,
+  }
   for (const [name, line] of Object.entries(programs)) {
     writeFileSync(join(dir, name), `#!/bin/sh\n${line} "$@"\n`, { mode: 0o755 })
   }

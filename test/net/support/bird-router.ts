@@ -4,11 +4,10 @@ import { join } from 'node:path'
 import { type Bird, startBird } from '../../../src/lab/bird.ts'
 import type { RouterPath } from '../../../src/lab/router-state.ts'
 import { parseBirdRoutes } from '../../../src/lab/router-state.ts'
+import type { Family } from '../../../src/net/address.ts'
+import { prefix } from '../../../src/net/prefix.ts'
 import type { CaseRouter } from './case-routers.ts'
 import { linkLocalOf } from './network.ts'
-
-/** Every router announces these routes. A node that accepted them would lose its default route. */
-export const ROUTER_ROUTES = ['0.0.0.0/0', '198.51.100.0/24', '::/0', '2001:db8:77::/64']
 
 export async function startBirdRouter(router: CaseRouter, dir: string): Promise<BirdRouter> {
   const config = await birdConfigOf(router)
@@ -84,8 +83,9 @@ async function birdConfigOf(router: CaseRouter): Promise<string> {
     'protocol device {}',
     // BIRD uses a route only when it can reach the next hop, which may be behind another machine.
     'protocol kernel { learn; ipv4 { import all; export none; }; }',
-    'protocol static { ipv4; route 0.0.0.0/0 blackhole; route 198.51.100.0/24 blackhole; }',
-    'protocol static { ipv6; route ::/0 blackhole; route 2001:db8:77::/64 blackhole; }',
+    'protocol direct { ipv4; ipv6; }',
+    `protocol static { ipv4; ${blackholes(expected.announces, 4)} }`,
+    `protocol static { ipv6; ${blackholes(expected.announces, 6)} }`,
     // BIRD finds an unnumbered neighbour by its router advertisements.
     isUnnumbered &&
       `protocol radv { interface "${place.ifname}" { min ra interval 3; max ra interval 4; }; }`,
@@ -104,6 +104,12 @@ async function birdConfigOf(router: CaseRouter): Promise<string> {
     .filter((line) => typeof line === 'string')
     .join('\n')
 }
+
+const blackholes = (prefixes: readonly string[], family: Family): string =>
+  prefixes
+    .filter((text) => prefix(text).family === family)
+    .map((text) => `route ${text} blackhole;`)
+    .join(' ')
 
 const channel = (name: string, isExtended: boolean) =>
   `  ${name} { import all; export where source = RTS_STATIC;${isExtended ? ' extended next hop;' : ''} };`

@@ -43,7 +43,9 @@ const Router = z.strictObject({
   }),
   /** The complete list. Any other route is an error, also when the list is empty. */
   hears: z.array(Route),
-  /** BIRD always announces some routes. The node accepts only these. */
+  /** BIRD always announces some routes: these, or a few usual ones. */
+  announces: z.array(prefix).default(['0.0.0.0/0', '198.51.100.0/24', '::/0', '2001:db8:77::/64']),
+  /** The node accepts only these of them. */
   nodeLearns: z.array(prefix).default([]),
 })
 
@@ -77,8 +79,8 @@ export type PeersExpectation = z.output<typeof Peers>
 
 export interface Case extends PeersExpectation {
   readonly name: string
-  /** The folders that contain its objects. */
-  readonly dirs: readonly string[]
+  /** The folders that contain its objects, its own one first. */
+  readonly dirs: readonly [string, ...string[]]
 }
 
 export function parsePeers(text: string, path: string): PeersExpectation {

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { elect } from '../../../src/l2/election/elect.ts'
 import { type Members, openMembers } from '../../../src/membership/members.ts'
-import { deriveKey, type KeyBytes } from '../../../src/membership/seal.ts'
+import { deriveKey, hashKey, type KeyBytes } from '../../../src/membership/seal.ts'
 import { GOSSIP_PROFILES } from '../../../src/membership/settings.ts'
 import { address as parsed } from '../../../src/net/address.ts'
 import { openLog } from '../../../src/process/log.ts'
@@ -39,6 +39,8 @@ export interface MemberOptions {
   readonly port?: number
   readonly keyBytes?: KeyBytes
   readonly fastDetector?: boolean
+  /** Only for the Go program: the key as MetalLB makes it since v0.16. */
+  readonly isKeyHashed?: boolean
   /** Only for Ferrule's members; the Go program announces no metadata. */
   readonly meta?: string
 }
@@ -129,8 +131,10 @@ export class GoMember implements Member {
   }
 
   static async open(program: string, options: MemberOptions): Promise<GoMember> {
-    const { name, address, secret, port = GOSSIP_PORT, keyBytes = 32 } = options
-    const key = secret === '' ? '' : Buffer.from(deriveKey(Buffer.from(secret), keyBytes))
+    const { name, address, secret, port = GOSSIP_PORT, keyBytes = 32, isKeyHashed } = options
+    const bytes = Buffer.from(secret)
+    const derived = isKeyHashed ? hashKey(bytes) : deriveKey(bytes, keyBytes)
+    const key = secret === '' ? '' : Buffer.from(derived)
     const flags = ['-name', name, '-bind', address, '-port', String(port)]
     const child = spawn(program, [...flags, '-key', key.toString('hex')])
     const member = new GoMember(name, child)

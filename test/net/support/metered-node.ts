@@ -3,7 +3,17 @@ import pino from 'pino'
 import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
 import type { Lan, Net, Netns } from '../../../src/lab/netns.ts'
 import type { Metrics } from '../../../src/metrics/record.ts'
-import { bfdProfile, bgpAd, node, peer, pool, service, slice, world } from '../../support/build.ts'
+import {
+  bfdProfile,
+  bgpAd,
+  build,
+  node,
+  peer,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../support/build.ts'
 import { openSpeakerOverFrr } from './frr-node.ts'
 
 export const IPV4 = '192.0.2.1'
@@ -19,6 +29,25 @@ const OBJECTS = [
   peer('v6', { peerAddress: IPV6, connectTime: '1s' }),
   peer('unnumbered', { interface: UNNUMBERED, bfdProfile: 'fast', connectTime: '1s' }),
   peer('absent', { peerAddress: ABSENT, bfdProfile: 'fast' }),
+  // The router sends two prefixes.
+  build('FRRConfiguration', 'learns-one', {
+    spec: {
+      bgp: {
+        routers: [
+          {
+            asn: 64500,
+            neighbors: [
+              {
+                address: IPV4,
+                asn: 64501,
+                toReceive: { allowed: { prefixes: [{ prefix: '203.0.113.0/24' }] } },
+              },
+            ],
+          },
+        ],
+      },
+    },
+  }),
   ...['web', 'api'].flatMap((name, at) => [
     service(name, { clusterIP: '10.96.0.1' }, { ips: [`198.51.100.${at + 1}`] }),
     slice(name, [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
@@ -30,6 +59,7 @@ router bgp 64501
  bgp router-id ${IPV4}
  no bgp ebgp-requires-policy
  no bgp default ipv4-unicast
+ no bgp network import-check
  neighbor 192.0.2.11 remote-as 64500
  neighbor 192.0.2.11 timers connect 1
  neighbor 192.0.2.11 bfd
@@ -39,6 +69,8 @@ router bgp 64501
  neighbor ${UNNUMBERED} timers connect 1
  neighbor ${UNNUMBERED} bfd
  address-family ipv4 unicast
+  network 203.0.113.0/24
+  network 203.0.113.64/26
   neighbor 192.0.2.11 activate
   neighbor ${UNNUMBERED} activate
  exit-address-family

@@ -6,7 +6,8 @@ import type { Family } from '../../../src/net/address.ts'
 import { prefix } from '../../../src/net/prefix.ts'
 import type { SpeakerPlan } from '../../../src/reconciler/speaker/plan.ts'
 import { sessionFamilies } from '../../../src/render/build.ts'
-import { worldOfFiles } from '../../support/world-of-files.ts'
+import { worldOfCase } from '../../support/case-options.ts'
+import type { Case } from './expectation.ts'
 import { planOf } from './node.ts'
 
 const DIR = join(import.meta.dirname, 'one-more')
@@ -20,8 +21,8 @@ const PREFIXES: Readonly<Record<Family, string>> = {
 export const oneMoreOn = (families: readonly Family[]): string[] =>
   families.map((family) => PREFIXES[family])
 
-export function planAfterwards(dirs: readonly string[]): SpeakerPlan {
-  const world = worldOfFiles(...dirs, DIR)
+export function planAfterwards({ dirs: [dir, ...more] }: Case): SpeakerPlan {
+  const world = worldOfCase(dir, ...more, DIR)
   const services = new Map([...world.services].filter(([key]) => key === KEY))
   const parts = world.config.parts.map((part) => ({
     ...part,

@@ -74,7 +74,6 @@ function rack(): Topology {
     peerings: [],
     samples: '',
     prefixMax: 512,
-    pools: { v4: '10.100.0.0/24' },
     routers: [
       { ...router, name: 'r1', implementation: 'frr', legs: legs(1) },
       { ...router, name: 'r2', implementation: 'bird', legs: legs(2) },

@@ -10,6 +10,7 @@ import { isRunning } from '../../../src/lab/process.ts'
 import type { BfdTimers } from '../../../src/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
+import { eventually } from '../../support/eventually.ts'
 import { type FabricRouter, startFabricRouter } from './fabric-router.ts'
 import { skipWithoutKubelets, startControlPlane, startNodes } from './kubernetes.ts'
 import {
@@ -76,7 +77,8 @@ const PREFIX = 'nodes'
 
 async function build(stack: AsyncDisposableStack, options: ClusterOptions): Promise<Cluster> {
   const docker = stack.use(await openDocker(say))
-  await removeLeftovers(docker)
+  // Docker refuses while another test removes the same containers.
+  await eventually(() => removeLeftovers(docker))
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-nodes-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const images = await saveNodeImages(docker, { dir, tags: options.tags ?? [], say })

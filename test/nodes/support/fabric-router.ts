@@ -49,8 +49,8 @@ export class FabricRouter implements AsyncDisposable {
     )
   }
 
-  async vtysh(command: string): Promise<string> {
-    return await this.#frr.vtysh(command)
+  async vtysh(...commands: string[]): Promise<string> {
+    return await this.#frr.vtysh(...commands)
   }
 
   async sessionChanges(): Promise<SessionChange[]> {

@@ -1,45 +1,102 @@
-// The real MetalLB, built from its Go module, for the nodes of a test cluster. Its manifests come from the same module
-// and stay as they are, so the images have the names that the manifests contain.
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { execa } from 'execa'
-import { buildCommand, type GoModule, versionIn } from '../../kube/support/go-build.ts'
+// The real MetalLB and the real frr-k8s for the nodes of a test cluster. Their manifests and charts stay as they are, so the
+// images have the names that these contain.
+import { chmod, copyFile, readFile } from 'node:fs/promises'
+import { parse } from 'yaml'
+import type { Docker } from '../../../src/lab/docker.ts'
+import {
+  buildOf,
+  FRR_K8S,
+  METALLB,
+  metallbChart,
+  sourceOf,
+  versionOf,
+} from '../../kube/support/metallb-module.ts'
+import { temporaryFolder } from '../../support/folder.ts'
+import { ensureTestImage } from '../../support/lab/test-image.ts'
 import type { Cluster } from './cluster.ts'
 
-const MODULE = 'go.universe.tf/metallb'
-const DIR = join(import.meta.dirname, '../metallb')
-const VERSION = versionIn(DIR, MODULE)
-const METALLB: GoModule = {
-  dir: DIR,
-  version: VERSION,
-  cache: `metallb-${VERSION}`,
-  packageOf: (command) => `${MODULE}/${command}`,
-  variables: {},
-}
-const COMMANDS = ['controller', 'speaker'] as const
-
-const say = (line: string) => process.stderr.write(`metallb: ${line}\n`)
+/** FRR, and the base of the image of frr-k8s, whose init containers need a shell. */
+const FRR = 'ferrule-frr-k8s:test'
+/** The commands of frr-k8s, and their names in its image. */
+const FRR_K8S_COMMANDS = {
+  'frr-k8s-controller': 'frr-k8s',
+  metrics: 'frr-metrics',
+  status: 'frr-status',
+  statuscleaner: 'statuscleaner',
+} as const
 
 /** Gives every node the images, and returns the manifest for MetalLB's own implementation of BGP. */
-export async function provideMetallb({ docker, nodes }: Cluster): Promise<string> {
+export async function provideMetallb(cluster: Cluster): Promise<string> {
+  await giveNodes(cluster, await metallbImages(cluster))
+  return await readFile(await sourceOf(METALLB, 'config/manifests/metallb-native.yaml'), 'utf8')
+}
+
+/** Gives every node the images, and returns the folder of MetalLB's chart. */
+export async function provideMetallbChart(cluster: Cluster): Promise<string> {
+  await giveNodes(cluster, [...(await metallbImages(cluster)), ...(await frrK8sImages(cluster))])
+  return await metallbChart()
+}
+
+async function metallbImages({ docker }: Cluster): Promise<string[]> {
   const images: string[] = []
-  for (const command of COMMANDS) {
-    const path = await buildCommand(command, say, process.env, METALLB)
-    const image = `quay.io/metallb/${command}:${VERSION}`
-    const dockerfile = `FROM scratch\nCOPY ${command} /${command}\nENTRYPOINT ["/${command}"]\n`
-    const options = ['--quiet', `--tag=${image}`, '--file=-', dirname(path)]
-    await docker.run(['build', ...options], { input: dockerfile })
+  for (const command of ['controller', 'speaker']) {
+    const image = `quay.io/metallb/${command}:${versionOf(METALLB)}`
+    const dockerfile = `FROM scratch\nCOPY . /\nENTRYPOINT ["/${command}"]\n`
+    const files = { [command]: await buildOf(METALLB, command) }
+    await buildImage(docker, { image, dockerfile, files })
     images.push(image)
   }
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-metallb-'))
-  await using _ = { [Symbol.asyncDispose]: () => rm(dir, { recursive: true, force: true }) }
-  const archive = join(dir, 'metallb.tar')
+  return images
+}
+
+async function frrK8sImages({ docker }: Cluster): Promise<string[]> {
+  const say = (line: string) => process.stderr.write(`metallb: ${line}\n`)
+  await ensureTestImage(docker, { image: FRR, dockerfile: 'test/nodes/frr-k8s/Dockerfile', say })
+  const values = await readFile(await sourceOf(FRR_K8S, 'charts/frr-k8s/values.yaml'), 'utf8')
+  const { repository, tag } = parse(values).frrk8s.frr.image
+  const frr = `${repository}:${tag}`
+  await docker.run(['tag', FRR, frr])
+
+  const reloader = 'frr-reloader.sh'
+  const files: Record<string, string> = {
+    [reloader]: await sourceOf(FRR_K8S, `cmd/reloader/${reloader}`),
+  }
+  for (const [command, name] of Object.entries(FRR_K8S_COMMANDS)) {
+    files[name] = await buildOf(FRR_K8S, `cmd/${command}`)
+  }
+  const image = `quay.io/metallb/frr-k8s:${versionOf(FRR_K8S)}`
+  await buildImage(docker, { image, dockerfile: `FROM ${FRR}\nCOPY . /\n`, files })
+  return [image, frr]
+}
+
+interface ProgramImage {
+  readonly image: string
+  readonly dockerfile: string
+  /** The paths of programs by their names in the image. */
+  readonly files: Readonly<Record<string, string>>
+}
+
+async function buildImage(
+  docker: Docker,
+  { image, dockerfile, files }: ProgramImage,
+): Promise<void> {
+  using folder = temporaryFolder()
+  for (const [name, path] of Object.entries(files)) {
+    await copyFile(path, folder.path(name))
+    // Files of a Go module cannot be executed.
+    await chmod(folder.path(name), 0o755)
+  }
+  const options = ['--quiet', `--tag=${image}`, '--file=-', folder.dir]
+  await docker.run(['build', ...options], { input: dockerfile })
+}
+
+async function giveNodes({ docker, nodes }: Cluster, images: readonly string[]): Promise<void> {
+  using folder = temporaryFolder()
+  const archive = folder.path('metallb.tar')
   await docker.run(['save', `--output=${archive}`, ...images])
   for (const node of Object.values(nodes)) {
     await docker.run(['cp', archive, `${node.container}:/metallb.tar`])
     await node.exec('ctr', '--namespace=k8s.io', 'images', 'import', '/metallb.tar')
+    await node.exec('rm', '/metallb.tar')
   }
-  const { stdout } = await execa('go', ['list', '-m', '-f', '{{.Dir}}', MODULE], { cwd: DIR })
-  return await readFile(join(stdout, 'config/manifests/metallb-native.yaml'), 'utf8')
 }

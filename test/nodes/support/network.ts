@@ -38,9 +38,6 @@ export const podSubnets = (node: number): Dual => ({
 })
 export const POD_NETWORKS: Dual = { v4: '10.244.0.0/16', v6: 'fd00:10:244::/48' }
 
-/** The router accepts addresses from these pools. */
-export const POOLS: Dual = { v4: '198.51.100.0/24', v6: '2001:db8:64::/120' }
-
 /** With the prefix length of their LANs. */
 export const withLength = ({ v4, v6 }: Dual): Dual => ({ v4: `${v4}/24`, v6: `${v6}/64` })
 
@@ -61,7 +58,6 @@ export const networkWith = (bfd: LabNetwork['bfd']): LabNetwork => ({
   routers: [ROUTER_SPEC],
   nodes: NODES.map((name) => ({ name, asn: 64513, legs: [leg(addressesOf(name))] })),
   peerings: [],
-  pools: POOLS,
   prefixMax: 100,
   ...(bfd && { bfd }),
 })

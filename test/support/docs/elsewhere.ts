@@ -14,10 +14,27 @@ export interface Elsewhere {
 
 export const ELSEWHERE: readonly Elsewhere[] = [
   {
-    lines: /^(?:kubectl|ferrule) /,
+    lines: /^npx ferrule status --cluster$/,
+    test: 'test/kube/explain.test.ts',
+    says: "['status', '--cluster']",
+  },
+  {
+    lines: /^(?:kubectl|sed|npx ferrule explain) /,
     page: 'docs/install.md',
     test: 'test/nodes/install.test.ts',
     says: "const PAGE = 'docs/install.md'",
+  },
+  {
+    lines: /^kubectl |^npx ferrule check$/,
+    page: 'docs/upgrade.md',
+    test: 'test/nodes/install.test.ts',
+    says: "const UPGRADE_PAGE = 'docs/upgrade.md'",
+  },
+  {
+    lines: /^helm /,
+    page: 'docs/upgrade.md',
+    test: 'test/nodes/install-ways.test.ts',
+    says: "const UPGRADE_PAGE = 'docs/upgrade.md'",
   },
   {
     lines: /^kubectl /,
@@ -26,22 +43,34 @@ export const ELSEWHERE: readonly Elsewhere[] = [
     says: "const PAGE = 'docs/maintenance.md'",
   },
   {
-    lines: /^(?:kubectl|ferrule) /,
+    lines: /^(?:kubectl|npx ferrule) /,
     page: 'docs/from-metallb.md',
     test: 'test/kube/migration.test.ts',
     says: "const PAGE = 'docs/from-metallb.md'",
   },
   {
-    lines: /^(?:kubectl|helm|sed) /,
+    lines: /^helm /,
+    page: 'docs/from-metallb.md',
+    test: 'test/kube/migration-chart.test.ts',
+    says: "const PAGE = 'docs/from-metallb.md'",
+  },
+  {
+    lines: /^(?:kubectl|helm) /,
     page: 'docs/helm.md',
     test: 'test/nodes/install-ways.test.ts',
     says: "'docs/helm.md'",
   },
   {
-    lines: /^(?:kubectl|sed) /,
+    lines: /^kubectl /,
     page: 'docs/operator.md',
     test: 'test/nodes/install-ways.test.ts',
     says: "'docs/operator.md'",
+  },
+  {
+    lines: /^kubectl (?:apply -k|set env) /,
+    page: 'docs/frr-configuration.md',
+    test: 'test/cluster/frr-k8s-namespace.test.ts',
+    says: "const PAGE = 'docs/frr-configuration.md'",
   },
   {
     lines: /^(?:npx ferrule images|docker (?:build|load)|ctr)\b/,

@@ -65,7 +65,17 @@ function read(args: readonly string[]): { words: string[]; values: Map<string, s
 /** The tests that run the programs which `kubectl exec` starts. */
 export const RUN_BY: readonly Elsewhere[] = [
   { lines: /-c frr -- vtysh -c /, test: 'test/net/docs.test.ts', says: 'vtyshCommands' },
-  { lines: /-c speaker -- ferrule status/, test: 'test/net/status.test.ts', says: "'status'" },
+  {
+    lines: /-c speaker -- ferrule status --cluster/,
+    test: 'test/kube/explain.test.ts',
+    says: "['status', '--cluster']",
+  },
+  { lines: /-c speaker -- ferrule status$/, test: 'test/net/status.test.ts', says: "'status'" },
+  {
+    lines: /-c speaker -- ferrule explain/,
+    test: 'test/kube/explain.test.ts',
+    says: 'the service account of a speaker may ask',
+  },
   { lines: /-- ferrule must-gather --node/, test: 'src/cmd/must-gather.test.ts', says: "'--node'" },
   { lines: /-c frr -- ls -l \/var\/run\/frr/, test: 'test/net/lab.test.ts', says: 'startFrr' },
 ]

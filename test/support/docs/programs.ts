@@ -4,7 +4,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT, read } from '../source.ts'
 import { wrongFerrule } from './ferrule-line.ts'
-import type { Command } from './shell.ts'
+import { IMAGE_PROGRAMS } from './image-programs.ts'
+import { type Command, commandsIn } from './shell.ts'
 
 /** A sentence that says what is wrong. */
 type Wrong = string | undefined
@@ -24,7 +25,7 @@ const wordsOf = (text: string): string[] => text.trim().split(/\s+/)
 /** Programs that every administrator has. Only the shell syntax of their commands is checked. */
 const ORDINARY = new Set(
   wordsOf(`
-    arping awk base64 birdc cat cd containerlab cosign cp ctr curl diff dig echo export git grep
+    arping awk conntrack base64 birdc cat cd containerlab cosign cp ctr curl diff dig echo export git grep
     head ip journalctl jq kind ls mkdir nc ndisc6 openssl ping printf scp sed sort ss sudo sysctl
     systemctl tail tar tcpdump tee traceroute uniq watch wc xargs
   `),
@@ -79,10 +80,24 @@ function wrongKubectl(args: readonly string[], files: readonly string[]): Wrong 
   const flags = ['-f', '--filename', '-k', '--kustomize']
   const verb = verbOf(args, ['-n', '--namespace', '--context', '--kubeconfig', '-v'])
   if (!VERBS.kubectl.includes(verb)) return `kubectl has no "${verb}"`
-  // For `logs` and `exec`, -f does not name a file.
-  if (verb === 'logs' || verb === 'exec') return undefined
+  if (verb === 'exec') return wrongExec(args)
+  // For `logs`, -f does not name a file.
+  if (verb === 'logs') return undefined
   if (verb === 'kustomize') return missing(args[args.indexOf(verb) + 1] ?? '.', files)
   return wrongFiles(args, flags, files)
+}
+
+/** A container has only the programs of its image. */
+function wrongExec(args: readonly string[]): Wrong {
+  const end = args.indexOf('--')
+  const container = args[args.indexOf('-c') + 1] ?? ''
+  const [program = '', flag, script = ''] = args.slice(end + 1)
+  if (end < 0 || !Object.hasOwn(IMAGE_PROGRAMS, container)) return undefined
+  const started = program === 'sh' && flag === '-c' ? commandsIn(script) : []
+  const unknown = [program, ...started.map(({ argv }) => argv[0] ?? '')].find(
+    (name) => !IMAGE_PROGRAMS[container]!.includes(name),
+  )
+  return unknown && `the image of the container ${container} has no ${unknown}`
 }
 
 function wrongHelm(args: readonly string[], files: readonly string[]): Wrong {
@@ -114,13 +129,14 @@ function wrongFiles(
 }
 
 /**
- * A path must exist in the repository or be a file that the page shows. A name in capitals is a
+ * A path must exist in the repository, or be a file that the page shows or that `ferrule images --push` writes. A name in capitals is a
  * placeholder.
  */
 export function missing(path: string, files: readonly string[]): Wrong {
   const plain = path.replace(/^\.\//, '').replace(/\/$/, '')
   if (plain === '-' || /^[A-Z_/]+(?:\.\w+)?$/.test(plain) || files.includes(plain)) return undefined
-  const inRepository = plain !== '' && existsSync(join(ROOT, plain))
+  const inRepository =
+    plain !== '' && existsSync(join(ROOT, plain.replace(/^installation\//, 'manifests/')))
   return inRepository ? undefined : `no file ${path} in the repository or on the page`
 }
 

@@ -7,8 +7,12 @@ import type { Block, Page } from './page.ts'
  * Routers that no test can start. Their configurations are compared with those that the tests run.
  */
 export const COMPARED: Readonly<Record<string, { page: string; test: string; says: string }>> = {
-  cisco: { page: 'docs/production-guide.md', test: 'test/production-guide.test.ts', says: 'cisco' },
-  vyos: { page: 'docs/production-guide.md', test: 'test/production-guide.test.ts', says: 'vyos' },
+  cisco: {
+    page: 'docs/production-routers.md',
+    test: 'test/production-guide.test.ts',
+    says: 'cisco',
+  },
+  vyos: { page: 'docs/production-routers.md', test: 'test/production-guide.test.ts', says: 'vyos' },
 }
 
 /** A complete configuration has more than five lines and the statement that every router needs. */

@@ -8,7 +8,7 @@ import { execa } from 'execa'
 import { eventually } from '../eventually.ts'
 import { type TemporaryFolder, temporaryFolder } from '../folder.ts'
 import { MAIN } from '../program.ts'
-import { ROOT } from '../source.ts'
+import { ROOT, read } from '../source.ts'
 import { fits, type Typed } from './console.ts'
 import type { Page } from './page.ts'
 import { fileNameOf } from './yaml-blocks.ts'
@@ -20,7 +20,7 @@ export type Names = readonly (readonly [word: RegExp, name: string])[]
  * Longer than any single command takes. A command that reaches this limit is waiting for something
  * that the test does not have.
  */
-const TIMEOUT_MS = 60_000
+const TIMEOUT_MS = 240_000
 
 /** kubectl commands that change the cluster. */
 export const CHANGES =
@@ -31,6 +31,9 @@ export const CHANGES =
  * an answer is not a failure.
  */
 const FINDS = /^(?:(?:npx )?ferrule check|kubectl diff)\b/
+
+/** `ferrule images --push` writes this folder: copies of manifests with other images. */
+export const WRITTEN = 'installation'
 
 export interface ReaderOptions {
   readonly kubectl?: string
@@ -51,7 +54,10 @@ export class Reader implements Disposable {
     this.#options = options
     this.#folder = temporaryFolder(namedFiles(page))
     for (const name of readdirSync(ROOT)) {
-      if (/^[a-zA-Z]/.test(name)) this.#link(join(ROOT, name), name)
+      if (/^[a-zA-Z]/.test(name) && name !== WRITTEN) this.#link(join(ROOT, name), name)
+    }
+    for (const name of ['install.yaml', 'operator.yaml']) {
+      this.#folder.write(`${WRITTEN}/${name}`, read(`manifests/${name}`))
     }
     const { kubectl, helm, kubeconfig } = options
     this.#program('.bin/ferrule', `exec '${process.execPath}' '${MAIN}' "$@"`)

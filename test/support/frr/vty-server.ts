@@ -36,6 +36,10 @@ export class VtyServer implements AsyncDisposable {
     this.#server = createServer((socket) => this.#serve(socket))
   }
 
+  get connections(): number {
+    return this.#sockets.size
+  }
+
   /** Ends all connections, as a killed daemon does. */
   drop(): void {
     for (const socket of this.#sockets) socket.destroy()
