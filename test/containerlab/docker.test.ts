@@ -26,11 +26,21 @@ async function engineSite() {
       await eventually(() => assert.ok(!isRunning(engine)), 30_000)
     },
     async [Symbol.asyncDispose]() {
-      // An engine mounts its data folder onto itself, and a killed engine leaves it mounted.
-      await execa('umount', [join(dir, 'data')], { reject: false })
-      await rm(root, { recursive: true, force: true })
+      // An engine mounts its data folder onto itself, and a killed engine leaves it mounted. Its last threads and its
+      // containerd may still have files open there, or write new ones.
+      await eventually(async () => {
+        for (const mount of await mountsBelow(root)) await execa('umount', ['--lazy', mount])
+        await rm(root, { recursive: true, force: true })
+      }, 30_000)
     },
   }
+}
+
+/** The newest comes first. */
+async function mountsBelow(dir: string) {
+  const lines = (await readFile('/proc/self/mounts', 'utf8')).trim().split('\n')
+  const mounts = lines.map((line) => line.split(' ')[1]!)
+  return mounts.filter((mount) => mount.startsWith(`${dir}/`)).reverse()
 }
 
 test('two users share an engine, and it ends with the last of them', { skip }, async () => {
