@@ -110,8 +110,8 @@ suite('a cluster as a source', { concurrency: true }, () => {
     let dirty = 0
     fake.cluster.onChange(() => dirty++)
     fake.put('Service', 'inner', { spec: { type: 'NodePort', ports: [{ port: 80 }] } })
-    fake.put('EndpointSlice', 'inner-1', slice('n2'), SLICE_OF('inner'))
-    fake.put('EndpointSlice', 'web-1', slice('n2'), SLICE_OF('web'))
+    fake.put('EndpointSlice', 'inner-1', { endpoints: [] }, SLICE_OF('inner'))
+    fake.put('EndpointSlice', 'web-1', { endpoints: [] }, SLICE_OF('web'))
     await next(fake, 'EndpointSlice/web-1')
     assert.equal(dirty, 1, 'the other Service and its endpoints cause no pass')
     fake.put('Service', 'inner', LB)

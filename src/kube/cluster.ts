@@ -17,7 +17,7 @@ import {
   waitsForAddress,
 } from './freed-addresses.ts'
 import { HeldWrites } from './held-writes.ts'
-import { isServiceNeeded, KindCopy, SliceIndex } from './kind-copy.ts'
+import { type ChangeFilter, isServiceNeeded, KindCopy } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { Outages } from './outages.ts'
 import { OwnParts } from './own-parts.ts'
@@ -32,6 +32,7 @@ import {
   selectionOf,
   type VersionedObject,
 } from './resources.ts'
+import { SliceIndex } from './slice-index.ts'
 import {
   API_REJECTS,
   type ObjectChange,
@@ -288,11 +289,11 @@ export class Cluster implements ObjectSource {
 
   #start(place: KindPlace): { watching: Promise<void>; synced: Promise<void> } {
     const [kind, namespace] = place
-    const isNeeded = (change: ObjectChange) =>
-      kind === 'EndpointSlice'
-        ? this.#slices.isNeeded(change)
-        : kind !== 'Service' || isServiceNeeded(change)
-    const copy = new KindCopy(RESOURCES[kind], namespace, isNeeded)
+    const filters: Partial<Record<ServedKind, ChangeFilter>> = {
+      EndpointSlice: this.#slices,
+      Service: { isNeeded: isServiceNeeded },
+    }
+    const copy = new KindCopy(RESOURCES[kind], namespace, filters[kind])
     this.#copies.push(copy)
     const synced = Promise.withResolvers<void>()
     const sink = this.#sinkOf(kind, copy, synced.resolve)
@@ -338,7 +339,7 @@ export class Cluster implements ObjectSource {
         synced()
       },
       flush: () => {
-        if (copy.hasPending) this.#reportDirty()
+        if (copy.needsPass) this.#reportDirty()
       },
       failed: (failure) => {
         // Users give this permission themselves. Everything else is served without it.

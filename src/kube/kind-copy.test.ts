@@ -39,7 +39,7 @@ for (const [title, before, now, isChange] of [
 }
 
 test('a Service that is no load balancer exists for the passes only until its address is taken back', () => {
-  const copy = new KindCopy(RESOURCES.Service, 'default', isServiceNeeded)
+  const copy = new KindCopy(RESOURCES.Service, 'default', { isNeeded: isServiceNeeded })
   const seen = (type: string, ingress: readonly object[]) => {
     copy.put(object('Service', { spec: { type }, status: { loadBalancer: { ingress } } }))
     return copy.take().map((change) => (change.object ? 'changed' : 'removed'))

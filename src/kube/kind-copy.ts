@@ -8,37 +8,45 @@ import { type Labels, matches, parseSelector, type WrittenSelector } from '../ap
 import { parseObject, refOf } from '../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../config/problem.ts'
 import { sameValue } from '../config/same.ts'
-import { serviceKeyOfSlice } from '../config/world.ts'
 import type { Resource, VersionedObject } from './resources.ts'
 import type { ObjectChange } from './source.ts'
 import { Store } from './store.ts'
 
+export interface ChangeFilter {
+  /** An object for which this is false is stored, but does not exist for the passes. */
+  isNeeded(change: ObjectChange): boolean
+  /** True for a change that alters no plan. It starts no pass, and the next one takes it. */
+  mayWait?(before: ObjectChange, now: ObjectChange): boolean
+}
+
+/** More changes that wait would delay the next pass, which may have to announce a Service. */
+const WAITING_MAX = 100
+
 export class KindCopy {
   readonly resource: Resource
   readonly namespace: string
-  readonly #isNeeded: (change: ObjectChange) => boolean
+  readonly #filter: ChangeFilter
   readonly #store = new Store<ObjectChange>()
   /** Changes that no pass has taken yet. */
   readonly #pending = new Map<string, ObjectChange>()
   /** Keys of objects that a pass has taken. */
   readonly #taken = new Set<string>()
+  /** One of the pending changes must not wait. */
+  #isUrgent = false
 
-  /**
-   * `namespace` is the default for configuration objects that name none. An object for which `isNeeded` is
-   * false is stored, but does not exist for the passes.
-   */
+  /** `namespace` is the default for configuration objects that name none. */
   constructor(
     resource: Resource,
     namespace: string,
-    isNeeded: (change: ObjectChange) => boolean = () => true,
+    filter: ChangeFilter = { isNeeded: () => true },
   ) {
     this.resource = resource
     this.namespace = namespace
-    this.#isNeeded = isNeeded
+    this.#filter = filter
   }
 
-  get hasPending(): boolean {
-    return this.#pending.size > 0
+  get needsPass(): boolean {
+    return this.#pending.size > (this.#isUrgent ? 0 : WAITING_MAX)
   }
 
   /** The latest version, whether a pass has taken it or not. */
@@ -85,11 +93,13 @@ export class KindCopy {
   /** Reports an unchanged object again, because another object has made it needed. */
   report(key: string): void {
     const stored = this.#store.get(key)
-    if (stored) this.#pending.set(key, stored)
+    if (stored) this.#reportNow(key, stored)
   }
 
   /** Returns the pending changes, each once. */
   take(): ObjectChange[] {
+    this.#isUrgent = false
+    if (this.#pending.size === 0) return []
     const taken = [...this.#pending.values()]
     for (const [key, { object, problems }] of this.#pending) {
       if (object || problems) this.#taken.add(key)
@@ -117,14 +127,20 @@ export class KindCopy {
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
     if (!isStored || (before && isSameToPasses(before, change))) return undefined
-    if (this.#isNeeded(change)) this.#pending.set(key, change)
-    else this.#reportRemoved(key, change)
+    if (!this.#filter.isNeeded(change)) this.#reportRemoved(key, change)
+    else if (before && this.#filter.mayWait?.(before, change)) this.#pending.set(key, change)
+    else this.#reportNow(key, change)
     return change
+  }
+
+  #reportNow(key: string, change: ObjectChange): void {
+    this.#pending.set(key, change)
+    this.#isUrgent = true
   }
 
   #reportRemoved(key: string, last: ObjectChange): ObjectChange {
     // A pass that never saw the object needs no report of its end.
-    if (this.#taken.has(key)) this.#pending.set(key, { ref: last.ref })
+    if (this.#taken.has(key)) this.#reportNow(key, { ref: last.ref })
     else this.#pending.delete(key)
     return last
   }
@@ -166,54 +182,4 @@ export function selectsLabels(object: VersionedObject, labels: Labels): boolean 
   const { spec } = object as { readonly spec?: { readonly nodeSelector?: WrittenSelector } }
   const selector = parseSelector(spec?.nodeSelector ?? {})
   return typeof selector === 'string' || matches(selector, labels)
-}
-
-/**
- * Finds the EndpointSlices that passes need: those of LoadBalancer Services. All the others make most of the
- * changes in a cluster, and must not cause passes.
- */
-export class SliceIndex {
-  /** Key of a Service → keys of its EndpointSlices. Most have one, and a Set takes 150 bytes. */
-  readonly #slices = new Map<string, string | Set<string>>()
-  /** Keys of the LoadBalancer Services. */
-  readonly #needed = new Set<string>()
-
-  noteSlice({ ref, object }: ObjectChange): void {
-    if (!object) return
-    const service = serviceKeyOfSlice(object)
-    const keys = this.#keysOf(service).add(keyInKind(ref))
-    this.#slices.set(service, keys.size > 1 ? keys : keyInKind(ref))
-  }
-
-  /** Takes the last state of a removed slice. */
-  forgetSlice({ ref, object }: ObjectChange): void {
-    if (!object) return
-    const keys = this.#keysOf(serviceKeyOfSlice(object))
-    keys.delete(keyInKind(ref))
-    if (keys.size === 0) this.#slices.delete(serviceKeyOfSlice(object))
-  }
-
-  /** Returns the keys of the slices that passes need because of this change. */
-  noteService({ ref, object, problems }: ObjectChange): Iterable<string> {
-    // A rejected Service keeps its last valid state.
-    if (problems) return []
-    const key = keyInKind(ref)
-    if ((object as Service | undefined)?.spec.type !== 'LoadBalancer') {
-      this.#needed.delete(key)
-      return []
-    }
-    if (this.#needed.has(key)) return []
-    this.#needed.add(key)
-    return this.#keysOf(key)
-  }
-
-  /** A slice that its schema rejects is always needed, so that its problems are reported. */
-  isNeeded({ object }: ObjectChange): boolean {
-    return object === undefined || this.#needed.has(serviceKeyOfSlice(object))
-  }
-
-  #keysOf(service: string): Set<string> {
-    const keys = this.#slices.get(service) ?? new Set()
-    return typeof keys === 'string' ? new Set([keys]) : keys
-  }
 }
