@@ -164,7 +164,7 @@ class Passes {
     let world = this.#look()
     for (const role of roles) {
       // Looks again, so that the speaker sees what the controller has just written.
-      world = this.#look()
+      if (role !== roles[0]) world = this.#look()
       await role.pass(world).catch((error: unknown) => errors.push(error))
     }
     const { problems } = world

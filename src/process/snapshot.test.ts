@@ -134,3 +134,18 @@ test('a stored object whose file cannot be read stays until the file can be read
   snapshot.update([], [])
   assert.deepEqual(names(), [])
 })
+
+test('problems stay the same objects while other objects change', () => {
+  const snapshot = open()
+  const ofSource = () => [{ ...service('a').ref, path: '', code: 'status-refused', message: 'no' }]
+  const problemsAfter = (...changes: ObjectChange[]) => {
+    snapshot.update(changes, ofSource())
+    return snapshot.world(0).problems
+  }
+  problemsAfter(pool('all', '192.0.2.0/24'))
+  const problems = problemsAfter(pool('all', 'wrong'), service('b', 0))
+  assert.equal(problems.length, 3)
+  assert.equal(problemsAfter(slice('a-1', 'a'), service('c')), problems)
+  assert.equal(problemsAfter(service('b')).length, 2)
+  assert.equal(problemsAfter(service('c', 0)).length, 3)
+})

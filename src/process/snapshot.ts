@@ -55,6 +55,7 @@ export class WorldSnapshot {
   #sourceProblems: readonly Problem[] = []
   #resolution: Resolution | undefined
   #isStale = true
+  /** The same list until one of them changes, because a speaker plans again for each new one. */
   #problems: readonly Problem[] | undefined
   #remarks: readonly Problem[] | undefined
 
@@ -85,7 +86,7 @@ export class WorldSnapshot {
       if (kind === 'EndpointSlice') this.#updateSlices(list)
       this.#objects.set(kind, this.#all(kind as KindName).with(list) as SortedMap<AnyObject>)
     }
-    if (changes.length > 0 || !sameList(sourceProblems, this.#sourceProblems)) {
+    if (!sameList(sourceProblems, this.#sourceProblems)) {
       this.#sourceProblems = sourceProblems
       this.#problems = undefined
     }
@@ -118,6 +119,7 @@ export class WorldSnapshot {
   /** Remembers the problems of a refused object. Returns true when the configuration must be resolved again. */
   #note({ ref, object, problems }: ObjectChange): boolean {
     const key = refKey(ref)
+    if (problems || this.#refused.has(key)) this.#problems = undefined
     if (problems) this.#refused.set(key, problems)
     else this.#refused.delete(key)
     if (!CONFIG_KINDS.has(ref.kind)) return false

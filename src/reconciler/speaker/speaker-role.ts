@@ -89,6 +89,7 @@ const NOBODY: ReadonlySet<string> = new Set()
 export class SpeakerRole implements ProcessRole {
   readonly name = 'speaker'
   readonly #options: SpeakerOptions
+  readonly #planFlags: PlanFlags
   readonly #edges: SpeakerEdges
   readonly #memo = new AnnouncementMemo()
   readonly #frr: FrrRole
@@ -128,6 +129,7 @@ export class SpeakerRole implements ProcessRole {
     const { node, namespace } = options
     const { source, frr, observer, l2, log, metrics } = edges
     this.#options = options
+    this.#planFlags = planFlagsIn(options)
     this.#edges = edges
     this.#frr = new FrrRole({ frr, log, metrics, memo: this.#memo })
     this.#layer2 = new Layer2Role(l2)
@@ -272,7 +274,7 @@ export class SpeakerRole implements ProcessRole {
     const unable = this.#edges.gossip?.unable()
     const subnets = this.#subnets.of({ isNeeded: world.config.parts.length > 0 })
     const own = { node, hostname: node, subnets, linkNames, linkFaults, unable }
-    return { ...world, ...planFlagsIn(this.#options), ...own, ...this.#electorate() }
+    return { ...world, ...this.#planFlags, ...own, ...this.#electorate() }
   }
 
   /** The nodes that may answer on layer 2, and the rule by which one of them is chosen. */
