@@ -28,8 +28,8 @@ export class ConfFile {
     this.#perms = perms
   }
 
-  /** Replaces the file as a whole, or leaves it as it was. Does not write when the text is the same. One call at a time. */
-  async write(parts: Parts): Promise<void> {
+  /** Replaces the file as a whole, or leaves it as it was. Returns false when it has this text already. One call at a time. */
+  async write(parts: Parts): Promise<boolean> {
     const path = join(this.#dir, 'frr.conf')
     const stamp = await stampOf(path)
     const last = stamp !== undefined && this.#last?.stamp === stamp ? this.#last : undefined
@@ -38,6 +38,7 @@ export class ConfFile {
       : (await readIfThere(path)) === parts.join('')
     if (!isSame) await this.#replace(path, parts)
     this.#last = { parts, stamp: isSame ? stamp : await stampOf(path) }
+    return !isSame
   }
 
   async #replace(path: string, parts: Parts): Promise<void> {

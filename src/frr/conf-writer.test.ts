@@ -82,3 +82,13 @@ test('each text in parts is written whole, after a longer or a shorter one', asy
     assert.equal(await readFile(folder.path('frr.conf'), 'utf8'), parts.join(''))
   }
 })
+
+test('a text that the file has already does not delay the next one', async (t) => {
+  stopTime(t)
+  using folder = temporaryFolder()
+  folder.write('frr.conf', 'one\n')
+  await using writer = new ConfWriter({ configDir: folder.dir, onLateFailure: never })
+  for (const text of ['one\n', 'two\n'])
+    await writer.write({ parts: [text], version, mayWait: true })
+  assert.equal(await readFile(folder.path('frr.conf'), 'utf8'), 'two\n')
+})

@@ -72,11 +72,14 @@ export class ConfWriter implements AsyncDisposable {
 
   /** One after the other, so that the last text stays. */
   #writeNow({ parts, version }: AcceptedConf): Promise<void> {
-    this.#writtenAt = performance.now()
+    const [before, now] = [this.#writtenAt, performance.now()]
+    this.#writtenAt = now
     const written = this.#writing.then(async () => {
-      await this.#file.write(
+      const isWritten = await this.#file.write(
         hasOwnLines(version) ? [confForVersion(parts.join(''), version)] : parts,
       )
+      // A new Service causes passes before it has an address. They must not delay the write of its route.
+      if (!isWritten && this.#writtenAt === now) this.#writtenAt = before
     })
     // The caller gets the error.
     this.#writing = written.catch(() => {})
