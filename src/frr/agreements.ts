@@ -6,13 +6,12 @@ import {
   isSameStart,
   placeKey,
   type SessionPlace,
-  type SessionStart,
 } from '../reconciler/sessions/sessions.ts'
 import type { AgreedSettings } from '../reconciler/sessions/settings-in-use.ts'
 import { readAgreed } from './sessions.ts'
 
 interface Agreement {
-  readonly start: SessionStart
+  readonly start: BgpSession
   readonly agreed: AgreedSettings
 }
 
@@ -41,12 +40,19 @@ export class SessionAgreements {
     this.#known = new Map(pairs.filter((pair): pair is [string, Agreement] => Boolean(pair[1])))
     return sessions.map((session, at) => {
       const known = found[at]
-      // The first start, because FRR computes it anew for each answer, and equal sessions are no news.
-      return known
-        ? { ...session, agreed: known.agreed, startedAt: known.start.startedAt }
-        : session
+      return known ? withAgreement(session, known) : session
     })
   }
+}
+
+/** FRR computes the start for each answer, from two clocks in whole seconds. */
+const ROUNDING_MS = 1_000
+
+/** Keeps the first start, because equal sessions are no news. */
+function withAgreement(session: BgpSession, { start, agreed }: Agreement): BgpSession {
+  const isRounded = Math.abs((session.upAt ?? 0) - (start.upAt ?? 0)) <= ROUNDING_MS
+  const { upAt } = isRounded ? start : session
+  return { ...session, agreed, upAt, startedAt: start.startedAt }
 }
 
 /** FRR says the time of day, which changes when somebody sets the clock. */

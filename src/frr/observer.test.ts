@@ -241,3 +241,35 @@ test('a closed observer neither polls nor reports, even when closed during a pol
   assert.deepEqual([it.asked.length, changes], [length, 0])
   assert.ok(!it.messages().includes('cannot read the sessions of this daemon'))
 })
+
+for (const [state, readings] of [
+  ['Established', 2],
+  ['Idle', 10],
+] as const) {
+  test(`details of a session that stays ${state} are read ${readings} times in 10 s, and at once for a new plan`, async (t) => {
+    let now = 0
+    t.mock.method(performance, 'now', () => now)
+    t.mock.method(Date, 'now', () => 2_000_000 + now)
+    await using it = await open()
+    const question = 'show bgp vrf all summary json'
+    const count = (wanted: string) => it.asked.filter((line) => line === wanted).length
+    const readingsIn = async (seconds: number) => {
+      const before = count(question)
+      for (let second = 0; second < seconds; second++) {
+        now += 1000
+        // FRR rounds the start now up, now down.
+        if (state === 'Established') it.answers[question] = summary(state, 0, 1_000 + (second % 2))
+        const polls = count('show bgp vrfs')
+        await eventually(() => assert.ok(count('show bgp vrfs') > polls + 2))
+      }
+      return count(question) - before
+    }
+    Object.assign(it.answers, bgpd(state))
+    it.observer.start()
+    await once(it.observer, 'change')
+    await readingsIn(7)
+    assert.equal(await readingsIn(10), readings)
+    it.observer.start()
+    assert.ok((await readingsIn(3)) >= 3)
+  })
+}

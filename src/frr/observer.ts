@@ -1,6 +1,5 @@
-// Watches the BGP and BFD sessions of FRR. Polls a short summary four times a second, and reads all details
-// when it changed, or once a second. Uses connections of its own, because a change that apply.ts sends would
-// delay the next poll.
+// Watches the BGP and BFD sessions of FRR. Polls a short summary, and reads all details when it changed or they are
+// old. Uses connections of its own, because a change that apply.ts sends would delay the next poll.
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
@@ -50,10 +49,18 @@ export interface FrrCounters {
 
 export const NOTHING_OBSERVED: Observed = { sessions: [], bfd: [], silent: new Map() }
 
-/** A poll costs bgpd and bfdd less than 0.1 ms each, even with 100 neighbors. */
-const EVERY_MS = 250
-/** The summary does not show the number of sent prefixes, nor that one session replaced another. */
-const FULL_MS = 1_000
+interface Pace {
+  /** A poll costs bgpd and bfdd less than 0.1 ms each, even with 100 neighbors. */
+  readonly everyMs: number
+  /** The summary does not show the numbers of prefixes, nor that one session replaced another. */
+  readonly fullMs: number
+}
+
+const ALERT: Pace = { everyMs: 250, fullMs: 1_000 }
+/** Polls are most of the work of an idle speaker. They delay only reports: FRR itself reacts to a failure. */
+const CALM: Pace = { everyMs: 500, fullMs: 5_000 }
+/** The pace is calm when all sessions are up, and neither they nor the plan have changed for so long. */
+const CALM_AFTER_MS = 5_000
 /** bgpd may need seconds to reply while it loads all routes. */
 const SILENCE_MS = 5_000
 /** Not as JSON: since FRR 10.7 the JSON also lists every network. */
@@ -74,7 +81,9 @@ interface Watched {
 export class Observer extends EventEmitter<{ change: [] }> implements AsyncDisposable {
   readonly #log: ObserverOptions['log']
   readonly #watched: ReadonlyMap<Daemon, Watched>
-  readonly #everyMs: number
+  readonly #everyMs: number | undefined
+  #pace: Pace | undefined
+  #changedAt = 0
   #timer: NodeJS.Timeout | undefined
   #observed = NOTHING_OBSERVED
   #hasLooked = false
@@ -82,7 +91,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   readonly #agreements = new SessionAgreements()
   #disposed = false
 
-  constructor({ runDir, log, everyMs = EVERY_MS, silenceMs = SILENCE_MS }: ObserverOptions) {
+  constructor({ runDir, log, everyMs, silenceMs = SILENCE_MS }: ObserverOptions) {
     super()
     this.#log = log
     // Report a daemon that has gone at once, not at the next poll.
@@ -96,11 +105,20 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     this.#everyMs = everyMs
   }
 
-  /** Starts to poll. A node without BGP never does, because it may have no FRR. */
+  /** Call this with each new plan. A node without BGP never polls, because it may have no FRR. */
   start(): void {
-    if (this.#timer || this.#disposed) return
-    this.#timer = setInterval(() => this.look(), this.#everyMs).unref()
-    this.look()
+    if (this.#disposed) return
+    const isFirst = this.#pace === undefined
+    this.#changedAt = performance.now()
+    this.#setPace(ALERT)
+    if (isFirst) this.look()
+  }
+
+  #setPace(pace: Pace): void {
+    if (pace === this.#pace) return
+    this.#pace = pace
+    clearInterval(this.#timer)
+    this.#timer = setInterval(() => this.look(), this.#everyMs ?? pace.everyMs).unref()
   }
 
   /** The sessions at the last poll. The same object as long as nothing changes. */
@@ -180,7 +198,11 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     const next = { sessions: seen, bfd: seenBfd, silent, ...(version ? { version } : {}) }
     const isFirst = !this.#hasLooked
     this.#hasLooked = true
-    if (isDeepStrictEqual(next, this.#observed) && !isFirst) return
+    const isSame = isDeepStrictEqual(next, this.#observed) && !isFirst
+    const now = performance.now()
+    if (!isSame || silent.has('bgpd') || seen.some(({ isUp }) => !isUp)) this.#changedAt = now
+    if (this.#pace) this.#setPace(now - this.#changedAt < CALM_AFTER_MS ? ALERT : CALM)
+    if (isSame) return
     this.#observed = next
     this.emit('change')
   }
@@ -200,8 +222,8 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   ): Promise<readonly T[]> {
     const watched = this.#watched.get(daemon)!
     const now = performance.now()
-    const isRecent = now - watched.fullAt < FULL_MS
-    // Many nodes have no BFD, and polls are most of the work of an idle speaker.
+    const isRecent = now - watched.fullAt < (this.#pace ?? ALERT).fullMs
+    // Many nodes have no BFD.
     const isUnused = daemon === 'bfdd' && before.length === 0 && watched.quick !== ''
     if (isUnused && isRecent && watched.link.isOpen) return before
     try {
