@@ -103,9 +103,10 @@ export const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType
   ['frrk8s.metallb.io/v1beta1/FRRConfiguration', custom(FrrConfigurationSpec)],
   ['frrk8s.metallb.io/v1beta1/FRRK8sConfiguration', custom(FrrK8sConfigurationSpec)],
   ['metallb.io/v1beta1/MetalLB', custom(MetalLbSpec).superRefine(isOnlyOne)],
-  ['v1/Service', serviceSchema],
-  ['discovery.k8s.io/v1/EndpointSlice', endpointSliceSchema],
-  ['v1/Node', nodeSchema],
+  // A cluster has thousands of these three. A compiled schema takes half of the time.
+  ['v1/Service', z.compile(serviceSchema, { strict: true })],
+  ['discovery.k8s.io/v1/EndpointSlice', z.compile(endpointSliceSchema, { strict: true })],
+  ['v1/Node', z.compile(nodeSchema, { strict: true })],
   ['v1/Namespace', namespaceSchema],
   ['v1/Secret', secretSchema],
   ['v1/ConfigMap', configMapSchema],
