@@ -68,6 +68,9 @@ type Figures = Map<string, number>
 const figure = (value: number): string =>
   value < 100 ? String(Number(value.toPrecision(3))) : value.toFixed(0)
 
+const lineOf = (figures: Figures): string =>
+  [...figures].map(([what, value]) => `${what} ${figure(value)}`).join('; ')
+
 async function begin(site: Site, size: Size): Promise<Figures> {
   const figures: Figures = new Map()
   const { controller, speaker } = site.machines
@@ -138,6 +141,7 @@ const shareOf = (before: Reading, after: Reading): number =>
 
 async function measure(site: Site, figures: Figures, ms: number): Promise<void> {
   const memory = ROLES.map((): number[] => [])
+  const own = ROLES.map((): number[] => [])
   const seen = site.requests.all.length
   const first = await readAll(site)
   let printed = first
@@ -145,12 +149,14 @@ async function measure(site: Site, figures: Figures, ms: number): Promise<void> 
     await delay(LOOK_MS)
     for (const [at, role] of ROLES.entries()) {
       memory[at]!.push(await site.machines[role].role.memoryMb())
+      own[at]!.push(await site.machines[role].role.ownMemoryMb())
     }
     if (look % PRINT_EVERY !== 0) continue
     const now = await readAll(site)
     const parts = ROLES.map((role, at) => {
       const share = shareOf(printed[at]!, now[at]!)
-      return `${role} ${memory[at]!.at(-1)!.toFixed(0)} MB ${share.toFixed(1)} %`
+      const [mb, ownMb] = [memory, own].map((samples) => samples[at]!.at(-1)!.toFixed(0))
+      return `${role} ${mb} MB (${ownMb} its own) ${share.toFixed(1)} %`
     })
     say(`${parts.join(', ')}, load ${loadavg()[0]!.toFixed(1)}`)
     printed = now
@@ -163,7 +169,7 @@ async function measure(site: Site, figures: Figures, ms: number): Promise<void> 
     const mine = requests.filter((request) => request.role === role)
     figures.set(`${role}: memory, median, MB`, median(memory[at]!))
     figures.set(`${role}: memory, maximum, MB`, Math.max(...memory[at]!))
-    figures.set(`${role}: memory, growth, MB`, growthOf(memory[at]!))
+    figures.set(`${role}: memory, growth, MB`, growthOf(own[at]!))
     figures.set(`${role}: CPU, % of a core`, shareOf(first[at]!, last[at]!))
     figures.set(`${role}: requests a second`, mine.length / seconds)
     figures.set(`${role}: kB a second`, (last[at]!.bytes - first[at]!.bytes) / seconds / 1000)
@@ -247,7 +253,7 @@ for (const size of sizes) {
   present = size
   say('starting the roles')
   const ofStart = await begin(site, size)
-  say(`measuring: ${[...ofStart].map(([what, value]) => `${what} ${figure(value)}`).join(', ')}`)
+  say(`measuring: ${lineOf(ofStart)}`)
   await site.useBothServers()
   const isLast = size === sizes.at(-1)
   const minutes = Math.min(Number(flags.minutes), isLast ? Infinity : FIRST_SIZES_MINUTES)
@@ -266,6 +272,7 @@ for (const size of sizes) {
       say(
         `${journeys.toFile.length} new Services had a route, ${journeys.unfinished.length} not yet`,
       )
+      say(lineOf(figures))
       if (!isLast || servicesPerSecond !== rates.at(-1)) return
       for (const [title, outage] of [
         ['all connections broke', () => site.cutConnections()],

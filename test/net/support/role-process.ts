@@ -93,6 +93,11 @@ export class Role {
     return this.#memoryMb('VmRSS')
   }
 
+  /** Without pages of files, which processes share and the kernel takes back at any time. */
+  ownMemoryMb(): Promise<number> {
+    return this.#memoryMb('RssAnon')
+  }
+
   /** The most resident memory since the process started. */
   peakMb(): Promise<number> {
     return this.#memoryMb('VmHWM')
@@ -108,7 +113,7 @@ export class Role {
     return (await Promise.all(spent)).reduce((sum, ms) => sum + ms, 0)
   }
 
-  async #memoryMb(field: 'VmRSS' | 'VmHWM'): Promise<number> {
+  async #memoryMb(field: 'VmRSS' | 'VmHWM' | 'RssAnon'): Promise<number> {
     const status = await readFile(`/proc/${this.#pid}/status`, 'utf8')
     return (Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024) / 1e6
   }
