@@ -1,6 +1,5 @@
 // Pure. Compares two states of a process and describes the differences as sentences for "Last changes" on
 // the status page. No other code has to report changes.
-
 import { type Problem, printRef } from '../config/problem.ts'
 import { hasSameItems, listChange } from '../config/sorted-lists.ts'
 import { serviceEvents } from '../reconciler/controller/service-events.ts'

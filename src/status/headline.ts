@@ -1,5 +1,4 @@
 // Pure. Describes the state of a process in one sentence. Of several problems it names the worst.
-
 import { printRef } from '../config/problem.ts'
 import { wholeSentence } from '../ipam/decision.ts'
 import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'

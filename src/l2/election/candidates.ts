@@ -4,6 +4,7 @@ import { ALLOW_SHARED_IP, userAnnotation } from '../../api/annotations.ts'
 import { isLocalOnly, type Service } from '../../api/core.ts'
 import { matchesAny } from '../../api/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../config/config.ts'
+import { hasSameItems } from '../../config/sorted-lists.ts'
 import { serviceKey } from '../../config/world.ts'
 import type { PoolIndex } from '../../ipam/pool-index.ts'
 import type { Address, Family } from '../../net/address.ts'
@@ -189,7 +190,7 @@ export function candidatesOf(world: L2World, before?: Candidates): Candidates {
   const { pools } = world.config
   const { unable = ALL_ABLE } = world
   const isSame = before?.pools === pools && before.unable === unable
-  if (isSame && isSameList(before.eligible, eligible)) return before
+  if (isSame && hasSameItems(before.eligible, eligible)) return before
   return new Candidates({ pools, eligible, unable }, before?.elections)
 }
 
@@ -208,6 +209,3 @@ function scoresOf(ads: readonly L2Ad[]): PreferenceScores {
   }
   return scores
 }
-
-const isSameList = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length === b.length && a.every((one, at) => one === b[at])
