@@ -221,6 +221,11 @@ test('the cluster comes from the flag, the variable, the usual file or the Pod, 
   await assert.rejects(accessTo(flagsOf([]), '/nowhere'), /say where the objects are/)
 })
 
+test('a command without the flag --objects does not advise it', async () => {
+  const { objects: _, ...flags } = flagsOf([])
+  await assert.rejects(accessTo(flags, '/nowhere'), /this command needs a cluster: --kubeconfig/)
+})
+
 test('--context needs a kubeconfig that has this context', async () => {
   using files = temporaryFolder({ config: kubeconfig('https://one.example') })
   const ofConfig = flagsOf(['--kubeconfig', files.path('config'), '--context', 'gone'])

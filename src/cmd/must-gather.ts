@@ -80,7 +80,7 @@ async function fromCluster(files: Collection, given: Given, signal: AbortSignal)
   // Imported only here, because --node needs none of these modules.
   const { openClient } = await import('../kube/client.ts')
   const { gatherCluster } = await import('../gather/cluster-part.ts')
-  const access = await accessTo({ ...given, objects: '' })
+  const access = await accessTo(given)
   using client = openClient(access)
   await gatherCluster(files, { ...given, access, client, signal, say })
   return `cluster ${access.server.origin}, namespace ${given.namespace}`

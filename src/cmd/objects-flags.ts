@@ -32,7 +32,8 @@ export const objectsFlags = {
 
 export type ObjectsFlags = FlagValues<typeof objectsFlags>
 
-type AccessFlags = Omit<ObjectsFlags, 'frrk8sNamespace'>
+/** `objects` is absent for a command that cannot read a folder. */
+type AccessFlags = Omit<ObjectsFlags, 'frrk8sNamespace' | 'objects'> & { readonly objects?: string }
 
 /** For the usage line of a command. */
 export const OBJECTS_USAGE = '[--objects DIR | --kubeconfig FILE]'
@@ -44,9 +45,11 @@ export async function accessTo(flags: AccessFlags, home = homedir()): Promise<Ac
   if (file !== '') return announceCluster(await kubeconfigAccess(file, context), flags, file)
   if (context !== '') throw new UsageError('--context needs a kubeconfig: --kubeconfig FILE')
   if (kubernetesHost === '') {
-    throw new UsageError(
-      'say where the objects are: --objects DIR for a folder, --kubeconfig FILE for a cluster (there is no ~/.kube/config)',
-    )
+    const advice =
+      flags.objects === undefined
+        ? 'this command needs a cluster: --kubeconfig FILE'
+        : 'say where the objects are: --objects DIR for a folder, --kubeconfig FILE for a cluster'
+    throw new UsageError(`${advice} (there is no ~/.kube/config)`)
   }
   return announceCluster(
     podAccess({ host: kubernetesHost, port: kubernetesPort }),

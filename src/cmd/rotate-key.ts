@@ -36,7 +36,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const given = onlyFlags(flags, args)
   const { openClient } = await import('../kube/client.ts')
   const { changeGossipKey } = await import('../kube/gossip-key.ts')
-  using client = openClient(await accessTo({ ...given, objects: '' }))
+  using client = openClient(await accessTo(given))
   signal.throwIfAborted()
   const until = await changeGossipKey({
     client,

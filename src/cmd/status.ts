@@ -99,7 +99,7 @@ async function lookIn(
   // Imported only here, because a node needs none of these modules.
   const { openClient } = await import('../kube/client.ts')
   const { lookAtCluster } = await import('./cluster-look.ts')
-  const client = stack.use(openClient(await accessTo({ ...given, objects: '' })))
+  const client = stack.use(openClient(await accessTo(given)))
   return async () => {
     const report = clusterStatus(await lookAtCluster({ client, ...given, signal }))
     const layout = (columns: number) => layoutClusterStatus(report, columns)
