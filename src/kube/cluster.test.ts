@@ -121,6 +121,27 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await next(fake, '-EndpointSlice/inner-1', '-Service/inner')
   })
 
+  const LOCAL = { spec: { ...LB.spec, externalTrafficPolicy: 'Local' } }
+  for (const [service, kind, fields] of [
+    [LB, 'Service', LOCAL],
+    [LOCAL, 'L2Advertisement', { spec: {} }],
+    [LOCAL, 'AddressPool', { spec: { ...POOL.spec, protocol: 'layer2' } }],
+  ] as const) {
+    test(`reports that a Pod has moved only when a change of kind ${kind} makes its node matter`, async () => {
+      await using fake = await fakeCluster({ role: 'speaker', node: 'n1' }, ({ put }) => {
+        put('Service', 'web', service)
+        put('EndpointSlice', 'web-1', slice('n2'), SLICE_OF('web'))
+      })
+      await fake.cluster.ready
+      await next(fake, 'EndpointSlice/web-1', 'Service/web')
+      for (const name of ['web-1', 'web-2'])
+        fake.put('EndpointSlice', name, slice('n3'), SLICE_OF('web'))
+      await next(fake, 'EndpointSlice/web-2')
+      fake.put(kind, 'web', fields)
+      await next(fake, ...['EndpointSlice/web-1', 'EndpointSlice/web-2', `${kind}/web`].sort())
+    })
+  }
+
   test('writes an address once, and shows it to the next pass at once', async () => {
     await using fake = await fakeCluster({}, ({ put }) => {
       put('Service', 'web', LB, { annotations: { other: 'kept' } })

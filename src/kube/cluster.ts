@@ -85,7 +85,7 @@ export class Cluster implements ObjectSource {
   readonly #copies: KindCopy[] = []
   /** The permission to read these is missing in the namespace of FRRConfigurations. */
   readonly #forbidden = new Set<KindCopy>()
-  readonly #slices = new SliceIndex()
+  readonly #slices: SliceIndex
   readonly #outages: Outages
   readonly #statuses: StatusMirrors
   readonly #services: HeldWrites
@@ -103,6 +103,7 @@ export class Cluster implements ObjectSource {
 
   constructor(options: ClusterOptions) {
     this.#options = options
+    this.#slices = new SliceIndex(options.node)
     this.#outages = new Outages(options)
     this.#services = new HeldWrites({
       ...options,
@@ -339,7 +340,7 @@ export class Cluster implements ObjectSource {
         synced()
       },
       flush: () => {
-        if (copy.needsPass) this.#reportDirty()
+        if (copy.hasPending) this.#reportDirty()
       },
       failed: (failure) => {
         // Users give this permission themselves. Everything else is served without it.
@@ -380,10 +381,13 @@ export class Cluster implements ObjectSource {
       this.#pools.see(object.metadata.name, object.metadata)
       this.#restorePool(object.metadata.name)
     }
+    if (kind === 'L2Advertisement' || kind === 'AddressPool') {
+      this.#reportSlices(this.#slices.noteLayer2())
+    }
     if (change && kind === 'EndpointSlice') this.#slices.noteSlice(change)
     if (change && kind === 'Service') {
       this.#services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
-      this.#noteService(change)
+      this.#reportSlices(this.#slices.noteService(change))
     }
   }
 
@@ -400,7 +404,7 @@ export class Cluster implements ObjectSource {
     if (kind === 'EndpointSlice') this.#slices.forgetSlice(last)
     if (kind !== 'Service') return
     this.#services.forget(`${last.ref.namespace}/${last.ref.name}`)
-    this.#noteService({ ref: last.ref })
+    this.#slices.noteService({ ref: last.ref })
   }
 
   /** Writes a pool's status again when another writer has changed it. */
@@ -410,9 +414,9 @@ export class Cluster implements ObjectSource {
     this.writePoolStatus(name, counters).catch(this.#options.onError)
   }
 
-  #noteService(change: ObjectChange): void {
+  #reportSlices(keys: Iterable<string>): void {
     const slices = this.#copies.find(({ resource }) => resource.kind === 'EndpointSlice')
-    for (const key of this.#slices.noteService(change)) slices?.report(key)
+    for (const key of keys) slices?.report(key)
   }
 }
 

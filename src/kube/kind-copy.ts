@@ -15,12 +15,9 @@ import { Store } from './store.ts'
 export interface ChangeFilter {
   /** An object for which this is false is stored, but does not exist for the passes. */
   isNeeded(change: ObjectChange): boolean
-  /** True for a change that alters no plan. It starts no pass, and the next one takes it. */
-  mayWait?(before: ObjectChange, now: ObjectChange): boolean
+  /** True when every plan is the same with both versions. The passes keep the one that they have, until `report`. */
+  isEquivalent?(before: ObjectChange, now: ObjectChange): boolean
 }
-
-/** More changes that wait would delay the next pass, which may have to announce a Service. */
-const WAITING_MAX = 100
 
 export class KindCopy {
   readonly resource: Resource
@@ -31,8 +28,6 @@ export class KindCopy {
   readonly #pending = new Map<string, ObjectChange>()
   /** Keys of objects that a pass has taken. */
   readonly #taken = new Set<string>()
-  /** One of the pending changes must not wait. */
-  #isUrgent = false
 
   /** `namespace` is the default for configuration objects that name none. */
   constructor(
@@ -45,8 +40,8 @@ export class KindCopy {
     this.#filter = filter
   }
 
-  get needsPass(): boolean {
-    return this.#pending.size > (this.#isUrgent ? 0 : WAITING_MAX)
+  get hasPending(): boolean {
+    return this.#pending.size > 0
   }
 
   /** The latest version, whether a pass has taken it or not. */
@@ -90,15 +85,14 @@ export class KindCopy {
     return this.#store.sweep().map(([key, removed]) => this.#reportRemoved(key, removed))
   }
 
-  /** Reports an unchanged object again, because another object has made it needed. */
+  /** Reports the latest version of an object, because another object has made it needed. */
   report(key: string): void {
     const stored = this.#store.get(key)
-    if (stored) this.#reportNow(key, stored)
+    if (stored) this.#pending.set(key, stored)
   }
 
   /** Returns the pending changes, each once. */
   take(): ObjectChange[] {
-    this.#isUrgent = false
     if (this.#pending.size === 0) return []
     const taken = [...this.#pending.values()]
     for (const [key, { object, problems }] of this.#pending) {
@@ -126,21 +120,19 @@ export class KindCopy {
     this.#store[how](key, version, change)
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
-    if (!isStored || (before && isSameToPasses(before, change))) return undefined
-    if (!this.#filter.isNeeded(change)) this.#reportRemoved(key, change)
-    else if (before && this.#filter.mayWait?.(before, change)) this.#pending.set(key, change)
-    else this.#reportNow(key, change)
+    if (!isStored || (before && this.#isNoChange(before, change))) return undefined
+    if (this.#filter.isNeeded(change)) this.#pending.set(key, change)
+    else this.#reportRemoved(key, change)
     return change
   }
 
-  #reportNow(key: string, change: ObjectChange): void {
-    this.#pending.set(key, change)
-    this.#isUrgent = true
+  #isNoChange(before: ObjectChange, now: ObjectChange): boolean {
+    return this.#filter.isEquivalent?.(before, now) || isSameToPasses(before, now)
   }
 
   #reportRemoved(key: string, last: ObjectChange): ObjectChange {
     // A pass that never saw the object needs no report of its end.
-    if (this.#taken.has(key)) this.#reportNow(key, { ref: last.ref })
+    if (this.#taken.has(key)) this.#pending.set(key, { ref: last.ref })
     else this.#pending.delete(key)
     return last
   }

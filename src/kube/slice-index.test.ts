@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
+import type { EndpointSlice } from '../api/core.ts'
+import {
+  hasUsableEndpoint,
+  readyNodes,
+  servingNodes,
+  usableEndpoints,
+} from '../reconciler/speaker/announce.ts'
 import { KindCopy } from './kind-copy.ts'
 import { RESOURCES } from './resources.ts'
 import { SliceIndex } from './slice-index.ts'
@@ -19,64 +26,63 @@ const pod = (nodeName: string, conditions = {}) => ({
 const UNREADY = { ready: false }
 const ENDING = { ready: false, serving: true, terminating: true }
 
-/** The slices of the Services `web` and `other`, which had these policies one after the other. */
-function slicesWith(...policies: string[]) {
-  const index = new SliceIndex()
+/** The slices of the Services `web` and `other`, for the speaker of n1. */
+function slicesWith(externalTrafficPolicy: string, hasLayer2 = false) {
+  const index = new SliceIndex('n1')
   const services = new KindCopy(RESOURCES.Service, '')
-  for (const externalTrafficPolicy of policies) {
-    const spec = { type: 'LoadBalancer', externalTrafficPolicy }
-    for (const name of ['web', 'other']) index.noteService(services.put(object(name, { spec }))!)
-  }
+  const spec = { type: 'LoadBalancer', externalTrafficPolicy }
+  for (const name of ['web', 'other']) index.noteService(services.put(object(name, { spec }))!)
+  if (hasLayer2) index.noteLayer2()
   return new KindCopy(RESOURCES.EndpointSlice, '', index)
 }
 
-for (const [title, policies, before, now, needsPass] of [
-  ['a Pod moves', ['Cluster'], [pod('n1')], [pod('n2')], false],
-  ['one of two Pods fails', ['Cluster'], [pod('n1'), pod('n2')], [pod('n1')], false],
-  ['a Pod moves', ['Local'], [pod('n1')], [pod('n2')], true],
-  ['a Pod moves', ['Cluster', 'Local'], [pod('n1')], [pod('n2')], true],
-  ['the last Pod fails', ['Cluster'], [pod('n1')], [pod('n1', UNREADY)], true],
-  ['the last Pod ends', ['Cluster'], [pod('n1', ENDING)], [], true],
-  ['the last Pod loses its address', ['Cluster'], [pod('n1')], [{ nodeName: 'n1' }], true],
-  ['the first Pod is ready', ['Cluster'], [pod('n1', UNREADY)], [pod('n1')], true],
-  ['the slice gets a mistake', ['Cluster'], [pod('n1')], 'none', true],
+for (const [title, policy, before, now, isChange] of [
+  ['a Pod moves', 'Cluster', [pod('n1')], [pod('n2')], false],
+  ['one of two Pods fails', 'Cluster', [pod('n1'), pod('n2')], [pod('n2')], false],
+  ['the last Pod fails', 'Cluster', [pod('n1')], [pod('n1', UNREADY)], true],
+  ['the slice gets a mistake', 'Cluster', [pod('n1')], 'none', true],
+  ['a Pod leaves this node', 'Local', [pod('n1')], [pod('n2')], true],
+  ['a Pod moves between other nodes', 'Local', [pod('n2')], [pod('n3')], false],
 ] as const) {
-  test(`policy ${policies.join(', then ')}: ${needsPass ? 'a' : 'no'} pass starts when ${title}`, () => {
-    const slices = slicesWith(...policies)
+  test(`policy ${policy}: ${isChange ? 'a' : 'no'} pass starts when ${title}`, () => {
+    const slices = slicesWith(policy)
     slices.put(object('a', { endpoints: before }))
-    assert.ok(slices.needsPass)
-    slices.take()
-    const change = slices.put(object('a', { endpoints: now }))
-    assert.equal(slices.needsPass, needsPass)
-    assert.deepEqual(slices.take(), [change], 'the next pass gets the change in any case')
+    assert.equal(slices.take().length, 1)
+    slices.put(object('a', { endpoints: now }))
+    assert.equal(slices.hasPending, isChange)
   })
 }
 
-test('a pass starts when a slice moves to another Service, and when it is deleted', () => {
+test('a pass starts when a slice moves to another Service', () => {
   const slices = slicesWith('Cluster')
-  slices.put(object('a', { endpoints: [pod('n1')] }))
-  slices.take()
-  slices.put(object('a', { endpoints: [pod('n1')] }, 'other'))
-  assert.ok(slices.needsPass)
-  slices.take()
-  slices.remove(object('a', {}))
-  assert.ok(slices.needsPass)
+  for (const service of ['web', 'other']) {
+    slices.put(object('a', { endpoints: [pod('n1')] }, service))
+    assert.equal(slices.take().length, 1)
+  }
 })
 
-test('a change that may wait does not hide an urgent one before it', () => {
-  const slices = slicesWith('Cluster')
-  for (const node of ['n1', 'n2']) slices.put(object('a', { endpoints: [pod(node)] }))
-  assert.ok(slices.needsPass)
-})
+const statesOn = (nodeName: string): object[][] => [
+  [],
+  [{ nodeName }],
+  ...[{}, UNREADY, ENDING].map((conditions) => [pod(nodeName, conditions)]),
+]
+const STATES = statesOn('n1').flatMap((own) => statesOn('n2').map((far) => [...own, ...far]))
 
-test('at most 100 changes wait', () => {
-  const slices = slicesWith('Cluster')
-  const moveAllTo = (node: string) =>
-    Array.from({ length: 200 }, (_, at) => {
-      slices.put(object(`a${at}`, { endpoints: [pod(node)] }))
-      return slices.needsPass
-    })
-  moveAllTo('n1')
-  slices.take()
-  assert.equal(moveAllTo('n2').indexOf(true), 100)
-})
+for (const [policy, hasLayer2, ask] of [
+  ['Cluster', true, (all) => [usableEndpoints(all, 'n1').anywhere, hasUsableEndpoint(all)]],
+  ['Local', false, (all) => usableEndpoints(all, 'n1')],
+  ['Local', true, (all) => [usableEndpoints(all, 'n1'), servingNodes(all), readyNodes(all)]],
+] as [string, boolean, (all: EndpointSlice[]) => unknown][]) {
+  test(`policy ${policy} ${hasLayer2 ? 'with' : 'without'} layer 2: the slice of the passes gives the answers of the latest one`, () => {
+    const slices = slicesWith(policy, hasLayer2)
+    let known: unknown
+    for (const endpoints of STATES.flatMap((one) => STATES.flatMap((next) => [one, next]))) {
+      slices.put(object('a', { endpoints }))
+      known = slices.take()[0]?.object ?? known
+      assert.deepEqual(
+        ask([known as EndpointSlice]),
+        ask([slices.object('shop/a') as EndpointSlice]),
+      )
+    }
+  })
+}

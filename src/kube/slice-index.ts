@@ -9,8 +9,14 @@ import type { ObjectChange } from './source.ts'
 export class SliceIndex implements ChangeFilter {
   /** Key of a Service → keys of its EndpointSlices. Most have one, and a Set takes 150 bytes. */
   readonly #slices = new Map<string, string | Set<string>>()
-  /** Key of each LoadBalancer Service → whether the nodes of its Pods matter. */
+  /** Key of each LoadBalancer Service → whether its externalTrafficPolicy is Local. */
   readonly #needed = new Map<string, boolean>()
+  /** For the policy Local, only the Pods on this node matter. Undefined: those of all nodes do. */
+  #node: string | undefined
+
+  constructor(node: string | undefined) {
+    this.#node = node
+  }
 
   noteSlice({ ref, object }: ObjectChange): void {
     if (!object) return
@@ -37,9 +43,19 @@ export class SliceIndex implements ChangeFilter {
       this.#needed.delete(key)
       return []
     }
-    const wasNeeded = this.#needed.has(key)
+    if (this.#needed.get(key) === isLocalOnly(spec)) return []
     this.#needed.set(key, isLocalOnly(spec))
-    return wasNeeded ? [] : this.#keysOf(key)
+    return this.#keysOf(key)
+  }
+
+  /**
+   * Layer 2 elects one of all nodes that have a Pod. This lasts, because a deleted advertisement stays in force for a
+   * while. Returns the keys of the slices that passes need again.
+   */
+  noteLayer2(): Iterable<string> {
+    if (this.#node === undefined) return []
+    this.#node = undefined
+    return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.#keysOf(key)] : []))
   }
 
   /** Passes need the slices of LoadBalancer Services, and those that their schema rejects, to report the problems. */
@@ -47,12 +63,15 @@ export class SliceIndex implements ChangeFilter {
     return object === undefined || this.#needed.has(serviceKeyOfSlice(object))
   }
 
-  /** With externalTrafficPolicy Cluster, BGP and layer 2 ask only whether some Pod can answer. */
-  mayWait({ object: before }: ObjectChange, { object: now }: ObjectChange): boolean {
-    if (!before || !now) return false
+  /** While some Pod is ready, a speaker asks at most on which nodes the Pods are: see `usableEndpoints`. */
+  isEquivalent(first: ObjectChange, second: ObjectChange): boolean {
+    const [before, now] = [first.object, second.object] as (EndpointSlice | undefined)[]
+    if (!before || !now || !hasReadyPod(before) || !hasReadyPod(now)) return false
     const service = serviceKeyOfSlice(now)
-    if (this.#needed.get(service) !== false || serviceKeyOfSlice(before) !== service) return false
-    return hasReadyPod(before as EndpointSlice) && hasReadyPod(now as EndpointSlice)
+    if (serviceKeyOfSlice(before) !== service) return false
+    if (!this.#needed.get(service)) return true
+    const node = this.#node
+    return node !== undefined && hasReadyPod(before, node) === hasReadyPod(now, node)
   }
 
   #keysOf(service: string): Set<string> {
@@ -61,5 +80,7 @@ export class SliceIndex implements ChangeFilter {
   }
 }
 
-const hasReadyPod = ({ endpoints }: EndpointSlice): boolean =>
-  endpoints.some((one) => one.isReady && one.hasAddress)
+const hasReadyPod = ({ endpoints }: EndpointSlice, node?: string): boolean =>
+  endpoints.some(
+    (one) => one.isReady && one.hasAddress && (node === undefined || one.nodeName === node),
+  )

@@ -152,7 +152,8 @@ const stillServes = (one: ServiceEndpoint): boolean => one.isServing && one.isTe
 
 /**
  * Endpoints that still serve count only while no endpoint is ready. So a node withdraws its route as soon as its last
- * Pod begins to end, and that Pod answers until the routers have noticed.
+ * Pod begins to end, and that Pod answers until the routers have noticed. `SliceIndex` keeps changes that cannot alter
+ * this result from the passes.
  */
 export function usableEndpoints(slices: readonly EndpointSlice[], node: string): UsableEndpoints {
   const ready = endpointsThat(isReady, slices, node)
