@@ -1,7 +1,8 @@
 // Restarts a session whose routes lead to an address that the node no longer has. FRR chooses the next hop for the other
 // IP family when a session opens, and keeps it when the node's address changes. That family would stay a black hole.
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import type { NetworkInterfaceInfo } from 'node:os'
 import * as z from 'zod'
+import { watchInterfaces } from '../net/interfaces.ts'
 import type { Log } from '../process/log.ts'
 import { placeKey } from '../reconciler/sessions/sessions.ts'
 import { bgpIn } from './agreements.ts'
@@ -60,7 +61,7 @@ const NEVER_SENT = /^(fe80:|::1$|127\.)/
 export class NextHops implements AsyncDisposable {
   readonly #bgpd: DaemonLink
   readonly #log: Log
-  readonly #timer: NodeJS.Timeout
+  readonly #watch: Disposable
   #addresses = ''
   /** The addresses with which all next hops were right. */
   #settled = ''
@@ -72,24 +73,24 @@ export class NextHops implements AsyncDisposable {
   constructor({ runDir, log }: { readonly runDir: string; readonly log: Log }) {
     this.#bgpd = new DaemonLink({ runDir, daemon: 'bgpd', onLost: () => {} })
     this.#log = log
-    this.#timer = setInterval(() => {
+    const onRead = (interfaces: Interfaces) => {
       // Without an answer of FRR the next look tries again.
-      this.#look ??= this.#lookOnce()
+      this.#look ??= this.#lookOnce(interfaces)
         .catch(() => {})
         .finally(() => {
           this.#look = undefined
         })
-    }, EVERY_MS).unref()
+    }
+    this.#watch = watchInterfaces({ everyMs: EVERY_MS, onRead })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#timer)
+    this.#watch[Symbol.dispose]()
     await this.#bgpd[Symbol.asyncDispose]()
     await this.#look
   }
 
-  async #lookOnce(): Promise<void> {
-    const interfaces = networkInterfaces()
+  async #lookOnce(interfaces: Interfaces): Promise<void> {
     // A node of Kubernetes gets a new interface for each Pod, mostly with a link-local address only.
     const all = Object.values(interfaces).flatMap((list) => (list ?? []).map((one) => one.address))
     const addresses = all.filter((one) => !NEVER_SENT.test(one)).join()

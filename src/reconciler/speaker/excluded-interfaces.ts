@@ -24,8 +24,10 @@ const Excluded = z
   .nullish()
 
 /** Throws on a wrong file. To answer on an interface that a user excluded would be worse than not to start. */
-export function readExcludedInterfaces(path: string): readonly string[] {
-  const written = readIfThere(path)
+export const readExcludedInterfaces = (path: string): readonly string[] =>
+  patternsIn(readIfThere(path), path)
+
+function patternsIn(written: string | undefined, path: string): readonly string[] {
   if (written === undefined) return []
   try {
     const patterns = parseExcluded(written)
@@ -55,9 +57,13 @@ export function followExcludedInterfaces(options: FollowExcludedOptions): Dispos
   const { path, l2, log, everyMs = LOOK_MS } = options
   let { excluded } = options
   let mistake = ''
+  /** The last text without a mistake. It need not be parsed again. */
+  let accepted: string | undefined
   const look = (): void => {
     try {
-      const patterns = readExcludedInterfaces(path)
+      const written = readIfThere(path) ?? ''
+      const patterns = written === accepted ? excluded : patternsIn(written, path)
+      accepted = written
       mistake = ''
       if (hasSameItems(patterns, excluded)) return
       excluded = patterns

@@ -2,10 +2,11 @@
 import { networkInterfaces } from 'node:os'
 import { keepIdentity } from '../../config/same.ts'
 import { widthOf } from '../../net/address.ts'
+import { type Interfaces, watchInterfaces } from '../../net/interfaces.ts'
 import { type Prefix, parseCidr } from '../../net/prefix.ts'
 
 /** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
-export function ownSubnets(interfaces = networkInterfaces()): readonly Prefix[] {
+export function ownSubnets(interfaces: Interfaces): readonly Prefix[] {
   const found = new Map<string, Prefix>()
   for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
     const subnet = internal || !cidr ? undefined : parseCidr(cidr)
@@ -20,7 +21,7 @@ const NONE: readonly Prefix[] = []
 /** Reports a new interface, for which no object changes. */
 export class SubnetWatch {
   #subnets = NONE
-  #timer: NodeJS.Timeout | undefined
+  #watch: Disposable | undefined
   #changed: (() => void) | undefined
 
   onChange(changed: () => void): void {
@@ -33,17 +34,27 @@ export class SubnetWatch {
       this.finish()
       return NONE
     }
-    if (this.#changed) this.#timer ??= setInterval(() => this.#look(), LOOK_EVERY_MS).unref()
-    this.#subnets = keepIdentity(this.#subnets, ownSubnets())
+    if (this.#watch) return this.#subnets
+    this.#take(networkInterfaces())
+    const changed = this.#changed
+    if (changed) {
+      const onRead = (interfaces: Interfaces) => {
+        if (this.#take(interfaces)) changed()
+      }
+      this.#watch = watchInterfaces({ everyMs: LOOK_EVERY_MS, onRead })
+    }
     return this.#subnets
   }
 
   finish(): void {
-    clearInterval(this.#timer)
-    this.#timer = undefined
+    this.#watch?.[Symbol.dispose]()
+    this.#watch = undefined
   }
 
-  #look(): void {
-    if (keepIdentity(this.#subnets, ownSubnets()) !== this.#subnets) this.#changed?.()
+  /** Returns whether the subnets have changed. */
+  #take(interfaces: Interfaces): boolean {
+    const before = this.#subnets
+    this.#subnets = keepIdentity(before, ownSubnets(interfaces))
+    return this.#subnets !== before
   }
 }
