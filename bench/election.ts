@@ -1,5 +1,5 @@
-// Measures how long one speaker takes to decide which node answers on layer 2, with 10,000 Services and 50
-// nodes: after one Service changed, and after a speaker dies. The second is part of every failover.
+// Measures how long one speaker takes to decide which node answers on layer 2, with 10,000 Services among 50 and
+// 1,000 nodes: at its start, after one Service changed, and after a speaker dies. The last is part of every failover.
 import assert from 'node:assert/strict'
 import type { Service } from '../src/api/core.ts'
 import type { L2World } from '../src/l2/election/announce-l2.ts'
@@ -9,42 +9,45 @@ import { l2Ad, node, PLAN_FLAGS, pool, service, slice, world } from '../test/sup
 import { POOL, serviceName } from '../test/support/many-services.ts'
 import { type Bench, measure, type Row } from './measure.ts'
 
-const NODES = Array.from({ length: 50 }, (_, at) => `node-${at}.example.internal`)
 const WARM_UP = 5
-const EVERYBODY = new Set(NODES)
 
 export const bench: Bench = {
-  about: 'electing owners on layer 2 among 50 nodes',
+  about: 'electing owners on layer 2',
   run: async ({ quick, say }) => {
     const services = quick ? 1000 : 10_000
-    say(`${services} Services`)
-    return measureElections(services, quick ? 10 : 20)
+    return [50, 1000].flatMap((count) => {
+      say(`${services} Services, ${count} nodes`)
+      const nodes = Array.from({ length: count }, (_, at) => `node-${at}.example.internal`)
+      return measureElections(nodes, services, quick ? 10 : 20)
+    })
   },
 }
 
-function measureElections(services: number, rounds: number): Row[] {
-  const given = worldOf(services)
+function measureElections(nodes: readonly string[], services: number, rounds: number): Row[] {
+  const given = worldOf(nodes, services)
+  const everybody = new Set(nodes)
   const memo = new AnnouncementMemo()
   const plan = (members: ReadonlySet<string>, list = given.services) => {
     const { l2 } = planSpeaker({ ...given, members, services: list }, NOTHING_REFUSED, memo)
-    assert.ok(l2 && l2.addresses.length > 0, 'this node must own some addresses')
+    assert.ok(l2, 'the plan must have layer 2')
   }
-  plan(EVERYBODY)
+  const first = measure(1, 0, () => plan(everybody))
   const all = [...given.services.values()]
   const copy = () => assert.equal(JSON.parse(JSON.stringify(all)).length, services)
   const what = 'copying all Services as JSON'
   const baseline = { what, samples: measure(rounds, 3, copy) }
   const middle = serviceName('web', services >> 1)
   const lists = Array.from({ length: rounds + WARM_UP }, () => withCopy(given.services, middle))
-  const changed = measure(rounds, WARM_UP, () => plan(EVERYBODY, lists.pop()))
+  const changed = measure(rounds, WARM_UP, () => plan(everybody, lists.pop()))
   // Another speaker dies in every second round, and is back in the round after.
   const dying = measure(rounds, WARM_UP, (round) => {
-    const dead = NODES[1 + (Math.abs(round) % (NODES.length - 1))]
-    plan((round & 1) === 0 ? EVERYBODY : new Set(NODES.filter((name) => name !== dead)))
+    const dead = nodes[1 + (Math.abs(round) % (nodes.length - 1))]
+    plan((round & 1) === 0 ? everybody : new Set(nodes.filter((name) => name !== dead)))
   })
-  const of = `${services} Services`
+  const of = `${services} Services, ${nodes.length} nodes`
   const budget = (ms: number) => (services === 10_000 ? { budget: ms } : {})
   return [
+    { what: `the first election, ${of}`, unit: 'ms', samples: first, baseline },
     { what: `one Service changed, ${of}`, unit: 'ms', samples: changed, baseline, ...budget(20) },
     {
       what: `a speaker dies or returns, ${of}`,
@@ -56,15 +59,15 @@ function measureElections(services: number, rounds: number): Row[] {
   ]
 }
 
-function worldOf(services: number): L2World {
-  const [first = ''] = NODES
+function worldOf(names: readonly string[], services: number): L2World {
+  const [first = ''] = names
   const each = Array.from({ length: services }, (_, at) => {
     const name = serviceName('web', at)
     const ips = [`198.18.${at >> 8}.${at & 255}`]
     const endpoints = [{ nodeName: first, addresses: ['10.244.1.5'] }]
     return [service(name, {}, { ips }), slice(name, endpoints)]
   })
-  const nodes = NODES.map((name) => node(name))
+  const nodes = names.map((name) => node(name))
   const objects = [pool('all', [POOL]), l2Ad('all'), ...nodes, ...each.flat()]
   return {
     ...world(objects),

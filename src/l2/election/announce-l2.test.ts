@@ -12,7 +12,9 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
-import { decideL2, type L2Decision, type L2World } from './announce-l2.ts'
+import { decideL2, type L2Decision, type L2World, rehearseElections } from './announce-l2.ts'
+import { candidatesOf } from './candidates.ts'
+import { Elections, headOf } from './elect.ts'
 
 const ON1 = { nodeName: 'iris1', addresses: ['10.1.0.1'] }
 const ON2 = { nodeName: 'iris2', addresses: ['10.1.0.2'] }
@@ -371,3 +373,27 @@ for (const [name, situation, views, winner] of [
     assert.equal(isFirst ? 'iris1' : 'iris2', winner)
   })
 }
+
+test('a rehearsal pauses between its digests, and the election among the living needs no more', () => {
+  const names = Array.from({ length: 400 }, (_, at) => `n${at}`)
+  const services = Array.from({ length: 100 }, (_, at) => [
+    service(`web-${at}`, {}, { ips: [`10.20.30.${at}`] }),
+    slice(`web-${at}`, [ON1]),
+  ])
+  const objects = world([POOL, ALL, ...names.map((name) => node(name)), ...services.flat()])
+  const given = { ...objects, ...PLAN_FLAGS, node: 'n0', hostname: 'n0' }
+  let digests = 0
+  const elections = new Elections((name, address) => {
+    digests++
+    return headOf(name, address)
+  })
+  const pauses = rehearseElections({ ...given, members: new Set() }, elections).map(() => digests)
+  assert.deepEqual([...pauses, digests], [16_000, 32_000, 40_000])
+
+  const living = { ...given, members: new Set(names.slice(0, 390)) }
+  const candidates = candidatesOf(living, undefined, elections)
+  for (const one of living.services.values()) {
+    assert.deepEqual(decideL2(living, one, undefined, candidates), decideL2(living, one))
+  }
+  assert.equal(digests, 40_000)
+})

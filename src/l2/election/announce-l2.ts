@@ -9,7 +9,7 @@ import { type SpeakerWorld, whyNodeExcluded } from '../../reconciler/speaker/ann
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { type L2Address, RANK_BYTES } from '../layer2.ts'
 import { type Candidates, candidatesOf, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
-import { digestHeadOf } from './elect.ts'
+import { digestHeadOf, type Elections } from './elect.ts'
 import {
   type OwnerPriorities,
   type OwnerPriority,
@@ -98,6 +98,29 @@ export function decideL2(
   if (areAllMissing(interfaces, world.linkNames)) return no('noInterface', pool, owner)
   const rank = rankOf(world, address, { score: candidates.scoreOf(ads, owner), priority })
   return { announce: true, pool: pool.name, addresses, interfaces, rank, ...insteadOf }
+}
+
+/** Some 20 ms. */
+const DIGESTS_AT_ONCE = 16_000
+
+/**
+ * Elects the owner of every address among all nodes, so that `elections` has the result for any living ones at hand. That
+ * takes seconds in a large cluster. So it yields now and then, and the caller can answer probes and the gossip.
+ */
+export function* rehearseElections(world: L2World, elections: Elections): Generator<void> {
+  const all = { ...world, members: undefined, unable: undefined }
+  const pools = indexPools(world.config.pools)
+  const candidates = candidatesOf(all, undefined, elections)
+  let digests = 0
+  for (const service of world.services.values()) {
+    const found = serviceOnL2(world, service, pools)
+    if ('because' in found || found.localNodes) continue
+    candidates.owner(found, found.addresses[0]!)
+    digests += candidates.eligible.length
+    if (digests < DIGESTS_AT_ONCE) continue
+    digests = 0
+    yield
+  }
 }
 
 /** The reason why this node was no candidate, or that another node won. */

@@ -19,6 +19,7 @@ import {
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import type { L2World } from './announce-l2.ts'
 import { Elections, type PreferenceScores, withHighestScore } from './elect.ts'
+import { commonNodes, isAmong } from './node-lists.ts'
 import { ALL_ABLE, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
 
 /** A Service that layer 2 can announce, with its pool and addresses. */
@@ -78,6 +79,8 @@ interface CandidateList {
   /** Also those with interfaces that came back a short time ago. */
   readonly returned: Readonly<Record<Family, readonly string[]>>
   readonly scores: PreferenceScores
+  /** The nodes with the highest score, whether or not they can answer. */
+  readonly preferred: readonly string[]
   /** The nodes that can win, unless `localNodes` excludes them. */
   readonly best: Readonly<Record<Family, readonly string[]>>
 }
@@ -113,7 +116,7 @@ export class Candidates {
     first?: ReadonlySet<string>,
   ): string | undefined {
     const able = this.ableToWin({ ads, localNodes }, address)
-    const ahead = first ? able.filter((node) => first.has(node)) : []
+    const ahead = first ? commonNodes(able, first) : []
     return this.elections.winner(ahead.length > 0 ? ahead : able, address)
   }
 
@@ -126,7 +129,7 @@ export class Candidates {
     if (!localNodes) return list.best[family]
     const lists = [list.able[family], list.returned[family], list.nodes]
     return bestOf(
-      lists.map((nodes) => nodes.filter((node) => localNodes.has(node))),
+      lists.map((nodes) => commonNodes(nodes, localNodes)),
       list.scores,
     )
   }
@@ -138,10 +141,10 @@ export class Candidates {
     owner: string | undefined,
   ): string | undefined {
     if (this.unable.size === 0) return undefined
-    const { nodes, able, scores } = this.#byAds.get(ads) ?? this.#findList(ads)
-    const all = localNodes ? nodes.filter((node) => localNodes.has(node)) : nodes
-    const first = this.elections.winner(withHighestScore(all, scores), address)
-    const isUnable = first !== undefined && !able[address.family].includes(first)
+    const { nodes, able, scores, preferred } = this.#byAds.get(ads) ?? this.#findList(ads)
+    const all = localNodes ? withHighestScore(commonNodes(nodes, localNodes), scores) : preferred
+    const first = this.elections.winner(all, address)
+    const isUnable = first !== undefined && !isAmong(able[address.family], first)
     return isUnable && first !== owner ? first : undefined
   }
 
@@ -171,7 +174,8 @@ export class Candidates {
         : { 4: ableFor(4, isSteady), 6: ableFor(6, isSteady) }
     const [able, returned] = [forBoth(true), forBoth(false)]
     const bestFor = (family: Family) => bestOf([able[family], returned[family], nodes], scores)
-    return { nodes, able, returned, scores, best: { 4: bestFor(4), 6: bestFor(6) } }
+    const preferred = withHighestScore(nodes, scores)
+    return { nodes, able, returned, scores, preferred, best: { 4: bestFor(4), 6: bestFor(6) } }
   }
 }
 
@@ -185,13 +189,17 @@ const bestOf = (
 ): readonly string[] => withHighestScore(lists.find(({ length }) => length > 0) ?? [], scores)
 
 /** Returns `before` itself if the pools, the eligible nodes and their interfaces are the same. */
-export function candidatesOf(world: L2World, before?: Candidates): Candidates {
+export function candidatesOf(
+  world: L2World,
+  before?: Candidates,
+  elections = before?.elections,
+): Candidates {
   const eligible = eligibleIn(world)
   const { pools } = world.config
   const { unable = ALL_ABLE } = world
   const isSame = before?.pools === pools && before.unable === unable
   if (isSame && hasSameItems(before.eligible, eligible)) return before
-  return new Candidates({ pools, eligible, unable }, before?.elections)
+  return new Candidates({ pools, eligible, unable }, elections)
 }
 
 /** A node counts if its speaker is alive, even while the node is not ready, cordoned or tainted. */

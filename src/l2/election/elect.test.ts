@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import test from 'node:test'
 import fc from 'fast-check'
 import { address } from '../../net/address.ts'
-import { Elections, elect, withHighestScore } from './elect.ts'
+import { Elections, elect, headOf, withHighestScore } from './elect.ts'
 
 const numbered = (prefix: string, count: number) =>
   Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`)
@@ -51,6 +51,47 @@ test('the remembered digests never change the winner', () => {
       }
     }),
   )
+})
+
+test('the winner is right while nodes come and go, also when many heads are equal', () => {
+  const ip = address('192.0.2.1')
+  const firstDigit = (node: string) => Number.parseInt(hash('sha256', `${node}#192.0.2.1`)[0]!, 16)
+  const all = numbered('n', 40)
+  const rounds = fc.array(fc.tuple(fc.subarray(all, { maxLength: 12 }), fc.boolean()), {
+    maxLength: 60,
+    size: 'max',
+  })
+  fc.assert(
+    fc.property(fc.subarray(all), rounds, fc.boolean(), (first, changes, hasTies) => {
+      const elections = hasTies ? new Elections(firstDigit) : new Elections()
+      let alive = new Set(first)
+      for (const [some, isAside] of changes) {
+        if (!isAside) alive = alive.symmetricDifference(new Set(some))
+        const candidates = isAside ? some : [...alive]
+        assert.equal(elections.winner(candidates, ip), elect(candidates, ip)[0])
+      }
+    }),
+    { numRuns: 300 },
+  )
+})
+
+test('among 1,000 nodes, one that dies or returns needs no digest, and a new one needs one', () => {
+  const ip = address('192.0.2.1')
+  let digests = 0
+  const elections = new Elections((node) => {
+    digests++
+    return headOf(node, ip)
+  })
+  const digestsFor = (candidates: readonly string[]) => {
+    digests = 0
+    assert.equal(elections.winner(candidates, ip), elect(candidates, ip)[0])
+    return digests
+  }
+  const all = numbered('n', 1000)
+  const preferred = numbered('edge', 3)
+  const survivors = elect(all, ip).slice(1)
+  const lists = [all, survivors, [...all], [...all, 'new'], preferred, [...all], [...preferred]]
+  assert.deepEqual(lists.map(digestsFor), [1000, 0, 0, 1, 3, 0, 0])
 })
 
 test('the order of the candidates does not matter', () => {

@@ -9,6 +9,7 @@ import type { PoolIndex } from '../../ipam/pool-index.ts'
 import { type Address, compareAddresses } from '../../net/address.ts'
 import type { L2World } from './announce-l2.ts'
 import { type Candidates, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
+import { isAmong } from './node-lists.ts'
 
 export const OWNERSHIP_MODES = ['hash', 'sticky', 'spread'] as const
 export type OwnershipMode = (typeof OWNERSHIP_MODES)[number]
@@ -90,7 +91,7 @@ function ownedAddressesIn(
 }
 
 function addHolder(owned: OwnedAddress, node: string, since: number): void {
-  if (since > owned.heldSince || !owned.ableToWin.includes(node)) return
+  if (since > owned.heldSince || !isAmong(owned.ableToWin, node)) return
   if (since < owned.heldSince) owned.holders.clear()
   owned.holders.add(node)
   owned.heldSince = since

@@ -16,6 +16,7 @@ import {
   usesLayer2,
 } from '../../l2/election/announce-l2.ts'
 import { type Candidates, candidatesOf } from '../../l2/election/candidates.ts'
+import { Elections } from '../../l2/election/elect.ts'
 import {
   L2ServiceCache,
   type OwnerPriorities,
@@ -61,9 +62,11 @@ export class AnnouncementMemo {
   readonly routes = new RouteTable()
   readonly networks = new NetworkMemo()
   readonly parts = new PartsMemo()
+  readonly elections = new Elections()
   #pools: Config['pools'] | undefined
   #index = indexPools([])
   #candidates: Candidates | undefined
+  #candidateInputs: SharedInputs = []
   readonly #l2Services = new L2ServiceCache()
   #priorities: OwnerPriorities = new Map()
   #priorityInputs: SharedInputs = []
@@ -101,7 +104,11 @@ export class AnnouncementMemo {
   }
 
   candidatesOf(world: L2World): Candidates {
-    this.#candidates = candidatesOf(world, this.#candidates)
+    const { config, unable, members, nodes, node, ignoreExcludeLb } = world
+    const inputs = [config.pools, unable, members, nodes, node, ignoreExcludeLb]
+    if (this.#candidates && hasSameItems(inputs, this.#candidateInputs)) return this.#candidates
+    this.#candidateInputs = inputs
+    this.#candidates = candidatesOf(world, this.#candidates, this.elections)
     return this.#candidates
   }
 

@@ -1,5 +1,6 @@
 // The speaker's pass: plans what this node announces, then makes FRR, layer 2 and the status objects match. Each
 // of the three works on its own, so that a hanging FRR does not stop layer 2.
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { problemsOfNode } from '../../config/concerned.ts'
 import type { Problem } from '../../config/problem.ts'
 import { hasSameItems } from '../../config/sorted-lists.ts'
@@ -10,6 +11,7 @@ import {
   type L2World,
   type Layer2Plan,
   planLayer2,
+  rehearseElections,
   usesLayer2,
 } from '../../l2/election/announce-l2.ts'
 import { isMute, unableLinksOf } from '../../l2/election/unable-links.ts'
@@ -322,9 +324,18 @@ export class SpeakerRole implements ProcessRole {
       gossip?.stand(undefined)
       throw error
     }
+    if (!this.#stoodFor) await this.#rehearse(world)
     this.#stand(world.config.pools)
     this.#takeovers.note(plan, this.#plan)
     this.#news.reportLayer2Assignments(plan, world)
+  }
+
+  /** Once this node stands, the others leave addresses to it, and take it for dead if it computes for a second. */
+  async #rehearse(world: L2World): Promise<void> {
+    const { gossip, ownership } = this.#edges
+    // With `--l2-ownership`, most addresses have a holder and need no election.
+    if (!gossip?.canStand || ownership || !usesLayer2(world)) return
+    for (const _ of rehearseElections(world, this.#memo.elections)) await nextTurn()
   }
 
   /** Tells the other speakers that this node can answer, and on which interfaces it cannot. */

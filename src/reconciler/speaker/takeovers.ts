@@ -1,6 +1,7 @@
 // Removes the ServiceL2Status of other nodes for Services that this node has taken over on layer 2. A dead node cannot
 // remove its own.
 import { setTimeout as pause } from 'node:timers/promises'
+import { listChange } from '../../config/sorted-lists.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { Layer2Plan } from '../../l2/election/announce-l2.ts'
 import type { L2Address, LastOwner } from '../../l2/layer2.ts'
@@ -80,24 +81,28 @@ export function addLastOwners(
   if (!before) {
     return addresses.map((one) => ({ ...one, lastOwner: hasOthers ? 'living' : 'none' }))
   }
-  const last = new Map(before.map((one) => [one.key, one.l2]))
   const taken = new Map<string, LastOwner>()
-  for (const { key, l2 } of services) {
-    const was = last.get(key)
-    if (!l2?.announce || !was || was.announce || was.owner === undefined) continue
+  for (const { addresses, owner, because } of takeoversIn(before, services)) {
     // The node itself was elected, but lacked an interface.
-    if (was.because === 'noInterface') continue
-    for (const { text } of l2.addresses) taken.set(text, isDead(was.owner) ? 'dead' : 'living')
+    if (because === 'noInterface') continue
+    for (const { text } of addresses) taken.set(text, isDead(owner) ? 'dead' : 'living')
   }
   return addresses.map((one) => ({ ...one, lastOwner: taken.get(one.address.text) ?? 'none' }))
 }
 
 /** The Services that another node answered for before. After a start of the speaker this can be any of them. */
-function takenOverIn({ l2 }: PlannedServices, before: PlannedServices | undefined): string[] {
-  const now = (l2?.statuses ?? []).map(({ service }) => service)
-  if (!before || now.length === 0) return now
-  const others = before.services.flatMap(({ key, l2: last }) =>
-    last && !last.announce && last.owner !== undefined ? [key] : [],
-  )
-  return [...new Set(others).intersection(new Set(now))]
+function takenOverIn(plan: PlannedServices, before: PlannedServices | undefined): string[] {
+  if (!before) return (plan.l2?.statuses ?? []).map(({ service }) => service)
+  return takeoversIn(before.services, plan.services).map(({ key }) => key)
+}
+
+/** The Services that this node answers for now and did not before, with their last owner and this node's last reason. */
+function takeoversIn(before: readonly ServiceAnnouncement[], now: readonly ServiceAnnouncement[]) {
+  const { gone, fresh } = listChange(before, now)
+  const last = new Map(gone.map(({ key, l2 }) => [key, l2]))
+  return fresh.flatMap(({ key, l2 }) => {
+    const was = last.get(key)
+    if (!l2?.announce || !was || was.announce || was.owner === undefined) return []
+    return [{ key, addresses: l2.addresses, owner: was.owner, because: was.because }]
+  })
 }
