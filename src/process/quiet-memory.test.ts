@@ -4,11 +4,11 @@ import { QuietMemory } from './quiet-memory.ts'
 
 const MB = 1024 * 1024
 
-function memory() {
+function memory(leftMb = 25) {
   const heap = { usedMb: 60, collected: 0, workMs: 0 }
   const collect = () => {
     heap.collected++
-    heap.usedMb = 25
+    heap.usedMb = leftMb
   }
   const quiet = new QuietMemory({
     collect,
@@ -48,6 +48,16 @@ test('nothing is collected again before another 8 MiB are in use', () => {
   heap.usedMb = 34
   quiet.look()
   assert.equal(heap.collected, 2)
+})
+
+test('a large heap is collected again only when it has doubled', () => {
+  const { heap, quiet } = memory(50)
+  const collected = [60, 60, 99, 100].map((usedMb) => {
+    heap.usedMb = usedMb
+    quiet.look()
+    return heap.collected
+  })
+  assert.deepEqual(collected, [0, 1, 1, 2])
 })
 
 test('the collection waits for the end of work in the background', () => {

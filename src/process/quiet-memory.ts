@@ -4,6 +4,11 @@ import { getHeapStatistics } from 'node:v8'
 
 /** A collection stops the process for 20 to 40 ms. Less garbage than this is not worth it. */
 const WORTH_BYTES = 8 * 1024 * 1024
+/**
+ * With more in use, as in a cluster of 10,000 Services, it stops for a third of a second. Such a cluster changes all the time,
+ * and V8 collects in small steps by itself. So only a heap that has doubled is worth it.
+ */
+const LARGE_BYTES = 32 * 1024 * 1024
 const LOOK_EVERY_MS = 5_000
 /** With more work between two looks, the burst goes on: statuses and events are written long after the last pass. */
 const QUIET_MS = 150
@@ -43,7 +48,8 @@ export class QuietMemory implements Disposable {
     const isQuiet = !this.#isBusy && workedMs - this.#workedMs < QUIET_MS
     this.#workedMs = workedMs
     this.#isBusy = false
-    if (!isQuiet || this.#usedBytes() - this.#leftBytes < WORTH_BYTES) return
+    const worthBytes = this.#leftBytes > LARGE_BYTES ? this.#leftBytes : WORTH_BYTES
+    if (!isQuiet || this.#usedBytes() - this.#leftBytes < worthBytes) return
     this.#collect()
     this.#leftBytes = this.#usedBytes()
   }
