@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { RawObject } from '../api/kinds.ts'
 import type { Labels } from '../api/selector.ts'
 import { CONDITION_MANAGERS } from '../api/status-kinds.ts'
+import { listChange } from '../config/sorted-lists.ts'
 import { describe } from '../net/describe.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import { Loop } from '../tasks/loop.ts'
@@ -93,7 +94,11 @@ export class StatusMirror implements AsyncDisposable {
   /** Corrects the objects after changes by other writers. */
   readonly #corrections: Loop
   readonly #correcting: Promise<void>
-  #wanted: ReadonlyMap<string, StatusObject> | undefined
+  /** Undefined before the first `write`. */
+  #list: readonly StatusObject[] | undefined
+  readonly #wanted = new Map<string, StatusObject>()
+  /** Names of objects that may differ from the wanted ones. A node may have thousands, and most changes concern one. */
+  readonly #doubtful = new Set<string>()
   /** For a wanted object, the current one that was last found equal. The same two need no comparison. */
   readonly #equal = new WeakMap<StatusObject, CurrentStatus>()
   readonly #held: HeldWrites
@@ -153,7 +158,11 @@ export class StatusMirror implements AsyncDisposable {
 
   /** Resolves when the objects are as wanted, except those that the API server refuses or answers late. */
   async write(wanted: readonly StatusObject[]): Promise<void> {
-    this.#wanted = new Map(wanted.map((one) => [one.metadata.name, one]))
+    const { gone, fresh } = listChange(this.#list ?? [], wanted)
+    this.#list = wanted
+    for (const { metadata } of gone) this.#wanted.delete(metadata.name)
+    for (const one of fresh) this.#wanted.set(one.metadata.name, one)
+    for (const { metadata } of [...gone, ...fresh]) this.#doubtful.add(metadata.name)
     await this.#firstList()
     await this.#inTurn()
   }
@@ -186,9 +195,13 @@ export class StatusMirror implements AsyncDisposable {
   async #match(): Promise<void> {
     const wanted = this.#wanted
     // Before the first list, every object would seem to be missing.
-    if (!wanted || !this.#isSynced || this.#isRefused) return
-    const stale = [...this.#store.keys()].filter((name) => !wanted.has(name))
-    const wrong = [...wanted.values()].filter((one) => !this.#isEqual(one) && !this.#isTooSoon(one))
+    if (!this.#list || !this.#isSynced || this.#isRefused) return
+    for (const name of this.#doubtful) if (this.#isAsWanted(name)) this.#doubtful.delete(name)
+    const doubtful = [...this.#doubtful]
+    const stale = doubtful.filter((name) => !wanted.has(name))
+    const wrong = doubtful
+      .flatMap((name) => wanted.get(name) ?? [])
+      .filter((one) => !this.#isTooSoon(one))
     const names = new Set([...stale, ...wrong.map(({ metadata }) => metadata.name)])
     this.#held.keep((name) => names.has(name))
     if (names.size === 0) return
@@ -218,15 +231,16 @@ export class StatusMirror implements AsyncDisposable {
     return true
   }
 
-  #isEqual(wanted: StatusObject): boolean {
-    const current = this.#store.get(wanted.metadata.name)
+  #isAsWanted(name: string): boolean {
+    const [wanted, current] = [this.#wanted.get(name), this.#store.get(name)]
+    if (!wanted) return current === undefined
     return current !== undefined && this.#equal.get(wanted) === current
   }
 
   /** Another program may delete each new object. With `createEveryMs` that is no failure. */
   #ifDeleted({ metadata: { name } }: StatusObject, error: unknown): undefined {
     if (!this.#options.createEveryMs || !isStatus(error, 404)) throw error
-    this.#store.remove(name, undefined)
+    this.#forget(name)
     this.#corrections.markDirty()
   }
 
@@ -312,14 +326,20 @@ export class StatusMirror implements AsyncDisposable {
     const { resource, namespace } = this.#options
     const uid = this.#store.get(name)?.metadata.uid
     await removeObject(this.#options, pathOf(resource, { namespace, name }), uid)
-    this.#store.remove(name, undefined)
+    this.#forget(name)
     return true
+  }
+
+  #forget(name: string): void {
+    this.#store.remove(name, undefined)
+    this.#doubtful.add(name)
   }
 
   #wrote(answer: CurrentStatus): CurrentStatus {
     const object = comparedPart(answer)
     const { name, resourceVersion = '' } = object.metadata
     this.#store.wrote(name, resourceVersion, object)
+    this.#doubtful.add(name)
     return object
   }
 
@@ -337,6 +357,7 @@ export class StatusMirror implements AsyncDisposable {
           this.#held.see(object.metadata.name, object.metadata)
           return comparedPart(object)
         },
+        onKey: (name) => this.#doubtful.add(name),
         onChange: this.#corrections.markDirty,
       }),
       synced: () => {

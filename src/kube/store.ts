@@ -81,12 +81,18 @@ export function sinkInto<T>(
     readonly keyOf: (object: VersionedObject) => string
     /** The part of an object to store. */
     readonly keep: (object: VersionedObject) => T
+    /** Called for each object that changes. */
+    readonly onKey?: (key: string) => void
     /** Called once for all changes that arrive together. */
     readonly onChange: () => void
   },
 ): Pick<Sink, 'begin' | 'put' | 'remove' | 'sweep' | 'flush'> {
-  const { keyOf, keep, onChange } = options
+  const { keyOf, keep, onKey, onChange } = options
   let isChanged = false
+  const note = (key: string) => {
+    isChanged = true
+    onKey?.(key)
+  }
   return {
     begin: () => store.begin(),
     put: (object) => {
@@ -94,14 +100,14 @@ export function sinkInto<T>(
       const { resourceVersion = '' } = object.metadata
       if (!store.isNews(key, resourceVersion)) return
       store.put(key, resourceVersion, keep(object))
-      isChanged = true
+      note(key)
     },
     remove: (object) => {
-      const removed = store.remove(keyOf(object), object.metadata.resourceVersion)
-      if (removed !== undefined) isChanged = true
+      const key = keyOf(object)
+      if (store.remove(key, object.metadata.resourceVersion) !== undefined) note(key)
     },
     sweep: () => {
-      if (store.sweep().length > 0) isChanged = true
+      for (const [key] of store.sweep()) note(key)
     },
     flush: () => {
       if (!isChanged) return

@@ -8,7 +8,10 @@ import {
   type ConfigurationStateStatus,
   SPEAKER_CONDITION,
 } from '../api/status-kinds.ts'
-import { type Problem, printProblem } from '../config/problem.ts'
+import { compareText, type Problem, printProblem } from '../config/problem.ts'
+import { sameValue } from '../config/same.ts'
+import { listChange, SortedResults } from '../config/sorted-lists.ts'
+import type { Layer2Plan } from '../l2/election/announce-l2.ts'
 import type { SpeakerPlan } from './speaker/plan.ts'
 import type { ServicePeers } from './speaker/route-table.ts'
 
@@ -44,87 +47,74 @@ type BgpStatusesOf = Pick<SpeakerPlan, 'node' | 'bgpStatuses'>
 
 /** One ServiceBGPStatus for each Service that a peer is to get. */
 export class BgpStatuses {
-  readonly #statuses: ServiceStatuses<Omit<ServicePeers, 'service'>>
-  #last: { readonly rows: BgpStatusesOf['bgpStatuses']; objects: WrittenStatus<BgpStatus>[] } = {
-    rows: [],
-    objects: [],
-  }
+  readonly #statuses: ServiceStatuses<ServicePeers, Omit<ServicePeers, 'service'>>
 
   constructor(namespace: string) {
-    this.#statuses = new ServiceStatuses('ServiceBGPStatus', 'bgp', namespace)
+    const place = { kind: 'ServiceBGPStatus', prefix: 'bgp', namespace }
+    this.#statuses = new ServiceStatuses(place, ({ service: _, ...fields }) => fields)
   }
 
   /** Returns the same list for the same rows. */
-  of({ node, bgpStatuses }: BgpStatusesOf): WrittenStatus<BgpStatus>[] {
-    if (bgpStatuses === this.#last.rows) return this.#last.objects
-    const rows = bgpStatuses.map(({ service, peers, receivedBy }) => ({
-      service,
-      digest: `${peers.join()} ${receivedBy.join()}`,
-      fields: { peers, receivedBy },
-    }))
-    this.#last = { rows: bgpStatuses, objects: this.#statuses.of(node, rows) }
-    return this.#last.objects
+  of({ node, bgpStatuses }: BgpStatusesOf): readonly WrittenStatus<BgpStatus>[] {
+    return this.#statuses.of(node, bgpStatuses)
   }
 }
 
 /** One ServiceL2Status for each Service that this node answers for. */
 export class L2Statuses {
-  readonly #statuses: ServiceStatuses<Pick<L2Status, 'interfaces'>>
+  readonly #statuses: ServiceStatuses<Layer2Plan['statuses'][number], Pick<L2Status, 'interfaces'>>
 
   constructor(namespace: string) {
-    this.#statuses = new ServiceStatuses('ServiceL2Status', 'l2', namespace)
+    const place = { kind: 'ServiceL2Status', prefix: 'l2', namespace }
+    this.#statuses = new ServiceStatuses(place, ({ interfaces }) =>
+      interfaces.length > 0 ? { interfaces: interfaces.map((name) => ({ name })) } : {},
+    )
   }
 
-  of({ node, l2 }: SpeakerPlan): WrittenStatus<L2Status>[] {
-    const rows = (l2?.statuses ?? []).map(({ service, interfaces }) => {
-      const some = { interfaces: interfaces.map((name) => ({ name })) }
-      return { service, digest: interfaces.join(), fields: interfaces.length > 0 ? some : {} }
-    })
-    return this.#statuses.of(node, rows)
+  of({ node, l2 }: SpeakerPlan): readonly WrittenStatus<L2Status>[] {
+    return this.#statuses.of(node, l2?.statuses ?? [])
   }
 }
 
-interface StatusRow<Fields> {
-  /** `namespace/name` */
-  readonly service: string
-  readonly fields: Fields
-  /** Changes exactly when `fields` change. */
-  readonly digest: string
+interface StatusPlace {
+  readonly kind: string
+  /** The beginning of the names. */
+  readonly prefix: string
+  readonly namespace: string
 }
 
-interface BuiltStatus<Fields> {
-  readonly digest: string
-  readonly status: WrittenStatus<ServiceOnNode & Fields>
-}
+/** `service` is `namespace/name`. */
+class ServiceStatuses<Row extends { readonly service: string }, Fields extends object> {
+  readonly #place: StatusPlace
+  readonly #fieldsOf: (row: Row) => Fields
+  #rows: readonly Row[] = []
+  readonly #known = new Map<string, WrittenStatus<ServiceOnNode & Fields>>()
+  readonly #statuses = new SortedResults<Row, WrittenStatus<ServiceOnNode & Fields>>((a, b) =>
+    compareText(a.service, b.service),
+  )
 
-class ServiceStatuses<Fields extends object> {
-  readonly #kind: string
-  readonly #prefix: string
-  readonly #namespace: string
-  #known = new Map<string, BuiltStatus<Fields>>()
-
-  constructor(kind: string, prefix: string, namespace: string) {
-    this.#kind = kind
-    this.#prefix = prefix
-    this.#namespace = namespace
+  constructor(place: StatusPlace, fieldsOf: (row: Row) => Fields) {
+    this.#place = place
+    this.#fieldsOf = fieldsOf
   }
 
-  of(node: string, rows: readonly StatusRow<Fields>[]): WrittenStatus<ServiceOnNode & Fields>[] {
-    const next = new Map<string, BuiltStatus<Fields>>()
-    for (const row of rows) {
-      const { service, digest } = row
-      const known = this.#known.get(service)
-      const isSame = known?.digest === digest
-      next.set(service, isSame ? known : { digest, status: this.#build(node, row) })
+  /** Builds only the statuses of new rows, which are sorted. */
+  of(node: string, rows: readonly Row[]): readonly WrittenStatus<ServiceOnNode & Fields>[] {
+    const { gone, fresh } = listChange(this.#rows, rows)
+    this.#rows = rows
+    const last = new Map(gone.map((row) => [row.service, row]))
+    for (const row of fresh) {
+      const isSame = sameValue(last.get(row.service), row)
+      if (!isSame) this.#known.set(row.service, this.#build(node, row))
+      last.delete(row.service)
     }
-    this.#known = next
-    return [...next.values()].map(({ status }) => status)
+    for (const service of last.keys()) this.#known.delete(service)
+    return this.#statuses.of(rows, ({ service }) => this.#known.get(service))
   }
 
-  #build(
-    node: string,
-    { service, fields }: StatusRow<Fields>,
-  ): WrittenStatus<ServiceOnNode & Fields> {
+  #build(node: string, row: Row): WrittenStatus<ServiceOnNode & Fields> {
+    const { kind, prefix, namespace } = this.#place
+    const { service } = row
     const [serviceNamespace = '', serviceName = ''] = service.split('/')
     const labels = {
       ...nodeLabel(node),
@@ -132,12 +122,12 @@ class ServiceStatuses<Fields extends object> {
       [`${GROUP}/service-namespace`]: serviceNamespace,
     }
     // Node, namespace and name together can be too long for the name of an object.
-    const name = `${this.#prefix}-${hash('sha1', `${node}/${service}`).slice(0, 12)}`
+    const name = `${prefix}-${hash('sha1', `${node}/${service}`).slice(0, 12)}`
     return {
       apiVersion,
-      kind: this.#kind,
-      metadata: { name, namespace: this.#namespace, labels },
-      status: { node, serviceName, serviceNamespace, ...fields },
+      kind,
+      metadata: { name, namespace, labels },
+      status: { node, serviceName, serviceNamespace, ...this.#fieldsOf(row) },
     }
   }
 }
