@@ -1,11 +1,12 @@
 // Measures Ferrule in a cluster of 1,000 nodes, 10,000 Services of type LoadBalancer and 100,000 endpoints, which changes
 // all the time (`changes.ts`), and in one of a tenth of that size. Prints a table; not a test.
 //
-//   node bench/large-cluster/main.ts [--minutes 10] [--nodes 100,1000] [--services-a-second 0.1,2] [--profile DIR]
+//   node bench/large-cluster/main.ts [--minutes 10] [--nodes 100,1000] [--services-a-second 0.1,2] [--layer2] [--profile DIR]
 //   node bench/large-cluster/main.ts --minutes 60 --nodes 100 --services-a-second 2      an hour of changes: does memory stay flat?
 //
 // The two API servers and etcd are real, and so are the controller, one speaker, its FRR and its router. The other nodes
-// exist only as objects, so there is no gossip. Each rate takes `--minutes` at the last size, and three at most before. At
+// exist only as objects, so there is no gossip. Each rate takes `--minutes` at each size. 5,000 nodes get 15,000 Services
+// and 150,000 endpoints, the most that Kubernetes documents. With `--layer2`, the speaker also elects among all nodes. At
 // the end, all connections to the API server break, and then the server of the roles restarts, while the other one goes on:
 // neither must cause a list. When all servers have restarted, each refuses to continue an older watch. With `--profile`, the
 // roles write CPU profiles into DIR when they end, and heap snapshots at SIGUSR2.
@@ -17,6 +18,7 @@ import { textTable } from '../../src/cmd/table.ts'
 import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
 import { until } from '../../src/lab/until.ts'
 import type { Shown } from '../../test/cluster/support/control-plane.ts'
+import { layer2Text } from '../../test/cluster/support/layer2-objects.ts'
 import type { Role } from '../../test/net/support/role-process.ts'
 import { median, quantile } from '../measure.ts'
 import { type ChangeOptions, grow, keepChanging, type Size } from './changes.ts'
@@ -30,6 +32,7 @@ const { values: flags } = parseArgs({
     minutes: { type: 'string', default: '10' },
     nodes: { type: 'string', default: '100,1000' },
     'services-a-second': { type: 'string', default: '0.1,2' },
+    layer2: { type: 'boolean', default: false },
     profile: { type: 'string' },
   },
 })
@@ -40,8 +43,7 @@ const PRINT_EVERY = 6
 const OUTAGE_MS = 60_000
 /** Kinds of requests in one line. */
 const PRINTED_MAX = 20
-/** The smaller sizes only show how the figures grow. */
-const FIRST_SIZES_MINUTES = 3
+const SERVICES_MAX = 15_000
 const PATIENCE = { timeoutMs: 900_000, everyMs: 500 }
 const GOALS = new Map([
   ['controller: memory, maximum, MB', 250],
@@ -169,6 +171,7 @@ async function measure(site: Site, figures: Figures, ms: number): Promise<void> 
     const mine = requests.filter((request) => request.role === role)
     figures.set(`${role}: memory, median, MB`, median(memory[at]!))
     figures.set(`${role}: memory, maximum, MB`, Math.max(...memory[at]!))
+    figures.set(`${role}: memory of its own, maximum, MB`, Math.max(...own[at]!))
     figures.set(`${role}: memory, growth, MB`, growthOf(own[at]!))
     figures.set(`${role}: CPU, % of a core`, shareOf(first[at]!, last[at]!))
     figures.set(`${role}: requests a second`, mine.length / seconds)
@@ -232,6 +235,7 @@ await using site = await openSite()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void site[Symbol.asyncDispose]().finally(() => process.exit(1)))
 }
+if (flags.layer2) await site.apply(layer2Text())
 // For the roles, which start later.
 if (flags.profile) {
   const dir = resolve(flags.profile)
@@ -240,7 +244,7 @@ if (flags.profile) {
 const roles: readonly Role[] = ROLES.map((role) => site.machines[role].role)
 const sizes = flags.nodes.split(',').map((text): Size => {
   const nodes = Number(text)
-  return { nodes, services: nodes * 10 }
+  return { nodes, services: Math.min(nodes * 10, SERVICES_MAX) }
 })
 const rates = flags['services-a-second'].split(',').map(Number)
 /** By their titles. */
@@ -256,12 +260,11 @@ for (const size of sizes) {
   say(`measuring: ${lineOf(ofStart)}`)
   await site.useBothServers()
   const isLast = size === sizes.at(-1)
-  const minutes = Math.min(Number(flags.minutes), isLast ? Infinity : FIRST_SIZES_MINUTES)
   for (const servicesPerSecond of rates) {
     const figures = new Map(ofStart)
     columns.set(`${size.nodes} NODES, ${servicesPerSecond}/S`, figures)
     await changing(site, { size, servicesPerSecond }, async (journeys) => {
-      await measure(site, figures, minutes * 60_000)
+      await measure(site, figures, Number(flags.minutes) * 60_000)
       for (const [what, samples] of [
         ['Service created → frr.conf', journeys.toFile],
         ['Service created → router', journeys.toRouter],

@@ -126,13 +126,15 @@ for (const stage of stages) {
   const before = await cpuOf(all)
   await delay(Number(flags.idle) * 1000)
   const idle = await Promise.all(all.map((role) => role.memoryMb()))
+  const own = await Promise.all(all.map((role) => role.ownMemoryMb()))
   const after = await cpuOf(all)
   const withHeap = flags.heap && stage === stages.at(-1)
-  header.push(`${stage}`, `IDLE ${flags.idle} S`, 'CPU %')
+  header.push(`${stage}`, `IDLE ${flags.idle} S`, 'ITS OWN', 'CPU %')
   if (withHeap) header.push('HEAP', 'ALIVE', 'EXTERNAL')
   for (const [at, role] of all.entries()) {
     const share = (after[at]! - before[at]!) / Number(flags.idle) / 10
-    rows[at]!.push(settled[at]!.toFixed(0), idle[at]!.toFixed(0), share.toFixed(2))
+    const sizes = [settled, idle, own].map((mbs) => mbs[at]!.toFixed(0))
+    rows[at]!.push(...sizes, share.toFixed(2))
     if (withHeap) rows[at]!.push(...(await heapOf(role)))
   }
   process.stdout.write(`${textTable(header, rows)}\n`)
