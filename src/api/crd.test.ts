@@ -37,6 +37,20 @@ const everyField = CRDS.flatMap(({ spec }) =>
   ),
 )
 
+test('no field of format int32 allows a larger number, because newer API servers enforce the format', () => {
+  const limitsOf = ({ maximum = 0, 'x-kubernetes-validations': rules = [] }: JsonSchema) => [
+    maximum,
+    ...rules.map(({ rule }) => Number(/^self <= (\d+)$/.exec(rule)?.[1] ?? 0)),
+  ]
+  const tooNarrow = everyField.filter(
+    ({ node }) => node.format === 'int32' && Math.max(...limitsOf(node)) >= 2 ** 31,
+  )
+  assert.deepEqual(
+    tooNarrow.map(({ path }) => path),
+    [],
+  )
+})
+
 for (const [kind, name, singular, versions] of [
   ['IPAddressPool', 'ipaddresspools.metallb.io', 'ipaddresspool', 'v1beta1*'],
   ['BGPPeer', 'bgppeers.metallb.io', 'bgppeer', 'v1beta1 v1beta2*'],
@@ -328,7 +342,7 @@ for (const [kind, version, rules] of [
     {
       'spec.aggregationLength': { type: 'integer', format: 'int32', default: 32, minimum: 1 },
       'spec.aggregationLengthV6': { type: 'integer', format: 'int32', default: 128 },
-      'spec.localPref': { type: 'integer', format: 'int32' },
+      'spec.localPref': { type: 'integer', format: 'int64' },
       'spec.communities': list,
       'spec.peers': list,
     },
@@ -352,7 +366,7 @@ for (const [kind, version, rules] of [
         format: 'int32',
         default: 128,
       },
-      'spec.bgpAdvertisements[].localPref': { type: 'integer', format: 'int32' },
+      'spec.bgpAdvertisements[].localPref': { type: 'integer', format: 'int64' },
     },
   ],
   [

@@ -34,7 +34,8 @@ export const aggregationLengthV6 = withRules(z.int(), [atLeast(0), lengthUpTo(12
 export const localPref = withRules(z.int(), [atLeast(0), atMost(4294967295)])
   .default(0)
   .meta({
-    format: 'int32',
+    // MetalLB says int32. Kubernetes 1.37 enforces that, and would reject the upper half of the values.
+    format: 'int64',
     description: 'LOCAL_PREF (RFC 4271 §5.1.5), for neighbours of the same AS. 0 means "not set".',
   })
 

@@ -146,7 +146,7 @@ spec:
                       localPref:
                         description: LOCAL_PREF (RFC 4271 §5.1.5), for neighbours of the same AS. 0 means "not set".
                         type: integer
-                        format: int32
+                        format: int64
                         x-kubernetes-validations:
                           - message: must be at least 0
                             rule: self >= 0
@@ -291,7 +291,7 @@ spec:
                       localPref:
                         description: LOCAL_PREF (RFC 4271 §5.1.5), for neighbours of the same AS. 0 means "not set".
                         type: integer
-                        format: int32
+                        format: int64
                         x-kubernetes-validations:
                           - message: must be at least 0
                             rule: self >= 0
