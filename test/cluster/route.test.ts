@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { apiServerVersion } from '../kube/support/go-build.ts'
 import { eventually } from '../support/eventually.ts'
 import type { Announced } from '../support/lab/bgp-update.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
@@ -25,7 +26,9 @@ import {
 } from './support/objects.ts'
 import { unnoticed } from './support/unnoticed.ts'
 
-suite('from objects to routes', { skip: await skipWithoutCluster() }, () => {
+suite(`from objects to routes at ${apiServerVersion()}`, {
+  skip: await skipWithoutCluster(),
+}, () => {
   let cluster: Cluster
   before(async () => {
     cluster = await openCluster()

@@ -25,6 +25,7 @@ import {
 } from './support/admission.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/commands.ts'
+import { apiServerVersion } from './support/go-build.ts'
 
 const TEST = join(import.meta.dirname, '..')
 
@@ -62,7 +63,7 @@ const INPUT = /^(?!case|peers).*\.yaml$/
 
 const CASES = readdirSync(join(TEST, 'cases')).filter((name) => /^(?:guide|openshift)-/.test(name))
 
-suite('admission', { skip: await skipWithoutKube() }, () => {
+suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   const failures: unknown[] = []
   let server: ApiServer
@@ -138,6 +139,11 @@ suite('admission', { skip: await skipWithoutKube() }, () => {
       assert.ok(message.endsWith(`: ${sentence}`), message)
     })
   }
+
+  test('the CRD accepts the highest local preference', async () => {
+    const highest = objectOf('BGPAdvertisement', 'highest', { localPref: 4294967295 })
+    assert.deepEqual((await createAll([highest], [])).map(rejectedBy), ['nobody'])
+  })
 
   for (const name of CASES) {
     const isInvalid = name.startsWith('openshift-refused-')

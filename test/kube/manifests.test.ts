@@ -6,12 +6,21 @@ import { after, before, suite, test } from 'node:test'
 import type { KubernetesObject } from '@kubernetes/client-node'
 import { temporaryFolder } from '../support/folder.ts'
 import { installed, type Manifest } from '../support/manifests.ts'
+import { read } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/commands.ts'
+import { apiServerVersion } from './support/go-build.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 
-suite('the manifests at a real API server', { skip: await skipWithoutKube() }, () => {
+test('the oldest API server has the oldest version that the chart accepts', () => {
+  const [, oldest] = /^kubeVersion: ">= (\d+\.\d+)\./m.exec(read('charts/ferrule/Chart.yaml')) ?? []
+  assert.ok(apiServerVersion({ TEST_KUBE: 'oldest' }).startsWith(`v${oldest}.`), oldest)
+})
+
+suite(`the manifests at API server ${apiServerVersion()}`, {
+  skip: await skipWithoutKube(),
+}, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   let rendered: string
@@ -34,6 +43,12 @@ suite('the manifests at a real API server', { skip: await skipWithoutKube() }, (
     return JSON.parse(await server.kubectl('get', ...show, '-f', folder.path('installed.yaml')))
       .items
   }
+
+  const skip = process.env.KUBEBUILDER_ASSETS ? 'KUBEBUILDER_ASSETS has any version' : false
+  test('the server has that version', { skip }, async () => {
+    const { gitVersion } = JSON.parse(await server.kubectl('get', '--raw', '/version'))
+    assert.equal(gitVersion, apiServerVersion())
+  })
 
   test('every object exists, and installing again changes none', async () => {
     const before = await installedObjects()

@@ -22,6 +22,7 @@ import { poolOf, Reader, sourceContract, webService } from '../support/source-co
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/commands.ts'
 import { Gate } from './support/gate.ts'
+import { apiServerVersion } from './support/go-build.ts'
 
 const CRDS = join(import.meta.dirname, '../../manifests/crds')
 const CONTROLLER = 'system:serviceaccount:metallb-system:controller'
@@ -49,7 +50,7 @@ const REPORTERS = [
   },
 ] as const
 
-suite('a cluster at a real API server', { skip: await skipWithoutKube() }, () => {
+suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   let admin: Client

@@ -1,5 +1,6 @@
 // Pure. Lists the processes of a run: checks of the whole tree, and tests.
 import { availableParallelism } from 'node:os'
+import { KUBE_EDGES } from '../kube/support/go-build.ts'
 import { FRR_VERSIONS } from '../net/support/frr-versions.ts'
 import type { TestFile, Tier } from './tiers.ts'
 
@@ -37,16 +38,23 @@ export const CHECKS: readonly Job[] = [
 export const BUILD_BUNDLE = command('bundle', 'node', 'src/cmd/build.ts')
 
 /** A job of its own, because a build takes minutes after a new version of Kubernetes. */
-export const BUILD_KUBE: Job = {
-  ...command('Kubernetes for tests', 'node', 'test/kube/build.ts'),
-  limitMs: 90 * 60_000,
+export function buildKubeFor(jobs: readonly Job[]): Job {
+  const edges = new Set(jobs.flatMap(({ env }) => env.TEST_KUBE ?? []))
+  const build = command('Kubernetes for tests', 'node', 'test/kube/build.ts', ...edges)
+  return { ...build, limitMs: 90 * 60_000 }
 }
 
 /** The files of these tiers share processes, because starting a process takes longer than most of their tests. */
 const SHARED: readonly Tier[] = ['pure', 'local']
 
 /** `flags` go to `node --test`. */
-export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Job[] {
+export function jobsOf(
+  files: readonly TestFile[],
+  flags: readonly string[],
+  env = process.env,
+): Job[] {
+  // Both variables choose the API server of the whole run.
+  const edges = env.TEST_KUBE || env.KUBEBUILDER_ASSETS ? [] : KUBE_EDGES
   const [shared, own] = partition(files, ({ tier, isAlone }) => SHARED.includes(tier) && !isAlone)
   return [
     ...SHARED.flatMap((tier) => {
@@ -55,13 +63,20 @@ export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Jo
         testJob(`${tier} tests ${index + 1}`, chunk, { flags }),
       )
     }),
-    ...own.flatMap(({ path, tier, isAlone, isLong, needsKube, hasNodes, hasFrrVersions }) => {
+    ...own.flatMap((file) => {
+      const { path, tier, isAlone, isLong, needsKube, hasNodes } = file
       const isOnRealParts = tier !== 'sim' && !SHARED.includes(tier)
       const rest = { flags, isAlone, isLong, needsKube, hasNodes, isOnRealParts }
-      if (!hasFrrVersions) return [testJob(path, [path], rest)]
-      return FRR_VERSIONS.map((version) =>
-        testJob(`${path} ${version} FRR`, [path], { ...rest, env: { TEST_FRR: version } }),
-      )
+      const jobWith = (name: string, own: Job['env']) =>
+        testJob(`${path} ${name}`, [path], { ...rest, env: own })
+      if (file.hasFrrVersions) {
+        return FRR_VERSIONS.map((version) => jobWith(`${version} FRR`, { TEST_FRR: version }))
+      }
+      const others = file.hasKubeVersions ? edges : []
+      return [
+        testJob(path, [path], rest),
+        ...others.map((edge) => jobWith(`${edge} API server`, { TEST_KUBE: edge })),
+      ]
     }),
   ]
 }

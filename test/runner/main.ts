@@ -3,7 +3,7 @@
 //   node test/runner/main.ts all|checks|TIER… [PART OF A PATH…] [FLAG OF node --test…]
 import { availableParallelism } from 'node:os'
 import { readSeconds, writeSeconds } from './earlier-runs.ts'
-import { BUILD_BUNDLE, BUILD_KUBE, CHECKS, type Job, jobsOf } from './jobs.ts'
+import { BUILD_BUNDLE, buildKubeFor, CHECKS, type Job, jobsOf } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJob, stopJobs } from './run-job.ts'
 import { runJobs } from './schedule.ts'
@@ -43,11 +43,12 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 
 if (files.some(({ tier }) => tier !== 'pure')) await run(BUILD_BUNDLE)
+const jobs = [...(has('checks') ? CHECKS : []), ...jobsOf(files, flags)]
 await runJobs({
-  jobs: [...(has('checks') ? CHECKS : []), ...jobsOf(files, flags)],
+  jobs,
   width: JOBS_PER_PROCESSOR * availableParallelism(),
   seconds,
-  kube: files.some(({ needsKube }) => needsKube) ? run(BUILD_KUBE) : Promise.resolve(),
+  kube: files.some(({ needsKube }) => needsKube) ? run(buildKubeFor(jobs)) : Promise.resolve(),
   run,
 })
 const mayPass = failed.every(({ isOnRealParts }) => isOnRealParts)

@@ -50,7 +50,7 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
   const reports: FileReport[] = []
   child.on('message', (message) => {
     const report = message as FileReport
-    // The job's name includes the version of FRR.
+    // The job's name includes the version of FRR or of the API server.
     const { name } = job
     reports.push({ ...report, file: name.startsWith(report.file) ? name : report.file })
     onReport(reports.at(-1)!)

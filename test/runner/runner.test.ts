@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { FileReport } from './file-report.ts'
-import type { Job } from './jobs.ts'
+import { buildKubeFor, type Job, jobsOf } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJobs } from './schedule.ts'
 import { testFile } from './tiers.ts'
@@ -20,6 +20,22 @@ test('a file that calls frrVersions runs once with each of them', () => {
   assert.equal(testFile('test/net/bfd.test.ts').hasFrrVersions, true)
   assert.equal(testFile('test/net/malformed.test.ts').hasFrrVersions, false)
 })
+
+for (const [path, env, edges] of [
+  ['test/kube/source.test.ts', {}, ['oldest', 'newest']],
+  ['test/kube/source.test.ts', { TEST_KUBE: 'oldest' }, []],
+  ['test/kube/source.test.ts', { KUBEBUILDER_ASSETS: '/opt/kube' }, []],
+  ['test/kube/explain.test.ts', {}, []],
+] as const) {
+  test(`${path} with ${JSON.stringify(env)} runs with ${edges.length} more API servers`, () => {
+    const jobs = jobsOf([testFile(path)], [], env)
+    assert.deepEqual(
+      jobs.map((job) => job.env.TEST_KUBE),
+      [undefined, ...edges],
+    )
+    assert.deepEqual(buildKubeFor(jobs).argv.slice(2), edges)
+  })
+}
 
 test('a file that starts nodes is found by its imports', () => {
   assert.equal(testFile('test/containerlab/one-router.test.ts').hasNodes, true)

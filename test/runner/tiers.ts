@@ -23,6 +23,8 @@ export interface TestFile {
   readonly isLong: boolean
   /** It calls `frrVersions`, and runs once with each version. */
   readonly hasFrrVersions: boolean
+  /** It calls `apiServerVersion`, and also runs with the oldest and the newest API server. */
+  readonly hasKubeVersions: boolean
   /** It starts a Kubernetes API server, which a first run has to build. */
   readonly needsKube: boolean
   /** It starts nodes with kubelets. */
@@ -46,6 +48,7 @@ export function testFile(path: string): TestFile {
     needsKube: tier === 'nodes' || tier === 'kube' || tier === 'cluster' || tier === 'containerlab',
     hasNodes: loadedBy(path).some(({ from }) => from === NODES),
     hasFrrVersions: names.includes('frrVersions'),
+    hasKubeVersions: names.includes('apiServerVersion'),
   }
 }
 

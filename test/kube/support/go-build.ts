@@ -25,7 +25,14 @@ export interface GoModule {
 const KUBE = join(import.meta.dirname, '../apiserver')
 export const KUBE_VERSION = versionIn(KUBE, 'k8s.io/kubernetes')
 
-/** TEST_KUBE selects the `oldest` or the `newest` API server that Ferrule supports. The other commands have one version. */
+/** Values of TEST_KUBE: the first and the last version of the API server that Ferrule supports. */
+export const KUBE_EDGES = ['oldest', 'newest'] as const
+
+/** The runner starts a test file that calls this once more for each of `KUBE_EDGES`. */
+export const apiServerVersion = (env: Env = process.env): string =>
+  kubernetes('kube-apiserver', env).version
+
+/** TEST_KUBE selects the API server. The other commands have one version. */
 function kubernetes(command: string, { TEST_KUBE }: Env): GoModule {
   const modFile = TEST_KUBE && command === 'kube-apiserver' ? `${TEST_KUBE}.mod` : 'go.mod'
   const version = versionIn(KUBE, 'k8s.io/kubernetes', modFile)
