@@ -10,12 +10,13 @@ import { COMMIT_FILE, commit } from '../process/commit.ts'
 
 /**
  * An `import` of one of Node's modules evaluates all of its exports, also those that Node loads only on demand. For `node:http`
- * that is a whole WebSocket client, which takes 10 MB of memory. This plugin hands out the module's object instead.
+ * that is a whole WebSocket client, which takes 10 MB of memory; the others take 1 MB together. This plugin hands out the
+ * module's object instead.
  */
 const LAZY_BUILTINS: Plugin = {
   name: 'lazy-builtins',
   setup(build) {
-    build.onResolve({ filter: /^node:(crypto|http|tls)$/ }, ({ path, kind }) =>
+    build.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
       kind === 'import-statement' ? { path, namespace: 'builtin', sideEffects: false } : undefined,
     )
     build.onLoad({ filter: /^node:/, namespace: 'builtin' }, ({ path }) => ({
