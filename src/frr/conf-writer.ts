@@ -20,7 +20,7 @@ export interface AcceptedConf {
 }
 
 /** FRR reads the file only when it starts, and the speaker sends it what is missing then. */
-const SHARED_MS = 250
+const SHARED_MS = 100
 
 export class ConfWriter implements AsyncDisposable {
   readonly #options: ConfWriterOptions
