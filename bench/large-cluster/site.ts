@@ -34,6 +34,8 @@ const addressAt = (at: number) => `203.0.113.${at}`
 const LINK = 'api'
 const SERVER = addressAt(100)
 const PORTS = { balancer: 7443, first: 6443, second: 6444 }
+/** Each Service with the policy Local takes one, and the default range has 2,768. */
+const MORE_NODE_PORTS = '--service-node-port-range=20000-32767'
 /** As kubeadm sets it. Without it, the version of a kind without changes grows old, and no other server continues its watch. */
 const ETCD_PROGRESS = ['ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL', '5s'] as const
 
@@ -125,7 +127,7 @@ export async function openSite(): Promise<Site> {
   const inside = { netns: control, address: SERVER }
   const serverDir = join(dir, 'server')
   await mkdir(serverDir)
-  const flags = await auditFlags(serverDir)
+  const flags = [...(await auditFlags(serverDir)), MORE_NODE_PORTS]
   process.env[ETCD_PROGRESS[0]] = ETCD_PROGRESS[1]
   const server = stack.use(await startApiServer({ dir: serverDir, inside, users, flags }))
   const client = stack.use(openClient(await kubeconfigAccess(server.kubeconfig)))
