@@ -2,13 +2,13 @@
 // with 110 Pods, and 13 ms where kube-proxy in IPVS mode adds 10,000 Services. So such a node is read less often.
 import { networkInterfaces } from 'node:os'
 
-export type Interfaces = ReturnType<typeof networkInterfaces>
+export type MachineInterfaces = ReturnType<typeof networkInterfaces>
 
 export interface InterfaceWatchOptions {
   /** The time between two readings on a node with few interfaces. */
   readonly everyMs: number
-  readonly onRead: (interfaces: Interfaces) => void
-  readonly read?: () => Interfaces
+  readonly onRead: (interfaces: MachineInterfaces) => void
+  readonly read?: () => MachineInterfaces
   /** The CPU time of this process so far. The clock would also count the time that a busy machine lets it wait. */
   readonly cpuMs?: () => number
 }

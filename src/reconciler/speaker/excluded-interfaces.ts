@@ -27,8 +27,7 @@ const Excluded = z
 export const readExcludedInterfaces = (path: string): readonly string[] =>
   patternsIn(readIfThere(path), path)
 
-function patternsIn(written: string | undefined, path: string): readonly string[] {
-  if (written === undefined) return []
+function patternsIn(written: string, path: string): readonly string[] {
   try {
     const patterns = parseExcluded(written)
     parseExclusion(patterns)
@@ -61,7 +60,7 @@ export function followExcludedInterfaces(options: FollowExcludedOptions): Dispos
   let accepted: string | undefined
   const look = (): void => {
     try {
-      const written = readIfThere(path) ?? ''
+      const written = readIfThere(path)
       const patterns = written === accepted ? excluded : patternsIn(written, path)
       accepted = written
       mistake = ''
@@ -87,11 +86,12 @@ function parseExcluded(written: string): readonly string[] {
   throw new Error(`${issue?.path.join('.') || 'the file'}: ${issue?.message}`)
 }
 
-function readIfThere(path: string): string | undefined {
+/** A missing file counts as an empty one. */
+function readIfThere(path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ''
     throw new Error(`cannot read ${path} (--l2-exclude-file)`, { cause: error })
   }
 }

@@ -2,11 +2,11 @@
 import { networkInterfaces } from 'node:os'
 import { keepIdentity } from '../../config/same.ts'
 import { widthOf } from '../../net/address.ts'
-import { type Interfaces, watchInterfaces } from '../../net/interfaces.ts'
+import { type MachineInterfaces, watchInterfaces } from '../../net/interfaces.ts'
 import { type Prefix, parseCidr } from '../../net/prefix.ts'
 
 /** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
-export function ownSubnets(interfaces: Interfaces): readonly Prefix[] {
+export function ownSubnets(interfaces: MachineInterfaces): readonly Prefix[] {
   const found = new Map<string, Prefix>()
   for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
     const subnet = internal || !cidr ? undefined : parseCidr(cidr)
@@ -38,7 +38,7 @@ export class SubnetWatch {
     this.#take(networkInterfaces())
     const changed = this.#changed
     if (changed) {
-      const onRead = (interfaces: Interfaces) => {
+      const onRead = (interfaces: MachineInterfaces) => {
         if (this.#take(interfaces)) changed()
       }
       this.#watch = watchInterfaces({ everyMs: LOOK_EVERY_MS, onRead })
@@ -52,7 +52,7 @@ export class SubnetWatch {
   }
 
   /** Returns whether the subnets have changed. */
-  #take(interfaces: Interfaces): boolean {
+  #take(interfaces: MachineInterfaces): boolean {
     const before = this.#subnets
     this.#subnets = keepIdentity(before, ownSubnets(interfaces))
     return this.#subnets !== before
