@@ -12,6 +12,8 @@ export class Journeys implements AsyncDisposable {
   readonly toRouter: number[] = []
   readonly #node: FrrPair
   readonly #underWay = new Map<string, NewService>()
+  /** Services in frr.conf. The router often gets their routes later, and keeps them until a later look. */
+  readonly #unheard = new Set<NewService>()
   readonly #stop = new AbortController()
   readonly #watching: Promise<void>
 
@@ -50,13 +52,17 @@ export class Journeys implements AsyncDisposable {
     await using file = await open(path)
     const { mtimeMs } = await file.stat()
     const text = await file.readFile('utf8')
-    for (const { name, address, at } of this.#underWay.values()) {
-      const prefix = `${address}/32`
-      if (!text.includes(` ${prefix}`)) continue
-      this.#underWay.delete(name)
-      this.toFile.push(mtimeMs - at)
-      const heard = this.#node.hearing.table.get(prefix)
-      if (heard) this.toRouter.push(heard.at - at)
+    for (const one of this.#underWay.values()) {
+      if (!text.includes(` ${one.address}/32`)) continue
+      this.#underWay.delete(one.name)
+      this.toFile.push(mtimeMs - one.at)
+      this.#unheard.add(one)
+    }
+    for (const one of this.#unheard) {
+      const heard = this.#node.hearing.table.get(`${one.address}/32`)
+      if (!heard) continue
+      this.#unheard.delete(one)
+      this.toRouter.push(heard.at - one.at)
     }
   }
 }
