@@ -1,6 +1,6 @@
 # Names the npm scripts; nothing is decided here. `make` alone prints what there is.
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-fast images bench clean
+.PHONY: help demo test drills test-fast images bench clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -8,8 +8,11 @@ help: ## this list
 demo: node_modules ## install what is missing, then two routers, three nodes and a first route
 	@npm run --silent demo
 
-test: node_modules ## install what is missing, then everything: units, gossip, real FRR and BIRD, a real API server, clusters, containers
+test: node_modules ## install what is missing, then units, real FRR and BIRD, an API server, layer 2, and the images on a kubelet
 	@npm run --silent test:all
+
+drills: node_modules ## everything else: other versions, installations, topologies, migration, random runs. PART=… runs one part
+	@npm run --silent drills -- $(PART)
 
 test-fast: node_modules ## types, lint, units and cases: offline, no root
 	@npm test --silent

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { execa } from 'execa'
 import { version } from '../src/process/installed-file.ts'
-import { KUBE_VERSION } from '../test/kube/support/go-build.ts'
+import { apiServerVersion } from '../test/kube/support/releases.ts'
 import { type Measured, PARTS, type Part, putInto, tableOf } from './figures.ts'
 import { buildProgram } from './program.ts'
 
@@ -73,7 +73,7 @@ async function describeSite(): Promise<string> {
   const [{ model } = { model: 'unknown' }] = cpus()
   const versions = [
     `Ferrule ${version()} (${commit})`,
-    `Kubernetes ${KUBE_VERSION.slice(1)}`,
+    `Kubernetes ${apiServerVersion()}`,
     `Node.js ${process.versions.node}`,
     `Linux ${release()}`,
   ]

@@ -45,7 +45,7 @@ test('make demo installs only the programs of the demo', () => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> }
   assert.match(scripts.demo ?? '', /^node src\/main\.ts setup demo && /)
   assert.deepEqual(
-    PACKAGES.filter((one) => one.isForDemo).map((one) => one.package),
+    PACKAGES.filter((one) => one.purpose === 'demo').map((one) => one.package),
     ['iproute2', 'frr', 'bird2', 'iputils-ping'],
   )
 })

@@ -178,20 +178,14 @@ test('a thousand hostile requests and objects', async (t) => {
     },
   }
 
-  const longestMs: Record<string, number> = {}
   for (let round = 0; round < ROUNDS; round++) {
     const sent = Object.values(hostile).flatMap((one) => Array.from({ length: OF_EACH_SORT }, one))
-    const answered = Object.entries(honest).map(async ([name, ask]) => {
-      const started = performance.now()
-      await ask(round)
-      longestMs[name] = Math.max(longestMs[name] ?? 0, Math.round(performance.now() - started))
-    })
+    const answered = Object.values(honest).map((ask) => ask(round))
     await Promise.all([...answered, ...sent])
     assert.equal(target.exitCode, null)
   }
   target.send('figures')
   const [{ peakBytes }] = (await once(target, 'message')) as [{ peakBytes: number }]
-  t.diagnostic(`longest answers in ms: ${JSON.stringify(longestMs)}; peak ${peakBytes / 1e6} MB`)
   const { spec } = parse(read('manifests/controller/deployment.yaml'))
   const limit = spec.template.spec.containers[0].resources.limits.memory as string
   assert.ok(peakBytes < Number.parseInt(limit, 10) * 2 ** 20, `${peakBytes} bytes, limit ${limit}`)

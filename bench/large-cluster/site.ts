@@ -17,8 +17,8 @@ import {
 } from '../../test/cluster/support/objects.ts'
 import { startApiServer } from '../../test/kube/support/api-server.ts'
 import { serverFlags } from '../../test/kube/support/api-server-flags.ts'
-import { kubeCommands } from '../../test/kube/support/commands.ts'
 import { Daemon } from '../../test/kube/support/daemon.ts'
+import { programPath } from '../../test/kube/support/programs.ts'
 import { type FrrPair, openFrrPair } from '../../test/net/support/frr-node.ts'
 import { imageFrr } from '../../test/net/support/frr-versions.ts'
 import { Role } from '../../test/net/support/role-process.ts'
@@ -137,7 +137,7 @@ export async function openSite(): Promise<Site> {
     stack.defer(() => daemon.stop('SIGKILL'))
     return daemon
   }
-  const { apiServer } = await kubeCommands(() => {})
+  const apiServer = await programPath('kube-apiserver')
   const place = { address: SERVER, port: PORTS.second }
   const argv = [apiServer, ...serverFlags(place, 'unix://etcd.sock:1'), ...flags]
   const second = besides('second-apiserver', argv)

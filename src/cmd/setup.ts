@@ -12,7 +12,8 @@ import {
   installPackages,
   missingPackages,
   type NeededPackage,
-  whyNoGo,
+  PURPOSES,
+  type Purpose,
   whyNoInstall,
 } from '../lab/packages.ts'
 import { booleanFlag, parseFlags, UsageError } from '../process/flags.ts'
@@ -25,25 +26,32 @@ const flags = {
 }
 
 export const help: CommandHelp = {
-  usage: 'setup [demo] [--check] [--require] [--no-frr10]',
+  usage: 'setup [demo|test|drills] [--check] [--require] [--no-frr10]',
   about:
-    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs what the demo needs: FRR, BIRD, iproute2 and ping. "setup" alone also installs what the tests need: etcd, Docker, Chromium and others as Debian packages, and two versions of FRR 10, unpacked into the cache directory of the user. It starts no service. It does not install Go, which the tests need to build a Kubernetes API server.',
+    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs FRR, BIRD, iproute2 and ping. "setup test" adds what "make test" needs: etcd, Docker and others as Debian packages, and the FRR of the images, unpacked into the cache directory of the user. "setup drills", or "setup" alone, adds Chromium, a registry and FRR 10.3. It starts no service. The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
   flags,
+}
+
+const SUITES: Readonly<Record<Purpose, readonly FrrSuite[]>> = {
+  demo: [],
+  test: ['forky'],
+  drills: FRR_SUITES,
 }
 
 const say = (line: string) => process.stderr.write(`setup: ${line}\n`)
 
 export async function setup(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
-  const unknown = rest.find((word, index) => index > 0 || word !== 'demo')
-  if (unknown !== undefined) throw new UsageError(`unexpected argument "${unknown}"`)
-  const isForDemo = rest.length > 0
-  const lacking = [await packages(isForDemo, given.check)]
-  signal.throwIfAborted()
-  if (!isForDemo && !given.noFrr10) {
-    for (const suite of FRR_SUITES) lacking.push(await frr10(suite, given.check))
+  const [word = 'drills', extra] = rest
+  const purpose = PURPOSES.find((known) => known === word)
+  if (purpose === undefined || extra !== undefined) {
+    throw new UsageError(`unexpected argument "${purpose === undefined ? word : extra}"`)
   }
-  if (!isForDemo) lacking.push(await go())
+  const lacking = [await packages(purpose, given.check)]
+  signal.throwIfAborted()
+  for (const suite of given.noFrr10 ? [] : SUITES[purpose]) {
+    lacking.push(await frr10(suite, given.check))
+  }
   const missing = lacking.filter((line) => line !== undefined)
   for (const line of missing) say(`missing: ${line}`)
   if (missing.length === 0) say('everything is there')
@@ -53,8 +61,9 @@ export async function setup(args: string[], signal: AbortSignal): Promise<number
 export { setup as run }
 
 /** Returns the packages that are still missing afterwards, and why, as a sentence. */
-async function packages(isForDemo: boolean, checkOnly: boolean): Promise<string | undefined> {
-  const isWanted = (one: NeededPackage): boolean => !isForDemo || one.isForDemo === true
+async function packages(purpose: Purpose, checkOnly: boolean): Promise<string | undefined> {
+  const isWanted = (one: NeededPackage): boolean =>
+    PURPOSES.indexOf(one.purpose) <= PURPOSES.indexOf(purpose)
   const missing = (await missingPackages()).filter(isWanted)
   if (missing.length === 0) return undefined
   const why = checkOnly ? 'not installed, only checked' : await whyNoInstall()
@@ -78,10 +87,4 @@ async function frr10(suite: FrrSuite, checkOnly: boolean): Promise<string | unde
   if (why !== undefined) return `FRR 10 in ${root} (for tests against the newer FRR): ${why}`
   await installFrrRoot(root, suite, say)
   return undefined
-}
-
-/** With KUBEBUILDER_ASSETS the tests use ready-made Kubernetes programs and need no Go. */
-async function go(): Promise<string | undefined> {
-  const why = process.env.KUBEBUILDER_ASSETS ? undefined : await whyNoGo()
-  return why && `Go (for a Kubernetes API server in tests; or set KUBEBUILDER_ASSETS): ${why}`
 }

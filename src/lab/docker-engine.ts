@@ -1,9 +1,11 @@
 // Starts a Docker engine on machines where none runs: with its own socket and images, and without bridge and
 // firewall rules, so that the machine's network stays as it is. Every process that uses the engine holds a
 // shared lock. When the last one releases it, or dies, the engine ends. Its images stay for the next time.
+
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { cacheDir } from './cache-dir.ts'
 import { anyExists, DOCKERD } from './packages.ts'
 import { holdLock, startDetached } from './process.ts'
 import { until } from './until.ts'
@@ -18,8 +20,7 @@ export async function whyNoEngine(): Promise<string | undefined> {
 }
 
 export function engineDir(env: Env): string {
-  const cache = env.XDG_CACHE_HOME || join(env.HOME || '/root', '.cache')
-  return join(cache, 'ferrule', 'docker')
+  return join(cacheDir(env), 'docker')
 }
 
 export interface Engine extends AsyncDisposable {

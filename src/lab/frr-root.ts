@@ -1,9 +1,11 @@
 // Unpacks newer versions of FRR into directories of their own, for tests against several versions. apt resolves
 // and verifies the packages of later Debian suites with a state of its own. They are never installed: the
 // machine's packages stay as they are, and no maintainer script runs.
+
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
+import { cacheDir } from './cache-dir.ts'
 import { anyExists, apt, debianArchives, KEYRING } from './packages.ts'
 
 /** Debian's suites whose FRR the tests run with: Debian 13 has 10.3, and testing the newest. */
@@ -15,8 +17,7 @@ export function frrRoot(
   env: Readonly<Record<string, string | undefined>>,
   suite: FrrSuite = 'trixie',
 ): string {
-  const cache = env.XDG_CACHE_HOME || join(env.HOME || '/root', '.cache')
-  return join(cache, 'ferrule', `frr-${suite}`)
+  return join(cacheDir(env), `frr-${suite}`)
 }
 
 /** The version of the FRR under this root; undefined when there is none, or it does not run. */

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { commit } from '../process/commit.ts'
 import { version } from '../process/installed-file.ts'
+import { cacheDir } from './cache-dir.ts'
 import type { Docker } from './docker.ts'
-import { engineDir } from './docker-engine.ts'
 import { type Architecture, HOST, localName, setArchitecture } from './image-architecture.ts'
 import { findBase, mirrorArgs } from './image-base.ts'
 import { dockerfile, fingerprint, type ImageName, stageContext } from './image-context.ts'
@@ -75,7 +75,7 @@ export async function ensureImagesFor(
 
 /** Says so when another process builds, because that can take minutes. */
 async function holdBuildLock(say: Say): Promise<AsyncDisposable> {
-  const path = join(dirname(engineDir(process.env)), 'images.lock')
+  const path = join(cacheDir(process.env), 'images.lock')
   await mkdir(dirname(path), { recursive: true })
   const waiting = setTimeout(() => say('waiting for another process that builds images'), 2000)
   try {

@@ -6,13 +6,17 @@ import { execa } from 'execa'
 /** Docker's engine, where Debian's package has it, and where Docker's own packages do. */
 export const DOCKERD = ['/usr/sbin/dockerd', '/usr/bin/dockerd']
 
+/** The arguments of `ferrule setup`. Each one needs the packages of those before it, too. */
+export const PURPOSES = ['demo', 'test', 'drills'] as const
+export type Purpose = (typeof PURPOSES)[number]
+
 export interface NeededPackage {
   readonly package: string
   /** One of these files is there when the package is installed, on any distribution. */
   readonly files: readonly string[]
   readonly for: string
-  /** `ferrule setup demo` installs only these. */
-  readonly isForDemo?: true
+  /** The first of `PURPOSES` that needs it. */
+  readonly purpose: Purpose
 }
 
 export const PACKAGES: readonly NeededPackage[] = [
@@ -20,61 +24,92 @@ export const PACKAGES: readonly NeededPackage[] = [
     package: 'iproute2',
     files: ['/usr/sbin/ip', '/sbin/ip', '/usr/bin/ip'],
     for: 'network namespaces',
-    isForDemo: true,
+    purpose: 'demo',
   },
   {
     package: 'frr',
     files: ['/usr/lib/frr/bgpd'],
     for: 'routers and nodes',
-    isForDemo: true,
+    purpose: 'demo',
   },
   {
     package: 'bird2',
     files: ['/usr/sbin/bird'],
     for: 'routers of another make',
-    isForDemo: true,
+    purpose: 'demo',
   },
   {
     package: 'iputils-ping',
     files: ['/usr/bin/ping', '/bin/ping'],
     for: 'trying the demo',
-    isForDemo: true,
+    purpose: 'demo',
   },
   {
     package: 'frr-pythontools',
     files: ['/usr/lib/frr/frr-reload.py'],
     for: 'comparing Ferrule with frr-reload',
+    purpose: 'drills',
   },
   {
     package: 'iputils-arping',
     files: ['/usr/bin/arping', '/usr/sbin/arping'],
     for: 'ARP requests in tests',
+    purpose: 'test',
   },
-  { package: 'ndisc6', files: ['/usr/bin/ndisc6'], for: 'neighbor solicitations in tests' },
+  {
+    package: 'ndisc6',
+    files: ['/usr/bin/ndisc6'],
+    for: 'neighbor solicitations in tests',
+    purpose: 'test',
+  },
   {
     package: 'tcpdump',
     files: ['/usr/bin/tcpdump', '/usr/sbin/tcpdump'],
     for: 'capturing packets',
+    purpose: 'test',
   },
-  { package: 'prometheus', files: ['/usr/bin/promtool'], for: 'checking metrics and alerts' },
-  { package: 'etcd-server', files: ['/usr/bin/etcd'], for: 'a Kubernetes API server in tests' },
-  { package: 'docker.io', files: DOCKERD, for: 'building the images and running them' },
+  {
+    package: 'prometheus',
+    files: ['/usr/bin/promtool'],
+    for: 'checking metrics and alerts',
+    purpose: 'test',
+  },
+  {
+    package: 'etcd-server',
+    files: ['/usr/bin/etcd'],
+    for: 'a Kubernetes API server in tests',
+    purpose: 'test',
+  },
+  {
+    package: 'docker.io',
+    files: DOCKERD,
+    for: 'building the images and running them',
+    purpose: 'test',
+  },
   {
     package: 'iptables',
     files: ['/usr/sbin/iptables', '/sbin/iptables'],
     for: "kube-proxy, in tests of Pods that reach each other's Services",
+    purpose: 'test',
   },
   {
     package: 'debootstrap',
     files: ['/usr/sbin/debootstrap'],
     for: 'the base of the images when no registry is reachable',
+    purpose: 'test',
   },
   {
     package: 'docker-registry',
     files: ['/usr/bin/docker-registry'],
     for: 'pushing the images in tests',
+    purpose: 'drills',
   },
-  { package: 'chromium', files: ['/usr/bin/chromium'], for: 'tests of the status page' },
+  {
+    package: 'chromium',
+    files: ['/usr/bin/chromium'],
+    for: 'tests of the status page',
+    purpose: 'drills',
+  },
 ]
 
 export async function missingPackages(): Promise<NeededPackage[]> {
@@ -108,8 +143,10 @@ const OLDEST_GO_MINOR = 21
  * Why this machine cannot build the Go programs of the tests; undefined when it can. Ferrule does not
  * install Go: Debian's version may be too old, and the user decides where a newer one comes from.
  */
-export async function whyNoGo(): Promise<string | undefined> {
-  const { stdout, failed } = await execa('go', ['version'], { reject: false })
+export async function whyNoGo(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): Promise<string | undefined> {
+  const { stdout, failed } = await execa('go', ['version'], { env, reject: false })
   if (failed) return 'there is no go in PATH'
   const [, name, minor] = /\b(go1\.(\d+)\S*)/.exec(stdout) ?? []
   if (Number(minor) >= OLDEST_GO_MINOR) return undefined

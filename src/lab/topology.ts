@@ -143,20 +143,6 @@ export const TOPOLOGIES: ReadonlyMap<string, () => Topology> = new Map([
   ['multi-router', multiRouterTopology],
 ])
 
-/** The smallest useful network: one FRR router, and two nodes, so that one can fail. */
-export function oneRouterNetwork(): LabNetwork {
-  const router = { name: 'r1', implementation: 'frr', asn: 64512, lan: 'rack' } as const
-  return {
-    name: 'one-router',
-    lans: [RACK],
-    routers: [{ ...router, password: 'ferrule-demo', legs: [legOn(RACK, 1)] }],
-    nodes: rackNodes(2),
-    peerings: [],
-    bfd: { intervalMs: 300, multiplier: 3 },
-    prefixMax: 100,
-  }
-}
-
 /** For layer 2, without a router: nodes and a client on one LAN. Services get addresses of the same LAN. */
 export function layer2Network(): LabNetwork {
   return {
@@ -172,7 +158,6 @@ export function layer2Network(): LabNetwork {
 
 /** The networks that test/containerlab runs in containers, by the name of their folder there. */
 export const CONTAINER_NETWORKS: ReadonlyMap<string, () => ClusterNetwork> = new Map([
-  ['one-router', () => withControlPlane(oneRouterNetwork())],
   ['data-centres', () => withControlPlane(multiRouterTopology())],
   ['layer2', () => withControlPlane(layer2Network())],
   ['two-makes', () => withControlPlane(demoTopology())],

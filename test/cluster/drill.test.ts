@@ -1,9 +1,11 @@
-// Long. Runs the first steps of the random drill, the same in each run. `node test/cluster/drill.ts SEED STEPS` runs others.
+// Drill: random. Runs the random drill from a new seed. SEED=… repeats a run, and `node test/cluster/drill.ts SEED STEPS`
+// prints each step of it.
+import { randomInt } from 'node:crypto'
 import { after, before, suite, test } from 'node:test'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { type Drill, openDrill } from './support/drill.ts'
 
-const SEED = 2
+const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const STEPS = 25
 
 suite('a random drill', { skip: await skipWithoutCluster() }, () => {
@@ -13,7 +15,8 @@ suite('a random drill', { skip: await skipWithoutCluster() }, () => {
   })
   after(() => drill?.[Symbol.asyncDispose]())
 
-  test(`seed ${SEED}: after each step, every route that stands was there, and no other`, async () => {
+  test(`seed ${SEED}: after each step, every route that stands was there, and no other`, async (t) => {
+    t.diagnostic(`SEED=${SEED}`)
     for (let at = 0; at < STEPS; at++) await drill.step()
   })
 })

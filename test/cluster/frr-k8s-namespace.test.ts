@@ -1,5 +1,5 @@
-// FRRConfigurations and their Secrets in the namespace of frr-k8s. The speaker has only the permissions of manifests/, so
-// the API server decides what it may read there, and whether it may write a FRRNodeState.
+// Drill: faults. FRRConfigurations and their Secrets in the namespace of frr-k8s. The speaker has only the permissions
+// of manifests/, so the API server decides what it may read there, and whether it may write a FRRNodeState.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Long. Puts about a hundred invalid objects into a cluster at once. Its CRDs check nothing, and no webhook
+// Drill: faults. Puts about a hundred invalid objects into a cluster at once. Its CRDs check nothing, and no webhook
 // answers. Ferrule ignores each of them, reports it in the same words everywhere, and keeps serving what it served
 // before.
 
@@ -50,7 +50,7 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('each is ignored and reported, and no route is withdrawn', async (t) => {
+  test('each is ignored and reported, and no route is withdrawn', async () => {
     await unnoticed(cluster, async () => {
       await relaxCrds(cluster)
       await cluster.apply(toYaml(wrong))
@@ -59,7 +59,6 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
     const found = new Set((await problems()).map(refKey))
     assert.deepEqual([...found].sort(), wrong.map(keyOfRaw).sort())
     assert.ok(found.size >= 60)
-    t.diagnostic(`${found.size} objects with a problem`)
   })
 
   test('the webhook reports them in the same words', async () => {

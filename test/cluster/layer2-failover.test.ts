@@ -1,18 +1,23 @@
-// Makes the owner of an address fail in every possible way. Another node answers for the address, and the owner answers
-// again when it returns. In the end every address has exactly one owner.
+// Alone. Makes the owner of an address fail in every possible way. Another node answers for the address, and the owner
+// answers again when it returns. In the end every address has exactly one owner.
+
 import assert from 'node:assert/strict'
-import { after, before, suite, test } from 'node:test'
+import { after, before, suite, type TestContext, test } from 'node:test'
 import { framesOf, ROUNDS } from '../../src/l2/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
 import { kill } from '../../src/lab/process.ts'
 import { address as parsed } from '../../src/net/address.ts'
 import { eventually } from '../support/eventually.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { PATIENCE, skipWithoutCluster } from './support/control-plane.ts'
 import type { CapturedFrame } from './support/frame-capture.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
 import { ElectedAddresses, layer2ServiceText, podText } from './support/layer2-objects.ts'
 import { addressOfNode, endpointsText, NAMES, type NodeName } from './support/objects.ts'
 import { whileUnreachable } from './support/outage.ts'
+
+/** Half of the time that memberlist alone needs to notice a dead node. `npm run bench` has the usual times. */
+const FAILOVER_MS = 3_000
 
 suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () => {
   const addresses = new ElectedAddresses(NAMES)
@@ -39,20 +44,38 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await cluster.answeredBy(unmoved[1], 'n3')
   }
 
+  /** Limits the time from the failure until the client's kernel sends to n2. The kernel stamps the packets. */
+  async function failsOver(t: TestContext, address: string, fail: () => unknown): Promise<void> {
+    const { capture } = cluster.visitor
+    const [mark, since] = [capture.mark(), Date.now()]
+    await fail()
+    const isMoved = (frame: CapturedFrame) => frame.at >= since && isDatagram(frame, address, 'n2')
+    const { at } = await capture.waitFor(`a datagram to ${address} at n2`, isMoved, { mark })
+    assertWithinLimit(t, { what: t.name, value: at - since, limit: FAILOVER_MS, unit: 'ms' })
+  }
+
   for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    test(`its speaker ends after ${signal}, and starts again`, async () => {
+    test(`its speaker ends after ${signal}, and starts again`, async (t) => {
       const { speaker } = cluster.node('n1')
-      await speaker.kill(signal)
+      await failsOver(t, moving, () => speaker.kill(signal))
       await answered('n2')
       await speaker.start()
       await home()
     })
   }
 
-  test('its speaker hangs, and continues', async () => {
-    const { speaker } = cluster.node('n1')
-    kill(speaker.pid, 'SIGSTOP')
+  test('its cable is unplugged, and plugged in again', async (t) => {
+    await failsOver(t, moving, () => cluster.unplug('n1'))
     await answered('n2')
+    await cluster.plug('n1')
+    await home()
+  })
+
+  // Another node than above: after a quick return, only memberlist's slow detection may accuse a node for a minute.
+  test('its speaker hangs, and continues', async (t) => {
+    const { speaker } = cluster.node('n3')
+    await failsOver(t, unmoved[1], () => kill(speaker.pid, 'SIGSTOP'))
+    await cluster.answeredBy(unmoved[1], 'n2')
     kill(speaker.pid, 'SIGCONT')
     await home()
   })
@@ -103,13 +126,6 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
       assert.ok(claims >= ROUNDS * framesOf(entry), `${claims} announcements of ${address}`)
     }, PATIENCE.timeoutMs)
   }
-
-  test('its cable is unplugged, and plugged in again', async () => {
-    await cluster.unplug('n1')
-    await answered('n2')
-    await cluster.plug('n1')
-    await home()
-  })
 
   // Another node than above: one that loses its interface twice gets its addresses back after three minutes.
   test('its interface is set down, and up again', async () => {

@@ -1,5 +1,6 @@
-// Long. With `--l2-ownership=sticky`, a node that returns does not take its addresses back, and nobody on the LAN gets
-// another announcement. As soon as one speaker uses another rule, the hash decides for all. Also tests `spread`.
+// Drill: faults. With `--l2-ownership=sticky`, a node that returns does not take its addresses back, and nobody on the
+// LAN gets another announcement. As soon as one speaker uses another rule, the hash decides for all. Also tests
+// `spread`.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { framesOf, ROUNDS } from '../../src/l2/link-queue.ts'

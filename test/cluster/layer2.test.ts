@@ -25,7 +25,6 @@ import {
 } from './support/objects.ts'
 import { assigned, Shop } from './support/shop.ts'
 
-const PATIENCE_MS = 180_000
 const addresses = new ElectedAddresses(NAMES)
 /** One address of each node, which the node always answers. See `answeredByNobody`. */
 const FENCES = NAMES.map((node) => addresses.take(node))
@@ -103,28 +102,6 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await cluster.answeredBy(address, 'n1')
   })
 
-  test('an advertisement for a missing interface causes a warning, until the interface exists', async () => {
-    const address = addresses.take('n1')
-    const other = { 'other/interface': 'yes' }
-    await cluster.apply(layer2Text('all', { serviceSelectors: [{ matchExpressions: [notOther] }] }))
-    await cluster.apply(
-      layer2Text('extra', { interfaces: ['eth7'], serviceSelectors: [{ matchLabels: other }] }),
-    )
-    await serve('extra', { address, labels: other })
-    const failed = new RegExp(`Warning announceFailed .*"${address}" .*"n1"`)
-    await shop.untilEvents('extra', (events) => assert.match(events.join('\n'), failed))
-    await cluster.answeredByNobody(address, FENCES)
-    const { netns } = cluster.node('n1')
-    await netns.ip('link set eth0 down', 'link set eth0 name eth7', 'link set eth7 up')
-    await cluster.answeredBy(address, 'n1')
-    await netns.ip('link set eth7 down', 'link set eth7 name eth0', 'link set eth0 up')
-    await cluster.remove('Service', 'extra')
-    await cluster.remove('L2Advertisement', 'extra', NAMESPACE)
-    await cluster.apply(layer2Text('all'))
-    // n1 lost its interface twice, so for three minutes others answer for its addresses.
-    await cluster.visitor.reaches(FENCES[0]!)
-  })
-
   test('nodes with FRR also announce the Service over BGP', async () => {
     const { netns } = cluster.visitor
     await using witness = await startWitness({ netns, asn: ROUTER.asn })
@@ -138,7 +115,7 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
           `${node} announces the route`,
         )
       }
-    }, PATIENCE_MS)
+    })
     await cluster.answeredBy(address, 'n3')
     await shop.untilEvents('twofold', (events) => {
       assert.deepEqual(
@@ -163,6 +140,23 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await untilStatuses('brief', [])
   })
 
+  // Last, because the interface keeps its new name. The node has no FRR: zebra 8.4 can lose the address of a renamed interface.
+  test('an advertisement for a missing interface causes a warning, until the interface exists', async () => {
+    const address = addresses.take('n3')
+    const other = { 'other/interface': 'yes' }
+    await cluster.apply(layer2Text('all', { serviceSelectors: [{ matchExpressions: [notOther] }] }))
+    await cluster.apply(
+      layer2Text('extra', { interfaces: ['eth7'], serviceSelectors: [{ matchLabels: other }] }),
+    )
+    await serve('extra', { address, labels: other })
+    const failed = new RegExp(`Warning announceFailed .*"${address}" .*"n3"`)
+    await shop.untilEvents('extra', (events) => assert.match(events.join('\n'), failed))
+    await cluster.answeredByNobody(address, FENCES)
+    const { netns } = cluster.node('n3')
+    await netns.ip('link set eth0 down', 'link set eth0 name eth7', 'link set eth7 up')
+    await cluster.answeredBy(address, 'n3')
+  })
+
   /** Waits until the ServiceL2Status objects of a Service name exactly these nodes. */
   async function untilStatuses(service: string, nodes: readonly NodeName[]): Promise<void> {
     await eventually(async () => {
@@ -177,7 +171,7 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
         about.map(({ interfaces: _, ...rest }) => rest),
         expected,
       )
-    }, PATIENCE_MS)
+    })
   }
 })
 

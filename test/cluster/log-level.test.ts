@@ -1,6 +1,5 @@
-// One patch of the MetalLB object changes the log level of the controller, of every speaker and of every daemon of FRR.
-// FRRK8sConfiguration does so for speakers and FRR.
-// Nothing restarts, and the router receives no update.
+// Drill: faults. One patch of the MetalLB object changes the log level of the controller, of every speaker and of every
+// daemon of FRR. FRRK8sConfiguration does so for speakers and FRR. Nothing restarts, and the router receives no update.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'

@@ -1,9 +1,11 @@
-// Long. The API server fails, restarts, or loses its history while a hundred Services are announced. No route may
-// disappear, even if roles restart at that time, and the router must receive every later change.
+// Drill: faults. The API server fails, restarts, or loses its history while a hundred Services are announced. No route
+// may disappear, even if roles restart at that time, and the router must receive every later change.
+
 import assert from 'node:assert/strict'
 import { after, before, beforeEach, suite, test } from 'node:test'
 import type { Role } from '../net/support/role-process.ts'
 import { eventually } from '../support/eventually.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { serviceName } from '../support/many-services.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { NAMES, poolText, webText } from './support/objects.ts'
@@ -55,9 +57,14 @@ suite('an outage of the API server', { skip: await skipWithoutCluster() }, () =>
       const fresh = `${await cluster.addressOf('new')}/32`
       await cluster.announcedBy(fresh, NAMES)
       if (fresh !== old) await cluster.announcedBy(old, [])
-      t.diagnostic(
-        `${((performance.now() - started) / 1000).toFixed(2)} s until the router had both changes`,
-      )
+      const value = performance.now() - started
+      // A watch waits up to 30 s before it tries again.
+      assertWithinLimit(t, {
+        what: `both changes after the server ${how}`,
+        value,
+        limit: 45_000,
+        unit: 'ms',
+      })
       await cluster.remove('Service', 'new')
       await cluster.announcedBy(fresh, [])
       for (const { hearing } of cluster.nodes) assert.equal(hearing.table.size, ROUTES)

@@ -1,6 +1,6 @@
-// Follows the chapter about MetalLB in OpenShift's manual with kubectl, in its order: first pools, then Services that
-// ask for addresses in every way that the chapter names. Each step checks what the user sees and which routes the
-// router has.
+// Drill: manual. Follows the chapter about MetalLB in OpenShift's manual with kubectl, in its order: first pools, then
+// Services that ask for addresses in every way that the chapter names. Each step checks what the user sees and which
+// routes the router has.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
@@ -18,7 +18,6 @@ import { assigned, Shop } from './support/shop.ts'
 
 const POOL = 'metallb.io/address-pool'
 const SHARE = 'metallb.io/allow-shared-ip'
-const PATIENCE_MS = 180_000
 const BY_ALL = NAMES.map((node) => assigned(node))
 const TO_ROUTER = { n1: ['router'], n2: ['router'], n3: ['router'] }
 
@@ -70,10 +69,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     const described = await shop.kubectl('describe service any')
     assert.match(described, /LoadBalancer Ingress: +203\.0\.113\.1/)
     assert.match(described, /nodeAssigned .* metallb-speaker +announcing from node "n1"/)
-    await eventually(
-      async () => assert.deepEqual(await shop.statuses('any'), TO_ROUTER),
-      PATIENCE_MS,
-    )
+    await eventually(async () => assert.deepEqual(await shop.statuses('any'), TO_ROUTER))
   })
 
   test('a restart or an unrelated change of the Service writes no event again', async () => {
@@ -150,7 +146,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await shop.kubectl('delete service early')
     await shop.shows('waiting', '198.51.100.40')
     await announcedBy('198.51.100.40')
-    await eventually(async () => assert.deepEqual(await shop.statuses('early'), {}), PATIENCE_MS)
+    await eventually(async () => assert.deepEqual(await shop.statuses('early'), {}))
   })
 
   test('two Services share an address, and a third one with the same port waits', async () => {
@@ -243,7 +239,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await announcedBy('203.0.113.128')
     await announcedBy('203.0.113.129')
     const statuses = async () => Object.keys(await shop.statuses('both'))
-    await eventually(async () => assert.deepEqual(await statuses(), [...NAMES]), PATIENCE_MS)
+    await eventually(async () => assert.deepEqual(await statuses(), [...NAMES]))
     const nobody = Object.fromEntries(NAMES.map((name) => [name, []]))
     assert.deepEqual(await shop.statuses('six'), nobody, 'the session carries IPv4 only')
   })
@@ -259,7 +255,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
       assert.deepEqual(events.slice(1), [assigned('n2'), assigned('n3')])
     })
     const nodes = async () => Object.keys(await shop.statuses('local'))
-    await eventually(async () => assert.deepEqual(await nodes(), ['n3']), PATIENCE_MS)
+    await eventually(async () => assert.deepEqual(await nodes(), ['n3']))
   })
 
   test('the statuses of the pools count the assigned addresses', async () => {
@@ -278,7 +274,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
       assert.deepEqual(reserved, four(2, 14))
       assert.deepEqual(gold, four(0, 8))
       assert.deepEqual(combined, { ...four(2, 6), assignedIPv6: 3, availableIPv6: 253 })
-    }, PATIENCE_MS)
+    })
   })
 
   test('a peer uses the password from the Secret that it names', async () => {
@@ -296,16 +292,13 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
           /neighbor 192\.0\.2\.2 password s3cret/,
         )
       }
-    }, PATIENCE_MS)
+    })
   })
 
   test('after all Services are deleted, the router has no route and no status remains', async () => {
     await shop.kubectl('delete service --all')
     for (const { hearing } of cluster.nodes) await hearing.counts(0)
-    await eventually(
-      async () => assert.deepEqual(await cluster.list('ServiceBGPStatus'), []),
-      PATIENCE_MS,
-    )
+    await eventually(async () => assert.deepEqual(await cluster.list('ServiceBGPStatus'), []))
     for (const { hearing } of cluster.nodes)
       assert.equal(hearing.sessions, 1, 'the session was never interrupted')
   })

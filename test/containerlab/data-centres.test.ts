@@ -1,12 +1,11 @@
-// Long. Runs the production guide's network: four routers in two data centres, and three nodes with an interface in
-// each. Every router receives its own community, and keeps working when another router or a node fails.
+// Drill: topologies. Runs the production guide's network: four routers in two data centres, and three nodes with an
+// interface in each. Every router receives its own community, and keeps working when another router fails.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { bareAddress, legOf } from '../../src/lab/topology.ts'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
-import { allSigned, allUp, frrAnswers, patiently, receives, vtysh } from './support/fleet-checks.ts'
-import { unnoticed } from './support/unnoticed.ts'
+import { allSigned, allUp, patiently, receives, vtysh } from './support/fleet-checks.ts'
 
 const PREFIX = '10.100.0.1/32'
 /** The community that the samples send to each router. No router receives that of another one. */
@@ -39,25 +38,6 @@ suite('four routers in two data centres', { skip: await skipWithoutKubelets() },
 
   test('each router has the address from every node, with its own community and no other', () =>
     allReceive(NODES))
-
-  test('FRR in the Pods answers without errors, and no container restarts', async () => {
-    for (const node of NODES) {
-      await frrAnswers(fleet, node)
-      assert.deepEqual(await fleet.pod(node).ready(), { frr: 0, speaker: 0 })
-    }
-  })
-
-  test('a speaker is killed: none of the four routers receives an update', async () => {
-    await unnoticed(fleet, 'n2', () => fleet.pod('n2').kill('speaker'))
-  })
-
-  test('a node is cut off: all routers remove its routes, and receive them again', async () => {
-    await fleet.lab.cut('n3')
-    await allReceive(['n1', 'n2'])
-    await fleet.lab.heal('n3')
-    await allUp(fleet)
-    await allReceive(NODES)
-  })
 
   test('a router fails: the nodes end their sessions with it, and the other data centre keeps its own paths', async () => {
     const gone = bareAddress(legOf(fleet.router('r1').spec, 'wan').v4)

@@ -1,5 +1,6 @@
-// Tests the Docker engine that the lab starts itself. Its users share it, it ends with the last of them, and
-// the leftovers of a killed user do not disturb the next one. It runs in a cache directory of the test.
+// Drill: images. Tests the Docker engine that the lab starts itself. Its users share it, it ends with the last of them,
+// and the leftovers of a killed user do not disturb the next one. It runs in a cache directory of the test.
+
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,9 +12,10 @@ import { execa } from 'execa'
 import { joinEngine, whyNoEngine } from '../../src/lab/docker-engine.ts'
 import { isRunning } from '../../src/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
+import { skipOutsideCi } from '../support/skip.ts'
 
 const missing = await whyNoEngine()
-const skip = missing !== undefined && process.env.CI !== 'true' && missing
+const skip = skipOutsideCi(missing)
 
 async function engineSite() {
   const root = await mkdtemp(join(tmpdir(), 'engine-'))
@@ -23,7 +25,7 @@ async function engineSite() {
     dir,
     pid,
     async hasEnded(engine: number) {
-      await eventually(() => assert.ok(!isRunning(engine)), 30_000)
+      await eventually(() => assert.ok(!isRunning(engine)))
     },
     async [Symbol.asyncDispose]() {
       // An engine mounts its data folder onto itself, and a killed engine leaves it mounted. Its last threads and its
@@ -31,7 +33,7 @@ async function engineSite() {
       await eventually(async () => {
         for (const mount of await mountsBelow(root)) await execa('umount', ['--lazy', mount])
         await rm(root, { recursive: true, force: true })
-      }, 30_000)
+      })
     },
   }
 }

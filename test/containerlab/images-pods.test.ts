@@ -1,6 +1,6 @@
-// Long. Runs each container of the manifests alone on a node with a real kubelet. It works with the permissions that the
-// manifests give it and no more: the tests try every row of the table in docs/images.md, which lists each container's
-// capabilities and what fails without them.
+// Drill: images. Runs each container of the manifests alone on a node with a real kubelet. It works with the
+// permissions that the manifests give it and no more: the tests try every row of the table in docs/images.md, which
+// lists each container's capabilities and what fails without them.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { V1Container } from '@kubernetes/client-node'

@@ -1,5 +1,6 @@
-// Long. Pushes both images for both architectures to a registry on loopback that asks for a password, and compares the
-// files to install from with what the registry has. The first run builds the images for the other architecture.
+// Drill: images. Pushes both images for both architectures to a registry on loopback that asks for a password, and
+// compares the files to install from with what the registry has. The first run builds the images for the other
+// architecture.
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'

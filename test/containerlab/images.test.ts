@@ -1,5 +1,5 @@
-// Tests the files and labels of each image: it contains nothing that it does not need. images-pods.test.ts runs the
-// images in Pods.
+// Drill: images. Tests the files and labels of each image: it contains nothing that it does not need.
+// images-pods.test.ts runs the images in Pods.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

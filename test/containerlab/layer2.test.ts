@@ -1,11 +1,16 @@
-// Three nodes and a client on one LAN, without a router. The client can reach the addresses while the node
-// that answers for them fails. The tests print how long the client had no answer.
+// Drill: topologies. Three nodes and a client on one LAN, without a router. The client can reach the addresses while
+// the node that answers for them fails. The tests limit the time without an answer.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { type Layer2Client, openLayer2Client } from './support/layer2-client.ts'
 import { now } from './support/route-trace.ts'
+
+/** Half of the time that memberlist alone needs to notice a dead node. */
+const SILENT_MS = 3_000
 
 suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() }, () => {
   let fleet: Fleet
@@ -55,13 +60,13 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
         await goes(owner)
         for (const address of addresses) {
           const other = await client.otherThan(address, owner)
-          report(t, `until ${other} answered instead of ${owner}`, { address, since })
+          assertShortGap(t, `until ${other} answered instead of ${owner}`, { address, since })
         }
         const later = now()
         await returns(owner)
         for (const address of addresses) {
           await client.owner(address, owner)
-          report(t, `until ${owner} answered again`, { address, since: later })
+          assertShortGap(t, `until ${owner} answered again`, { address, since: later })
         }
       }
       for (const [address, owner] of owners) await client.owner(address, owner)
@@ -73,7 +78,7 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
     const since = now()
     await fleet.pod(owner).kill('speaker')
     await client.owner(address, owner)
-    report(t, `while the speaker of ${owner} started again`, { address, since })
+    assertShortGap(t, `while the speaker of ${owner} started again`, { address, since })
   })
 
   /** The node stays without a Pod until it may have one again. */
@@ -82,13 +87,18 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
     await fleet.pod(node).delete(how)
   }
 
-  function report(
+  function assertShortGap(
     t: TestContext,
     what: string,
     { address, since }: { address: string; since: number },
   ): void {
-    const gap = Math.round(client.longestGapMs(address, since))
-    t.diagnostic(`${address}: ${gap} ms without an answer ${what}`)
+    const value = client.longestGapMs(address, since)
+    assertWithinLimit(t, {
+      what: `${address} is silent ${what}`,
+      value,
+      limit: SILENT_MS,
+      unit: 'ms',
+    })
   }
 
   /** The MAC address that the client's kernel sends packets for this address to. */

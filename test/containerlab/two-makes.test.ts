@@ -1,11 +1,13 @@
-// Long. An FRR router, a BIRD router and three nodes, with both families. Two independent BGP implementations
-// receive the same routes, and react when a node's Pod ends.
+// Drill: topologies. An FRR router, a BIRD router and three nodes, with both families. Two independent BGP
+// implementations receive the same routes, and react when a node's Pod ends.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { allSigned, allUp, frrAnswers, receives } from './support/fleet-checks.ts'
-import { describeReaction, type Kill, reactionsTo } from './support/kills.ts'
+import { type Kill, reactionsTo } from './support/kills.ts'
 import { unnoticed } from './support/unnoticed.ts'
 
 const WEB = {
@@ -33,8 +35,20 @@ suite('an FRR router and a BIRD router', { skip: await skipWithoutKubelets() }, 
   test('both routers receive the same routes from every node, in both families', () =>
     bothReceive(NODES))
 
-  test('FRR in the Pods answers without errors', async () => {
-    for (const node of NODES) await frrAnswers(fleet, node)
+  test('FRR in the Pods answers without errors, and no container restarts', async () => {
+    for (const node of NODES) {
+      await frrAnswers(fleet, node)
+      assert.deepEqual(await fleet.pod(node).ready(), { frr: 0, speaker: 0 })
+    }
+  })
+
+  test('with a wrong password there is no session, until the Secret is corrected', async () => {
+    const [right, wrong] = [btoa('ferrule-demo'), btoa('another')]
+    await fleet.change('3-password.yaml', right, wrong)
+    await receives(fleet, fleet.router('r1'), { ...WEB, nodes: [] })
+    await fleet.change('3-password.yaml', wrong, right)
+    await allUp(fleet)
+    await bothReceive(NODES)
   })
 
   test('a node is cut off: both routers remove its routes, and receive them again', async () => {
@@ -56,13 +70,25 @@ suite('an FRR router and a BIRD router', { skip: await skipWithoutKubelets() }, 
   ] as const satisfies (readonly [Kill, string])[]) {
     test(`${how}: each router uses the other nodes until this one is back`, async (t) => {
       const seen = await reactionsTo(fleet, how, { node, prefix: '198.51.100.1' })
-      for (const reaction of seen) {
-        t.diagnostic(describeReaction(reaction))
-        assert.ok(reaction.hasDropped, `${reaction.router} has a new session`)
+      for (const { router, hasDropped, lostMs, backMs } of seen) {
+        assert.ok(hasDropped, `${router} has a new session`)
         assert.ok(
-          reaction.lostMs !== undefined,
-          `${reaction.router} stopped using the node meanwhile`,
+          lostMs !== undefined && backMs !== undefined,
+          `${router} stopped using the node meanwhile`,
         )
+        const what = `${how}: ${router}`
+        assertWithinLimit(t, {
+          what: `${what} drops the route`,
+          value: lostMs,
+          limit: 8_000,
+          unit: 'ms',
+        })
+        assertWithinLimit(t, {
+          what: `${what} has it again`,
+          value: backMs,
+          limit: 45_000,
+          unit: 'ms',
+        })
       }
       await bothReceive(NODES)
     })

@@ -24,8 +24,8 @@ import {
   type WrittenObject,
 } from './support/admission.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
-import { apiServerVersion } from './support/go-build.ts'
+import { skipWithoutKube } from './support/programs.ts'
+import { apiServerVersion } from './support/releases.ts'
 
 const TEST = join(import.meta.dirname, '..')
 

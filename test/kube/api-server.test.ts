@@ -1,21 +1,16 @@
 // Ferrule's CRDs at a real API server. It stores one object of each kind without losing a field, adds the defaults of
-// the schemas, and rejects invalid objects with the messages of the rules. Also tests what other tests rely on: the
-// server restarts with its data, can lose its history, and checks permissions.
+// the schemas, and rejects invalid objects with the messages of the rules.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { DEFINITIONS } from '../../src/api/definitions.ts'
 import { EXAMPLES } from '../../src/api/examples.ts'
-import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
-import { get } from './support/access.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const CRDS = join(import.meta.dirname, '../../manifests/crds')
-const SPEAKER = 'system:serviceaccount:metallb-system:speaker'
-const POOLS = '/apis/metallb.io/v1beta1/namespaces/metallb-system/ipaddresspools'
 const POOL = { addresses: ['192.0.2.0/24'] }
 const PEER = { myASN: 64500, peerASN: 64501, peerAddress: '192.0.2.1' }
 
@@ -23,7 +18,7 @@ suite('a real API server', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   before(async () => {
-    server = await startApiServer({ dir: folder.dir, users: [SPEAKER] })
+    server = await startApiServer({ dir: folder.dir })
     await server.kubectl('apply', '--server-side', '-f', CRDS)
     await server.crdsEstablished()
     await server.kubectl('create', 'namespace', 'metallb-system')
@@ -86,55 +81,6 @@ suite('a real API server', { skip: await skipWithoutKube() }, () => {
       /EnableGracefulRestart cannot be changed after creation/,
     )
     assert.partialDeepStrictEqual((await read('BGPPeer', 'fixed')).spec, peer)
-  })
-
-  test('a service account may do only what its role allows', async () => {
-    const speaker = await server.access(SPEAKER)
-    assert.equal((await get(speaker, POOLS)).status, 403)
-    const [role, account] = ['--clusterrole=view-pools', '--serviceaccount=metallb-system:speaker']
-    const pools = ['--verb=list', '--resource=ipaddresspools.metallb.io']
-    await server.kubectl('create', 'clusterrole', 'view-pools', ...pools)
-    await server.kubectl('create', 'clusterrolebinding', 'speaker', role, account)
-    // The API server learns about roles through a watch, so they do not work at once.
-    await eventually(async () => assert.equal((await get(speaker, POOLS)).status, 200))
-    assert.equal((await get(speaker, `${POOLS}/web`)).status, 403, 'the role allows list, not get')
-  })
-
-  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    test(`it keeps its data when it restarts after ${signal}`, async () => {
-      await server.apply(objectOf('IPAddressPool', 'kept', POOL))
-      const kept = await read('IPAddressPool', 'kept')
-      const access = await server.access()
-      await server.stop(signal)
-      await assert.rejects(get(access, '/readyz'), { code: 'ECONNREFUSED' })
-      await server.start()
-      assert.deepEqual(await read('IPAddressPool', 'kept'), kept)
-      assert.deepEqual(await server.access(), access, 'the old credentials still work')
-    })
-  }
-
-  test('after it loses its history, a client that continues an earlier watch or list gets a 410', async () => {
-    for (const name of ['a', 'b']) await server.apply(objectOf('IPAddressPool', name, POOL))
-    const access = await server.access()
-    const before = JSON.parse((await get(access, `${POOLS}?limit=1`)).body).metadata
-    const watch = `${POOLS}?watch=1&timeoutSeconds=1&resourceVersion=${before.resourceVersion}`
-    assert.doesNotMatch(
-      (await get(access, watch)).body,
-      /"code":410/,
-      'the watch works before that',
-    )
-
-    await server.forget()
-    // A restarted server answers with 429 until it has loaded its data.
-    const answered = async () => {
-      const reply = await get(access, watch)
-      assert.equal(reply.status, 200, reply.body)
-      return reply
-    }
-    const event = JSON.parse((await eventually(answered)).body)
-    assert.deepEqual([event.type, event.object.code], ['ERROR', 410])
-    assert.equal((await get(access, `${POOLS}?limit=1&continue=${before.continue}`)).status, 410)
-    assert.equal((await get(access, POOLS)).status, 200, 'a new list')
   })
 
   const find = (kind: string, name: string, ...how: string[]) => {

@@ -1,5 +1,5 @@
-// Upgrades the controllers of a cluster with two nodes, with a real scheduler. Both must never end on one node: if that
-// node died, nobody would give addresses.
+// Drill: install. Upgrades the controllers of a cluster with two nodes, with a real scheduler. Both must never end on
+// one node: if that node died, nobody would give addresses.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -7,15 +7,14 @@ import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
-import { skipWithoutControllers } from './support/commands.ts'
 import { startControllerManager } from './support/controller-manager.ts'
 import { startFakeKubelet } from './support/fake-kubelet.ts'
 import { addNodes } from './support/nodes.ts'
+import { skipWithoutControllers } from './support/programs.ts'
 import { startScheduler } from './support/scheduler.ts'
 
 const NAMESPACE = 'metallb-system'
 const UPGRADES = 2
-const PATIENCE_MS = 180_000
 /** The scheduler prefers the other node, which has more room. */
 const NEIGHBOR = `
 apiVersion: v1
@@ -38,7 +37,7 @@ test('after each upgrade, two nodes have one controller each', {
     { name: 'n1', address: '192.0.2.11' },
     { name: 'n2', address: '192.0.2.12' },
   ])
-  await eventually(() => server.apply(NEIGHBOR), PATIENCE_MS)
+  await eventually(() => server.apply(NEIGHBOR))
   for (const file of ['namespace', 'controller/service-account', 'controller/deployment']) {
     await server.kubectl('apply', '-f', join(ROOT, `manifests/${file}.yaml`))
   }
@@ -52,7 +51,7 @@ test('after each upgrade, two nodes have one controller each', {
       const { items } = await get('pods')
       assert.equal(items.length, 2)
       return items.map((pod: { spec: { nodeName: string } }) => pod.spec.nodeName).sort()
-    }, PATIENCE_MS).then((nodes) => assert.deepEqual(nodes, ['n1', 'n2'], upgrade))
+    }).then((nodes) => assert.deepEqual(nodes, ['n1', 'n2'], upgrade))
   await untilSpread('the first installation')
   for (let upgrade = 1; upgrade <= UPGRADES; upgrade++) {
     const template = { metadata: { annotations: { upgrade: `${upgrade}` } } }

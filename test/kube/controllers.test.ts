@@ -7,8 +7,8 @@ import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
 import { Controllers } from './support/controllers.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const SERVICES = 500
@@ -106,23 +106,17 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
     }, TAKEOVER_MS)
   })
 
-  test('when the leader ends normally, it releases the Lease at once, and all addresses stay', async (t) => {
+  test('when the leader ends normally, it releases the Lease at once, and all addresses stay', async () => {
     const before = await addressByService()
     const first = await leader()
     const ended = controllers.end(first, 'SIGTERM')
-    const at = performance.now()
     await server.apply(servicesFrom(1, 1))
     await ended
-    const over = performance.now()
     await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-    const takenOverAt = performance.now()
     await eventually(async () => {
       assert.equal((await addresses()).length, 2)
     }, TAKEOVER_MS)
     await assertKept(before)
-    t.diagnostic(
-      `ended after ${seconds(over - at)}, another leads ${seconds(takenOverAt - at)} after`,
-    )
   })
 
   test('a leader that was stopped and continues gives no address that the next leader has given', async () => {
@@ -141,7 +135,7 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
     await controllers.end(first, 'SIGTERM')
   })
 
-  test('when the leader is killed while Services are created, each Service gets its own address', async (t) => {
+  test('when the leader is killed while Services are created, each Service gets its own address', async () => {
     await controllers.start('three')
     const first = await leader()
     await server.apply(servicesFrom(2, SERVICES / 2))
@@ -151,20 +145,12 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
       return some
     }, TAKEOVER_MS)
     const killed = controllers.end(first, 'SIGKILL')
-    const at = performance.now()
     await server.apply(servicesFrom(2 + SERVICES / 2, SERVICES / 2))
     await killed
-    const takenOverAt = await eventually(async () => {
-      assert.notEqual(await leader(), first)
-      return performance.now()
-    }, TAKEOVER_MS)
+    await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
     await eventually(async () => {
       assert.equal((await addresses()).length, SERVICES + 2)
     }, TAKEOVER_MS)
     await assertKept(before)
-    t.diagnostic(`another leads ${seconds(takenOverAt - at)} after the kill`)
-    t.diagnostic(`all ${SERVICES} served ${seconds(performance.now() - at)} after the kill`)
   })
 })
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`

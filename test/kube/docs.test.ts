@@ -1,4 +1,4 @@
-// Long. Tests the documentation at a real API server. It must accept every object that a page shows, and every
+// Drill: manual. Tests the documentation at a real API server. It must accept every object that a page shows, and every
 // command line of kubectl, and of ferrule for a cluster, must run and do what the page says. A page that shows or
 // changes objects is followed from its top on its own server, as a reader would do it, with a running controller.
 import assert from 'node:assert/strict'
@@ -9,9 +9,9 @@ import { type Block, type Page, pages, placeOf } from '../support/docs/page.ts'
 import { CHANGES, type Names, Reader } from '../support/docs/run.ts'
 import { tierOf, typedOn } from '../support/docs/tiers.ts'
 import { fileNameOf, isObjects, objectsOf } from '../support/docs/yaml-blocks.ts'
-import { kubeCommands, skipWithoutKube } from './support/commands.ts'
 import { followGuide, POD } from './support/guide-cluster.ts'
 import { openInstalledCluster, type PageCluster } from './support/page-cluster.ts'
+import { programPath, skipWithoutKube } from './support/programs.ts'
 
 const PATIENCE_MS = 240_000
 const ALL = pages()
@@ -42,7 +42,7 @@ const followed = ALL.filter(
 const lookedAt = ALL.filter((page) => !followed.includes(page) && kubeLines(page).length > 0)
 
 async function readerOf({ server }: PageCluster, page: Page): Promise<Reader> {
-  const { kubectl } = await kubeCommands(() => {})
+  const kubectl = await programPath('kubectl')
   const { kubeconfig } = await server.access()
   return new Reader(page, { kubectl, kubeconfig, names: NAMES, patienceMs: PATIENCE_MS })
 }

@@ -22,7 +22,7 @@ import {
   withValue,
 } from '../support/sample-objects.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const CRDS = join(import.meta.dirname, '../../manifests/crds')
 

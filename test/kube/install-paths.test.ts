@@ -1,5 +1,6 @@
 // Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and the operator, with
 // and without settings. install.test.ts applies them to a real API server.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
@@ -12,8 +13,8 @@ import type { InstallSettings } from '../../src/operator/settings.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { installCases } from '../support/install-cases.ts'
 import { ROOT, read } from '../support/source.ts'
-import { kubeCommands, skipWithoutKube } from './support/commands.ts'
-import { type Helm, openHelm, skipWithoutHelm } from './support/helm.ts'
+import { type Helm, openHelm } from './support/helm.ts'
+import { programPath, skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
 const CHART = join(ROOT, 'charts/ferrule')
 const BASE = readBase()
@@ -64,7 +65,7 @@ suite('ways to install', { skip }, () => {
     objectsIn(await helm.run(['template', 'any', CHART, '-n', 'metallb-system', ...args]))
 
   test('kustomize and install.yaml yield the same objects as the operator without settings', async () => {
-    const { kubectl } = await kubeCommands(() => {})
+    const kubectl = await programPath('kubectl')
     const { stdout } = await execa(kubectl, ['kustomize', join(ROOT, 'manifests')])
     const plain = byKey(buildObjects(BASE, {}))
     assert.deepEqual(byKey(objectsIn(stdout)), plain)

@@ -1,5 +1,6 @@
 // Installs manifests/install.yaml and the Helm chart at a real API server. Everything is accepted in one step,
 // installing again changes nothing, and an upgrade or removal keeps what the controller and the users wrote.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
@@ -12,8 +13,8 @@ import { temporaryFolder } from '../support/folder.ts'
 import { installCases } from '../support/install-cases.ts'
 import { ROOT } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
-import { type Helm, openHelm, skipWithoutHelm } from './support/helm.ts'
+import { type Helm, openHelm } from './support/helm.ts'
+import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
 const FILE = join(ROOT, 'manifests/install.yaml')
 const CHART = join(ROOT, 'charts/ferrule')

@@ -12,7 +12,7 @@ import { certificates } from '../support/fake-api-server.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { MAIN } from '../support/program.ts'
 import { startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

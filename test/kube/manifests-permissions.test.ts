@@ -8,7 +8,7 @@ import { kubeconfigAccess } from '../../src/kube/access.ts'
 import { type Client, openClient } from '../../src/kube/client.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 const NAMESPACE = 'metallb-system'

@@ -8,14 +8,14 @@ import { temporaryFolder } from '../support/folder.ts'
 import { installed, type Manifest } from '../support/manifests.ts'
 import { read } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
-import { apiServerVersion } from './support/go-build.ts'
+import { skipWithoutKube } from './support/programs.ts'
+import { apiServerVersion, minorIn } from './support/releases.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 
 test('the oldest API server has the oldest version that the chart accepts', () => {
   const [, oldest] = /^kubeVersion: ">= (\d+\.\d+)\./m.exec(read('charts/ferrule/Chart.yaml')) ?? []
-  assert.ok(apiServerVersion({ TEST_KUBE: 'oldest' }).startsWith(`v${oldest}.`), oldest)
+  assert.equal(apiServerVersion({ TEST_KUBE: 'oldest' }), oldest)
 })
 
 suite(`the manifests at API server ${apiServerVersion()}`, {
@@ -44,10 +44,9 @@ suite(`the manifests at API server ${apiServerVersion()}`, {
       .items
   }
 
-  const skip = process.env.KUBEBUILDER_ASSETS ? 'KUBEBUILDER_ASSETS has any version' : false
-  test('the server has that version', { skip }, async () => {
+  test('the server has that version', async () => {
     const { gitVersion } = JSON.parse(await server.kubectl('get', '--raw', '/version'))
-    assert.equal(gitVersion, apiServerVersion())
+    assert.equal(minorIn(gitVersion), apiServerVersion())
   })
 
   test('every object exists, and installing again changes none', async () => {

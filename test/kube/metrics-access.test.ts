@@ -19,15 +19,14 @@ import { freePort } from '../support/free-port.ts'
 import { MAIN } from '../support/program.ts'
 import { writeKubeconfig } from './support/access.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
 import { Gate } from './support/gate.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const CONTROLLER = 'system:serviceaccount:metallb-system:controller'
 const SERVED_AS = 'controller-monitor-service.metallb-system.svc'
-const PATIENCE_MS = 180_000
 /** The controller caches answers about tokens for ten seconds, so the test asks only every 200 ms. */
-const RARELY = { timeoutMs: PATIENCE_MS, everyMs: 200 }
+const RARELY = { everyMs: 200 }
 const ACCOUNTS = `
 apiVersion: v1
 kind: Namespace
@@ -98,7 +97,7 @@ suite('access to the metrics', { skip: await skipWithoutKube() }, () => {
     }
     controller.stdout!.on('data', keep)
     controller.stderr!.on('data', keep)
-    await eventually(async () => assert.equal((await ask('/readyz')).status, 200), PATIENCE_MS)
+    await eventually(async () => assert.equal((await ask('/readyz')).status, 200))
   }
 
   function writeCertificate(data: ReturnType<typeof makeCertificate>): void {
@@ -191,7 +190,7 @@ suite('access to the metrics', { skip: await skipWithoutKube() }, () => {
     writeCertificate(next)
     await eventually(async () => {
       assert.equal((await ask('/healthz')).certificate, next['tls.crt'])
-    }, PATIENCE_MS)
+    })
     assert.notEqual(next['tls.crt'], certificate)
     assert.equal(controller.exitCode, null)
   })

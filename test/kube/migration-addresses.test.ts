@@ -13,9 +13,8 @@ import { metallbMemberlist } from '../support/metallb-installation.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
-const PATIENCE_MS = 180_000
 const OBJECTS = `
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
@@ -85,7 +84,7 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
       stdio: 'ignore',
     })
     const free = /^192\.0\.2\.[0246]$/
-    await eventually(async () => assert.match(await addressesOf('next'), free), PATIENCE_MS)
+    await eventually(async () => assert.match(await addressesOf('next'), free))
     for (const [name, , , addresses] of GIVEN) {
       assert.equal(await addressesOf(name), addresses.join(' '), name)
     }

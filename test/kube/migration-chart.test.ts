@@ -1,19 +1,21 @@
-// Compares every object after a migration from MetalLB's Helm chart to Ferrule and back, with the commands of
-// docs/from-metallb.md. Two speakers' DaemonSets exist at the same time, and a label on each node decides which of them runs
-// there. A fake kubelet is enough for that; test/nodes/migration-chart.test.ts runs the real programs, with clients.
+// Drill: migration. Compares every object after a migration from MetalLB's Helm chart to Ferrule and back, with the
+// commands of docs/from-metallb.md. Two speakers' DaemonSets exist at the same time, and a label on each node decides
+// which of them runs there. A fake kubelet is enough for that; test/nodes/migration-chart.test.ts runs the real
+// programs, with clients.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
 import { eventually } from '../support/eventually.ts'
+import { pathInCheckout, skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
-import { skipWithoutControllers } from './support/commands.ts'
-import { buildHelm, openHelm, skipWithoutHelm } from './support/helm.ts'
+import { openHelm } from './support/helm.ts'
 import { differences, installationIn } from './support/installation.ts'
-import { metallbChart } from './support/metallb-module.ts'
 import { MigrationCluster, NODES, PATIENCE_MS, type Pod } from './support/migration-cluster.ts'
+import { programPath, skipWithoutControllers, skipWithoutHelm } from './support/programs.ts'
 
 const PAGE = 'docs/from-metallb.md'
 const SYSTEM = ['-n', METALLB_NAMESPACE]
@@ -45,19 +47,27 @@ for (const { mode, values } of MODES) {
   const hasFrrK8s = mode === 'frr-k8s'
 
   suite(`migration from MetalLB’s chart with ${mode}`, {
-    skip: (await skipWithoutControllers()) || (await skipWithoutHelm()),
+    skip:
+      skipWithoutCheckout('METALLB_SOURCE') ||
+      (await skipWithoutControllers()) ||
+      (await skipWithoutHelm()),
   }, () => {
     let cluster: MigrationCluster
     let userObjectsBefore: unknown
     let metallbBefore: Record<string, unknown>
 
     before(async () => {
-      cluster = await MigrationCluster.start(PAGE, await buildHelm(() => {}))
+      cluster = await MigrationCluster.start(PAGE, await programPath('helm'))
       const { folder, server } = cluster
       const helm = await openHelm(folder.path('helm-home'), (await server.access()).kubeconfig)
       await server.kubectl('create', 'namespace', METALLB_NAMESPACE)
       const options = [...SYSTEM, ...NO_WEBHOOKS, ...values]
-      await helm.run(['install', 'metallb', await metallbChart(), ...options])
+      await helm.run([
+        'install',
+        'metallb',
+        pathInCheckout('METALLB_SOURCE', 'charts/metallb'),
+        ...options,
+      ])
       await server.crdsEstablished()
       // MetalLB's controller creates this Secret.
       const { metadata, ...secret } = metallbMemberlist()

@@ -1,5 +1,5 @@
-// Skips the precautions of docs/from-metallb.md one by one, and checks that each omission causes the damage that the
-// page describes.
+// Drill: migration. Skips the precautions of docs/from-metallb.md one by one, and checks that each omission causes the
+// damage that the page describes.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
@@ -10,8 +10,8 @@ import {
   metallbInstallation,
   metallbMemberlist,
 } from '../support/metallb-installation.ts'
-import { skipWithoutControllers } from './support/commands.ts'
 import { MigrationCluster, NODES, PATIENCE_MS } from './support/migration-cluster.ts'
+import { skipWithoutControllers } from './support/programs.ts'
 
 suite('mistakes during a migration', { skip: await skipWithoutControllers() }, () => {
   let cluster: MigrationCluster

@@ -1,18 +1,20 @@
-// Compares every object after a migration from MetalLB's manifests to Ferrule and back. The commands are those of
-// docs/from-metallb.md. A fake kubelet is enough for that, and checks that no node ever had two speakers.
+// Drill: migration. Compares every object after a migration from MetalLB's manifests to Ferrule and back. The commands
+// are those of docs/from-metallb.md. A fake kubelet is enough for that, and checks that no node ever had two speakers.
 // test/nodes/migration.test.ts runs the real MetalLB, with clients.
+
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
+import { pathInCheckout, skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
+import { metallbManifest } from '../support/metallb-manifest.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
-import { skipWithoutControllers } from './support/commands.ts'
 import { differences, installationIn } from './support/installation.ts'
-import { METALLB, sourceOf } from './support/metallb-module.ts'
 import { MigrationCluster, NODES } from './support/migration-cluster.ts'
+import { skipWithoutControllers } from './support/programs.ts'
 
 const PAGE = 'docs/from-metallb.md'
 const SPEAKERS = 'Manifests, step 3: the speakers'
@@ -20,11 +22,25 @@ const ONE_NODE = 'Manifests, step 4: one node after the other'
 const PLAIN = 'Manifests, step 5: the plain installation'
 const BACK = 'Manifests: going back'
 
-for (const manifest of ['metallb-frr', 'metallb-frr-k8s']) {
-  const hasFrrK8s = manifest === 'metallb-frr-k8s'
+const fromCheckout = (file: string) => ({
+  name: `MetalLB’s ${file}`,
+  skip: skipWithoutCheckout('METALLB_SOURCE'),
+  manifest: () =>
+    readFileSync(pathInCheckout('METALLB_SOURCE', `config/manifests/${file}`), 'utf8'),
+})
 
-  suite(`migration from ${manifest}.yaml and back`, {
-    skip: await skipWithoutControllers(),
+for (const { name, skip, manifest, hasFrrK8s } of [
+  {
+    name: 'this project’s objects of MetalLB',
+    skip: false,
+    manifest: () => metallbManifest('frr'),
+    hasFrrK8s: false,
+  },
+  { ...fromCheckout('metallb-frr.yaml'), hasFrrK8s: false },
+  { ...fromCheckout('metallb-frr-k8s.yaml'), hasFrrK8s: true },
+]) {
+  suite(`migration from ${name} and back`, {
+    skip: skip || (await skipWithoutControllers()),
   }, () => {
     let cluster: MigrationCluster
     let userObjectsBefore: unknown
@@ -33,14 +49,10 @@ for (const manifest of ['metallb-frr', 'metallb-frr-k8s']) {
     before(async () => {
       cluster = await MigrationCluster.start(PAGE)
       const { folder, page, server } = cluster
-      const text = await readFile(
-        await sourceOf(METALLB, `config/manifests/${manifest}.yaml`),
-        'utf8',
-      )
       // No webhook answers here.
       folder.write(
         'BACK/METALLB.yaml',
-        text.replaceAll('failurePolicy: Fail', 'failurePolicy: Ignore'),
+        manifest().replaceAll('failurePolicy: Fail', 'failurePolicy: Ignore'),
       )
       folder.write('BACK/kustomization.yaml', page.file('BACK/kustomization.yaml'))
       await server.kubectl('apply', '--server-side', '-f', folder.path('BACK/METALLB.yaml'))

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const NAMESPACE = 'metallb-system'
 const OF_FRR_K8S = 'frr-k8s-system'

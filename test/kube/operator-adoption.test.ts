@@ -1,5 +1,5 @@
-// Starts Ferrule's operator in a cluster where MetalLB runs, installed by MetalLB's operator or from its manifests. The
-// operator takes the objects over in place, and leaves no field of MetalLB in them.
+// Drill: migration. Starts Ferrule's operator in a cluster where MetalLB runs, installed by MetalLB's operator or from
+// its manifests. The operator takes the objects over in place, and leaves no field of MetalLB in them.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
@@ -9,15 +9,14 @@ import {
   metallbInstallation,
   metallbMemberlist,
 } from '../support/metallb-installation.ts'
-import { skipWithoutControllers } from './support/commands.ts'
 import {
   INSTALLATION,
   NAMESPACE,
   type OperatedCluster,
   startOperatedCluster,
 } from './support/operated-cluster.ts'
+import { skipWithoutControllers } from './support/programs.ts'
 
-const PATIENCE_MS = 180_000
 /** Kinds that exist already, because the operator's own manifests contain the permissions and the namespace. */
 const INSTALLED_BEFORE = /^(?:Namespace|ServiceAccount|(?:Cluster)?Role(?:Binding)?)$/
 const HOOKS = 'metallb-webhook-configuration'
@@ -56,7 +55,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
     await eventually(async () => {
       const { status } = await cluster.get(kind, name)
       assert.equal(status.numberReady ?? status.readyReplicas, count)
-    }, PATIENCE_MS)
+    })
   const untilAdopted = async () =>
     await eventually(async () => {
       const { status } = await cluster.get('metallb', 'metallb')
@@ -67,7 +66,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
       assert.match(progressing?.reason ?? '', /^(?:RollingOut|AllReady)$/)
       const { metadata } = await cluster.get('daemonset', 'speaker')
       assert.equal(metadata.labels['app.kubernetes.io/managed-by'], 'ferrule-operator')
-    }, PATIENCE_MS)
+    })
 
   /** Checks that the same objects still exist, with only the fields that Ferrule sets. */
   async function assertAdopted(before: Record<string, { uid: string }>): Promise<void> {
@@ -131,12 +130,12 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
     await assertAdopted(before)
     await eventually(async () => {
       assert.match(await eventsOf('Adopted'), /DaemonSet speaker/)
-    }, PATIENCE_MS)
+    })
     await cluster.server.kubectl('delete', 'metallb', 'metallb', '-n', NAMESPACE)
     await eventually(async () => {
       await assert.rejects(cluster.get('daemonset', 'speaker'), /NotFound/)
       await assert.rejects(cluster.get('deployment', 'controller'), /NotFound/)
-    }, PATIENCE_MS)
+    })
     await cluster.stop('operator-1')
   })
 
@@ -169,7 +168,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
         /"op":"adopt".*DaemonSet\/speaker.*kubectl/.test(one),
       )
       assert.ok(line, 'the log names the previous owner')
-    }, PATIENCE_MS)
+    })
   })
 })
 

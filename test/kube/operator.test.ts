@@ -5,7 +5,6 @@ import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { INSTALLATION_FIELDS, valueAt } from '../support/installation-fields.ts'
-import { skipWithoutControllers } from './support/commands.ts'
 import {
   ACCOUNT,
   INSTALLATION,
@@ -26,8 +25,8 @@ import {
   UNRELATED_OBJECTS,
   USER_OBJECTS,
 } from './support/operator-objects.ts'
+import { skipWithoutControllers } from './support/programs.ts'
 
-const PATIENCE_MS = 180_000
 const OBJECTS = [
   ...['configmap/frr-startup', 'configmap/metallb-excludel2', 'daemonset.apps/speaker'],
   ...['deployment.apps/controller', 'poddisruptionbudget.policy/controller'],
@@ -84,21 +83,16 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       assert.deepEqual([status, observedGeneration], ['True', found.generation], message)
       assert.match(message ?? '', pattern)
       return found
-    }, PATIENCE_MS)
+    })
 
   test('without a MetalLB object the operator installs nothing', async () => {
     assert.deepEqual(await names('deployments,daemonsets'), [])
   })
 
-  test('one MetalLB object installs everything, and its conditions say when it runs', async (t) => {
-    const at = performance.now()
+  test('one MetalLB object installs everything, and its conditions say when it runs', async () => {
     await configure({})
-    await eventually(async () => assert.deepEqual(await installedNames(), OBJECTS), PATIENCE_MS)
-    const applied = performance.now()
+    await eventually(async () => assert.deepEqual(await installedNames(), OBJECTS))
     const { conditions } = await untilAvailable()
-    t.diagnostic(
-      `applied in ${Math.round(applied - at)} ms, available in ${Math.round(performance.now() - at)} ms, kubectl among them`,
-    )
     assert.deepEqual(
       conditions.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
       [
@@ -159,7 +153,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       (await cluster.get('lease', 'metallb.io.metallboperator')).spec.renewTime
     const before = await versions()
     const [first, requests] = [await renewals(), cluster.log.length]
-    await eventually(async () => assert.notEqual(await renewals(), first), PATIENCE_MS)
+    await eventually(async () => assert.notEqual(await renewals(), first))
     assert.deepEqual(await versions(), before)
     assert.equal(cluster.log.length, requests)
   })
@@ -180,7 +174,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         const messages = items.map(({ message }: { message: string }) => message).join('; ')
         assert.ok(messages.includes(`${kind} ${metadata.name}`), messages)
       }
-    }, PATIENCE_MS)
+    })
     for (const { kind, metadata } of UNRELATED_OBJECTS) await cluster.get(kind, metadata.name)
     const names = UNRELATED_OBJECTS.map(({ kind, metadata }) => `${kind}/${metadata.name}`)
     await cluster.server.kubectl('delete', '-n', NAMESPACE, ...names)
@@ -195,7 +189,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         }
         const { generation, conditions } = await conditionsOf()
         assert.equal(conditions[0]?.observedGeneration, generation)
-      }, PATIENCE_MS)
+      })
       if (note) await untilAvailable(new RegExp(escaped(`Without effect here: ${note}`)))
       if (shows.length === 0) assert.deepEqual(await templates(), plain)
     })
@@ -203,32 +197,23 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
 
   test('removing all settings restores the original templates', async () => {
     await configure({})
-    await eventually(async () => assert.deepEqual(await templates(), plain), PATIENCE_MS)
+    await eventually(async () => assert.deepEqual(await templates(), plain))
   })
 
   test('with a node selector, speakers run only on the selected nodes', async () => {
     await configure({ nodeSelector: { rack: 'left' } })
-    await eventually(
-      async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']),
-      PATIENCE_MS,
-    )
+    await eventually(async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']))
     await untilAvailable(/DaemonSet speaker: 2 of 2 ready/)
   })
 
   test('a taint removes the speaker from its node, and a toleration restores it', async () => {
     await cluster.server.kubectl('taint', 'node', 'n3', 'Example=yes:NoExecute')
     await configure({})
-    await eventually(
-      async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']),
-      PATIENCE_MS,
-    )
+    await eventually(async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']))
     await configure({
       speakerTolerations: [{ key: 'Example', operator: 'Exists', effect: 'NoExecute' }],
     })
-    await eventually(
-      async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2', 'n3']),
-      PATIENCE_MS,
-    )
+    await eventually(async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2', 'n3']))
     await cluster.server.kubectl('taint', 'node', 'n3', 'Example-')
     await configure({})
     await untilAvailable(/DaemonSet speaker: 3 of 3 ready/)
@@ -241,7 +226,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         const { Degraded } = await conditionsOf()
         assert.equal(Degraded?.status, 'True')
         assert.match(Degraded?.message ?? '', pattern)
-      }, PATIENCE_MS)
+      })
     await degraded(/DaemonSet speaker: no node qualifies/)
     await configure({ controllerConfig: { priorityClassName: 'nobody-knows' } })
     await degraded(/Deployment controller: FailedCreate: .*no PriorityClass with name nobody-knows/)
@@ -269,7 +254,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       assert.deepEqual([Degraded?.status, Degraded?.reason], ['True', 'PodsFailing'])
       const expected = `Pod ${name} on ${items[0].spec.nodeName}: container frr: ImagePullBackOff: no such image`
       assert.ok(Degraded?.message.startsWith(expected), Degraded?.message)
-    }, PATIENCE_MS)
+    })
     await setStatuses([])
     await untilAvailable()
   })
@@ -306,10 +291,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       const object = () => cluster.get(...readBack(change))
       const before = shapeOf(await object())
       await cluster.server.kubectl(...change, '-n', NAMESPACE)
-      await eventually(
-        async () => assert.deepEqual(shapeOf(await object()), before, kind),
-        PATIENCE_MS,
-      )
+      await eventually(async () => assert.deepEqual(shapeOf(await object()), before, kind))
     })
   }
 
@@ -327,7 +309,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       const { metadata, spec } = await workload('Deployment/controller')
       assert.equal(spec.template.metadata.annotations.a, 'b')
       assert.equal(metadata.annotations.team, 'network')
-    }, PATIENCE_MS)
+    })
     await configure({})
   })
 
@@ -360,7 +342,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       )
     await patch({ op: 'remove', path })
     const second = { ...INSTALLATION, metadata: { ...INSTALLATION.metadata, name: 'second' } }
-    await eventually(() => cluster.server.apply(JSON.stringify(second)), PATIENCE_MS)
+    await eventually(() => cluster.server.apply(JSON.stringify(second)))
     await patch({ op: 'add', path, value: rules })
     await eventually(async () => {
       const { Degraded, Available } = await conditionsOf('second')
@@ -370,7 +352,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         Degraded?.message ?? '',
         /^MetalLB "second" has no effect: .* the object "metallb"/,
       )
-    }, PATIENCE_MS)
+    })
     // The operator must still be able to write this status now that the rule applies again.
     await cluster.server.kubectl('label', 'metallb', 'second', '-n', NAMESPACE, 'is=late')
     await cluster.server.kubectl('delete', 'metallb', 'second', '-n', NAMESPACE)
@@ -388,7 +370,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       const { Degraded, Available } = await conditionsOf()
       assert.deepEqual([Degraded?.status, Available?.status], ['True', 'False'])
       assert.equal(Degraded?.reason, 'BGPBackendNotServed')
-    }, PATIENCE_MS)
+    })
     assert.deepEqual(await templates(), before)
     await configure({})
     await untilAvailable()
@@ -400,9 +382,9 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       (await cluster.get('lease', 'metallb.io.metallboperator')).spec.holderIdentity
     assert.equal(await holder(), 'operator-1')
     await cluster.stop('operator-1')
-    await eventually(async () => assert.equal(await holder(), 'operator-2'), PATIENCE_MS)
+    await eventually(async () => assert.equal(await holder(), 'operator-2'))
     await cluster.server.kubectl('delete', 'configmap', 'frr-startup', '-n', NAMESPACE)
-    await eventually(() => cluster.get('configmap', 'frr-startup'), PATIENCE_MS)
+    await eventually(() => cluster.get('configmap', 'frr-startup'))
   })
 
   test('the events of the MetalLB object show its progress', async () => {
@@ -421,7 +403,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         'lease.coordination.k8s.io/metallb.io.metallboperator',
       ])
       await assert.rejects(cluster.server.kubectl('get', HOOKS), /NotFound/)
-    }, PATIENCE_MS)
+    })
     assert.deepEqual(await names('ipaddresspools,bgppeers,bgpadvertisements,secrets'), [
       ...['ipaddresspool.metallb.io/pool', 'bgppeer.metallb.io/tor'],
       ...['bgpadvertisement.metallb.io/all', 'secret/tor'],

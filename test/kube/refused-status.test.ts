@@ -11,7 +11,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { freePort } from '../support/free-port.ts'
 import { MAIN } from '../support/program.ts'
 import { startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

@@ -20,9 +20,9 @@ import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { poolOf, Reader, sourceContract, webService } from '../support/source-contract.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
 import { Gate } from './support/gate.ts'
-import { apiServerVersion } from './support/go-build.ts'
+import { skipWithoutKube } from './support/programs.ts'
+import { apiServerVersion } from './support/releases.ts'
 
 const CRDS = join(import.meta.dirname, '../../manifests/crds')
 const CONTROLLER = 'system:serviceaccount:metallb-system:controller'

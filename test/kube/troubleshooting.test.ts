@@ -7,8 +7,8 @@ import { temporaryFolder } from '../support/folder.ts'
 import { find } from '../support/source.ts'
 import { commandsUnder } from '../support/troubleshooting-page.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { kubeCommands, skipWithoutKube } from './support/commands.ts'
 import { followGuide, installObjects, POD } from './support/guide-cluster.ts'
+import { programPath, skipWithoutKube } from './support/programs.ts'
 
 const PRINTS: Readonly<Record<string, readonly RegExp[]>> = {
   'kubectl get pods -n metallb-system': [/^speaker-66bth +0\/2/m],
@@ -70,7 +70,7 @@ suite('the troubleshooting commands for a cluster', { skip: await skipWithoutKub
   let server: ApiServer
   let kubectl: string
   before(async () => {
-    kubectl = (await kubeCommands(() => {})).kubectl
+    kubectl = await programPath('kubectl')
     server = await startApiServer({ dir: folder.dir })
     await installObjects(server)
     await followGuide(server)

@@ -15,7 +15,7 @@ import { freePort } from '../support/free-port.ts'
 import type { Access } from './support/access.ts'
 import { create } from './support/admission.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
-import { skipWithoutKube } from './support/commands.ts'
+import { skipWithoutKube } from './support/programs.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 const NAMESPACE = 'metallb-system'
@@ -102,11 +102,11 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     assert.match(message, /denied the request/)
     assert.equal(status, 403)
   }
-  const ready = () => eventually(() => assert.equal(runner.unready(), undefined), 60_000)
+  const ready = () => eventually(() => assert.equal(runner.unready(), undefined))
 
   test('after the installation the webhook becomes ready, and the API server calls it', async () => {
     await ready()
-    await eventually(isCalled, 60_000)
+    await eventually(isCalled)
     assert.doesNotMatch(log.join(''), /"level":"error"/)
   })
 
@@ -114,14 +114,12 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     ['one webhook', CONFIGURATION, '/webhooks/1/clientConfig/caBundle'],
     ['a conversion', PEERS, '/spec/conversion/webhook/clientConfig/caBundle'],
   ] as const) {
-    test(`a CA bundle that a user removes from ${what} is restored`, async (t) => {
-      const at = performance.now()
+    test(`a CA bundle that a user removes from ${what} is restored`, async () => {
       await patch(object, [{ op: 'remove', path }])
       await eventually(async () => {
         assert.deepEqual([...(await bundlesOf(object))], [await caBundle()])
-      }, 60_000)
-      t.diagnostic(`restored after ${(performance.now() - at).toFixed(0)} ms, kubectl included`)
-      await eventually(isCalled, 60_000)
+      })
+      await eventually(isCalled)
       await ready()
     })
   }
@@ -132,7 +130,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     await patch(CONFIGURATION, [{ op: 'add', path, value: stranger }])
     await eventually(async () => {
       assert.ok(!(await bundlesOf(CONFIGURATION)).has(stranger))
-    }, 60_000)
+    })
     await ready()
   })
 
@@ -158,14 +156,14 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
       await eventually(async () => {
         const now = await caBundle()
         assert.ok(now !== '' && now !== before)
-      }, 60_000)
+      })
       const changes = () => log.filter((line) => line.includes('with a new certificate')).length
       const changesBefore = changes()
       // The API server must trust the webhook before and after the change to the new certificate.
       await eventually(async () => {
         await isCalled()
         assert.ok(changes() > changesBefore)
-      }, 60_000)
+      })
       await isCalled()
       await ready()
     })
@@ -184,13 +182,13 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
       onError: ({ message }) => errors.push(message),
     })
     const key = () => get('secret/memberlist', '{.data.secretkey}')
-    const first = await eventually(key, 60_000)
+    const first = await eventually(key)
     assert.match(atob(first), /^[A-Za-z0-9+/]{22}$/)
     const owner = await get('secret/memberlist', '{.metadata.ownerReferences[*].uid}')
     assert.equal(owner, await get('deployment/controller', '{.metadata.uid}'))
     await eventually(() => assert.equal(made.length, 1))
     await server.kubectl('delete', '-n', NAMESPACE, 'secret/memberlist')
-    assert.equal(await eventually(key, 60_000), first)
+    assert.equal(await eventually(key), first)
     await eventually(() => assert.deepEqual(made, ['a new key', 'the key that stood there']))
     assert.deepEqual(errors, [])
   })

@@ -6,7 +6,6 @@ import { eventually } from '../support/eventually.ts'
 import { BfdSite } from './support/bfd-site.ts'
 import { frrVersions, skipOf } from './support/frr-versions.ts'
 
-const PATIENCE_MS = 180_000
 /** A session that is down and not passive sends a packet every second (RFC 5880 §6.8.3). */
 const QUIET_MS = 3_000
 
@@ -40,7 +39,7 @@ for (const version of await frrVersions()) {
       await eventually(async () => {
         const now = (await site.counters())?.['echo-packet-input'] ?? 0
         assert.ok(now > before + 5, `${now} echoes received`)
-      }, PATIENCE_MS)
+      })
       await site.cut()
       await isDown(site)
       assert.equal((await site.bfd())?.diagnostic, 'echo function failed')
@@ -57,14 +56,14 @@ for (const version of await frrVersions()) {
         for (const end of [await site.bfd(), await site.routerBfd()]) {
           assert.deepEqual([end?.['passive-mode'], end?.status], [true, 'down'])
         }
-      }, PATIENCE_MS)
+      })
       await site.heal()
       let last = { sent: -1, at: 0 }
       await eventually(async () => {
         const sent = (await site.counters())?.['control-packet-output'] ?? 0
         if (sent !== last.sent) last = { sent, at: performance.now() }
         assert.ok(performance.now() - last.at > QUIET_MS, `${sent} packets sent`)
-      }, PATIENCE_MS)
+      })
       await site.apply({ passiveMode: true }, ['no passive-mode'])
       await isUp(site)
     })
@@ -93,7 +92,7 @@ async function isUp(site: BfdSite): Promise<void> {
   await eventually(async () => {
     assert.ok(await site.isWatched(), JSON.stringify(await site.bgp()))
     assert.equal((await site.bfd())?.status, 'up')
-  }, PATIENCE_MS)
+  })
 }
 
 /** Checks that BFD ended the session. The hold timer would report "Hold Timer Expired", after 90 s. */
@@ -103,5 +102,5 @@ async function isDown(site: BfdSite): Promise<void> {
     assert.notEqual(bgpState, 'Established')
     // FRR 10.7 says "BFD down initiated" in the other field.
     assert.match(lastNotificationReason ?? lastResetDueTo, /BFD down/i)
-  }, PATIENCE_MS)
+  })
 }

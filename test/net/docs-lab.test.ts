@@ -1,6 +1,6 @@
-// Checks the pages against programs that exist in one version only: BIRD parses the configurations that the
-// pages show, and `ferrule lab` does what they say. A machine can run one `ferrule lab` at a time, so no
-// other test file may start it.
+// Drill: manual. Checks the pages against programs that exist in one version only: BIRD parses the configurations that
+// the pages show, and `ferrule lab` does what they say. A machine can run one `ferrule lab` at a time, so no other test
+// file may start it.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { poolText, serviceText } from '../support/many-services.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
 const peerText = (fields = ''): string => `apiVersion: metallb.io/v1beta2
@@ -60,71 +60,71 @@ const MISTAKES: readonly (readonly [string, keyof typeof GOOD, string | undefine
   ['the pool has no valid range', 'pool.yaml', poolText('all', '198.18.0.0/99')],
 ]
 
-for (const version of await frrVersions()) {
-  suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(version) }, () => {
-    let node: RoutedNode
-    let marker = 0
-    before(async () => {
-      node = await RoutedNode.open(version, ['password hush', 'bfd profile node'])
-      for (const [file, text] of Object.entries(GOOD)) await node.write(file, text)
-      await node.write('web.yaml', serviceText('web', 'n1'))
-      await node.start()
-      await eventually(async () => assert.equal(Object.keys(await node.routes()).length, 1))
-    })
-    after(() => node?.[Symbol.asyncDispose]())
+const version = await imageFrr()
 
-    /** The route of a new Service proves that the new speaker has made its first pass. */
-    async function passes(): Promise<void> {
-      const before = await node.routes()
-      const file = `marker-${++marker}.yaml`
-      await node.write(file, serviceText(`marker-${marker}`, 'n1'))
-      await eventually(async () => {
-        const now = await node.routes()
-        assert.deepEqual(
-          Object.keys(before).filter((prefix) => !now[prefix]),
-          [],
-          'a route is lost',
-        )
-        assert.equal(Object.keys(now).length, Object.keys(before).length + 1)
-      })
-    }
-
-    for (const [what, file, text] of MISTAKES) {
-      test(`${what}: session and route stay`, async () => {
-        const { connectionsEstablished } = (await node.sessions())['192.0.2.11']!
-        await node.write(file, text)
-        await node.speaker.kill('SIGTERM')
-        await node.speaker.start()
-        await passes()
-        const session = (await node.sessions())['192.0.2.11']
-        assert.equal(session?.connectionsEstablished, connectionsEstablished)
-        await node.write(file, GOOD[file])
-      })
-    }
-
-    test('the file of a Service is no YAML: it keeps its address and its route when both roles restart', async () => {
-      const problem = await node.controller.tells(/web\.yaml/)
-      await node.write('web.yaml', `${serviceText('web', 'n1')}  [\n`)
-      await problem.line()
-      await node.speaker.kill('SIGTERM')
-      await node.controller.kill('SIGTERM')
-      await node.start()
-      await passes()
-      await node.write('web.yaml', serviceText('web', 'n1'))
-    })
-
-    test('a new FRR gets the session and the routes, although all of these are gone or wrong', async () => {
-      const prefixes = Object.keys(await node.routes())
-      await node.speaker.kill('SIGTERM')
-      await node.frr.stop()
-      await writeFile(join(node.frr.configDir, 'frr.conf'), '')
-      for (const file of ['secret.yaml', 'profile.yaml', 'community.yaml'] as const) {
-        await node.write(file)
-      }
-      await node.write('pool.yaml', poolText('all', '198.18.0.0/99'))
-      await node.frr.startAll()
-      await node.speaker.start()
-      await eventually(async () => assert.deepEqual(Object.keys(await node.routes()), prefixes))
-    })
+suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(version) }, () => {
+  let node: RoutedNode
+  let marker = 0
+  before(async () => {
+    node = await RoutedNode.open(version, ['password hush', 'bfd profile node'])
+    for (const [file, text] of Object.entries(GOOD)) await node.write(file, text)
+    await node.write('web.yaml', serviceText('web', 'n1'))
+    await node.start()
+    await eventually(async () => assert.equal(Object.keys(await node.routes()).length, 1))
   })
-}
+  after(() => node?.[Symbol.asyncDispose]())
+
+  /** The route of a new Service proves that the new speaker has made its first pass. */
+  async function passes(): Promise<void> {
+    const before = await node.routes()
+    const file = `marker-${++marker}.yaml`
+    await node.write(file, serviceText(`marker-${marker}`, 'n1'))
+    await eventually(async () => {
+      const now = await node.routes()
+      assert.deepEqual(
+        Object.keys(before).filter((prefix) => !now[prefix]),
+        [],
+        'a route is lost',
+      )
+      assert.equal(Object.keys(now).length, Object.keys(before).length + 1)
+    })
+  }
+
+  for (const [what, file, text] of MISTAKES) {
+    test(`${what}: session and route stay`, async () => {
+      const { connectionsEstablished } = (await node.sessions())['192.0.2.11']!
+      await node.write(file, text)
+      await node.speaker.kill('SIGTERM')
+      await node.speaker.start()
+      await passes()
+      const session = (await node.sessions())['192.0.2.11']
+      assert.equal(session?.connectionsEstablished, connectionsEstablished)
+      await node.write(file, GOOD[file])
+    })
+  }
+
+  test('the file of a Service is no YAML: it keeps its address and its route when both roles restart', async () => {
+    const problem = await node.controller.tells(/web\.yaml/)
+    await node.write('web.yaml', `${serviceText('web', 'n1')}  [\n`)
+    await problem.line()
+    await node.speaker.kill('SIGTERM')
+    await node.controller.kill('SIGTERM')
+    await node.start()
+    await passes()
+    await node.write('web.yaml', serviceText('web', 'n1'))
+  })
+
+  test('a new FRR gets the session and the routes, although all of these are gone or wrong', async () => {
+    const prefixes = Object.keys(await node.routes())
+    await node.speaker.kill('SIGTERM')
+    await node.frr.stop()
+    await writeFile(join(node.frr.configDir, 'frr.conf'), '')
+    for (const file of ['secret.yaml', 'profile.yaml', 'community.yaml'] as const) {
+      await node.write(file)
+    }
+    await node.write('pool.yaml', poolText('all', '198.18.0.0/99'))
+    await node.frr.startAll()
+    await node.speaker.start()
+    await eventually(async () => assert.deepEqual(Object.keys(await node.routes()), prefixes))
+  })
+})

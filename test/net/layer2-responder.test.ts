@@ -1,5 +1,6 @@
 // Layer 2 on real interfaces. Programs and the kernel of a client on the same LAN ask for addresses while
 // interfaces appear, disappear and change, and while threads and the process of the responder end.
+
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import { anyExists } from '../../src/lab/packages.ts'
 import { isRunning } from '../../src/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { skipOutsideCi } from '../support/skip.ts'
 import type { NodeOptions } from './support/layer2-node.ts'
 import {
   everyAnswer,
@@ -35,7 +37,7 @@ async function reasonToSkip(): Promise<string | false> {
 }
 const missing = await reasonToSkip()
 
-suite('layer 2', { skip: process.env.CI === 'true' ? false : missing }, () => {
+suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
   const stack = new AsyncDisposableStack()
   let net: Net
   let node: Netns
@@ -493,7 +495,7 @@ suite('layer 2', { skip: process.env.CI === 'true' ? false : missing }, () => {
       return text.match(/ff02::1:ff01:/g)?.length ?? 0
     }
     const joined = (device: string, count: number) =>
-      eventually(async () => assert.equal(await groupsOn(device), count), 60_000)
+      eventually(async () => assert.equal(await groupsOn(device), count))
     await joined('eth0', 3000)
     await connect('late', 2)
     await joined('late', 3000)

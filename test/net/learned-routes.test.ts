@@ -64,7 +64,7 @@ for (const version of await frrVersions()) {
     const stack = new AsyncDisposableStack()
     let node: LearningNode
     const learns = (prefixes: readonly string[]) =>
-      eventually(async () => assert.deepEqual(await node.learned(), [...prefixes].sort()), 60_000)
+      eventually(async () => assert.deepEqual(await node.learned(), [...prefixes].sort()))
     const ways = () => Promise.all(VITAL.map((address) => node.wayTo(address)))
 
     before(async () => {

@@ -1,9 +1,11 @@
-// Rings of one Ferrule member and one of hashicorp/memberlist that differ from MetalLB's usual ring: the
-// shorter key of MetalLB v0.13, no key, IPv6.
+// Drill: migration. Rings of one Ferrule member and one of hashicorp/memberlist that differ from MetalLB's usual ring:
+// the shorter key of MetalLB v0.13, no key, IPv6.
+
 import assert from 'node:assert/strict'
 import { suite, type TestContext, test } from 'node:test'
 import { buildGoMember, skipWithoutGo } from '../membership-go/build.ts'
 import { eventually } from '../support/eventually.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { agreed, FerruleMember, GOSSIP_PORT, GoMember, type Member } from './support/gossip.ts'
 
 const secret = 'AAECAwQFBgcICQoLDA0ODw'
@@ -73,7 +75,8 @@ suite('one member of Ferrule and one of memberlist', { skip: await skipWithoutGo
     const started = performance.now()
     await go.kill()
     await agreed([ferrule])
-    t.diagnostic(`detected after ${Math.round(performance.now() - started)} ms`)
+    const value = performance.now() - started
+    assertWithinLimit(t, { what: 'memberlist’s detection', value, limit: 20_000, unit: 'ms' })
   })
 })
 

@@ -1,11 +1,11 @@
-// Runs Ferrule and hashicorp/memberlist in one gossip ring, as in a cluster that migrates from MetalLB. After
-// every change all members see the same ring, so they elect the same owners.
+// Drill: migration. Runs Ferrule and hashicorp/memberlist in one gossip ring, as in a cluster that migrates from
+// MetalLB. After every change all members see the same ring, so they elect the same owners.
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import { buildGoMember, skipWithoutGo } from '../membership-go/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { agreed, FerruleMember, GOSSIP_PORT, GoMember, type Member } from './support/gossip.ts'
@@ -43,15 +43,13 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     ring.delete(id)
     return member
   }
-  async function timed(t: TestContext, what: string, withinMs?: number): Promise<void> {
-    const started = performance.now()
+  async function allAgree(withinMs?: number): Promise<void> {
     await agreed(members(), withinMs)
     const expected = members().map(({ name }) => [name, metadata.get(name) ?? ''])
     await eventually(() => {
       for (const one of members())
         assert.deepEqual(one.metas(), Object.fromEntries(expected), one.name)
     }, withinMs)
-    t.diagnostic(`${what}: all agree after ${Math.round(performance.now() - started)} ms`)
   }
 
   before(async () => {
@@ -61,47 +59,47 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     for (const member of members()) await member[Symbol.asyncDispose]()
   })
 
-  test('all members find each other, in whatever order they join', async (t) => {
+  test('all members find each other, in whatever order they join', async () => {
     for (const id of [1, 2, 3, 4, 5, 6]) await start(id)
     ring.get(1)!.join([addressOf(2)])
     ring.get(2)!.join(addresses)
     ring.get(3)!.join([addressOf(1)])
     ring.get(4)!.join([addressOf(3)])
     ring.get(6)!.join([addressOf(5), addressOf(4)])
-    await timed(t, 'joins')
+    await allAgree()
   })
 
   for (const [what, id] of [
     ['a memberlist member', 3],
     ['a Ferrule member', 4],
   ] as const) {
-    test(`${what} dies and comes back`, async (t) => {
+    test(`${what} dies and comes back`, async () => {
       await remove(id).kill()
-      await timed(t, `${what} dies`)
+      await allAgree()
       const back = await start(id)
       back.join([addressOf(1), addressOf(2)])
-      await timed(t, `${what} is back`)
+      await allAgree()
     })
 
-    test(`${what} restarts before the others notice its end`, async (t) => {
+    test(`${what} restarts before the others notice its end`, async () => {
       await remove(id).kill()
       const back = await start(id)
       back.join([addressOf(1), addressOf(2)])
-      await timed(t, `${what} restarts`)
+      await allAgree()
     })
 
-    test(`${what} leaves and comes back`, async (t) => {
+    test(`${what} leaves and comes back`, async () => {
       await remove(id).leave()
-      await timed(t, `${what} leaves`)
+      await allAgree()
       const back = await start(id)
       back.join([addressOf(1), addressOf(2)])
-      await timed(t, `${what} is back`)
+      await allAgree()
     })
   }
 
-  test('a member of each kind dies at the same time', async (t) => {
+  test('a member of each kind dies at the same time', async () => {
     await Promise.all([remove(5).kill(), remove(6).kill()])
-    await timed(t, 'two die', 60_000)
+    await allAgree(60_000)
   })
 
   test('every member could decode all messages', () => {

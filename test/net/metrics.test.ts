@@ -6,7 +6,6 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { textTable } from '../../src/cmd/table.ts'
 import type { LabFrr } from '../../src/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
@@ -155,7 +154,7 @@ for (const version of await frrVersions()) {
       await eventually(() => compare(node))
     })
 
-    test('the path is up again', async (t) => {
+    test('the path is up again', async () => {
       await node.heal()
       await untilMetrics(node, { [sessionUp(IPV4)]: 1, [bfdUp(IPV4)]: 1, [sessionUp(IPV6)]: 1 })
       const scraped = await eventually(() => compare(node))
@@ -165,10 +164,6 @@ for (const version of await frrVersions()) {
       }
       const opens = series('metallb_bgp_opens_sent', `${IPV4}:179`)
       assert.ok(scraped.get(opens)! > earlier.get(opens)!, 'the new session sent another OPEN')
-      const rows = [...earlier].filter(([name]) => name.startsWith('metallb_b'))
-      const here = rows.filter(([name]) => name.includes(`"${IPV4}`))
-      const lines = here.map(([name, was]) => [name, String(was), String(scraped.get(name))])
-      t.diagnostic(`\n${textTable(['SERIES', 'BEFORE', 'AFTER'], lines)}`)
     })
 
     test('a manual change of FRR is reverted and counted', async () => {

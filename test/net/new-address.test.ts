@@ -33,7 +33,7 @@ const version = await imageFrr()
 
 test(`the session comes back from the new address, with ${version.name}`, {
   skip: skipOf(version),
-}, async (t) => {
+}, async () => {
   await using node = await RoutedNode.open(version, ['bfd profile node'])
   const leadsTo = async (address: string) =>
     assert.deepEqual(Object.values(await node.routes()), [[address]])
@@ -44,8 +44,6 @@ test(`the session comes back from the new address, with ${version.name}`, {
   const bfd = () => node.frr.show<{ status: string }[]>('show bfd peers')
   await eventually(async () => assert.equal((await bfd())[0]?.status, 'up'))
   const change = (verb: string, address: string) => `address ${verb} ${address}/24 dev eth0`
-  const from = performance.now()
   await node.netns.ip(change('del', '192.0.2.11'), change('add', '192.0.2.21'))
   await eventually(() => leadsTo('192.0.2.21'))
-  t.diagnostic(`${((performance.now() - from) / 1000).toFixed(1)} s`)
 })

@@ -48,7 +48,7 @@ for (const version of await frrVersions()) {
       await node.start()
       await eventually(() => leadTo(before))
       await node.netns.ip(`address del ${before} dev eth0`, `address add ${now} dev eth0 nodad`)
-      await eventually(() => leadTo(now), 60_000)
+      await eventually(() => leadTo(now))
     })
   }
 }

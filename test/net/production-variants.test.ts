@@ -1,5 +1,5 @@
-// Runs the alternatives that the production guide describes: TTL security with BIRD and with FRR, communities
-// matched as on VyOS, and dynamic neighbours.
+// Drill: topologies. Alone. Runs the alternatives that the production guide describes: TTL security with BIRD and with FRR,
+// communities matched as on VyOS, and dynamic neighbours.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
@@ -35,7 +35,9 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
     assert.deepEqual(await spreadAt(site, 'r1'), ALL)
     await site.r2[Symbol.asyncDispose]()
     await site.r2.start(replaceParts(guideBlock('BIRD', 'bird'), guideBlock('GTSM', 'bird')))
-    await timed(t, 'all routes are back after the start of BIRD', () => routersUse(site, ALL))
+    await timed(t, 'back', 'all routes are back after the start of BIRD', () =>
+      routersUse(site, ALL),
+    )
     await becomes(() => watchedAt(site, 'r2'), ALL)
     await withoutNode(t, site, 'n2')
     const dropped = await droppedForTtl(site, 'r2')

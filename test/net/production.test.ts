@@ -1,5 +1,5 @@
-// Runs the production guide: its router configurations and its objects as the page shows them, and then every
-// drill it describes. The tests print how long each change takes; the guide's figures come from here.
+// Drill: topologies. Alone. Runs the production guide: its router configurations and its objects as the page shows them, and
+// then every drill it describes. The tests limit how long each change takes; the guide's figures come from here.
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -108,40 +108,40 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
   test('a router falls silent: the other router keeps all routes', async (t) => {
     const lan = site.lab.net.lan('rack')
     await lan.cut(site.netns('r1'))
-    await timed(t, 'the nodes end their sessions with it', () =>
+    await timed(t, 'out', 'the nodes end their sessions with it', () =>
       becomes(() => sessionsOf(site, '192.168.1.1'), 0),
     )
     assert.deepEqual(await spreadAt(site, 'r2'), ALL)
     await lan.heal(site.netns('r1'))
-    await timed(t, 'all routes are back', () => routersUse(site, ALL))
+    await timed(t, 'back', 'all routes are back', () => routersUse(site, ALL))
   })
 
   test('a node’s FRR is killed and started: its routes are removed at once, and come back', async (t) => {
     const frr = site.nodes.get('n3')!
     const kill = () => Promise.all(frr.daemons.map((daemon) => frr.kill(daemon, 'SIGKILL')))
-    await timed(t, 'both routers stop using the node', async () => {
+    await timed(t, 'out', 'both routers stop using the node', async () => {
       await kill()
       await routersUse(site, ['n1', 'n2'])
     })
     await frr.startAll()
-    await timed(t, 'both routers use it again', () => routersUse(site, ALL))
+    await timed(t, 'back', 'both routers use it again', () => routersUse(site, ALL))
   })
 
   test('a router restarts: the other one serves meanwhile, and all its routes come back', async (t) => {
     await site.r1.stop()
     assert.deepEqual(await spreadAt(site, 'r2'), ALL)
     await site.r1.startAll()
-    await timed(t, 'all routes are back after the start of its daemons', () =>
+    await timed(t, 'back', 'all routes are back after the start of its daemons', () =>
       routersUse(site, ALL),
     )
   })
 
   test('a node is drained: its routes are withdrawn, its sessions stay up', async (t) => {
     await writeNodes(site.lab, 'n1')
-    await timed(t, 'both routers stop using the node', () => routersUse(site, ['n2', 'n3']))
+    await timed(t, 'out', 'both routers stop using the node', () => routersUse(site, ['n2', 'n3']))
     for (const router of ROUTERS) assert.deepEqual(await watchedAt(site, router), ALL)
     await writeNodes(site.lab)
-    await timed(t, 'both routers use it again', () => routersUse(site, ALL))
+    await timed(t, 'back', 'both routers use it again', () => routersUse(site, ALL))
   })
 
   test('the password of r1 changes, on the nodes first: r2 serves meanwhile', async (t) => {
@@ -149,13 +149,13 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
     await becomes(() => spreadAt(site, 'r1'), [])
     assert.deepEqual(await spreadAt(site, 'r2'), ALL)
     await inRouter(site.r1, 'neighbor NODES password another-one')
-    await timed(t, 'all routes are back after the change on the router', () =>
+    await timed(t, 'back', 'all routes are back after the change on the router', () =>
       routersUse(site, ALL),
     )
     await inRouter(site.r1, 'neighbor NODES password r1-bgp-password')
     await becomes(() => spreadAt(site, 'r1'), [])
     await writeGuide(site)
-    await timed(t, 'router first: all routes are back after the change of the Secret', () =>
+    await timed(t, 'back', 'router first: all routes are back after the change of the Secret', () =>
       routersUse(site, ALL),
     )
   })
@@ -164,7 +164,7 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
     await inRouter(site.r1, 'neighbor NODES remote-as 64514')
     await becomes(() => spreadAt(site, 'r1'), [])
     await writeGuide(site, 'peerAddress: 192.168.1.1\n', '$&  localASN: 64514\n')
-    await timed(t, 'all routes are back after the change of the BGPPeer', () =>
+    await timed(t, 'back', 'all routes are back after the change of the BGPPeer', () =>
       routersUse(site, ALL),
     )
     const paths = (await frrState(site.r1).paths()).map(({ asPath }) => asPath)
@@ -177,7 +177,7 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
   test('r1 with a filter that is too wide receives more prefixes than its limit, and ends its sessions', async (t) => {
     await site.r1.vtysh('configure terminal', `${WIDE} permit 10.101.0.0/22 ge 32`)
     await site.lab.writeObjects('flood.yaml', flood(600))
-    await timed(t, 'r1 has closed its sessions', () => becomes(() => spreadAt(site, 'r1'), []))
+    await becomes(() => spreadAt(site, 'r1'), [])
     assert.deepEqual(await spreadAt(site, 'r2'), ALL)
     await eventually(async () => {
       const text = await site.nodes.get('n1')!.vtysh('show bgp neighbor 192.168.1.1')
@@ -186,8 +186,8 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
     }, PATIENCE_MS)
     await site.r1.vtysh('configure terminal', `no ${WIDE}`)
     await site.r1.vtysh('clear bgp *')
-    await timed(t, 'all routes are back after "clear bgp *"', () => routersUse(site, ALL))
-    await timed(t, 'rejected prefixes do not count: the sessions stay up', async () => {
+    await timed(t, 'back', 'all routes are back after "clear bgp *"', () => routersUse(site, ALL))
+    await timed(t, 'back', 'rejected prefixes do not count: the sessions stay up', async () => {
       await eventually(async () => {
         const text = await site.r1.vtysh('show ip bgp neighbors 192.168.1.10 received-routes')
         assert.match(text, /Total number of prefixes 601/)

@@ -213,7 +213,7 @@ const printed = ({ kind, namespace, name, path, code }: Problem) =>
 for (const version of await frrVersions()) {
   test(`refused objects cost no other route on ${version.name}`, {
     skip: skipOf(version),
-  }, async (t) => {
+  }, async () => {
     assertThere(version)
     await using stack = new AsyncDisposableStack()
     const dir = await mkdtemp(join(tmpdir(), 'refusals-'))
@@ -249,17 +249,12 @@ for (const version of await frrVersions()) {
 
     const wrong = await malformed()
     const refused = REFUSED.flatMap(([objects]) => objects)
-    const started = performance.now()
     const problems = await apply([
       ...before,
       ...wrong.given,
       ...refused,
       ...web('new', '192.0.2.99'),
     ])
-    const ms = Math.round(performance.now() - started)
-    t.diagnostic(
-      `${REFUSED.length} refusals of FRR and ${wrong.expected.length} problems: ${ms} ms`,
-    )
 
     await hearing.hears('192.0.2.99/32')
     const told = hearing.told(mark)

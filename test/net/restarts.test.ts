@@ -1,4 +1,4 @@
-// Long. Restarts of bgpd while Services and advertisements change, see support/restarts.ts.
+// Drill: random. Restarts of bgpd while Services and advertisements change, see support/restarts.ts.
 import { suite, test } from 'node:test'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { restartUnderChange } from './support/restarts.ts'

@@ -11,7 +11,7 @@ import { Vty } from '../../src/frr/vty.ts'
 import { type Net, openNet, uniquePrefix } from '../../src/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { MAIN } from '../support/program.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, imageFrr, skipOf } from './support/frr-versions.ts'
 import { WholeNode } from './support/whole-node.ts'
 
 /** Passwords, named after the place where they are written. FRR must receive these. */
@@ -71,54 +71,51 @@ const FILES = {
   ),
 }
 
-for (const version of await frrVersions()) {
-  suite(`passwords on a node with ${version.name}`, { skip: skipOf(version) }, () => {
-    test('no output of Ferrule contains a password, and other users cannot read frr.conf', async () => {
-      await using stack = new AsyncDisposableStack()
-      const { net, node } = await openNode(version, stack)
-      await eventually(async () => {
-        const conf = await node.confText()
-        for (const one of APPLIED) assert.ok(conf.includes(one), `frr.conf contains ${one}`)
-      })
-      await reportsProblem(node, /BGPPeer \S+no-key/)
-      if (!version.root) await reportsProblem(node, /FRR refused/)
-      await debugFrr(node)
+const version = await imageFrr()
 
-      // The extras above were accepted. FRR rejects these.
-      await node.write('extras.yaml', extras('neighbor 192.0.2.99 password hush-in-refused-extras'))
-      await reportsProblem(node, /bgpextras/)
-      // Removing the peers makes Ferrule send FRR the lines with the passwords again, to delete them. An
-      // error message could quote such a line.
-      await node.remove('peers.yaml')
-      await eventually(async () => assert.ok(!(await node.confText()).includes('hush-literal')))
+suite(`passwords on a node with ${version.name}`, { skip: skipOf(version) }, () => {
+  test('no output of Ferrule contains a password, and other users cannot read frr.conf', async () => {
+    await using stack = new AsyncDisposableStack()
+    const { net, node } = await openNode(version, stack)
+    await eventually(async () => {
+      const conf = await node.confText()
+      for (const one of APPLIED) assert.ok(conf.includes(one), `frr.conf contains ${one}`)
+    })
+    await reportsProblem(node, /BGPPeer \S+no-key/)
+    if (!version.root) await reportsProblem(node, /FRR refused/)
+    await debugFrr(node)
 
-      // The speaker removes the statuses of these peers meanwhile, maybe between listing and reading them.
-      const outputs = new Map([
-        ...(await eventually(() => written(node))),
-        ...(await served(net)),
-        ...(await printed(node)),
-        ['debug log of FRR', await readFile(join(node.frr.runDir, '../state/debug.log'), 'utf8')],
-      ])
-      for (const [where, text] of outputs) {
-        assert.notEqual(text, '', `${where} is empty`)
-        for (const password of [...APPLIED, ...NOT_APPLIED]) {
-          for (const form of [password, btoa(password), JSON.stringify(password)]) {
-            assert.ok(
-              !text.includes(form),
-              `${where} contains ${password}: ${lineWith(text, form)}`,
-            )
-          }
+    // The extras above were accepted. FRR rejects these.
+    await node.write('extras.yaml', extras('neighbor 192.0.2.99 password hush-in-refused-extras'))
+    await reportsProblem(node, /bgpextras/)
+    // Removing the peers makes Ferrule send FRR the lines with the passwords again, to delete them. An
+    // error message could quote such a line.
+    await node.remove('peers.yaml')
+    await eventually(async () => assert.ok(!(await node.confText()).includes('hush-literal')))
+
+    // The speaker removes the statuses of these peers meanwhile, maybe between listing and reading them.
+    const outputs = new Map([
+      ...(await eventually(() => written(node))),
+      ...(await served(net)),
+      ...(await printed(node)),
+      ['debug log of FRR', await readFile(join(node.frr.runDir, '../state/debug.log'), 'utf8')],
+    ])
+    for (const [where, text] of outputs) {
+      assert.notEqual(text, '', `${where} is empty`)
+      for (const password of [...APPLIED, ...NOT_APPLIED]) {
+        for (const form of [password, btoa(password), JSON.stringify(password)]) {
+          assert.ok(!text.includes(form), `${where} contains ${password}: ${lineWith(text, form)}`)
         }
       }
-      const conf = await stat(join(node.frr.configDir, 'frr.conf'))
-      const dir = await stat(node.frr.configDir)
-      assert.deepEqual([conf.mode & 0o777, conf.uid, conf.gid], [0o640, dir.uid, dir.gid])
-      const accepted = join(node.frr.configDir, 'accepted-objects.metallb-system.json')
-      const { mode, uid } = await stat(accepted)
-      assert.deepEqual([mode & 0o777, uid], [0o600, process.getuid?.()])
-    })
+    }
+    const conf = await stat(join(node.frr.configDir, 'frr.conf'))
+    const dir = await stat(node.frr.configDir)
+    assert.deepEqual([conf.mode & 0o777, conf.uid, conf.gid], [0o640, dir.uid, dir.gid])
+    const accepted = join(node.frr.configDir, 'accepted-objects.metallb-system.json')
+    const { mode, uid } = await stat(accepted)
+    assert.deepEqual([mode & 0o777, uid], [0o600, process.getuid?.()])
   })
-}
+})
 
 async function openNode(version: FrrVersion, stack: AsyncDisposableStack) {
   assertThere(version)

@@ -13,7 +13,6 @@ const ROUTER = '192.0.2.1'
 const NODE = '192.0.2.11'
 /** The router's peer group with all nodes. */
 const NODES = 'NODES'
-const PATIENCE_MS = 180_000
 
 interface Cause {
   readonly what: string
@@ -100,7 +99,7 @@ for (const version of await frrVersions()) {
     const stateOf = (text: string) => /BGP state = (\w+)/.exec(text)?.[1] ?? ''
 
     test('before: the session is up', () =>
-      eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established'), PATIENCE_MS))
+      eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established')))
 
     for (const { what, peer, states, messages, ...lines } of CAUSES) {
       test(`${what}: ${messages.join(', or ')}`, async () => {
@@ -114,7 +113,7 @@ for (const version of await frrVersions()) {
             messages.some((one) => text.includes(one.replace(/\)$/, ''))),
             text,
           )
-        }, PATIENCE_MS)
+        })
       })
     }
 
@@ -125,7 +124,7 @@ for (const version of await frrVersions()) {
         const text = await show(ROUTER)
         assert.match(stateOf(text), /Connect/)
         assert.match(text, /Peer Authentication Enabled/)
-      }, PATIENCE_MS)
+      })
     })
   })
 }

@@ -1,6 +1,5 @@
 // Sessions with real routers are lost and come back. Checks the speaker's state, its log, the event, the
-// BGPSessionState, and the statuses of the Services. The test prints how long each takes, and does not judge
-// it.
+// BGPSessionState, and the statuses of the Services.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { BgpSessionStateStatus, ServiceBgpStatusStatus } from '../../src/api/status-kinds.ts'
@@ -29,7 +28,6 @@ const WORLD = world([
 ])
 /** The node's address on the second router's link. */
 const NODE_ADDRESS = '10.9.2.11'
-const PATIENCE_MS = 180_000
 
 for (const version of await frrVersions()) {
   suite(`lost sessions, with ${version.name}`, { skip: skipOf(version) }, () => {
@@ -55,20 +53,14 @@ for (const version of await frrVersions()) {
     const configured = () =>
       node.statuses<ServiceBgpStatusStatus>('ServiceBGPStatus').map(({ peers }) => peers?.join())
     const allUp = async () => {
-      await eventually(() => assert.deepEqual(announcedTo(), [NAMES.join()]), PATIENCE_MS)
+      await eventually(() => assert.deepEqual(announcedTo(), [NAMES.join()]))
       for (const name of NAMES) {
-        await eventually(() => assert.equal(stateOf(name), 'Established'), PATIENCE_MS)
+        await eventually(() => assert.equal(stateOf(name), 'Established'))
       }
     }
 
-    /** Runs all checks until they pass, and returns how long each took. */
-    const timed = async (checks: Record<string, () => void>): Promise<Record<string, number>> => {
-      const began = performance.now()
-      const times = Object.entries(checks).map(async ([what, check]) => {
-        await eventually(check, PATIENCE_MS)
-        return [what, performance.now() - began] as const
-      })
-      return Object.fromEntries(await Promise.all(times))
+    const allHold = async (checks: Record<string, () => void>): Promise<void> => {
+      for (const check of Object.values(checks)) await eventually(check)
     }
 
     /** One check for each effect of a session that went up or down. */
@@ -107,47 +99,37 @@ for (const version of await frrVersions()) {
         () => node.routers[1]!.netns.ip(`link set ${node.routers[1]!.ifname} up`),
       ],
     ] as const) {
-      test(`${what}: the loss is reported once, and the statuses follow`, async (t) => {
-        const downs: Record<string, number>[] = []
-        const ups: Record<string, number>[] = []
+      test(`${what}: the loss is reported once, and the statuses follow`, async () => {
         for (let round = 0; round < ROUNDS; round++) {
           const other = NAMES.find((one) => one !== name)
           const down = effectsOf(name, 'sessionDown')
           await lose()
-          downs.push(
-            await timed({ ...down, statuses: () => assert.deepEqual(announcedTo(), [other]) }),
-          )
+          await allHold({ ...down, statuses: () => assert.deepEqual(announcedTo(), [other]) })
           assert.deepEqual(configured(), [NAMES.join()])
           const up = effectsOf(name, 'sessionUp')
           await restore()
-          ups.push(
-            await timed({ ...up, statuses: () => assert.deepEqual(announcedTo(), [NAMES.join()]) }),
-          )
+          await allHold({ ...up, statuses: () => assert.deepEqual(announcedTo(), [NAMES.join()]) })
           await allUp()
         }
-        t.diagnostic(`lost:  ${summary(downs)}`)
-        t.diagnostic(`back:  ${summary(ups)}`)
       })
     }
 
     // Without Ferrule's help FRR 10.3 would wait for BFD for ever.
-    test('the router stops BFD: the session comes back without it, and stays up when BFD returns', async (t) => {
+    test('the router stops BFD: the session comes back without it, and stays up when BFD returns', async () => {
       const { frr } = node.routers[1]!
       const configure = (line: string) =>
         frr.vtysh('configure terminal', `router bgp ${ROUTER_ASN}`, line)
       const bfd = () => node.role.sessions().find(({ name }) => name === 'tor-1')?.bfd?.status
-      await eventually(() => assert.equal(bfd(), 'up'), PATIENCE_MS)
+      await eventually(() => assert.equal(bfd(), 'up'))
       const down = effectsOf('tor-1', 'sessionDown')
       await configure(`no neighbor ${NODE_ADDRESS} bfd`)
       await frr.vtysh(`clear bgp ${NODE_ADDRESS}`)
-      await timed(down)
-      t.diagnostic(
-        `back without BFD: ${JSON.stringify(await timed({ ms: () => assert.ok(isUp('tor-1')) }))}`,
-      )
+      await allHold(down)
+      await eventually(() => assert.ok(isUp('tor-1')))
       assert.notEqual(bfd(), 'up')
       const downs = count(node.logged, 'sessionDown tor-1')
       await configure(`neighbor ${NODE_ADDRESS} bfd`)
-      await eventually(() => assert.equal(bfd(), 'up'), PATIENCE_MS)
+      await eventually(() => assert.equal(bfd(), 'up'))
       await allUp()
       assert.equal(count(node.logged, 'sessionDown tor-1'), downs)
     })
@@ -155,7 +137,7 @@ for (const version of await frrVersions()) {
     test('the node’s own bgpd ends: every session is down, and the speaker reports the silent daemon', async () => {
       const downs = NAMES.map((name) => effectsOf(name, 'sessionDown'))
       await node.frr.kill('bgpd', 'SIGKILL')
-      for (const down of downs) await timed(down)
+      for (const down of downs) await allHold(down)
       assert.deepEqual([...node.role.silent().keys()], ['bgpd'])
       await node.frr.start('bgpd')
       await allUp()
@@ -166,14 +148,3 @@ for (const version of await frrVersions()) {
 
 const count = (lines: readonly string[], line: string): number =>
   lines.filter((one) => one === line).length
-
-/** The median and the longest time of each effect, in milliseconds. */
-function summary(rounds: readonly Record<string, number>[]): string {
-  return Object.keys(rounds[0]!)
-    .map((what) => {
-      const times = rounds.map((one) => one[what]!).toSorted((a, b) => a - b)
-      const [median, longest] = [times[Math.floor(times.length / 2)]!, times.at(-1)!]
-      return `${what} ${median.toFixed(0)} (${longest.toFixed(0)})`
-    })
-    .join(', ')
-}

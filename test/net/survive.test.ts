@@ -52,7 +52,7 @@ for (const version of await frrVersions()) {
       ['with its frr.conf', undefined],
       ['with an empty frr.conf', ''],
     ] as const) {
-      test(`bgpd is killed and started again ${what}: all routes come back`, async (t) => {
+      test(`bgpd is killed and started again ${what}: all routes come back`, async () => {
         const path = join(node.frr.configDir, 'frr.conf')
         // Ferrule writes the file after the routers know, so the last test's route may still be there.
         const text = await eventually(async () => {
@@ -63,27 +63,23 @@ for (const version of await frrVersions()) {
         await node.frr.kill('bgpd', 'SIGKILL')
         await node.hearing.closed()
         if (conf !== undefined) await writeFile(path, conf)
-        const started = performance.now()
         await node.frr.start('bgpd')
         await node.hearing.established()
         await node.hearing.counts(ROUTES)
-        t.diagnostic(`${seconds(started)} s from the start of bgpd to ${ROUTES} routes`)
         await eventually(async () => assert.equal(await readFile(path, 'utf8'), text))
         await unnoticed(node, async () => {})
       })
     }
 
-    test('all of FRR is killed and starts empty: all routes come back, and that of a new Service', async (t) => {
+    test('all of FRR is killed and starts empty: all routes come back, and that of a new Service', async () => {
       for (const daemon of node.frr.daemons) await node.frr.kill(daemon, 'SIGKILL')
       await node.hearing.closed()
       await writeFile(join(node.frr.configDir, 'frr.conf'), '')
       await node.write('late.yaml', serviceText('late', NEIGHBOUR.node))
       const prefix = `${await node.addressOf('late')}/32`
-      const started = performance.now()
       await node.frr.startAll()
       await node.hearing.hears(prefix)
       await node.hearing.counts(ROUTES + 1)
-      t.diagnostic(`${seconds(started)} s from the start of FRR to ${ROUTES + 1} routes`)
       await node.remove('late.yaml')
       await node.hearing.hearsWithdrawn(prefix)
       await unnoticed(node, async () => {})
@@ -118,7 +114,7 @@ for (const version of await frrVersions()) {
       await warning.line()
       await inside('mount', '-o', 'remount,size=1m', configDir)
       const conf = join(configDir, 'frr.conf')
-      await eventually(async () => assert.ok((await inside('cat', conf)).includes(prefix)), 30_000)
+      await eventually(async () => assert.ok((await inside('cat', conf)).includes(prefix)))
       await inside('umount', configDir)
       await node.remove('full.yaml')
       await node.hearing.hearsWithdrawn(prefix)
@@ -167,12 +163,10 @@ for (const version of await frrVersions()) {
       })
     }
 
-    test('a thousand more Services are added and removed at once', async (t) => {
-      const started = performance.now()
+    test('a thousand more Services are added and removed at once', async () => {
       for (let at = 0; at < FILES; at++)
         await node.write(`burst-${at}.yaml`, servicesText('burst', at))
       await node.hearing.counts(2 * ROUTES)
-      t.diagnostic(`${seconds(started)} s to ${ROUTES} more routes`)
       for (let at = 0; at < FILES; at++) await node.remove(`burst-${at}.yaml`)
       await node.hearing.counts(ROUTES)
       await unnoticed(node, async () => {})
@@ -248,8 +242,6 @@ function servicesText(prefix: string, file: number): string {
   const names = Array.from({ length: each }, (_, at) => serviceName(prefix, file * each + at))
   return names.map((name) => serviceText(name, NEIGHBOUR.node)).join('')
 }
-
-const seconds = (since: number) => ((performance.now() - since) / 1000).toFixed(2)
 
 const BFD_PROFILE = `---
 apiVersion: metallb.io/v1beta1

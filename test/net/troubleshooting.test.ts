@@ -11,7 +11,6 @@ import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 const V4 = '198.51.100.1/32'
 const V6 = '2001:db8:64::/128'
 const NODE = '192.0.2.11'
-const PATIENCE_MS = 180_000
 
 /**
  * The text that a command must print, and must not print. `filled` replaces the placeholders of the command.
@@ -134,5 +133,5 @@ async function prints(frr: LabFrr, command: string, { prints: all, not }: Expect
     const text = await frr.vtysh(filled(command))
     for (const one of all) assert.match(text, one)
     if (not) assert.doesNotMatch(text, not)
-  }, PATIENCE_MS)
+  })
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { WholeNode } from './support/whole-node.ts'
 
@@ -16,23 +16,23 @@ import { WholeNode } from './support/whole-node.ts'
  */
 const STORED = join(import.meta.dirname, 'fixtures/stored-by-0.1.0')
 
-for (const version of await frrVersions()) {
-  test(`an upgrade from 0.1.0 sends routers no update, with ${version.name}`, {
-    skip: skipOf(version),
-  }, async () => {
-    assertThere(version)
-    await using stack = new AsyncDisposableStack()
-    const net = stack.use(await openNet(uniquePrefix('upgrade')))
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-upgrade-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    const config = await readFile(join(STORED, 'frr.conf'), 'utf8')
-    const options = { net, name: 'n1', dir, root: version.root, config }
-    const node = stack.use(await WholeNode.open(options))
-    await cp(join(STORED, 'objects'), node.objectsDir, { recursive: true })
-    await node.hearing.established()
-    await node.hearing.counts(6)
+const version = await imageFrr()
 
-    await unnoticed(node, () => node.start())
-    assert.doesNotMatch(await node.confText(), /svc-\d /, 'route classes have their current names')
-  })
-}
+test(`an upgrade from 0.1.0 sends routers no update, with ${version.name}`, {
+  skip: skipOf(version),
+}, async () => {
+  assertThere(version)
+  await using stack = new AsyncDisposableStack()
+  const net = stack.use(await openNet(uniquePrefix('upgrade')))
+  const dir = await mkdtemp(join(tmpdir(), 'ferrule-upgrade-'))
+  stack.defer(() => rm(dir, { recursive: true, force: true }))
+  const config = await readFile(join(STORED, 'frr.conf'), 'utf8')
+  const options = { net, name: 'n1', dir, root: version.root, config }
+  const node = stack.use(await WholeNode.open(options))
+  await cp(join(STORED, 'objects'), node.objectsDir, { recursive: true })
+  await node.hearing.established()
+  await node.hearing.counts(6)
+
+  await unnoticed(node, () => node.start())
+  assert.doesNotMatch(await node.confText(), /svc-\d /, 'route classes have their current names')
+})

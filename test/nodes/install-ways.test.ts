@@ -1,9 +1,11 @@
-// Long. Follows the pages of the other ways to install: the operator, Helm and kustomize. Each way serves a client behind
-// the router, starts other images in an upgrade, and leaves nothing after its removal.
+// Drill: install. Follows the pages of the other ways to install: the operator, Helm and kustomize. Each way serves a
+// client behind the router, starts other images in an upgrade, and leaves nothing after its removal.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { Images } from '../../src/lab/images.ts'
-import { openHelm, skipWithoutHelm } from '../kube/support/helm.ts'
+import { openHelm } from '../kube/support/helm.ts'
+import { skipWithoutHelm } from '../kube/support/programs.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
@@ -101,52 +103,52 @@ suite('other ways to install', { skip }, () => {
     await cluster.server.kubectl('delete', 'service', 'web')
   }
 
-  test('the operator installs Ferrule from one object', async (t) => {
-    await operator!.follow('Installing', t)
+  test('the operator installs Ferrule from one object', async () => {
+    await operator!.follow('Installing')
     // Here these commands replace Ferrule's own operator.
-    await operator!.follow('Coming from MetalLB', t)
-    await operator!.follow('The MetalLB object', t)
-    await first!.follow('First address, with BGP', t)
+    await operator!.follow('Coming from MetalLB')
+    await operator!.follow('The MetalLB object')
+    await first!.follow('First address, with BGP')
     await serves(cluster.images)
-    await operator!.follow('Status', t)
+    await operator!.follow('Status')
   })
 
-  test('a new operator upgrades controller and speakers', async (t) => {
+  test('a new operator upgrades controller and speakers', async () => {
     await upgrade!.run(NAME_IMAGES)
-    await upgrade!.follow('With the operator', t)
+    await upgrade!.follow('With the operator')
     await serves(V2)
   })
 
-  test('after the operator is removed, nothing of Ferrule is left', async (t) => {
-    await operator!.follow('Removing', t)
+  test('after the operator is removed, nothing of Ferrule is left', async () => {
+    await operator!.follow('Removing')
     await assertRemoved()
   })
 
-  test('Helm installs Ferrule', async (t) => {
-    await helm!.follow('Installing', t)
-    await first!.follow('First address, with BGP', t)
+  test('Helm installs Ferrule', async () => {
+    await helm!.follow('Installing')
+    await first!.follow('First address, with BGP')
     await serves(V1)
   })
 
-  test('Helm upgrades controller and speakers', async (t) => {
-    await upgrade!.follow('With Helm', t)
+  test('Helm upgrades controller and speakers', async () => {
+    await upgrade!.follow('With Helm')
     await serves(V2)
   })
 
-  test('after the chart, the CRDs and the namespace are removed, nothing of Ferrule is left', async (t) => {
-    await helm!.follow('Removing', t)
+  test('after the chart, the CRDs and the namespace are removed, nothing of Ferrule is left', async () => {
+    await helm!.follow('Removing')
     await assertRemoved()
   })
 
-  test('kustomize installs Ferrule with images from a registry', async (t) => {
+  test('kustomize installs Ferrule with images from a registry', async () => {
     await images!.run('kubectl apply --server-side -k .')
-    await first!.follow('First address, with BGP', t)
+    await first!.follow('First address, with BGP')
     await serves(V1)
   })
 
-  test('Helm takes over the installation of kustomize, and upgrades it', async (t) => {
+  test('Helm takes over the installation of kustomize, and upgrades it', async () => {
     await helm!.run("sed -i 's/tag: v1/tag: v2/' values.yaml")
-    await helm!.follow('Replacing another installation', t)
+    await helm!.follow('Replacing another installation')
     await serves(V2)
   })
 

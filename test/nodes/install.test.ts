@@ -1,12 +1,14 @@
-// Long. Follows docs/install.md line by line: an empty cluster, one file to install, the first objects, a Service
-// that answers behind the router, an upgrade, and the removal.
+// Drill: install. Follows docs/install.md line by line: an empty cluster, one file to install, the first objects, a
+// Service that answers behind the router, an upgrade, and the removal.
+
 import assert from 'node:assert/strict'
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import type { ApiServer } from '../kube/support/api-server.ts'
 import { eventually } from '../support/eventually.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { ask } from './support/ask.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
-import { Customer } from './support/customer.ts'
+import { Customer, LOST_AT_MOST } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { addressesOf, NODES } from './support/network.ts'
 import { outagesOf } from './support/router-log.ts'
@@ -46,8 +48,8 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     await cluster?.[Symbol.asyncDispose]()
   })
 
-  test('Installing: both workloads come up, and no container restarts', async (t) => {
-    await page.follow('Installing', t)
+  test('Installing: both workloads come up, and no container restarts', async () => {
+    await page.follow('Installing')
     const pods = JSON.parse(await own('get', 'pods', '-o', 'json')).items
     assert.equal(pods.length, 2 + NODES.length)
     for (const { status } of pods) {
@@ -57,12 +59,10 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     }
   })
 
-  test('First address: the router has the route over every node', async (t) => {
+  test('First address: the router has the route over every node', async () => {
     await cluster.server.apply(webText(cluster.images.ferrule))
-    const begin = Date.now()
-    await page.follow('First address, with BGP', t)
+    await page.follow('First address, with BGP')
     await cluster.router.routes(PREFIX, NODES)
-    report(t, 'from the first objects to the route over every node', Date.now() - begin)
   })
 
   test('a client behind the router gets an answer from a Pod', async () => {
@@ -70,8 +70,8 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     assert.match(await customer.served(), /^web-/)
   })
 
-  test('Does it work?: the commands print what the page shows', async (t) =>
-    await page.follow('Does it work?', t))
+  test('Does it work?: the commands print what the page shows', async () =>
+    await page.follow('Does it work?'))
 
   test('ferrule explains a Service with the permissions of a speaker', async () => {
     const inPod = ['exec', 'daemonset/speaker', '-c', 'speaker', '--', 'ferrule', 'explain']
@@ -96,13 +96,15 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
 
   test('an upgrade: only one node at a time loses its session, and the Service answers', async (t) => {
     const begin = Date.now()
-    await upgrade.follow('Before', t)
+    await upgrade.follow('Before')
     await upgrade.run(NAME_IMAGES)
-    await upgrade.follow('With kubectl', t)
+    await upgrade.follow('With kubectl')
     await cluster.router.routes(PREFIX, NODES)
     assert.deepEqual(await imagesOf(), Object.values(UPGRADED).sort())
     const outages = outagesOf(await cluster.router.sessionChanges())
-    for (const { peer, ms } of outages) report(t, `session with ${peer} down`, ms)
+    for (const { peer, ms: value } of outages) {
+      assertWithinLimit(t, { what: `no session with ${peer}`, value, limit: 30_000, unit: 'ms' })
+    }
     // On a busy machine, BFD may end any session once more, for a shorter time.
     const restarts = [...Map.groupBy(outages, ({ peer }) => peer).values()].map((own) =>
       own.reduce((longest, one) => (one.ms > longest.ms ? one : longest)),
@@ -117,21 +119,22 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
       assert.ok(before.from + before.ms < from, 'two nodes restarted at the same time')
     }
     await customer.served()
-    const failed = customer.failedSince(begin).length
-    t.diagnostic(`${failed} of ${customer.visits.length} visits to the Service failed`)
+    const what = `failed of ${customer.visits.length}`
+    const value = customer.failedSince(begin).length
+    assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
   })
 
-  test('Removing: the router removes the route, and no object of Ferrule is left', async (t) => {
+  test('Removing: the router removes the route, and no object of Ferrule is left', async () => {
     await own('create', 'secret', 'generic', 'word', '--type=kubernetes.io/basic-auth', SECRET_WORD)
-    await page.follow('Removing', t)
+    await page.follow('Removing')
     await cluster.router.routes(PREFIX, [])
     const kinds = 'crd,clusterrole,clusterrolebinding,validatingwebhookconfiguration,namespace'
     const left = await cluster.server.kubectl('get', kinds, '-o', 'name')
     assert.doesNotMatch(left, /metallb/)
   })
 
-  test('Restoring: the saved objects and passwords are back, and the router has the route', async (t) => {
-    await page.follow('Restoring', t)
+  test('Restoring: the saved objects and passwords are back, and the router has the route', async () => {
+    await page.follow('Restoring')
     await cluster.router.routes(PREFIX, NODES)
     assert.equal(
       await own('get', 'secret', 'word', '-o', 'jsonpath={.data.password}'),
@@ -158,8 +161,4 @@ async function mayGetMetrics(server: ApiServer, account: string): Promise<string
   await server.kubectl('create', 'clusterrole', name, ...permission)
   await server.kubectl('create', 'clusterrolebinding', name, ...subject)
   return (await server.kubectl('create', 'token', account)).trim()
-}
-
-function report(t: TestContext, what: string, ms: number): void {
-  t.diagnostic(`${what}: ${(ms / 1000).toFixed(1)} s`)
 }

@@ -1,11 +1,14 @@
-// Long. Moves a cluster from MetalLB's Helm chart to Ferrule and back, line by line as docs/from-metallb.md describes it.
-// The chart's frr-k8s runs FRRConfigurations of a user: the nodes learn a route on MetalLB's session, and each announces
-// the subnet of its Pods.
+// Drill: migration. Moves a cluster from MetalLB's Helm chart to Ferrule and back, line by line as docs/from-metallb.md
+// describes it. The chart's frr-k8s runs FRRConfigurations of a user: the nodes learn a route on MetalLB's session, and
+// each announces the subnet of its Pods.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { type Helm, openHelm } from '../kube/support/helm.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { assertWithinLimit } from '../support/limit.ts'
+import { skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
 import { FollowedPage, type Part } from './support/followed-page.ts'
@@ -16,10 +19,12 @@ import { RouteWatch } from './support/route-watch.ts'
 
 /** The network of the clients. The nodes also have a default route, so they reach it without this route. */
 const LEARNED = '203.0.113.0/24'
+/** A node has no session while its Pods are replaced. */
+const REPLACED_MS = 120_000
 const SYSTEM = ['-n', 'metallb-system']
 
 suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', {
-  skip: await skipWithoutNodes(),
+  skip: skipWithoutCheckout('METALLB_SOURCE', 'FRR_K8S_SOURCE') || (await skipWithoutNodes()),
 }, () => {
   const folder = temporaryFolder()
   const stack = new AsyncDisposableStack()
@@ -64,7 +69,7 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
       const learned = ['ip', 'route', 'show', LEARNED, 'proto', 'bgp']
       await eventually(async () => {
         assert.match(await cluster.nodes[node].netns.exec(learned), / via 192\.0\.2\.1 /)
-      }, 60_000)
+      })
       await cluster.router.routes(podSubnets(numberOf(node)).v4, [node])
     }
   }
@@ -73,12 +78,18 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     const begin = Date.now()
     await migration.step(t, section, part)
     for (const [node, watch] of watches) {
-      t.diagnostic(`${node}: ${LEARNED} was missing for ${watch.missingSince(begin)} ms`)
+      const what = `${node} lacks ${LEARNED}`
+      assertWithinLimit(t, {
+        what,
+        value: watch.missingSince(begin),
+        limit: REPLACED_MS,
+        unit: 'ms',
+      })
     }
     for (const url of visitor.urls) {
       await visitor.served(url)
-      const { tried, failed, longestGapMs } = visitor.since(begin, url)
-      t.diagnostic(`${url}: ${failed} of ${tried} failed, longest gap ${longestGapMs} ms`)
+      const value = visitor.since(begin, url).longestGapMs
+      assertWithinLimit(t, { what: `no answer from ${url}`, value, limit: REPLACED_MS, unit: 'ms' })
     }
   }
 
@@ -100,7 +111,7 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
       const found = await cluster.server.kubectl('get', 'service', 'late', '-o', ip)
       assert.notEqual(found, '')
       return found
-    }, 60_000)
+    })
     await cluster.router.routes(`${address}/32`, NODES)
     await cluster.server.kubectl('delete', 'service', 'late')
     await cluster.router.routes(`${address}/32`, [])

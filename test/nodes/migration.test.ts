@@ -1,4 +1,5 @@
-// Long. Moves a cluster from MetalLB's manifests to Ferrule and back, line by line as docs/from-metallb.md describes it.
+// Drill: migration. Moves a cluster from MetalLB's manifests to Ferrule and back, line by line as docs/from-metallb.md
+// describes it.
 import { after, before, suite, test } from 'node:test'
 import { temporaryFolder } from '../support/folder.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'

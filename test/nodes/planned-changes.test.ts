@@ -1,27 +1,25 @@
-// Long. Follows docs/maintenance.md on a real cluster, while clients use six addresses all the time. They hardly notice.
-// Then a node fails in two ways, and the others take over.
-import assert from 'node:assert/strict'
+// Drill: maintenance. Follows docs/maintenance.md on a real cluster, while clients use six addresses all the time. They
+// hardly notice. Then a node fails in two ways, and the others take over.
+
 import { after, before, suite, type TestContext, test } from 'node:test'
+import { assertWithinLimit } from '../support/limit.ts'
 import { type Cluster, skipWithoutNodes } from './support/cluster.ts'
-import type { Experience } from './support/customer.ts'
+import { type Experience, LOST_AT_MOST } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { NODES } from './support/network.ts'
 import { openServedCluster, type ServedCluster } from './support/served-cluster.ts'
 
 const PAGE = 'docs/maintenance.md'
-/**
- * A connection is lost when a router or client moves it to another node before it has its answer. That is seldom more than
- * one or two for each move. An address that nobody serves loses far more.
- */
-const LOST_AT_MOST = 5
+/** BFD and the gossip both need a second to notice a dead node. A connection that was under way waits longer. */
+const FAILOVER_MS = 5_000
 
 /** An address with the policy Cluster. */
 const ROUTED = '198.51.100.10'
 
-function report(seen: ReadonlyMap<string, Experience>, t: TestContext): void {
-  for (const [name, { tried, failed, longestGapMs, errors }] of seen) {
-    const lost = failed === 0 ? 'none' : `${failed} (${JSON.stringify(errors)})`
-    t.diagnostic(`${name}: ${tried} tried, ${lost} failed, longest gap ${longestGapMs} ms`)
+function assertHardlyNoticed(t: TestContext, seen: ReadonlyMap<string, Experience>): void {
+  for (const [name, { tried, failed: value, errors }] of seen) {
+    const what = `${t.name}: ${name}, failed of ${tried}${value > 0 ? ` ${JSON.stringify(errors)}` : ''}`
+    assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
   }
 }
 
@@ -38,19 +36,16 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
   })
 
   async function hardlyNoticed(section: string, t: TestContext): Promise<void> {
-    const seen = await served.during(() => page.follow(section, t))
-    report(seen, t)
-    for (const [name, { failed }] of seen) assert.ok(failed <= LOST_AT_MOST, `${name}: ${failed}`)
+    assertHardlyNoticed(t, await served.during(() => page.follow(section)))
   }
 
   test('all speakers are replaced', (t) => hardlyNoticed('Upgrade or restart Ferrule', t))
 
   test('a node is taken out, drained and put back', (t) => hardlyNoticed('Reboot a node', t))
 
-  test('a node is drained without being taken out first', async () => {
+  test('a node is drained without being taken out first', async (t) => {
     const drain = () => served.kubectl('drain', 'n2', '--ignore-daemonsets', '--timeout=120s')
-    const seen = await served.during(drain)
-    for (const [name, { failed }] of seen) assert.ok(failed <= LOST_AT_MOST, `${name}: ${failed}`)
+    assertHardlyNoticed(t, await served.during(drain))
   })
 
   const FAILURES = {
@@ -70,7 +65,14 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
         await fail(cluster)
         await cluster.router.routes(ROUTED, ['n1', 'n2'])
       })
-      report(seen, t)
+      for (const [name, { longestGapMs: value }] of seen) {
+        assertWithinLimit(t, {
+          what: `${what}: no answer over ${name}`,
+          value,
+          limit: FAILOVER_MS,
+          unit: 'ms',
+        })
+      }
       await repair(cluster)
       await cluster.router.routes(ROUTED, NODES)
     })

@@ -1,5 +1,5 @@
-// Long. Kubernetes forwards what arrives at a Service's address in one of three ways: kube-proxy with iptables, nftables
-// or IPVS. In each of them Services over BGP and on layer 2 answer clients outside of the cluster.
+// Drill: maintenance. Kubernetes forwards what arrives at a Service's address in one of three ways: kube-proxy with
+// iptables, nftables or IPVS. In each of them Services over BGP and on layer 2 answer clients outside of the cluster.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'

@@ -1,4 +1,4 @@
-// Tests the status page in a real browser.
+// Drill: manual. Tests the status page in a real browser.
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'

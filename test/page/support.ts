@@ -1,10 +1,12 @@
 // Serves the status page with a given status and opens it in Debian's Chromium.
+
 import { existsSync } from 'node:fs'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 import { StatusFeed } from '../../src/status/feed.ts'
 import { pageRoutes } from '../../src/status/page-files.ts'
 import type { ProcessStatus } from '../../src/status/role-status.ts'
 import { openServer } from '../../src/status/server.ts'
+import { skipOutsideCi } from '../support/skip.ts'
 
 /** The limit for each wait. On an idle machine a wait takes less than a second. */
 const WAIT_MS = 15_000
@@ -12,9 +14,7 @@ const CHROMIUM = '/usr/bin/chromium'
 
 /** The reason to skip the tests, or false. In CI they are never skipped. */
 export const whyNoBrowser = (): string | false =>
-  existsSync(CHROMIUM) || process.env.CI === 'true'
-    ? false
-    : 'Chromium is missing; npm run setup installs it'
+  skipOutsideCi(!existsSync(CHROMIUM) && 'Chromium is missing; npm run setup installs it')
 
 export const openBrowser = (): Promise<Browser> =>
   // Root in a container can rarely create the namespaces of Chromium's sandbox. The tests load only

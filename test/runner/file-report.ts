@@ -9,6 +9,8 @@ export interface FileReport {
   readonly seconds: number
   /** Each failed test with its error, ready to be printed. */
   readonly failures: readonly string[]
+  /** The diagnostics of the tests: figures with their limits, and seeds. */
+  readonly figures: readonly string[]
   /** Reasons why tests were skipped, each once. */
   readonly skippedBecause: readonly string[]
 }

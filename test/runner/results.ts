@@ -1,15 +1,21 @@
-// Prints a line for each file when it ends, every failure in full, and a last line with the totals, which CI
-// reads.
+// Prints a line for each file when it ends, every failure in full, the time of each stage and tier, and a last line
+// with the totals, which CI reads.
 import type { FileReport } from './file-report.ts'
 
+/** `make test` and each part of the drills must end within 20 minutes on two cores, set-up included. */
+const STAGE_SECONDS_MAX = 15 * 60
+
 export class Results {
-  #reports: FileReport[] = []
-  /** First attempts of jobs that ran again. */
-  readonly #firstAttempts: FileReport[] = []
+  readonly #reports: FileReport[] = []
+  /** Lines of the summary, for the stages that have ended. */
+  readonly #stages: string[] = []
+  /** The jobs of the present stage, and the place of its first report. */
+  #jobs: { readonly tier: string; readonly seconds: number }[] = []
+  #firstReport = 0
 
   add(report: FileReport): void {
     this.#reports.push(report)
-    const { file, passed, skipped, seconds, failures } = report
+    const { file, passed, skipped, seconds, failures, figures } = report
     const mark = failures.length > 0 ? '✖' : passed > 0 ? '✔' : '–'
     const counts = { passed, failed: failures.length, skipped }
     const told = Object.entries(counts).filter(([, count]) => count > 0)
@@ -17,17 +23,34 @@ export class Results {
     console.log(
       `${mark} ${file}: ${words || 'no tests'}, ${seconds.toFixed(seconds < 10 ? 1 : 0)} s`,
     )
+    for (const figure of figures) console.log(`    ${figure}`)
     for (const failure of failures) console.log(`\n${failure}\n`)
   }
 
-  /** Call this before a failed job runs again. Only its second attempt counts. */
-  forget(job: string): void {
-    this.#firstAttempts.push(...this.#reports.filter(({ file }) => file === job))
-    this.#reports = this.#reports.filter(({ file }) => file !== job)
+  addJob(tier: string, seconds: number): void {
+    this.#jobs.push({ tier, seconds })
+  }
+
+  /** Jobs run side by side, so the times of the tiers add up to more than the time of the stage. */
+  endStage(name: string, seconds: number): void {
+    const totals = totalsOf(this.#reports.slice(this.#firstReport))
+    this.#stages.push(`${name}: ${Math.round(seconds)} s, ${totals}`)
+    for (const [tier, jobs] of Map.groupBy(this.#jobs, ({ tier }) => tier)) {
+      const sum = Math.round(jobs.reduce((total, job) => total + job.seconds, 0))
+      const count = `${jobs.length} ${jobs.length === 1 ? 'job' : 'jobs'}`
+      this.#stages.push(`  ${tier.padEnd(13)}${String(sum).padStart(5)} s in ${count}`)
+    }
+    if (seconds > STAGE_SECONDS_MAX) {
+      this.#stages.push(
+        `  warning: more than ${STAGE_SECONDS_MAX / 60} minutes, see CONTRIBUTING.md`,
+      )
+    }
+    this.#jobs = []
+    this.#firstReport = this.#reports.length
   }
 
   /** Prints the totals. Returns true when everything passed. */
-  end(seconds: number): boolean {
+  end(): boolean {
     const skippedBecause = Object.groupBy(
       this.#reports.flatMap(({ file, skippedBecause }) =>
         skippedBecause.map((reason) => ({ file, reason })),
@@ -38,23 +61,19 @@ export class Results {
       console.log(`\nskipped: ${reason}\n  ${files.map(({ file }) => file).join('\n  ')}`)
     }
     const failures = titlesOf(this.#reports)
-    const hasFailed = new Set(this.#reports.filter(fails).map(({ file }) => file))
-    const unstable = titlesOf(this.#firstAttempts.filter(({ file }) => !hasFailed.has(file)))
-    if (unstable.length > 0) {
-      console.log(`\nunstable, passed only at the second attempt:\n  ${unstable.join('\n  ')}`)
-    }
+    console.log(`\n${this.#stages.join('\n')}`)
     if (failures.length > 0) console.log(`\n${failures.join('\n')}`)
-    const sum = (count: (report: FileReport) => number) =>
-      this.#reports.reduce((total, report) => total + count(report), 0)
-    const passed = sum((report) => report.passed)
-    const skipped = sum((report) => report.skipped)
-    console.log(`\n${Math.round(seconds)} s`)
-    console.log(`${passed} passed, ${failures.length} failed, ${skipped} skipped`)
-    return failures.length === 0 && passed + skipped > 0
+    console.log(`\n${totalsOf(this.#reports)}`)
+    return failures.length === 0
   }
 }
 
-const fails = ({ failures }: FileReport): boolean => failures.length > 0
+function totalsOf(reports: readonly FileReport[]): string {
+  const sum = (count: (report: FileReport) => number) =>
+    reports.reduce((total, report) => total + count(report), 0)
+  const failed = sum(({ failures }) => failures.length)
+  return `${sum(({ passed }) => passed)} passed, ${failed} failed, ${sum(({ skipped }) => skipped)} skipped`
+}
 
 const titlesOf = (reports: readonly FileReport[]): string[] =>
   reports.flatMap(({ file, failures }) =>

@@ -7,12 +7,14 @@ import { ROOT } from '../support/source.ts'
 import type { FileReport } from './file-report.ts'
 import type { Job } from './jobs.ts'
 
-/** A job that takes longer hangs, and is ended. The longest job takes a quarter of this on an idle machine. */
-const LIMIT_MS = 30 * 60_000
+/** A job that takes longer hangs, and is ended. The set-up has no limit, because it may build Go programs. */
+const LIMIT_MS = 20 * 60_000
 /** Characters to keep of a job's output. The last ones are the most useful. */
 const OUTPUT_MAX = 20_000
 
 const ENV = {
+  // The FRR of the images. The drills try the others.
+  TEST_FRR: 'forky',
   ...process.env,
   PATH: [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter),
   // Tests start Ferrule hundreds of times. With compiled code at hand each start takes a third less processor time.
@@ -38,13 +40,15 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
   const [command = '', ...args] = job.argv
   const env = { ...ENV, ...job.env }
   const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const
-  const timeout = job.limitMs ?? LIMIT_MS
+  const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS
   const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout })
   running.add(child)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => {
-      output = (output + text).slice(-OUTPUT_MAX)
+      // The set-up may take minutes, so it shows its progress.
+      if (job.tier === 'set-up') process.stderr.write(text)
+      else output = (output + text).slice(-OUTPUT_MAX)
     })
   }
   const reports: FileReport[] = []
@@ -63,7 +67,8 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
   if (reports.length === 0 || (code !== 0 && !hasFailures)) {
     const failures = code === 0 ? [] : [`✖ ${job.name} ended with ${signal ?? `code ${code}`}`]
     const passed = code === 0 ? 1 : 0
-    onReport({ file: job.name, passed, skipped: 0, seconds, failures, skippedBecause: [] })
+    const nothingElse = { skipped: 0, figures: [], skippedBecause: [] }
+    onReport({ file: job.name, passed, seconds, failures, ...nothingElse })
   }
   return { seconds, hasFailed: code !== 0, output: code === 0 ? '' : output.trim() }
 }

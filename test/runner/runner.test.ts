@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { FileReport } from './file-report.ts'
-import { buildKubeFor, type Job, jobsOf } from './jobs.ts'
+import { DRILLS } from './drills.ts'
+import { setUpFor } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJobs } from './schedule.ts'
-import { testFile } from './tiers.ts'
+import { selectStages } from './selection.ts'
+import { testFile, testFiles } from './tiers.ts'
 
 for (const [path, tier] of [
   ['test/cases/cases.test.ts', 'pure'],
@@ -16,34 +17,68 @@ for (const [path, tier] of [
   test(`${path} is in the tier ${tier}`, () => assert.equal(testFile(path).tier, tier))
 }
 
-test('a file that calls frrVersions runs once with each of them', () => {
-  assert.equal(testFile('test/net/bfd.test.ts').hasFrrVersions, true)
-  assert.equal(testFile('test/net/malformed.test.ts').hasFrrVersions, false)
+const FILES = testFiles()
+
+function jobsFor(...args: string[]) {
+  const stages = selectStages(args, FILES)
+  assert.ok(typeof stages !== 'string', String(stages))
+  return stages.flatMap(({ jobs }) => jobs)
+}
+const namesFor = (...args: string[]) => jobsFor(...args).map(({ name }) => name)
+
+test('make test and make drills together run every file once, apart from other versions and seeds', () => {
+  const jobs = [...jobsFor('all'), ...jobsFor('drills')].filter(
+    ({ env }) => Object.keys(env).length === 0,
+  )
+  const paths = jobs.flatMap(({ argv }) => argv.filter((arg) => arg.endsWith('.test.ts')))
+  assert.deepEqual(
+    paths.sort(),
+    FILES.map(({ path }) => path),
+  )
 })
 
-for (const [path, env, edges] of [
-  ['test/kube/source.test.ts', {}, ['oldest', 'newest']],
-  ['test/kube/source.test.ts', { TEST_KUBE: 'oldest' }, []],
-  ['test/kube/source.test.ts', { KUBEBUILDER_ASSETS: '/opt/kube' }, []],
-  ['test/kube/explain.test.ts', {}, []],
+test('every part of the drills has jobs', () => {
+  for (const part of DRILLS.keys()) assert.notDeepEqual(jobsFor('drills', part), [])
+})
+
+test('the drills repeat a file with the other versions of FRR and of the API server', () => {
+  assert.deepEqual(namesFor('drills', 'net/bfd.', 'kube/source.'), [
+    'test/net/bfd.test.ts TEST_FRR=installed',
+    'test/net/bfd.test.ts TEST_FRR=trixie',
+    'test/kube/source.test.ts TEST_KUBE=oldest',
+    'test/kube/source.test.ts TEST_KUBE=newest',
+  ])
+  assert.deepEqual(setUpFor(jobsFor('drills', 'kube-oldest')).at(-1)?.env, { TEST_KUBE: 'oldest' })
+})
+
+test('a tier runs a drill only when an argument names its file', () => {
+  assert.deepEqual(namesFor('nodes'), ['test/nodes/first-route.test.ts'])
+  assert.deepEqual(namesFor('nodes', 'proxies'), ['test/nodes/proxies.test.ts'])
+})
+
+test('a drill with kubelets runs alone', () => {
+  assert.equal(testFile('test/containerlab/two-makes.test.ts').isAlone, true)
+  assert.equal(testFile('test/cluster/outage.test.ts').isAlone, false)
+})
+
+for (const [args, says] of [
+  [['drills', 'topologys'], '"topologys" is no part, and selects no file'],
+  [['drills', 'frr', 'imagez'], '"imagez" is no part, and selects no file'],
+  [['net', 'kube/source'], '"kube/source" is no tier, and selects no file'],
+  [[], 'the arguments select no test'],
 ] as const) {
-  test(`${path} with ${JSON.stringify(env)} runs with ${edges.length} more API servers`, () => {
-    const jobs = jobsOf([testFile(path)], [], env)
-    assert.deepEqual(
-      jobs.map((job) => job.env.TEST_KUBE),
-      [undefined, ...edges],
-    )
-    assert.deepEqual(buildKubeFor(jobs).argv.slice(2), edges)
-  })
+  test(`the arguments "${args.join(' ')}" are rejected`, () =>
+    assert.equal(selectStages(args, FILES), says))
 }
 
-test('a file that starts nodes is found by its imports', () => {
-  assert.equal(testFile('test/containerlab/one-router.test.ts').hasNodes, true)
-  assert.equal(testFile('test/cluster/route.test.ts').hasNodes, false)
-})
-
 test('the longest jobs start first, and measurements run last and alone', async () => {
-  const job = (name: string, isAlone = false): Job => ({ name, argv: [], env: {}, isAlone })
+  const job = (name: string, isAlone = false) => ({
+    name,
+    tier: 'net' as const,
+    argv: [],
+    env: {},
+    isAlone,
+  })
   const started: string[] = []
   let running = 0
   await runJobs({
@@ -60,7 +95,6 @@ test('the longest jobs start first, and measurements run last and alone', async 
       ['short', 1],
       ['long', 900],
     ]),
-    kube: Promise.resolve(),
     run: async ({ name, isAlone }) => {
       running++
       assert.ok(running <= (isAlone ? 1 : 2))
@@ -72,64 +106,30 @@ test('the longest jobs start first, and measurements run last and alone', async 
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
 
-test('jobs that need Kubernetes wait until it is built, and the others do not', async () => {
-  const events: string[] = []
-  const built = Promise.withResolvers<void>()
-  await runJobs({
-    jobs: [
-      { name: 'cluster', argv: [], env: {}, needsKube: true },
-      { name: 'net', argv: [], env: {} },
+test('the summary has the time of each tier and the cause of each failure, and the run fails', (t) => {
+  const { mock } = t.mock.method(console, 'log', () => {})
+  const failures = ['✖ a route\nError: no route\n    at hears (hearing.ts:1)\n  [cause]: timeout']
+  const results = new Results()
+  results.add({
+    file: 'net.test.ts',
+    passed: 2,
+    skipped: 0,
+    seconds: 1,
+    failures,
+    figures: [],
+    skippedBecause: [],
+  })
+  results.addJob('net', 4)
+  results.addJob('net', 3)
+  results.endStage('tests', 5)
+  mock.resetCalls()
+  assert.equal(results.end(), false)
+  assert.deepEqual(
+    mock.calls.map(({ arguments: [text] }) => text.trim()),
+    [
+      'tests: 5 s, 2 passed, 1 failed, 0 skipped\n  net              7 s in 2 jobs',
+      '✖ a route in net.test.ts: Error: no route [cause]: timeout',
+      '2 passed, 1 failed, 0 skipped',
     ],
-    width: 2,
-    seconds: new Map(),
-    kube: built.promise.then(() => void events.push('built')),
-    run: async ({ name }) => {
-      events.push(name)
-      if (name === 'net') built.resolve()
-    },
-  })
-  assert.deepEqual(events, ['net', 'built', 'cluster'])
+  )
 })
-
-test('half of the jobs at a time may have nodes, and the others run meanwhile', async () => {
-  const nodes = (name: string): Job => ({ name, argv: [], env: {}, hasNodes: true })
-  const events: string[] = []
-  await runJobs({
-    jobs: [{ name: 'net', argv: [], env: {} }, nodes('install'), nodes('drain')],
-    width: 2,
-    seconds: new Map(),
-    kube: Promise.resolve(),
-    run: async ({ name }) => {
-      events.push(name)
-      await new Promise(setImmediate)
-      events.push(`${name} ended`)
-    },
-  })
-  const ofNodes = events.filter((event) => !event.startsWith('net'))
-  assert.deepEqual(ofNodes, ['install', 'install ended', 'drain', 'drain ended'])
-  assert.ok(events.indexOf('net') < events.indexOf('install ended'))
-})
-
-const FAILURE = '✖ a route\nError: no route\n    at hears (hearing.ts:1)\n  [cause]: timeout'
-const SUMMARY = '✖ a route in net.test.ts: Error: no route [cause]: timeout'
-
-for (const [attempt, failures, says] of [
-  ['passes', [], `unstable, passed only at the second attempt:\n  ${SUMMARY}`],
-  ['fails', [FAILURE], SUMMARY],
-] as const) {
-  test(`a failed job runs again and ${attempt}`, (t) => {
-    const { mock } = t.mock.method(console, 'log', () => {})
-    const report = (failures: readonly string[]): FileReport => {
-      const passed = failures.length > 0 ? 0 : 1
-      return { file: 'net.test.ts', passed, skipped: 0, seconds: 1, failures, skippedBecause: [] }
-    }
-    const results = new Results()
-    results.add(report([FAILURE]))
-    results.forget('net.test.ts')
-    results.add(report(failures))
-    mock.resetCalls()
-    assert.equal(results.end(2), failures.length === 0)
-    const [summary] = mock.calls.map(({ arguments: [line] }) => line)
-    assert.equal(summary, `\n${says}`)
-  })
-}

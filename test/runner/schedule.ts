@@ -7,39 +7,20 @@ export interface Schedule {
   readonly width: number
   /** The duration of each job in an earlier run. Jobs without one start after the others that are long. */
   readonly seconds: ReadonlyMap<string, number>
-  /** Jobs with `needsKube` wait for it. */
-  readonly kube: Promise<void>
-  readonly run: (job: Job) => Promise<void>
+  readonly run: (job: Job) => Promise<unknown>
 }
 
 /** For jobs that have not run here before, as in a fresh checkout. */
 const LONG_SECONDS = 300
 const USUAL_SECONDS = 60
 
-export async function runJobs({ jobs, width, seconds, kube, run }: Schedule): Promise<void> {
+export async function runJobs({ jobs, width, seconds, run }: Schedule): Promise<void> {
   const length = ({ name, isLong }: Job) =>
     seconds.get(name) ?? (isLong ? LONG_SECONDS : USUAL_SECONDS)
   const waiting = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
-  let hasKube = false
-  const built = kube.then(() => {
-    hasKube = true
-  })
-  const isReady = ({ needsKube }: Job) => hasKube || !needsKube
-  /** Runs the jobs of `mine`, and while it has none that is ready, those of `rest`. */
-  const worker = async (mine: Job[], rest: Job[] = []) => {
-    while (mine.length + rest.length > 0) {
-      const list = mine.some(isReady) ? mine : rest
-      const next = list.findIndex(isReady)
-      if (next < 0) await built
-      else await run(list.splice(next, 1)[0]!)
-    }
+  const worker = async () => {
+    for (let job = waiting.shift(); job; job = waiting.shift()) await run(job)
   }
-  const clusters = waiting.filter(({ hasNodes }) => hasNodes)
-  const others = waiting.filter(({ hasNodes }) => !hasNodes)
-  const workers = Array.from({ length: width }, (_, index) =>
-    index < width / 2 ? worker(clusters, others) : worker(others),
-  )
-  await Promise.all(workers)
-  await built
+  await Promise.all(Array.from({ length: width }, worker))
   for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
 }

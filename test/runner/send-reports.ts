@@ -17,6 +17,8 @@ export default async function* sendReports(events: AsyncIterable<TestEvent>) {
       const parent = titles.get(data.parentId ?? -1)
       titles.set(data.testId, parent === undefined ? data.name : `${parent} › ${data.name}`)
     }
+    // The totals of `node --test` are diagnostics too, but have no file.
+    if (type === 'test:diagnostic' && data.file) open?.figures.push(data.message)
     if (type !== 'test:pass' && type !== 'test:fail') continue
     const file = relative(ROOT, data.file ?? '')
     if (file !== open?.file) {
@@ -33,6 +35,7 @@ const send = (open: OpenReport | undefined) => open && process.send?.(open.repor
 
 class OpenReport {
   readonly file: string
+  readonly figures: string[] = []
   #passed = 0
   #skipped = 0
   #seconds = 0
@@ -63,6 +66,7 @@ class OpenReport {
       skipped: this.#skipped,
       seconds: this.#seconds,
       failures: this.#failures,
+      figures: this.figures,
       skippedBecause: [...this.#reasons],
     }
   }

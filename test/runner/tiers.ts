@@ -1,8 +1,10 @@
 // Finds the tier of each test file, and how to run it, from the file's folder, its imports and its first line. There
 // is no list to maintain.
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { find, type Import, importsOf, ROOT, read } from '../support/source.ts'
+import { DRILLS } from './drills.ts'
 
 /** Each of these tiers has a folder below test/. The slowest comes first. */
 const FOLDERS = ['nodes', 'containerlab', 'cluster', 'net', 'kube', 'page', 'sim'] as const
@@ -17,27 +19,34 @@ export type Tier = (typeof TIERS)[number]
 export interface TestFile {
   readonly path: string
   readonly tier: Tier
-  /** Its first line starts with `// Alone.`, because it measures time or memory. Nothing runs beside it. */
+  /** Its first line starts with `// Drill: PART.` It runs in that part of `make drills`, not in `make test`. */
+  readonly drill: string | undefined
+  /**
+   * Its first line says `Alone.`, because it measures time or memory, or it is a drill with kubelets, whose probes
+   * fail on a busy machine. Nothing runs beside it.
+   */
   readonly isAlone: boolean
-  /** Its first line starts with `// Long.`, because it takes minutes. It starts first. */
+  /** Its first line says `Long.`, because it takes minutes. It starts first. */
   readonly isLong: boolean
-  /** It calls `frrVersions`, and runs once with each version. */
+  /** It calls `frrVersions`. The drills run it with the other versions. */
   readonly hasFrrVersions: boolean
-  /** It calls `apiServerVersion`, and also runs with the oldest and the newest API server. */
+  /** It calls `apiServerVersion`. The drills run it with the oldest and the newest API server. */
   readonly hasKubeVersions: boolean
-  /** It starts a Kubernetes API server, which a first run has to build. */
+  /** It needs programs of Kubernetes, which a first run has to install. */
   readonly needsKube: boolean
-  /** It starts nodes with kubelets. */
-  readonly hasNodes: boolean
 }
 
+const KUBE_PROGRAMS = 'test/kube/support/programs.ts'
 const NODES = 'test/nodes/support/kubernetes.ts'
 
 export const testFiles = (): TestFile[] => find('{src,test}/**/*.test.ts').map(testFile)
 
 export function testFile(path: string): TestFile {
-  const [, mark] = /^\/\/ (Alone|Long)\./.exec(read(path)) ?? []
-  const isAlone = mark === 'Alone'
+  const [, drill, mark] = /^\/\/(?: Drill: ([\w-]+)\.)?(?: (Alone|Long)\.)?/.exec(read(path)) ?? []
+  if (drill !== undefined && !DRILLS.has(drill))
+    throw new Error(`${path}: there is no drill ${drill}`)
+  const loads = (file: string) => loadedBy(path).some(({ from }) => from === file)
+  const isAlone = mark === 'Alone' || (drill !== undefined && loads(NODES))
   const names = valueImportsOf(path).flatMap((one) => one.names)
   const tier = tierOf(path, isAlone)
   return {
@@ -45,8 +54,8 @@ export function testFile(path: string): TestFile {
     tier,
     isAlone,
     isLong: mark === 'Long',
-    needsKube: tier === 'nodes' || tier === 'kube' || tier === 'cluster' || tier === 'containerlab',
-    hasNodes: loadedBy(path).some(({ from }) => from === NODES),
+    drill,
+    needsKube: loads(KUBE_PROGRAMS),
     hasFrrVersions: names.includes('frrVersions'),
     hasKubeVersions: names.includes('apiServerVersion'),
   }

@@ -4,9 +4,9 @@ import { pauseMs } from '../../src/lab/until.ts'
 
 /**
  * Repeats `check` until it no longer throws and returns its value. After the time limit it throws
- * the last error.
+ * the last error. A longer limit names its reason.
  */
-export async function eventually<T>(check: () => T | Promise<T>, withinMs = 180_000): Promise<T> {
+export async function eventually<T>(check: () => T | Promise<T>, withinMs = 60_000): Promise<T> {
   const deadline = performance.now() + withinMs
   for (;;) {
     const started = performance.now()

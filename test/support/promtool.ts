@@ -1,13 +1,16 @@
 // Runs promtool, the checker of Prometheus. Tests skip without it, except in CI.
+
 import { execa } from 'execa'
 import { anyExists } from '../../src/lab/packages.ts'
+import { skipOutsideCi } from './skip.ts'
 
 const PROMTOOL = '/usr/bin/promtool'
 
 /** The reason to skip, or false, for the option `skip` of `test` and `suite`. */
-export async function skipWithoutPromtool(env = process.env): Promise<string | false> {
-  if (env.CI === 'true' || (await anyExists([PROMTOOL]))) return false
-  return `there is no ${PROMTOOL}: run npm run setup`
+export async function skipWithoutPromtool(): Promise<string | false> {
+  return skipOutsideCi(
+    !(await anyExists([PROMTOOL])) && `there is no ${PROMTOOL}: run npm run setup`,
+  )
 }
 
 export interface Verdict {

@@ -11,7 +11,7 @@ import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../
 import { until } from '../../../src/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
-import { skipWithoutKube } from '../../kube/support/commands.ts'
+import { skipWithoutKube } from '../../kube/support/programs.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { Role, type RoleOptions } from '../../net/support/role-process.ts'
 import { NAMESPACE, type NodeName, namespaceText, SHOP } from './objects.ts'

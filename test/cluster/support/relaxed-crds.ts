@@ -65,6 +65,6 @@ async function untilEachDecides(
   for (const { spec } of shippedCrds()) {
     const version = spec.versions.at(-1)!.name
     const probe = objectText(spec.names.kind, 'probe', { nobodyKnows: true }, version)
-    await eventually(() => check(server.apply(probe, '--dry-run=server')), 60_000)
+    await eventually(() => check(server.apply(probe, '--dry-run=server')))
   }
 }

@@ -5,9 +5,6 @@ import { eventually } from '../../support/eventually.ts'
 import type { ControlPlane } from './control-plane.ts'
 import { endpointsText, type NodeName, SHOP } from './objects.ts'
 
-/** Four processes take part, and each may have to wait for CPU time on a busy machine. */
-const PATIENCE_MS = 180_000
-
 export interface ServiceFields {
   readonly annotations?: Readonly<Record<string, string>>
   readonly labels?: Readonly<Record<string, string>>
@@ -68,7 +65,7 @@ export class Shop {
       shown = await this.external(name)
       return shown === external
     }
-    await until(`${name} has ${external}`, isShown, { timeoutMs: PATIENCE_MS }).catch((cause) => {
+    await until(`${name} has ${external}`, isShown).catch((cause) => {
       throw new Error(`${name} has ${shown}, not ${external}`, { cause })
     })
   }
@@ -83,7 +80,7 @@ export class Shop {
 
   /** Waits until the events of the Service satisfy the check. */
   async untilEvents(name: string, check: (events: readonly string[]) => void): Promise<void> {
-    await eventually(async () => check(await this.events(name)), PATIENCE_MS)
+    await eventually(async () => check(await this.events(name)))
   }
 
   /** Node → its peers that have the Service, from all ServiceBGPStatus objects of the Service. */

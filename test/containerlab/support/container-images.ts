@@ -1,10 +1,12 @@
 // Opens Docker with all images that a topology needs: Ferrule's own, and BIRD's if one of its routers runs
 // BIRD.
+
 import { LAB_IMAGES } from '../../../src/lab/containerlab.ts'
 import { type Docker, openDocker, whyNoDocker } from '../../../src/lab/docker.ts'
 import { ensureImages } from '../../../src/lab/images.ts'
 import type { LabNetwork } from '../../../src/lab/topology.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
+import { skipOutsideCi } from '../../support/skip.ts'
 
 const BIRD = 'test/containerlab/bird/Dockerfile'
 
@@ -14,7 +16,7 @@ const BIRD = 'test/containerlab/bird/Dockerfile'
  */
 export async function skipWithoutDocker(): Promise<string | false> {
   const why = process.getuid?.() === 0 ? await whyNoDocker() : 'creating the cables needs root'
-  return why !== undefined && process.env.CI !== 'true' && why
+  return skipOutsideCi(why)
 }
 
 export async function openDockerWithImages(

@@ -47,7 +47,7 @@ export async function openFleet(options: FleetOptions): Promise<Fleet> {
   const [address = ''] = addressesOf(network.controlPlane)
   const control = lab.netns(network.controlPlane.name)
   const server = await startControlPlane(stack, { dir, netns: control, address })
-  const nodes = await startNodes(stack, { docker, dir, images, server, places, say })
+  const nodes = await startNodes(stack, { docker, dir, images, server, places })
   await server.apply(read('manifests/install.yaml'))
   const routers = network.routers.map((spec) =>
     routerContainer(docker, lab.container(spec.name), { spec, netns: lab.netns(spec.name) }),

@@ -1,5 +1,5 @@
 // Ends a node's Pod or one of its containers in several ways, and reads how each router changes the node's
-// routes. The tests check the result, and kills-measure.ts also the times.
+// routes. The tests limit the times, and kills-measure.ts prints a table of them.
 import assert from 'node:assert/strict'
 import { bareAddress, legOf } from '../../../src/lab/topology.ts'
 import type { Fleet } from './fleet.ts'
@@ -132,12 +132,4 @@ function lossOf(
   const back = changes[lastWithout + 1]
   assert(back, `no change brought ${hop} back`)
   return { lostAt: changes[lost]!.at, backAt: back.at }
-}
-
-/** One line for the test's output. */
-export function describeReaction({ router, hasDropped, lostMs, backMs }: Reaction): string {
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
-  const session = hasDropped ? 'a new session' : 'the session stayed up'
-  if (lostMs === undefined || backMs === undefined) return `${router}: ${session}, the route stayed`
-  return `${router}: ${session}, the route gone after ${seconds(lostMs)}, back after ${seconds(backMs)}`
 }

@@ -9,10 +9,10 @@ import { eventually } from '../../support/eventually.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Access, ADMIN, get, makeUser, type User, writeKubeconfig } from './access.ts'
 import { type Place, serverFlags, writeSecrets } from './api-server-flags.ts'
-import { kubeCommands } from './commands.ts'
 import { Daemon } from './daemon.ts'
 import { Etcd } from './etcd.ts'
 import { forwardPort, type PortForward } from './port-forward.ts'
+import { programPath } from './programs.ts'
 
 export interface ApiServerOptions {
   /** For data, keys and logs. The caller removes it after disposing of the server. */
@@ -25,10 +25,9 @@ export interface ApiServerOptions {
   readonly flags?: readonly string[]
 }
 
-/** Resolves when the server is ready. The first call on a machine builds the server, which takes minutes. */
+/** Resolves when the server is ready. */
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { dir, inside, users = [], flags = [] } = options
-  const commands = await kubeCommands((line) => process.stderr.write(`kube: ${line}\n`))
   await mkdir(dir, { recursive: true })
   const known = [ADMIN, ...users].map(makeUser)
   await writeSecrets(dir, known)
@@ -36,8 +35,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const place: Place = inside
     ? { address: inside.address, port: 6443 }
     : { address: undefined, port: await freePort() }
-  const etcd = new Etcd({ dir, program: commands.etcd, netns: inside?.netns })
-  const argv = [commands.apiServer, ...serverFlags(place, etcd.url), ...flags]
+  const etcd = new Etcd({ dir, program: await programPath('etcd'), netns: inside?.netns })
+  const argv = [await programPath('kube-apiserver'), ...serverFlags(place, etcd.url), ...flags]
   const server = new ApiServer({
     dir,
     place,
@@ -45,7 +44,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     etcd,
     daemon: new Daemon({ name: 'kube-apiserver', dir, argv, netns: inside?.netns }),
     forward: inside && (await forwardPort(inside.netns, place.port)),
-    kubectl: commands.kubectl,
+    kubectl: await programPath('kubectl'),
   })
   try {
     await server.start()

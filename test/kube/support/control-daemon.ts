@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { freePort } from '../../support/free-port.ts'
 import { get } from './access.ts'
 import type { ApiServer } from './api-server.ts'
-import { type CommandBeside, commandBeside } from './commands.ts'
 import { Daemon } from './daemon.ts'
+import { programPath } from './programs.ts'
 
 export interface ControlDaemonOptions {
-  readonly name: CommandBeside
+  readonly name: 'kube-controller-manager' | 'kube-scheduler'
   /** More flags. Paths in them must be absolute, because the program runs in its own directory. */
   readonly flags: readonly string[]
 }
@@ -19,7 +19,7 @@ export async function startControlDaemon(
   server: ApiServer,
   { name, flags }: ControlDaemonOptions,
 ): Promise<AsyncDisposable> {
-  const program = await commandBeside(name, (line) => process.stderr.write(`kube: ${line}\n`))
+  const program = await programPath(name)
   const dir = join(server.dir, name)
   await mkdir(dir, { recursive: true })
   const access = await server.access()

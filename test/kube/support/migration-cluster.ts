@@ -1,12 +1,13 @@
 // A cluster that migrates from MetalLB to Ferrule with the commands of a documentation page. It has three nodes, real
 // controllers, a real scheduler and a fake kubelet. The class also checks what must hold after each step.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { eventually } from '../../support/eventually.ts'
 import { temporaryFolder } from '../../support/folder.ts'
-import { installed, type Manifest } from '../../support/manifests.ts'
 import { METALLB_NAMESPACE } from '../../support/metallb-installation.ts'
+import { metallbCrds } from '../../support/metallb-manifest.ts'
 import { ROOT } from '../../support/source.ts'
 import { type ApiServer, startApiServer } from './api-server.ts'
 import { startControllerManager } from './controller-manager.ts'
@@ -32,13 +33,6 @@ export interface Pod {
   readonly metadata: { readonly uid: string; readonly deletionTimestamp?: string }
   readonly spec: { readonly nodeName?: string; readonly containers: { readonly image: string }[] }
 }
-
-/** MetalLB's CRDs: those of Ferrule without the kinds that MetalLB does not have. */
-export const metallbCrds = (): Manifest['object'][] =>
-  installed()
-    .filter(({ kind }) => kind === 'CustomResourceDefinition')
-    .filter(({ name }) => !/^(?:addresspools|metallbs|bgpsessionstates)/.test(name))
-    .map(({ object }) => object)
 
 export class MigrationCluster implements AsyncDisposable {
   readonly folder: ReturnType<typeof temporaryFolder>

@@ -18,7 +18,6 @@ import { startScheduler } from './scheduler.ts'
 
 export const NAMESPACE = 'metallb-system'
 export const ACCOUNT = `system:serviceaccount:${NAMESPACE}:metallb-operator`
-const PATIENCE_MS = 180_000
 
 export const INSTALLATION = {
   apiVersion: 'metallb.io/v1beta1',
@@ -150,7 +149,7 @@ async function startOperator(server: ApiServer, { name, flags, log }: Started) {
     if (child.exitCode !== null) throw new Error(`the operator ended: ${log.slice(-3).join('\n')}`)
     const { status } = await fetch(`http://127.0.0.1:${port}/readyz`)
     if (status !== 200) throw new Error(`not ready: ${status}`)
-  }, PATIENCE_MS)
+  })
   return child
 }
 

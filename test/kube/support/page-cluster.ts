@@ -12,8 +12,6 @@ import { type ApiServer, startApiServer } from './api-server.ts'
 import { installObjects } from './guide-cluster.ts'
 import { end } from './operated-cluster.ts'
 
-const PATIENCE_MS = 180_000
-
 export interface PageCluster extends AsyncDisposable {
   readonly server: ApiServer
 }
@@ -39,7 +37,7 @@ async function startController(server: ApiServer): Promise<ChildProcess> {
   const child = spawn(process.execPath, args, { cwd: ROOT, stdio: 'ignore' })
   await eventually(async () => {
     assert.equal((await fetch(`http://127.0.0.1:${port}/readyz`)).status, 200)
-  }, PATIENCE_MS)
+  })
   return child
 }
 

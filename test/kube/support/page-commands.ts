@@ -11,7 +11,7 @@ import { fileNameOf } from '../../support/docs/yaml-blocks.ts'
 import { MAIN } from '../../support/program.ts'
 import { ROOT, read } from '../../support/source.ts'
 import type { ApiServer } from './api-server.ts'
-import { kubeCommands } from './commands.ts'
+import { programPath } from './programs.ts'
 
 /** The time limit of one command. A slower one waits for something that never happens. */
 const PATIENCE_MS = 180_000
@@ -32,7 +32,7 @@ export async function pageCommands(
   { dir, helm = 'false' }: { readonly dir: string; readonly helm?: string },
 ): Promise<PageCommands> {
   const page = parsePage(path, read(path))
-  const { kubectl } = await kubeCommands(() => {})
+  const kubectl = await programPath('kubectl')
   symlinkSync(join(ROOT, 'manifests'), join(dir, 'manifests'))
   const programs = {
     kubectl: `exec ${kubectl}`,

@@ -1,9 +1,11 @@
 // Finds the versions of FRR that tests run with: the one installed on this machine, and the newer ones that
 // `npm run setup` unpacks. Tests of a missing version are skipped with a message how to get it; with CI=true
-// they fail. The runner starts each test file that calls `frrVersions` once per version, side by side.
+// they fail. `make test` runs a file that calls `frrVersions` with the FRR of the images, the drills with the others.
+
 import { execa } from 'execa'
 import { FRR_SUITES, type FrrSuite, frrRoot, frrRootVersion } from '../../../src/lab/frr-root.ts'
 import { anyExists } from '../../../src/lab/packages.ts'
+import { skipOutsideCi } from '../../support/skip.ts'
 
 export interface FrrVersion {
   readonly name: string
@@ -28,8 +30,7 @@ const NEEDS_ROOT = 'network namespaces need root'
 const isRoot = () => process.getuid?.() === 0
 
 /** For the `skip` option of `test` and `suite`: the reason to skip, or false. In CI no test is skipped. */
-export const skipOf = ({ missing }: FrrVersion, env = process.env): string | false =>
-  missing !== undefined && env.CI !== 'true' ? missing : false
+export const skipOf = ({ missing }: FrrVersion): string | false => skipOutsideCi(missing)
 
 /** Call it first in a suite: in CI it makes a missing version fail the suite. */
 export function assertThere({ missing }: FrrVersion): void {

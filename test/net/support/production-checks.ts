@@ -1,10 +1,12 @@
 // Reads the state of the production guide's two routers, and waits for the states that its tests expect.
+
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import type { LabFrr } from '../../../src/lab/frr.ts'
 import { frrState, type RouterState } from '../../../src/lab/router-state.ts'
 import { bareAddress } from '../../../src/lab/topology.ts'
 import { eventually } from '../../support/eventually.ts'
+import { assertWithinLimit } from '../../support/limit.ts'
 import type { Site } from './production-site.ts'
 
 /** A rejected session comes back only after connectTime, and FRR's daemons are slow on a busy machine. */
@@ -95,9 +97,9 @@ export async function withoutNode(t: TestContext, site: Site, name: string): Pro
   const lan = site.lab.net.lan('rack')
   await lan.cut(site.netns(name))
   const others = ALL.filter((one) => one !== name)
-  await timed(t, 'both routers stop using a silent node', () => routersUse(site, others))
+  await timed(t, 'out', 'both routers stop using a silent node', () => routersUse(site, others))
   await lan.heal(site.netns(name))
-  await timed(t, 'both routers use it again', () => routersUse(site, ALL))
+  await timed(t, 'back', 'both routers use it again', () => routersUse(site, ALL))
 }
 
 /** The number of packets that the router's kernel dropped because their TTL was too low. */
@@ -110,12 +112,21 @@ export async function droppedForTtl(site: Site, router: string): Promise<number>
   return Number(values[names.indexOf('TCPMinTTLDrop')])
 }
 
+/** BFD and FRR need a second or two to take a node out. A new session also waits for FRR's start and for connectTime. */
+const LIMITS_MS = { out: 5_000, back: 30_000 } as const
+
 export async function timed(
   t: TestContext,
+  direction: keyof typeof LIMITS_MS,
   what: string,
   wait: () => Promise<void>,
 ): Promise<void> {
   const began = performance.now()
   await wait()
-  t.diagnostic(`${((performance.now() - began) / 1000).toFixed(1)} s: ${what}`)
+  assertWithinLimit(t, {
+    what,
+    value: performance.now() - began,
+    limit: LIMITS_MS[direction],
+    unit: 'ms',
+  })
 }

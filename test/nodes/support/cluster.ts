@@ -94,7 +94,7 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
   })
   const { router, client, neighbour } = await addOutside(stack, { net, lan, dir, ...options })
   const { proxyMode } = options
-  const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode, say })
+  const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode })
   return {
     server,
     router,

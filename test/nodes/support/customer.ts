@@ -6,6 +6,12 @@ import { join } from 'node:path'
 import type { Netns } from '../../../src/lab/netns.ts'
 import { until } from '../../../src/lab/until.ts'
 
+/**
+ * A connection is lost when a router or client moves it to another node before it has its answer. That is seldom more than
+ * one or two for each move. An address that nobody serves loses far more.
+ */
+export const LOST_AT_MOST = 5
+
 export interface Visit {
   readonly url: string
   /** When the visit began, in milliseconds since 1970. */

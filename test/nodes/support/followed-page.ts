@@ -1,8 +1,7 @@
 // Follows a page of the documentation in a test's cluster. It runs the commands under a heading in order,
 // checks that each prints what the page shows, and prints how long each took.
 import assert from 'node:assert/strict'
-import type { TestContext } from 'node:test'
-import { kubeCommands } from '../../kube/support/commands.ts'
+import { programPath } from '../../kube/support/programs.ts'
 import { type Page, parsePage } from '../../support/docs/page.ts'
 import { type Names, Reader, type ReaderOptions } from '../../support/docs/run.ts'
 import { typedOn } from '../../support/docs/tiers.ts'
@@ -34,7 +33,7 @@ export class FollowedPage implements Disposable {
     { server }: Cluster,
     options: Partial<Pick<ReaderOptions, 'names' | 'helm'>> = {},
   ): Promise<FollowedPage> {
-    const { kubectl } = await kubeCommands(() => {})
+    const kubectl = await programPath('kubectl')
     const { kubeconfig } = await server.access()
     const page = parsePage(path, read(path))
     const reader = new Reader(page, {
@@ -49,16 +48,12 @@ export class FollowedPage implements Disposable {
   }
 
   /** Runs every command under this heading, in order, or those of one block. */
-  async follow(section: string, t: TestContext, { block, names = [] }: Part = {}): Promise<void> {
+  async follow(section: string, { block, names = [] }: Part = {}): Promise<void> {
     const all = this.#page.blocks.filter((one) => one.section === section && one.lang === 'console')
     const blocks = block === undefined ? all : all.slice(block, block + 1)
     const lines = typedOn({ ...this.#page, blocks })
     assert.ok(lines.length > 0, `${this.#page.path} has no lines under "${section}"`)
-    for (const typed of lines) {
-      const begin = performance.now()
-      await this.#reader.run(typed, filled(typed.text, names))
-      t.diagnostic(`${((performance.now() - begin) / 1000).toFixed(1)} s: ${typed.text}`)
-    }
+    for (const typed of lines) await this.#reader.run(typed, filled(typed.text, names))
   }
 
   /** Runs a command that the page describes in a sentence, in the folder with the page's files. */

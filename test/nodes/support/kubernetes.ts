@@ -1,20 +1,22 @@
 // Starts Kubernetes on a network that exists: the control plane on one machine, and nodes with real kubelets on others.
+
 import { readFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { whyNoDocker } from '../../../src/lab/docker.ts'
 import type { Netns } from '../../../src/lab/netns.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
-import { commandBeside, skipWithoutControllers } from '../../kube/support/commands.ts'
 import { startControllerManager } from '../../kube/support/controller-manager.ts'
+import { programPath, skipWithoutNodePrograms } from '../../kube/support/programs.ts'
 import { startScheduler } from '../../kube/support/scheduler.ts'
+import { skipOutsideCi } from '../../support/skip.ts'
 import { ClusterNode, type NodePlace, type Site } from './node.ts'
 
 /** For the `skip` option of `suite`: the reason to skip, or false. In CI no test is skipped. */
 export async function skipWithoutKubelets(): Promise<string | false> {
-  const kube = await skipWithoutControllers()
+  const kube = await skipWithoutNodePrograms()
   if (kube) return kube
   const why = process.getuid?.() === 0 ? await whyNoDocker() : 'starting nodes needs root'
-  return why !== undefined && process.env.CI !== 'true' && why
+  return skipOutsideCi(why)
 }
 
 export interface ControlPlaneOptions {
@@ -42,17 +44,15 @@ export interface NodesOptions extends Pick<Site, 'docker' | 'dir' | 'images'> {
   readonly server: ApiServer
   readonly places: readonly NodePlace[]
   readonly proxyMode?: Site['proxyMode'] | undefined
-  readonly say: (line: string) => void
 }
 
 /** Returns when all nodes are ready. They end with the stack. */
 export async function startNodes(
   stack: AsyncDisposableStack,
-  { server, places, proxyMode = 'iptables', say, ...site }: NodesOptions,
+  { server, places, proxyMode = 'iptables', ...site }: NodesOptions,
 ): Promise<readonly ClusterNode[]> {
   const { kubeconfig } = await server.access(undefined, 'inside')
-  const programs = dirname(await commandBeside('kubelet', say))
-  await commandBeside('kube-proxy', say)
+  const programs = { kubelet: await programPath('kubelet'), proxy: await programPath('kube-proxy') }
   const common = { ...site, programs, proxyMode, kubeconfig: await readFile(kubeconfig, 'utf8') }
   const nodes = places.map((place) => stack.use(new ClusterNode(common, place)))
   await Promise.all(nodes.map((node) => node.open()))

@@ -1,20 +1,21 @@
-// The real MetalLB and the real frr-k8s for the nodes of a test cluster. Their manifests and charts stay as they are, so the
-// images have the names that these contain.
+// The real MetalLB and the real frr-k8s for the nodes of a test cluster, compiled from their Go modules. The images have
+// the names that manifests and charts contain. A checkout must therefore have the version in test/kube/metallb/go.mod.
+import assert from 'node:assert/strict'
 import { chmod, copyFile, readFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
 import { parse } from 'yaml'
+import { cacheDir } from '../../../src/lab/cache-dir.ts'
 import type { Docker } from '../../../src/lab/docker.ts'
-import {
-  buildOf,
-  FRR_K8S,
-  METALLB,
-  metallbChart,
-  sourceOf,
-  versionOf,
-} from '../../kube/support/metallb-module.ts'
 import { temporaryFolder } from '../../support/folder.ts'
+import { buildCommand, versionIn } from '../../support/go-build.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
+import { pathInCheckout, skipWithoutCheckout } from '../../support/metallb-checkout.ts'
+import { metallbManifest } from '../../support/metallb-manifest.ts'
 import type { Cluster } from './cluster.ts'
 
+const MOD_FILE = join(import.meta.dirname, '../../kube/metallb/go.mod')
+const METALLB = 'go.universe.tf/metallb'
+const FRR_K8S = 'github.com/metallb/frr-k8s'
 /** FRR, and the base of the image of frr-k8s, whose init containers need a shell. */
 const FRR = 'ferrule-frr-k8s:test'
 /** The commands of frr-k8s, and their names in its image. */
@@ -27,14 +28,33 @@ const FRR_K8S_COMMANDS = {
 
 /** Gives every node the images, and returns the manifest for MetalLB's own implementation of BGP. */
 export async function provideMetallb(cluster: Cluster): Promise<string> {
+  const manifest = skipWithoutCheckout('METALLB_SOURCE')
+    ? metallbManifest('native').replaceAll(/(?<=quay\.io\/metallb\/\w+:)\S+/g, versionOf(METALLB))
+    : await readFile(
+        pathInCheckout('METALLB_SOURCE', 'config/manifests/metallb-native.yaml'),
+        'utf8',
+      )
+  assert.ok(
+    manifest.includes(`/speaker:${versionOf(METALLB)}`),
+    `check out ${versionOf(METALLB)} in METALLB_SOURCE`,
+  )
   await giveNodes(cluster, await metallbImages(cluster))
-  return await readFile(await sourceOf(METALLB, 'config/manifests/metallb-native.yaml'), 'utf8')
+  return manifest
 }
 
 /** Gives every node the images, and returns the folder of MetalLB's chart. */
 export async function provideMetallbChart(cluster: Cluster): Promise<string> {
   await giveNodes(cluster, [...(await metallbImages(cluster)), ...(await frrK8sImages(cluster))])
-  return await metallbChart()
+  return pathInCheckout('METALLB_SOURCE', 'charts/metallb')
+}
+
+const versionOf = (module: string): string => versionIn(MOD_FILE, module)
+
+/** Resolves with the path of the command in this folder of a module. The first build takes minutes. */
+function buildOf(module: string, folder: string): Promise<string> {
+  const dir = join(cacheDir(process.env), `${basename(module)}-${versionOf(module)}`)
+  const path = join(dir, basename(folder))
+  return buildCommand({ modFile: MOD_FILE, package: `${module}/${folder}`, path })
 }
 
 async function metallbImages({ docker }: Cluster): Promise<string[]> {
@@ -52,14 +72,17 @@ async function metallbImages({ docker }: Cluster): Promise<string[]> {
 async function frrK8sImages({ docker }: Cluster): Promise<string[]> {
   const say = (line: string) => process.stderr.write(`metallb: ${line}\n`)
   await ensureTestImage(docker, { image: FRR, dockerfile: 'test/nodes/frr-k8s/Dockerfile', say })
-  const values = await readFile(await sourceOf(FRR_K8S, 'charts/frr-k8s/values.yaml'), 'utf8')
+  const values = await readFile(
+    pathInCheckout('FRR_K8S_SOURCE', 'charts/frr-k8s/values.yaml'),
+    'utf8',
+  )
   const { repository, tag } = parse(values).frrk8s.frr.image
   const frr = `${repository}:${tag}`
   await docker.run(['tag', FRR, frr])
 
   const reloader = 'frr-reloader.sh'
   const files: Record<string, string> = {
-    [reloader]: await sourceOf(FRR_K8S, `cmd/reloader/${reloader}`),
+    [reloader]: pathInCheckout('FRR_K8S_SOURCE', `cmd/reloader/${reloader}`),
   }
   for (const [command, name] of Object.entries(FRR_K8S_COMMANDS)) {
     files[name] = await buildOf(FRR_K8S, `cmd/${command}`)
@@ -83,7 +106,6 @@ async function buildImage(
   using folder = temporaryFolder()
   for (const [name, path] of Object.entries(files)) {
     await copyFile(path, folder.path(name))
-    // Files of a Go module cannot be executed.
     await chmod(folder.path(name), 0o755)
   }
   const options = ['--quiet', `--tag=${image}`, '--file=-', folder.dir]

@@ -1,12 +1,14 @@
 // A cluster that moves between MetalLB and Ferrule with the commands of docs/from-metallb.md. Clients outside open new
 // connections to a BGP Service and to a layer 2 Service all the time. Checks what must hold after every step.
+
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import type { Names } from '../../support/docs/run.ts'
 import { eventually } from '../../support/eventually.ts'
+import { assertWithinLimit } from '../../support/limit.ts'
 import { ADVERTISEMENTS } from './advertisements.ts'
 import type { Cluster } from './cluster.ts'
-import { Customer } from './customer.ts'
+import { Customer, LOST_AT_MOST } from './customer.ts'
 import type { FollowedPage, Part } from './followed-page.ts'
 import { addressesOf, NODES, type NodeName, ROUTER } from './network.ts'
 import { outagesOf, type SessionChange } from './router-log.ts'
@@ -19,11 +21,9 @@ const NODE_PORT = 30080
 const CLIENTS = {
   BGP: `http://${BGP}/`,
   'layer 2': `http://${LAYER2}/`,
-  /** Needs neither MetalLB nor Ferrule. Where these connections fail too, the machine is too busy to count any. */
+  /** Needs neither MetalLB nor Ferrule. If these connections fail too, the fault is that of the cluster. */
   'node port': `http://${addressesOf('n1').v4}:${NODE_PORT}/`,
 } as const
-/** A connection is lost when the router moves it to another node before it has its answer. */
-const LOST_AT_MOST = 5
 
 export interface MigrationOptions {
   readonly cluster: Cluster
@@ -42,7 +42,7 @@ export class Migration implements AsyncDisposable {
   static async open(options: MigrationOptions): Promise<Migration> {
     const { server, images, router, client } = options.cluster
     // The webhook answers a moment after its Pod is ready.
-    await eventually(() => server.apply(OBJECTS), 60_000)
+    await eventually(() => server.apply(OBJECTS))
     await server.apply(webText(images.ferrule, NODES.length))
     await router.routes(`${BGP}/32`, NODES)
     const customer = new Customer(client, Object.values(CLIENTS), 50)
@@ -56,32 +56,23 @@ export class Migration implements AsyncDisposable {
     this.#customer = customer
   }
 
-  /** Follows a part of the page, and prints what clients and the router noticed. */
+  /** Follows a part of the page, and checks what clients and the router noticed. */
   async step(t: TestContext, section: string, part: Part = {}): Promise<void> {
     const { cluster, page } = this.#options
     const begin = Date.now()
-    await page.follow(section, t, part)
+    await page.follow(section, part)
     await cluster.router.routes(`${BGP}/32`, NODES)
     await this.#served()
     await this.#options.settled?.()
-    const seen = Object.entries(CLIENTS).map(([name, url]) => ({
-      name,
-      ...this.#customer.since(begin, url),
-    }))
-    for (const { name, tried, failed, longestGapMs } of seen) {
-      t.diagnostic(`${name}: ${failed} of ${tried} failed, longest gap ${longestGapMs} ms`)
-    }
-    if (seen.at(-1)!.failed === 0) {
-      for (const { name, failed } of seen) assert.ok(failed <= LOST_AT_MOST, `${name}: ${failed}`)
+    for (const [name, url] of Object.entries(CLIENTS)) {
+      const { tried, failed } = this.#customer.since(begin, url)
+      const what = `${section}: ${name}, failed of ${tried}`
+      assertWithinLimit(t, { what, value: failed, limit: LOST_AT_MOST, unit: 'connections' })
     }
     const ingress = 'jsonpath={.items[*].status.loadBalancer.ingress[*].ip}'
     const addresses = await cluster.server.kubectl('get', 'services', '-o', ingress)
     assert.equal(addresses, `${BGP} ${LAYER2}`)
-    const changes = await cluster.router.sessionChanges()
-    for (const { peer, from, ms } of outagesOf(changes)) {
-      if (from >= begin) t.diagnostic(`the router had no session with ${peer} for ${ms} ms`)
-    }
-    assertOneAtATime(changes)
+    assertOneAtATime(await cluster.router.sessionChanges())
   }
 
   /** Follows a part that starts no Pod with sessions again. */

@@ -1,8 +1,8 @@
 // The images that the nodes' container runtimes get: both of Ferrule, and the one that holds a Pod's namespaces. They are
 // saved once into a file that every node reads.
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
+import { cacheDir } from '../../../src/lab/cache-dir.ts'
 import type { Docker } from '../../../src/lab/docker.ts'
-import { engineDir } from '../../../src/lab/docker-engine.ts'
 import { ensureImages, type Images } from '../../../src/lab/images.ts'
 import { holdLock } from '../../../src/lab/process.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
@@ -32,7 +32,7 @@ export async function saveNodeImages(
   const images = await ensureImages(docker, say)
   await docker.run(['build', '--quiet', `--tag=${PAUSE_IMAGE}`, '-'], { input: PAUSE(images.frr) })
   // Tests at the same time use the same tags, and each removes its own.
-  await using _ = await holdLock(join(dirname(engineDir(process.env)), 'tags.lock'))
+  await using _ = await holdLock(join(cacheDir(process.env), 'tags.lock'))
   for (const { ferrule, frr } of tags) {
     await docker.run(['tag', images.ferrule, ferrule])
     await docker.run(['tag', images.frr, frr])

@@ -13,8 +13,8 @@ export interface Site {
   /** Contains the archive of the images, and gets a folder for each node. */
   readonly dir: string
   readonly images: NodeImages
-  /** The folder with kubelet and kube-proxy. */
-  readonly programs: string
+  /** Their paths on this machine. */
+  readonly programs: { readonly kubelet: string; readonly proxy: string }
   /** The content of a kubeconfig that works on the nodes' network. */
   readonly kubeconfig: string
   readonly proxyMode: ProxyMode
@@ -77,7 +77,9 @@ export class ClusterNode implements AsyncDisposable {
     await docker.run([
       ...['create', '--init', `--name=${this.container}`, ...this.#place.network],
       ...[...PERMISSIONS, '--tmpfs=/run', '--tmpfs=/tmp', '--volume=/var/lib'],
-      ...[`--volume=${own}:/node:ro`, `--volume=${programs}:/kubernetes:ro`],
+      `--volume=${own}:/node:ro`,
+      `--volume=${programs.kubelet}:/kubernetes/kubelet:ro`,
+      `--volume=${programs.proxy}:/kubernetes/kube-proxy:ro`,
       `--volume=${join(dir, images.archive)}:/images.tar:ro`,
       `--env=NODE_ADDRESSES=${this.#place.addresses}`,
       NODE_IMAGE,

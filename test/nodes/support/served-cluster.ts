@@ -80,7 +80,7 @@ export async function openServedCluster(options: ClusterOptions = {}): Promise<S
   const own = ['-n', 'metallb-system']
   await server.kubectl(...own, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
   // The webhook answers a moment after its Pod is ready.
-  await eventually(() => server.apply(objects(options.bfd !== undefined)), 60_000)
+  await eventually(() => server.apply(objects(options.bfd !== undefined)))
   await server.apply(webText(cluster.images.ferrule, 3) + services)
   await server.kubectl('rollout', 'status', 'deployment/web', '--timeout=300s')
   const isOnLan = ({ name }: Target) => name.startsWith('layer 2')

@@ -1,0 +1,78 @@
+// Long. The whole product on its real parts: both images run on one kubelet, installed from manifests/install.yaml.
+// A Service gets an address, the router gets its route, and a client behind the router gets an answer from the Pod.
+import assert from 'node:assert/strict'
+import { after, before, suite, test } from 'node:test'
+import { eventually } from '../support/eventually.ts'
+import { read } from '../support/source.ts'
+import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
+import { Customer } from './support/customer.ts'
+import { ROUTER } from './support/network.ts'
+import { webText } from './support/web.ts'
+
+const ADDRESS = '198.51.100.10'
+const OBJECTS = `
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata: { name: routed, namespace: metallb-system }
+spec: { addresses: [${ADDRESS}/32] }
+---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata: { name: router, namespace: metallb-system }
+spec: { myASN: 64513, peerASN: 64512, peerAddress: ${ROUTER.v4} }
+---
+apiVersion: metallb.io/v1beta1
+kind: BGPAdvertisement
+metadata: { name: all, namespace: metallb-system }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web, namespace: default }
+spec: { type: LoadBalancer, selector: { app: web }, ports: [{ port: 80, targetPort: 8080 }] }
+`
+
+suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
+  let cluster: Cluster
+  const own = (...args: string[]) => cluster.server.kubectl('-n', 'metallb-system', ...args)
+
+  before(async () => {
+    cluster = await openCluster({ nodes: ['n1'] })
+    await cluster.server.apply(read('manifests/install.yaml'))
+    await cluster.server.apply(webText(cluster.images.ferrule, 1))
+    for (const workload of ['daemonset/speaker', 'deployment/controller']) {
+      await own('rollout', 'status', workload, '--timeout=300s')
+    }
+  })
+  after(() => cluster?.[Symbol.asyncDispose]())
+
+  test('a client behind the router reaches a Service', async () => {
+    await cluster.server.apply(OBJECTS)
+    await cluster.router.routes(`${ADDRESS}/32`, ['n1'])
+    await using customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
+    assert.match(await customer.served(), /^web-/)
+  })
+
+  test('vtysh in the Pod shows the route', async () => {
+    const vtysh = ['exec', 'daemonset/speaker', '-c', 'frr', '--', 'vtysh', '-c']
+    const routes = await own(...vtysh, `show bgp ipv4 neighbors ${ROUTER.v4} advertised-routes`)
+    assert.ok(routes.includes(`${ADDRESS}/32`), routes)
+  })
+
+  test('the webhook in the Pod rejects a pool that overlaps another', async () => {
+    const [pool = ''] = OBJECTS.replace('name: routed', 'name: second').split('---')
+    // The API server reaches the webhook a moment after its Pod is ready.
+    await eventually(() =>
+      assert.rejects(
+        cluster.server.apply(pool, '--dry-run=server'),
+        /denied the request.*overlaps/s,
+      ),
+    )
+  })
+
+  test('the route goes with the Service, and no container has restarted', async () => {
+    await cluster.server.kubectl('delete', 'service', 'web')
+    await cluster.router.routes(`${ADDRESS}/32`, [])
+    const counts = 'jsonpath={.items[*].status.containerStatuses[*].restartCount}'
+    assert.equal(await own('get', 'pods', '-o', counts), '0 0 0 0')
+  })
+})

@@ -1,0 +1,43 @@
+// Pure. The parts of `make drills`. A test file joins a part with a first line that starts with `// Drill: PART.`
+import type { TestFile } from './tiers.ts'
+
+export interface Drill {
+  readonly about: string
+  /** Files of `make test` that run here again, once with each of these environments. */
+  readonly repeats?: {
+    readonly when: (file: TestFile) => boolean
+    readonly envs: readonly Readonly<Record<string, string>>[]
+  }
+}
+
+const withApiServer = (TEST_KUBE: string): Drill => ({
+  about: `manifests, admission, watches and routes with the ${TEST_KUBE} API server`,
+  repeats: { when: (file) => file.hasKubeVersions, envs: [{ TEST_KUBE }] },
+})
+
+export const DRILLS: ReadonlyMap<string, Drill> = new Map(
+  Object.entries<Drill>({
+    frr: {
+      about: 'the tests of FRR with the installed version and with 10.3',
+      repeats: {
+        when: (file) => file.hasFrrVersions,
+        envs: [{ TEST_FRR: 'installed' }, { TEST_FRR: 'trixie' }],
+      },
+    },
+    'kube-oldest': withApiServer('oldest'),
+    'kube-newest': withApiServer('newest'),
+    images: { about: 'content, permissions, SBOM and push of both images' },
+    install: {
+      about: 'install, upgrade and remove with kubectl, kustomize, Helm and the operator',
+    },
+    topologies: { about: 'networks of several routers, the production guide and the lab' },
+    maintenance: { about: 'restarts, drains and failures under traffic, and modes of kube-proxy' },
+    faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
+    migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
+    manual: { about: 'the commands of the pages at an API server, and the status page' },
+    random: {
+      about: 'random steps from a new seed, and the simulations with all seeds',
+      repeats: { when: (file) => file.tier === 'sim', envs: [{ SIM: 'all' }] },
+    },
+  }),
+)
