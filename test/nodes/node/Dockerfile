@@ -1,5 +1,5 @@
 # A machine for Kubernetes: container runtime, network plugins, and the tools that the kubelet and kube-proxy call. Their
-# own programs are mounted, because the tests build them anyway. The context is the repository.
+# own programs are mounted, because the tests have them anyway. The context is the repository.
 ARG BASE=debian:trixie-slim
 FROM ${BASE}
 ARG MIRROR=

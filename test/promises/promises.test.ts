@@ -1,0 +1,41 @@
+// Long. Everything that users wrote against a release keeps working: this checkout has the surface of each release, and
+// gives the same answers to its cases. CONTRIBUTING.md says what to do when this test fails.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { ROOT, read } from '../support/source.ts'
+import { declarationsIn, excusedFor } from './changelog.ts'
+import { differences } from './differences.ts'
+import { observe } from './observe.ts'
+import { readRecords } from './record.ts'
+
+const records = readRecords()
+const changelog = read('CHANGELOG.md')
+const declarations = declarationsIn(changelog)
+const released = records.map(({ version }) => version)
+const found = new Map<string, readonly string[]>()
+for (const record of records) {
+  found.set(record.version, differences(record, await observe(ROOT, record.inputs)))
+}
+
+for (const [version, lines] of found) {
+  test(`nothing of ${version} is lost, changed or newly demanded`, () => {
+    const excused = excusedFor(version, { declarations, released })
+    const open = lines.filter((line) => !excused.includes(line))
+    assert.ok(open.length === 0, `differences from ${version}:\n${open.join('\n')}\n`)
+  })
+}
+
+test('the changelog declares only differences that exist', () => {
+  const all = [...found.values()].flat()
+  assert.deepEqual(
+    declarations.filter(({ difference }) => !all.includes(difference)),
+    [],
+  )
+})
+
+test('every released version of the changelog has a record', () => {
+  const versions = [...changelog.matchAll(/^## (\S+)(?!.*unreleased)(?: .*)?$/gm)].map(
+    ([, version]) => version,
+  )
+  assert.deepEqual(released.toSorted(), versions.sort())
+})

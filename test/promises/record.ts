@@ -1,0 +1,47 @@
+// The records of releases: the surface of each, its cases and its answers to them. A record is written once and never
+// edited, so it is compressed; `zless` shows it. To record a release, check it out, run `npm ci` there, and then here:
+//
+//   npx node test/promises/record.ts CHECKOUT VERSION
+import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { parse } from 'yaml'
+import { flagName } from '../../src/process/flags.ts'
+import type { CaseInput } from './case-answers.ts'
+import { type CaseInputs, type Observation, observe } from './observe.ts'
+
+export interface ReleaseRecord extends Observation {
+  readonly version: string
+  readonly inputs: CaseInputs
+}
+
+const DIR = join(import.meta.dirname, 'releases')
+
+export const readRecords = (): ReleaseRecord[] =>
+  readdirSync(DIR).map((name) => JSON.parse(gunzipSync(readFileSync(join(DIR, name))).toString()))
+
+/** These keys of case.yaml describe a running node or the expected result. All others are flags. */
+const NO_FLAGS = ['node', 'hostname', 'members', 'links', 'subnets', 'refused']
+
+function inputOf(dir: string): CaseInput {
+  const read = (name: string) => readFileSync(join(dir, name), 'utf8')
+  const names = readdirSync(dir).filter((name) => /^(?!case\.|peers\.).*\.yaml$/.test(name))
+  const options = existsSync(join(dir, 'case.yaml')) ? parse(read('case.yaml')) : {}
+  return {
+    files: Object.fromEntries(names.map((name) => [name, read(name)])),
+    node: options.node ?? 'n1',
+    flags: Object.entries(options)
+      .filter(([key]) => !NO_FLAGS.includes(key))
+      .map(([key, value]) => `--${flagName(key)}=${value}`),
+  }
+}
+
+if (import.meta.main) {
+  const [checkout, version] = process.argv.slice(2)
+  if (!checkout || !version) throw new Error('usage: record.ts CHECKOUT VERSION')
+  const dirs = globSync(join(checkout, 'test/cases/*/input.yaml')).sort().map(dirname)
+  const inputs = Object.fromEntries(dirs.map((dir) => [basename(dir), inputOf(dir)]))
+  const record: ReleaseRecord = { version, inputs, ...(await observe(resolve(checkout), inputs)) }
+  const bytes = gzipSync(JSON.stringify(record, null, 1), { level: 9 })
+  writeFileSync(join(DIR, `${version}.json.gz`), bytes, { flag: 'wx' })
+}
