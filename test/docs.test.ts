@@ -1,6 +1,7 @@
 // Checks every page of the documentation without a cluster and without FRR: its form, links,
 // objects and commands. The tests in test/kube and test/net run the commands that need an API
 // server or FRR.
+
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
@@ -16,9 +17,10 @@ import { wrongCommand } from './support/docs/programs.ts'
 import { COMPARED } from './support/docs/router-blocks.ts'
 import { isInRepository, type Names, Reader } from './support/docs/run.ts'
 import { commandsIn } from './support/docs/shell.ts'
-import { isExec, type Tier, tierOf, typedOn } from './support/docs/tiers.ts'
+import { isExec, tierOf, typedOn } from './support/docs/tiers.ts'
 import { paragraphsOf, wrongWords } from './support/docs/words.ts'
 import { fileNameOf, isObjects, objectsOf, problemsOf } from './support/docs/yaml-blocks.ts'
+import { CHECKOUTS } from './support/metallb-checkout.ts'
 import { find, ROOT, read } from './support/source.ts'
 
 const LANGUAGES = ['yaml', 'console', 'frr', 'bird', 'cisco', 'vyos', 'text']
@@ -159,10 +161,6 @@ suite('every command and configuration is tested', () => {
       if (blocks.length > 0) assert.ok(read(one.test).includes(one.says))
     })
   }
-
-  test('report: blocks and commands of each page, and their tests', (t) => {
-    for (const line of summaryOf(ALL)) t.diagnostic(line)
-  })
 })
 
 const printed = ({ page, line, text }: Typed): string => `${page}:${line} ${text}`
@@ -189,7 +187,8 @@ function unknownWords({ path }: Page, { line, text }: { line: number; text: stri
   const [flag] = /^--[a-z][\w-]*/.exec(text) ?? []
   if (flag && !flags.has(flag) && !FOREIGN_FLAGS.includes(flag)) return problemAt(flag, 'flag')
   const [variable] = /^(?:METALLB|FERRULE)_[A-Z_]+/.exec(text) ?? []
-  if (variable && !variables.has(variable)) return problemAt(variable, 'variable')
+  if (variable && !variables.has(variable) && !(variable in CHECKOUTS))
+    return problemAt(variable, 'variable')
   const isFile = /^(?:src|test|docs|manifests|templates|charts|images|bench)\/[\w./*{},-]*$/
   if (isFile.test(text) && find(text).length === 0) return problemAt(text, 'file')
   return []
@@ -258,37 +257,3 @@ const filesOf = (page: Page): string[] =>
     const written = [...block.text.matchAll(/ > ([\w.-]+)$/gm)].map(([, name]) => name!)
     return [fileNameOf(block) ?? [], written].flat()
   })
-
-const TIERS: Readonly<Record<Tier, string>> = {
-  offline: 'run on a folder of objects',
-  kube: 'run with an API server',
-  net: 'run in FRR',
-  lab: 'run in a lab',
-  elsewhere: 'run by a separate test',
-  named: 'not run; program, targets and flags checked',
-}
-
-/** One line for each page with blocks or commands: how many there are, and which tests run them. */
-function summaryOf(pages: readonly Page[]): string[] {
-  return pages.flatMap((page) => {
-    const parts = [...countsOfBlocks(page), ...countsOfLines(page)]
-    return parts.length === 0 ? [] : [`${page.path}: ${parts.join(', ')}`]
-  })
-}
-
-function countsOfBlocks({ blocks }: Page): string[] {
-  const kinds = blocks
-    .filter(({ lang }) => lang !== 'console')
-    .map((block) => {
-      if (block.lang !== 'yaml') return block.lang
-      return isObjects(block)
-        ? 'yaml (objects, checked and applied)'
-        : 'yaml (file of another program)'
-    })
-  return [...Map.groupBy(kinds, (kind) => kind)].map(([kind, all]) => `${all.length} ${kind}`)
-}
-
-function countsOfLines(page: Page): string[] {
-  const byTier = Map.groupBy(typedOn(page), tierOf)
-  return [...byTier].map(([tier, lines]) => `${lines.length} commands ${TIERS[tier]}`)
-}

@@ -1,5 +1,5 @@
-// An admission webhook of somebody else never answers for one Service. The controller's other writes must not wait for it,
-// and the users of that Service must learn why it has no address.
+// Drill: faults. An admission webhook of somebody else never answers for one Service. The controller's other writes
+// must not wait for it, and the users of that Service must learn why it has no address.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

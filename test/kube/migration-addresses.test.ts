@@ -1,5 +1,5 @@
-// Starts Ferrule's controller in a cluster whose Services have addresses from MetalLB. Every Service keeps its address,
-// even if Ferrule would have chosen another one, and a new Service gets an address that is free.
+// Drill: migration. Starts Ferrule's controller in a cluster whose Services have addresses from MetalLB. Every Service
+// keeps its address, even if Ferrule would have chosen another one, and a new Service gets an address that is free.
 
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'

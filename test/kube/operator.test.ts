@@ -1,5 +1,5 @@
-// Long. The operator at a real API server with real controllers. One MetalLB object becomes Pods on nodes. The operator
-// applies its changes, corrects drift, reports mistakes, and removes the installation with the object.
+// Drill: install. The operator at a real API server with real controllers. One MetalLB object becomes Pods on nodes.
+// The operator applies its changes, corrects drift, reports mistakes, and removes the installation with the object.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'

@@ -1,5 +1,5 @@
-// A policy of the cluster refuses what the controller writes to one Service. The others must not notice, and the users
-// of that Service must learn which policy it is.
+// Drill: faults. A policy of the cluster refuses what the controller writes to one Service. The others must not notice,
+// and the users of that Service must learn which policy it is.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
-// Runs the kubectl commands of the troubleshooting page against a real API server that holds the guide's own objects,
-// and checks that each prints what the page says.
+// Drill: manual. Runs the kubectl commands of the troubleshooting page against a real API server that holds the guide's
+// own objects, and checks that each prints what the page says.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'

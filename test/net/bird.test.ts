@@ -1,6 +1,6 @@
-// Runs the cases that need a real router against BIRD: TCP MD5, hops in between, timers, graceful restart,
-// unnumbered sessions, and routes towards the node. Some other cases run here again, because BIRD decodes the
-// updates independently of the project's own receiver.
+// Long. Runs the cases that need a real router against BIRD: TCP MD5, hops in between, timers, graceful restart,
+// unnumbered sessions, and routes towards the node. Some other cases run here again, because BIRD decodes the updates
+// independently of the project's own receiver.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { RouterPath } from '../../src/lab/router-state.ts'

@@ -1,4 +1,4 @@
-// Layer 2 on real interfaces. Programs and the kernel of a client on the same LAN ask for addresses while
+// Long. Layer 2 on real interfaces. Programs and the kernel of a client on the same LAN ask for addresses while
 // interfaces appear, disappear and change, and while threads and the process of the responder end.
 
 import assert from 'node:assert/strict'

@@ -1,5 +1,5 @@
-// Puts every malformed input into the folder of a running node. The node reports which object is wrong and
-// why, the neighbour receives no update, and the status is valid again when the file is removed.
+// Drill: faults. Puts every malformed input into the folder of a running node. The node reports which object is wrong
+// and why, the neighbour receives no update, and the status is valid again when the file is removed.
 
 import assert from 'node:assert/strict'
 import {

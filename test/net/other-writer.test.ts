@@ -1,4 +1,5 @@
-// Another program writes a line into FRR's configuration again and again. Ferrule does not fight with it, and routes stay.
+// Drill: faults. Another program writes a line into FRR's configuration again and again. Ferrule does not fight with
+// it, and routes stay.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Runs `ferrule status` on a node with a real FRR: while all is well, after a manual change of FRR, and while
-// a daemon or the speaker hangs.
+// Long. Runs `ferrule status` on a node with a real FRR: while all is well, after a manual change of FRR, and while a
+// daemon or the speaker hangs.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
-// Peers with and without an address on one interface, each with BFD. FRR names every BFD session by an address, so the
-// session of an unnumbered peer has to be found by its interface, and must not be that of another peer.
+// Long. Peers with and without an address on one interface, each with BFD. FRR names every BFD session by an address,
+// so the session of an unnumbered peer has to be found by its interface, and must not be that of another peer.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -52,9 +52,15 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
     assert.match(await customer.served(), /^web-/)
   })
 
-  test('vtysh in the Pod shows the route', async () => {
-    const vtysh = ['exec', 'daemonset/speaker', '-c', 'frr', '--', 'vtysh', '-c']
-    const routes = await own(...vtysh, `show bgp ipv4 neighbors ${ROUTER.v4} advertised-routes`)
+  test('the container of FRR has the sockets, and its vtysh shows the route', async () => {
+    const exec = ['exec', 'daemonset/speaker', '-c', 'frr', '--']
+    assert.match(await own(...exec, 'ls', '-l', '/var/run/frr'), /^s.* bgpd\.vty$/m)
+    const routes = await own(
+      ...exec,
+      'vtysh',
+      '-c',
+      `show bgp ipv4 neighbors ${ROUTER.v4} advertised-routes`,
+    )
     assert.ok(routes.includes(`${ADDRESS}/32`), routes)
   })
 

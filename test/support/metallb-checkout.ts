@@ -3,13 +3,14 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 
-const PROJECTS = { METALLB_SOURCE: 'MetalLB', FRR_K8S_SOURCE: 'frr-k8s' } as const
-type Checkout = keyof typeof PROJECTS
+/** The variables, each with its project. */
+export const CHECKOUTS = { METALLB_SOURCE: 'MetalLB', FRR_K8S_SOURCE: 'frr-k8s' } as const
+type Checkout = keyof typeof CHECKOUTS
 
 /** The `skip` option of `suite`. It also holds in CI, which has no checkout. */
 export function skipWithoutCheckout(...variables: Checkout[]): string | false {
   const missing = variables.find((variable) => !process.env[variable])
-  return missing !== undefined && `${missing} names no checkout of ${PROJECTS[missing]}`
+  return missing !== undefined && `${missing} names no checkout of ${CHECKOUTS[missing]}`
 }
 
 export function pathInCheckout(variable: Checkout, path: string): string {

@@ -77,5 +77,9 @@ export const RUN_BY: readonly Elsewhere[] = [
     says: 'the service account of a speaker may ask',
   },
   { lines: /-- ferrule must-gather --node/, test: 'src/cmd/must-gather.test.ts', says: "'--node'" },
-  { lines: /-c frr -- ls -l \/var\/run\/frr/, test: 'test/net/lab.test.ts', says: 'startFrr' },
+  {
+    lines: /-c frr -- ls -l \/var\/run\/frr/,
+    test: 'test/nodes/first-route.test.ts',
+    says: "'ls', '-l', '/var/run/frr'",
+  },
 ]
