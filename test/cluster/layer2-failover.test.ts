@@ -2,7 +2,7 @@
 // answers again when it returns. In the end every address has exactly one owner.
 
 import assert from 'node:assert/strict'
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import { framesOf, ROUNDS } from '../../src/l2/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
 import { kill } from '../../src/lab/process.ts'
@@ -44,41 +44,38 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await cluster.answeredBy(unmoved[1], 'n3')
   }
 
-  /** Limits the time from the failure until the client's kernel sends to n2. The kernel stamps the packets. */
-  async function failsOver(t: TestContext, address: string, fail: () => unknown): Promise<void> {
-    const { capture } = cluster.visitor
-    const [mark, since] = [capture.mark(), Date.now()]
-    await fail()
-    const isMoved = (frame: CapturedFrame) => frame.at >= since && isDatagram(frame, address, 'n2')
-    const { at } = await capture.waitFor(`a datagram to ${address} at n2`, isMoved, { mark })
-    assertWithinLimit(t, { what: t.name, value: at - since, limit: FAILOVER_MS, unit: 'ms' })
+  /** All speakers end at once, and start again. Their ring has no history. */
+  async function restartAll(): Promise<void> {
+    await Promise.all(cluster.nodes.map(({ speaker }) => speaker.kill('SIGKILL')))
+    await Promise.all(cluster.nodes.map(({ speaker }) => speaker.start()))
+    await home()
   }
 
-  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    test(`its speaker ends after ${signal}, and starts again`, async (t) => {
-      const { speaker } = cluster.node('n1')
-      await failsOver(t, moving, () => speaker.kill(signal))
+  const speaker = () => cluster.node('n1').speaker
+  for (const [what, fail, repair] of [
+    ['its speaker is told to end', () => speaker().kill('SIGTERM'), () => speaker().start()],
+    ['its speaker is killed', () => speaker().kill('SIGKILL'), () => speaker().start()],
+    [
+      'its speaker hangs',
+      () => kill(speaker().pid, 'SIGSTOP'),
+      () => kill(speaker().pid, 'SIGCONT'),
+    ],
+    ['its cable is unplugged', () => cluster.unplug('n1'), () => cluster.plug('n1')],
+  ] as const) {
+    test(`${what}: another node gets the traffic in time, until the owner is back`, async (t) => {
+      const { capture } = cluster.visitor
+      const [mark, since] = [capture.mark(), Date.now()]
+      await fail()
+      const isMoved = (frame: CapturedFrame) => frame.at >= since && isDatagram(frame, moving, 'n2')
+      const { at } = await capture.waitFor(`a datagram to ${moving} at n2`, isMoved, { mark })
       await answered('n2')
-      await speaker.start()
+      await repair()
       await home()
+      // After such a quick return, only memberlist's slow detection may accuse the node for a minute.
+      await restartAll()
+      assertWithinLimit(t, { what, value: at - since, limit: FAILOVER_MS, unit: 'ms' })
     })
   }
-
-  test('its cable is unplugged, and plugged in again', async (t) => {
-    await failsOver(t, moving, () => cluster.unplug('n1'))
-    await answered('n2')
-    await cluster.plug('n1')
-    await home()
-  })
-
-  // Another node than above: after a quick return, only memberlist's slow detection may accuse a node for a minute.
-  test('its speaker hangs, and continues', async (t) => {
-    const { speaker } = cluster.node('n3')
-    await failsOver(t, unmoved[1], () => kill(speaker.pid, 'SIGSTOP'))
-    await cluster.answeredBy(unmoved[1], 'n2')
-    kill(speaker.pid, 'SIGCONT')
-    await home()
-  })
 
   test('after its speaker hangs for a moment, it announces its addresses to all machines again', async () => {
     const both = [addresses.take('n1', 'n2'), 'fd00:2::1f0'] as const
@@ -127,7 +124,6 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     }, PATIENCE.timeoutMs)
   }
 
-  // Another node than above: one that loses its interface twice gets its addresses back after three minutes.
   test('its interface is set down, and up again', async () => {
     const { netns } = cluster.node('n3')
     await netns.ip('link set eth0 down')
@@ -156,12 +152,6 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
       await open.line()
       await answered('n2')
     })
-    await home()
-  })
-
-  test('all speakers end at once, and start again', async () => {
-    await Promise.all(cluster.nodes.map(({ speaker }) => speaker.kill('SIGKILL')))
-    await Promise.all(cluster.nodes.map(({ speaker }) => speaker.start()))
     await home()
   })
 
