@@ -1,4 +1,4 @@
-// The Kubernetes commands that the tests run: test/kube/support/go-build.ts builds each command when a test needs it.
+// The Kubernetes commands that the tests run. test/kube/support/programs.ts builds those that it finds nowhere else.
 // To change the version, edit k8s.io/kubernetes and the modules below it, then run `go mod tidy`.
 module ferrule.test/kube
 

@@ -1,4 +1,4 @@
-// Helm for the tests of the chart. test/kube/support/go-build.ts builds it.
+// Helm for the tests of the chart. test/kube/support/programs.ts builds it if it finds none elsewhere.
 module ferrule/test/kube/helm
 
 go 1.24.0
