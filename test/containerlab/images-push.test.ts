@@ -16,15 +16,15 @@ import { ARCHITECTURES, type Architecture, localName } from '../../src/lab/image
 import { anyExists } from '../../src/lab/packages.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePort } from '../support/free-port.ts'
+import { skipOutsideCi } from '../support/skip.ts'
 import { skipWithoutDocker } from './support/container-images.ts'
 import { type Program, readProgram } from './support/elf.ts'
 
 const REGISTRY = '/usr/bin/docker-registry'
 
 async function skip(): Promise<string | false> {
-  const why = await skipWithoutDocker()
-  if (why || process.env.CI === 'true' || (await anyExists([REGISTRY]))) return why
-  return 'there is no docker-registry: run npm run setup'
+  const why = !(await anyExists([REGISTRY])) && 'there is no docker-registry: run npm run setup'
+  return (await skipWithoutDocker()) || skipOutsideCi(why)
 }
 
 /** Of its own, because other tests may build `dev` of other sources at the same time. */
