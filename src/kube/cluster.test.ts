@@ -47,6 +47,18 @@ const refusing =
 
 // The tests mostly wait for the next attempt of a request, so they run side by side.
 suite('a cluster as a source', { concurrency: true }, () => {
+  test('says which kind cannot be read', async () => {
+    await using fake = await fakeCluster({}, ({ server }) => {
+      server.intercept = ({ path }, response) => {
+        if (!path.endsWith('/bgppeers')) return false
+        refuse(response, 500, 'InternalError', 'etcd is down')
+        return true
+      }
+    })
+    await eventually(() => assert.match(fake.cluster.away('BGPPeer') ?? '', /etcd is down/))
+    assert.equal(fake.cluster.away('IPAddressPool'), undefined)
+  })
+
   test('takes no changes before every kind is listed', async () => {
     await using fake = await fakeCluster({}, ({ server, put }) => {
       put('Service', 'web', LB)

@@ -173,8 +173,10 @@ export class Cluster implements ObjectSource {
     return [...ofServer, ...services, ...pools, ...rivals]
   }
 
-  away(): string | undefined {
-    return this.#outages.away()
+  away(kind?: string): string | undefined {
+    if (kind === undefined) return this.#outages.away()
+    const copies = this.#copies.filter(({ resource }) => resource.kind === kind)
+    return this.#outages.away(copies.map((copy) => this.#nameOf(copy)))
   }
 
   async writeServiceStatuses(writes: readonly ServiceWrite[]): Promise<void> {
@@ -319,10 +321,14 @@ export class Cluster implements ObjectSource {
     })
   }
 
+  /** The name of a watch in `Outages`. */
+  #nameOf({ resource: { plural }, namespace }: KindCopy): string {
+    return namespace === this.#options.namespace ? plural : `${plural} in ${namespace}`
+  }
+
   #sinkOf(kind: ServedKind, copy: KindCopy, synced: () => void): Sink {
-    const { plural } = copy.resource
     const isElsewhere = copy.namespace !== this.#options.namespace
-    const what = isElsewhere ? `${plural} in ${copy.namespace}` : plural
+    const what = this.#nameOf(copy)
     return {
       begin: () => copy.begin(),
       put: (object) => this.#put(kind, copy, object),

@@ -71,9 +71,10 @@ export class Outages {
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** The failure during an outage; undefined while the server answers. */
-  away(): string | undefined {
-    return [...this.#troubles.values()].find(({ isAway }) => isAway)?.failure.message
+  /** The failure during an outage; undefined while the server answers. `names` limits it to some values of `what`. */
+  away(names: readonly string[] = [...this.#troubles.keys()]): string | undefined {
+    const troubles = names.map((what) => this.#troubles.get(what))
+    return troubles.find((trouble) => trouble?.isAway)?.failure.message
   }
 
   /** During an outage every watch fails, and one of them is reported. */

@@ -69,10 +69,10 @@ export interface ObjectSource extends AsyncDisposable {
    */
   isUnread?(ref: ObjectRef): boolean
   /**
-   * Why the objects cannot be read at the moment; undefined while they can. Known objects stay in force.
-   * A folder has no such outage.
+   * Why the objects, or those of one kind, cannot be read at the moment; undefined while they can. Known objects stay in
+   * force. A folder has no such outage.
    */
-  away?(): string | undefined
+  away?(kind?: string): string | undefined
   /**
    * Like every write here, this one sends nothing when the current state is already right. It does not fail for a
    * Service whose status is refused: that is one of the `problems`.

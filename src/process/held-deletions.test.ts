@@ -71,8 +71,19 @@ test('an object with a mistake that was never in force is gone at once', () => {
   const held = new HeldDeletions()
   held.take([there('BGPPeer', 'wrong')], 0)
   const deleted = gone('BGPPeer', 'wrong')
-  assert.deepEqual(
-    held.take([deleted], 10, () => false),
-    [deleted],
-  )
+  assert.deepEqual(held.take([deleted], 10, { isInForce: () => false }), [deleted])
+})
+
+test('a deletion does not count while its kind cannot be read, because the object may be back', () => {
+  const held = new HeldDeletions()
+  const [peer, pool] = [gone('BGPPeer', 'a'), gone('IPAddressPool', 'a')]
+  const outage = { isAway: (kind: string) => kind === 'BGPPeer' }
+  held.take([there('BGPPeer', 'a'), there('IPAddressPool', 'a')], 0)
+  held.take([peer], 0)
+  held.take([pool], 1)
+  assert.deepEqual(held.take([], HOLD_MS, outage), [])
+  assert.equal(held.dueAt, HOLD_MS + 1)
+  assert.deepEqual(held.take([], HOLD_MS + 1, outage), [pool])
+  assert.deepEqual(held.take([], 2 * HOLD_MS, outage), [])
+  assert.deepEqual(held.take([], 3 * HOLD_MS), [peer])
 })

@@ -17,6 +17,12 @@ interface HeldDeletion {
   readonly dueAt: number
 }
 
+interface DeletionFacts {
+  readonly isInForce?: (ref: ObjectRef) => boolean
+  /** The objects of this kind cannot be read at the moment. */
+  readonly isAway?: (kind: string) => boolean
+}
+
 export class HeldDeletions {
   /** By `refKey`. */
   readonly #held = new Map<string, HeldDeletion>()
@@ -30,7 +36,7 @@ export class HeldDeletions {
   take(
     changes: readonly ObjectChange[],
     now: number,
-    isInForce: (ref: ObjectRef) => boolean = () => true,
+    { isInForce = () => true, isAway = () => false }: DeletionFacts = {},
   ): ObjectChange[] {
     const kindsWithNews = new Set<string>()
     const counting = changes.filter((change) => {
@@ -47,6 +53,13 @@ export class HeldDeletions {
       this.#held.delete(key)
       return true
     })
+    // During an outage the object may be back unseen, so the wait begins again.
+    for (const [key, { ref, dueAt }] of [...this.#held]) {
+      if (dueAt > now || !isAway(ref.kind)) continue
+      // `dueAt` relies on the order of the map.
+      this.#held.delete(key)
+      this.#held.set(key, { ref, dueAt: now + HOLD_MS })
+    }
     // A new object may take the place of a deleted one: a pool with the same addresses under another name.
     const due = [...this.#held.values()].filter(
       ({ ref, dueAt }) => dueAt <= now || kindsWithNews.has(ref.kind),

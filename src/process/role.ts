@@ -260,7 +260,10 @@ class Passes {
     const taken = source.takeChanges()
     metrics.recordChanges(taken.length)
     const now = performance.now()
-    const changes = this.#deletions.take(taken, now, (ref) => this.#snapshot.isInForce(ref))
+    const changes = this.#deletions.take(taken, now, {
+      isInForce: (ref) => this.#snapshot.isInForce(ref),
+      isAway: (kind) => source.away?.(kind) !== undefined,
+    })
     const { dueAt } = this.#deletions
     clearTimeout(this.#timer)
     // A timer may end a moment early.

@@ -1,5 +1,5 @@
-// Drill: random. Alone. Runs the random drill from a new seed. Its steps replace objects, which has to take less time than
-// Ferrule holds a deletion back. SEED=… repeats a run, and `node test/cluster/drill.ts SEED STEPS` prints each step of it.
+// Drill: random. Runs the random drill from a new seed. SEED=… repeats a run, and `node test/cluster/drill.ts SEED STEPS`
+// prints each step of it.
 import { randomInt } from 'node:crypto'
 import { after, before, suite, test } from 'node:test'
 import { skipWithoutCluster } from './support/cluster.ts'
