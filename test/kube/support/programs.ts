@@ -81,10 +81,10 @@ async function installFromConda(release: Release, env: Env): Promise<string | un
   await rm(prefix, { recursive: true, force: true })
   const wanted = `${release.condaPackage}=${release.minor}`
   const place = [`--root-prefix=${root}`, `--prefix=${prefix}`]
-  const argv = ['create', '--yes', '--quiet', ...place, '--override-channels', '-c', 'conda-forge']
+  const argv = ['create', '--yes', ...place, '--override-channels', '-c', 'conda-forge']
   const result = await execa('micromamba', [...argv, wanted], { env, reject: false })
   if (result.code === 'ENOENT') return 'there is no micromamba in PATH'
-  if (result.failed) return `micromamba cannot install ${wanted} (${lastLine(result.stderr)})`
+  if (result.failed) return `micromamba cannot install ${wanted}: ${lastLine(result.stderr)}`
   await writeFile(join(prefix, COMPLETE), '')
   console.error(`installed ${wanted} from conda-forge`)
   return undefined
