@@ -140,7 +140,8 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await untilStatuses('brief', [])
   })
 
-  // Last, because the interface keeps its new name. The node has no FRR: zebra 8.4 can lose the address of a renamed interface.
+  // Last, because the interface keeps its new name. The node has no FRR, because zebra 8.4 can lose the
+  // address of a renamed interface.
   test('an advertisement for a missing interface causes a warning, until the interface exists', async () => {
     const address = addresses.take('n3')
     const other = { 'other/interface': 'yes' }

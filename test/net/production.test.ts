@@ -1,5 +1,5 @@
-// Drill: topologies. Alone. Runs the production guide: its router configurations and its objects as the page shows them, and
-// then every drill it describes. The tests limit how long each change takes; the guide's figures come from here.
+// Drill: topologies. Alone. Runs the production guide: its router configurations and its objects as the page shows
+// them, and then every drill it describes. The tests limit how long each change takes; the guide's figures come from here.
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'

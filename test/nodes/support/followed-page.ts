@@ -1,5 +1,5 @@
 // Follows a page of the documentation in a test's cluster. It runs the commands under a heading in order,
-// checks that each prints what the page shows, and prints how long each took.
+// checks that each prints what the page shows.
 import assert from 'node:assert/strict'
 import { programPath } from '../../kube/support/programs.ts'
 import { type Page, parsePage } from '../../support/docs/page.ts'
