@@ -36,8 +36,11 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
     manual: { about: 'the commands of the pages at an API server, and the status page' },
     random: {
-      about: 'random steps from a new seed, and the simulations with all seeds',
-      repeats: { when: (file) => file.tier === 'sim', envs: [{ SIM: 'all' }] },
+      about: 'random steps and property tests from new seeds, and the simulations with all seeds',
+      repeats: {
+        when: (file) => file.tier === 'sim' || file.hasProperties,
+        envs: [{ SIM: 'all', PROPERTIES: 'random' }],
+      },
     },
   }),
 )

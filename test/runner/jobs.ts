@@ -82,6 +82,7 @@ function fileJob(file: TestFile, flags: readonly string[], env: Job['env'] = {})
 
 const testArgv = (paths: readonly string[], flags: readonly string[]): string[] => [
   ...['node', '--test', '--test-isolation=none', '--test-reporter=./test/runner/send-reports.ts'],
+  '--import=./test/support/seed.ts',
   ...flags,
   ...paths,
 ]

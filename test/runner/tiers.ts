@@ -32,6 +32,8 @@ export interface TestFile {
   readonly hasFrrVersions: boolean
   /** It calls `apiServerVersion`. The drills run it with the oldest and the newest API server. */
   readonly hasKubeVersions: boolean
+  /** It uses fast-check. The drills run it with new seeds. */
+  readonly hasProperties: boolean
   /** It needs programs of Kubernetes, which a first run has to install. */
   readonly needsKube: boolean
 }
@@ -56,6 +58,7 @@ export function testFile(path: string): TestFile {
     isLong: mark === 'Long',
     drill,
     needsKube: loads(KUBE_PROGRAMS),
+    hasProperties: valueImportsOf(path).some(({ from }) => from === 'fast-check'),
     hasFrrVersions: names.includes('frrVersions'),
     hasKubeVersions: names.includes('apiServerVersion'),
   }

@@ -29,7 +29,6 @@ import { openLog } from '../../process/log.ts'
 import { FrrRole } from './frr-role.ts'
 import { planSpeaker } from './plan.ts'
 
-const SEED = Number(process.env.SEED ?? Date.now() % 1e6)
 const RUNS = Number(process.env.RUNS ?? 20)
 
 const VRFS = ['', 'red'] as const
@@ -276,7 +275,7 @@ function ofClass(opener: string, { ads }: Site, whole: SimulatedFrr): (fact: str
 }
 
 for (const count of [1, 2, 3]) {
-  test(`FRR refuses ${count} of the lines that it gets: all others arrive (SEED=${SEED})`, async () => {
+  test(`FRR refuses ${count} of the lines that it gets: all others arrive`, async () => {
     const picks = fc.array(fc.nat(), { minLength: count, maxLength: count })
     const property = fc.asyncProperty(
       fc.option(site),
@@ -295,6 +294,7 @@ for (const count of [1, 2, 3]) {
         await using lab = await Lab.open()
         if (before) await lab.apply(before)
         if (restarts) lab.restartSpeaker()
+        lab.sent.clear()
         for (const place of refused) lab.refused.add(place)
         await lab.apply(after)
         const isOfUnit = [...refused].map((place) => unitOf(place, after, whole.frr))
@@ -309,9 +309,11 @@ for (const count of [1, 2, 3]) {
         )
         assert.deepEqual(others, [], `refused: ${[...refused].join('; ')}`)
         assert.deepEqual(unfilteredIn(lab.frr), [], `refused: ${[...refused].join('; ')}`)
+        // A restarted speaker may reach the same state with other lines.
+        if (refused.isDisjointFrom(lab.sent)) return
         assert.notEqual(lab.role.problems('m').length, 0)
       },
     )
-    await fc.assert(property, { seed: SEED, numRuns: RUNS })
+    await fc.assert(property, { numRuns: RUNS })
   })
 }
