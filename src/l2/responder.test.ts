@@ -118,7 +118,7 @@ test('three deaths within a minute emit an error', async () => {
   await l2[Symbol.asyncDispose]()
 })
 
-test('closing terminates a stuck thread and rejects waiting calls', async () => {
+test('closing gives up on a stuck thread and rejects waiting calls', async () => {
   const { l2 } = await opened(workerOf(`parentPort.on('message', () => {})`))
   const waiting = l2.apply([VIP])
   const refused = assert.rejects(waiting, /layer 2 was closed/)

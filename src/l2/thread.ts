@@ -7,7 +7,7 @@ import type { AddressChange } from './wanted-addresses.ts'
 
 /** The limits keep a memory leak in the worker from taking the memory of the speaker. */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 4 }
-/** A thread that has not ended by then is stuck and is terminated. */
+/** A thread that has not ended by then is stuck, and the main thread goes on without it. */
 const STOP_MS = 1000
 
 /** In a source tree the worker stands beside this file. The bundle has all its files in one folder. */
@@ -23,6 +23,11 @@ export interface WorkerSettings {
   readonly promiscuous: PromiscuousMode
   readonly refreshEveryMs: number | undefined
   readonly packetsPerSecond: number | undefined
+}
+
+export interface WorkerData extends WorkerSettings {
+  /** The worker stores 1 here when it has closed its sockets. An exiting process receives no messages. */
+  readonly closed: Int32Array<SharedArrayBuffer>
 }
 
 /** A message from the main thread to the worker. */
@@ -66,23 +71,35 @@ export interface WorkerThreadOptions {
   readonly onDeath: (why: Error) => void
 }
 
+/**
+ * The worker always ends by itself. If Node.js terminates a thread while one of its sockets is readable, koffi
+ * cannot call back into the thread, and aborts the whole process.
+ */
 export class WorkerThread {
   readonly #worker: Worker
   readonly #ended = Promise.withResolvers<void>()
   #isEndExpected = false
 
   constructor({ entry, settings, onReport, onDeath }: WorkerThreadOptions) {
+    const closed = new Int32Array(new SharedArrayBuffer(4))
     this.#worker = new Worker(entry, {
       name: 'layer2',
-      workerData: settings,
+      workerData: { ...settings, closed } satisfies WorkerData,
       resourceLimits: RESOURCE_LIMITS,
     })
+    // After `process.exit` or an uncaught exception, Node.js terminates every thread that still runs.
+    const stopBeforeExit = () => {
+      this.order({ kind: 'stop' })
+      Atomics.wait(closed, 0, 0, STOP_MS)
+    }
+    process.once('exit', stopBeforeExit)
     let why: Error | undefined
     this.#worker.on('message', onReport)
     this.#worker.on('error', (error) => {
       why = error
     })
     this.#worker.on('exit', (code) => {
+      process.off('exit', stopBeforeExit)
       this.#ended.resolve()
       if (!this.#isEndExpected) onDeath(why ?? new Error(`the thread ended with code ${code}`))
     })
@@ -100,8 +117,9 @@ export class WorkerThread {
   async stop(): Promise<void> {
     this.expectEnd()
     this.order({ kind: 'stop' })
-    const timer = setTimeout(() => void this.#worker.terminate(), STOP_MS)
+    const timer = setTimeout(this.#ended.resolve, STOP_MS)
     await this.#ended.promise
     clearTimeout(timer)
+    this.#worker.unref()
   }
 }

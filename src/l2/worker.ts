@@ -31,7 +31,7 @@ import {
   addressEntryOf,
   canAnswerOn,
 } from './table.ts'
-import type { WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
+import type { WorkerData, WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
 import type { SlottedAddress } from './wanted-addresses.ts'
 
 /**
@@ -283,10 +283,15 @@ function addressLookup(): (link: AnsweringLink) => boolean {
 
 assert(parentPort, 'worker.ts runs in a thread of the speaker, not as a program')
 const port = parentPort
+const { closed, ...settings } = workerData as WorkerData
 const worker = open((report) => port.postMessage(report))
 // This runs after an exception, too. An open descriptor would outlive the thread and stay a deaf member of
 // its multicast groups.
-process.once('exit', () => worker?.[Symbol.dispose]())
+process.once('exit', () => {
+  worker?.[Symbol.dispose]()
+  Atomics.store(closed, 0, 1)
+  Atomics.notify(closed, 0)
+})
 if (!worker) port.close()
 port.on('message', (order: WorkerOrder) => {
   if (order.kind !== 'stop') {
@@ -300,7 +305,7 @@ port.on('message', (order: WorkerOrder) => {
 
 function open(report: (report: WorkerReport) => void): Layer2Worker | undefined {
   try {
-    return new Layer2Worker(workerData as WorkerSettings, report)
+    return new Layer2Worker(settings, report)
   } catch (error) {
     // The next try would fail in the same way, so the main thread decides what to do.
     report({

@@ -16,6 +16,7 @@ import { skipOutsideCi } from '../support/skip.ts'
 import type { NodeOptions } from './support/layer2-node.ts'
 import {
   everyAnswer,
+  flood,
   macIn,
   mislead,
   neighbourOf,
@@ -559,12 +560,14 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     ['by an exception', (one: Responding) => one.runLast('throw'), [1, null]],
     ['by SIGTERM', (one: Responding) => one.signal('SIGTERM'), [null, 'SIGTERM']],
   ] as const) {
-    test(`the process ends while layer 2 runs: ${how}`, async () => {
+    test(`the process ends while requests arrive: ${how}`, async () => {
       await pair()
       const one = await responder({ addresses: [[V4], [V6]] })
+      await using _ = await flood(client, V4)
+      await eventually(async () => assert.ok((await one.state()).counters[0]!.responses > 1000))
       end(one)
       // The exit code shows that the native code neither crashed nor hung.
-      assert.deepEqual(await one.ended, expected)
+      assert.deepEqual(await one.ended, expected, one.complaint)
     })
   }
 

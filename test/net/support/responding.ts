@@ -6,11 +6,13 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
+import type { TaskOptions } from '../../../bench/layer2-client.ts'
 import type { Netns } from '../../../src/lab/netns.ts'
 import { endProcess } from '../../../src/lab/process.ts'
 import type { Announced, Command, NodeOptions, State } from './layer2-node.ts'
 
 const PROGRAM = join(import.meta.dirname, 'layer2-node.ts')
+const CLIENT = join(import.meta.dirname, '../../../bench/layer2-client.ts')
 
 export class Responding implements AsyncDisposable {
   readonly #child
@@ -131,6 +133,19 @@ export async function everyAnswer(client: Netns, target: string, device = 'eth0'
   const { stdout } = await execa(file, args, { reject: false })
   const answers = [...stdout.matchAll(/\[([0-9A-F:]{17})\]/g)].map(([, mac]) => mac!.toLowerCase())
   return [...new Set(answers)]
+}
+
+/** Sends ARP requests as fast as they are answered, until the result is disposed of, at most for a minute. */
+export async function flood(client: Netns, target: string): Promise<AsyncDisposable> {
+  const targets = [Buffer.from(target.split('.').map(Number)).readUInt32BE()]
+  const options: TaskOptions = {
+    task: { kind: 'flood', targets, forMs: 60_000 },
+    index: Number(await client.exec(['cat', '/sys/class/net/eth0/ifindex'])),
+    mac: await macIn(client, 'eth0'),
+  }
+  const [file = '', ...args] = client.command([process.execPath, CLIENT, JSON.stringify(options)])
+  const child = spawn(file, args, { stdio: ['ignore', 'ignore', 'inherit'] })
+  return { [Symbol.asyncDispose]: () => endProcess(child.pid!) }
 }
 
 /** Writes a wrong MAC address into the client's neighbour table, so that only an announcement corrects it. */
