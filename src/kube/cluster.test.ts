@@ -45,15 +45,20 @@ const refusing =
     return true
   }
 
+/** Fails every list and watch of one resource. */
+const failing =
+  (end: string, code: number, reason: string, message: string): Intercept =>
+  ({ path }, response) => {
+    if (!path.endsWith(end)) return false
+    refuse(response, code, reason, message)
+    return true
+  }
+
 // The tests mostly wait for the next attempt of a request, so they run side by side.
 suite('a cluster as a source', { concurrency: true }, () => {
   test('says which kind cannot be read', async () => {
     await using fake = await fakeCluster({}, ({ server }) => {
-      server.intercept = ({ path }, response) => {
-        if (!path.endsWith('/bgppeers')) return false
-        refuse(response, 500, 'InternalError', 'etcd is down')
-        return true
-      }
+      server.intercept = failing('/bgppeers', 500, 'InternalError', 'etcd is down')
     })
     await eventually(() => assert.match(fake.cluster.away('BGPPeer') ?? '', /etcd is down/))
     assert.equal(fake.cluster.away('IPAddressPool'), undefined)
@@ -637,11 +642,12 @@ suite('a cluster as a source', { concurrency: true }, () => {
 
   test('works without the kind AddressPool of old MetalLB versions', async () => {
     await using fake = await fakeCluster({}, ({ server }) => {
-      server.intercept = ({ path }, response) => {
-        if (!path.endsWith('/addresspools')) return false
-        refuse(response, 404, 'NotFound', 'the server could not find the requested resource')
-        return true
-      }
+      server.intercept = failing(
+        '/addresspools',
+        404,
+        'NotFound',
+        'the server could not find the requested resource',
+      )
     })
     await fake.cluster.ready
     assert.deepEqual(fake.cluster.problems(), [])

@@ -9,6 +9,7 @@ import { execa } from 'execa'
 import type { TaskOptions } from '../../../bench/layer2-client.ts'
 import type { Netns } from '../../../src/lab/netns.ts'
 import { endProcess } from '../../../src/lab/process.ts'
+import { address } from '../../../src/net/address.ts'
 import type { Announced, Command, NodeOptions, State } from './layer2-node.ts'
 
 const PROGRAM = join(import.meta.dirname, 'layer2-node.ts')
@@ -137,7 +138,7 @@ export async function everyAnswer(client: Netns, target: string, device = 'eth0'
 
 /** Sends ARP requests as fast as they are answered, until the result is disposed of, at most for a minute. */
 export async function flood(client: Netns, target: string): Promise<AsyncDisposable> {
-  const targets = [Buffer.from(target.split('.').map(Number)).readUInt32BE()]
+  const targets = [Number(address(target).bits)]
   const options: TaskOptions = {
     task: { kind: 'flood', targets, forMs: 60_000 },
     index: Number(await client.exec(['cat', '/sys/class/net/eth0/ifindex'])),
