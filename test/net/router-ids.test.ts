@@ -1,14 +1,11 @@
 // The BGP identifier of a node is an address that no other node has. It stays when FRR, the speaker or its version changes.
 import assert from 'node:assert/strict'
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { openOldNode } from './support/old-node.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOUR, type WholeNode } from './support/whole-node.ts'
 
 /** Higher than the node's own address, so FRR prefers it. */
 const HIGHER = '203.0.113.5'
@@ -18,20 +15,11 @@ const ON_ALL_NODES = [
   'link add kube-ipvs0 type bridge',
   `address add ${HIGHER}/32 dev kube-ipvs0`,
 ] as const
-/** This version let FRR choose the identifier. */
-const OLD = join(import.meta.dirname, 'fixtures/stored-by-0.1.0')
 
+/** Version 0.1.0 let FRR choose the identifier. */
 async function openNode(version: FrrVersion, addresses: readonly string[]) {
-  assertThere(version)
   await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('routerid')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-router-id-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const config = await readFile(join(OLD, 'frr.conf'), 'utf8')
-  const options = { net, name: 'n1', dir, root: version.root, config }
-  const node = stack.use(await WholeNode.open(options))
-  await cp(join(OLD, 'objects'), node.objectsDir, { recursive: true })
-  await node.hearing.established()
+  const { node, addRoutes } = stack.use(await openOldNode(version))
   await node.netns.ip(...addresses)
   const restartFrr = async () => {
     for (const daemon of node.frr.daemons) await node.frr.kill(daemon, 'SIGKILL')
@@ -41,6 +29,7 @@ async function openNode(version: FrrVersion, addresses: readonly string[]) {
   }
   await restartFrr()
   assert.equal(await idOf(node), HIGHER, 'FRR prefers the highest address')
+  await addRoutes()
   const open = stack.move()
   return { node, restartFrr, [Symbol.asyncDispose]: () => open.disposeAsync() }
 }
@@ -57,7 +46,6 @@ for (const version of await frrVersions()) {
     skip,
   }, async () => {
     await using it = await openNode(version, ON_THIS_NODE)
-    await it.node.hearing.counts(6)
     await unnoticed(it.node, () => it.node.start())
     assert.equal(await idOf(it.node), HIGHER)
   })

@@ -43,7 +43,7 @@ export async function unnoticed(node: WholeNode, happens: () => Promise<void>): 
   assert.equal(await connectionsOf(node), connections, 'the session is the same as before')
 }
 
-const markerOf = (node: WholeNode): Marker => ({
+export const markerOf = (node: WholeNode): Marker => ({
   async comes() {
     await node.write(`${MARKER}.yaml`, serviceText(MARKER, NEIGHBOUR.node))
     const prefix = `${await node.addressOf(MARKER)}/32`
