@@ -2,10 +2,10 @@
 // session, with BFDProfile objects on the node and the same timers on the router. It polls bgpd's socket every few
 // milliseconds. The time that the cut itself takes is included.
 import { join } from 'node:path'
-import { Vty } from '../src/frr/vty.ts'
-import { until } from '../src/lab/until.ts'
+import { Vty } from '../src/frr/daemons/vty.ts'
 import { BfdSite } from '../test/net/support/bfd-site.ts'
 import { imageFrr } from '../test/net/support/frr-versions.ts'
+import { until } from '../tools/lab/until.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 
 export const bench: Bench = {

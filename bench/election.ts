@@ -2,9 +2,9 @@
 // 1,000 nodes: at its start, after one Service changed, and after a speaker dies. The last is part of every failover.
 import assert from 'node:assert/strict'
 import type { Service } from '../src/api/core.ts'
-import type { L2World } from '../src/l2/election/announce-l2.ts'
 import { AnnouncementMemo } from '../src/reconciler/speaker/announcements.ts'
-import { NOTHING_REFUSED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
+import type { L2World } from '../src/reconciler/speaker/election/l2-world.ts'
+import { NOTHING_REJECTED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
 import { l2Ad, node, PLAN_FLAGS, pool, service, slice, world } from '../test/support/build.ts'
 import { POOL, serviceName } from '../test/support/many-services.ts'
 import { type Bench, measure, type Row } from './measure.ts'
@@ -28,7 +28,7 @@ function measureElections(nodes: readonly string[], services: number, rounds: nu
   const everybody = new Set(nodes)
   const memo = new AnnouncementMemo()
   const plan = (members: ReadonlySet<string>, list = given.services) => {
-    const { l2 } = planSpeaker({ ...given, members, services: list }, NOTHING_REFUSED, memo)
+    const { l2 } = planSpeaker({ ...given, members, services: list }, NOTHING_REJECTED, memo)
     assert.ok(l2, 'the plan must have layer 2')
   }
   const first = measure(1, 0, () => plan(everybody))

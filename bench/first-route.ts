@@ -1,20 +1,20 @@
-// Measures the time from writing a file to the UPDATE at a real neighbour, through the controller, the speaker
+// Measures the time from writing a file to the UPDATE at a real neighbor, through the controller, the speaker
 // and each version of FRR. A second node gets the same changes by frr-reload.py, where the version has it.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openNet, uniquePrefix } from '../src/lab/netns.ts'
-import { anyExists } from '../src/lab/packages.ts'
 import { type FrrVersion, frrVersions } from '../test/net/support/frr-versions.ts'
 import {
   COMMUNITY,
   fillWith,
-  NEIGHBOUR,
+  NEIGHBOR,
   WholeNode,
   type WholeNodeOptions,
 } from '../test/net/support/whole-node.ts'
 import { eventually } from '../test/support/eventually.ts'
 import { advertisementText, serviceText } from '../test/support/many-services.ts'
+import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
+import { anyExists } from '../tools/setup/packages.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'
 import { buildProgram, type Program } from './program.ts'
 import { FRR_RELOAD, Reloaded } from './reloaded.ts'
@@ -181,7 +181,7 @@ class Stage {
   async #add(name: string): Promise<{ prefix: string; at: number; file: string }> {
     const file = `${name}.yaml`
     const at = wallNow()
-    await this.#node.write(file, serviceText(name, NEIGHBOUR.node))
+    await this.#node.write(file, serviceText(name, NEIGHBOR.node))
     return { prefix: `${await this.#node.addressOf(name)}/32`, at, file }
   }
 

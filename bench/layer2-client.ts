@@ -1,12 +1,13 @@
 // A client that measures the responder from the same LAN. It runs in a network namespace of its own, does one
 // task per process and prints one line of JSON. It polls the socket, so that no sample includes its own wake-up.
-import { ARP_REQUEST, emptyArp, readArp, writeArp } from '../src/l2/arp.ts'
-import { BROADCAST, type Mac } from '../src/l2/bytes.ts'
-import { frameOf } from '../src/l2/frame.ts'
-import { receiveMessages } from '../src/l2/libc.ts'
-import { ARP_FILTER } from '../src/l2/packet-filter.ts'
-import { BATCH_FRAMES, FrameBatch, FrameSender } from '../src/l2/packet-socket.ts'
-import { openPacketSocket } from '../src/l2/socket.ts'
+
+import { receiveMessages } from '../src/l2/kernel/libc.ts'
+import { BATCH_FRAMES, FrameBatch, FrameSender } from '../src/l2/kernel/packet-socket.ts'
+import { openPacketSocket } from '../src/l2/kernel/socket.ts'
+import { ARP_REQUEST, emptyArp, readArp, writeArp } from '../src/l2/wire/arp.ts'
+import { BROADCAST, type Mac } from '../src/l2/wire/bytes.ts'
+import { frameOf } from '../src/l2/wire/frame.ts'
+import { ARP_FILTER } from '../src/l2/wire/packet-filter.ts'
 
 export type Task =
   /** Sends a request every few milliseconds and returns the time to each answer, in microseconds. */

@@ -2,7 +2,6 @@
 // for the address. Each node has two interfaces: the gossip and the API server use one, the client is behind the other.
 // A client sends to each address every few milliseconds, another one asks for them all the time.
 import { setTimeout as delay } from 'node:timers/promises'
-import { kill } from '../src/lab/process.ts'
 import { BLOCK_MS } from '../test/cluster/support/block.ts'
 import { skipWithoutCluster } from '../test/cluster/support/cluster.ts'
 import type { CapturedFrame } from '../test/cluster/support/frame-capture.ts'
@@ -10,6 +9,7 @@ import { type Layer2Cluster, openLayer2Cluster } from '../test/cluster/support/l
 import { ElectedAddresses, layer2ServiceText } from '../test/cluster/support/layer2-objects.ts'
 import { ALL_NAMES, endpointsText, type NodeName } from '../test/cluster/support/objects.ts'
 import type { Visitor } from '../test/cluster/support/visitor.ts'
+import { kill } from '../tools/lab/process.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'
 
 export const bench: Bench = {

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises'
 import { cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
-import { textTable } from '../src/cmd/table.ts'
+import { textTable } from '../src/program/table.ts'
 import { type Bench, median, quantile, type Row, ratio } from './measure.ts'
 
 const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([

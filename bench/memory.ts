@@ -4,10 +4,10 @@ import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { openNet, uniquePrefix } from '../src/lab/netns.ts'
+import type { Component } from '../test/net/support/component-process.ts'
 import { frrVersions } from '../test/net/support/frr-versions.ts'
-import type { Role } from '../test/net/support/role-process.ts'
 import { fillWith, WholeNode } from '../test/net/support/whole-node.ts'
+import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 import { buildProgram, type Program } from './program.ts'
 
@@ -46,20 +46,20 @@ async function measureIdle(
   await node.hearing.counts(present)
   await allWritten(node)
   await delay(SETTLE_MS)
-  const roles = [
+  const components = [
     ['controller', node.controller],
     ['speaker', node.speaker],
   ] as const
   const written = new Map(await stampsOf(node))
   const spent = await idleShares(
-    roles.map(([, role]) => role),
+    components.map(([, component]) => component),
     quick ? 5000 : 20_000,
   )
   const files = [...(await stampsOf(node))].filter(([path, stamp]) => written.get(path) !== stamp)
   const rows: Row[] = []
-  for (const [at, [name, role]] of roles.entries()) {
+  for (const [at, [name, component]] of components.entries()) {
     const memory = { what: `${name}: memory, ${present} Services`, unit: 'MB' } as const
-    rows.push({ ...memory, samples: [await role.memoryMb()], budget: MEMORY_BUDGETS[name] })
+    rows.push({ ...memory, samples: [await component.memoryMb()], budget: MEMORY_BUDGETS[name] })
     const cpu = { what: `${name}: idle CPU, ${present} Services`, unit: '%' } as const
     rows.push({ ...cpu, samples: [spent[at]!], budget: CPU_BUDGET_PERCENT })
   }
@@ -68,10 +68,10 @@ async function measureIdle(
 }
 
 /** Returns the share of one core that each process takes, in percent. */
-async function idleShares(roles: readonly Role[], ms: number): Promise<number[]> {
-  const before = await Promise.all(roles.map((role) => role.cpuMs()))
+async function idleShares(components: readonly Component[], ms: number): Promise<number[]> {
+  const before = await Promise.all(components.map((component) => component.cpuMs()))
   await delay(ms)
-  const after = await Promise.all(roles.map((role) => role.cpuMs()))
+  const after = await Promise.all(components.map((component) => component.cpuMs()))
   return after.map((total, at) => ((total - before[at]!) / ms) * 100)
 }
 

@@ -6,11 +6,10 @@ import { parseAllDocuments } from 'yaml'
 import type { RawObject } from '../src/api/kinds.ts'
 import { parseObject, refOf } from '../src/config/parse.ts'
 import type { World } from '../src/config/world.ts'
-import { diffTrees } from '../src/frr/diff.ts'
-import { type ConfigTree, parseTree } from '../src/frr/tree.ts'
+import { diffTrees } from '../src/frr/diff/diff.ts'
+import { type ConfigTree, parseTree } from '../src/frr/syntax/tree.ts'
 import type { ObjectChange } from '../src/kube/source.ts'
 import { WorldSnapshot } from '../src/process/snapshot.ts'
-import { renderFrrConf } from '../src/process/templates.ts'
 import {
   ControllerMemo,
   type ControllerPlan,
@@ -18,12 +17,13 @@ import {
   withAddressesGiven,
 } from '../src/reconciler/controller/plan.ts'
 import { AnnouncementMemo } from '../src/reconciler/speaker/announcements.ts'
-import { NOTHING_REFUSED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
+import { NOTHING_REJECTED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
 import { numberClasses } from '../src/render/classes.ts'
+import { renderFrrConf } from '../src/render/templates.ts'
 import { PLAN_FLAGS } from '../test/support/build.ts'
 import {
   advertisementText,
-  type Neighbour,
+  type Neighbor,
   nodeText,
   peerText,
   poolText,
@@ -33,7 +33,7 @@ import {
 import { type Bench, measure, type Row } from './measure.ts'
 
 export const NAMESPACE = 'metallb-system'
-export const NEIGHBOUR: Neighbour = {
+export const NEIGHBOR: Neighbor = {
   node: 'n1',
   nodeAddress: '192.0.2.11',
   nodeAsn: 64513,
@@ -92,10 +92,10 @@ export class ChangingCluster {
 
   constructor(services: number) {
     const names = Array.from({ length: services }, (_, at) => serviceName('web', at))
-    const first = [poolText(), advertisementText('64513:100'), peerText(NEIGHBOUR)]
-    const template = rawIn(serviceText('NAME', NEIGHBOUR.node))
+    const first = [poolText(), advertisementText('64513:100'), peerText(NEIGHBOR)]
+    const template = rawIn(serviceText('NAME', NEIGHBOR.node))
     this.rawObjects = [
-      ...rawIn([...first, nodeText(NEIGHBOUR)].join('')),
+      ...rawIn([...first, nodeText(NEIGHBOR)].join('')),
       ...names.flatMap((name) => template.map((raw) => named(raw, name))),
     ]
     this.#middle = `${serviceName('web', services >> 1)}-more`
@@ -106,7 +106,7 @@ export class ChangingCluster {
 
   /** Adds a Service in even rounds and removes it in odd ones. Its name sorts into the middle of the others. */
   changes(round: number): ObjectChange[] {
-    const template = rawIn(serviceText('NAME', NEIGHBOUR.node))
+    const template = rawIn(serviceText('NAME', NEIGHBOR.node))
     const objects = template.map((raw) => changeOf(named(raw, this.#middle)))
     return round % 2 === 0 ? objects : objects.map(({ ref }) => ({ ref }))
   }
@@ -163,7 +163,7 @@ class Cluster {
     const controller = clock.lap()
     const given = this.#cluster.echo(world, plan)
     clock.lap()
-    const { frr } = planSpeaker(speakerWorld(given), NOTHING_REFUSED, this.#speakerMemo)
+    const { frr } = planSpeaker(speakerWorld(given), NOTHING_REJECTED, this.#speakerMemo)
     const speaker = clock.lap()
     this.#numbers = numberClasses(frr, this.#numbers)
     const text = renderFrrConf(frr, this.#numbers)
@@ -185,8 +185,8 @@ class Cluster {
 
 const speakerWorld = (world: World) => ({
   ...world,
-  node: NEIGHBOUR.node,
-  hostname: NEIGHBOUR.node,
+  node: NEIGHBOR.node,
+  hostname: NEIGHBOR.node,
   ...PLAN_FLAGS,
 })
 

@@ -3,7 +3,7 @@
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildBundle } from '../src/cmd/build.ts'
+import { buildBundle } from '../tools/images/build.ts'
 
 export interface Program extends AsyncDisposable {
   /** The file that Node runs. */

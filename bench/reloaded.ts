@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { type FrrPair, openFrrPair } from '../test/net/support/frr-node.ts'
-import { NEIGHBOUR, type WholeNodeOptions } from '../test/net/support/whole-node.ts'
+import { NEIGHBOR, type WholeNodeOptions } from '../test/net/support/whole-node.ts'
 import { wallNow } from './measure.ts'
 
 export const FRR_RELOAD = '/usr/lib/frr/frr-reload.py'
@@ -15,7 +15,7 @@ export class Reloaded implements AsyncDisposable {
   #text = ''
 
   static async open(options: WholeNodeOptions): Promise<Reloaded> {
-    return new Reloaded(await openFrrPair({ ...options, neighbour: NEIGHBOUR }))
+    return new Reloaded(await openFrrPair({ ...options, neighbor: NEIGHBOR }))
   }
 
   private constructor(pair: FrrPair) {
@@ -26,7 +26,7 @@ export class Reloaded implements AsyncDisposable {
   /** Makes FRR run this text. Returns the time at which frr-reload.py started. */
   async reload(text: string): Promise<number> {
     const { frr } = this.#pair
-    // MetalLB leaves FRR's default of five seconds. Without a delay no edit of a policy reaches a neighbour.
+    // MetalLB leaves FRR's default of five seconds. Without a delay no edit of a policy reaches a neighbor.
     this.#text = text.replace('bgp route-map delay-timer 0\n', '')
     await writeFile(join(frr.configDir, 'new.conf'), this.#text)
     const at = wallNow()

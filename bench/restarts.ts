@@ -1,4 +1,4 @@
-// Measures how long the neighbour lacks the right routes after bgpd was killed while 300 Services changed.
+// Measures how long the neighbor lacks the right routes after bgpd was killed while 300 Services changed.
 import { imageFrr } from '../test/net/support/frr-versions.ts'
 import { restartUnderChange } from '../test/net/support/restarts.ts'
 import type { Bench } from './measure.ts'

@@ -1,15 +1,13 @@
 // Compares two ways to collect the metrics of all sessions: Ferrule asks each daemon once, and MetalLB's
-// frr-metrics starts vtysh six times. Both ask the same FRR with the same neighbours.
+// frr-metrics starts vtysh six times. Both ask the same FRR with the same neighbors.
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import pino from 'pino'
-import { Observer } from '../src/frr/observer.ts'
-import type { LabFrr } from '../src/lab/frr.ts'
-import { openNet, uniquePrefix } from '../src/lab/netns.ts'
+import { Observer } from '../src/frr/sessions/observer.ts'
 import { Metrics } from '../src/metrics/record.ts'
-import { SessionRole } from '../src/reconciler/sessions/session-role.ts'
+import { SessionMonitor } from '../src/speaker/bgp/session-monitor.ts'
 import { frrVersions } from '../test/net/support/frr-versions.ts'
 import { Node, planOf } from '../test/net/support/node.ts'
 import {
@@ -24,6 +22,8 @@ import {
 } from '../test/support/build.ts'
 import { eventually } from '../test/support/eventually.ts'
 import { startWitness } from '../test/support/lab/witness.ts'
+import type { LabFrr } from '../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 
 export const bench: Bench = {
@@ -89,7 +89,7 @@ async function openScraped(
   await running.apply(plan)
   const { frr } = running
   const observer = stack.use(new Observer({ runDir: frr.runDir, log: pino({ level: 'silent' }) }))
-  const sessions = new SessionRole(observer)
+  const sessions = new SessionMonitor(observer)
   sessions.follow(plan.frr)
   const metrics = new Metrics({ speaker: true })
   metrics.observeSessions(sessions)

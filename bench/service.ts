@@ -2,9 +2,8 @@
 // its route from three nodes. Also counts the requests for that, and those while nothing happens.
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAllDocuments } from 'yaml'
-import { pathOf, RESOURCES } from '../src/kube/resources.ts'
-import { watch } from '../src/kube/watch.ts'
-import { until } from '../src/lab/until.ts'
+import { pathOf, RESOURCES } from '../src/kube/client/resources.ts'
+import { watch } from '../src/kube/watch/watch.ts'
 import { forEachAtOnce } from '../src/tasks/at-once.ts'
 import {
   type Cluster,
@@ -19,6 +18,7 @@ import {
   requestCounts,
 } from '../test/cluster/support/request-counts.ts'
 import { serviceName } from '../test/support/many-services.ts'
+import { until } from '../tools/lab/until.ts'
 
 import { type Bench, type Row, wallNow } from './measure.ts'
 
@@ -158,8 +158,8 @@ async function measureIdle(cluster: Cluster): Promise<Row[]> {
   const idle = await quiet(cluster)
   await delay(IDLE_MS)
   const { byRoles } = countsSince(idle, await requestCounts(await cluster.server.access()))
-  const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
-  const memory = await Promise.all(roles.map((role) => role.memoryMb()))
+  const components = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
+  const memory = await Promise.all(components.map((component) => component.memoryMb()))
   return [
     { what: 'requests of all processes in an idle minute', unit: 'requests', samples: [byRoles] },
     { what: `controller with ${MANY} Services`, unit: 'MB', samples: memory.slice(0, 1) },

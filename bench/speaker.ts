@@ -11,14 +11,14 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { pino } from 'pino'
 import { parseAllDocuments } from 'yaml'
-import { openFrr } from '../src/frr/apply.ts'
-import type { Client } from '../src/kube/client.ts'
-import { openCluster } from '../src/kube/cluster.ts'
-import { RESOURCES, type ServedKind, type VersionedObject } from '../src/kube/resources.ts'
+import { openFrr } from '../src/frr/apply/apply.ts'
+import type { Client } from '../src/kube/client/client.ts'
+import { RESOURCES, type ServedKind, type VersionedObject } from '../src/kube/client/resources.ts'
+import { openCluster } from '../src/kube/cluster/cluster.ts'
 import type { ObjectSource } from '../src/kube/source.ts'
 import { Metrics } from '../src/metrics/record.ts'
 import { WorldSnapshot } from '../src/process/snapshot.ts'
-import { SpeakerRole } from '../src/reconciler/speaker/speaker-role.ts'
+import { Speaker } from '../src/speaker/speaker.ts'
 import { PLAN_FLAGS } from '../test/support/build.ts'
 import {
   advertisementText,
@@ -39,7 +39,7 @@ import {
   slicesOf,
 } from './large-cluster/objects.ts'
 import type { Bench, Row } from './measure.ts'
-import { NAMESPACE, NEIGHBOUR } from './pass.ts'
+import { NAMESPACE, NEIGHBOR } from './pass.ts'
 
 export const bench: Bench = {
   about: 'the CPU time of a speaker for a change, and its memory after an hour of changes',
@@ -172,8 +172,8 @@ function firstObjects(nodes: number): VersionedObject[] {
       ...slicesOf(name, endpointsAt(at, nodes)),
     ]
   })
-  const neighbour = { ...NEIGHBOUR, node: nodeName(0) }
-  const text = [poolText(), advertisementText('64513:100'), peerText(neighbour)].join('')
+  const neighbor = { ...NEIGHBOR, node: nodeName(0) }
+  const text = [poolText(), advertisementText('64513:100'), peerText(neighbor)].join('')
   const config = parseAllDocuments(text).flatMap((one) => (one.toJS() as VersionedObject) ?? [])
   return [...config, ...Array.from({ length: nodes }, (_, at) => node(at)), ...services.flat()]
 }
@@ -244,7 +244,7 @@ class ReplayedSpeaker implements AsyncDisposable {
     }
     const client = server.client()
     const cluster = stack.use(
-      openCluster({ client, role: 'speaker', namespace: NAMESPACE, onError }),
+      openCluster({ client, component: 'speaker', namespace: NAMESPACE, onError }),
     )
     const options = {
       node: nodeName(0),
@@ -254,15 +254,15 @@ class ReplayedSpeaker implements AsyncDisposable {
     }
     const source = { writeStatusObjects: async () => {} } as unknown as ObjectSource
     const metrics = new Metrics({ speaker: true })
-    const role = new SpeakerRole(options, {
+    const component = new Speaker(options, {
       source,
       frr,
       l2: stack.use(new FakeLayer2()),
       log,
       metrics,
     })
-    role.onChange(() => {})
-    stack.defer(() => role.finish())
+    component.onChange(() => {})
+    stack.defer(() => component.finish())
     await cluster.ready
     let isDirty = true
     cluster.onChange(() => {
@@ -273,7 +273,7 @@ class ReplayedSpeaker implements AsyncDisposable {
       if (!isDirty) return
       isDirty = false
       snapshot.update(cluster.takeChanges(), cluster.problems())
-      await role.pass(snapshot.world(Date.now()))
+      await component.pass(snapshot.world(Date.now()))
     }
     await pass()
     return new ReplayedSpeaker(stack.move(), server, pass)

@@ -1,12 +1,12 @@
 // The entry point: finds the command, and runs it. Owns everything that belongs to the process: signals, the exit code,
 // and the message when a command fails.
 import { COMMANDS } from './cmd/commands.ts'
-import { printHelp } from './cmd/help.ts'
-import { warn } from './cmd/print.ts'
 import { nearest } from './config/nearest.ts'
 import { describe } from './net/describe.ts'
-import { versionAndCommit } from './process/commit.ts'
-import { UsageError } from './process/flags.ts'
+import { versionAndCommit } from './program/commit.ts'
+import { UsageError } from './program/flags.ts'
+import { printHelp } from './program/help.ts'
+import { warn } from './program/print.ts'
 
 const USAGE = 2
 const HELP = new Set(['--help', '-help', '-h'])
@@ -57,7 +57,8 @@ function print(text: string): number {
 }
 
 function reportFailure(error: unknown): number {
-  if (error instanceof UsageError) {
+  // By name, because the bundle of the tools has its own copy of the class.
+  if (error instanceof Error && error.name === 'UsageError') {
     warn(`ferrule: ${error.message}`)
     return USAGE
   }

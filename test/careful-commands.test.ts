@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DEFINITIONS } from '../src/api/definitions.ts'
-import { PACKAGES } from '../src/lab/packages.ts'
+import { PACKAGES } from '../tools/setup/packages.ts'
 import { pages } from './support/docs/page.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { typedOn } from './support/docs/tiers.ts'

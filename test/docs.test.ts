@@ -94,7 +94,7 @@ for (const page of ALL) {
   })
 }
 
-const MESSAGES = find('src/**/*.{ts,js}').filter((path) => !path.endsWith('.test.ts'))
+const MESSAGES = find('{src,tools}/**/*.{ts,js}').filter((path) => !path.endsWith('.test.ts'))
 
 test('docs/README.md lists every page', () => {
   const { links } = ALL.find(({ path }) => path === 'docs/README.md')!

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { V1Capabilities, V1PolicyRule } from '@kubernetes/client-node'
 import { parse } from 'yaml'
-import { RESOURCES } from '../src/kube/resources.ts'
+import { RESOURCES } from '../src/kube/client/resources.ts'
 import { containersOf, installed, optional, podOf, silentRules } from './support/manifests.ts'
 import { find, read } from './support/source.ts'
 

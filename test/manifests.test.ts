@@ -9,8 +9,8 @@ import { test } from 'node:test'
 import type { IntOrString, V1PolicyRule, V1Volume } from '@kubernetes/client-node'
 import { help as controllerHelp } from '../src/cmd/controller.ts'
 import { help as speakerHelp } from '../src/cmd/speaker.ts'
-import { onlyFlags } from '../src/process/flags.ts'
-import { gossipFlags } from '../src/reconciler/speaker/gossip.ts'
+import { onlyFlags } from '../src/program/flags.ts'
+import { gossipFlags } from '../src/speaker/layer2/gossip.ts'
 import { temporaryFolder } from './support/folder.ts'
 import {
   containersOf,

@@ -1,7 +1,7 @@
 // promtool complains only about names that MetalLB chose. src/metrics/catalogue.test.ts checks the samples.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ALL_METRICS } from '../src/metrics/reference.ts'
+import { ALL_METRICS } from '../tools/generate/metrics-page.ts'
 import { promtool, skipWithoutPromtool } from './support/promtool.ts'
 import { wholeMetrics } from './support/whole-metrics.ts'
 
@@ -17,8 +17,8 @@ const KNOWN = ALL_METRICS.filter(
     name.startsWith('metallb_') && name.endsWith('_total') !== (type === 'counter'),
 ).map(({ name }) => name)
 
-for (const [role, text] of Object.entries(whole)) {
-  test(`promtool accepts the metrics of a ${role}`, { skip }, async () => {
+for (const [component, text] of Object.entries(whole)) {
+  test(`promtool accepts the metrics of a ${component}`, { skip }, async () => {
     const { lines } = await promtool(['check', 'metrics'], text)
     const complaints = lines.filter((line) => {
       const [name = '', ...words] = line.split(' ')

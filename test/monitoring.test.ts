@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
-import { ALL_METRICS } from '../src/metrics/reference.ts'
+import { ALL_METRICS } from '../tools/generate/metrics-page.ts'
 import { ALERT_CASES, type AlertCase } from './support/alert-cases.ts'
 import {
   alerts,

@@ -8,7 +8,7 @@ import { help } from '../src/cmd/operator.ts'
 import { readBase } from '../src/operator/base.ts'
 import { installKey, isOperated, type KubeObject } from '../src/operator/kube-object.ts'
 import { buildObjects } from '../src/operator/objects.ts'
-import { onlyFlags } from '../src/process/flags.ts'
+import { onlyFlags } from '../src/program/flags.ts'
 import { silentRules } from './support/manifests.ts'
 import { find, read } from './support/source.ts'
 

@@ -48,7 +48,7 @@ test('the analyser finds a slow expression in TypeScript', { skip }, () => {
 })
 
 test('every regular expression takes linear time', { skip }, () => {
-  const slow = find('src/**/*.ts')
+  const slow = find('{src,tools}/**/*.ts')
     .filter((path) => !path.endsWith('.test.ts'))
     .flatMap((path) => {
       const found = [...expressionsIn(stripTypeScriptTypes(read(path)))].filter(isSlow)

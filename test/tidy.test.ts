@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { basename } from 'node:path'
 import { test } from 'node:test'
-import { generatedFiles, staleFiles } from '../src/cmd/generate.ts'
+import { generatedFiles, staleFiles } from '../tools/generate/command.ts'
 import {
   circlesOf,
   commentSentences,
@@ -15,8 +15,8 @@ import {
 } from './support/source.ts'
 
 const isTest = (path: string) => path.endsWith('.test.ts')
-const SOURCES = find('src/**/*.ts').filter((path) => !isTest(path))
-const TESTS = find('src/**/*.test.ts', 'test/**/*.test.ts')
+const SOURCES = find('{src,tools}/**/*.ts').filter((path) => !isTest(path))
+const TESTS = find('{src,tools,test}/**/*.test.ts')
 
 /** Fails with a list of all offenders, so that one run shows everything to fix. */
 function none(offenders: readonly string[], what: string) {
@@ -30,54 +30,46 @@ test('generated files are fresh (npm run generate)', async () => {
   )
 })
 
-// Each folder of src belongs to a row. It may import from the rows above its own.
-const ROWS = [
-  ['net', 'tasks'],
-  ['api'],
-  ['config'],
-  ['ipam', 'render'],
-  ['kube', 'folder', 'frr', 'l2', 'membership', 'metrics', 'status', 'webhook'],
-  ['process'],
-  ['reconciler', 'operator', 'gather', 'lab'],
-  ['cmd'],
-  ['main'],
+// A folder imports only from the folders before it, types included.
+const FOLDERS = [
+  // Values
+  ...['net', 'tasks', 'api', 'config', 'program', 'ipam', 'render'],
+  // Protocols
+  ...['http', 'membership', 'l2', 'frr'],
+  // Plans
+  'reconciler',
+  // Objects
+  ...['kube', 'folder', 'webhook'],
+  // Reports
+  ...['report', 'metrics', 'status'],
+  // Running processes
+  ...['process', 'controller', 'speaker', 'operator', 'gather', 'inspect'],
+  // Commands
+  ...['cmd', 'main', 'tools'],
 ]
-/** `src/api/crd.ts` → `api`; `src/main.ts` → `main`. */
-const folderOf = (path: string) => path.split('/')[1]!.replace(/\.ts$/, '')
-const rowOf = (path: string) => ROWS.findIndex((row) => row.includes(folderOf(path)))
-const FIRST_SUBJECT = rowOf('src/kube/')
+/** `src/api/kinds.ts` → `api`; `src/main.ts` → `main`; `tools/lab/bird.ts` → `tools`. */
+const folderOf = (path: string) => path.replace(/^src\//, '').split(/[/.]/)[0]!
+const placeOf = (path: string) => FOLDERS.indexOf(folderOf(path))
+const isOwnFile = (from: string) => from.endsWith('.ts')
 /** A file that begins with `// Pure.` uses no sockets, files, timers or clock. The tests below check that. */
 const isPure = (path: string) => read(path).startsWith('// Pure.')
 const PURE = SOURCES.filter(isPure)
 
-test('every folder of src is in ROWS', () => {
-  none(
-    [...new Set(SOURCES.filter((path) => rowOf(path) < 0).map(folderOf))],
-    'folders without a row',
-  )
-})
-
-test('a file imports only from its own folder, from rows above, and types or pure files', () => {
+test('a file imports only from its own folder and from the folders before it', () => {
   const forbidden = SOURCES.flatMap((path) =>
     importsOf(path)
-      .filter(({ from, typeOnly }) => from.startsWith('src/') && !mayImport(path, from, typeOnly))
+      .filter(({ from }) => isOwnFile(from) && (placeOf(from) < 0 || placeOf(from) > placeOf(path)))
       .map(({ from }) => `${path} imports ${from}`),
   )
-  none(forbidden, 'imports that the rows do not allow')
+  none(forbidden, 'imports that FOLDERS does not allow')
 })
 
-function mayImport(path: string, from: string, typeOnly: boolean): boolean {
-  if (folderOf(path) === folderOf(from) || rowOf(from) < rowOf(path)) return true
-  // The rows above the subjects (`kube` and later ones) import nothing from below, not even types.
-  return rowOf(path) >= FIRST_SUBJECT && (typeOnly || isPure(from))
-}
-
-test('files of different folders do not import each other in a circle', () => {
+test('no files import each other in a circle', () => {
   const circles = circlesOf(
     new Map(SOURCES.map((path) => [path, importsOf(path).map(({ from }) => from)])),
   )
   none(
-    circles.filter((circle) => new Set(circle.map(folderOf)).size > 1).map((c) => c.join(' → ')),
+    circles.map((circle) => circle.join(' → ')),
     'circles',
   )
 })
@@ -106,7 +98,7 @@ function worldOf(path: string, seen = new Set<string>()): string[] {
   return importsOf(path)
     .filter(({ typeOnly }) => !typeOnly)
     .flatMap(({ from, names }) => {
-      if (from.startsWith('src/')) return worldOf(from, seen)
+      if (isOwnFile(from)) return worldOf(from, seen)
       const allowed = HARMLESS.get(from) ?? []
       if (allowed === 'all') return []
       if (names.length > 0 && names.every((name) => allowed.includes(name))) return []
@@ -127,7 +119,7 @@ test('pure files take the time and everything else as arguments', () => {
 
 test('every name of a file or folder says what it contains', () => {
   const nothing = /^(?:utils?|helpers?|common|types?|constants?|index|misc|lib)$/
-  const files = find('{src,test,bench}/**/*.ts')
+  const files = find('{src,tools,test,bench}/**/*.ts')
   none(
     files.filter((path) => path.split('/').some((part) => nothing.test(part.split('.')[0]!))),
     'names that say nothing',
@@ -199,7 +191,7 @@ test('an exported name means one thing', () => {
   }
   const isShared = (name: string, paths: readonly string[]) =>
     // Every command has these two.
-    ['help', 'run'].includes(name) && paths.every((path) => path.startsWith('src/cmd/'))
+    ['help', 'run'].includes(name) && paths.every((path) => /^src\/cmd\/|\/command\.ts$/.test(path))
   none(
     [...filesOf]
       .filter(([name, paths]) => paths.length > 1 && !isShared(name, paths))
@@ -209,7 +201,7 @@ test('an exported name means one thing', () => {
 })
 
 test('an object literal is written as a literal, not as a merge of parts', () => {
-  const merges = find('{src,test,bench}/**/*.ts').flatMap((path) =>
+  const merges = find('{src,tools,test,bench}/**/*.ts').flatMap((path) =>
     read(path)
       .split('\n')
       .filter((line) => /^\s*\.\.\.\{ .* \},?$/.test(line))

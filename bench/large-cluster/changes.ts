@@ -9,9 +9,9 @@
 //                  nearly all of its 10,000 Services every day. Two a second are 170,000 a day, far more than any cluster
 //                  has, so that ten minutes give enough of them for a 99th percentile.
 import { setTimeout as delay } from 'node:timers/promises'
-import { ApiError, isStatus } from '../../src/kube/api-error.ts'
-import type { Client } from '../../src/kube/client.ts'
-import { pathOf, RESOURCES, type VersionedObject } from '../../src/kube/resources.ts'
+import { ApiError, isStatus } from '../../src/kube/client/api-error.ts'
+import type { Client } from '../../src/kube/client/client.ts'
+import { pathOf, RESOURCES, type VersionedObject } from '../../src/kube/client/resources.ts'
 import { forEachAtOnce } from '../../src/tasks/at-once.ts'
 import { serviceName } from '../../test/support/many-services.ts'
 import { wallNow } from '../measure.ts'

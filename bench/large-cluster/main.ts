@@ -7,19 +7,19 @@
 // The two API servers and etcd are real, and so are the controller, one speaker, its FRR and its router. The other nodes
 // exist only as objects, so there is no gossip. Each rate takes `--minutes` at each size. 5,000 nodes get 15,000 Services
 // and 150,000 endpoints, the most that Kubernetes documents. With `--layer2`, the speaker also elects among all nodes. At
-// the end, all connections to the API server break, and then the server of the roles restarts, while the other one goes on:
-// neither must cause a list. When all servers have restarted, each refuses to continue an older watch. With `--profile`, the
-// roles write CPU profiles into DIR when they end, and heap snapshots at SIGUSR2.
+// the end, all connections to the API server break, and then the server of the components restarts, while the other one goes on:
+// neither must cause a list. When all servers have restarted, each rejects to continue an older watch. With `--profile`, the
+// components write CPU profiles into DIR when they end, and heap snapshots at SIGUSR2.
 import { loadavg } from 'node:os'
 import { resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { textTable } from '../../src/cmd/table.ts'
-import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
-import { until } from '../../src/lab/until.ts'
+import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
+import { textTable } from '../../src/program/table.ts'
 import type { Shown } from '../../test/cluster/support/control-plane.ts'
 import { layer2Text } from '../../test/cluster/support/layer2-objects.ts'
-import type { Role } from '../../test/net/support/role-process.ts'
+import type { Component } from '../../test/net/support/component-process.ts'
+import { until } from '../../tools/lab/until.ts'
 import { median, quantile } from '../measure.ts'
 import { type ChangeOptions, grow, keepChanging, type Size } from './changes.ts'
 import { Journeys } from './journeys.ts'
@@ -77,7 +77,7 @@ async function begin(site: Site, size: Size): Promise<Figures> {
   const figures: Figures = new Map()
   const { controller, speaker } = site.machines
   const from = performance.now()
-  await controller.role.start()
+  await controller.component.start()
   const path = pathOf(RESOURCES.Service, { namespace: SHOP })
   const hasAddress = ({ status }: Shown) => status.loadBalancer.ingress !== undefined
   await until(
@@ -87,14 +87,17 @@ async function begin(site: Site, size: Size): Promise<Figures> {
   )
   figures.set('all addresses given after, s', (performance.now() - from) / 1000)
   const then = performance.now()
-  await speaker.role.start()
+  await speaker.component.start()
   const routes = routesOf(size)
   await until(`${routes} routes`, () => site.node.hearing.table.size === routes, PATIENCE)
   figures.set('all routes announced after, s', (performance.now() - then) / 1000)
   await quiet(site)
   figures.set('all statuses written after, s', (performance.now() - then) / 1000)
-  for (const role of ROLES) {
-    figures.set(`${role}: memory, peak of its start, MB`, await site.machines[role].role.peakMb())
+  for (const component of ROLES) {
+    figures.set(
+      `${component}: memory, peak of its start, MB`,
+      await site.machines[component].component.peakMb(),
+    )
   }
   return figures
 }
@@ -109,7 +112,7 @@ function routesOf({ nodes, services }: Size): number {
   return announced.filter(Boolean).length
 }
 
-/** Waits until the roles have written what a start causes. */
+/** Waits until the components have written what a start causes. */
 async function quiet({ requests }: Site): Promise<void> {
   for (let before = -1; ; ) {
     await requests.read()
@@ -132,11 +135,12 @@ interface Reading {
 
 const readingOf = async (machine: Machine): Promise<Reading> => ({
   at: performance.now(),
-  cpuMs: await machine.role.cpuMs(),
+  cpuMs: await machine.component.cpuMs(),
   bytes: await bytesOf(machine),
 })
 
-const readAll = (site: Site) => Promise.all(ROLES.map((role) => readingOf(site.machines[role])))
+const readAll = (site: Site) =>
+  Promise.all(ROLES.map((component) => readingOf(site.machines[component])))
 
 const shareOf = (before: Reading, after: Reading): number =>
   ((after.cpuMs - before.cpuMs) / (after.at - before.at)) * 100
@@ -149,16 +153,16 @@ async function measure(site: Site, figures: Figures, ms: number): Promise<void> 
   let printed = first
   for (let look = 1; performance.now() - first[0]!.at < ms; look++) {
     await delay(LOOK_MS)
-    for (const [at, role] of ROLES.entries()) {
-      memory[at]!.push(await site.machines[role].role.memoryMb())
-      own[at]!.push(await site.machines[role].role.ownMemoryMb())
+    for (const [at, component] of ROLES.entries()) {
+      memory[at]!.push(await site.machines[component].component.memoryMb())
+      own[at]!.push(await site.machines[component].component.ownMemoryMb())
     }
     if (look % PRINT_EVERY !== 0) continue
     const now = await readAll(site)
-    const parts = ROLES.map((role, at) => {
+    const parts = ROLES.map((component, at) => {
       const share = shareOf(printed[at]!, now[at]!)
       const [mb, ownMb] = [memory, own].map((samples) => samples[at]!.at(-1)!.toFixed(0))
-      return `${role} ${mb} MB (${ownMb} its own) ${share.toFixed(1)} %`
+      return `${component} ${mb} MB (${ownMb} its own) ${share.toFixed(1)} %`
     })
     say(`${parts.join(', ')}, load ${loadavg()[0]!.toFixed(1)}`)
     printed = now
@@ -166,16 +170,16 @@ async function measure(site: Site, figures: Figures, ms: number): Promise<void> 
   const last = await readAll(site)
   await site.requests.read()
   const requests = site.requests.all.slice(seen)
-  for (const [at, role] of ROLES.entries()) {
+  for (const [at, component] of ROLES.entries()) {
     const seconds = (last[at]!.at - first[at]!.at) / 1000
-    const mine = requests.filter((request) => request.role === role)
-    figures.set(`${role}: memory, median, MB`, median(memory[at]!))
-    figures.set(`${role}: memory, maximum, MB`, Math.max(...memory[at]!))
-    figures.set(`${role}: memory of its own, maximum, MB`, Math.max(...own[at]!))
-    figures.set(`${role}: memory, growth, MB`, growthOf(own[at]!))
-    figures.set(`${role}: CPU, % of a core`, shareOf(first[at]!, last[at]!))
-    figures.set(`${role}: requests a second`, mine.length / seconds)
-    figures.set(`${role}: kB a second`, (last[at]!.bytes - first[at]!.bytes) / seconds / 1000)
+    const mine = requests.filter((request) => request.component === component)
+    figures.set(`${component}: memory, median, MB`, median(memory[at]!))
+    figures.set(`${component}: memory, maximum, MB`, Math.max(...memory[at]!))
+    figures.set(`${component}: memory of its own, maximum, MB`, Math.max(...own[at]!))
+    figures.set(`${component}: memory, growth, MB`, growthOf(own[at]!))
+    figures.set(`${component}: CPU, % of a core`, shareOf(first[at]!, last[at]!))
+    figures.set(`${component}: requests a second`, mine.length / seconds)
+    figures.set(`${component}: kB a second`, (last[at]!.bytes - first[at]!.bytes) / seconds / 1000)
   }
   printRequests('requests meanwhile', requests)
 }
@@ -236,12 +240,14 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void site[Symbol.asyncDispose]().finally(() => process.exit(1)))
 }
 if (flags.layer2) await site.apply(layer2Text())
-// For the roles, which start later.
+// For the components, which start later.
 if (flags.profile) {
   const dir = resolve(flags.profile)
   process.env.NODE_OPTIONS = `--cpu-prof --cpu-prof-dir=${dir} --heapsnapshot-signal=SIGUSR2 --diagnostic-dir=${dir}`
 }
-const roles: readonly Role[] = ROLES.map((role) => site.machines[role].role)
+const components: readonly Component[] = ROLES.map(
+  (component) => site.machines[component].component,
+)
 const sizes = flags.nodes.split(',').map((text): Size => {
   const nodes = Number(text)
   return { nodes, services: Math.min(nodes * 10, SERVICES_MAX) }
@@ -252,10 +258,10 @@ const columns = new Map<string, Figures>()
 let present: Size | undefined
 for (const size of sizes) {
   say(`${size.nodes} nodes, ${size.services} Services`)
-  for (const role of roles) if (role.pid !== 0) await role.kill('SIGTERM')
+  for (const component of components) if (component.pid !== 0) await component.kill('SIGTERM')
   await grow(site.client, size, present)
   present = size
-  say('starting the roles')
+  say('starting the components')
   const ofStart = await begin(site, size)
   say(`measuring: ${lineOf(ofStart)}`)
   await site.useBothServers()
@@ -289,7 +295,7 @@ for (const size of sizes) {
     })
   }
 }
-for (const role of roles) await role.kill('SIGTERM')
+for (const component of components) await component.kill('SIGTERM')
 
 const rows = [...[...columns.values()].at(-1)!.keys()].map((what) => [
   what,

@@ -1,6 +1,6 @@
 // Generates the objects of a large cluster as Kubernetes' own components write them. The same number always gives the
 // same object.
-import type { VersionedObject } from '../../src/kube/resources.ts'
+import type { VersionedObject } from '../../src/kube/client/resources.ts'
 import { serviceName } from '../../test/support/many-services.ts'
 
 export const SHOP = 'shop'

@@ -1,4 +1,4 @@
-// Reads the audit log of the API server: every request of Ferrule's roles, as the server saw it. It outlives a restart
+// Reads the audit log of the API server: every request of Ferrule's components, as the server saw it. It outlives a restart
 // of the server, and does not depend on what Ferrule counts itself.
 import { type FileHandle, open, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { stringify } from 'yaml'
 import { NAMESPACE } from '../../test/cluster/support/objects.ts'
 
 export interface RoleRequest {
-  readonly role: 'controller' | 'speaker'
+  readonly component: 'controller' | 'speaker'
   /** `list`, `watch`, `patch`. A watch that begins with all objects counts as a list. */
   readonly verb: string
   /** `services`, `services/status`. */
@@ -21,7 +21,7 @@ export interface RoleRequest {
 /** Writes the policy into `dir`, and returns the flags of kube-apiserver. */
 export async function auditFlags(dir: string): Promise<string[]> {
   const users = ['controller', 'speaker'].map(
-    (role) => `system:serviceaccount:${NAMESPACE}:${role}`,
+    (component) => `system:serviceaccount:${NAMESPACE}:${component}`,
   )
   const policy = {
     apiVersion: 'audit.k8s.io/v1',
@@ -79,7 +79,7 @@ function parse(event: AuditEvent): RoleRequest | undefined {
   // A watch has two stages, its beginning and its end.
   if ((event.stage === 'ResponseStarted') !== (verb === 'watch')) return undefined
   return {
-    role: event.user.username.endsWith('controller') ? 'controller' : 'speaker',
+    component: event.user.username.endsWith('controller') ? 'controller' : 'speaker',
     verb: uri.includes('sendInitialEvents=true') ? 'list' : verb,
     resource: [objectRef.resource ?? uri, objectRef.subresource].filter(Boolean).join('/'),
     name: objectRef.name,
@@ -92,8 +92,8 @@ function parse(event: AuditEvent): RoleRequest | undefined {
 /** `list services` → how often, the most frequent first. */
 export function countByWhat(requests: readonly RoleRequest[]): [string, number][] {
   const counts = new Map<string, number>()
-  for (const { role, verb, resource, code } of requests) {
-    const what = `${role} ${verb} ${resource}${code < 400 ? '' : ` ${code}`}`
+  for (const { component, verb, resource, code } of requests) {
+    const what = `${component} ${verb} ${resource}${code < 400 ? '' : ` ${code}`}`
     counts.set(what, (counts.get(what) ?? 0) + 1)
   }
   return [...counts].sort(([, a], [, b]) => b - a)

@@ -1,12 +1,11 @@
 // The part of a large cluster that is real: two API servers with one etcd behind a load balancer, a controller, and one node
-// with a speaker, FRR and a router. The other nodes exist only as objects. Each role has its own machine, so that its traffic can be counted.
+// with a speaker, FRR and a router. The other nodes exist only as objects. Each component has its own machine, so that its traffic can be counted.
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { kubeconfigAccess } from '../../src/kube/access.ts'
-import { openClient } from '../../src/kube/client.ts'
-import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
-import { type Netns, openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { kubeconfigAccess } from '../../src/kube/client/access.ts'
+import { openClient } from '../../src/kube/client/client.ts'
+import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
 import { accountOf, ControlPlane } from '../../test/cluster/support/control-plane.ts'
 import { inPod } from '../../test/cluster/support/in-pod.ts'
 import {
@@ -19,10 +18,11 @@ import { startApiServer } from '../../test/kube/support/api-server.ts'
 import { serverFlags } from '../../test/kube/support/api-server-flags.ts'
 import { Daemon } from '../../test/kube/support/daemon.ts'
 import { programPath } from '../../test/kube/support/programs.ts'
+import { Component } from '../../test/net/support/component-process.ts'
 import { type FrrPair, openFrrPair } from '../../test/net/support/frr-node.ts'
 import { imageFrr } from '../../test/net/support/frr-versions.ts'
-import { Role } from '../../test/net/support/role-process.ts'
-import { NEIGHBOUR } from '../../test/net/support/whole-node.ts'
+import { NEIGHBOR } from '../../test/net/support/whole-node.ts'
+import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { buildProgram } from '../program.ts'
 import { balancerCommand } from './balancer.ts'
 import { NEW_ADDRESSES } from './changes.ts'
@@ -40,7 +40,7 @@ const MORE_NODE_PORTS = '--service-node-port-range=20000-32767'
 const ETCD_PROGRESS = ['ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL', '5s'] as const
 
 export interface Machine {
-  readonly role: Role
+  readonly component: Component
   readonly netns: Netns
 }
 
@@ -48,7 +48,7 @@ export class Site extends ControlPlane {
   readonly machines: { readonly controller: Machine; readonly speaker: Machine }
   readonly node: FrrPair
   readonly requests: RequestLog
-  /** The roles use this API server while it runs, and `server` otherwise. */
+  /** The components use this API server while it runs, and `server` otherwise. */
   readonly #second: Daemon
 
   constructor(
@@ -62,7 +62,7 @@ export class Site extends ControlPlane {
     this.#second = rest.second
   }
 
-  /** Restarts the API server that the roles use. The other one goes on. */
+  /** Restarts the API server that the components use. The other one goes on. */
   async restartOneServer(): Promise<void> {
     await this.#second.stop('SIGTERM')
     await this.startSecond()
@@ -96,7 +96,7 @@ export class Site extends ControlPlane {
     }
   }
 
-  /** Breaks all connections of the roles to the API server, which forgets nothing. */
+  /** Breaks all connections of the components to the API server, which forgets nothing. */
   async cutConnections(): Promise<void> {
     for (const { netns } of Object.values(this.machines)) {
       await netns.exec(['ss', '--kill', '--tcp', 'dst', SERVER])
@@ -149,21 +149,21 @@ export async function openSite(): Promise<Site> {
     const login = await server.access(accountOf(name), 'inside')
     const url = `https://${SERVER}:${PORTS.balancer}`
     const start = await inPod(command, { ...login, url }, join(dir, name))
-    const role = new Role({
+    const component = new Component({
       netns,
       dir,
       name,
       args: [name, '--port', '0', ...args],
       program: start,
     })
-    stack.defer(() => role.end())
-    return { netns, role }
+    stack.defer(() => component.end())
+    return { netns, component }
   }
   const far = await net.addNetns('other')
   await attach(far, 101)
   const controller = await machine('controller', far)
   const { root } = await imageFrr()
-  const pair = { net, name: 'own', dir, neighbour: NEIGHBOUR, ...(root && { root }) }
+  const pair = { net, name: 'own', dir, neighbor: NEIGHBOR, ...(root && { root }) }
   const node = stack.use(await openFrrPair(pair))
   await attach(node.netns, 102)
   const { runDir, configDir } = node.frr
@@ -171,7 +171,7 @@ export async function openSite(): Promise<Site> {
   const speaker = await machine('speaker', node.netns, '--node-name', nodeName(0), ...frrFlags)
 
   const machines = { controller, speaker }
-  const parts = { stack: stack.move(), control, server, client, controller: controller.role }
+  const parts = { stack: stack.move(), control, server, client, controller: controller.component }
   const site = new Site(parts, { machines, node, requests, second })
   try {
     await site.install()

@@ -119,7 +119,7 @@ function parseBlock(written: string): AddressBlock | string {
   let made: readonly Prefix[] | undefined
   return {
     text: written,
-    // Made when they are used, so that a pool with too many can be refused before.
+    // Made when they are used, so that a pool with too many can be rejected before.
     get prefixes() {
       made ??= prefixesOfRange(first, last)
       return made

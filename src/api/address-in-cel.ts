@@ -1,7 +1,7 @@
 // Pure. CEL that judges the text of an IP address. Written with regular expressions, because `isIP`, `isCIDR` and `ip`
 // need Kubernetes 1.31. The API server estimates the cost of a rule from the length of its expressions, and rejects a
 // CRD with an expensive rule. So these are short: they accept every address, and some wrong IPv6 ones, which Ferrule's
-// parser then refuses.
+// parser then rejects.
 
 /** `\b` requires a dot between two numbers, and forbids one at the end. */
 const IPV4 = String.raw`((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)\.?\b){4}`

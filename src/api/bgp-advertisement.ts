@@ -1,4 +1,4 @@
-// Pure. BGPAdvertisement: announces the addresses of some pools to BGP neighbours.
+// Pure. BGPAdvertisement: announces the addresses of some pools to BGP neighbors.
 import * as z from 'zod'
 import { nameList, selectors, shortNameList } from './fields.ts'
 import { aggregationLength, aggregationLengthV6, routeAttributes } from './route-fields.ts'

@@ -198,7 +198,7 @@ export const PEER_RULES: readonly PeerRule[] = [
     holds: (peer) => !(peer.peerAddress && peer.interface),
   },
   {
-    // FRR would take it for a neighbour that it does not know.
+    // FRR would take it for a neighbor that it does not know.
     code: 'address-as-interface',
     at: 'interface',
     message: '"{}" is an IP address; write it as peerAddress',

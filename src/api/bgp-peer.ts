@@ -1,4 +1,4 @@
-// Pure. BGPPeer v1beta2: a BGP neighbour of the selected nodes, and the settings of the session with it.
+// Pure. BGPPeer v1beta2: a BGP neighbor of the selected nodes, and the settings of the session with it.
 import * as z from 'zod'
 import type { Address } from '../net/address.ts'
 import { PEER_RULES, SHARED_PEER_RULES, timersOf } from './bgp-peer-rules.ts'

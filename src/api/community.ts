@@ -137,7 +137,7 @@ export const CommunitySpec = z.strictObject({
     .max(4000)
     .default([])
     .superRefine((list, ctx) => {
-      duplicates(list, (one) => one.name).forEach((index) => {
+      duplicates(list, (community) => community.name).forEach((index) => {
         const message = `duplicate definition of community "${list[index]?.name}"`
         addIssue(ctx, { code: 'duplicate', message, path: [index, 'name'] })
       })

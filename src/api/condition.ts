@@ -5,7 +5,7 @@ const TYPE =
   /^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$/
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/
 
-/** In characters. The API server refuses a whole status with a longer message. */
+/** In characters. The API server rejects a whole status with a longer message. */
 export const MESSAGE_MAX = 32_768
 
 export const Condition = z

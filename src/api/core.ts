@@ -121,14 +121,14 @@ const ENDPOINTS = new Map<string, ServiceEndpoint>()
 const ENDPOINTS_MAX = 50_000
 
 /** Returns the same object for equal endpoints, to save memory. */
-function onlyOne(one: ServiceEndpoint): ServiceEndpoint {
-  const key = Object.values(one).join()
+function onlyOne(endpoint: ServiceEndpoint): ServiceEndpoint {
+  const key = Object.values(endpoint).join()
   const known = ENDPOINTS.get(key)
   if (known) return known
   // Nodes come and go. Endpoints in use stay in their slices.
   if (ENDPOINTS.size >= ENDPOINTS_MAX) ENDPOINTS.clear()
-  ENDPOINTS.set(key, one)
-  return one
+  ENDPOINTS.set(key, endpoint)
+  return endpoint
 }
 
 export const endpointSliceSchema = z.object({

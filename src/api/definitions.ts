@@ -63,7 +63,7 @@ const column = (name: string, type: PrinterColumn['type'], jsonPath: string): Pr
   jsonPath,
 })
 const age = column('Age', 'date', '.metadata.creationTimestamp')
-const wide = (one: PrinterColumn): PrinterColumn => ({ ...one, priority: 10 })
+const wide = (column: PrinterColumn): PrinterColumn => ({ ...column, priority: 10 })
 const selectedPools = [
   column('IPAddressPools', 'string', '.spec.ipAddressPools'),
   column('IPAddressPool Selectors', 'string', '.spec.ipAddressPoolSelectors'),

@@ -73,9 +73,9 @@ export const selector = writtenSelector.transform((written, ctx): Selector => {
   return z.NEVER
 })
 
-/** Refuses duplicates, even when their labels are in another order. */
+/** Rejects duplicates, even when their labels are in another order. */
 export const selectors = z.array(selector).superRefine((list, ctx) => {
-  duplicates(list, (one) => one.text).forEach((index) => {
+  duplicates(list, (selector) => selector.text).forEach((index) => {
     const message = `duplicate label selector "${list[index]?.text}"`
     addIssue(ctx, { code: 'duplicate', message, path: [index] })
   })
@@ -108,11 +108,11 @@ function distinct<List extends z.ZodType<string[], string[]>>(list: List): List 
 }
 
 /** Indexes of the entries whose key occurred before. */
-export function duplicates<T>(list: readonly T[], keyOf: (one: T) => string): number[] {
+export function duplicates<T>(list: readonly T[], keyOf: (item: T) => string): number[] {
   const seen = new Set<string>()
   const again: number[] = []
-  list.forEach((one, index) => {
-    const key = keyOf(one)
+  list.forEach((item, index) => {
+    const key = keyOf(item)
     if (seen.has(key)) again.push(index)
     seen.add(key)
   })

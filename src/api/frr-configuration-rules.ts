@@ -1,7 +1,6 @@
 // Pure. Rules within one FRRConfiguration. frr-k8s checks most of them only on the node, so the API server has none.
 import { type Address, parseAddress } from '../net/address.ts'
 import type { Prefix } from '../net/prefix.ts'
-import type { FrrNeighbor, FrrRouter } from './frr-configuration.ts'
 
 export interface Mistake {
   readonly code: string
@@ -15,11 +14,42 @@ const mistake = (path: string | (string | number)[], code: string, message: stri
   path: typeof path === 'string' ? [path] : path,
 })
 
-/** Before the last step of the schema. */
-interface WrittenNeighbor extends Omit<FrrNeighbor, 'password' | 'address' | 'interface'> {
+/** The fields that the rules read. The schema imports the rules, so they cannot use its types. */
+interface WrittenNeighbor {
   readonly address?: Address | undefined
   readonly interface?: string | undefined
-  readonly password?: string | undefined
+  readonly asn?: number | undefined
+  readonly dynamicASN?: string | undefined
+  readonly localASN?: number | undefined
+  readonly password?: unknown
+  readonly passwordSecret?: { readonly name?: string | undefined } | undefined
+  readonly addressFamilies?: readonly string[] | undefined
+  readonly dualStackAddressFamily: boolean
+  readonly holdTime?: number | undefined
+  readonly keepaliveTime?: number | undefined
+  readonly connectTime?: number | undefined
+  readonly toAdvertise: {
+    readonly allowed: PrefixList & { readonly mode?: string | undefined }
+    readonly nextHop: Partial<Record<'ipv4' | 'ipv6', Address | undefined>>
+    readonly withCommunity: readonly PrefixList[]
+    readonly withLocalPref: readonly (PrefixList & { readonly localPref?: number | undefined })[]
+  }
+  readonly toReceive: {
+    readonly allowed: {
+      readonly prefixes: readonly Partial<{ prefix: Prefix; le: number; ge: number }>[]
+    }
+  }
+}
+
+interface PrefixList {
+  readonly prefixes: readonly Prefix[]
+}
+
+interface WrittenRouter extends PrefixList {
+  readonly asn: number
+  readonly id?: Address | undefined
+  readonly vrf: string
+  readonly neighbors: readonly WrittenNeighbor[]
 }
 
 export function* neighborMistakes(written: WrittenNeighbor): Generator<Mistake> {
@@ -100,7 +130,7 @@ function* rangeMistakes({ toReceive: { allowed } }: WrittenNeighbor): Generator<
   }
 }
 
-export function* routerMistakes(router: FrrRouter): Generator<Mistake> {
+export function* routerMistakes(router: WrittenRouter): Generator<Mistake> {
   if (router.asn === 0) yield mistake('asn', 'missing-local-asn', 'asn must not be 0')
   if (router.id && router.id.family !== 4) {
     const message = `invalid router ID: "${router.id.text}" is not an IPv4 address`
@@ -114,19 +144,21 @@ export function* routerMistakes(router: FrrRouter): Generator<Mistake> {
 }
 
 /** Routers of one VRF count together. */
-export function* prefixMistakes(routers: readonly FrrRouter[]): Generator<Mistake> {
+export function* prefixMistakes(routers: readonly WrittenRouter[]): Generator<Mistake> {
   for (const [at, { vrf, neighbors }] of routers.entries()) {
     const own = new Set(
-      routers.filter((one) => one.vrf === vrf).flatMap((one) => one.prefixes.map(textOf)),
+      routers
+        .filter((router) => router.vrf === vrf)
+        .flatMap((router) => router.prefixes.map(textOf)),
     )
     for (const [index, neighbor] of neighbors.entries()) {
       const path = ['routers', at, 'neighbors', index, 'toAdvertise']
-      for (const one of listedPrefixes(neighbor, own)) {
-        if (one.isAllowed) continue
-        const message = one.isOwn
-          ? `${one.text} is not announced to this neighbour; add it to toAdvertise.allowed.prefixes`
-          : `the router has no prefix ${one.text}; add it to prefixes of the router`
-        yield mistake([...path, ...one.path], 'unknown-prefix', message)
+      for (const prefix of listedPrefixes(neighbor, own)) {
+        if (prefix.isAllowed) continue
+        const message = prefix.isOwn
+          ? `${prefix.text} is not announced to this neighbour; add it to toAdvertise.allowed.prefixes`
+          : `the router has no prefix ${prefix.text}; add it to prefixes of the router`
+        yield mistake([...path, ...prefix.path], 'unknown-prefix', message)
       }
       yield* preferenceMistakes(neighbor, path)
       yield* familyMistakes(neighbor, path)
@@ -134,7 +166,7 @@ export function* prefixMistakes(routers: readonly FrrRouter[]): Generator<Mistak
   }
 }
 
-function* listedPrefixes({ toAdvertise }: FrrNeighbor, own: ReadonlySet<string>) {
+function* listedPrefixes({ toAdvertise }: WrittenNeighbor, own: ReadonlySet<string>) {
   const { allowed, withCommunity, withLocalPref } = toAdvertise
   const heard = allowed.mode === 'all' ? own : new Set(allowed.prefixes.map(textOf))
   const found = (path: (string | number)[], text: string, set: ReadonlySet<string>) => ({
@@ -156,7 +188,7 @@ function* listedPrefixes({ toAdvertise }: FrrNeighbor, own: ReadonlySet<string>)
 }
 
 function* preferenceMistakes(
-  { toAdvertise }: FrrNeighbor,
+  { toAdvertise }: WrittenNeighbor,
   path: readonly (string | number)[],
 ): Generator<Mistake> {
   const known = new Map<string, number>()
@@ -172,7 +204,7 @@ function* preferenceMistakes(
 }
 
 function* familyMistakes(
-  { address, dualStackAddressFamily, toAdvertise }: FrrNeighbor,
+  { address, dualStackAddressFamily, toAdvertise }: WrittenNeighbor,
   path: readonly (string | number)[],
 ): Generator<Mistake> {
   if (!address || dualStackAddressFamily) return

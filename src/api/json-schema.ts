@@ -130,7 +130,7 @@ function propertiesOf({ properties = {} }: JsonSchema, path: string) {
   )
 }
 
-// `z.strictObject` forbids other properties. The API server removes them anyway, and refuses a schema with both this
+// `z.strictObject` forbids other properties. The API server removes them anyway, and rejects a schema with both this
 // key and `properties`. Ferrule's parser still reports them.
 function valuesOf(schema: JsonSchema, path: string) {
   const { additionalProperties: values, 'x-kubernetes-preserve-unknown-fields': isFree } = schema

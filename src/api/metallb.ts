@@ -10,7 +10,7 @@ import { celText, type ObjectRule, type ServerRule, withRules } from './rules.ts
 export const METALLB_NAME = 'metallb'
 
 /**
- * The API server refuses a second MetalLB object when a user creates it. An existing one has a status, and the rule
+ * The API server rejects a second MetalLB object when a user creates it. An existing one has a status, and the rule
  * lets the operator report the problem there.
  */
 export const ONLY_ONE: ServerRule = {
@@ -27,7 +27,7 @@ const labels = z.record(z.string(), z.string())
 /** No real list reaches this limit. The API server needs one to estimate the cost of the CEL rules. */
 const LIST_MAX = 10_000
 
-// Kubernetes would refuse such a toleration only when it creates the Pods. This rule reports it at once.
+// Kubernetes would reject such a toleration only when it creates the Pods. This rule reports it at once.
 const tolerations = z
   .array(
     withRules(Toleration, [

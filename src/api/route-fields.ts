@@ -41,7 +41,7 @@ export const localPref = withRules(z.int(), [atLeast(0), atMost(4294967295)])
 
 /**
  * Attributes of routes with one number each; 0 means "not set". A new attribute needs a field here and a line with the
- * same name in `templates/partials/policy.hbs`, nothing else. Contradicting advertisements are then refused, route
+ * same name in `templates/partials/policy.hbs`, nothing else. Contradicting advertisements are then rejected, route
  * classes distinguish the values, and `explain` has a column.
  */
 export const routeAttributes = {

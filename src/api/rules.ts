@@ -1,5 +1,5 @@
 // Pure. Rules within one object. Each is written twice, side by side: in TypeScript for Ferrule's parser, and in CEL for
-// the API server, which then refuses the object with the same sentence even while no webhook runs.
+// the API server, which then rejects the object with the same sentence even while no webhook runs.
 import assert from 'node:assert/strict'
 import type * as z from 'zod'
 import type { CelRule } from './json-schema.ts'
@@ -15,7 +15,7 @@ export interface ServerRule<Value = unknown> {
   readonly at?: string
 }
 
-/** The value must be a text. The API server cannot limit the length of a number as text, and refuses the rule. */
+/** The value must be a text. The API server cannot limit the length of a number as text, and rejects the rule. */
 export interface ShownValue<Value = unknown> {
   readonly cel: string
   of(value: Value): unknown
@@ -34,7 +34,7 @@ export function withRules<Schema extends z.ZodType>(
   rules: readonly ObjectRule<z.output<Schema>>[],
 ): Schema {
   const kept = schema.superRefine((value, ctx) => {
-    for (const rule of rules.filter((one) => !one.holds(value))) {
+    for (const rule of rules.filter((rule) => !rule.holds(value))) {
       const path = rule.at === undefined ? [] : [rule.at]
       addIssue(ctx, { code: rule.code, message: ruleSentence(rule, value), path, input: value })
     }
@@ -82,9 +82,9 @@ function shownAt<Value>(
   { shown = [ITSELF], message }: Sentence<Value>,
   at: number,
 ): ShownValue<Value> {
-  const one = shown[at]
-  assert(one, `"${message}" shows more values than it has`)
-  return one
+  const shownValue = shown[at]
+  assert(shownValue, `"${message}" shows more values than it has`)
+  return shownValue
 }
 
 /** A string literal in CEL. */

@@ -20,7 +20,7 @@ for (const [name, change, valid] of [
   ['a valid condition', {}, true],
   ['type with a prefix', { type: 'example.org/Ready' }, true],
   ['type that ends in a dash', { type: 'Ready-' }, false],
-  // MetalLB's operator wrote "internal error" here, and the API server refused the whole status.
+  // MetalLB's operator wrote "internal error" here, and the API server rejected the whole status.
   ['reason of two words', { reason: 'internal error' }, false],
   ['no reason', { reason: '' }, false],
   ['status in lower case', { status: 'true' }, false],

@@ -55,7 +55,7 @@ export const ServiceL2StatusStatus = z.strictObject({
 })
 export type ServiceL2StatusStatus = z.output<typeof ServiceL2StatusStatus>
 
-/** The neighbours to which a node announces a Service. There is one object for each pair of Service and node. */
+/** The neighbors to which a node announces a Service. There is one object for each pair of Service and node. */
 export const ServiceBgpStatusStatus = z.strictObject({
   node: immutable.optional().meta({ description: 'The node that announces.' }),
   serviceName: immutable.optional().meta({ description: 'Name of the Service.' }),

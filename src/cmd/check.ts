@@ -7,16 +7,16 @@ import { watch } from 'chokidar'
 import { compareProblems, type Problem, printRef, problemAt } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
-import { checkSyntax } from '../frr/vtysh.ts'
+import { checkSyntax } from '../frr/daemons/vtysh.ts'
+import { readObjects } from '../inspect/asked-world.ts'
+import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
+import { remarksOnServices } from '../inspect/service-remarks.ts'
 import { describe } from '../net/describe.ts'
-import { booleanFlag, onlyFlags, UsageError } from '../process/flags.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
+import { booleanFlag, onlyFlags, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { oneLine, print, printData, warn } from '../program/print.ts'
 import { planController } from '../reconciler/controller/plan.ts'
-import { remarksOnServices } from '../reconciler/controller/service-remarks.ts'
-import { readObjects } from './asked-world.ts'
-import type { CommandHelp } from './help.ts'
-import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from './objects-flags.ts'
-import { oneLine, print, printData, warn } from './print.ts'
 
 const FLAGS = {
   ...objectsFlags,
@@ -59,7 +59,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return await again(check, { dir: flags.objects, signal })
 }
 
-/** The roles that run on a folder write their statuses into it. */
+/** The components that run on a folder write their statuses into it. */
 const hasSpeakers = ({ objects }: ObjectsFlags): boolean =>
   objects === '' || existsSync(join(objects, '.status'))
 
@@ -96,7 +96,7 @@ async function again(
 
 async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
   const { namespace } = flags
-  const read = await readObjects(flags, { role: 'controller', signal })
+  const read = await readObjects(flags, { component: 'controller', signal })
   const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
   snapshot.update(read.changes, read.problems)
   const world = snapshot.world(0)
@@ -148,7 +148,7 @@ async function problemsOfExtras(extras: string, namespace: string): Promise<Prob
       ),
     )
   } catch (error) {
-    // Without FRR on this machine these lines stay unchecked. The speaker reports them if FRR refuses them.
+    // Without FRR on this machine these lines stay unchecked. The speaker reports them if FRR rejects them.
     warn(`not checked: the lines of ${printRef(ref)} (${describe(error)})`)
     return []
   }

@@ -2,22 +2,22 @@
 // Asks first, because the neighbor has no routes of this node until the session is up again.
 import { createInterface } from 'node:readline/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import { DaemonLink } from '../frr/daemon-links.ts'
-import { endSession, startSession } from '../frr/session-restart.ts'
-import { readSessions } from '../frr/sessions.ts'
-import { booleanFlag, type Flag, parseFlags, textFlag, UsageError } from '../process/flags.ts'
-import { type BgpSession, placeKey, type SessionPlace } from '../reconciler/sessions/sessions.ts'
-import { nodeStatus } from '../status/node-status.ts'
-import type { CommandHelp } from './help.ts'
-import { NodeLook, nodeLookFlags } from './node-look.ts'
-import { print } from './print.ts'
+import { DaemonLink } from '../frr/daemons/daemon-links.ts'
+import { readSessions } from '../frr/sessions/parse.ts'
+import { endSession, startSession } from '../frr/sessions/session-restart.ts'
+import { type BgpSession, placeKey, type SessionPlace } from '../frr/sessions/sessions.ts'
+import { NodeLook, nodeLookFlags } from '../inspect/node-look.ts'
+import { nodeStatus } from '../inspect/node-status.ts'
 import {
   chooseSession,
   describeRestart,
   explainDowntime,
   nameOf,
   whyNotRestarted,
-} from './session-choice.ts'
+} from '../inspect/session-choice.ts'
+import { booleanFlag, type Flag, parseFlags, textFlag, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { print } from '../program/print.ts'
 
 const waitSeconds: Flag<number> = {
   about: 'How long to wait until the session is up again. 0 does not wait.',
@@ -25,7 +25,7 @@ const waitSeconds: Flag<number> = {
   fallback: 60,
   env: [],
   parse: (text) =>
-    /^\d{1,4}$/.test(text) ? { value: Number(text) } : { refusal: 'is not a number of seconds' },
+    /^\d{1,4}$/.test(text) ? { value: Number(text) } : { rejection: 'is not a number of seconds' },
 }
 const flags = {
   yes: booleanFlag('Restart the session without a question.'),
@@ -72,7 +72,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   }
   signal.throwIfAborted()
   const after = nodeStatus(await look.look()).sessions
-  const same = after.find((one) => placeKey(one) === placeKey(session)) ?? session
+  const same = after.find((nodeSession) => placeKey(nodeSession) === placeKey(session)) ?? session
   print(explainDowntime(same, given.waitSeconds))
   return 1
 }
@@ -120,7 +120,7 @@ async function comesUp(
 
 async function readSession(bgpd: DaemonLink, place: SessionPlace): Promise<BgpSession | undefined> {
   const sessions = readSessions(await bgpd.show('show bgp vrf all summary json'))
-  return sessions.find((one) => placeKey(one) === placeKey(place))
+  return sessions.find((session) => placeKey(session) === placeKey(place))
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1)

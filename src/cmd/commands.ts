@@ -1,6 +1,9 @@
 // The list of commands. Each command is a module that is loaded only when it runs, so that `ferrule --help` does not load
-// FRR's grammar, and a speaker does not load the lab.
-import type { CommandHelp } from './help.ts'
+// FRR's grammar.
+import { existsSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
+import type { CommandHelp } from '../program/help.ts'
+import { installedFile, isCheckout } from '../program/installed-file.ts'
 
 export interface Command {
   readonly help: string | CommandHelp
@@ -41,8 +44,20 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
     'must-gather',
     entry('collect everything that helps to find a fault', () => import('./must-gather.ts')),
   ],
-  ['lab', entry('run routers and nodes in network namespaces', () => import('./lab.ts'))],
-  ['images', entry('build the container images', () => import('./images.ts'))],
-  ['setup', entry('install what the lab and the tests need', () => import('./setup.ts'))],
-  ['generate', entry('write the generated files of the repository', () => import('./generate.ts'))],
+  ['lab', entry('run routers and nodes in network namespaces', () => loadTool('lab'))],
+  ['images', entry('build the container images', () => loadTool('images'))],
+  ['setup', entry('install what the lab and the tests need', () => loadTool('setup'))],
+  ['generate', entry('write the generated files of the repository', () => loadTool('generate'))],
 ])
+
+/** The commands in `tools/` come with a checkout and with the package. The container image leaves them out. */
+async function loadTool(name: string): Promise<Command> {
+  const file = installedFile(isCheckout ? 'tools/commands.ts' : 'dist/tools.js')
+  if (!existsSync(file)) {
+    throw new Error(
+      `the container image has no command "${name}"; run it from a checkout or the npm package`,
+    )
+  }
+  const { TOOLS } = await import(pathToFileURL(file).href)
+  return await TOOLS[name]()
+}

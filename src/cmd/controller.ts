@@ -1,21 +1,23 @@
 // `ferrule controller`: gives addresses to Services, and reports problems of the configuration.
+
+import { Controller } from '../controller/controller.ts'
+import { ledBy } from '../controller/led-by.ts'
+import { WebhookRunner } from '../controller/webhook-runner.ts'
 import { Metrics } from '../metrics/record.ts'
-import { type FlagValues, onlyFlags } from '../process/flags.ts'
+import { runComponents } from '../process/component.ts'
 import { tlsOf } from '../process/listening.ts'
-import { type Log, openLog } from '../process/log.ts'
 import { type OpenedSource, openSource } from '../process/object-source.ts'
-import { ledBy, runRoles } from '../process/role.ts'
 import {
   gossipKeyFlags,
   listeningFlags,
   sharedFlags,
   unusedControllerFlags,
   webhookFlags,
-} from '../process/role-flags.ts'
-import { ControllerRole } from '../reconciler/controller/controller-role.ts'
-import { WebhookRunner } from '../reconciler/controller/webhook-runner.ts'
+} from '../program/component-flags.ts'
+import { type FlagValues, onlyFlags } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { type Log, openLog } from '../program/log.ts'
 import type { AdmissionContext } from '../webhook/review.ts'
-import type { CommandHelp } from './help.ts'
 
 const FLAGS = {
   ...sharedFlags,
@@ -40,7 +42,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await using opened = await openSource({
     flags,
     log,
-    role: 'controller',
+    component: 'controller',
     leads,
     signal,
     port: flags.healthProbePort,
@@ -49,8 +51,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const metrics = new Metrics({ controller: true })
   metrics.observeLeadership(() => leads && leadership.isLeading)
   if (opened.traffic) metrics.observeApi(opened.traffic)
-  const controller = ledBy(leadership, new ControllerRole({ source, log, metrics, record }))
-  const roles = leads ? [controller] : []
+  const controller = ledBy(leadership, new Controller({ source, log, metrics, record }))
+  const components = leads ? [controller] : []
   await using _key = leads ? await openGossipKey(flags, opened, log) : undefined
   await using _departed = leads ? await openDepartedSpeakers(flags, opened, log, signal) : undefined
   const settings = {
@@ -64,12 +66,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   }
   const serve =
     client && flags.webhookMode !== 'disabled'
-      ? (standing: () => AdmissionContext) => new WebhookRunner({ client, settings, standing, log })
+      ? (admissionContext: () => AdmissionContext) =>
+          new WebhookRunner({ client, settings, admissionContext, log })
       : undefined
-  const cluster = client && { client, flags, tls, role: 'controller' as const }
+  const cluster = client && { client, flags, tls, component: 'controller' as const }
   const end = serve ? delayed(signal, WEBHOOK_ENDS_AFTER_MS) : signal
-  const running = { source, flags, log, metrics, roles, signal: end, serve, cluster }
-  return await runRoles({ ...running, pages: leadership.routes })
+  const running = { source, flags, log, metrics, components, signal: end, serve, cluster }
+  return await runComponents({ ...running, pages: leadership.routes })
 }
 
 /** Kubernetes sends reviews to a Pod for a moment after it has told the Pod to end. */
@@ -89,7 +92,7 @@ async function openDepartedSpeakers(
   signal: AbortSignal,
 ): Promise<AsyncDisposable | undefined> {
   if (!client || once) return undefined
-  const { removeDepartedSpeakers } = await import('../kube/departed-speakers.ts')
+  const { removeDepartedSpeakers } = await import('../controller/departed-speakers.ts')
   const onError = (error: Error) =>
     log.warn({ op: 'status', error }, 'cannot remove the statuses of departed speakers')
   const running = removeDepartedSpeakers({ client, fence, namespace, signal, onError })
@@ -101,7 +104,7 @@ async function openGossipKey(flags: FlagValues<typeof FLAGS>, opened: OpenedSour
   const { client, leadership } = opened
   const { namespace, mlSecretName: name, deployment, once } = flags
   if (!client || name === '' || once) return undefined
-  const { openMemberlistSecret } = await import('../kube/memberlist-secret.ts')
+  const { openMemberlistSecret } = await import('../controller/memberlist-secret.ts')
   const key = openMemberlistSecret({
     client,
     fence: leadership,

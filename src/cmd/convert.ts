@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { parseAllDocuments, stringify } from 'yaml'
 import { convertFormerConfig, isFormerConfig } from '../config/former-config.ts'
 import { type ObjectRef, printProblem } from '../config/problem.ts'
-import { parseFlags, UsageError } from '../process/flags.ts'
-import { namespaceFlag } from '../process/role-flags.ts'
-import type { CommandHelp } from './help.ts'
-import { printData, warn } from './print.ts'
+import { namespaceFlag } from '../program/component-flags.ts'
+import { parseFlags, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { printData, warn } from '../program/print.ts'
 
 /** kubectl reads YAML 1.1, where `65000:10` without quotes is a number. */
 const KUBECTL = { version: '1.1' } as const
@@ -29,13 +29,13 @@ export async function run(args: string[]): Promise<number> {
     throw new Error(`${file} has no configuration of MetalLB before 0.13 (address-pools)`)
   }
   const converted = found.map(({ config, ref }) => convertFormerConfig(config, ref))
-  const problems = converted.flatMap((one) => one.problems)
+  const problems = converted.flatMap((config) => config.problems)
   for (const problem of problems) warn(printProblem(problem))
   if (problems.length > 0) return 1
-  for (const remark of converted.flatMap((one) => one.remarks)) warn(remark)
+  for (const remark of converted.flatMap((config) => config.remarks)) warn(remark)
   printData(
     converted
-      .flatMap((one) => one.objects.map((object) => stringify(object, KUBECTL)))
+      .flatMap((config) => config.objects.map((object) => stringify(object, KUBECTL)))
       .join('---\n')
       .trimEnd(),
   )
@@ -54,7 +54,9 @@ function formerConfigsIn(text: string, ourNamespace: string): Found[] {
     const ref = { kind: 'ConfigMap', namespace, name }
     if (kind === 'ConfigMap') {
       const { config } = (data ?? {}) as { readonly config?: unknown }
-      return typeof config === 'string' ? valuesIn(config).map((one) => ({ config: one, ref })) : []
+      return typeof config === 'string'
+        ? valuesIn(config).map((value) => ({ config: value, ref }))
+        : []
     }
     const config = configInline ?? value
     return isFormerConfig(config) ? [{ config, ref }] : []

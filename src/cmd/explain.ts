@@ -1,19 +1,19 @@
 // `ferrule explain`: follows one Service from its pool to every router, with the reason where the chain ends.
 // `explanation.ts` prints the result.
 import { nearest } from '../config/nearest.ts'
+import { nodeIn, readWorld, type WorldRead } from '../inspect/asked-world.ts'
+import { oldReports } from '../inspect/cluster-status.ts'
+import { printExplanation } from '../inspect/explanation.ts'
+import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { API_REJECTS } from '../kube/source.ts'
-import { booleanFlag, parseFlags, textFlag, UsageError } from '../process/flags.ts'
-import { planFlags } from '../process/role-flags.ts'
-import { explainService } from '../reconciler/explain.ts'
-import { sessionsDownIn, withSessions } from '../reconciler/sessions/sessions-down.ts'
-import { withConflicts } from '../reconciler/speaker/address-conflicts.ts'
+import { planFlags } from '../program/component-flags.ts'
+import { booleanFlag, parseFlags, textFlag, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { print, printData } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
-import { oldReports } from '../status/cluster-status.ts'
-import { nodeIn, readWorld, type WorldRead } from './asked-world.ts'
-import { printExplanation } from './explanation.ts'
-import type { CommandHelp } from './help.ts'
-import { OBJECTS_USAGE, objectsFlags } from './objects-flags.ts'
-import { print, printData } from './print.ts'
+import { withConflicts } from '../report/address-conflicts.ts'
+import { explainService } from '../report/explain.ts'
+import { sessionsDownIn, withSessions } from '../report/sessions-down.ts'
 
 // Not from the environment: in a speaker's Pod, too, the question is about all nodes.
 const nodeName = textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' })
@@ -39,7 +39,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     isLive,
     holders,
     servicePeers,
-    refusals: reported,
+    rejections: reported,
     sessionReports,
     speakers,
   } = await readWorld(given, asked)
@@ -57,10 +57,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const { rejections = [], conflicts = [] } = Object.groupBy(ofService, (line) =>
     line.includes(API_REJECTS) ? 'rejections' : 'conflicts',
   )
-  const refusals = reported.filter((line) => !line.includes(': Service '))
+  const frrRejections = reported.filter((line) => !line.includes(': Service '))
   const sessionsDown = sessionsDownIn(planned, sessionReports)
   const explanation = withConflicts(withSessions(planned, sessionsDown), conflicts)
-  const announcing = new Set(explanation.nodes.flatMap((one) => (one.announced ? one.node : [])))
+  const announcing = new Set(explanation.nodes.flatMap((node) => (node.announced ? node.node : [])))
   const doubts = oldReports(speakers.filter(({ node }) => announcing.has(node)))
   const problems = world.problems.filter((problem) => !unread.includes(problem))
   const warnings = world.remarks?.().filter(({ severity }) => severity === 'warning') ?? []
@@ -68,7 +68,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     ? printPlan({
         ...explanation,
         ...(unread.length > 0 ? { unread } : {}),
-        ...(refusals.length > 0 ? { refusedByFrr: refusals } : {}),
+        ...(frrRejections.length > 0 ? { refusedByFrr: frrRejections } : {}),
         ...(sessionsDown.length > 0 ? { sessionsDown } : {}),
         ...(doubts.length > 0 ? { doubts } : {}),
         ...(conflicts.length > 0 ? { addressConflicts: conflicts } : {}),
@@ -78,7 +78,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         problems,
         warnings,
         unread,
-        refusals,
+        frrRejections,
         sessionsDown,
         doubts,
         conflicts,

@@ -9,8 +9,8 @@ import { execa } from 'execa'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { freePort } from '../../test/support/free-port.ts'
-import { versionAndCommit } from '../process/commit.ts'
-import { buildBundle } from './build.ts'
+import { buildBundle } from '../../tools/images/build.ts'
+import { versionAndCommit } from '../program/commit.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const shipped = temporaryFolder()

@@ -5,11 +5,11 @@ import { Collection, LIMITS, NODE_LIMITS } from '../gather/collection.ts'
 import { gatherNode } from '../gather/node-part.ts'
 import { Redactor } from '../gather/redactor.ts'
 import { prepareFolder, writeArchive, writeFolder } from '../gather/write-out.ts'
-import { booleanFlag, onlyFlags, portFlag, textFlag, UsageError } from '../process/flags.ts'
-import { nodeFlags } from '../process/role-flags.ts'
-import type { CommandHelp } from './help.ts'
-import { accessTo, objectsFlags } from './objects-flags.ts'
-import { warn } from './print.ts'
+import { accessTo, objectsFlags } from '../inspect/objects-flags.ts'
+import { nodeFlags } from '../program/component-flags.ts'
+import { booleanFlag, onlyFlags, portFlag, textFlag, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { warn } from '../program/print.ts'
 
 const { objects: _, ...cluster } = objectsFlags
 const { frrRunDir, frrConfigDir } = nodeFlags
@@ -59,7 +59,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const gathered = files.files([`Gathered by ferrule at ${new Date(at).toISOString()} of ${of}.`])
   if (dir !== '') await writeFolder(dir, gathered)
   if (given.tar !== '') await writeArchive({ to: given.tar, folder, at }, gathered)
-  const places = [dir, given.tar].filter((one) => one !== '' && one !== '-').join(' and ')
+  const places = [dir, given.tar].filter((place) => place !== '' && place !== '-').join(' and ')
   const lacking = files.missing.length > 0 ? `, ${files.missing.length} could not be had` : ''
   say(`${files.count} files${places === '' ? '' : ` in ${places}`}${lacking}; index.txt lists them`)
   return files.count > 0 ? 0 : 1
@@ -78,7 +78,7 @@ async function fromNode(files: Collection, given: Given): Promise<string> {
 
 async function fromCluster(files: Collection, given: Given, signal: AbortSignal): Promise<string> {
   // Imported only here, because --node needs none of these modules.
-  const { openClient } = await import('../kube/client.ts')
+  const { openClient } = await import('../kube/client/client.ts')
   const { gatherCluster } = await import('../gather/cluster-part.ts')
   const access = await accessTo(given)
   using client = openClient(access)

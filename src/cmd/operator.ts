@@ -1,13 +1,19 @@
 // `ferrule operator`: installs and upgrades Ferrule from the MetalLB object in its namespace.
 import { hostname } from 'node:os'
-import type { Client } from '../kube/client.ts'
-import { openEvents } from '../kube/events.ts'
-import { openLease } from '../kube/lease.ts'
-import { openRawCopies, type RawCopies } from '../kube/raw-copies.ts'
+import type { HttpRoutes } from '../http/routes.ts'
+import { openServer } from '../http/server.ts'
+import type { Client } from '../kube/client/client.ts'
+import { openLease } from '../kube/lease/lease.ts'
+import { openRawCopies, type RawCopies } from '../kube/watch/raw-copies.ts'
+import { openEvents } from '../kube/write/events.ts'
 import { readBaseWithoutCrds } from '../operator/base.ts'
 import type { OperatorEnvironment } from '../operator/installation.ts'
 import { kindsToRead, slimInstalled } from '../operator/kube-object.ts'
-import { OperatorRole } from '../operator/operator-role.ts'
+import { Operator } from '../operator/operator.ts'
+import { tlsOf } from '../process/listening.ts'
+import { clusterAccess } from '../process/object-source.ts'
+import { collectAll, QuietMemory } from '../process/quiet-memory.ts'
+import { listeningFlags, sharedFlags } from '../program/component-flags.ts'
 import {
   booleanFlag,
   type FlagValues,
@@ -15,16 +21,10 @@ import {
   portFlag,
   textFlag,
   UsageError,
-} from '../process/flags.ts'
-import { tlsOf } from '../process/listening.ts'
-import { FailureLog, type Log, openLog } from '../process/log.ts'
-import { clusterAccess } from '../process/object-source.ts'
-import { collectAll, QuietMemory } from '../process/quiet-memory.ts'
-import { listeningFlags, sharedFlags } from '../process/role-flags.ts'
-import type { HttpRoutes } from '../status/routes.ts'
-import { openServer } from '../status/server.ts'
+} from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { FailureLog, type Log, openLog } from '../program/log.ts'
 import { Loop } from '../tasks/loop.ts'
-import type { CommandHelp } from './help.ts'
 
 const image = (whose: string, env: string) =>
   textFlag(`Image for ${whose}.`, '', { env, value: 'IMAGE' })
@@ -89,7 +89,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const log = openLog(flags.logLevel)
   const access = await clusterAccess(flags)
   if (!access) throw new UsageError('say which cluster: --kubeconfig FILE; a Pod needs none')
-  const { openClient } = await import('../kube/client.ts')
+  const { openClient } = await import('../kube/client/client.ts')
   await using stack = new AsyncDisposableStack()
   const client = stack.use(openClient(access))
   const changes = new ChangeListeners()
@@ -102,7 +102,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
       onError: (error) => log.warn({ op: 'events', error }, 'events cannot be sent'),
     }),
   )
-  const role = new OperatorRole({
+  const operator = new Operator({
     copies,
     given,
     log,
@@ -118,7 +118,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     pass: async () => {
       if (!copies.isReady) return
       memory.busy()
-      await role.pass()
+      await operator.pass()
       failures.success()
     },
     onFailure: (failure) => failures.failure(failure),
@@ -154,10 +154,10 @@ function givenBy(flags: OperatorFlags): OperatorEnvironment {
 class ChangeListeners {
   readonly #all = new Set<() => void>()
   readonly tell = (): void => {
-    for (const one of this.#all) one()
+    for (const listener of this.#all) listener()
   }
-  add(one: () => void): void {
-    this.#all.add(one)
+  add(listener: () => void): void {
+    this.#all.add(listener)
   }
 }
 

@@ -1,18 +1,18 @@
 // `ferrule plan`: shows what a node would announce, to which peers, or why not. Changes nothing.
 import { printProblem } from '../config/problem.ts'
+import { nodeIn, readWorld, type WorldRead } from '../inspect/asked-world.ts'
+import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { wholeSentence } from '../ipam/decision.ts'
-import type { L2Decision } from '../l2/election/announce-l2.ts'
-import { booleanFlag, onlyFlags } from '../process/flags.ts'
-import { nodeFlags, planFlags } from '../process/role-flags.ts'
+import { nodeFlags, planFlags } from '../program/component-flags.ts'
+import { booleanFlag, onlyFlags } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { oneLine, print, printData } from '../program/print.ts'
+import { textTable } from '../program/table.ts'
 import { ANNOUNCE_REASONS, explainReason } from '../reconciler/speaker/announce-reasons.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
 import { type PeerDecision, planSpeaker } from '../reconciler/speaker/plan.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
 import { printPlan } from '../render/print.ts'
-import { nodeIn, readWorld, type WorldRead } from './asked-world.ts'
-import type { CommandHelp } from './help.ts'
-import { OBJECTS_USAGE, objectsFlags } from './objects-flags.ts'
-import { oneLine, print, printData } from './print.ts'
-import { textTable } from './table.ts'
 
 const { nodeName } = nodeFlags
 const json = booleanFlag('Print the whole plan as JSON.')
@@ -35,9 +35,11 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     printData(printPlan({ controller: allocation, speaker }))
     return 0
   }
-  const pending = new Map(allocation.decisions.map((one) => [one.key, wholeSentence(one)]))
-  const services = speaker.services.map((one) =>
-    serviceRow(one, pending.get(one.key), servicePeers.get(one.key)?.get(name)),
+  const pending = new Map(
+    allocation.decisions.map((decision) => [decision.key, wholeSentence(decision)]),
+  )
+  const services = speaker.services.map((service) =>
+    serviceRow(service, pending.get(service.key), servicePeers.get(service.key)?.get(name)),
   )
   const sections = [
     `Node ${name}`,
@@ -59,7 +61,7 @@ function serviceRow(
   pending = '',
   reported: readonly string[] = [],
 ): string[] {
-  const routes = bgp.announce ? [...new Set(bgp.routes.map((one) => one.prefix.text))] : []
+  const routes = bgp.announce ? [...new Set(bgp.routes.map((route) => route.prefix.text))] : []
   const because = bgp.announce ? '' : ANNOUNCE_REASONS[bgp.because]
   const asWritten = addresses.length === 0 && pending !== '' ? pending : because
   const still = `announced to ${reported.join(', ')}, as the speaker reports; by the objects as written not: `
@@ -82,7 +84,7 @@ const SESSION = { nodeNotSelected: 'no: not for this node', refusedByFrr: 'no: F
 const peerRow =
   (peers: WorldRead['world']['config']['peers']) =>
   (decision: PeerDecision): string[] => {
-    const peer = peers.find((one) => one.name === decision.name)
+    const peer = peers.find((peer) => peer.name === decision.name)
     const session = decision.because ? SESSION[decision.because] : 'yes'
     const neighbor = peer?.peerAddress?.text ?? peer?.interface ?? ''
     return [

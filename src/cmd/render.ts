@@ -1,13 +1,14 @@
 // `ferrule render`: prints the frr.conf that a node would get.
-import { onlyFlags } from '../process/flags.ts'
-import { nodeFlags, planFlags } from '../process/role-flags.ts'
-import { renderFrrConf } from '../process/templates.ts'
+
+import { nodeIn, readWorld } from '../inspect/asked-world.ts'
+import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { nodeFlags, planFlags } from '../program/component-flags.ts'
+import { onlyFlags } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { warn, withoutControls } from '../program/print.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { numberClasses } from '../render/classes.ts'
-import { nodeIn, readWorld } from './asked-world.ts'
-import type { CommandHelp } from './help.ts'
-import { OBJECTS_USAGE, objectsFlags } from './objects-flags.ts'
-import { warn, withoutControls } from './print.ts'
+import { renderFrrConf } from '../render/templates.ts'
 
 const { nodeName } = nodeFlags
 const flags = { ...objectsFlags, nodeName, ...planFlags }

@@ -1,9 +1,9 @@
 // `ferrule rotate-key`: gives the gossip of the speakers a new key while they run. Uses the caller's own permissions, and
 // prints no key.
 import { parseDuration } from '../api/duration.ts'
-import { type Flag, onlyFlags, textFlag } from '../process/flags.ts'
-import type { CommandHelp } from './help.ts'
-import { accessTo, objectsFlags } from './objects-flags.ts'
+import { accessTo, objectsFlags } from '../inspect/objects-flags.ts'
+import { type Flag, onlyFlags, textFlag } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
 
 const { objects: _folder, frrk8sNamespace: _namespace, ...cluster } = objectsFlags
 const LEAST_SECONDS = 300
@@ -17,7 +17,7 @@ const previousFor: Flag<string> = {
   parse: (value) =>
     (parseDuration(value) ?? 0) >= LEAST_SECONDS
       ? { value }
-      : { refusal: 'is not a duration of at least 5m, as "24h"' },
+      : { rejection: 'is not a duration of at least 5m, as "24h"' },
 }
 const flags = {
   secret: textFlag('Secret with the memberlist key.', 'memberlist', { value: 'NAME' }),
@@ -34,7 +34,7 @@ export const help: CommandHelp = {
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
-  const { openClient } = await import('../kube/client.ts')
+  const { openClient } = await import('../kube/client/client.ts')
   const { changeGossipKey } = await import('../kube/gossip-key.ts')
   using client = openClient(await accessTo(given))
   signal.throwIfAborted()

@@ -1,4 +1,4 @@
-// Proves what the running speaker does on layer 2. speaker-role.test.ts covers BGP.
+// Proves what the running speaker does on layer 2. speaker-component.test.ts covers BGP.
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'node:test'
@@ -36,50 +36,50 @@ const given = (...more: Given[]) => world([...BASE, ...more])
 
 test('this node answers for the addresses that it is elected for, and sends one event for each', async () => {
   using files = temporaryFolder()
-  const { role, l2, newEvents, serviceLog } = startSpeaker(files.dir)
-  await role.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
+  const { component, l2, newEvents, serviceLog } = startSpeaker(files.dir)
+  await component.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
   assert.deepEqual(l2.answered, ['192.0.2.2'])
-  await role.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
+  await component.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
   assert.deepEqual(newEvents(), [
     'nodeAssigned ours: announcing from node "n1" with protocol "layer2"',
   ])
-  await role.pass(given(ALL, ...ELECTED_N2))
+  await component.pass(given(ALL, ...ELECTED_N2))
   assert.deepEqual(l2.answered, [])
   assert.deepEqual(serviceLog(), [
     'serviceAnnounced default/ours layer2',
     'serviceWithdrawn default/ours layer2 serviceDeleted',
   ])
-  await role.finish()
+  await component.finish()
 })
 
 test('the gossip knows whether this node answers for an address', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { role } = startSpeaker(files.dir, { members })
-  await role.pass(given(ALL, ...ELECTED_N2))
+  const { component } = startSpeaker(files.dir, { members })
+  await component.pass(given(ALL, ...ELECTED_N2))
   assert.equal(members.isOwner, false)
-  await role.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
+  await component.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
   assert.equal(members.isOwner, true)
-  await role.pass(given(ALL, ...ELECTED_N2))
+  await component.pass(given(ALL, ...ELECTED_N2))
   assert.equal(members.isOwner, false)
-  await role.finish()
+  await component.finish()
 })
 
 test('without an L2Advertisement layer 2 does not start, and no status is written', async () => {
   using files = temporaryFolder()
-  const { role, l2 } = startSpeaker(files.dir)
-  await role.pass(given(bgpAd('a'), peer('tor'), ...ELECTED_N1))
-  await role.finish()
+  const { component, l2 } = startSpeaker(files.dir)
+  await component.pass(given(bgpAd('a'), peer('tor'), ...ELECTED_N1))
+  await component.finish()
   assert.ok(!l2.isStarted)
   assert.ok(!existsSync(files.path('.status/ServiceL2Status')))
-  assert.ok(!('l2' in role.plan()!))
+  assert.ok(!('l2' in component.plan()!))
 })
 
 test('when the last L2Advertisement is deleted, all answers and statuses end', async () => {
   using files = temporaryFolder()
   const dir = files.path('.status/ServiceL2Status/m')
-  const { role, l2, serviceLog } = startSpeaker(files.dir)
-  await role.pass(given(l2Ad('a', { interfaces: ['eth1', 'eth0'] }), ...ELECTED_N1))
+  const { component, l2, serviceLog } = startSpeaker(files.dir)
+  await component.pass(given(l2Ad('a', { interfaces: ['eth1', 'eth0'] }), ...ELECTED_N1))
   assert.deepEqual(l2.answered, ['192.0.2.2 on eth0 eth1'])
   const { metadata, status } = await eventually(() => {
     const [text, ...others] = textsIn(dir)
@@ -93,8 +93,8 @@ test('when the last L2Advertisement is deleted, all answers and statuses end', a
     serviceNamespace: 'default',
     interfaces: [{ name: 'eth0' }, { name: 'eth1' }],
   })
-  await role.pass(given(...ELECTED_N1))
-  await role.finish()
+  await component.pass(given(...ELECTED_N1))
+  await component.finish()
   assert.deepEqual(l2.answered, [])
   assert.deepEqual(readdirSync(dir), [])
   assert.match(serviceLog().at(-1)!, /^serviceWithdrawn default\/ours layer2/)
@@ -103,24 +103,24 @@ test('when the last L2Advertisement is deleted, all answers and statuses end', a
 test('this node takes over from a dead node, and gives back when that node returns', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { role, l2, serviceLog } = startSpeaker(files.dir, { members })
+  const { component, l2, serviceLog } = startSpeaker(files.dir, { members })
   const all = given(ALL, ...ELECTED_N2, ...ELECTED_N1)
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.2'])
   members.become('n1')
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.1', '192.0.2.2'])
   members.become('n1', 'n2')
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.2'])
   assert.equal(
     serviceLog().at(-1),
     'serviceWithdrawn default/theirs layer2 another node is elected to answer for it',
   )
-  await role.finish()
+  await component.finish()
 })
 
-for (const [what, alive, more, allNodesAlive, hasHeirs] of [
+for (const [what, alive, more, allNodesAlive, hasOtherCandidates] of [
   ['no gossip', undefined, [], true, false],
   ['all nodes are alive', ['n1', 'n2'], [], true, true],
   ['one node is dead', ['n1'], [], false, false],
@@ -128,22 +128,22 @@ for (const [what, alive, more, allNodesAlive, hasHeirs] of [
 ] as const) {
   test(`layer 2 learns whether all nodes are alive, and whether any would take over: ${what}`, async () => {
     using files = temporaryFolder()
-    const { role, l2 } = startSpeaker(
+    const { component, l2 } = startSpeaker(
       files.dir,
       alive ? { members: new FakeMembers(...alive) } : {},
     )
-    await role.pass(given(ALL, ...ELECTED_N1, ...more))
-    assert.deepEqual(l2.others, { allNodesAlive, hasHeirs })
-    await role.finish()
+    await component.pass(given(ALL, ...ELECTED_N1, ...more))
+    assert.deepEqual(l2.others, { allNodesAlive, hasOtherCandidates })
+    await component.finish()
   })
 }
 
 test('without Node objects, layer 2 does not assume that all nodes are alive', async () => {
   using files = temporaryFolder()
-  const { role, l2 } = startSpeaker(files.dir, { members: new FakeMembers('n1', 'n2') })
-  await role.pass(world([pool('p', ['192.0.2.0/24']), ALL, ...ELECTED_N1]))
-  assert.deepEqual(l2.others, { allNodesAlive: false, hasHeirs: true })
-  await role.finish()
+  const { component, l2 } = startSpeaker(files.dir, { members: new FakeMembers('n1', 'n2') })
+  await component.pass(world([pool('p', ['192.0.2.0/24']), ALL, ...ELECTED_N1]))
+  assert.deepEqual(l2.others, { allNodesAlive: false, hasOtherCandidates: true })
+  await component.finish()
 })
 
 const sticky = (holding: Readonly<Record<string, string>>) => ({
@@ -157,14 +157,14 @@ test('with sticky ownership, a node that returns leaves the addresses to their h
   using files = temporaryFolder()
   const members = new FakeMembers('n2')
   const ownership = new FakeOwnership()
-  const { role, l2, serviceLog } = startSpeaker(files.dir, { members, ownership })
+  const { component, l2, serviceLog } = startSpeaker(files.dir, { members, ownership })
   const all = given(ALL, ...ELECTED_N2, ...ELECTED_N1)
   const held = sticky({ ours: 'n2', theirs: 'n2' })
   ownership.become(held)
   members.become('n1', 'n2')
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, [])
-  const [first] = role.plan()!.services
+  const [first] = component.plan()!.services
   assert.deepEqual(first!.l2, {
     announce: false,
     because: 'otherHolder',
@@ -172,60 +172,60 @@ test('with sticky ownership, a node that returns leaves the addresses to their h
     owner: 'n2',
   })
   members.become('n1')
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.1', '192.0.2.2'])
   members.become('n1', 'n2')
   ownership.become(sticky({ ours: 'n1', theirs: 'n1' }))
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.1', '192.0.2.2'])
   assert.deepEqual(serviceLog(), [
     'serviceAnnounced default/ours layer2',
     'serviceAnnounced default/theirs layer2',
   ])
   ownership.become('hash')
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(l2.answered, ['192.0.2.2'])
-  await role.finish()
+  await component.finish()
 })
 
 test('with sticky ownership, this node answers nothing before the holders are known', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
   const ownership = new FakeOwnership()
-  const { role, l2 } = startSpeaker(files.dir, { members, ownership })
+  const { component, l2 } = startSpeaker(files.dir, { members, ownership })
   ownership.become('unknown')
-  await role.pass(given(ALL, ...ELECTED_N1))
+  await component.pass(given(ALL, ...ELECTED_N1))
   assert.deepEqual(l2.answered, [])
   ownership.become(sticky({}))
-  await role.pass(given(ALL, ...ELECTED_N1))
+  await component.pass(given(ALL, ...ELECTED_N1))
   assert.deepEqual(l2.answered, ['192.0.2.2'])
-  await role.finish()
+  await component.finish()
 })
 
 test('this node gives up the address of a new holder at once, even while FRR blocks the pass', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
   const ownership = new FakeOwnership()
-  const { role, l2, frr } = startSpeaker(files.dir, { members, ownership })
+  const { component, l2, frr } = startSpeaker(files.dir, { members, ownership })
   let passes = 0
-  role.onChange(() => passes++)
+  component.onChange(() => passes++)
   const release = Promise.withResolvers<void>()
   frr.stuck = release.promise
-  const pass = role.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1))
+  const pass = component.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1))
   await eventually(() => assert.deepEqual(l2.answered, ['192.0.2.2']))
   ownership.become(sticky({ ours: 'n2' }))
   await eventually(() => assert.deepEqual(l2.answered, []))
   assert.equal(passes, 1)
   release.resolve()
   await pass
-  await role.finish()
+  await component.finish()
 })
 
 test('when a link returns, the gossip contacts the other nodes at once', () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1')
-  const { role, l2 } = startSpeaker(files.dir, { members })
-  role.onChange(() => {})
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  component.onChange(() => {})
   l2.emit('back')
   assert.equal(members.hurries, 1)
 })
@@ -233,15 +233,15 @@ test('when a link returns, the gossip contacts the other nodes at once', () => {
 test('a node that others declared dead announces its addresses again', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { role, l2 } = startSpeaker(files.dir, { members })
-  role.onChange(() => {})
-  await role.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  component.onChange(() => {})
+  await component.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
   members.become('n1')
   members.become('n1', 'n2')
   assert.deepEqual(l2.repeated, [], 'other nodes that leave and return cause no announcement')
   members.emit('revived')
   assert.deepEqual(l2.repeated, ['192.0.2.2'])
-  await role.finish()
+  await component.finish()
 })
 
 test('the statuses of a dead node are deleted after its Services are taken over; those of a living node stay', async () => {
@@ -254,82 +254,82 @@ test('the statuses of a dead node are deleted after its Services are taken over;
     return texts.map((text) => [parse(text).status.node, parse(text).status.serviceName].join(' '))
   }
   const all = given(ALL, ...ELECTED_N2, ...ELECTED_N1)
-  await alive.role.pass(all)
-  await alive.role.finish()
-  const { role } = startSpeaker(files.dir, { members })
-  await role.pass(all)
+  await alive.component.pass(all)
+  await alive.component.finish()
+  const { component } = startSpeaker(files.dir, { members })
+  await component.pass(all)
   await eventually(() => assert.deepEqual(nodes().sort(), ['n1 ours', 'n2 theirs']))
   members.become('n1')
-  await role.pass(all)
-  await role.finish()
+  await component.pass(all)
+  await component.finish()
   assert.deepEqual(nodes().sort(), ['n1 ours', 'n1 theirs'])
 })
 
 test('layer 2 works while FRR cannot be reached', async () => {
   using files = temporaryFolder()
-  const { role, l2, frr, newEvents } = startSpeaker(files.dir)
+  const { component, l2, frr, newEvents } = startSpeaker(files.dir)
   frr.isAway = true
   await assert.rejects(
-    role.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1)),
+    component.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1)),
     /^Error: no FRR$/,
   )
   assert.deepEqual(l2.answered, ['192.0.2.2'])
   assert.deepEqual(newEvents(), [
     'nodeAssigned ours: announcing from node "n1" with protocol "layer2"',
   ])
-  await role.finish()
+  await component.finish()
 })
 
 test('BGP works while layer 2 cannot start, and the next pass starts layer 2', async () => {
   using files = temporaryFolder()
-  const { role, l2, texts, newEvents } = startSpeaker(files.dir)
+  const { component, l2, texts, newEvents } = startSpeaker(files.dir)
   const both = given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1)
   l2.isAway = true
-  await assert.rejects(role.pass(both), /no packet sockets/)
+  await assert.rejects(component.pass(both), /no packet sockets/)
   assert.match(texts[0]!, /network 192\.0\.2\.2\/32/)
   assert.deepEqual(newEvents(), [
     'nodeAssigned ours: announcing from node "n1" with protocol "bgp"',
   ])
   l2.isAway = false
-  await role.pass(both)
+  await component.pass(both)
   assert.deepEqual(l2.answered, ['192.0.2.2'])
   assert.deepEqual(newEvents(), [
     'nodeAssigned ours: announcing from node "n1" with protocol "layer2"',
   ])
-  await role.finish()
+  await component.finish()
 })
 
 test('a speaker stands for election after its first pass, and not while layer 2 cannot start', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { role, l2 } = startSpeaker(files.dir, { members })
-  role.onChange(() => {})
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  component.onChange(() => {})
   l2.emit('change')
   assert.equal(members.candidacy, undefined)
   l2.isAway = true
-  await assert.rejects(role.pass(given(ALL)), /no packet sockets/)
+  await assert.rejects(component.pass(given(ALL)), /no packet sockets/)
   assert.equal(members.candidacy, undefined)
   l2.isAway = false
-  await role.pass(given(ALL, l2Ad('b', { interfaces: ['eth1'] })))
+  await component.pass(given(ALL, l2Ad('b', { interfaces: ['eth1'] })))
   assert.deepEqual(members.candidacy, { unable: new Set(['eth1/4']), isMute: false })
   l2.names = ['eth0', 'eth1']
   l2.emit('change')
   assert.deepEqual(members.candidacy, { unable: new Set(), isMute: false })
   l2.isAway = true
-  await assert.rejects(role.pass(given(ALL)), /no packet sockets/)
+  await assert.rejects(component.pass(given(ALL)), /no packet sockets/)
   assert.equal(members.candidacy, undefined)
-  await role.finish()
+  await component.finish()
 })
 
 test('this node takes over the addresses of a dead node at once, even while FRR blocks the pass', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { role, l2, frr } = startSpeaker(files.dir, { members })
+  const { component, l2, frr } = startSpeaker(files.dir, { members })
   let passes = 0
-  role.onChange(() => passes++)
+  component.onChange(() => passes++)
   const release = Promise.withResolvers<void>()
   frr.stuck = release.promise
-  const pass = role.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N2))
+  const pass = component.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N2))
   await eventually(() => assert.ok(l2.isStarted))
   assert.deepEqual(l2.answered, [])
   members.become('n1')
@@ -338,27 +338,27 @@ test('this node takes over the addresses of a dead node at once, even while FRR 
   release.resolve()
   await pass
   assert.deepEqual(l2.answered, ['192.0.2.1'])
-  await role.finish()
+  await component.finish()
 })
 
 test('an address whose interfaces this node lacks is not answered, and causes one event', async () => {
   using files = temporaryFolder()
-  const { role, l2, newEvents, serviceLog } = startSpeaker(files.dir)
+  const { component, l2, newEvents, serviceLog } = startSpeaker(files.dir)
   const bound = given(l2Ad('a', { interfaces: ['eth1'] }), ...ELECTED_N1)
-  await role.pass(bound)
-  await role.pass(bound)
+  await component.pass(bound)
+  await component.pass(bound)
   assert.deepEqual(l2.answered, [])
   assert.deepEqual(newEvents(), [
     'announceFailed ours: the interfaces specified by LB IP "192.0.2.2" doesn\'t exist in assigned node "n1" with protocol "layer2"',
   ])
   l2.names = ['eth0', 'eth1']
-  await role.pass(bound)
+  await component.pass(bound)
   assert.deepEqual(l2.answered, ['192.0.2.2 on eth1'])
   assert.deepEqual(newEvents(), [
     'nodeAssigned ours: announcing from node "n1" with protocol "layer2"',
   ])
   l2.names = ['eth0']
-  await role.pass(bound)
+  await component.pass(bound)
   assert.deepEqual(l2.answered, [])
   assert.deepEqual(serviceLog(), [
     'announceFailed default/ours layer2',
@@ -366,18 +366,18 @@ test('an address whose interfaces this node lacks is not answered, and causes on
     'serviceWithdrawn default/ours layer2 this node has none of the interfaces that the advertisement names',
     'announceFailed default/ours layer2',
   ])
-  await role.finish()
+  await component.finish()
 })
 
 test('a change of links and an address conflict each cause a pass', async () => {
   using files = temporaryFolder()
-  const { role, l2 } = startSpeaker(files.dir)
+  const { component, l2 } = startSpeaker(files.dir)
   let passes = 0
-  role.onChange(() => passes++)
+  component.onChange(() => passes++)
   l2.emit('change')
   l2.emit('conflict')
   assert.equal(passes, 2)
-  await role.finish()
+  await component.finish()
 })
 
 const conflict = (address: string) => ({
@@ -389,35 +389,35 @@ const conflict = (address: string) => ({
 
 test('an address conflict with another machine causes one event, until it ends', async () => {
   using files = temporaryFolder()
-  const { role, l2, newEvents } = startSpeaker(files.dir)
+  const { component, l2, newEvents } = startSpeaker(files.dir)
   const all = given(ALL, ...ELECTED_N2, ...ELECTED_N1)
-  await role.pass(all)
+  await component.pass(all)
   newEvents()
   // 192.0.2.1 is no conflict: the elected node answers for it.
   l2.openConflicts = [conflict('192.0.2.2'), conflict('192.0.2.1')]
-  await role.pass(all)
+  await component.pass(all)
   const sentence =
     'addressConflict ours: another machine (02:00:00:00:00:09) answers for "192.0.2.2" on interface "eth0" of node "n1" with protocol "layer2"'
   assert.deepEqual(newEvents(), [sentence])
   assert.deepEqual(
-    role.plan()?.problems.map(({ code, name }) => [code, name]),
+    component.plan()?.problems.map(({ code, name }) => [code, name]),
     [['address-conflict', 'ours']],
   )
   l2.openConflicts = [{ ...conflict('192.0.2.2'), at: 2 }]
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(newEvents(), [])
   l2.openConflicts = []
-  await role.pass(all)
+  await component.pass(all)
   l2.openConflicts = [conflict('192.0.2.2')]
-  await role.pass(all)
+  await component.pass(all)
   assert.deepEqual(newEvents(), [sentence])
-  await role.finish()
+  await component.finish()
 })
 
 test('the metrics include the counters of layer 2', async () => {
   using files = temporaryFolder()
-  const { role, l2, metrics } = startSpeaker(files.dir)
-  await role.pass(given(ALL, bgpAd('a'), ...ELECTED_N1))
+  const { component, l2, metrics } = startSpeaker(files.dir)
+  await component.pass(given(ALL, bgpAd('a'), ...ELECTED_N1))
   const of = { address: '192.0.2.2', requests: 7, responses: 6, gratuitous: 10, conflicts: 1 }
   l2.counted = [of]
   for (let asked = 0; asked < 2; asked++) {
@@ -433,5 +433,5 @@ test('the metrics include the counters of layer 2', async () => {
       assert.ok(lines.includes(line), `${line} in\n${lines.join('\n')}`)
     }
   }
-  await role.finish()
+  await component.finish()
 })

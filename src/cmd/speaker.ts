@@ -1,17 +1,18 @@
 // `ferrule speaker`: announces the addresses of Services from this node. When the speaker ends, FRR keeps its
 // configuration, so that an upgrade costs no route. On layer 2 another node takes over.
-import { hadEarlierSpeaker } from '../kube/earlier-speaker.ts'
+
 import { Metrics } from '../metrics/record.ts'
 import { AcceptedFile } from '../process/accepted-file.ts'
-import { onlyFlags, UsageError } from '../process/flags.ts'
+import { runComponents } from '../process/component.ts'
 import { tlsOf } from '../process/listening.ts'
-import { openLog } from '../process/log.ts'
 import { openSource } from '../process/object-source.ts'
-import { runRoles } from '../process/role.ts'
-import { listeningFlags, sharedFlags, unusedSpeakerFlags } from '../process/role-flags.ts'
-import { checkOwnership, l2Ownership } from '../reconciler/speaker/layer2-ownership.ts'
-import { openSpeaker, speakerFlags } from '../reconciler/speaker/open-speaker.ts'
-import type { CommandHelp } from './help.ts'
+import { listeningFlags, sharedFlags, unusedSpeakerFlags } from '../program/component-flags.ts'
+import { onlyFlags, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { openLog } from '../program/log.ts'
+import { hadEarlierSpeaker } from '../speaker/earlier-speaker.ts'
+import { checkOwnership, l2Ownership } from '../speaker/layer2/layer2-ownership.ts'
+import { openSpeaker, speakerFlags } from '../speaker/open-speaker.ts'
 
 const FLAGS = {
   ...sharedFlags,
@@ -35,7 +36,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   checkOwnership(flags)
   const tls = tlsOf(flags)
   const log = openLog(flags.logLevel)
-  await using opened = await openSource({ flags, log, role: 'speaker', host: node, signal })
+  await using opened = await openSource({ flags, log, component: 'speaker', host: node, signal })
   const { source, client, traffic } = opened
   const metrics = new Metrics({ speaker: true })
   if (traffic) metrics.observeApi(traffic)
@@ -43,8 +44,18 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const hadSpeaker = own && (() => hadEarlierSpeaker(own))
   await using accepted = await AcceptedFile.open({ ...flags, log, hadSpeaker })
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
-  const roles = [speaker.role]
+  const components = [speaker.component]
   const { livez } = speaker
-  const cluster = client && { client, flags, tls, role: 'speaker' as const }
-  return await runRoles({ source, flags, log, metrics, roles, signal, livez, accepted, cluster })
+  const cluster = client && { client, flags, tls, component: 'speaker' as const }
+  return await runComponents({
+    source,
+    flags,
+    log,
+    metrics,
+    components,
+    signal,
+    livez,
+    accepted,
+    cluster,
+  })
 }

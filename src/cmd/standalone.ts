@@ -1,16 +1,16 @@
 // `ferrule standalone`: controller and speaker in one process over one folder, for a host that announces a few
 // addresses without Kubernetes.
 import { hostname } from 'node:os'
+import { Controller } from '../controller/controller.ts'
 import { Metrics } from '../metrics/record.ts'
 import { AcceptedFile } from '../process/accepted-file.ts'
-import { onlyFlags, UsageError } from '../process/flags.ts'
-import { openLog } from '../process/log.ts'
+import { runComponents } from '../process/component.ts'
 import { openSource } from '../process/object-source.ts'
-import { runRoles } from '../process/role.ts'
-import { sharedFlags } from '../process/role-flags.ts'
-import { ControllerRole } from '../reconciler/controller/controller-role.ts'
-import { openSpeaker, speakerFlags } from '../reconciler/speaker/open-speaker.ts'
-import type { CommandHelp } from './help.ts'
+import { sharedFlags } from '../program/component-flags.ts'
+import { onlyFlags, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { openLog } from '../program/log.ts'
+import { openSpeaker, speakerFlags } from '../speaker/open-speaker.ts'
 
 const FLAGS = { ...sharedFlags, ...speakerFlags }
 
@@ -26,13 +26,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const flags = { ...onlyFlags(FLAGS, args), l2Ownership: 'hash' as const }
   const log = openLog(flags.logLevel)
   if (flags.objects === '') throw new UsageError('say where the objects are: --objects DIR')
-  await using opened = await openSource({ flags, log, role: 'speaker', signal })
+  await using opened = await openSource({ flags, log, component: 'speaker', signal })
   const { source } = opened
   const metrics = new Metrics({ controller: true, speaker: true })
   const node = flags.nodeName || hostname()
   await using accepted = await AcceptedFile.open({ ...flags, log })
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
-  const roles = [new ControllerRole({ source, log, metrics }), speaker.role]
+  const components = [new Controller({ source, log, metrics }), speaker.component]
   const { livez } = speaker
-  return await runRoles({ source, flags, log, metrics, roles, signal, livez, accepted })
+  return await runComponents({ source, flags, log, metrics, components, signal, livez, accepted })
 }

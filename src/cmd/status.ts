@@ -1,16 +1,16 @@
 // `ferrule status`: shows the state of this node. Asks FRR directly, so that it works also while the speaker hangs. The
 // speaker adds what only it knows. On a machine that is no node, it shows all nodes of the cluster instead.
 import { setTimeout as delay } from 'node:timers/promises'
-import { booleanFlag, type Flag, type FlagValues, onlyFlags, UsageError } from '../process/flags.ts'
+import { clusterStatus, layoutClusterStatus } from '../inspect/cluster-status.ts'
+import { NodeLook, nodeLookFlags } from '../inspect/node-look.ts'
+import { isNode, nodeStatus } from '../inspect/node-status.ts'
+import { accessTo, kubeconfigOf, objectsFlags } from '../inspect/objects-flags.ts'
+import { layoutStatus } from '../inspect/status-layout.ts'
+import { paint, Screen, type TerminalLine } from '../inspect/terminal.ts'
+import { booleanFlag, type Flag, type FlagValues, onlyFlags, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { printData } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
-import { clusterStatus, layoutClusterStatus } from '../status/cluster-status.ts'
-import { isNode, nodeStatus } from '../status/node-status.ts'
-import { layoutStatus } from '../status/status-layout.ts'
-import { paint, Screen, type TerminalLine } from '../status/terminal.ts'
-import type { CommandHelp } from './help.ts'
-import { NodeLook, nodeLookFlags } from './node-look.ts'
-import { accessTo, kubeconfigOf, objectsFlags } from './objects-flags.ts'
-import { printData } from './print.ts'
 
 const { objects: _, frrk8sNamespace: __, ...clusterFlags } = objectsFlags
 
@@ -26,7 +26,7 @@ const width: Flag<number> = {
   fallback: 0,
   env: [],
   parse: (text) =>
-    /^\d{1,4}$/.test(text) ? { value: Number(text) } : { refusal: 'is not a number of columns' },
+    /^\d{1,4}$/.test(text) ? { value: Number(text) } : { rejection: 'is not a number of columns' },
 }
 const flags = {
   watch: booleanFlag(
@@ -97,8 +97,8 @@ async function lookIn(
     }
   }
   // Imported only here, because a node needs none of these modules.
-  const { openClient } = await import('../kube/client.ts')
-  const { lookAtCluster } = await import('./cluster-look.ts')
+  const { openClient } = await import('../kube/client/client.ts')
+  const { lookAtCluster } = await import('../inspect/cluster-look.ts')
   const client = stack.use(openClient(await accessTo(given)))
   return async () => {
     const report = clusterStatus(await lookAtCluster({ client, ...given, signal }))

@@ -4,8 +4,7 @@
 import type { ObjectsByKind } from '../api/kinds.ts'
 import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
-import type { BfdProfile, BgpAd, Config, L2Ad } from './config.ts'
-import type { FrrPart } from './frr-parts.ts'
+import type { BfdProfile, BgpAd, Config, L2Ad, ResolvedFrrConfiguration } from './config.ts'
 import {
   type ConfigObjects,
   type HomeNamespaces,
@@ -17,7 +16,14 @@ import {
 } from './objects.ts'
 import type { PeerDraft } from './peers.ts'
 import type { PoolDraft } from './pools.ts'
-import { compareText, type ObjectRef, type Problem, problemAt, refKey } from './problem.ts'
+import {
+  compareText,
+  type ObjectRef,
+  type Problem,
+  problemAt,
+  type ResolvedDraft,
+  refKey,
+} from './problem.ts'
 import { sameValue } from './same.ts'
 
 /** The values that objects become when their references are resolved. */
@@ -29,7 +35,7 @@ export interface Drafts {
   BGPPeer: PeerDraft
   BGPAdvertisement: AdDraft<BgpAd>
   L2Advertisement: AdDraft<L2Ad>
-  FRRConfiguration: FrrPart
+  FRRConfiguration: ResolvedFrrConfiguration
 }
 
 export interface AcceptedObject<Kind extends OwnKind> {
@@ -59,7 +65,7 @@ export const noAcceptedObjects = (): AcceptedObjects => ({
   FRRConfiguration: new Map(),
 })
 
-/** Only a running role knows this, so `ferrule check` and the webhook do not say it. */
+/** Only a running component knows this, so `ferrule check` and the webhook do not say it. */
 export const IN_FORCE = '; the version accepted last stays in force'
 
 /** Says of each problem whether its object is in force all the same. */
@@ -80,7 +86,7 @@ export function withForce(
   })
 }
 
-/** A FRRConfiguration may count on some nodes only, or lack a neighbour that waits for its Secret. */
+/** A FRRConfiguration may count on some nodes only, or lack a neighbor that waits for its Secret. */
 const isPartly = (draft: Drafts[OwnKind]): boolean =>
   'exceptOn' in draft && (draft.exceptOn.size > 0 || draft.isIncomplete)
 
@@ -98,14 +104,6 @@ export interface KindRules<Kind extends OwnKind> {
   withoutConflicts?(draft: Drafts[Kind], ref: ObjectRef): Drafts[Kind] | undefined
   /** Whether an object with the same text now means something that may break a rule it kept before. */
   hasNewMeaning?(draft: Drafts[Kind], last: Drafts[Kind]): boolean
-}
-
-/** A value may come with problems, when a part of the last accepted draft stands in for a missing one. */
-export interface ResolvedDraft<Draft> {
-  readonly value?: Draft
-  /** The value lacks something that the object asks for. A complete version goes before it. */
-  readonly isIncomplete?: boolean
-  readonly problems: readonly Problem[]
 }
 
 /** One attempt to admit all objects. */
@@ -144,14 +142,17 @@ export function admissionCandidates<Kind extends OwnKind>(
   kind: Kind,
   rules: KindRules<Kind>,
 ): Candidate[] {
-  const { refused = [] } = round.objects
+  const { rejected = [] } = round.objects
   const namespace = homeNamespaceOf(kind, round.objects)
   const { current, duplicates } = byName(round.objects, kind)
   const previous = round.previous[kind] as Map<string, AcceptedObject<Kind>>
-  // The schema refused these texts, but the accepted version of the object may still be served.
-  const unreadable = refused
-    .filter((one) => one.kind === kind && one.namespace === namespace && previous.has(one.name))
-    .map((one) => one.name)
+  // The schema rejected these texts, but the accepted version of the object may still be served.
+  const unreadable = rejected
+    .filter(
+      (problem) =>
+        problem.kind === kind && problem.namespace === namespace && previous.has(problem.name),
+    )
+    .map((problem) => problem.name)
   const candidates = [...new Set([...current.keys(), ...unreadable])].map((name) => {
     const ref = { kind, namespace, name }
     const now = current.get(name)
@@ -220,9 +221,9 @@ function candidateOf<Kind extends OwnKind>(
     ]
   }
 
-  function accept(one: AcceptedObject<Kind>): void {
-    rules.serve(one.draft)
-    accepted.set(ref.name, one)
+  function accept(object: AcceptedObject<Kind>): void {
+    rules.serve(object.draft)
+    accepted.set(ref.name, object)
   }
 }
 
@@ -238,7 +239,9 @@ function byName<Kind extends OwnKind>(objects: ConfigObjects, kind: Kind) {
   const list = (objects[kind] ?? []) as readonly ObjectsByKind[Kind][]
   const current = new Map<string, ObjectsByKind[Kind]>()
   const duplicates: ObjectRef[] = []
-  for (const object of list.filter((one) => isInNamespace(one, homeNamespaceOf(kind, objects)))) {
+  for (const object of list.filter((object) =>
+    isInNamespace(object, homeNamespaceOf(kind, objects)),
+  )) {
     const { name } = object.metadata
     const other = current.get(name)
     if (other) duplicates.push(refOfKind(object, kind))

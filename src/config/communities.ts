@@ -65,7 +65,7 @@ export function aliasConflicts(
 export function addCommunity(names: CommunityNames, draft: CommunityDraft): void {
   const { name: owner, communities } = draft
   for (const { name, value } of communities) names.aliases.set(name, { value, owner })
-  const values = communities.map((one) => one.value)
+  const values = communities.map((community) => community.value)
   names.objects.set(owner, values)
 }
 

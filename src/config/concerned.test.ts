@@ -6,7 +6,7 @@ import {
   node,
   peer,
   pool,
-  refusal,
+  rejection,
   secret,
   world,
 } from '../../test/support/build.ts'
@@ -24,7 +24,7 @@ function reporters(...given: readonly Given[]): string {
   return [...ofNodes, ...(isOfController ? ['controller'] : [])].join()
 }
 
-const wrongProfile = refusal('BFDProfile', 'fast', { receiveInterval: 1 })
+const wrongProfile = rejection('BFDProfile', 'fast', { receiveInterval: 1 })
 const wrongSecret = secret('key', {}, 'kubernetes.io/basic-auth')
 const overlap = [pool('p', ['192.0.2.0/24']), pool('q', ['192.0.2.0/24'])]
 
@@ -38,14 +38,14 @@ const CASES: readonly [string, readonly Given[], string][] = [
   ],
   [
     'a peer that its schema rejects',
-    refusal('BGPPeer', 'p', { myASN: 'x', ...on('a') }).slice(0, 1),
+    rejection('BGPPeer', 'p', { myASN: 'x', ...on('a') }).slice(0, 1),
     'a',
   ],
   ['a peer of no node', [peer('p', { bfdProfile: 'x', ...on('c') })], 'controller'],
   ['an advertisement of one node', [bgpAd('ad', { communities: ['blue'], ...on('a') })], 'a'],
   [
     'an advertisement on layer 2 of one node',
-    refusal('L2Advertisement', 'ad', { interfaces: ['eth 0'], ...on('b') }),
+    rejection('L2Advertisement', 'ad', { interfaces: ['eth 0'], ...on('b') }),
     'b',
   ],
   ['a wrong profile that no peer uses', wrongProfile, 'a,b'],

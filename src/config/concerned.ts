@@ -30,7 +30,7 @@ export function withNodeSelectors(
     ]
     // An empty list selects all nodes.
     if (lists.length === 0 || lists.some((list) => list.length === 0)) return problem
-    const byText = new Map(lists.flat().map((one) => [one.text, one]))
+    const byText = new Map(lists.flat().map((selector) => [selector.text, selector]))
     return { ...problem, nodeSelectors: [...byText.values()] }
   })
 }
@@ -41,10 +41,10 @@ function ownSelectors(
   objects: ConfigObjects,
   accepted: AcceptedObjects,
 ): (readonly Selector[])[] {
-  const kind = KINDS_WITH_NODES.find((one) => one === problem.kind)
+  const kind = KINDS_WITH_NODES.find((node) => node === problem.kind)
   if (!kind) return []
   const current = (objects[kind] ?? []).filter(
-    (one) => refKey(refOfKind(one, kind)) === refKey(problem),
+    (object) => refKey(refOfKind(object, kind)) === refKey(problem),
   )
   const isServed = problem.namespace === homeNamespaceOf(problem.kind, objects)
   const last = isServed ? accepted[kind].get(problem.name)?.object : undefined
@@ -102,6 +102,7 @@ export function problemsOfController({ problems, nodes }: ProblemsOnNodes): Prob
   const selectsNone = ({ nodeSelectors = [] }: Problem) =>
     !nodes.values().some(({ metadata }) => matchesAny(nodeSelectors, metadata.labels))
   return problems.filter(
-    (one) => !ONLY_FOR_SPEAKERS.has(one.kind) || (one.nodeSelectors && selectsNone(one)),
+    (problem) =>
+      !ONLY_FOR_SPEAKERS.has(problem.kind) || (problem.nodeSelectors && selectsNone(problem)),
   )
 }

@@ -96,7 +96,7 @@ class Conversion {
   convert(written: unknown): void {
     const config = this.#fields(written, '')
     this.#rename(config, CONFIG, '')
-    if (config['peer-autodiscovery']) this.#refuse('peer-autodiscovery', AUTODISCOVERY)
+    if (config['peer-autodiscovery']) this.#reject('peer-autodiscovery', AUTODISCOVERY)
     const communities = Object.entries(this.#fields(config['bgp-communities'], 'bgp-communities'))
     if (communities.length > 0) {
       const aliases = communities.map(([name, value]) => ({ name, value }))
@@ -106,8 +106,8 @@ class Conversion {
       this.#add('BFDProfile', this.#nameOf(profile, at), this.#rename(profile, BFD_PROFILE, at))
     }
     for (const [peer, at] of this.#list(config, 'peers')) {
-      const nodeSelectors = this.#list(peer, 'node-selectors', at).map(([one, where]) =>
-        this.#rename(one, SELECTOR, where),
+      const nodeSelectors = this.#list(peer, 'node-selectors', at).map(([selector, where]) =>
+        this.#rename(selector, SELECTOR, where),
       )
       const spec = this.#rename(peer, PEER, at)
       this.#add('BGPPeer', `peer-${peer['peer-address']}`, {
@@ -124,7 +124,7 @@ class Conversion {
     const selected = { ipAddressPools: [name] }
     const ads = this.#list(pool, 'bgp-advertisements', at)
     if (protocol === 'layer2') {
-      if (ads.length > 0) this.#refuse(`${at}.bgp-advertisements`, 'needs the protocol bgp')
+      if (ads.length > 0) this.#reject(`${at}.bgp-advertisements`, 'needs the protocol bgp')
       this.#add('L2Advertisement', name, selected)
     } else if (protocol === 'bgp') {
       if (ads.length === 0) this.#add('BGPAdvertisement', name, selected)
@@ -134,12 +134,12 @@ class Conversion {
           ...this.#rename(ad, ADVERTISEMENT, where),
         })
       }
-    } else this.#refuse(`${at}.protocol`, 'must be layer2 or bgp')
+    } else this.#reject(`${at}.protocol`, 'must be layer2 or bgp')
   }
 
   #nameOf({ name }: Fields, at: string): string {
     if (typeof name === 'string' && name !== '') return name
-    this.#refuse(`${at}.name`, 'is required: text')
+    this.#reject(`${at}.name`, 'is required: text')
     return 'unnamed'
   }
 
@@ -152,7 +152,7 @@ class Conversion {
       .map((label) => wordsOf(label).join('-'))
     const plain = labels.filter((label) => label !== '').join('.') || 'unnamed'
     const isTaken = (name: string) =>
-      this.objects.some((one) => one.kind === kind && one.metadata.name === name)
+      this.objects.some((object) => object.kind === kind && object.metadata.name === name)
     let name = plain
     for (let number = 2; isTaken(name); number++) name = `${plain}-${number}`
     if (kind === 'IPAddressPool' && name !== wanted) {
@@ -172,7 +172,7 @@ class Conversion {
       const name = Object.hasOwn(names, key) ? names[key] : undefined
       if (name === undefined) {
         const guess = didYouMean(key, Object.keys(names))
-        this.#refuse(at === '' ? key : `${at}.${key}`, `unknown field${guess}`)
+        this.#reject(at === '' ? key : `${at}.${key}`, `unknown field${guess}`)
       } else if (name !== '' && value !== null) renamed[name] = value
     }
     return renamed
@@ -182,19 +182,22 @@ class Conversion {
     const path = at === '' ? key : `${at}.${key}`
     const list = fields[key] ?? []
     if (Array.isArray(list)) {
-      return list.map((one, index) => [this.#fields(one, `${path}[${index}]`), `${path}[${index}]`])
+      return list.map((item, index) => [
+        this.#fields(item, `${path}[${index}]`),
+        `${path}[${index}]`,
+      ])
     }
-    this.#refuse(path, 'must be a list')
+    this.#reject(path, 'must be a list')
     return []
   }
 
   #fields(value: unknown, path: string): Fields {
     if (isFields(value)) return value
-    if (value !== undefined && value !== null) this.#refuse(path, 'must be an object with fields')
+    if (value !== undefined && value !== null) this.#reject(path, 'must be an object with fields')
     return {}
   }
 
-  #refuse(path: string, message: string): void {
+  #reject(path: string, message: string): void {
     this.problems.push(problemAt(this.#ref, path, 'former-config', message))
   }
 }
@@ -204,10 +207,10 @@ const isFields = (value: unknown): value is Fields =>
 
 /** Checks the new objects as `ferrule check` would. */
 function wrongValues(objects: readonly RawObject[], { namespace }: ObjectRef): Problem[] {
-  const parsed = objects.map((one) => parseObject(one, namespace))
-  const wrong = parsed.flatMap((one) => ('problems' in one ? one.problems : []))
+  const parsed = objects.map((object) => parseObject(object, namespace))
+  const wrong = parsed.flatMap((object) => ('problems' in object ? object.problems : []))
   if (wrong.length > 0) return wrong
-  const good = parsed.flatMap((one) => ('object' in one ? [one.object] : []))
+  const good = parsed.flatMap((object) => ('object' in object ? [object.object] : []))
   const byKind = Object.groupBy(good, ({ kind }) => kind)
   return [...resolveConfig({ ...byKind, namespace } as ConfigObjects).problems]
 }

@@ -1,86 +1,25 @@
-// Pure. Resolves a FRRConfiguration: its passwords, BFD profiles, and what each neighbour hears. Every neighbour takes the
+// Pure. Resolves a FRRConfiguration: its passwords, BFD profiles, and what each neighbor hears. Every neighbor takes the
 // form of a BGPPeer, so that both kinds can be joined on a node.
 import { DEFAULT_PORT } from '../api/bgp-peer.ts'
 import { timersOf } from '../api/bgp-peer-rules.ts'
-import { type CommunityValue, compareCommunities } from '../api/community.ts'
+import { compareCommunities } from '../api/community.ts'
 import type { FrrNeighbor, FrrRouter } from '../api/frr-configuration.ts'
 import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
 import type { Selector } from '../api/selector.ts'
-import { type Address, type Family, parseAddress, widthOf } from '../net/address.ts'
+import { parseAddress, widthOf } from '../net/address.ts'
 import type { Prefix } from '../net/prefix.ts'
-import type { ResolvedDraft } from './acceptance.ts'
-import type { Peer } from './config.ts'
+import type {
+  PartRoute,
+  PartRouter,
+  PartSession,
+  PrefixRange,
+  ResolvedFrrConfiguration,
+  UnservedField,
+} from './config.ts'
 import { type ConfigObjects, refOfKind } from './objects.ts'
 import { type PeerDraft, type PeerReferences, resolvePeer } from './peers.ts'
-import { type Problem, problemAt } from './problem.ts'
+import { type Problem, problemAt, type ResolvedDraft } from './problem.ts'
 import { differences, neighborKey } from './session-differences.ts'
-
-/** A FRRConfiguration with its references resolved. */
-export interface FrrPart {
-  readonly name: string
-  readonly namespace: string
-  /** None, or the one of the object. */
-  readonly nodeSelectors: readonly Selector[]
-  /** Nodes on which it has no effect, because it contradicts an older object there. */
-  readonly exceptOn: ReadonlySet<string>
-  /** A neighbour is missing, because it waits for its Secret or BFD profile. */
-  readonly isIncomplete: boolean
-  readonly routers: readonly PartRouter[]
-  /** Fields that frr-k8s serves and Ferrule does not. */
-  readonly unserved: readonly UnservedField[]
-  /** Lines for the end of FRR's configuration. */
-  readonly raw: { readonly priority: number; readonly text: string }
-}
-
-export type UnservedField = Pick<Problem, 'path' | 'message'>
-
-export interface PartRouter {
-  readonly asn: number
-  /** Empty for the default VRF. */
-  readonly vrf: string
-  /** The field with the router, such as `spec.bgp.routers[0]`. */
-  readonly path: string
-  readonly routerID?: Address | undefined
-  readonly sessions: readonly PartSession[]
-}
-
-export interface PartSession {
-  /** The neighbour in the form of a BGPPeer. Its name has a slash, which no BGPPeer's has. */
-  readonly peer: Peer
-  /** The field with the neighbour, such as `spec.bgp.routers[0].neighbors[0]`. */
-  readonly path: string
-  readonly passwordFrom?: string | undefined
-  /** False when the object leaves the timers to others. */
-  readonly hasTimers: boolean
-  /** An interface whose address the session uses. */
-  readonly sourceInterface?: string | undefined
-  readonly learns: Learned
-  readonly nextHops: FixedNextHops
-  /** Sorted as in the object. */
-  readonly routes: readonly PartRoute[]
-}
-
-/** Routes that a node accepts from a neighbour. */
-export interface Learned {
-  readonly all: boolean
-  readonly prefixes: readonly PrefixRange[]
-}
-
-export interface PrefixRange {
-  readonly prefix: Prefix
-  /** Lengths of the accepted prefixes within it. Absent: only the prefix itself. */
-  readonly lengths?: readonly [number, number]
-}
-
-export type FixedNextHops = Readonly<Partial<Record<Family, Address>>>
-
-export interface PartRoute {
-  readonly prefix: Prefix
-  /** Sorted. */
-  readonly communities: readonly CommunityValue[]
-  /** 0: not set. */
-  readonly localPref: number
-}
 
 /** frr-k8s leaves the timers to FRR, whose defaults these are. */
 const FRR_TIMERS = { keepaliveSeconds: 60, holdSeconds: 180 }
@@ -93,7 +32,7 @@ const NO_SECRETS: PeerReferences['secrets'] = new Map()
 export function withoutPartsOfMetalLB(objects: ConfigObjects): ConfigObjects {
   const { FRRConfiguration: parts = [] } = objects
   if (!parts.some(isOfMetalLB)) return objects
-  return { ...objects, FRRConfiguration: parts.filter((one) => !isOfMetalLB(one)) }
+  return { ...objects, FRRConfiguration: parts.filter((part) => !isOfMetalLB(part)) }
 }
 
 export const isOfMetalLB = ({ metadata, spec }: FrrConfiguration): boolean =>
@@ -105,18 +44,20 @@ function hostnameIn(selector: Selector | undefined): string | undefined {
   return only?.key === 'kubernetes.io/hostname' && others.length === 0 ? only.values[0] : undefined
 }
 
-/** A neighbour whose Secret or BFD profile is missing waits for it. Everything else of the object counts. */
-export function resolveFrrPart(
+/** A neighbor whose Secret or BFD profile is missing waits for it. Everything else of the object counts. */
+export function resolveFrrConfiguration(
   object: FrrConfiguration,
   references: PeerReferences,
-  last?: FrrPart,
-): ResolvedDraft<FrrPart> {
+  last?: ResolvedFrrConfiguration,
+): ResolvedDraft<ResolvedFrrConfiguration> {
   const { metadata, spec } = object
   const ref = refOfKind(object, 'FRRConfiguration')
-  const before = new Map(partSessions(last).map((one) => [one.peer.name, one]))
+  const before = new Map(partSessions(last).map((session) => [session.peer.name, session]))
   const problems: Problem[] = []
   const routers = spec.bgp.routers.map((router, at): PartRouter => {
-    const prefixes = spec.bgp.routers.filter((one) => one.vrf === router.vrf).flatMap(prefixesOf)
+    const prefixes = spec.bgp.routers
+      .filter((otherRouter) => otherRouter.vrf === router.vrf)
+      .flatMap(prefixesOf)
     const sessions = router.neighbors.flatMap((neighbor, index) => {
       const peer = asPeer(metadata, router, neighbor)
       const resolved = resolvePeer(
@@ -139,7 +80,7 @@ export function resolveFrrPart(
   if (contradictions.length > 0) return { problems: [...problems, ...contradictions] }
   const count = spec.bgp.routers.flatMap(({ neighbors }) => neighbors).length
   const isIncomplete = routers.flatMap(({ sessions }) => sessions).length < count
-  const value: FrrPart = {
+  const value: ResolvedFrrConfiguration = {
     name: metadata.name,
     namespace: ref.namespace,
     nodeSelectors: spec.nodeSelector ? [spec.nodeSelector] : [],
@@ -191,8 +132,9 @@ function* ownContradictions(routers: readonly PartRouter[]) {
 
 const prefixesOf = (router: FrrRouter): readonly Prefix[] => router.prefixes
 
-export const partSessions = (part: Pick<FrrPart, 'routers'> | undefined): readonly PartSession[] =>
-  part?.routers.flatMap((router) => router.sessions) ?? []
+export const partSessions = (
+  part: Pick<ResolvedFrrConfiguration, 'routers'> | undefined,
+): readonly PartSession[] => part?.routers.flatMap((router) => router.sessions) ?? []
 
 const draftOf = (session: PartSession | undefined): PeerDraft | undefined =>
   session && {
@@ -286,12 +228,12 @@ function rangeOf({
 function routesFor({ toAdvertise }: FrrNeighbor, prefixes: readonly Prefix[]): PartRoute[] {
   const { allowed, withCommunity, withLocalPref } = toAdvertise
   const heard = new Map(
-    (allowed.mode === 'all' ? prefixes : allowed.prefixes).map((one) => [one.text, one]),
+    (allowed.mode === 'all' ? prefixes : allowed.prefixes).map((prefix) => [prefix.text, prefix]),
   )
   const namesIt =
     ({ text }: Prefix) =>
     (list: { prefixes: readonly Prefix[] }) =>
-      list.prefixes.some((one) => one.text === text)
+      list.prefixes.some((prefix) => prefix.text === text)
   return [...heard.values()].map((prefix) => ({
     prefix,
     communities: withCommunity

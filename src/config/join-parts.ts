@@ -1,17 +1,18 @@
-// Pure. Joins the BGPPeers of a node with the FRRConfigurations that select it. A neighbour that several objects name is
+// Pure. Joins the BGPPeers of a node with the FRRConfigurations that select it. A neighbor that several objects name is
 // one session. An object that leaves a setting out has no opinion on it. Two opinions that differ are a conflict, and
 // `part-conflicts.ts` has left out one of the two.
 import { DEFAULT_PORT } from '../api/bgp-peer.ts'
 import { comparePrefixes, type Prefix } from '../net/prefix.ts'
-import type { BgpAd, Peer } from './config.ts'
-import {
-  type FixedNextHops,
-  type FrrPart,
-  type Learned,
-  type PartRoute,
-  type PartSession,
-  partSessions,
-} from './frr-parts.ts'
+import type {
+  BgpAd,
+  FixedNextHops,
+  Learned,
+  PartRoute,
+  PartSession,
+  Peer,
+  ResolvedFrrConfiguration,
+} from './config.ts'
+import { partSessions } from './frr-parts.ts'
 import { compareText } from './problem.ts'
 import { neighborKey } from './session-differences.ts'
 import { hasSameItems } from './sorted-lists.ts'
@@ -40,7 +41,10 @@ export interface JoinedSessions {
 }
 
 /** `peers` and `parts` are those of one node, sorted by name. The order of the parts makes no difference to routers. */
-export function joinParts(peers: readonly Peer[], parts: readonly FrrPart[]): JoinedSessions {
+export function joinParts(
+  peers: readonly Peer[],
+  parts: readonly ResolvedFrrConfiguration[],
+): JoinedSessions {
   const joined = new Map<string, Session>(peers.map((peer) => [neighborKey(peer), peer]))
   const routerIds = new Map<string, Peer['routerID']>()
   for (const part of parts) {
@@ -103,7 +107,7 @@ export const partOfAd = (ad: string): string | undefined =>
   ad.startsWith(SOURCE) ? ad.slice(SOURCE.length) : undefined
 
 function prefixesOf(
-  parts: readonly FrrPart[],
+  parts: readonly ResolvedFrrConfiguration[],
   sessions: ReadonlyMap<string, Session>,
 ): AdvertisedPrefix[] {
   const found = new Map<string, { prefix: Prefix; ads: BgpAd[] }>()
@@ -144,21 +148,23 @@ export function withPrefixes(
   parts: readonly AdvertisedPrefix[],
 ): readonly AdvertisedPrefix[] {
   if (parts.length === 0) return services
-  const more = new Map(parts.map((one) => [one.prefix.text, one]))
-  const shared = services.map((one) => {
-    const other = more.get(one.prefix.text)
-    if (!other) return one
-    more.delete(one.prefix.text)
-    return { prefix: one.prefix, ads: [...one.ads, ...other.ads] }
+  const more = new Map(parts.map((part) => [part.prefix.text, part]))
+  const shared = services.map((service) => {
+    const other = more.get(service.prefix.text)
+    if (!other) return service
+    more.delete(service.prefix.text)
+    return { prefix: service.prefix, ads: [...service.ads, ...other.ads] }
   })
   return [...shared, ...more.values()].sort((a, b) => comparePrefixes(a.prefix, b.prefix))
 }
 
 /** Keeps the last result, because the renderer remembers routes by the identity of its input. */
 export class PartsMemo {
-  #last: { peers: readonly Peer[]; parts: readonly FrrPart[]; joined: JoinedSessions } | undefined
+  #last:
+    | { peers: readonly Peer[]; parts: readonly ResolvedFrrConfiguration[]; joined: JoinedSessions }
+    | undefined
 
-  of(peers: readonly Peer[], parts: readonly FrrPart[]): JoinedSessions {
+  of(peers: readonly Peer[], parts: readonly ResolvedFrrConfiguration[]): JoinedSessions {
     if (parts.length === 0) return { sessions: peers, prefixes: [] }
     const last = this.#last
     if (last && hasSameItems(last.peers, peers) && hasSameItems(last.parts, parts)) {

@@ -5,7 +5,7 @@ import type { ObjectsByKind } from '../api/kinds.ts'
 import { type Labels, matchesAny, type Selector } from '../api/selector.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 
-/** Ferrule's configuration kinds. Each object of them is accepted or refused by itself. */
+/** Ferrule's configuration kinds. Each object of them is accepted or rejected by itself. */
 export const OWN_KINDS = [
   'BFDProfile',
   'Community',
@@ -39,12 +39,12 @@ export const homeNamespaceOf = (
 /** BGPPeers and FRRConfigurations may be in two namespaces, each with its Secrets. */
 export function homeNamespacesOf(kind: string, namespaces: HomeNamespaces): readonly string[] {
   const users = kind === 'Secret' ? ['BGPPeer', 'FRRConfiguration'] : [kind]
-  return [...new Set(users.map((one) => homeNamespaceOf(one, namespaces)))]
+  return [...new Set(users.map((user) => homeNamespaceOf(user, namespaces)))]
 }
 
 export type ConfigObjects = HomeNamespaces & {
   /** Problems that the schemas found. Their objects are missing in the lists below. */
-  readonly refused?: readonly Problem[]
+  readonly rejected?: readonly Problem[]
 } & { readonly [Kind in ConfigKind]?: readonly ObjectsByKind[Kind][] }
 
 /** A Node, a Namespace or a pool: everything a label selector needs. */
@@ -60,14 +60,15 @@ export const labelled = (object: { readonly metadata: ShortMetadata }): Labelled
 
 export function secretsFor(kind: ConfigKind, objects: ConfigObjects): Map<string, SecretObject> {
   const home = homeNamespaceOf(kind, objects)
-  const ours = (objects.Secret ?? []).filter((one) => isInNamespace(one, home))
-  return new Map(ours.map((one) => [one.metadata.name, one]))
+  const ours = (objects.Secret ?? []).filter((secret) => isInNamespace(secret, home))
+  return new Map(ours.map((secret) => [secret.metadata.name, secret]))
 }
 
 /** The user's text for the end of FRR's configuration, from key `extras` of the ConfigMap `bgpextras`. */
 export function extrasOf(objects: ConfigObjects): string {
   const map = (objects.ConfigMap ?? []).find(
-    (one) => one.metadata.name === 'bgpextras' && isInNamespace(one, objects.namespace),
+    (configMap) =>
+      configMap.metadata.name === 'bgpextras' && isInNamespace(configMap, objects.namespace),
   )
   return map?.data.extras ?? ''
 }
@@ -113,6 +114,6 @@ export function namesMatching(
   selectors: readonly Selector[],
   objects: readonly Labelled[],
 ): ReadonlySet<string> {
-  const matched = objects.filter((one) => matchesAny(selectors, one.labels))
-  return new Set(matched.map((one) => one.name))
+  const matched = objects.filter((object) => matchesAny(selectors, object.labels))
+  return new Set(matched.map((object) => object.name))
 }

@@ -56,7 +56,7 @@ export function parseObject(raw: RawObject, ourNamespace: string): ParsedObject 
   if (!parsed.success) {
     const problems = schemaProblems(ref, parsed.error, schema)
     const nodeSelectors = nodeSelectorsOf(raw)
-    return { problems: problems.map((one) => ({ ...one, ...nodeSelectors })) }
+    return { problems: problems.map((problem) => ({ ...problem, ...nodeSelectors })) }
   }
   const object = parsed.data as AnyObject
   const named = { ...object, metadata: { ...object.metadata, namespace: ref.namespace } }

@@ -1,9 +1,9 @@
 // Pure. Finds where a FRRConfiguration contradicts an object that a node already serves: a BGPPeer or another
-// FRRConfiguration with the same neighbour. The later object has no effect on these nodes, and counts everywhere else.
+// FRRConfiguration with the same neighbor. The later object has no effect on these nodes, and counts everywhere else.
 import { timersOf } from '../api/bgp-peer-rules.ts'
 import { type Selector, selectorOfLabels } from '../api/selector.ts'
-import type { Peer } from './config.ts'
-import { type FrrPart, type PartSession, partSessions } from './frr-parts.ts'
+import type { PartSession, Peer, ResolvedFrrConfiguration } from './config.ts'
+import { partSessions } from './frr-parts.ts'
 import { type Labelled, namesMatching } from './objects.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 import { sameValue } from './same.ts'
@@ -23,7 +23,7 @@ interface RouterOpinion {
 }
 
 export interface PartsByNode {
-  /** By node and neighbour. */
+  /** By node and neighbor. */
   readonly sessions: Map<string, Opinion[]>
   /** By node and VRF. */
   readonly routers: Map<string, RouterOpinion[]>
@@ -31,7 +31,11 @@ export interface PartsByNode {
 
 export const emptyPartsByNode = (): PartsByNode => ({ sessions: new Map(), routers: new Map() })
 
-export function addPartToNodes(places: PartsByNode, part: FrrPart, nodes: readonly Labelled[]) {
+export function addPartToNodes(
+  places: PartsByNode,
+  part: ResolvedFrrConfiguration,
+  nodes: readonly Labelled[],
+) {
   const owner = `FRRConfiguration "${part.name}"`
   for (const node of namesMatching(part.nodeSelectors, nodes)) {
     if (part.exceptOn.has(node)) continue
@@ -64,10 +68,10 @@ const opinionOf = (peer: Peer): PartSession => ({
   routes: [],
 })
 
-function add<T>(lists: Map<string, T[]>, key: string, one: T): void {
+function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
   const list = lists.get(key)
-  if (list) list.push(one)
-  else lists.set(key, [one])
+  if (list) list.push(item)
+  else lists.set(key, [item])
 }
 
 /** Statements of one object that no other may contradict. */
@@ -83,7 +87,7 @@ export interface Claims {
   }[]
 }
 
-export const claimsOfPart = (part: FrrPart): Claims => ({
+export const claimsOfPart = (part: ResolvedFrrConfiguration): Claims => ({
   nodeSelectors: part.nodeSelectors,
   sessions: partSessions(part),
   routers: part.routers.map(({ vrf, asn, routerID, path }) => ({
@@ -124,17 +128,17 @@ export function conflictsWithParts(
   const selected = namesMatching(claims.nodeSelectors, nodes)
   for (const node of nodes) {
     if (!selected.has(node.name)) continue
-    for (const one of contradictionsOn(places, claims, node.name)) {
-      const key = `${one.path} ${one.message}`
+    for (const contradiction of contradictionsOn(places, claims, node.name)) {
+      const key = `${contradiction.path} ${contradiction.message}`
       const known = found.get(key)
       if (known) known.on.push(node)
-      else found.set(key, { one, on: [node] })
+      else found.set(key, { one: contradiction, on: [node] })
     }
   }
   const names = [...found.values()].flatMap(({ on }) => on.map(({ name }) => name))
-  const problems = [...found.values()].map(({ one, on }): Problem => {
-    const message = `${one.message}${whereOf(on, selected.size)}`
-    const problem = problemAt(ref, one.path, one.code, message)
+  const problems = [...found.values()].map(({ one: contradiction, on }): Problem => {
+    const message = `${contradiction.message}${whereOf(on, selected.size)}`
+    const problem = problemAt(ref, contradiction.path, contradiction.code, message)
     const isEverywhere = on.length === selected.size
     return isEverywhere ? problem : { ...problem, nodeSelectors: on.map(selectorOfNode) }
   })

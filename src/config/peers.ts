@@ -1,15 +1,14 @@
 // Pure. Resolves BGPPeers with their passwords and BFD profiles, and finds peers that cannot share a node: all
-// peers of a VRF on one node are neighbours of one FRR router, which has one AS number and one router ID.
+// peers of a VRF on one node are neighbors of one FRR router, which has one AS number and one router ID.
 import type { SecretObject } from '../api/core.ts'
 import { printableWord } from '../api/fields.ts'
 import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
 import { Secret } from '../api/secret.ts'
 import type { Labels } from '../api/selector.ts'
-import type { ResolvedDraft } from './acceptance.ts'
 import type { BfdProfile, Peer } from './config.ts'
 import { didYouMean } from './nearest.ts'
 import { type Labelled, namesMatching, nodeSelectorsOf, refOfKind } from './objects.ts'
-import { type ObjectRef, type Problem, problemAt } from './problem.ts'
+import { type ObjectRef, type Problem, problemAt, type ResolvedDraft } from './problem.ts'
 
 export interface PeerDraft {
   readonly peer: Peer
@@ -167,7 +166,7 @@ function resolveBfd(
 export interface PeersByNode {
   /** By node and VRF: the first peer, which decides AS number and router ID of the FRR router. */
   readonly routers: Map<string, Peer>
-  /** By node, VRF and address or interface of the neighbour. */
+  /** By node, VRF and address or interface of the neighbor. */
   readonly sessions: Map<string, Peer>
 }
 

@@ -19,7 +19,7 @@ export interface Problem extends ObjectRef {
   /** The rule in kebab-case. Scripts rely on it, so it never changes. */
   readonly code: string
   readonly message: string
-  /** Absent: a problem, which means that something is refused or does not take effect as written. */
+  /** Absent: a problem, which means that something is rejected or does not take effect as written. */
   readonly severity?: Severity
   /** The problem ends when a missing object (a Secret, a BFD profile, a Community) is created. */
   readonly transient?: true
@@ -108,3 +108,11 @@ function codeOf(issue: z.core.$ZodIssue): string {
  */
 export const keyInKind = ({ namespace, name }: Omit<ObjectRef, 'kind'>): string =>
   namespace === '' ? name : [namespace, name].join('/')
+
+/** A value may come with problems, when a part of the last accepted draft stands in for a missing one. */
+export interface ResolvedDraft<Draft> {
+  readonly value?: Draft
+  /** The value lacks something that the object asks for. A complete version goes before it. */
+  readonly isIncomplete?: boolean
+  readonly problems: readonly Problem[]
+}

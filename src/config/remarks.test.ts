@@ -11,7 +11,7 @@ import {
   node,
   peer,
   pool,
-  refusal,
+  rejection,
 } from '../../test/support/build.ts'
 import { printProblem } from './problem.ts'
 import { remarksOn } from './remarks.ts'
@@ -64,7 +64,7 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
   ],
   [
     'a pool with a mistake exists',
-    [refusal('IPAddressPool', 'public', {})[0]!, l2Ad('l2', { ipAddressPools: ['public'] })],
+    [rejection('IPAddressPool', 'public', {})[0]!, l2Ad('l2', { ipAddressPools: ['public'] })],
     [],
   ],
   [

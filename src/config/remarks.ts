@@ -23,7 +23,10 @@ export function remarksOn(objects: ConfigObjects): Problem[] {
   const known = knownObjects(objects)
   const remarksOfKind = <Kind extends OwnKind>(kind: Kind): Problem[] =>
     ownObjects(objects, kind).flatMap((object) =>
-      (REMARKS[kind]?.(object, known) ?? []).map((one) => ({ ...refOfKind(object, kind), ...one })),
+      (REMARKS[kind]?.(object, known) ?? []).map((remark) => ({
+        ...refOfKind(object, kind),
+        ...remark,
+      })),
     )
   return OWN_KINDS.flatMap(remarksOfKind).sort(compareProblems)
 }
@@ -44,7 +47,7 @@ const prefixesOfPools = (
 ): Remark[] =>
   spec.bgp.routers.flatMap(({ prefixes }, at) =>
     prefixes.flatMap((prefix, index) => {
-      const owner = addresses.find((one) => overlaps(one.prefix, prefix))
+      const owner = addresses.find((address) => overlaps(address.prefix, prefix))
       if (!owner) return []
       const message = `${prefix.text} has addresses of pool "${owner.pool}"; the node announces it even when no Service has endpoints there`
       return [remark('prefix-of-pool', `spec.bgp.routers[${at}].prefixes[${index}]`, message)]
@@ -107,7 +110,7 @@ const REMARKS: {
 }
 
 const asNotes = (remarks: readonly Remark[]): Remark[] =>
-  remarks.map((one) => ({ ...one, severity: 'note' }))
+  remarks.map((remark) => ({ ...remark, severity: 'note' }))
 
 interface KnownObject {
   readonly name: string
@@ -122,7 +125,7 @@ interface KnownOfKind {
   readonly objects: readonly KnownObject[]
   /** Includes objects with a mistake, whose labels are not known. */
   readonly names: ReadonlySet<string>
-  readonly hasRefused: boolean
+  readonly hasRejected: boolean
 }
 
 type Advertisement = ObjectsByKind['BGPAdvertisement' | 'L2Advertisement']['spec']
@@ -141,20 +144,20 @@ interface KnownObjects {
 }
 
 const ownObjects = <Kind extends OwnKind>(objects: ConfigObjects, kind: Kind) =>
-  ((objects[kind] ?? []) as readonly ObjectsByKind[Kind][]).filter((one) =>
-    isInNamespace(one, homeNamespaceOf(kind, objects)),
+  ((objects[kind] ?? []) as readonly ObjectsByKind[Kind][]).filter((object) =>
+    isInNamespace(object, homeNamespaceOf(kind, objects)),
   )
 
 function knownObjects(objects: ConfigObjects): KnownObjects {
-  const refused = Map.groupBy(objects.refused ?? [], ({ kind }) => kind)
+  const rejected = Map.groupBy(objects.rejected ?? [], ({ kind }) => kind)
   const of = (noun: string, kind: string, list: readonly KnownObject[]): KnownOfKind => {
-    const wrong = refused.get(kind) ?? []
+    const wrong = rejected.get(kind) ?? []
     const names = new Set([...list, ...wrong].map(({ name }) => name))
-    return { noun, objects: list, names, hasRefused: wrong.length > 0 }
+    return { noun, objects: list, names, hasRejected: wrong.length > 0 }
   }
   const plain = ({ metadata }: { readonly metadata: KnownObject }) => metadata
   const peers = ownObjects(objects, 'BGPPeer')
-  const isWhole = !refused.has('BGPAdvertisement') && !refused.has('L2Advertisement')
+  const isWhole = !rejected.has('BGPAdvertisement') && !rejected.has('L2Advertisement')
   const ads = [
     ...ownObjects(objects, 'BGPAdvertisement'),
     ...ownObjects(objects, 'L2Advertisement'),
@@ -226,9 +229,11 @@ function unknownNames(
 
 /** One selector that matches nothing beside another that does may be meant for later. */
 function unmatched(known: KnownOfKind, path: string, selectors: readonly Selector[]): Remark[] {
-  const { noun, objects, hasRefused } = known
-  if (objects.length === 0 || hasRefused) return []
-  const isUseful = selectors.map((one) => objects.some(({ labels }) => matches(one, labels)))
+  const { noun, objects, hasRejected } = known
+  if (objects.length === 0 || hasRejected) return []
+  const isUseful = selectors.map((selector) =>
+    objects.some(({ labels }) => matches(selector, labels)),
+  )
   const severity = isUseful.includes(true) ? 'note' : 'warning'
   return selectors.flatMap((selector, at) => {
     if (isUseful[at]) return []
@@ -241,7 +246,8 @@ function unmatched(known: KnownOfKind, path: string, selectors: readonly Selecto
 /** The label that the user probably meant by the first one that no object has. */
 function nearestLabel({ requirements }: Selector, objects: readonly KnownObject[]): string {
   const missing = requirements.find(
-    (one) => !objects.some(({ labels }) => matches({ requirements: [one], text: '' }, labels)),
+    (requirement) =>
+      !objects.some(({ labels }) => matches({ requirements: [requirement], text: '' }, labels)),
   )
   if (!missing || missing.operator === 'NotIn' || missing.operator === 'DoesNotExist') return ''
   const { key, values } = missing
@@ -258,8 +264,8 @@ function unheard(
   { peers, nodeSelectors }: ObjectsByKind['BGPAdvertisement']['spec'],
   known: KnownObjects,
 ): Remark[] {
-  const { objects, hasRefused } = known.peers
-  if (hasRefused) return []
+  const { objects, hasRejected } = known.peers
+  if (hasRejected) return []
   if (objects.length === 0) {
     return [remark('no-peer', '', 'there is no BGPPeer, so no router gets these routes', 'note')]
   }
@@ -278,7 +284,7 @@ function notAnnounced(pool: KnownObject, { advertisements }: KnownObjects): Rema
   const isSelected = (ad: Advertisement) =>
     (ad.ipAddressPools.length === 0 && ad.ipAddressPoolSelectors.length === 0) ||
     ad.ipAddressPools.includes(pool.name) ||
-    ad.ipAddressPoolSelectors.some((one) => matches(one, pool.labels))
+    ad.ipAddressPoolSelectors.some((selector) => matches(selector, pool.labels))
   // Without any advertisement, another program may announce the addresses.
   if (!advertisements?.length || advertisements.some(isSelected)) return []
   const message =

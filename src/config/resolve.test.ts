@@ -15,7 +15,7 @@ import {
   node,
   peer,
   pool,
-  refusal,
+  rejection,
 } from '../../test/support/build.ts'
 import { compareProblems, printProblem } from './problem.ts'
 import { type Accepted, resolveConfig } from './resolve.ts'
@@ -43,21 +43,21 @@ test('an empty configuration is valid', () => {
 })
 
 test('a wrong object affects no other object', () => {
-  const bad = refusal('IPAddressPool', 'bad', { addresses: ['1.2.3.4'] })
+  const bad = rejection('IPAddressPool', 'bad', { addresses: ['1.2.3.4'] })
   const { pools, problems } = run([pool('good', ['192.0.2.0/24']), ...bad])
   assert.deepEqual(pools, ['good'])
   assert.deepEqual(problems, ['IPAddressPool/bad spec.addresses[0] invalid-range'])
 })
 
 test('an object stays in service when the schema rejects an edit of it', () => {
-  const bad = refusal('BGPPeer', 'tor', { myASN: 0, peerASN: 1, peerAddress: '10.0.0.1' })
+  const bad = rejection('BGPPeer', 'tor', { myASN: 0, peerASN: 1, peerAddress: '10.0.0.1' })
   const { config, problems } = after([peer('tor', { peerASN: 64999 })], bad)
   assert.equal(config.peers[0]?.peerASN, 64999)
   assert.deepEqual(problems, ['BGPPeer/tor spec.myASN missing-local-asn'])
 })
 
 test('a rejected new object is left out', () => {
-  assert.deepEqual(run(refusal('BGPPeer', 'tor', { myASN: 0 })).peers, [])
+  assert.deepEqual(run(rejection('BGPPeer', 'tor', { myASN: 0 })).peers, [])
 })
 
 test('a deleted object is no longer served', () => {
@@ -81,8 +81,8 @@ test('configuration objects in other namespaces have no effect and get a problem
 
 test('the extra FRR text stays while its ConfigMap is rejected', () => {
   assert.equal(run([extras('! hello')]).config.extras, '! hello')
-  const [refused] = refusal('BGPPeer', 'x', {})
-  const bad = { ...refused!, kind: 'ConfigMap', name: 'bgpextras', namespace: NAMESPACE }
+  const [rejected] = rejection('BGPPeer', 'x', {})
+  const bad = { ...rejected!, kind: 'ConfigMap', name: 'bgpextras', namespace: NAMESPACE }
   assert.equal(after([extras('! hello')], [bad]).config.extras, '! hello')
   assert.equal(after([extras('! hello')], []).config.extras, '')
 })
@@ -180,7 +180,7 @@ test('an edit with a missing reference leaves the whole object unchanged', () =>
 test('a last accepted version still applies to nodes that join later', () => {
   const given = pool('a', ['192.0.2.0/24'])
   const good = bgpAd('ad', { nodeSelectors: [{ matchLabels: { rack: '1' } }] })
-  const bad = refusal('BGPAdvertisement', 'ad', { aggregationLength: 33 })
+  const bad = rejection('BGPAdvertisement', 'ad', { aggregationLength: 33 })
   const { config } = after([given, good], [given, ...bad, node('late', { rack: '1' })])
   assert.deepEqual([...(config.pools[0]?.bgp[0]?.nodes ?? [])], ['late'])
 })
@@ -228,7 +228,7 @@ const BAG: readonly Given[] = [
   node('n2', { rack: '2' }),
   namespace('default'),
   basicAuth('pw', 'hunter2'),
-  ...refusal('IPAddressPool', 'e', { addresses: [] }),
+  ...rejection('IPAddressPool', 'e', { addresses: [] }),
 ]
 const anyBag = fc.shuffledSubarray(BAG as Given[])
 

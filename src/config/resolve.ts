@@ -1,5 +1,5 @@
 // Pure. Turns all configuration objects into one Config, and returns every problem found in them. Each object is
-// accepted or refused by itself: one wrong object never stops the others, and keeps its last accepted version.
+// accepted or rejected by itself: one wrong object never stops the others, and keeps its last accepted version.
 import {
   type Accepted,
   type AcceptedObjects,
@@ -13,7 +13,7 @@ import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
-import { resolveFrrPart, withoutPartsOfMetalLB } from './frr-parts.ts'
+import { resolveFrrConfiguration, withoutPartsOfMetalLB } from './frr-parts.ts'
 import {
   type ConfigObjects,
   extrasOf,
@@ -59,11 +59,11 @@ export interface Resolution {
 export function resolveConfig(written: ConfigObjects, previous?: Accepted): Resolution {
   const objects = withoutPartsOfMetalLB(written)
   const first = admitAll(objects, previous?.objects ?? noAcceptedObjects())
-  // A refused object was compared only with the objects admitted before it. Compare it with all objects in
+  // A rejected object was compared only with the objects admitted before it. Compare it with all objects in
   // service too, so that its problems are complete and the next call reports the same.
   const last = first.problems.length > 0 ? admitAll(objects, first.accepted) : first
   const config = assemble(last, resolveExtras(objects, previous), previous?.config)
-  const problems = [...(objects.refused ?? []), ...wrongNamespaces(objects), ...last.problems]
+  const problems = [...(objects.rejected ?? []), ...wrongNamespaces(objects), ...last.problems]
   return {
     config,
     problems: withNodeSelectors(problems, objects, last.accepted).sort(compareProblems),
@@ -155,7 +155,7 @@ function runRound(round: Round): RoundResult {
       serve: (draft) => addAd(served.l2, draft),
     }),
     ...admissionCandidates(round, 'FRRConfiguration', {
-      resolve: (object, last) => resolveFrrPart(object, ofParts, last),
+      resolve: (object, last) => resolveFrrConfiguration(object, ofParts, last),
       conflicts: (part, ref) => partConflicts(served, part, ref),
       withoutConflicts: (part, ref) => partWithoutConflicts(served, part, ref),
       serve: (part) => addPart(served, part),
@@ -166,7 +166,7 @@ function runRound(round: Round): RoundResult {
     served,
     profiles,
     accepted: round.accepted,
-    problems: admissions.flatMap((one) => one.problems),
+    problems: admissions.flatMap((admission) => admission.problems),
     toSetAside: editsToSetAside(round, admissions, served, profiles),
   }
 }
@@ -188,16 +188,18 @@ function editsToSetAside(
   // The edit of a profile caused the conflicts of its peers. Without that edit the peers stay in service, so set
   // aside the profile alone.
   if (profileEdits.size > 0) return profileEdits
-  return new Map(admissions.flatMap((one) => [...one.displaced]))
+  return new Map(admissions.flatMap((admission) => [...admission.displaced]))
 }
 
-/** A refused ConfigMap leaves the extra configuration as it was. */
+/** A rejected ConfigMap leaves the extra configuration as it was. */
 function resolveExtras(objects: ConfigObjects, previous?: Accepted): string {
-  const isRefused = (objects.refused ?? []).some(
-    (one) =>
-      one.kind === 'ConfigMap' && one.name === 'bgpextras' && one.namespace === objects.namespace,
+  const isRejected = (objects.rejected ?? []).some(
+    (problem) =>
+      problem.kind === 'ConfigMap' &&
+      problem.name === 'bgpextras' &&
+      problem.namespace === objects.namespace,
   )
-  return isRefused ? (previous?.config.extras ?? '') : extrasOf(objects)
+  return isRejected ? (previous?.config.extras ?? '') : extrasOf(objects)
 }
 
 function assemble({ served, profiles }: RoundResult, extras: string, before?: Config): Config {
@@ -230,9 +232,11 @@ function keepList<T extends Pick<Labelled, 'name'>>(
   before: readonly T[] = [],
   now: readonly T[],
 ): readonly T[] {
-  const known = new Map(before.map((one) => [one.name, one]))
-  const list = sortedByName(now.map((one) => keepIdentity(known.get(one.name), one)))
-  return list.length === before.length && list.every((one, i) => one === before[i]) ? before : list
+  const known = new Map(before.map((item) => [item.name, item]))
+  const list = sortedByName(now.map((item) => keepIdentity(known.get(item.name), item)))
+  return list.length === before.length && list.every((item, i) => item === before[i])
+    ? before
+    : list
 }
 
 const sortedByName = <T extends Pick<Labelled, 'name'>>(list: readonly T[]): T[] =>

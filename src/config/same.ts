@@ -16,12 +16,12 @@ export function sameValue(a: unknown, b: unknown): boolean {
 
 function sameList(a: unknown, b: unknown): boolean {
   if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false
-  return a.every((one, index) => sameValue(one, b[index]))
+  return a.every((item, index) => sameValue(item, b[index]))
 }
 
 function sameSet(a: object, b: object): boolean {
   if (!(a instanceof Set) || !(b instanceof Set) || a.size !== b.size) return false
-  return [...a].every((one) => b.has(one))
+  return [...a].every((item) => b.has(item))
 }
 
 function sameMap(a: object, b: object): boolean {

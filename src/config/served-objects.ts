@@ -5,8 +5,14 @@ import type { RouteAttribute } from '../api/route-fields.ts'
 import { matchesAny } from '../api/selector.ts'
 import { type AdDraft, announcesSameRoutes, contradictions, shareNode } from './advertisements.ts'
 import { COMMUNITY_LIMIT, fitOnRoute } from './communities.ts'
-import { type BgpAd, includesPeer, type L2Ad, type Peer, type Pool } from './config.ts'
-import type { FrrPart } from './frr-parts.ts'
+import {
+  type BgpAd,
+  includesPeer,
+  type L2Ad,
+  type Peer,
+  type Pool,
+  type ResolvedFrrConfiguration,
+} from './config.ts'
 import { type Labelled, namesMatching } from './objects.ts'
 import {
   addPartToNodes,
@@ -45,7 +51,7 @@ export interface ServedObjects {
   readonly blocks: BlockIndex
   readonly peers: Map<string, PeerDraft>
   readonly peersByNode: PeersByNode
-  readonly parts: Map<string, FrrPart>
+  readonly parts: Map<string, ResolvedFrrConfiguration>
   /** What BGPPeers and FRRConfigurations say. Undefined in a cluster without FRRConfigurations. */
   readonly partsByNode: PartsByNode | undefined
   readonly bgp: AdsByPool<BgpAd>
@@ -199,16 +205,18 @@ export function addPeer(served: ServedObjects, draft: PeerDraft): void {
   if (served.partsByNode) addPeerToParts(served.partsByNode, draft.peer, served.peerNodes)
 }
 
-export const partConflicts = (served: ServedObjects, part: FrrPart, ref: ObjectRef): Problem[] => [
-  ...conflictsOf(served, claimsOfPart(part), ref).problems,
-]
+export const partConflicts = (
+  served: ServedObjects,
+  part: ResolvedFrrConfiguration,
+  ref: ObjectRef,
+): Problem[] => [...conflictsOf(served, claimsOfPart(part), ref).problems]
 
 /** On a node where it contradicts an older object, a FRRConfiguration has no effect at all. */
 export function partWithoutConflicts(
   served: ServedObjects,
-  part: FrrPart,
+  part: ResolvedFrrConfiguration,
   ref: ObjectRef,
-): FrrPart | undefined {
+): ResolvedFrrConfiguration | undefined {
   const exceptOn = conflictsOf(served, claimsOfPart(part), ref).nodes
   const isLeft = [...namesMatching(part.nodeSelectors, served.nodes)].some(
     (node) => !exceptOn.has(node),
@@ -216,7 +224,7 @@ export function partWithoutConflicts(
   return isLeft ? { ...part, exceptOn } : undefined
 }
 
-export function addPart(served: ServedObjects, part: FrrPart): void {
+export function addPart(served: ServedObjects, part: ResolvedFrrConfiguration): void {
   served.parts.set(part.name, part)
   if (served.partsByNode) addPartToNodes(served.partsByNode, part, served.peerNodes)
 }

@@ -1,7 +1,6 @@
-// Pure. Compares what two objects say of the same neighbour.
+// Pure. Compares what two objects say of the same neighbor.
 import { DEFAULT_PORT } from '../api/bgp-peer.ts'
-import type { Peer } from './config.ts'
-import type { PartSession } from './frr-parts.ts'
+import type { PartSession, Peer } from './config.ts'
 import { sameValue } from './same.ts'
 
 /** By VRF, and by address or interface. */
@@ -26,16 +25,16 @@ export function* differences(a: PartSession, b: PartSession): Generator<string> 
 function* settingsThatDiffer(a: PartSession, b: PartSession): Generator<Difference> {
   yield* asnDifference(a.peer, b.peer)
   const values = (
-    one: PartSession,
+    session: PartSession,
   ): readonly (readonly [string, string | number | undefined])[] => [
-    ['localASN', one.peer.localASN],
-    ['source address', one.peer.sourceAddress?.text ?? one.sourceInterface],
-    ['port', one.peer.peerPort === DEFAULT_PORT ? undefined : one.peer.peerPort],
-    ['holdTime', one.hasTimers ? `${one.peer.timers.holdSeconds}s` : undefined],
-    ['keepaliveTime', one.hasTimers ? `${one.peer.timers.keepaliveSeconds}s` : undefined],
-    ['connectTime', one.peer.connectTime],
-    ['next hop', one.nextHops[4]?.text],
-    ['next hop', one.nextHops[6]?.text],
+    ['localASN', session.peer.localASN],
+    ['source address', session.peer.sourceAddress?.text ?? session.sourceInterface],
+    ['port', session.peer.peerPort === DEFAULT_PORT ? undefined : session.peer.peerPort],
+    ['holdTime', session.hasTimers ? `${session.peer.timers.holdSeconds}s` : undefined],
+    ['keepaliveTime', session.hasTimers ? `${session.peer.timers.keepaliveSeconds}s` : undefined],
+    ['connectTime', session.peer.connectTime],
+    ['next hop', session.nextHops[4]?.text],
+    ['next hop', session.nextHops[6]?.text],
   ]
   const others = values(b)
   for (const [at, [field, own]] of values(a).entries()) {

@@ -28,7 +28,7 @@ function differingPart(before: readonly unknown[], after: readonly unknown[]) {
 export function listChange<T>(before: readonly T[], after: readonly T[]): ListChange<T> {
   const { start, beforeEnd, afterEnd } = differingPart(before, after)
   const gone = new Set(before.slice(start, beforeEnd))
-  const fresh = after.slice(start, afterEnd).filter((one) => !gone.delete(one))
+  const fresh = after.slice(start, afterEnd).filter((item) => !gone.delete(item))
   return { gone: [...gone], fresh }
 }
 
@@ -59,7 +59,7 @@ export class SortedResults<T, Result> {
     const [gone, fresh] = [defined(ofItems.slice(start, beforeEnd)), defined(middle)]
     if (!hasSameItems(gone, fresh)) {
       let place = 0
-      for (let one = 0; one < start; one++) if (ofItems[one] !== undefined) place++
+      for (let index = 0; index < start; index++) if (ofItems[index] !== undefined) place++
       this.#results = spliced(this.#results, place, gone.length, fresh)
     }
     if (middle.length <= FEW) ofItems.splice(start, beforeEnd - start, ...middle)
@@ -76,7 +76,7 @@ export class SortedResults<T, Result> {
 }
 
 const defined = <T>(list: readonly (T | undefined)[]): T[] =>
-  list.filter((one) => one !== undefined)
+  list.filter((item) => item !== undefined)
 
 /** As `toSpliced`, also for more items than a function takes arguments. */
 const spliced = <T>(list: readonly T[], start: number, count: number, fresh: readonly T[]): T[] =>
@@ -97,18 +97,18 @@ export function withChange<T>(
     // With room for the new items, so that the list is copied only once.
     const next = list.concat(fresh)
     next.length = list.length
-    for (const one of gone) next.splice(placeOf(one, next, compare), 1)
-    for (const one of fresh) next.splice(placeOf(one, next, compare), 0, one)
+    for (const item of gone) next.splice(placeOf(item, next, compare), 1)
+    for (const item of fresh) next.splice(placeOf(item, next, compare), 0, item)
     return next
   }
   const dropped = new Set(gone)
-  const kept = gone.length > 0 ? list.filter((one) => !dropped.has(one)) : list
+  const kept = gone.length > 0 ? list.filter((item) => !dropped.has(item)) : list
   const parts: T[] = []
   let start = 0
-  for (const one of fresh) {
-    const end = placeOf(one, kept, compare, start)
+  for (const item of fresh) {
+    const end = placeOf(item, kept, compare, start)
     for (; start < end; start++) parts.push(kept[start]!)
-    parts.push(one)
+    parts.push(item)
   }
   return parts.concat(kept.slice(start))
 }

@@ -107,10 +107,10 @@ export function withUnread(
   const kinds = [...OWN_KINDS, 'Secret', 'ConfigMap'] as const
   const lists = kinds.flatMap((kind) => {
     const present: readonly AnyObject[] = found[kind] ?? []
-    const keys = new Set(present.map((one) => refKey(refOfKind(one, kind))))
+    const keys = new Set(present.map((object) => refKey(refOfKind(object, kind))))
     const absent: readonly AnyObject[] = stored[kind] ?? []
-    const unread = absent.filter((one) => {
-      const ref = refOfKind(one, kind)
+    const unread = absent.filter((object) => {
+      const ref = refOfKind(object, kind)
       return !keys.has(refKey(ref)) && isUnread(ref)
     })
     return unread.length > 0 ? [[kind, [...present, ...unread]] as const] : []

@@ -5,13 +5,7 @@ import type { RawObject } from '../api/kinds.ts'
 import type { Labels } from '../api/selector.ts'
 import { isConfiguration } from '../config/parse.ts'
 import { parseAddress } from '../net/address.ts'
-import { storedSecret } from './written-secret.ts'
-
-export interface StoredObject {
-  readonly raw: RawObject
-  /** Mistakes for which the API server would refuse the object. It counts with the values of `raw`. */
-  readonly remarks: readonly string[]
-}
+import { type StoredObject, storedSecret } from './written-secret.ts'
 
 export function asStored(written: RawObject): StoredObject {
   const raw = withOwnLabels(withoutNulls(written) as RawObject)
@@ -23,7 +17,7 @@ export function asStored(written: RawObject): StoredObject {
   return { raw: withFamilies(service), remarks }
 }
 
-/** Fields whose keys users choose. The API server refuses an empty value in the first two. */
+/** Fields whose keys users choose. The API server rejects an empty value in the first two. */
 const MAPS: ReadonlySet<string> = new Set([
   'annotations',
   'labels',
@@ -42,10 +36,10 @@ function withoutNulls(value: unknown): unknown {
   }
   const entries = Object.entries(value)
   const kept = entries
-    .filter(([, one]) => one !== null)
-    .map(([key, one]) => [key, MAPS.has(key) ? one : withoutNulls(one)] as const)
+    .filter(([, entry]) => entry !== null)
+    .map(([key, entry]) => [key, MAPS.has(key) ? entry : withoutNulls(entry)] as const)
   const isSame =
-    kept.length === entries.length && kept.every(([, one], at) => one === entries[at]![1])
+    kept.length === entries.length && kept.every(([, child], at) => child === entries[at]![1])
   return isSame ? value : Object.fromEntries(kept)
 }
 
@@ -96,7 +90,7 @@ const specOf = (raw: RawObject): WrittenSpec | undefined => {
   return typeof spec === 'object' && spec !== null ? spec : undefined
 }
 
-/** Reads `tcp` as TCP, which the API server would refuse, and an empty word as none. The schema knows neither. */
+/** Reads `tcp` as TCP, which the API server would reject, and an empty word as none. The schema knows neither. */
 function withServiceWords(service: RawObject): { service: RawObject; remarks: string[] } {
   const spec = specOf(service)
   const remarks: string[] = []
@@ -105,7 +99,7 @@ function withServiceWords(service: RawObject): { service: RawObject; remarks: st
     if (written === '') hasEmpty = true
     if (written === '') return undefined
     if (typeof written !== 'string' || known.includes(written)) return written
-    const meant = known.find((one) => one.toLowerCase() === written.toLowerCase())
+    const meant = known.find((field) => field.toLowerCase() === written.toLowerCase())
     const effect = meant ? `; it is read as ${meant}` : ''
     remarks.push(`${path}: must be one of ${known.join(', ')}, not "${written}"${effect}`)
     return meant ?? written

@@ -31,44 +31,44 @@ const STATUS_KINDS = new Set(['ServiceL2Status', 'ServiceBGPStatus', 'Configurat
 
 export function objectsIn(value: unknown, defaultNamespace: string): Found {
   if (value === null || value === undefined) return { entries: [], problems: [] }
-  const refuse = (code: string, message: string): Found => ({
+  const reject = (code: string, message: string): Found => ({
     entries: [],
     problems: [{ code, message }],
   })
   // The items of a List are read one by one, each as a sequence of one object.
   if (Array.isArray(value)) return objectsInAll(value, defaultNamespace)
   const { apiVersion, kind, metadata, items, unreadable } = value as Record<string, unknown>
-  if (typeof unreadable === 'string') return refuse('unreadable', unreadable)
+  if (typeof unreadable === 'string') return reject('unreadable', unreadable)
   const keys = typeof value === 'object' ? Object.keys(value) : []
   if (keys.length > 0 && !keys.some(isFieldOfObjects)) {
     // Helm's values had it under `configInline`.
     const { configInline = value } = value as Record<string, unknown>
     // `FileSet` names the other files.
     return isFormerConfig(configInline)
-      ? refuse('former-config', FORMER_CONFIG)
+      ? reject('former-config', FORMER_CONFIG)
       : { entries: [], problems: [] }
   }
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') {
     const field = typeof kind === 'string' ? 'apiVersion' : 'kind'
     const guess = nearest(field, Object.keys(value))
     const meant = guess === undefined || guess === field ? '' : `, but there is ${guess}`
-    return refuse('no-object', `${field} is missing${meant}: this is no Kubernetes object`)
+    return reject('no-object', `${field} is missing${meant}: this is no Kubernetes object`)
   }
   if (kind.endsWith('List') && Array.isArray(items)) {
     return objectsInAll(typedItems(items, { apiVersion, kind }), defaultNamespace)
   }
   if (kind !== 'List' && /^lists?$/i.test(kind))
-    return refuse('unknown-kind', `no kind "${kind}"; did you mean "List"?`)
+    return reject('unknown-kind', `no kind "${kind}"; did you mean "List"?`)
   const generated = secretFrom(value as RawObject, defaultNamespace)
   if (generated) return objectsIn(generated, defaultNamespace)
   if (!isRelevant(apiVersion, kind)) return { entries: [], problems: [] }
   const { name, namespace } = (metadata ?? {}) as Record<string, unknown>
-  if (name === undefined || name === null) return refuse('no-name', `${kind} without a name`)
-  if (!isName(name)) return refuse('invalid-name', `${kind}: ${JSON.stringify(name)} is no name`)
+  if (name === undefined || name === null) return reject('no-name', `${kind} without a name`)
+  if (!isName(name)) return reject('invalid-name', `${kind}: ${JSON.stringify(name)} is no name`)
   const hasNamespace = namespace !== undefined && namespace !== null && namespace !== ''
   if (hasNamespace && !isName(namespace)) {
     const message = `${kind} ${name}: ${JSON.stringify(namespace)} is no namespace`
-    return refuse('invalid-name', message)
+    return reject('invalid-name', message)
   }
   const object = value as RawObject
   const isEmpty = namespace === ''
@@ -119,8 +119,8 @@ function typedItems(
 function objectsInAll(values: readonly unknown[], defaultNamespace: string): Found {
   const found = values.map((value) => objectsIn(value, defaultNamespace))
   return {
-    entries: found.flatMap((one) => one.entries),
-    problems: found.flatMap((one) => one.problems),
+    entries: found.flatMap((item) => item.entries),
+    problems: found.flatMap((item) => item.problems),
   }
 }
 

@@ -40,7 +40,7 @@ function splitJsonList(document: FilePart): FilePart[] {
   const texts = objectsFrom(text, start.index + start[0].length)
   const list = parseJson(texts.filter((_, at) => at % 2 === 0).join('0'))
   const { apiVersion, kind, items } = (list ?? {}) as Record<string, unknown>
-  const isSplit = Array.isArray(items) && items.every((one) => one === 0)
+  const isSplit = Array.isArray(items) && items.every((item) => item === 0)
   if (!isSplit || typeof kind !== 'string' || !kind.endsWith('List')) return [document]
   const parts = oddOnes(withLines(texts, line))
   if (kind === 'List') return parts

@@ -83,7 +83,7 @@ export class FileSet {
 
   #undefine(key: string, path: string): void {
     this.#dirty.add(key)
-    const left = (this.#definers.get(key) ?? []).filter((one) => one !== path)
+    const left = (this.#definers.get(key) ?? []).filter((definer) => definer !== path)
     if (left.length > 0) this.#definers.set(key, left)
     else this.#definers.delete(key)
   }

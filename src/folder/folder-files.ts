@@ -96,7 +96,7 @@ export class FolderFiles implements AsyncDisposable {
   mayHold(name: string): boolean {
     const broken = this.files.paths
       .map((path) => this.files.file(path))
-      .filter((one) => one?.isBroken)
+      .filter((file) => file?.isBroken)
     return broken.some((file) => file?.text.includes(name))
   }
 
@@ -140,7 +140,7 @@ export class FolderFiles implements AsyncDisposable {
     if (isObjectFile(name) && !this.#tree.identityOf(path)) return [path]
     if (path !== this.#tree.root && isHidden(name)) return []
     const known = [...this.#stamps.keys(), ...this.#waiting.keys()]
-    const stood = known.filter((one) => one.startsWith(`${path}/`))
+    const stood = known.filter((file) => file.startsWith(`${path}/`))
     return new Set([...this.#tree.list(path).keys(), ...stood])
   }
 

@@ -7,7 +7,7 @@ import { parseDocument, stringify } from 'yaml'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
 import type { Problem } from '../config/problem.ts'
-import type { ServiceReport } from '../kube/service-reports.ts'
+import type { ServiceReport } from '../kube/cluster/service-reports.ts'
 import { isHidden, ReadTree } from './read-tree.ts'
 import { forEachFile, writeWhole } from './write-file.ts'
 
@@ -156,7 +156,7 @@ export class StatusFolder {
     })
   }
 
-  /** Reads the statuses of a kind that is not watched. Other roles may have written them. */
+  /** Reads the statuses of a kind that is not watched. Other components may have written them. */
   readKind(kind: string): void {
     const found = new Set(this.#tree.list(join(this.root, kind)).keys())
     for (const key of this.keys(kind)) found.add(this.pathOf(key))

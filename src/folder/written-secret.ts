@@ -1,6 +1,5 @@
 // Pure. Secrets as people keep them in files: in base64, or encrypted, so that only the cluster knows the password.
 import type { RawObject } from '../api/kinds.ts'
-import type { StoredObject } from './as-stored.ts'
 
 /** As the API server decodes it: line breaks do not count. */
 const BASE64 = /^(?:[\w+/-]{4})*(?:[\w+/-]{2}==|[\w+/-]{3}=)?$/
@@ -18,7 +17,7 @@ export function storedSecret(secret: RawObject): StoredObject {
   const { password, ...others } = data ?? {}
   if (
     [password, stringData?.password].some(
-      (one) => typeof one === 'string' && one.startsWith('ENC['),
+      (value) => typeof value === 'string' && value.startsWith('ENC['),
     )
   ) {
     const raw = { ...secret, data: {}, stringData: {}, encryptedBy: 'SOPS' }
@@ -50,4 +49,10 @@ export function secretFrom(object: RawObject, ourNamespace: string): RawObject |
   const type = template?.type ?? 'Opaque'
   const secret = { apiVersion: 'v1', kind: 'Secret', type, encryptedBy: `a ${kind}` }
   return { ...secret, metadata: { ...metadata, name } }
+}
+
+export interface StoredObject {
+  readonly raw: RawObject
+  /** Mistakes for which the API server would reject the object. It counts with the values of `raw`. */
+  readonly remarks: readonly string[]
 }

@@ -45,10 +45,10 @@ export function readYamlFile(text: string, defaultNamespace: string, before?: Ya
     const document = known ?? readDocument(part.text, defaultNamespace)
     documents.set(part.text, document)
     isBroken ||= document.isBroken
-    for (const one of document.problems) {
+    for (const problem of document.problems) {
       // A template has a mistake in nearly every document. The first tells enough.
-      if (one.code === 'template' && problems.some(({ code }) => code === 'template')) continue
-      problems.push({ ...one, line: part.line + one.line - 1 })
+      if (problem.code === 'template' && problems.some(({ code }) => code === 'template')) continue
+      problems.push({ ...problem, line: part.line + problem.line - 1 })
     }
     for (const entry of document.entries) {
       const line = part.line + entry.line - 1
@@ -197,8 +197,8 @@ function isTooDeep(value: unknown): boolean {
   let level = [value]
   for (let depth = 0; level.length > 0; depth++) {
     if (depth > DEPTH_MAX) return true
-    level = level.flatMap((one) =>
-      typeof one === 'object' && one !== null ? Object.values(one) : [],
+    level = level.flatMap((child) =>
+      typeof child === 'object' && child !== null ? Object.values(child) : [],
     )
   }
   return false

@@ -1,10 +1,10 @@
 // Gathers objects, logs and FRR's state from a cluster, with the permissions of the user who runs the
-// command. The index lists each refused request instead of failing.
+// command. The index lists each rejected request instead of failing.
 import { stringify } from 'yaml'
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import { GROUP } from '../api/kinds.ts'
 import { homeNamespacesOf } from '../config/objects.ts'
-import { pathOf } from '../kube/resources.ts'
+import { pathOf } from '../kube/client/resources.ts'
 import type { Collection } from './collection.ts'
 import { type GatheredPod, gatherPods, type PodPartOptions } from './pod-part.ts'
 
@@ -95,7 +95,7 @@ const GATHERED_KINDS: readonly GatheredKind[] = [
     'apiextensions.k8s.io/v1',
     'CustomResourceDefinition',
     'customresourcedefinitions',
-    (one) => one.metadata.name.endsWith(`.${GROUP}`),
+    (item) => item.metadata.name.endsWith(`.${GROUP}`),
   ),
   inCluster('v1', 'Node', 'nodes'),
   inCluster('v1', 'Namespace', 'namespaces'),

@@ -1,7 +1,7 @@
 // Pure. Holds the gathered files in memory until all of them are complete, with limits on their number and
 // size. Nothing is written earlier, because the redactor learns secrets from late files that early ones
 // contain, too.
-import { isStatus } from '../kube/api-error.ts'
+import { isStatus } from '../kube/client/api-error.ts'
 import { describe } from '../net/describe.ts'
 import type { Redactor } from './redactor.ts'
 

@@ -5,10 +5,10 @@ import { open } from 'node:fs/promises'
 import { release } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { Vty } from '../frr/vty.ts'
+import { Vty } from '../frr/daemons/vty.ts'
 import { describe } from '../net/describe.ts'
-import { versionAndCommit } from '../process/commit.ts'
 import { askLoopback, FOLDER_PORT } from '../process/loopback.ts'
+import { versionAndCommit } from '../program/commit.ts'
 import { type Collection, type KeptPart, LIMITS } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES, fileOfCommand } from './frr-part.ts'
 
@@ -68,7 +68,7 @@ async function readBounded(path: string, keep: KeptPart): Promise<string> {
 }
 
 async function gatherFrr(files: Collection, { frrRunDir }: NodePartOptions): Promise<void> {
-  const daemons = [...new Set(FRR_COMMANDS.flatMap((one) => one.daemons))]
+  const daemons = [...new Set(FRR_COMMANDS.flatMap((command) => command.daemons))]
   // Ask all daemons at once, so that one that hangs does not hold up the others.
   await Promise.all(daemons.map((daemon) => gatherDaemon(files, frrRunDir, daemon)))
 }

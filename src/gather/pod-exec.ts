@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { Writable } from 'node:stream'
 import type { KubeConfig } from '@kubernetes/client-node'
-import type { Access } from '../kube/access.ts'
+import type { Access } from '../kube/client/credentials.ts'
 
 export interface PodProgram {
   readonly namespace: string

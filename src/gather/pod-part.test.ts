@@ -10,7 +10,7 @@ import {
   SUCCESS,
   serveExec,
 } from '../../test/support/exec-server.ts'
-import { openClient } from '../kube/client.ts'
+import { openClient } from '../kube/client/client.ts'
 import { Collection } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES } from './frr-part.ts'
 import { type GatheredPod, gatherPods } from './pod-part.ts'

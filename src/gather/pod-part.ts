@@ -1,9 +1,9 @@
 // Gathers logs of the Pods in Ferrule's namespace, and from each speaker's Pod the files of FRR and the
 // output of its commands.
 import type { HomeNamespaces } from '../config/objects.ts'
-import type { Access } from '../kube/access.ts'
-import type { Client } from '../kube/client.ts'
-import { pathOf } from '../kube/resources.ts'
+import type { Client } from '../kube/client/client.ts'
+import type { Access } from '../kube/client/credentials.ts'
+import { pathOf } from '../kube/client/resources.ts'
 import { type Collection, LIMITS } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES, fileOfCommand } from './frr-part.ts'
 import { execInPod } from './pod-exec.ts'
@@ -96,7 +96,7 @@ async function gatherLogs(
   const restarted = new Set(
     (pod.status?.containerStatuses ?? [])
       .filter(({ restartCount }) => (restartCount ?? 0) > 0)
-      .map((one) => one.name),
+      .map((status) => status.name),
   )
   const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]
   for (const { name: container } of containers) {

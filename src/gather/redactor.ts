@@ -95,7 +95,7 @@ export class Redactor {
     let from = 0
     for (let at = 0; at < text.length; at++) {
       const alike = this.#spellings.get(text.slice(at, at + KNOWN_MIN))
-      const found = alike?.find((one) => text.startsWith(one, at))
+      const found = alike?.find((secret) => text.startsWith(secret, at))
       if (found === undefined) continue
       kept.push(text.slice(from, at), MASK)
       from = at + found.length
@@ -128,21 +128,21 @@ export class Redactor {
   value(value: unknown, depth = 0): unknown {
     if (depth > DEPTH_MAX) return '[too deep]'
     if (typeof value === 'string') return this.#string(value)
-    if (Array.isArray(value)) return value.map((one) => this.value(one, depth + 1))
+    if (Array.isArray(value)) return value.map((item) => this.value(item, depth + 1))
     if (typeof value !== 'object' || value === null) return value
     const fields = value as Readonly<Record<string, unknown>>
     const isSecret = fields.kind === 'Secret'
     const isVariable = isSecretVariable(fields)
-    const kept = Object.entries(fields).flatMap(([key, one]): [string, unknown][] => {
+    const kept = Object.entries(fields).flatMap(([key, entry]): [string, unknown][] => {
       if (key === 'managedFields') return []
       if (isSecret && (key === 'data' || key === 'stringData')) {
-        return [[key, this.#secretData(one, key === 'data')]]
+        return [[key, this.#secretData(entry, key === 'data')]]
       }
       const isHidden = SECRET_KEY.test(key) || (isVariable && key === 'value')
-      if (isHidden && typeof one === 'string') return [[key, this.#masked(one)]]
+      if (isHidden && typeof entry === 'string') return [[key, this.#masked(entry)]]
       // This annotation repeats the whole object as JSON. If it cannot be parsed, it may hide a secret.
-      if (key === LAST_APPLIED && parseJson(one) === undefined) return [[key, MASK]]
-      return [[key, this.value(one, depth + 1)]]
+      if (key === LAST_APPLIED && parseJson(entry) === undefined) return [[key, MASK]]
+      return [[key, this.value(entry, depth + 1)]]
     })
     return Object.fromEntries(kept)
   }

@@ -9,7 +9,7 @@ import {
   type PoolIndex,
   poolHolding,
   poolHoldingAll,
-  whyPoolRefuses,
+  whyPoolRejects,
 } from './pool-index.ts'
 import type { AddressCause, ControllerReason } from './reasons.ts'
 import { type AddressRequest, familiesOfAddresses, sameFamilies } from './request.ts'
@@ -40,7 +40,7 @@ export interface AllocationContext {
   readonly lbClass: string
   readonly index: PoolIndex
   /** Names of pools that are missing in the index because they have a problem. */
-  readonly refusedPools: ReadonlySet<string>
+  readonly rejectedPools: ReadonlySet<string>
 }
 
 const because = (reason: ControllerReason, detail = ''): AddressCause => ({
@@ -90,14 +90,14 @@ export function addressStateOf(
 export const statusAddresses = (service: Service): string[] =>
   service.status.loadBalancer.ingress.flatMap(({ ip }) => ip || [])
 
-/** The user may soon repair a refused pool: until then its Services keep their addresses unchecked. */
+/** The user may soon repair a rejected pool: until then its Services keep their addresses unchecked. */
 function keepsUnchecked(
   service: Service,
   held: readonly Address[],
   context: AllocationContext,
 ): boolean {
   const pool = service.metadata.annotations[ALLOCATED_FROM_POOL]
-  if (pool === undefined || !context.refusedPools.has(pool) || held.length === 0) return false
+  if (pool === undefined || !context.rejectedPools.has(pool) || held.length === 0) return false
   return !held.some((at) => poolHolding(context.index, at))
 }
 
@@ -128,7 +128,7 @@ function holding(
       ? lose('addressesOfTwoPools')
       : lose('addressNotInPool', describeNotHeld(index, addresses))
   }
-  const misfit = whyPoolRefuses(pool, request)
+  const misfit = whyPoolRejects(pool, request)
   if (misfit) return lose(misfit, `pool "${pool.name}", ${texts.join(', ')}`)
   if (request.pool !== '' && request.pool !== pool.name) {
     return lose('otherPool', `"${request.pool}" instead of "${pool.name}"`)

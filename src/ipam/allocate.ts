@@ -17,7 +17,7 @@ import {
   poolHolding,
   poolHoldingAll,
   priorityOfPool,
-  whyPoolRefuses,
+  whyPoolRejects,
 } from './pool-index.ts'
 import type { AddressCause, ControllerReason } from './reasons.ts'
 import {
@@ -42,7 +42,7 @@ export interface ConsideredPool {
   readonly because: PoolReason
 }
 
-export interface AllocationRefusal extends AddressCause {
+export interface AllocationRejection extends AddressCause {
   /** Every pool that was tried, in order. */
   readonly considered: readonly ConsideredPool[]
 }
@@ -53,14 +53,14 @@ export interface Allocation {
   readonly addresses: readonly Address[]
 }
 
-export const isAllocation = (answer: Allocation | AllocationRefusal): answer is Allocation =>
+export const isAllocation = (answer: Allocation | AllocationRejection): answer is Allocation =>
   'addresses' in answer
 
-const refuse = (
+const reject = (
   because: ControllerReason,
   detail = '',
   considered: readonly ConsideredPool[] = [],
-): AllocationRefusal => ({ because, detail, considered })
+): AllocationRejection => ({ because, detail, considered })
 
 /** The caller adds a `subject`, because the detail names another Service, which may change. */
 export const addressInUse = ({ address: { text }, with: user, why }: AddressConflict) =>
@@ -75,10 +75,10 @@ export interface AddressInventory {
 export function allocate(
   inventory: AddressInventory,
   request: AddressRequest,
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const { families, wanted } = request
-  if (!families) return refuse('unknownFamily')
-  if ('because' in wanted) return refuse(wanted.because, wanted.detail)
+  if (!families) return reject('unknownFamily')
+  if ('because' in wanted) return reject(wanted.because, wanted.detail)
   if (wanted.length > 0) return takeWanted(inventory, request, families, wanted)
   if (request.pool !== '') return fromNamedPool(inventory, request, families)
   return fromAnyPool(inventory, request, families)
@@ -89,17 +89,17 @@ function takeWanted(
   request: AddressRequest,
   families: Families,
   wanted: readonly Address[],
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const list = wanted.map((at) => at.text).join(', ')
   const given = familiesOfAddresses(wanted)
   if (!given || !sameFamilies(given, families)) {
-    return refuse('requestedFamily', `${list} for a Service of ${printFamilies(families)}`)
+    return reject('requestedFamily', `${list} for a Service of ${printFamilies(families)}`)
   }
   // Check this before `assign`: the user must correct it, while an address in use may become free.
   const owner = poolHoldingAll(inventory.index, wanted)?.name
   if (owner !== undefined && request.pool !== '' && request.pool !== owner) {
     const detail = `${list} belongs to pool "${owner}", the annotation says "${request.pool}"`
-    return refuse('otherPool', detail)
+    return reject('otherPool', detail)
   }
   return allocateExactly(inventory, request, wanted)
 }
@@ -109,19 +109,19 @@ export function allocateExactly(
   { index, ledger }: AddressInventory,
   request: AddressRequest,
   addresses: readonly Address[],
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const pool = poolHoldingAll(index, addresses)
   const list = addresses.map((at) => at.text).join(', ')
   if (!pool) {
     const all = addresses.every((at) => poolHolding(index, at))
     return all
-      ? refuse('addressesOfTwoPools', list)
-      : refuse('addressNotInPool', describeNotHeld(index, addresses))
+      ? reject('addressesOfTwoPools', list)
+      : reject('addressNotInPool', describeNotHeld(index, addresses))
   }
-  const misfit = whyPoolRefuses(pool, request)
+  const misfit = whyPoolRejects(pool, request)
   if (misfit) {
     const considered = [{ pool: pool.name, because: misfit }]
-    return refuse(misfit, `pool "${pool.name}" holds ${list}`, considered)
+    return reject(misfit, `pool "${pool.name}" holds ${list}`, considered)
   }
   for (const at of addresses) {
     const conflict = findConflict(ledger, at, request)
@@ -150,16 +150,16 @@ function fromNamedPool(
   inventory: AddressInventory,
   request: AddressRequest,
   families: Families,
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const pool = inventory.index.byName.get(request.pool)
   if (!pool) {
     const names = [...inventory.index.byName.keys()]
     const detail = `"${request.pool}"${didYouMean(request.pool, names)}`
-    return { ...refuse('unknownPool', detail), subject: `"${request.pool}"` }
+    return { ...reject('unknownPool', detail), subject: `"${request.pool}"` }
   }
-  const misfit = whyPoolRefuses(pool, request)
+  const misfit = whyPoolRejects(pool, request)
   const named = (because: PoolReason) =>
-    refuse(because, `${printFamilies(families)} in pool "${pool.name}"`, [
+    reject(because, `${printFamilies(families)} in pool "${pool.name}"`, [
       { pool: pool.name, because },
     ])
   if (misfit) return named(misfit)
@@ -172,15 +172,18 @@ function fromAnyPool(
   inventory: AddressInventory,
   request: AddressRequest,
   families: Families,
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const considered: ConsideredPool[] = []
   const fitting = inventory.index.automatic.filter((pool) => {
-    const because = whyPoolRefuses(pool, request)
+    const because = whyPoolRejects(pool, request)
     if (because) considered.push({ pool: pool.name, because })
     return !because
   })
   const sharers = sharersFirst(inventory, request, families, fitting)
-  for (const group of [sharers.filter((one) => one.pinned), sharers.filter((one) => !one.pinned)]) {
+  for (const group of [
+    sharers.filter((sharer) => sharer.pinned),
+    sharers.filter((sharer) => !sharer.pinned),
+  ]) {
     const best = bestOf(inventory, request, families, group)
     if (isAllocation(best)) return best
     considered.push(...best.considered)
@@ -189,7 +192,7 @@ function fromAnyPool(
     if (!pool.autoAssign) considered.push({ pool: pool.name, because: 'notAutomatic' })
   }
   const detail = considered.length === 0 ? 'there is no pool' : ''
-  return refuse('noPoolFits', detail, considered)
+  return reject('noPoolFits', detail, considered)
 }
 
 /** Among pools of equal priority, puts those first where the Service can share an address in use. */
@@ -218,7 +221,7 @@ function bestOf(
   request: AddressRequest,
   families: Families,
   pools: readonly Pool[],
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const considered: ConsideredPool[] = []
   let primary: Allocation | undefined
   let secondary: Allocation | undefined
@@ -235,7 +238,7 @@ function bestOf(
     else secondary ??= { pool: pool.name, addresses }
   }
   const single = request.policy === 'PreferDualStack' ? (primary ?? secondary) : undefined
-  return single ?? refuse('noPoolFits', '', considered)
+  return single ?? reject('noPoolFits', '', considered)
 }
 
 const find = (
@@ -253,7 +256,7 @@ function whyMissing(
   { policy }: AddressRequest,
 ): 'noSuchFamily' | 'exhausted' | 'allExcluded' | 'onlyOneFamily' {
   const missing = families.filter((family) => !found.some((at) => at.family === family))
-  const has = (family: Family) => pool.blocks.some((one) => one.prefixes[0]?.family === family)
+  const has = (family: Family) => pool.blocks.some((block) => block.prefixes[0]?.family === family)
   // One address is enough with PreferDualStack, so a pool of one family could have served it.
   if (policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)) {
     const isEmpty = missing.every((family) => index.capacity.get(pool.name)?.[family] === 0n)
@@ -267,14 +270,14 @@ export function addFamily(
   inventory: AddressInventory,
   request: AddressRequest,
   held: Address,
-): Allocation | AllocationRefusal {
+): Allocation | AllocationRejection {
   const pool = poolHolding(inventory.index, held)
-  if (!pool) return refuse('addressNotInPool', held.text)
+  if (!pool) return reject('addressNotInPool', held.text)
   const family: Family = held.family === 4 ? 6 : 4
   const other = find(inventory, pool, family, request)
   if (other) {
     return { pool: pool.name, addresses: family === 6 ? [held, other] : [other, held] }
   }
   const because = whyMissing(inventory, pool, [family], [], request)
-  return refuse(because, `IPv${family} in pool "${pool.name}"`, [{ pool: pool.name, because }])
+  return reject(because, `IPv${family} in pool "${pool.name}"`, [{ pool: pool.name, because }])
 }

@@ -48,7 +48,7 @@ export function wholeSentence({
 }: Pick<ServiceDecision, 'because' | 'sentence' | 'considered'>): string {
   if (because !== 'noPoolFits' || considered.length === 0) return sentence
   const some = considered.slice(0, CONSIDERED_MAX)
-  const list = some.map((one) => `pool "${one.pool}": ${controllerSentence(one.because)}`)
+  const list = some.map((pool) => `pool "${pool.pool}": ${controllerSentence(pool.because)}`)
   const more =
     considered.length > CONSIDERED_MAX ? `; and ${considered.length - CONSIDERED_MAX} more` : ''
   return `${sentence} (${list.join('; ')}${more})`
@@ -76,7 +76,7 @@ export function decisionOf(
     identity: identityOf(service),
     type: service.spec.type,
     addresses,
-    fresh: addresses.filter((one) => !held.includes(one)),
+    fresh: addresses.filter((address) => !held.includes(address)),
     ...(pool === undefined ? {} : { pool }),
     ...(cause ? withSentence(cause) : {}),
     considered: cause?.considered ?? [],

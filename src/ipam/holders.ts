@@ -36,11 +36,11 @@ export function settleHolders(
 ): WaitingService[] {
   const disputes: ServiceCase[] = []
   const waiting: WaitingService[] = []
-  for (const one of table.open) {
-    const { state } = one
-    if (state.kind === 'seeker') waiting.push({ one, kept: [], loss: state.loss })
-    else if (table.isContested(one)) disputes.push(one)
-    else waiting.push({ one, kept: keptBy(state as HolderState) })
+  for (const serviceCase of table.open) {
+    const { state } = serviceCase
+    if (state.kind === 'seeker') waiting.push({ one: serviceCase, kept: [], loss: state.loss })
+    else if (table.isContested(serviceCase)) disputes.push(serviceCase)
+    else waiting.push({ one: serviceCase, kept: keptBy(state as HolderState) })
   }
   for (const dispute of inClaimOrder(disputes, previous)) {
     const lost = settleDispute(inventory, dispute, outcomes)
@@ -56,26 +56,26 @@ const keptBy = ({ wants, addresses }: HolderState): readonly Address[] =>
 /** Must be called in claim order: a Service loses an address that an earlier claim does not share. */
 function settleDispute(
   inventory: AddressInventory,
-  one: ServiceCase,
+  serviceCase: ServiceCase,
   outcomes: ServiceOutcomes,
 ): WaitingService | undefined {
-  const state = one.state as HolderState
+  const state = serviceCase.state as HolderState
   const found = state.addresses.map((address) =>
-    findConflict(inventory.ledger, address, one.request),
+    findConflict(inventory.ledger, address, serviceCase.request),
   )
   const conflict = found.find((each) => each !== undefined)
   if (conflict) {
     const addresses = textsOfAddresses(state.addresses)
     return {
-      one,
+      one: serviceCase,
       kept: [],
       loss: { ...addressInUse(conflict), subject: addresses.join(), addresses },
     }
   }
   const kept = keptBy(state)
-  claim(inventory.ledger, state.pool, kept, one.request)
-  if (state.wants !== 'nothing') return { one, kept }
-  outcomes.set(one, undisputed(one))
+  claim(inventory.ledger, state.pool, kept, serviceCase.request)
+  if (state.wants !== 'nothing') return { one: serviceCase, kept }
+  outcomes.set(serviceCase, undisputed(serviceCase))
   return undefined
 }
 
@@ -85,12 +85,12 @@ function inClaimOrder(
   previous: readonly ServiceDecision[],
 ): readonly ServiceCase[] {
   if (disputes.length === 0) return disputes
-  const before = new Map(previous.map((one) => [one.identity, one]))
-  const isNew = (one: ServiceCase): number => {
-    const last = before.get(identityOf(one.service))
-    const held = (one.state as HolderState).addresses
+  const before = new Map(previous.map((decision) => [decision.identity, decision]))
+  const isNew = (serviceCase: ServiceCase): number => {
+    const last = before.get(identityOf(serviceCase.service))
+    const held = (serviceCase.state as HolderState).addresses
     const same = held.every((at) => last?.addresses.includes(at.text))
-    return same && last?.terms === printSharingTerms(one.request.terms) ? 0 : 1
+    return same && last?.terms === printSharingTerms(serviceCase.request.terms) ? 0 : 1
   }
   const ranked = disputes.map((dispute) => ({ dispute, isNew: isNew(dispute) }))
   ranked.sort((a, b) => a.isNew - b.isNew || bySeniority(a.dispute, b.dispute))

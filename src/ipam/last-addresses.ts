@@ -26,7 +26,9 @@ export class LastAddresses {
   /** Takes the decisions of a new plan, which are sorted by key. */
   note(decisions: Decisions): void {
     const { gone, fresh } = listChange(this.#decisions, decisions)
-    const served = new Set(fresh.flatMap((one) => (one.addresses.length > 0 ? one.key : [])))
+    const served = new Set(
+      fresh.flatMap((decision) => (decision.addresses.length > 0 ? decision.key : [])),
+    )
     for (const before of gone) {
       if (before.addresses.length > 0 && !served.has(before.key)) this.#remember(before)
     }

@@ -115,7 +115,7 @@ export function claim(
 
 /** Takes back what was claimed since the last `keepClaims`. */
 export function undoClaims(ledger: AddressLedger): void {
-  for (const one of ledger.recent.splice(0).reverse()) release(ledger, one, one.user)
+  for (const claim of ledger.recent.splice(0).reverse()) release(ledger, claim, claim.user)
 }
 
 /** `undoClaims` leaves all claims up to now as they are. */

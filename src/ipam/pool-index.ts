@@ -88,7 +88,7 @@ export function poolHoldingAll(index: PoolIndex, addresses: readonly Address[]):
 export type PoolMisfit = 'namespaceNotSelected' | 'serviceNotSelected'
 
 /** Why a pinned pool is not for this Service. The rule also holds when the Service names the pool. */
-export function whyPoolRefuses(
+export function whyPoolRejects(
   pool: { readonly pinned?: PoolPinning },
   request: Pick<AddressRequest, 'namespace' | 'labels'>,
 ): PoolMisfit | undefined {

@@ -42,8 +42,11 @@ export function serviceCaseOf(service: Service, context: AllocationContext): Ser
 }
 
 /** The outcome when no other Service contests the addresses that this one holds. */
-export const undisputed = (one: ServiceCase): ServiceOutcome =>
-  (one.undisputedOutcome ??= settleService(one, addressOutcomeOf(one.state)))
+export const undisputed = (serviceCase: ServiceCase): ServiceOutcome =>
+  (serviceCase.undisputedOutcome ??= settleService(
+    serviceCase,
+    addressOutcomeOf(serviceCase.state),
+  ))
 
 function addressOutcomeOf(state: AddressState): AddressOutcome {
   if (state.kind === 'release') return { addresses: [], cause: state.cause }
@@ -52,9 +55,14 @@ function addressOutcomeOf(state: AddressState): AddressOutcome {
   return { addresses: textsOfAddresses(addresses), pool, cause }
 }
 
-export function settleService(one: ServiceCase, outcome: AddressOutcome): ServiceOutcome {
-  const decision = decisionOf(one.service, one.request, statusAddresses(one.service), outcome)
-  return { decision, write: statusWriteFor(one.service, decision) }
+export function settleService(serviceCase: ServiceCase, outcome: AddressOutcome): ServiceOutcome {
+  const decision = decisionOf(
+    serviceCase.service,
+    serviceCase.request,
+    statusAddresses(serviceCase.service),
+    outcome,
+  )
+  return { decision, write: statusWriteFor(serviceCase.service, decision) }
 }
 
 export const textsOfAddresses = (addresses: readonly Address[]): string[] =>
@@ -69,7 +77,8 @@ function statusWriteFor(
   const ingress = addresses.map((ip) => ingressOf(before, ip))
   const present = service.metadata.annotations[ALLOCATED_FROM_POOL] ?? null
   const annotation = addresses.length === 0 ? null : (pool ?? present)
-  const same = ingress.length === before.length && ingress.every((one, i) => one === before[i])
+  const same =
+    ingress.length === before.length && ingress.every((address, i) => address === before[i])
   return same && annotation === present ? undefined : { key, identity, ingress, annotation }
 }
 

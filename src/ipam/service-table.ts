@@ -71,7 +71,7 @@ export class ServiceTable {
 
   update(services: Services, context: AllocationContext): void {
     undoClaims(this.#ledger)
-    const inputs = [context.index, context.lbClass, [...context.refusedPools].join()]
+    const inputs = [context.index, context.lbClass, [...context.rejectedPools].join()]
     if (!hasSameItems(inputs, this.#inputs)) this.#forget()
     this.#inputs = inputs
     const touched = new Set<ServiceCase>()
@@ -95,9 +95,9 @@ export class ServiceTable {
       return found?.key === key ? [found] : []
     })
     const now = keys.flatMap((key) => {
-      const one = this.#cases.get(key)
-      if (!one || one.state.kind === 'ignored') return []
-      return (outcomes.get(one) ?? undisputed(one)).decision
+      const serviceCase = this.#cases.get(key)
+      if (!serviceCase || serviceCase.state.kind === 'ignored') return []
+      return (outcomes.get(serviceCase) ?? undisputed(serviceCase)).decision
     })
     const change = listChange(before, now)
     if (change.gone.length + change.fresh.length > 0) {
@@ -132,31 +132,34 @@ export class ServiceTable {
     const areSorted = services instanceof SortedMap && before instanceof SortedMap
     if (areSorted) return services.changedKeys(before)
     const gone = [...this.#cases.keys()].filter((key) => !services.has(key))
-    const fresh = [...services].filter(([key, one]) => this.#cases.get(key)?.service !== one)
+    const fresh = [...services].filter(
+      ([key, service]) => this.#cases.get(key)?.service !== service,
+    )
     return [...gone, ...fresh.map(([key]) => key)]
   }
 
   /** `touched` gets the Services whose addresses may now be contested, or no longer be. */
-  #add(key: string, one: ServiceCase, touched: Set<ServiceCase>): void {
-    this.#cases.set(key, one)
-    touched.add(one)
-    if (one.state.kind !== 'holder') return
-    for (const { text } of one.state.addresses) {
+  #add(key: string, serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
+    this.#cases.set(key, serviceCase)
+    touched.add(serviceCase)
+    if (serviceCase.state.kind !== 'holder') return
+    for (const { text } of serviceCase.state.addresses) {
       const others = this.#holders.get(text) ?? []
       for (const other of others) touched.add(other)
-      this.#holders.set(text, [...others, one])
+      this.#holders.set(text, [...others, serviceCase])
     }
   }
 
-  #remove(one: ServiceCase, touched: Set<ServiceCase>): void {
-    this.#cases.delete(one.request.key)
-    this.#open.delete(one)
-    this.#unwritten.delete(one)
-    touched.delete(one)
-    if (one.state.kind !== 'holder') return
-    if (this.#claimed.delete(one)) release(this.#ledger, one.state, one.request)
-    for (const { text } of one.state.addresses) {
-      const others = (this.#holders.get(text) ?? []).filter((other) => other !== one)
+  #remove(serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
+    this.#cases.delete(serviceCase.request.key)
+    this.#open.delete(serviceCase)
+    this.#unwritten.delete(serviceCase)
+    touched.delete(serviceCase)
+    if (serviceCase.state.kind !== 'holder') return
+    if (this.#claimed.delete(serviceCase))
+      release(this.#ledger, serviceCase.state, serviceCase.request)
+    for (const { text } of serviceCase.state.addresses) {
+      const others = (this.#holders.get(text) ?? []).filter((other) => other !== serviceCase)
       for (const other of others) touched.add(other)
       if (others.length > 0) this.#holders.set(text, others)
       else this.#holders.delete(text)
@@ -165,31 +168,32 @@ export class ServiceTable {
 
   #settle(touched: ReadonlySet<ServiceCase>): void {
     const claiming: ServiceCase[] = []
-    for (const one of touched) {
-      const { state, request } = one
-      const isContested = this.isContested(one)
+    for (const serviceCase of touched) {
+      const { state, request } = serviceCase
+      const isContested = this.isContested(serviceCase)
       const keeps = state.kind === 'holder' && !isContested && state.wants !== 'both-families'
-      if (keeps && !this.#claimed.has(one)) claiming.push(one)
+      if (keeps && !this.#claimed.has(serviceCase)) claiming.push(serviceCase)
       // Another Service has the address now, too.
-      if (!keeps && this.#claimed.delete(one) && state.kind === 'holder') {
+      if (!keeps && this.#claimed.delete(serviceCase) && state.kind === 'holder') {
         release(this.#ledger, state, request)
       }
       const wantsMore = state.kind === 'holder' && state.wants !== 'nothing'
       const isOpen = state.kind === 'seeker' || isContested || wantsMore
-      const isUnwritten = !isOpen && state.kind !== 'ignored' && undisputed(one).write !== undefined
-      setMember(this.#open, one, isOpen)
-      setMember(this.#unwritten, one, isUnwritten)
+      const isUnwritten =
+        !isOpen && state.kind !== 'ignored' && undisputed(serviceCase).write !== undefined
+      setMember(this.#open, serviceCase, isOpen)
+      setMember(this.#unwritten, serviceCase, isUnwritten)
       this.#changed.add(request.key)
     }
-    for (const one of claiming) {
-      if (one.state.kind !== 'holder') continue
-      claim(this.#ledger, one.state.pool, one.state.addresses, one.request)
-      this.#claimed.add(one)
+    for (const serviceCase of claiming) {
+      if (serviceCase.state.kind !== 'holder') continue
+      claim(this.#ledger, serviceCase.state.pool, serviceCase.state.addresses, serviceCase.request)
+      this.#claimed.add(serviceCase)
     }
   }
 }
 
-function setMember<T>(set: Set<T>, one: T, isMember: boolean): void {
-  if (isMember) set.add(one)
-  else set.delete(one)
+function setMember<T>(set: Set<T>, item: T, isMember: boolean): void {
+  if (isMember) set.add(item)
+  else set.delete(item)
 }

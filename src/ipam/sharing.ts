@@ -32,7 +32,7 @@ export function whyNotShared(a: SharingTerms, b: SharingTerms): string | undefin
   if (a.sharing === '' || b.sharing === '') return 'both need the annotation allow-shared-ip'
   if (a.sharing !== b.sharing) return 'their values of allow-shared-ip differ'
   if (a.backend !== b.backend) return 'their externalTrafficPolicy or pod selectors differ'
-  const port = a.ports.find((one) => b.ports.includes(one))
+  const port = a.ports.find((port) => b.ports.includes(port))
   return port === undefined ? undefined : `both use port ${port}`
 }
 

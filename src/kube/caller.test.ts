@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import {
   type Asked,
-  refuse,
+  reject,
   reply,
   startFakeApiServer,
 } from '../../test/support/fake-api-server.ts'
 import { describe } from '../net/describe.ts'
-import { openAccess } from './access.ts'
 import { reviewCaller } from './caller.ts'
-import { openClient } from './client.ts'
+import { openAccess } from './client/access.ts'
+import { openClient } from './client/client.ts'
 
 const USER = {
   username: 'system:serviceaccount:monitoring:prometheus',
@@ -78,7 +78,7 @@ test('repeats a question after a broken connection', async () => {
 test('no error contains the token', async () => {
   await using server = await startFakeApiServer()
   server.intercept = (_, response) => {
-    refuse(response, 403, 'Forbidden', 'tokenreviews is forbidden')
+    reject(response, 403, 'Forbidden', 'tokenreviews is forbidden')
     return true
   }
   using client = openClient(openAccess(server.url))

@@ -1,6 +1,6 @@
 // Pure. Asks the API server whether the owner of a token may read a path of Ferrule's HTTP server, like
 // `/metrics`. Kubernetes' own servers ask in the same way: first a TokenReview, then a SubjectAccessReview.
-import type { ApiRequest, Client } from './client.ts'
+import type { ApiRequest, Client } from './client/client.ts'
 
 export interface Caller {
   readonly token: string

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startFakeApiServer } from '../../test/support/fake-api-server.ts'
-import { openAccess } from './access.ts'
-import { openClient } from './client.ts'
+import { openAccess } from './client/access.ts'
+import { openClient } from './client/client.ts'
 import { changeGossipKey } from './gossip-key.ts'
 
 const SECRETS = '/api/v1/namespaces/metallb-system/secrets'

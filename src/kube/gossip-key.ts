@@ -3,9 +3,9 @@
 // other.
 import { randomBytes } from 'node:crypto'
 import { KEY_FILES } from '../membership/keys.ts'
-import { isStatus } from './api-error.ts'
-import type { Client } from './client.ts'
-import { pathOf, RESOURCES } from './resources.ts'
+import { isStatus } from './client/api-error.ts'
+import type { Client } from './client/client.ts'
+import { pathOf, RESOURCES } from './client/resources.ts'
 
 /**
  * The base64 text of 16 random bytes, without padding, encoded once more as Kubernetes wants every value of a

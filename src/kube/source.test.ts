@@ -10,8 +10,8 @@ import { temporaryFolder } from '../../test/support/folder.ts'
 import { type SourceUnderTest, sourceContract } from '../../test/support/source-contract.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { openFolder } from '../folder/folder.ts'
-import { printExact } from './exact-json.ts'
-import type { ServedKind } from './resources.ts'
+import { printExact } from './client/exact-json.ts'
+import type { ServedKind } from './client/resources.ts'
 
 sourceContract('a folder', async (before): Promise<SourceUnderTest> => {
   const files = temporaryFolder()

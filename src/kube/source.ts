@@ -1,5 +1,5 @@
-// Pure. The interface between the roles and the place where objects come from and statuses go: the Kubernetes
-// API (`cluster.ts`) or a folder of YAML files (`src/folder`). The roles do not know which of the two it is.
+// Pure. The interface between the components and the place where objects come from and statuses go: the Kubernetes
+// API (`cluster.ts`) or a folder of YAML files (`src/folder`). The components do not know which of the two it is.
 import { type AnyObject, GROUP } from '../api/kinds.ts'
 import type { Labels } from '../api/selector.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
@@ -72,10 +72,10 @@ export interface ObjectSource extends AsyncDisposable {
    * Why the objects, or those of one kind, cannot be read at the moment; undefined while they can. Known objects stay in
    * force. A folder has no such outage.
    */
-  away?(kind?: string): string | undefined
+  outage?(kind?: string): string | undefined
   /**
    * Like every write here, this one sends nothing when the current state is already right. It does not fail for a
-   * Service whose status is refused: that is one of the `problems`.
+   * Service whose status is rejected: that is one of the `problems`.
    */
   writeServiceStatuses(writes: readonly ServiceWrite[]): Promise<void>
   /** The writes do not wait for an answer that is late. This resolves when all of them have ended. */

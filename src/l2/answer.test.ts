@@ -4,12 +4,19 @@ import fc from 'fast-check'
 import { CAPTURED } from '../../test/support/captured-frames.ts'
 import { address } from '../net/address.ts'
 import { Answerer, type FrameAnswer, REPLY_MAX_BYTES } from './answer.ts'
-import { type ArpPacket, emptyArp, readArp, readArpRank, writeArp, writeArpRank } from './arp.ts'
-import { frameOf, OUTCOME, OUTCOME_NAMES } from './frame.ts'
 import { RANK_BYTES } from './layer2.ts'
-import { ALL_NODES, emptyNdp, type NdpPacket, readNdp, readNdpRank, writeNdp } from './ndp.ts'
 import { Silence } from './silence.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf, bytesOf } from './table.ts'
+import {
+  type ArpPacket,
+  emptyArp,
+  readArp,
+  readArpRank,
+  writeArp,
+  writeArpRank,
+} from './wire/arp.ts'
+import { frameOf, OUTCOME, OUTCOME_NAMES } from './wire/frame.ts'
+import { ALL_NODES, emptyNdp, type NdpPacket, readNdp, readNdpRank, writeNdp } from './wire/ndp.ts'
 
 const NODE = 0x02000000aa01
 const NODE_2 = 0x02000000aa02

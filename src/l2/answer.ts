@@ -1,6 +1,10 @@
 // Pure. A received frame and the table of addresses → a reply, written straight into the send buffer, or the
 // reason why there is none. It also notices other machines that claim an address of this node. It runs for
 // every frame of a flood and makes next to no garbage.
+
+import { RANK_BYTES } from './layer2.ts'
+import type { Silence } from './silence.ts'
+import { type AddressEntry, type AddressTable, type AnsweringLink, isAnnouncedOn } from './table.ts'
 import {
   ARP_FRAME_BYTES,
   ARP_REPLY,
@@ -11,8 +15,8 @@ import {
   readArpRank,
   writeArp,
   writeArpRank,
-} from './arp.ts'
-import { isUnicastMac, type Mac } from './bytes.ts'
+} from './wire/arp.ts'
+import { isUnicastMac, type Mac } from './wire/bytes.ts'
 import {
   type Frame,
   OUTCOME,
@@ -20,8 +24,7 @@ import {
   PACKET_HOST,
   PACKET_MULTICAST,
   PACKET_OUTGOING,
-} from './frame.ts'
-import { RANK_BYTES } from './layer2.ts'
+} from './wire/frame.ts'
 import {
   ALL_NODES,
   copyAddress,
@@ -30,15 +33,13 @@ import {
   multicastMac,
   NDP_FRAME_BYTES,
   type NdpPacket,
-  NEIGHBOUR_ADVERTISEMENT,
+  NEIGHBOR_ADVERTISEMENT,
   OVERRIDE,
   readNdp,
   readNdpRank,
   SOLICITED,
   writeNdp,
-} from './ndp.ts'
-import type { Silence } from './silence.ts'
-import { type AddressEntry, type AddressTable, type AnsweringLink, isAnnouncedOn } from './table.ts'
+} from './wire/ndp.ts'
 
 /**
  * The state that decides the answers. The answerer reads it for every frame, so its owner may change it at
@@ -198,7 +199,7 @@ export class Answerer {
 
   #decideNdp(packet: NdpPacket, link: AnsweringLink): void {
     const answer = this.#answer
-    if (packet.type === NEIGHBOUR_ADVERTISEMENT) {
+    if (packet.type === NEIGHBOR_ADVERTISEMENT) {
       // RFC 4862 §5.4.4: an advertisement from another machine for this node's address is a conflict.
       const claimant = packet.linkLayer === 0 ? packet.source : packet.linkLayer
       this.#noteClaim(this.#state.table.findV6(packet.target), claimant, link)
@@ -219,7 +220,7 @@ export class Answerer {
     packet.destination = isDuplicateDetection ? ALL_NODES_MAC : asked.linkLayer || asked.source
     copyAddress(isDuplicateDetection ? ALL_NODES : asked.from, 0, packet.to, 0)
     packet.source = link.mac
-    packet.type = NEIGHBOUR_ADVERTISEMENT
+    packet.type = NEIGHBOR_ADVERTISEMENT
     packet.linkLayer = link.mac
     // The source is the address itself, as when a kernel answers for its own address. The tool ndisc6 ignores
     // answers from an address of another scope.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FrameCounters, SLOTS_MAX } from './counters.ts'
-import { OUTCOME } from './frame.ts'
+import { OUTCOME } from './wire/frame.ts'
 
 test('one thread reads what the other counts, separately for each address', () => {
   const here = new FrameCounters()

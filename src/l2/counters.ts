@@ -1,9 +1,9 @@
 // Pure. Counters of every address and of every outcome of a frame, in memory that both threads share. The
 // worker writes them and the main thread reads them, so that counting a frame needs no message.
-import { type FrameOutcome, OUTCOME_NAMES, type OutcomeCode } from './frame.ts'
+import { type FrameOutcome, OUTCOME_NAMES, type OutcomeCode } from './wire/frame.ts'
 
 /**
- * Ferrule refuses more addresses on layer 2. The kernel provides the memory of a counter at its first write.
+ * Ferrule rejects more addresses on layer 2. The kernel provides the memory of a counter at its first write.
  */
 export const ADDRESSES_MAX = 65_536
 /** Twice as many, because the slot of a removed address is not free at once (wanted-addresses.ts). */

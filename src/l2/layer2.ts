@@ -1,8 +1,8 @@
 // Pure. Layer 2 as the rest of Ferrule sees it: addresses go in; links, counters and conflicts come out.
-// Separate from responder.ts, which implements it, so that metrics, roles and test doubles can share one
+// Separate from responder.ts, which implements it, so that metrics, components and test doubles can share one
 // interface.
 import type { Address } from '../net/address.ts'
-import type { FrameOutcome } from './frame.ts'
+import type { FrameOutcome } from './wire/frame.ts'
 
 /** An address that this node answers for with ARP or NDP. */
 export interface L2Address {
@@ -39,7 +39,7 @@ export interface L2Link {
   readonly mac: string
   /** True while Ferrule can answer ARP requests on this interface. */
   readonly arp: boolean
-  /** True while Ferrule can answer neighbour solicitations on this interface. */
+  /** True while Ferrule can answer neighbor solicitations on this interface. */
   readonly ndp: boolean
   /** It answers, but `arp` or `ndp` is false because it has not stood for long enough. */
   readonly isUnsteady?: true
@@ -85,7 +85,7 @@ export interface L2ApplyOptions {
    * True when other nodes take over the addresses of this one if it seems dead. Then layer 2 falls silent while
    * the main thread hangs, until the next `apply`. False if left out.
    */
-  readonly hasHeirs?: boolean
+  readonly hasOtherCandidates?: boolean
 }
 
 export interface Layer2 extends AsyncDisposable {

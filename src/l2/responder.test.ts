@@ -5,7 +5,7 @@ import { Writable } from 'node:stream'
 import { test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { address } from '../net/address.ts'
-import { openLog } from '../process/log.ts'
+import { openLog } from '../program/log.ts'
 import type { L2Conflict, Layer2 } from './layer2.ts'
 import { CurrentConflicts, type L2Options, openL2 } from './responder.ts'
 
@@ -75,8 +75,8 @@ test('an invalid pattern is rejected before the worker starts', async () => {
 })
 
 test('apply fails if the worker cannot start, and the next call tries again', async () => {
-  const refusing = `say({ kind: 'cannot-start', message: 'no sockets here' })`
-  const { l2, lines } = await opened(workerOf(refusing))
+  const rejecting = `say({ kind: 'cannot-start', message: 'no sockets here' })`
+  const { l2, lines } = await opened(workerOf(rejecting))
   await assert.rejects(l2.apply([VIP]), /^Error: no sockets here$/)
   await assert.rejects(l2.apply([VIP]), /^Error: no sockets here$/)
   assert.deepEqual(
@@ -121,10 +121,10 @@ test('three deaths within a minute emit an error', async () => {
 test('closing gives up on a stuck thread and rejects waiting calls', async () => {
   const { l2 } = await opened(workerOf(`parentPort.on('message', () => {})`))
   const waiting = l2.apply([VIP])
-  const refused = assert.rejects(waiting, /layer 2 was closed/)
+  const rejected = assert.rejects(waiting, /layer 2 was closed/)
   await new Promise(setImmediate)
   await l2[Symbol.asyncDispose]()
-  await refused
+  await rejected
 })
 
 test('conflicts are logged and emitted, and listed until they are over', async () => {
@@ -207,16 +207,16 @@ test('a worker that fell silent resumes after the next apply, and is watched onl
     })`
   const { l2, lines } = await opened(workerOf(reporting))
   const has = (...names: string[]) => eventually(() => assert.deepEqual(ordersOf(l2), names))
-  await l2.apply([VIP], { hasHeirs: true })
+  await l2.apply([VIP], { hasOtherCandidates: true })
   await has('watch true')
   const changed = Promise.withResolvers<void>()
   l2.on('change', changed.resolve)
-  await l2.apply([VIP], { hasHeirs: true, allNodesAlive: true })
+  await l2.apply([VIP], { hasOtherCandidates: true, allNodesAlive: true })
   await changed.promise
   assert.match(lines.at(-1)!, /"event":"mainThreadHung"/)
-  await l2.apply([VIP], { hasHeirs: true, allNodesAlive: true })
+  await l2.apply([VIP], { hasOtherCandidates: true, allNodesAlive: true })
   await has('watch true', 'resume undefined', 'watch true')
-  await l2.apply([], { hasHeirs: true, allNodesAlive: true })
+  await l2.apply([], { hasOtherCandidates: true, allNodesAlive: true })
   await has('watch true', 'resume undefined', 'watch true', 'watch false')
   await l2[Symbol.asyncDispose]()
 })

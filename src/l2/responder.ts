@@ -2,15 +2,15 @@
 // must be told. Nothing is started or loaded before the first address, so that a node that speaks only BGP
 // does not load koffi.
 import { EventEmitter } from 'node:events'
-import type { Log } from '../process/log.ts'
+import type { Log } from '../program/log.ts'
 import { FrameCounters } from './counters.ts'
-import { parseExclusion } from './exclusion.ts'
+import { whyNoLayer2 } from './kernel/machine.ts'
+import { neighborAddressOf } from './kernel/neighbors.ts'
+import type { PromiscuousMode } from './kernel/promiscuous-links.ts'
+import { lacksStrictArp, WITHOUT_STRICT_ARP } from './kernel/strict-arp.ts'
 import type { L2Address, L2ApplyOptions, L2Conflict, L2Counters, L2Link, Layer2 } from './layer2.ts'
 import { BEAT_MS } from './life-watch.ts'
-import { whyNoLayer2 } from './machine.ts'
-import { neighbourAddressOf } from './neighbours.ts'
-import type { PromiscuousMode } from './promiscuous-links.ts'
-import { lacksStrictArp, WITHOUT_STRICT_ARP } from './strict-arp.ts'
+import { parseExclusion } from './links/exclusion.ts'
 import { WORKER_ENTRY, type WorkerReport, WorkerThread } from './thread.ts'
 import { type AddressChange, WantedAddresses } from './wanted-addresses.ts'
 
@@ -94,7 +94,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
 
   async apply(
     addresses: readonly L2Address[],
-    { allNodesAlive = false, hasHeirs = false }: L2ApplyOptions = {},
+    { allNodesAlive = false, hasOtherCandidates = false }: L2ApplyOptions = {},
   ): Promise<void> {
     const change = this.#wanted.change(addresses, this.#generation + 1)
     if (change) {
@@ -102,7 +102,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
       this.#checkStrictArp()
     }
     this.#setAllNodesAlive(allNodesAlive)
-    this.#setWatched(hasHeirs && addresses.length > 0)
+    this.#setWatched(hasOtherCandidates && addresses.length > 0)
     if (this.#isSilent) this.#resume()
     const isNeeded = this.#thread || this.#loading || addresses.length > 0
     if (isNeeded) await this.start()
@@ -172,7 +172,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
       if (why) throw new Error(why)
       // Only the worker needs koffi. But if the main thread does not load it as well, koffi is unmapped when
       // the worker ends, and the process crashes.
-      await import('./libc.ts')
+      await import('./kernel/libc.ts')
       if (this.#isClosed) throw new Error('layer 2 was closed')
       this.#startThread()
     } finally {
@@ -253,7 +253,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   }
 
   #addConflict(seen: L2Conflict): void {
-    const ip = neighbourAddressOf(seen.mac, seen.address)
+    const ip = neighborAddressOf(seen.mac, seen.address)
     const conflict = { ...seen, ...(ip !== undefined && { ip }) }
     this.#conflicts.put(conflict)
     this.#options.log.warn(
@@ -295,7 +295,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #settleWaiters(error?: Error): void {
     const isDue = ({ generation }: Waiter) => error !== undefined || generation <= this.#applied
     const due = this.#waiters.filter(isDue)
-    this.#waiters = this.#waiters.filter((one) => !isDue(one))
+    this.#waiters = this.#waiters.filter((waiter) => !isDue(waiter))
     for (const { done } of due) error ? done.reject(error) : done.resolve()
   }
 }

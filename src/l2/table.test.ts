@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { address, addressOf } from '../net/address.ts'
-import { readU32 } from './bytes.ts'
 import { AddressTable, addressEntryOf, bytesOf } from './table.ts'
+import { readU32 } from './wire/bytes.ts'
 
 const entry = (text: string) =>
   addressEntryOf({ address: address(text), interfaces: [], slot: 0, sinceMs: 0 })

@@ -2,8 +2,8 @@
 // Separate from answer.ts because the gratuitous announcements use the same table.
 import assert from 'node:assert/strict'
 import { type Address, widthOf } from '../net/address.ts'
-import { type Mac, readU32 } from './bytes.ts'
 import type { LastOwner } from './layer2.ts'
+import { type Mac, readU32 } from './wire/bytes.ts'
 
 export interface AddressEntry {
   readonly address: Address

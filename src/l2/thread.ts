@@ -1,8 +1,8 @@
 // One run of the worker thread, as the main thread sees it: the messages that both exchange, and how the
 // thread ended. responder.ts decides what follows from its end.
 import { Worker } from 'node:worker_threads'
+import type { PromiscuousMode } from './kernel/promiscuous-links.ts'
 import type { L2Conflict, L2Link } from './layer2.ts'
-import type { PromiscuousMode } from './promiscuous-links.ts'
 import type { AddressChange } from './wanted-addresses.ts'
 
 /** The limits keep a memory leak in the worker from taking the memory of the speaker. */

@@ -31,10 +31,12 @@ export class WantedAddresses {
 
   /** Replaces the list. `generation` counts the changes. Returns undefined if nothing changes. */
   change(addresses: readonly L2Address[], generation: number): AddressChange | undefined {
-    const wanted = new Map(addresses.map((one) => [one.address.text, one]))
+    const wanted = new Map(addresses.map((address) => [address.address.text, address]))
     assert(wanted.size === addresses.length, 'each address must be in the list once')
     const gone = this.all.filter(({ address }) => !wanted.has(address.text))
-    const changed = addresses.filter((one) => !isSame(this.#byText.get(one.address.text), one))
+    const changed = addresses.filter(
+      (address) => !isSame(this.#byText.get(address.address.text), address),
+    )
     if (gone.length === 0 && changed.length === 0) return undefined
     if (wanted.size > ADDRESSES_MAX) {
       throw new Error(
@@ -42,8 +44,8 @@ export class WantedAddresses {
       )
     }
     for (const { slot } of gone) this.#slots.retire(slot, generation)
-    const put = changed.map((one) => ({ ...one, slot: this.#slotOf(one.address.text) }))
-    const fresh = new Map(put.map((one) => [one.address.text, one]))
+    const put = changed.map((address) => ({ ...address, slot: this.#slotOf(address.address.text) }))
+    const fresh = new Map(put.map((entry) => [entry.address.text, entry]))
     this.#byText = new Map(
       addresses.map(({ address: { text } }) => [text, fresh.get(text) ?? this.#byText.get(text)!]),
     )

@@ -4,25 +4,21 @@
 import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'
-import { Announcer } from './announcer.ts'
+import { Announcer } from './announce/announcer.ts'
+import type { GratuitousEvent } from './announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from './answer.ts'
-import { AnsweringLinks } from './answering-links.ts'
-import { readArpSender } from './arp.ts'
-import { type Mac, readMac } from './bytes.ts'
-import { ConflictWatch } from './conflict-watch.ts'
 import { FrameCounters } from './counters.ts'
-import { parseExclusion } from './exclusion.ts'
-import { ETHERTYPE, type Frame } from './frame.ts'
-import type { GratuitousEvent } from './gratuitous.ts'
+import { ConflictWatch } from './disputes/conflict-watch.ts'
+import { MulticastGroups } from './kernel/multicast-groups.ts'
+import { openProxyCheck } from './kernel/neighbors.ts'
+import { PacketSocket } from './kernel/packet-socket.ts'
+import { PromiscuousLinks } from './kernel/promiscuous-links.ts'
 import type { L2Link } from './layer2.ts'
 import { LifeWatch } from './life-watch.ts'
-import { LinkWatch } from './link-watch.ts'
-import { LinkTable } from './links.ts'
-import { MulticastGroups } from './multicast-groups.ts'
-import { openProxyCheck } from './neighbours.ts'
-import { ARP_FILTER, NDP_FILTER } from './packet-filter.ts'
-import { PacketSocket } from './packet-socket.ts'
-import { PromiscuousLinks } from './promiscuous-links.ts'
+import { AnsweringLinks } from './links/answering-links.ts'
+import { parseExclusion } from './links/exclusion.ts'
+import { LinkWatch } from './links/link-watch.ts'
+import { LinkTable } from './links/links.ts'
 import { Silence } from './silence.ts'
 import {
   type AddressEntry,
@@ -33,6 +29,10 @@ import {
 } from './table.ts'
 import type { WorkerData, WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
 import type { SlottedAddress } from './wanted-addresses.ts'
+import { readArpSender } from './wire/arp.ts'
+import { type Mac, readMac } from './wire/bytes.ts'
+import { ETHERTYPE, type Frame } from './wire/frame.ts'
+import { ARP_FILTER, NDP_FILTER } from './wire/packet-filter.ts'
 
 /**
  * Connects the parts of layer 2: each part decides for itself, and this class passes on what the others need.
@@ -208,7 +208,7 @@ class Layer2Worker implements Disposable {
     const from = this.#linkTable.senderOf(readMac(bytes, at + 6), sender)
     if (from === undefined || !this.#links.hear([from, index], performance.now())) return
     this.#readLinks()
-    for (const one of [from, index]) this.#announcer.handle({ kind: 'link-moved', index: one })
+    for (const moved of [from, index]) this.#announcer.handle({ kind: 'link-moved', index: moved })
   }
 
   #readLinks(): void {
@@ -238,7 +238,7 @@ class Layer2Worker implements Disposable {
   }
 
   #announceOne(link: AnsweringLink): void {
-    const entry = [...this.#table.entries()].find((one) => canAnswerOn(one, link))
+    const entry = [...this.#table.entries()].find((entry) => canAnswerOn(entry, link))
     if (!entry) return
     this.#announcer.handle({ kind: 'defend', address: entry.address.text, index: link.index })
   }

@@ -13,7 +13,7 @@ import {
   toward,
 } from '../../test/support/gossip-streams.ts'
 import { exchangeTables, pingOnStream } from './outgoing-streams.ts'
-import { decodeStream, encodeStream } from './stream.ts'
+import { decodeStream, encodeStream } from './wire/stream.ts'
 
 const PLAIN = { keys: [] }
 const KEY = new Uint8Array(32).fill(7)

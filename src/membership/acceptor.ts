@@ -2,9 +2,9 @@
 // has a deadline, and all connections together have a limit in number and in memory.
 import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
-import type { DropReason, Ping, PushPull, StreamMessage } from './message.ts'
-import type { GossipCodec } from './packet.ts'
-import { encodeStream, StreamReader } from './stream.ts'
+import type { DropReason, Ping, PushPull, StreamMessage } from './wire/message.ts'
+import type { GossipCodec } from './wire/packet.ts'
+import { encodeStream, StreamReader } from './wire/stream.ts'
 
 /** memberlist's limit. */
 const EXCHANGES_MAX = 127
@@ -79,9 +79,9 @@ export class Acceptor {
   #makeRoom(): void {
     let bytes = 0
     let largest: Connection | undefined
-    for (const one of this.#open) {
-      bytes += one.held
-      if (one.held > (largest?.held ?? 0)) largest = one
+    for (const connection of this.#open) {
+      bytes += connection.held
+      if (connection.held > (largest?.held ?? 0)) largest = connection
     }
     if (largest && bytes > HELD_BYTES_MAX) this.#evict(largest)
   }
@@ -143,7 +143,7 @@ class Connection {
     if ('need' in progress) return
     this.#isRead = true
     this.#held = 0
-    if ('drop' in progress) this.#refuse(progress.drop)
+    if ('drop' in progress) this.#reject(progress.drop)
     else this.#answer(progress.message, progress.drops)
   }
 
@@ -155,7 +155,7 @@ class Connection {
   }
 
   /** The peer logs the error as the reason why its join failed. */
-  #refuse(reason: DropReason): void {
+  #reject(reason: DropReason): void {
     this.#options.onDrop(reason)
     this.#reply({ kind: 'error', error: `the request is refused: ${reason}` })
   }

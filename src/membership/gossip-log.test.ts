@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openLog } from '../process/log.ts'
+import { openLog } from '../program/log.ts'
 import { GossipLog } from './gossip-log.ts'
 
 function open() {
@@ -33,7 +33,7 @@ test('dropped packets are counted each time and logged once in ten minutes', () 
 test('a name conflict is logged with both addresses', () => {
   const { news, lines } = open()
   const at = (last: number) => ({ addr: Uint8Array.of(10, 0, 0, last), port: 7946 })
-  news.fact({ what: 'conflict', node: 'iris1', held: at(1), refused: at(2) }, 0)
+  news.fact({ what: 'conflict', node: 'iris1', held: at(1), rejected: at(2) }, 0)
   assert.deepEqual(lines, [
     {
       level: 'warn',

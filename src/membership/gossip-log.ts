@@ -1,9 +1,9 @@
 // Pure. Turns what happens in the ring into counts and log lines. Separate because any host on the network can
 // cause some of these events, so how often each one is logged is a question of its own.
-import type { Log } from '../process/log.ts'
-import { endpointText, type GossipEndpoint } from './endpoint.ts'
-import type { SwimFact } from './event.ts'
-import type { DropReason } from './message.ts'
+import type { Log } from '../program/log.ts'
+import type { SwimFact } from './swim/event.ts'
+import { endpointText, type GossipEndpoint } from './wire/endpoint.ts'
+import type { DropReason } from './wire/message.ts'
 
 /** A sender of invalid packets must not fill the log. The counts contain all of them. */
 const REPEAT_MS = 600_000
@@ -124,7 +124,7 @@ export class GossipLog {
         ...('node' in fact && { member: fact.node }),
         ...('held' in fact && {
           held: endpointText(fact.held),
-          refused: endpointText(fact.refused),
+          refused: endpointText(fact.rejected),
         }),
       },
       WARNINGS[fact.what],

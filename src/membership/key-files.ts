@@ -4,9 +4,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Log } from '../process/log.ts'
-import { sameBytes } from './endpoint.ts'
+import type { Log } from '../program/log.ts'
 import { KEY_FILES } from './keys.ts'
+import { sameBytes } from './wire/endpoint.ts'
 
 export interface GossipSecrets {
   readonly current: Uint8Array

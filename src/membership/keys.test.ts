@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { test } from 'node:test'
 import { hex, VECTORS } from '../../test/support/gossip-vectors.ts'
 import { GossipKeys } from './keys.ts'
-import { deriveKey, hashKey } from './seal.ts'
+import { deriveKey, hashKey } from './wire/seal.ts'
 
 const [OLD, NEW] = ['old', 'new'].map((text) => Buffer.from(text)) as [Buffer, Buffer]
 const nameOf = (key: Uint8Array | undefined) =>

@@ -2,7 +2,7 @@
 // This member opens what either of them sealed, and seals for each receiver with a key that the receiver has. The same
 // holds for MetalLB's speakers since v0.16, which make another key from the same secret.
 import { hash } from 'node:crypto'
-import { deriveKey, hashKey, type KeyBytes } from './seal.ts'
+import { deriveKey, hashKey, type KeyBytes } from './wire/seal.ts'
 
 /** The names in the Secret. `ferrule rotate-key` writes all three. */
 export const KEY_FILES = {

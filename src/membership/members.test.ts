@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict'
 import { suite, type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import { openLog } from '../process/log.ts'
-import { wireAddress } from './endpoint.ts'
+import { openLog } from '../program/log.ts'
 import { GossipKeys } from './keys.ts'
 import { type Members, type MembersOptions, openMembers } from './members.ts'
 import { GOSSIP_PROFILES, openCodec } from './settings.ts'
 import { openGossipSocket } from './udp.ts'
+import { wireAddress } from './wire/endpoint.ts'
 
 const PORT = 27_947
 const secret = Buffer.from('AAECAwQFBgcICQoLDA0ODw')

@@ -3,22 +3,22 @@
 // protocol alone (swim.ts) decides who is alive.
 import { randomBytes } from 'node:crypto'
 import { EventEmitter } from 'node:events'
-import type { Log } from '../process/log.ts'
+import type { Log } from '../program/log.ts'
 import { type Acceptor, openAcceptor } from './acceptor.ts'
-import { wireAddress, wireAddressText } from './endpoint.ts'
-import type { SwimEffect, SwimEvent } from './event.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'
-import { isExtended, type NodeState, type PushPull, type WireAddress } from './message.ts'
 import { OutgoingStreams } from './outgoing-streams.ts'
-import type { GossipCodec } from './packet.ts'
-import { ackFor, isAddressedTo } from './relay.ts'
-import { type GossipRing, isMember, membersOf, openRing } from './ring.ts'
-import type { KeyBytes } from './seal.ts'
 import { type GossipSettings, openCodec } from './settings.ts'
-import { isPresent, nextTickAt, stepSwim } from './swim.ts'
+import type { SwimEffect, SwimEvent } from './swim/event.ts'
+import { ackFor, isAddressedTo } from './swim/relay.ts'
+import { type GossipRing, isMember, membersOf, openRing } from './swim/ring.ts'
+import { isPresent, nextTickAt, stepSwim } from './swim/swim.ts'
 import { TickTimer } from './tick-timer.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
+import { wireAddress, wireAddressText } from './wire/endpoint.ts'
+import { isExtended, type NodeState, type PushPull, type WireAddress } from './wire/message.ts'
+import type { GossipCodec } from './wire/packet.ts'
+import type { KeyBytes } from './wire/seal.ts'
 
 export interface MembersOptions {
   /** The name of this node's Node object. */
@@ -55,7 +55,7 @@ export interface MemberRow {
 /** Disposing waits for a `leave` under way. Without one it closes the sockets silently, as a crash would. */
 export interface Members extends AsyncDisposable {
   /**
-   * Alive and suspect nodes, this one included unless the others refuse it. Returns the same set until it changes.
+   * Alive and suspect nodes, this one included unless the others reject it. Returns the same set until it changes.
    */
   alive(): ReadonlySet<string>
   /** True if the members hold the node dead. False if it said that it leaves. */

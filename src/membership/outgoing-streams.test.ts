@@ -11,13 +11,13 @@ import {
   toward,
 } from '../../test/support/gossip-streams.ts'
 import { Member } from '../../test/support/member.ts'
-import { openLog } from '../process/log.ts'
-import type { SwimEvent } from './event.ts'
+import { openLog } from '../program/log.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'
 import { exchangeTables, OutgoingStreams } from './outgoing-streams.ts'
 import { GOSSIP_PROFILES, openCodec } from './settings.ts'
-import { encodeStream } from './stream.ts'
+import type { SwimEvent } from './swim/event.ts'
+import { encodeStream } from './wire/stream.ts'
 
 async function serve(t: TestContext, host: string, onConnection: (socket: Socket) => void) {
   const sockets: Socket[] = []

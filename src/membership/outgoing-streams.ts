@@ -1,14 +1,14 @@
 // The TCP streams that this member opens: joins and push/pulls, which exchange tables, and pings for networks
 // that lose only datagrams. Each stream asks one question and ends with the answer, an error or a timeout.
 import { connect } from 'node:net'
-import { endpointText, type GossipEndpoint, wireAddress, wireAddressText } from './endpoint.ts'
-import type { SwimEvent } from './event.ts'
 import type { GossipLog } from './gossip-log.ts'
-import type { Ack, DropReason, Ping, PushPull, StreamMessage } from './message.ts'
-import type { GossipCodec } from './packet.ts'
-import { type GossipRing, isMember, ownEntry } from './ring.ts'
 import { Seeds } from './seeds.ts'
-import { encodeStream, StreamReader } from './stream.ts'
+import type { SwimEvent } from './swim/event.ts'
+import { type GossipRing, isMember, ownEntry } from './swim/ring.ts'
+import { endpointText, type GossipEndpoint, wireAddress, wireAddressText } from './wire/endpoint.ts'
+import type { Ack, DropReason, Ping, PushPull, StreamMessage } from './wire/message.ts'
+import type { GossipCodec } from './wire/packet.ts'
+import { encodeStream, StreamReader } from './wire/stream.ts'
 
 export interface OutgoingStreamsOptions {
   readonly codec: GossipCodec
@@ -97,7 +97,7 @@ export class OutgoingStreams implements AsyncDisposable {
       this.join(now())
     }
     const onFailure = (error: Error) => {
-      if (seed !== undefined) this.#seeds.failed(seed, now(), isRefusal(error))
+      if (seed !== undefined) this.#seeds.failed(seed, now(), isRejection(error))
       log.trouble('notExchanged', now(), error)
       this.join(now())
     }
@@ -114,7 +114,7 @@ export class OutgoingStreams implements AsyncDisposable {
       // Other failures need no event: whoever asks has a deadline.
       (error) => {
         log.count('streamPingsFailed')
-        if (isRefusal(error)) dispatch({ kind: 'streamRefused', seqNo })
+        if (isRejection(error)) dispatch({ kind: 'streamRefused', seqNo })
       },
     )
   }
@@ -157,7 +157,7 @@ export interface StreamRequest extends GossipCodec {
 }
 
 /** No process listens on the port, or a packet filter says so. */
-const isRefusal = ({ cause }: Error): boolean =>
+const isRejection = ({ cause }: Error): boolean =>
   (cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
 
 /** Resolves to the other member's table as it was before it merged this one. */

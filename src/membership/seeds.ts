@@ -20,7 +20,7 @@ const BACKOFF = { firstMs: 1_000, maxMs: JOIN_EVERY_MS }
  * The node is reachable, and no speaker listens at this address: it has not started, and will join by itself, or it
  * gossips from another address than its Pod's.
  */
-const REFUSED_BACKOFF = { firstMs: 1_000, maxMs: 16 * JOIN_EVERY_MS }
+const REJECTED_BACKOFF = { firstMs: 1_000, maxMs: 16 * JOIN_EVERY_MS }
 /** When a link comes back, a switch may need some seconds until it forwards packets. */
 const HURRY_AFTER_MS = [0, 250, 500, 1_000, 3_000, 10_000]
 const HURRY_EVERY_MS = 1_000
@@ -82,7 +82,7 @@ export class Seeds {
     return at
   }
 
-  /** The address may still be no member: it refused the table, or its member has another address. */
+  /** The address may still be no member: it rejected the table, or its member has another address. */
   answered(address: string, now: number): void {
     this.#hasJoined = true
     this.#settle(address, (seed) => {
@@ -106,10 +106,10 @@ export class Seeds {
     this.#hurries = HURRY_AFTER_MS.map((ms) => now + ms)
   }
 
-  failed(address: string, now: number, isRefused = false): void {
+  failed(address: string, now: number, isRejected = false): void {
     this.#settle(address, (seed) => {
       seed.failures++
-      const backoff = isRefused ? REFUSED_BACKOFF : BACKOFF
+      const backoff = isRejected ? REJECTED_BACKOFF : BACKOFF
       seed.dueAt = now + this.#spread(backoffMs(backoff, seed.failures))
     })
   }

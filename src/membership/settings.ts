@@ -6,9 +6,9 @@ import { readFile } from 'node:fs/promises'
 import { parseDuration } from '../api/duration.ts'
 import { nearest } from '../config/nearest.ts'
 import type { GossipKeys } from './keys.ts'
-import type { GossipCodec } from './packet.ts'
-import { NONCE_BYTES } from './seal.ts'
-import { type GossipTiming, LAN_TIMING, WAN_TIMING } from './timing.ts'
+import { type GossipTiming, LAN_TIMING, WAN_TIMING } from './swim/timing.ts'
+import type { GossipCodec } from './wire/packet.ts'
+import { NONCE_BYTES } from './wire/seal.ts'
 
 export interface GossipSettings {
   readonly timing: GossipTiming
@@ -62,7 +62,7 @@ export function parseGossipSettings(text: string): ParsedGossipSettings {
   if ('problems' in parsed) return parsed
   const fields = new SettingsFields(parsed.fields)
   const settings = settingsFrom(fields)
-  fields.refuseUnknown()
+  fields.rejectUnknown()
   return fields.problems.length > 0 ? { problems: fields.problems } : { settings }
 }
 
@@ -159,7 +159,7 @@ class SettingsFields {
     )
   }
 
-  refuseUnknown(): void {
+  rejectUnknown(): void {
     const known = new Set(this.#known.map((name) => name.toLowerCase()))
     for (const name of this.#fields.keys()) {
       if (known.has(name.toLowerCase())) continue

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import { type GossipEndpoint, wireAddress } from './endpoint.ts'
-import type { DropReason, PacketMessage } from './message.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
+import { type GossipEndpoint, wireAddress } from './wire/endpoint.ts'
+import type { DropReason, PacketMessage } from './wire/message.ts'
 
 const PORT = 27_946
 const PLAIN = { keys: [] }

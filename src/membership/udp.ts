@@ -2,9 +2,9 @@
 // messages or drop reasons; the protocol decides what messages mean.
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
-import { type GossipEndpoint, wireAddress, wireAddressText } from './endpoint.ts'
-import type { DropReason, PacketMessage } from './message.ts'
-import { decodePacket, encodePacket, type GossipCodec } from './packet.ts'
+import { type GossipEndpoint, wireAddress, wireAddressText } from './wire/endpoint.ts'
+import type { DropReason, PacketMessage } from './wire/message.ts'
+import { decodePacket, encodePacket, type GossipCodec } from './wire/packet.ts'
 
 /** As in memberlist. In a ring of thousands, all may gossip to this member during one pause of its process. */
 const RECEIVE_BUFFER_BYTES = 2 << 20

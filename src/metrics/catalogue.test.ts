@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { wholeMetrics } from '../../test/support/whole-metrics.ts'
-import { ALL_METRICS } from './reference.ts'
+import { ALL_METRICS } from '../../tools/generate/metrics-page.ts'
 
 const whole = await wholeMetrics()
 

@@ -99,7 +99,7 @@ export const SPEAKER_METRICS = {
     'Services by the decision of this node: "announced", or the reason why not.',
     ['protocol', 'decision'],
   ),
-  refused: gauge('ferrule_frr_refused_bool', '1 while FRR rejects a line of its configuration.'),
+  rejected: gauge('ferrule_frr_refused_bool', '1 while FRR rejects a line of its configuration.'),
 } as const satisfies MetricGroup
 
 const ofAddress = (name: string, help: string) => counter(name, help, ['ip'])

@@ -18,8 +18,8 @@ export class ControllerMetrics {
     })
     series.sampled(CONTROLLER_METRICS.pending, () => {
       const { decisions = [], problems = [] } = this.#currentPlan() ?? {}
-      const refused = problems.filter(isRefusedService).map(() => 'statusRejected')
-      const reasons = [...decisions.filter(isPending).map(reasonOf), ...refused]
+      const rejected = problems.filter(isRejectedService).map(() => 'statusRejected')
+      const reasons = [...decisions.filter(isPending).map(reasonOf), ...rejected]
       return [...Map.groupBy(reasons, (reason) => reason)].map(
         ([reason, list]): MetricSample => [{ reason }, list.length],
       )
@@ -63,7 +63,7 @@ const isPending = ({ type, addresses, because }: ServiceDecision): boolean =>
   type === 'LoadBalancer' && addresses.length === 0 && because !== undefined
 
 /** The Service is not pending for the plan, but the API server rejects its address. */
-const isRefusedService = ({ kind, code }: Problem): boolean =>
+const isRejectedService = ({ kind, code }: Problem): boolean =>
   kind === 'Service' && code === STATUS_REFUSED
 
 const reasonOf = ({ because }: ServiceDecision): string => because ?? ''

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import type { FrrCounters } from '../frr/observer.ts'
-import { readBfdCounters, readCounters } from '../frr/sessions.ts'
-import type { PeerSession } from '../reconciler/sessions/sessions.ts'
+import type { FrrCounters } from '../frr/sessions/observer.ts'
+import { readBfdCounters, readCounters } from '../frr/sessions/parse.ts'
+import type { PeerSession } from '../frr/sessions/sessions.ts'
 import { BFD_COUNTER_METRICS, BFD_METRICS, BGP_MESSAGE_METRICS, BGP_METRICS } from './catalogue.ts'
 import { Metrics } from './record.ts'
 

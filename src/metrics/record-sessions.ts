@@ -1,14 +1,14 @@
 // Pure. Metrics of the BGP and BFD sessions of a node. The configuration decides which sessions have
 // series, so that a session that FRR does not know, or whose daemon is dead, counts as down instead of
 // missing. The numbers come from FRR at each scrape.
-import type { FrrCounters } from '../frr/observer.ts'
+import type { FrrCounters } from '../frr/sessions/observer.ts'
 import {
   type BfdCounters,
   bfdOfPeer,
   type PeerSession,
   placeKey,
   type SessionCounters,
-} from '../reconciler/sessions/sessions.ts'
+} from '../frr/sessions/sessions.ts'
 import {
   BFD_COUNTER_METRICS,
   BFD_METRICS,
@@ -65,7 +65,7 @@ export class SessionMetrics {
     // A node without sessions may have no FRR to ask.
     const { sessions: bgp, bfd } =
       sessions.length > 0 ? await this.#view.counters() : await NO_SESSIONS.counters()
-    const messages = new Map(bgp.map((one) => [placeKey(one), one]))
+    const messages = new Map(bgp.map((item) => [placeKey(item), item]))
     this.#all = sessions.map((session) => ({
       session,
       bgp: messages.get(placeKey(session)),
@@ -76,7 +76,7 @@ export class SessionMetrics {
   #addBgp(series: MetricSeries): void {
     const each = (metric: Metric, value: (of: CountedSession) => number | undefined) =>
       series.sampled(metric, () => samplesOf(this.#all, ({ session }) => bgpLabel(session), value))
-    each(BGP_METRICS.up, (one) => Number(isUp(one)))
+    each(BGP_METRICS.up, (session) => Number(isUp(session)))
     each(BGP_METRICS.announcedPrefixes, ({ bgp }) => bgp?.sentPrefixes)
     each(BGP_METRICS.receivedPrefixes, ({ bgp }) => bgp?.receivedPrefixes)
     each(BGP_METRICS.wantedPrefixes, ({ session: { wanted } }) => wanted[4] + wanted[6])
@@ -109,13 +109,13 @@ const bgpLabel = ({ peer, port }: PeerSession): string => `${peer}:${port}`
 
 function samplesOf(
   all: readonly CountedSession[],
-  labelOf: (one: CountedSession) => string,
-  value: (one: CountedSession) => number | undefined,
+  labelOf: (session: CountedSession) => string,
+  value: (session: CountedSession) => number | undefined,
 ): MetricSample[] {
-  return all.flatMap((one): MetricSample[] => {
-    const found = value(one)
-    const { vrf } = one.session
-    return found === undefined ? [] : [[{ peer: labelOf(one), vrf }, found]]
+  return all.flatMap((session): MetricSample[] => {
+    const found = value(session)
+    const { vrf } = session.session
+    return found === undefined ? [] : [[{ peer: labelOf(session), vrf }, found]]
   })
 }
 

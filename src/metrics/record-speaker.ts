@@ -1,9 +1,10 @@
 // Metrics of a speaker: announcements, changes of FRR, layer 2 and gossip. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
-import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import type { AnnounceProtocol } from '../reconciler/speaker/announcements.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { FrrReload } from '../status/role-status.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
+import type { FrrReload } from '../report/process-status.ts'
 import {
   FRR_METRICS,
   GOSSIP_METRICS,
@@ -15,20 +16,20 @@ import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
 export class SpeakerMetrics {
   #plan: SpeakerPlan | undefined
-  #isRefused = false
+  #isRejected = false
 
   constructor(series: MetricSeries) {
-    series.single(SPEAKER_METRICS.refused, () => Number(this.#isRefused))
+    series.single(SPEAKER_METRICS.rejected, () => Number(this.#isRejected))
     series.sampled(SPEAKER_METRICS.announced, () => {
       const { services = [], node = '' } = this.#plan ?? {}
-      return services.flatMap((one) => announcedSamples(one, node))
+      return services.flatMap((service) => announcedSamples(service, node))
     })
     series.sampled(SPEAKER_METRICS.decisions, () => decisionSamples(this.#plan?.services ?? []))
   }
 
-  record(plan: SpeakerPlan, { isRefused }: { readonly isRefused: boolean }): void {
+  record(plan: SpeakerPlan, { isRejected }: { readonly isRejected: boolean }): void {
     this.#plan = plan
-    this.#isRefused = isRefused
+    this.#isRejected = isRejected
   }
 }
 
@@ -40,10 +41,12 @@ const decisionsOf = ({ bgp, l2 }: ServiceAnnouncement): [AnnounceProtocol, Proto
   ...(l2 ? ([['layer2', l2]] as [AnnounceProtocol, ProtocolDecision][]) : []),
 ]
 
-function announcedSamples(one: ServiceAnnouncement, node: string): MetricSample[] {
-  const protocols = decisionsOf(one).filter(([, { announce }]) => announce)
+function announcedSamples(announcement: ServiceAnnouncement, node: string): MetricSample[] {
+  const protocols = decisionsOf(announcement).filter(([, { announce }]) => announce)
   return protocols.flatMap(([protocol]) =>
-    one.addresses.map((ip): MetricSample => [{ service: one.key, protocol, node, ip }, 1]),
+    announcement.addresses.map(
+      (ip): MetricSample => [{ service: announcement.key, protocol, node, ip }, 1],
+    ),
   )
 }
 
@@ -157,5 +160,8 @@ export class GossipMetrics {
 
 function membersByState(gossip: GossipView): MetricSample[] {
   const states = gossip.list().map(({ state }) => state)
-  return MEMBER_STATES.map((state) => [{ state }, states.filter((one) => one === state).length])
+  return MEMBER_STATES.map((state) => [
+    { state },
+    states.filter((otherState) => otherState === state).length,
+  ])
 }

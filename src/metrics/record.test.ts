@@ -10,11 +10,11 @@ import {
   slice,
   world,
 } from '../../test/support/build.ts'
+import { ALL_METRICS } from '../../tools/generate/metrics-page.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { Metrics } from './record.ts'
-import { ALL_METRICS } from './reference.ts'
 
 /** Series with their values, without comments, histograms and metrics of the process. */
 async function series(metrics: Metrics): Promise<string[]> {
@@ -72,8 +72,8 @@ test('pending Services are counted by reason', async () => {
 
 test('a Service whose address the API server rejects counts as pending, and makes no configuration stale', async () => {
   const metrics = new Metrics({ controller: true })
-  const refused = { kind: 'Service', namespace: 'default', name: 'web', path: '', message: 'no' }
-  const problems = [{ ...refused, code: STATUS_REFUSED }]
+  const rejected = { kind: 'Service', namespace: 'default', name: 'web', path: '', message: 'no' }
+  const problems = [{ ...rejected, code: STATUS_REFUSED }]
   metrics.recordController({ ...planController(world([])), problems })
   metrics.recordPass(1, [{ ...problems[0]!, kind: 'IPAddressPool' }])
   const lines = await series(metrics)
@@ -128,7 +128,7 @@ test('a speaker has series for announced addresses, rejected lines and problems'
     slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
   ])
   const speaker = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
-  metrics.recordSpeaker(planSpeaker({ ...given, ...speaker }), { isRefused: true })
+  metrics.recordSpeaker(planSpeaker({ ...given, ...speaker }), { isRejected: true })
   const problem = { kind: 'BGPPeer', namespace: '', name: '', path: '', code: '', message: '' }
   metrics.recordPass(1, [problem, problem])
   metrics.recordFailure()

@@ -5,7 +5,7 @@ import type { Problem } from '../config/problem.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { FrrReload } from '../status/role-status.ts'
+import type { FrrReload } from '../report/process-status.ts'
 import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
 import { ControllerMetrics } from './record-controller.ts'
 import { SessionMetrics, type SessionView } from './record-sessions.ts'
@@ -44,15 +44,15 @@ export class Metrics {
   #isLoaded = false
   #text: Promise<string> | undefined
 
-  constructor(roles: { controller?: boolean; speaker?: boolean }) {
+  constructor(components: { controller?: boolean; speaker?: boolean }) {
     const series = new MetricSeries(this.#registry)
     this.#updates = series.counter(SHARED_METRICS.updates)
     this.#updateErrors = series.counter(SHARED_METRICS.updateErrors)
     this.#passDuration = series.histogram(SHARED_METRICS.passDuration)
     this.#addShared(series)
     this.#addApi(series)
-    if (roles.controller) this.#controller = new ControllerMetrics(series)
-    if (!roles.speaker) return
+    if (components.controller) this.#controller = new ControllerMetrics(series)
+    if (!components.speaker) return
     this.#speaker = new SpeakerMetrics(series)
     this.#frr = new FrrMetrics(series)
     this.#sessions = new SessionMetrics(series)
@@ -94,7 +94,7 @@ export class Metrics {
     this.#controller?.record(plan)
   }
 
-  recordSpeaker(plan: SpeakerPlan, frr: { readonly isRefused: boolean }): void {
+  recordSpeaker(plan: SpeakerPlan, frr: { readonly isRejected: boolean }): void {
     this.#speaker?.record(plan, frr)
   }
 

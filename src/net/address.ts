@@ -39,7 +39,7 @@ export function compareAddresses(a: Address, b: Address): number {
 }
 
 export const sameAddresses = (a: readonly Address[], b: readonly Address[]): boolean =>
-  a.length === b.length && a.every((one) => b.some((other) => other.text === one.text))
+  a.length === b.length && a.every((address) => b.some((other) => other.text === address.text))
 
 function bitsOfV4(text: string): bigint {
   let value = 0

@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { buildChart } from '../../tools/generate/chart.ts'
+import { renderInstallFile } from '../../tools/generate/install-file.ts'
 import { readBaseFiles } from './base.ts'
-import { buildChart } from './chart.ts'
-import { renderInstallFile } from './install-file.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../manifests')
 

@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Document, isScalar, parse, parseAllDocuments, visit } from 'yaml'
-import { installedFile } from '../process/installed-file.ts'
+import { installedFile } from '../program/installed-file.ts'
 import { parseImage, printImage } from './image.ts'
 import { installRank, isOperated, type KubeObject } from './kube-object.ts'
 
@@ -28,8 +28,8 @@ export const readBaseWithoutCrds = (dir = installedFile('manifests')): KubeObjec
 
 const objectsOf = (files: readonly BaseFile[]): KubeObject[] =>
   files
-    .flatMap(({ documents }) => documents.map((one) => one.toJS() as KubeObject))
-    .toSorted((one, other) => installRank(one) - installRank(other))
+    .flatMap(({ documents }) => documents.map((document) => document.toJS() as KubeObject))
+    .toSorted((object, other) => installRank(object) - installRank(other))
 
 /**
  * `fresh` holds texts of files that `npm run generate` is about to write; they replace the ones on disk.
@@ -64,7 +64,9 @@ export function readOperatorFiles(
       .filter(({ isOptional }) => !isOptional)
       .map(({ documents, ...file }) => ({
         ...file,
-        documents: documents.filter((one) => !isOperated({ kind: String(one.get('kind')) })),
+        documents: documents.filter(
+          (document) => !isOperated({ kind: String(document.get('kind')) }),
+        ),
       })),
     ...own.map((path) => ({
       path,

@@ -4,6 +4,7 @@ import { Affinity, ResourceRequirements, Toleration } from '../api/pod-placement
 import {
   appendAt,
   CONTAINER,
+  type ComponentName,
   imageAt,
   itemNamed,
   keepAt,
@@ -11,7 +12,6 @@ import {
   PERMISSIONS,
   POD_SPEC,
   POD_TEMPLATE,
-  type RoleName,
   setAt,
   spot,
   WORKLOAD,
@@ -31,7 +31,7 @@ import {
 const LEVELS = ['all', 'debug', 'info', 'warn', 'error', 'none'] as const
 
 const seccompProfile = { type: 'RuntimeDefault' }
-const SECURITY_CONTEXT: Readonly<Record<RoleName, object>> = {
+const SECURITY_CONTEXT: Readonly<Record<ComponentName, object>> = {
   controller: {
     runAsNonRoot: true,
     runAsUser: 65534,
@@ -43,12 +43,12 @@ const SECURITY_CONTEXT: Readonly<Record<RoleName, object>> = {
   speaker: { fsGroup: 101, supplementalGroups: [102], seccompProfile },
 }
 
-export function componentSettings(role: RoleName) {
-  const container = CONTAINER[role]
-  const pod = POD_SPEC[role]
+export function componentSettings(component: ComponentName) {
+  const container = CONTAINER[component]
+  const pod = POD_SPEC[component]
   return {
     logLevel: setting(z.enum(LEVELS), {
-      about: `Log level of the ${role}. \`logLevel\` of a MetalLB object takes precedence.`,
+      about: `Log level of the ${component}. \`logLevel\` of a MetalLB object takes precedence.`,
       initial: 'info',
       edits: [
         setAt(
@@ -58,7 +58,7 @@ export function componentSettings(role: RoleName) {
       ],
     }),
     image: setting(ImageSetting, {
-      about: `Image of the ${role}. Without a tag: the one in the manifests. A digest takes precedence over a tag.`,
+      about: `Image of the ${component}. Without a tag: the one in the manifests. A digest takes precedence over a tag.`,
       initial: defaultImage('ferrule'),
       edits: [imageAt(container)],
     }),
@@ -95,23 +95,23 @@ export function componentSettings(role: RoleName) {
     podAnnotations: setting(labelMap, {
       about: 'Annotations of the Pods.',
       initial: {},
-      edits: [mergeAt(within(POD_TEMPLATE[role], 'metadata', 'annotations'))],
+      edits: [mergeAt(within(POD_TEMPLATE[component], 'metadata', 'annotations'))],
     }),
     labels: setting(labelMap, {
       about: 'Labels of the workload and its Pods, in addition to the default ones.',
       initial: {},
       edits: [
-        mergeAt(within(WORKLOAD[role], 'metadata', 'labels'), true),
-        mergeAt(within(POD_TEMPLATE[role], 'metadata', 'labels'), true),
+        mergeAt(within(WORKLOAD[component], 'metadata', 'labels'), true),
+        mergeAt(within(POD_TEMPLATE[component], 'metadata', 'labels'), true),
       ],
     }),
     securityContext: setting(anyMap, {
       about: 'Security context of the Pods. Your value is merged into the default.',
-      initial: SECURITY_CONTEXT[role],
+      initial: SECURITY_CONTEXT[component],
       edits: [mergeAt(within(pod, 'securityContext'))],
     }),
     extraArgs: setting(z.array(z.string()), {
-      about: `More flags for the ${role}; \`--help\` lists them.`,
+      about: `More flags for the ${component}; \`--help\` lists them.`,
       initial: [],
       edits: [appendAt(within(container, 'args'))],
     }),
@@ -120,17 +120,17 @@ export function componentSettings(role: RoleName) {
       initial: [],
       edits: [appendAt(within(pod, 'containers'))],
     }),
-    serviceAccount: accountSettings(role),
+    serviceAccount: accountSettings(component),
     livenessProbe: settingGroup({
-      ...probeSettings(role, 'livenessProbe', {
+      ...probeSettings(component, 'livenessProbe', {
         periodSeconds: 10,
         timeoutSeconds: 10,
         failureThreshold: 6,
       }),
-      port: healthPort(role),
+      port: healthPort(component),
     }),
     readinessProbe: settingGroup(
-      probeSettings(role, 'readinessProbe', {
+      probeSettings(component, 'readinessProbe', {
         periodSeconds: 5,
         timeoutSeconds: 3,
         failureThreshold: 2,
@@ -139,8 +139,8 @@ export function componentSettings(role: RoleName) {
   }
 }
 
-function accountSettings(role: RoleName) {
-  const account = spot(`ServiceAccount/${role}`)
+function accountSettings(component: ComponentName) {
+  const account = spot(`ServiceAccount/${component}`)
   return settingGroup({
     create: setting(z.boolean(), {
       about: 'Install the ServiceAccount. If false, it must exist already.',
@@ -152,8 +152,8 @@ function accountSettings(role: RoleName) {
       initial: '',
       edits: [
         setAt(within(account, 'metadata', 'name')),
-        setAt(within(POD_SPEC[role], 'serviceAccountName')),
-        ...PERMISSIONS[role]
+        setAt(within(POD_SPEC[component], 'serviceAccountName')),
+        ...PERMISSIONS[component]
           .filter(({ object }) => object.includes('Binding/'))
           .map((at) => setAt(within(at, 'subjects', itemNamed('ServiceAccount'), 'name'))),
       ],
@@ -169,20 +169,20 @@ function accountSettings(role: RoleName) {
 type Probe = 'livenessProbe' | 'readinessProbe'
 
 function probeSettings(
-  role: RoleName,
+  component: ComponentName,
   probe: Probe,
   defaults: Readonly<Record<'periodSeconds' | 'timeoutSeconds' | 'failureThreshold', number>>,
 ) {
-  const at = within(CONTAINER[role], probe)
+  const at = within(CONTAINER[component], probe)
   // The kubelet starts the liveness probe after the startup probe, so both are removed together.
-  const startup = within(CONTAINER[role], 'startupProbe')
+  const startup = within(CONTAINER[component], 'startupProbe')
   const number = (key: string, about: string, initial: number, least = 1) =>
     setting(z.int().min(least), { about, initial, edits: [setAt(within(at, key))] })
   return {
     enabled: setting(z.boolean(), {
       about: 'Whether the kubelet runs this probe.',
       initial: true,
-      edits: (probe === 'livenessProbe' ? [startup, at] : [at]).map((one) => keepAt(one)),
+      edits: (probe === 'livenessProbe' ? [startup, at] : [at]).map((spot) => keepAt(spot)),
     }),
     initialDelaySeconds: number('initialDelaySeconds', 'Seconds before the first probe.', 0, 0),
     periodSeconds: number('periodSeconds', 'Seconds between two probes.', defaults.periodSeconds),
@@ -199,11 +199,11 @@ function probeSettings(
   }
 }
 
-function healthPort(role: RoleName) {
-  const container = CONTAINER[role]
+function healthPort(component: ComponentName) {
+  const container = CONTAINER[component]
   // Probes of the controller name the port, probes of the speaker give its number.
   const probed =
-    role === 'controller'
+    component === 'controller'
       ? [setAt(within(container, 'ports', itemNamed('health'), 'containerPort'))]
       : (['startupProbe', 'livenessProbe', 'readinessProbe'] as const).map((probe) =>
           setAt(within(container, probe, 'httpGet', 'port')),

@@ -17,7 +17,7 @@ export type InstallFailure =
 /** `notes` name the fields of the MetalLB object that have no effect. */
 export function resultOf(rollouts: readonly Rollout[], notes: readonly string[]): InstallResult {
   const sentences = rollouts.map(({ sentence }) => sentence)
-  const troubles = rollouts.flatMap((one) => one.troubles)
+  const troubles = rollouts.flatMap((rollout) => rollout.troubles)
   if (troubles.length > 0) return { kind: 'stuck', message: [...troubles, ...sentences].join('; ') }
   const late = rollouts.filter(({ isReady }) => !isReady).map(({ sentence }) => sentence)
   if (late.length > 0) return { kind: 'rolling', message: late.join('; ') }
@@ -48,7 +48,7 @@ export function conditionsOf(
   const own = TYPES.map((type): Condition => {
     const { holds, reason, message } = values[type]
     const status = holds ? 'True' : 'False'
-    const last = before.find((one) => one.type === type)
+    const last = before.find((condition) => condition.type === type)
     return {
       type,
       status,
@@ -106,13 +106,13 @@ export function transitionOf(
   after: readonly Condition[],
 ): Condition | undefined {
   const changed = after.filter(({ type, status, reason }) => {
-    const last = before.find((one) => one.type === type)
+    const last = before.find((condition) => condition.type === type)
     return status === 'True' && (last?.status !== 'True' || last.reason !== reason)
   })
   // One event is enough, the worst news first. Upgradeable follows from Available.
   for (const type of ['Degraded', 'Available', 'Progressing']) {
-    const one = changed.find((condition) => condition.type === type)
-    if (one) return one
+    const wanted = changed.find((condition) => condition.type === type)
+    if (wanted) return wanted
   }
   return undefined
 }

@@ -1,11 +1,11 @@
 // Makes the cluster match a plan of `plan.ts`: takes objects over, applies and removes them, and reports
 // each step. A failure with one object does not stop the others.
 
-import { Corrections } from '../kube/corrections.ts'
-import type { ObjectEvent } from '../kube/event-book.ts'
-import type { RawCopies } from '../kube/raw-copies.ts'
-import { applyObject, deleteObject, type Writing, writeManagedFields } from '../kube/write.ts'
-import type { Log } from '../process/log.ts'
+import type { RawCopies } from '../kube/watch/raw-copies.ts'
+import { Corrections } from '../kube/write/corrections.ts'
+import type { ObjectEvent } from '../kube/write/event-book.ts'
+import { applyObject, deleteObject, type Writing, writeManagedFields } from '../kube/write/write.ts'
+import type { Log } from '../program/log.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import { type InstalledObject, installKey, resourceOfKind, slimInstalled } from './kube-object.ts'
 import { type AppliedDigests, objectDigest, planInstall } from './plan.ts'
@@ -38,16 +38,18 @@ export class Installer {
     installed: readonly InstalledObject[],
     metallb: InstalledObject | undefined,
   ): Promise<void> {
-    const known = new Map(installed.map((one) => [installKey(one), one]))
+    const known = new Map(installed.map((object) => [installKey(object), object]))
     const state = { installed: known, applied: this.#applied }
     const plan = planInstall(wanted, state, metallb?.metadata.uid)
-    await forEachAtOnce(plan.adopt, REQUESTS_AT_ONCE, (one) => this.#adopt(one))
+    await forEachAtOnce(plan.adopt, REQUESTS_AT_ONCE, (object) => this.#adopt(object))
     this.#recordAll(metallb, 'Adopted', plan.adopt, 'taken over')
-    const due = plan.apply.filter((one) => this.#isDue(one, known.get(installKey(one)), metallb))
-    await forEachAtOnce(due, REQUESTS_AT_ONCE, (one) =>
-      this.#apply(one, known.get(installKey(one))),
+    const due = plan.apply.filter((object) =>
+      this.#isDue(object, known.get(installKey(object)), metallb),
     )
-    await forEachAtOnce(plan.remove, REQUESTS_AT_ONCE, (one) => this.#remove(one))
+    await forEachAtOnce(due, REQUESTS_AT_ONCE, (object) =>
+      this.#apply(object, known.get(installKey(object))),
+    )
+    await forEachAtOnce(plan.remove, REQUESTS_AT_ONCE, (object) => this.#remove(object))
     this.#recordAll(metallb, 'Removed', plan.remove, 'no longer needed, so removed')
   }
 

@@ -2,9 +2,9 @@
 // the operator reads and installs, and how it marks its own. The ClusterRole and Role in manifests/operator
 // grant permissions for the same kinds.
 import type { RawObject } from '../api/kinds.ts'
-import type { RawKind } from '../kube/raw-copies.ts'
-import { RESOURCES } from '../kube/resources.ts'
-import type { OwnerReference } from '../kube/status-mirror.ts'
+import { RESOURCES } from '../kube/client/resources.ts'
+import type { OwnerReference } from '../kube/cluster/status-mirror.ts'
+import type { RawKind } from '../kube/watch/raw-copies.ts'
 
 export interface KubeObject {
   readonly apiVersion: string
@@ -127,7 +127,7 @@ export function kindsToRead(namespace: string): RawKind[] {
 
 /** Throws for a kind that manifests/ gained and `OPERATED` lacks: the operator has no permission for it. */
 export function resourceOfKind({ kind }: KubeObject): { readonly plural: string } {
-  const found = OPERATED.find((one) => one.kind === kind)
+  const found = OPERATED.find((entry) => entry.kind === kind)
   if (!found) throw new Error(`the operator does not install objects of kind ${kind}`)
   return found
 }

@@ -2,19 +2,19 @@
 import * as z from 'zod'
 import {
   CONTAINER,
+  type ComponentName,
   itemNamed,
   keepAt,
   mergeAt,
   POD_TEMPLATE,
   PROMETHEUS_PERMISSIONS,
-  type RoleName,
   setAt,
   spot,
   within,
 } from './places.ts'
 import { anyMap, anyMapList, labelMap, portNumber, setting, settingGroup } from './setting.ts'
 
-const ROLES: readonly RoleName[] = ['controller', 'speaker']
+const COMPONENTS: readonly ComponentName[] = ['controller', 'speaker']
 const MONITOR = spot('ServiceMonitor/metallb')
 const ENDPOINT = within(MONITOR, 'spec', 'endpoints', itemNamed('metricshttps'))
 const RULE = spot('PrometheusRule/metallb')
@@ -22,22 +22,22 @@ const INGRESS_PORTS = within(
   spot('NetworkPolicy/controller'),
   ...['spec', 'ingress', itemNamed('*'), 'ports'],
 )
-const annotation = (role: RoleName, name: string) =>
-  within(POD_TEMPLATE[role], 'metadata', 'annotations', `prometheus.io/${name}`)
+const annotation = (component: ComponentName, name: string) =>
+  within(POD_TEMPLATE[component], 'metadata', 'annotations', `prometheus.io/${name}`)
 const number = (value: string) => Number(value)
 
 /** The places that name a port, for both roles: flag, container and Service. */
 const placesOfPort = (flag: string, name: string) =>
-  ROLES.map((role) => {
+  COMPONENTS.map((component) => {
     const service = within(
-      spot(`Service/${role}-monitor-service`),
+      spot(`Service/${component}-monitor-service`),
       'spec',
       'ports',
       itemNamed(name),
     )
     return {
-      flag: within(CONTAINER[role], 'args', itemNamed(flag)),
-      container: within(CONTAINER[role], 'ports', itemNamed(name)),
+      flag: within(CONTAINER[component], 'args', itemNamed(flag)),
+      container: within(CONTAINER[component], 'ports', itemNamed(name)),
       service,
     }
   })
@@ -63,17 +63,19 @@ export const prometheusSettings = settingGroup({
     initial: 7472,
     edits: [
       ...editsOfPort('--metrics-plain-port=', PLAIN),
-      ...ROLES.map((role) => setAt(annotation(role, 'port'), (value) => value)),
+      ...COMPONENTS.map((component) => setAt(annotation(component, 'port'), (value) => value)),
       ...PLAIN.flatMap((at) => [keepAt(at.flag), keepAt(at.container), keepAt(at.service)]),
       keepAt(within(INGRESS_PORTS, itemNamed('monitoring'))),
-      ...ROLES.flatMap((role) => ['scrape', 'port'].map((name) => keepAt(annotation(role, name)))),
+      ...COMPONENTS.flatMap((component) =>
+        ['scrape', 'port'].map((name) => keepAt(annotation(component, name))),
+      ),
     ],
   }),
   scrapeAnnotations: setting(z.boolean(), {
     about: 'Annotate the Pods, so that a Prometheus without its operator finds them.',
     initial: true,
-    edits: ROLES.flatMap((role) =>
-      ['scrape', 'port'].map((name) => keepAt(annotation(role, name))),
+    edits: COMPONENTS.flatMap((component) =>
+      ['scrape', 'port'].map((name) => keepAt(annotation(component, name))),
     ),
   }),
   rbacPrometheus: setting(z.boolean(), {

@@ -18,7 +18,7 @@ import { type InstallSettings, NAMESPACE, SETTINGS } from './settings.ts'
 /** Keeps the order of `base`, in which the objects can be applied. */
 export function buildObjects(base: readonly KubeObject[], settings: InstallSettings): KubeObject[] {
   const objects: Objects = new Map(
-    base.map((one) => [installKey(one), structuredClone(one) as JsonMap]),
+    base.map((object) => [installKey(object), structuredClone(object) as JsonMap]),
   )
   const edits = SETTINGS.flatMap((setting) => {
     const given = valueAt(settings, setting.path)
@@ -37,7 +37,7 @@ export function buildObjects(base: readonly KubeObject[], settings: InstallSetti
     if (edit.do === 'merge' && given !== undefined) applyEdit(objects, edit, given as Json)
   }
   const { namespace = NAMESPACE } = settings
-  return [...objects.values()].map((one) => moveTo(namespace, one) as unknown as KubeObject)
+  return [...objects.values()].map((object) => moveTo(namespace, object) as unknown as KubeObject)
 }
 
 type Objects = Map<string, JsonMap>
@@ -107,11 +107,13 @@ function locate(objects: Objects, { object, path }: Spot): [Holder, string | num
   if (last === undefined) return []
   let parents = keysOfObjects(objects, object).map((key) => objects.get(key) as Json)
   for (const step of path.slice(0, -1)) {
-    parents = parents.flatMap((one) => keysAt(one, step).map((key) => (one as Holder)[key]!))
+    parents = parents.flatMap((parent) =>
+      keysAt(parent, step).map((key) => (parent as Holder)[key]!),
+    )
   }
-  return parents.flatMap((one) =>
-    (typeof last === 'string' && isJsonMap(one) ? [last] : keysAt(one, last)).map(
-      (key): [Holder, string | number] => [one as Holder, key],
+  return parents.flatMap((parent) =>
+    (typeof last === 'string' && isJsonMap(parent) ? [last] : keysAt(parent, last)).map(
+      (key): [Holder, string | number] => [parent as Holder, key],
     ),
   )
 }
@@ -143,10 +145,10 @@ function removeAt(objects: Objects, at: Spot): void {
 function moveTo(namespace: string, value: Json): Json {
   if (namespace === NAMESPACE) return value
   if (typeof value === 'string') return moveText(namespace, value)
-  if (Array.isArray(value)) return value.map((one) => moveTo(namespace, one))
+  if (Array.isArray(value)) return value.map((item) => moveTo(namespace, item))
   if (!isJsonMap(value)) return value
   return Object.fromEntries(
-    Object.entries(value).map(([key, one]) => [key, moveTo(namespace, one)]),
+    Object.entries(value).map(([key, entry]) => [key, moveTo(namespace, entry)]),
   )
 }
 

@@ -76,22 +76,22 @@ export function isEmptyValue(value: unknown): boolean {
 export const printSpot = ({ object, path }: Spot): string =>
   [object, ...path.map((step) => (typeof step === 'string' ? step : `[${step.item}]`))].join(' ')
 
-export type RoleName = 'controller' | 'speaker'
+export type ComponentName = 'controller' | 'speaker'
 
-export const WORKLOAD: Readonly<Record<RoleName, Spot>> = {
+export const WORKLOAD: Readonly<Record<ComponentName, Spot>> = {
   controller: spot('Deployment/controller'),
   speaker: spot('DaemonSet/speaker'),
 }
-export const POD_TEMPLATE: Readonly<Record<RoleName, Spot>> = {
+export const POD_TEMPLATE: Readonly<Record<ComponentName, Spot>> = {
   controller: within(WORKLOAD.controller, 'spec', 'template'),
   speaker: within(WORKLOAD.speaker, 'spec', 'template'),
 }
-export const POD_SPEC: Readonly<Record<RoleName, Spot>> = {
+export const POD_SPEC: Readonly<Record<ComponentName, Spot>> = {
   controller: within(POD_TEMPLATE.controller, 'spec'),
   speaker: within(POD_TEMPLATE.speaker, 'spec'),
 }
 /** The container that runs Ferrule. */
-export const CONTAINER: Readonly<Record<RoleName, Spot>> = {
+export const CONTAINER: Readonly<Record<ComponentName, Spot>> = {
   controller: within(POD_SPEC.controller, 'containers', itemNamed('controller')),
   speaker: within(POD_SPEC.speaker, 'containers', itemNamed('speaker')),
 }
@@ -110,19 +110,19 @@ export const SPEAKER_OBJECTS: readonly Spot[] = [
 ]
 
 /** In the namespace of FRRConfigurations. */
-export const OUTER_PERMISSIONS: Readonly<Record<RoleName, readonly Spot[]>> = {
+export const OUTER_PERMISSIONS: Readonly<Record<ComponentName, readonly Spot[]>> = {
   controller: [spot('Role/ferrule-controller'), spot('RoleBinding/ferrule-controller')],
   speaker: [spot('Role/ferrule-speaker'), spot('RoleBinding/ferrule-speaker')],
 }
 
-const permissionsOf = (role: RoleName): readonly Spot[] => [
-  spot(`ClusterRole/metallb-system:${role}`),
-  spot(`ClusterRoleBinding/metallb-system:${role}`),
-  spot(`Role/${role}`),
-  spot(`RoleBinding/${role}`),
-  ...OUTER_PERMISSIONS[role],
+const permissionsOf = (component: ComponentName): readonly Spot[] => [
+  spot(`ClusterRole/metallb-system:${component}`),
+  spot(`ClusterRoleBinding/metallb-system:${component}`),
+  spot(`Role/${component}`),
+  spot(`RoleBinding/${component}`),
+  ...OUTER_PERMISSIONS[component],
 ]
-export const PERMISSIONS: Readonly<Record<RoleName, readonly Spot[]>> = {
+export const PERMISSIONS: Readonly<Record<ComponentName, readonly Spot[]>> = {
   controller: permissionsOf('controller'),
   speaker: permissionsOf('speaker'),
 }

@@ -53,16 +53,16 @@ export function planInstall(
   { installed, applied }: InstallState,
   uid: string | undefined,
 ): InstallPlan {
-  const apply = wanted.filter((one) => {
-    const key = installKey(one)
-    return !isUpToDate(one, installed.get(key), applied.get(key))
+  const apply = wanted.filter((object) => {
+    const key = installKey(object)
+    return !isUpToDate(object, installed.get(key), applied.get(key))
   })
   const keys = new Set(wanted.map(installKey))
   const remove = [...installed]
-    .filter(([key, one]) => !keys.has(key) && mayRemove(one, uid))
-    .map(([, one]) => one)
-  const adopt = apply.flatMap((one) => {
-    const found = installed.get(installKey(one))
+    .filter(([key, object]) => !keys.has(key) && mayRemove(object, uid))
+    .map(([, object]) => object)
+  const adopt = apply.flatMap((object) => {
+    const found = installed.get(installKey(object))
     return found && !hasOperatorLabel(found) ? [found] : []
   })
   return { adopt, apply, remove }
@@ -96,9 +96,9 @@ const ROLLOUT_COUNTER =
  * In the namespace: only objects that name the MetalLB object as their controller, which MetalLB's operator
  * and this one do. Cluster-scoped: only objects with the operator's label. All others belong to users.
  */
-function mayRemove(one: InstalledObject, uid: string | undefined): boolean {
-  if (one.metadata.deletionTimestamp) return false
-  if (!one.metadata.namespace) return hasOperatorLabel(one)
+function mayRemove(object: InstalledObject, uid: string | undefined): boolean {
+  if (object.metadata.deletionTimestamp) return false
+  if (!object.metadata.namespace) return hasOperatorLabel(object)
   // Without a MetalLB object this is false: Kubernetes itself removes what the object owned.
-  return isOwnedBy(one, uid)
+  return isOwnedBy(object, uid)
 }

@@ -42,7 +42,7 @@ export function settingsIn(schema: z.ZodObject, path: readonly string[] = []): I
 }
 
 /** Adds the flag with the setting as its value to controller and speaker. */
-export const flagOfBothRoles = (flag: string): readonly ObjectEdit[] =>
+export const flagOfBothComponents = (flag: string): readonly ObjectEdit[] =>
   [CONTAINER.controller, CONTAINER.speaker].map((container) =>
     insertAt(within(container, 'args'), (value) => `${flag}${value}`),
   )

@@ -7,6 +7,7 @@ import { prometheusSettings } from './monitoring-settings.ts'
 import {
   appendAt,
   CONTAINER,
+  type ComponentName,
   CRDS,
   insertAt,
   itemNamed,
@@ -15,7 +16,6 @@ import {
   PERMISSIONS,
   POD_SPEC,
   PROMETHEUS_PERMISSIONS,
-  type RoleName,
   setAt,
   spot,
   WEBHOOKS,
@@ -24,7 +24,7 @@ import {
 } from './places.ts'
 import {
   anyMap,
-  flagOfBothRoles,
+  flagOfBothComponents,
   portNumber,
   setting,
   settingGroup,
@@ -38,21 +38,21 @@ export const NAMESPACE = 'metallb-system'
 const CLASS = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/
 const LIST = /^[A-Za-z0-9_, -]*$/
 
-const metricsSecret = (role: RoleName) =>
+const metricsSecret = (component: ComponentName) =>
   setting(z.string(), {
-    about: `Secret with tls.crt and tls.key for the metrics of the ${role}. Empty: the ${role} makes a self-signed certificate, which no client can verify.`,
+    about: `Secret with tls.crt and tls.key for the metrics of the ${component}. Empty: the ${component} makes a self-signed certificate, which no client can verify.`,
     initial: '',
     edits: [
-      insertAt(within(POD_SPEC[role], 'volumes'), (secretName) => ({
+      insertAt(within(POD_SPEC[component], 'volumes'), (secretName) => ({
         name: 'metrics-certs',
         secret: { secretName, defaultMode: 288 },
       })),
-      insertAt(within(CONTAINER[role], 'volumeMounts'), () => ({
+      insertAt(within(CONTAINER[component], 'volumeMounts'), () => ({
         name: 'metrics-certs',
         mountPath: '/etc/metrics',
         readOnly: true,
       })),
-      insertAt(within(CONTAINER[role], 'args'), () => '--metrics-cert-dir=/etc/metrics'),
+      insertAt(within(CONTAINER[component], 'args'), () => '--metrics-cert-dir=/etc/metrics'),
     ],
   })
 
@@ -103,7 +103,7 @@ export const InstallSettings = z.strictObject({
   loadBalancerClass: setting(z.union([z.literal(''), z.string().regex(CLASS)]), {
     about: 'Serve only Services of this class. Empty: only Services without a class.',
     initial: '',
-    edits: flagOfBothRoles('--lb-class='),
+    edits: flagOfBothComponents('--lb-class='),
   }),
   rbac: settingGroup({
     create: setting(z.boolean(), {
@@ -118,17 +118,17 @@ export const InstallSettings = z.strictObject({
     minVersion: setting(z.enum(['', 'VersionTLS12', 'VersionTLS13']), {
       about: 'Lowest version of TLS that metrics and webhooks accept. Empty: 1.3.',
       initial: '',
-      edits: flagOfBothRoles('--tls-min-version='),
+      edits: flagOfBothComponents('--tls-min-version='),
     }),
     cipherSuites: setting(z.string().regex(LIST), {
       about: 'Cipher suites for TLS 1.2: names, separated by commas.',
       initial: '',
-      edits: flagOfBothRoles('--tls-cipher-suites='),
+      edits: flagOfBothComponents('--tls-cipher-suites='),
     }),
     curvePreferences: setting(z.string().regex(LIST), {
       about: 'Curves for the key exchange: numbers, separated by commas.',
       initial: '',
-      edits: flagOfBothRoles('--tls-curve-preferences='),
+      edits: flagOfBothComponents('--tls-curve-preferences='),
     }),
     controllerMetricsTLSSecret: metricsSecret('controller'),
     speakerMetricsTLSSecret: metricsSecret('speaker'),
@@ -166,10 +166,13 @@ export const InstallSettings = z.strictObject({
       about:
         'Namespace of the FRRConfigurations, of their Secrets, and of the FRRK8sConfiguration, such as frr-k8s-system. Empty: the namespace of Ferrule.',
       initial: '',
-      edits: (['controller', 'speaker'] as const).flatMap((role) => [
+      edits: (['controller', 'speaker'] as const).flatMap((component) => [
         // Not a flag, so that commands in the container use the same namespace.
-        insertAt(within(CONTAINER[role], 'env'), (value) => ({ name: 'FRRK8S_NAMESPACE', value })),
-        ...OUTER_PERMISSIONS[role].flatMap((at) => [
+        insertAt(within(CONTAINER[component], 'env'), (value) => ({
+          name: 'FRRK8S_NAMESPACE',
+          value,
+        })),
+        ...OUTER_PERMISSIONS[component].flatMap((at) => [
           setAt(within(at, 'metadata', 'namespace')),
           keepAt(at),
         ]),

@@ -18,19 +18,21 @@ export function takeOverFields({
 }: InstalledObject): ManagedFields[] | undefined {
   const entries = metadata.managedFields ?? []
   // Fields of another API version may have other names, so they stay as they are.
-  const isConfiguration = (one: ManagedFields) =>
-    !one.subresource && one.apiVersion === apiVersion && !COMPUTING_MANAGERS.has(one.manager ?? '')
+  const isConfiguration = (item: ManagedFields) =>
+    !item.subresource &&
+    item.apiVersion === apiVersion &&
+    !COMPUTING_MANAGERS.has(item.manager ?? '')
   const isOwn = ({ manager, operation }: ManagedFields) =>
     manager === FIELD_MANAGER && operation === 'Apply'
   const configuration = entries.filter(isConfiguration)
   const own = configuration.filter(isOwn)
   const foreign = configuration
-    .filter((one) => !isOwn(one))
+    .filter((item) => !isOwn(item))
     .map((entry) => ({ entry, ...splitFields(entry.fieldsV1 ?? {}, kind) }))
   if (foreign.every(({ taken }) => isEmptyTree(taken))) return undefined
   const fields = [...own.map(({ fieldsV1 = {} }) => fieldsV1), ...foreign.map(({ taken }) => taken)]
   return [
-    ...entries.filter((one) => !isConfiguration(one)),
+    ...entries.filter((entry) => !isConfiguration(entry)),
     ...foreign
       .filter(({ left }) => !isEmptyTree(left))
       .map(({ entry, left }) => ({ ...entry, fieldsV1: left })),
@@ -67,13 +69,13 @@ const withoutCaBundles = (tree: FieldTree): FieldTree =>
   Object.fromEntries(
     Object.entries(tree)
       .filter(([key]) => key !== 'f:caBundle')
-      .map(([key, one]) => [key, withoutCaBundles(one)]),
+      .map(([key, entry]) => [key, withoutCaBundles(entry)]),
   )
 
-function unionOfTrees(one: FieldTree, other: FieldTree): FieldTree {
-  const all: Record<string, FieldTree> = { ...one }
+function unionOfTrees(fieldTree: FieldTree, other: FieldTree): FieldTree {
+  const all: Record<string, FieldTree> = { ...fieldTree }
   for (const [key, tree] of Object.entries(other)) {
-    // A field may be called `__proto__`.
+    // A field may be called `[object Object]`.
     const known = Object.hasOwn(all, key) ? all[key] : undefined
     all[key] = known ? unionOfTrees(known, tree) : tree
   }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import test from 'node:test'
-import { configObjects, NAMESPACE, peer, pool, refusal } from '../../test/support/build.ts'
+import { configObjects, NAMESPACE, peer, pool, rejection } from '../../test/support/build.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { resolveConfig } from '../config/resolve.ts'
+import { openLog } from '../program/log.ts'
 import { AcceptedFile } from './accepted-file.ts'
-import { openLog } from './log.ts'
 import { WorldSnapshot } from './snapshot.ts'
 
 const FILE = `accepted-objects.${NAMESPACE}.json`
@@ -32,8 +32,8 @@ test('a speaker serves what the last one stored when the objects have mistakes b
   using folder = temporaryFolder({ [FILE]: STORED })
   await using file = await open(folder.dir).opened
   const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '', stored: file.objects })
-  const given = [pool('a', ['192.0.2.0/24']), ...refusal('BGPPeer', 'tor', { myASN: 0 })]
-  const wrongAd = refusal('BGPAdvertisement', 'all', { aggregationLength: 33 })
+  const given = [pool('a', ['192.0.2.0/24']), ...rejection('BGPPeer', 'tor', { myASN: 0 })]
+  const wrongAd = rejection('BGPAdvertisement', 'all', { aggregationLength: 33 })
   snapshot.update(
     [...given, ...wrongAd].map((one) =>
       'code' in one

@@ -6,8 +6,8 @@ import * as z from 'zod'
 import type { RawObject } from '../api/kinds.ts'
 import type { Accepted } from '../config/resolve.ts'
 import { storedObjectsOf } from '../config/stored-objects.ts'
+import type { Log } from '../program/log.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
-import type { Log } from './log.ts'
 import { StatusWriter } from './status-writer.ts'
 
 /** All later versions read this format. Another format gets another number. */

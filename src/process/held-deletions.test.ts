@@ -77,7 +77,7 @@ test('an object with a mistake that was never in force is gone at once', () => {
 test('a deletion does not count while its kind cannot be read, because the object may be back', () => {
   const held = new HeldDeletions()
   const [peer, pool] = [gone('BGPPeer', 'a'), gone('IPAddressPool', 'a')]
-  const outage = { isAway: (kind: string) => kind === 'BGPPeer' }
+  const outage = { hasOutage: (kind: string) => kind === 'BGPPeer' }
   held.take([there('BGPPeer', 'a'), there('IPAddressPool', 'a')], 0)
   held.take([peer], 0)
   held.take([pool], 1)

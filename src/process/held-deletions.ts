@@ -20,7 +20,7 @@ interface HeldDeletion {
 interface DeletionFacts {
   readonly isInForce?: (ref: ObjectRef) => boolean
   /** The objects of this kind cannot be read at the moment. */
-  readonly isAway?: (kind: string) => boolean
+  readonly hasOutage?: (kind: string) => boolean
 }
 
 export class HeldDeletions {
@@ -36,7 +36,7 @@ export class HeldDeletions {
   take(
     changes: readonly ObjectChange[],
     now: number,
-    { isInForce = () => true, isAway = () => false }: DeletionFacts = {},
+    { isInForce = () => true, hasOutage = () => false }: DeletionFacts = {},
   ): ObjectChange[] {
     const kindsWithNews = new Set<string>()
     const counting = changes.filter((change) => {
@@ -55,7 +55,7 @@ export class HeldDeletions {
     })
     // During an outage the object may be back unseen, so the wait begins again.
     for (const [key, { ref, dueAt }] of [...this.#held]) {
-      if (dueAt > now || !isAway(ref.kind)) continue
+      if (dueAt > now || !hasOutage(ref.kind)) continue
       // `dueAt` relies on the order of the map.
       this.#held.delete(key)
       this.#held.set(key, { ref, dueAt: now + HOLD_MS })

@@ -1,4 +1,4 @@
-// Checks which pages each port of a role serves, and to whom. A fake API server decides about tokens;
+// Checks which pages each port of a component serves, and to whom. A fake API server decides about tokens;
 // test/kube asks a real one.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -9,13 +9,13 @@ import { text } from 'node:stream/consumers'
 import test from 'node:test'
 import { reply, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { freePort } from '../../test/support/free-port.ts'
-import { openAccess } from '../kube/access.ts'
-import { openClient } from '../kube/client.ts'
-import type { HttpRoute } from '../status/routes.ts'
-import { onlyFlags, UsageError } from './flags.ts'
-import { openListeners, type RolePages, roleRoutes, tlsOf } from './listening.ts'
-import { openLog } from './log.ts'
-import { listeningFlags, sharedFlags } from './role-flags.ts'
+import type { HttpRoute } from '../http/routes.ts'
+import { openAccess } from '../kube/client/access.ts'
+import { openClient } from '../kube/client/client.ts'
+import { listeningFlags, sharedFlags } from '../program/component-flags.ts'
+import { onlyFlags, UsageError } from '../program/flags.ts'
+import { openLog } from '../program/log.ts'
+import { type ComponentPages, componentRoutes, openListeners, tlsOf } from './listening.ts'
 
 const ROUTES = new Map<string, HttpRoute>([
   ['/metrics', { answer: () => ({ text: 'm' }) }],
@@ -24,7 +24,7 @@ const ROUTES = new Map<string, HttpRoute>([
 ])
 const FLAGS = { ...sharedFlags, ...listeningFlags }
 
-async function open(role: 'controller' | 'speaker' | 'of a folder', host = '') {
+async function open(component: 'controller' | 'speaker' | 'of a folder', host = '') {
   const stack = new AsyncDisposableStack()
   const api = stack.use(await startFakeApiServer())
   api.intercept = ({ body }, response) => {
@@ -44,7 +44,8 @@ async function open(role: 'controller' | 'speaker' | 'of a folder', host = '') {
   }).map(([name, value]) => `--${name}=${value}`)
   const flags = onlyFlags(FLAGS, args, {})
   const client = stack.use(openClient(openAccess(api.url)))
-  const cluster = role === 'of a folder' ? undefined : { client, flags, tls: tlsOf(flags), role }
+  const cluster =
+    component === 'of a folder' ? undefined : { client, flags, tls: tlsOf(flags), component }
   stack.use(await openListeners({ flags, routes: ROUTES, log: openLog('none'), cluster }))
   return { ports, [Symbol.asyncDispose]: () => stack.disposeAsync() }
 }
@@ -76,23 +77,23 @@ async function secured(port: number, token?: string): Promise<number[]> {
 }
 
 test('a role with a folder serves all pages on one port, without TLS', async () => {
-  await using role = await open('of a folder')
-  assert.deepEqual(await plain(role.ports.https), [200, 200, 200])
-  assert.deepEqual(await plain(role.ports.plain), [0, 0, 0])
-  assert.deepEqual(await plain(role.ports.health), [0, 0, 0])
+  await using component = await open('of a folder')
+  assert.deepEqual(await plain(component.ports.https), [200, 200, 200])
+  assert.deepEqual(await plain(component.ports.plain), [0, 0, 0])
+  assert.deepEqual(await plain(component.ports.health), [0, 0, 0])
 })
 
 test('a port on loopback rejects a request for another host name, as DNS rebinding sends it', async () => {
-  await using role = await open('of a folder')
+  await using component = await open('of a folder')
   const headers = { host: 'evil.example' }
-  const at = { host: '127.0.0.1', port: role.ports.https, path: '/plan.json', headers }
+  const at = { host: '127.0.0.1', port: component.ports.https, path: '/plan.json', headers }
   const [response] = await once(requestPlain({ ...at, agent: false }).end(), 'response')
   assert.equal(response.resume().statusCode, 403)
 })
 
-for (const role of ['speaker', 'controller'] as const) {
-  test(`a ${role} in a cluster asks for a token only on the TLS port`, async () => {
-    await using opened = await open(role)
+for (const component of ['speaker', 'controller'] as const) {
+  test(`a ${component} in a cluster asks for a token only on the TLS port`, async () => {
+    await using opened = await open(component)
     const { https, plain: open7472, health } = opened.ports
     assert.deepEqual(await secured(https), [401, 401, 200])
     assert.deepEqual(await secured(https, 'no'), [403, 403, 200])
@@ -134,14 +135,14 @@ for (const [flag, message] of [
   })
 }
 
-const PAGES: RolePages = {
+const PAGES: ComponentPages = {
   metrics: { contentType: 'text/x-metrics', text: async () => 'a 1\n' },
   unready: () => undefined,
   plan: () => '{"a":1}',
 }
 
-async function get(path: string, pages: Partial<RolePages> = {}) {
-  const route = roleRoutes({ ...PAGES, ...pages }).get(path)
+async function get(path: string, pages: Partial<ComponentPages> = {}) {
+  const route = componentRoutes({ ...PAGES, ...pages }).get(path)
   assert.ok(route && 'answer' in route, path)
   return await route.answer(new URLSearchParams())
 }
@@ -161,6 +162,6 @@ test('/readyz says why the role is not ready, while /healthz still succeeds', as
 })
 
 test('only the health pages need no token', () => {
-  const open = [...roleRoutes(PAGES)].filter(([, { isOpen }]) => isOpen).map(([path]) => path)
+  const open = [...componentRoutes(PAGES)].filter(([, { isOpen }]) => isOpen).map(([path]) => path)
   assert.deepEqual(open, ['/healthz', '/readyz'])
 })

@@ -1,4 +1,4 @@
-// The HTTP pages of a role, the ports where it serves them, and the access to them. With `--objects` there is one port,
+// The HTTP pages of a component, the ports where it serves them, and the access to them. With `--objects` there is one port,
 // plain HTTP. In a cluster there are three, as in MetalLB:
 //
 //   --port                HTTPS   metrics and pages, for accounts that the API server allows
@@ -6,20 +6,21 @@
 //   --health-probe-port   HTTP    metrics and pages, for requests from this machine
 //
 // Every port answers requests for health (`/healthz`, `/readyz`, `/livez`) from everybody.
+
+import { onlyLocal, TokenGate } from '../http/gate.ts'
+import type { AnswerRoute, HttpAnswer, HttpRoute, HttpRoutes } from '../http/routes.ts'
+import { openServer, type ServerOptions, type StatusServer } from '../http/server.ts'
+import { sharedText } from '../http/shared-text.ts'
 import { reviewCaller } from '../kube/caller.ts'
-import type { Client } from '../kube/client.ts'
+import type { Client } from '../kube/client/client.ts'
 import type { Metrics } from '../metrics/record.ts'
 import { describe } from '../net/describe.ts'
-import { onlyLocal, TokenGate } from '../status/gate.ts'
-import type { AnswerRoute, HttpAnswer, HttpRoute, HttpRoutes } from '../status/routes.ts'
-import { openServer, type ServerOptions, type StatusServer } from '../status/server.ts'
-import { sharedText } from '../status/shared-text.ts'
+import type { listeningFlags } from '../program/component-flags.ts'
+import { type FlagValues, UsageError } from '../program/flags.ts'
+import type { Log } from '../program/log.ts'
 import { parseTlsFlags, type TlsSettings } from '../webhook/tls-settings.ts'
-import { type FlagValues, UsageError } from './flags.ts'
-import type { Log } from './log.ts'
 import { openMetricsCertificate } from './metrics-certificate.ts'
 import type { SharedFlags } from './object-source.ts'
-import type { listeningFlags } from './role-flags.ts'
 
 export type ListeningFlags = FlagValues<typeof listeningFlags>
 
@@ -35,7 +36,7 @@ export interface ClusterListening {
   readonly client: Client
   readonly flags: ListeningFlags
   readonly tls: TlsSettings
-  readonly role: 'controller' | 'speaker'
+  readonly component: 'controller' | 'speaker'
 }
 
 const LOOPBACK = '127.0.0.1'
@@ -60,7 +61,7 @@ export async function openListeners(listening: OpenListenersOptions): Promise<As
     await open({ host: plainHost, port: metricsPlainPort, routes: metricsOf(routes) })
     // The kubelet probes the controller at its Pod's address. The speaker uses the node's network, where the kubelet
     // probes loopback.
-    const host = cluster.role === 'speaker' ? LOOPBACK : ''
+    const host = cluster.component === 'speaker' ? LOOPBACK : ''
     await open({ host, port: healthProbePort, routes, gate: onlyLocal })
   }
   return stack.move()
@@ -68,12 +69,12 @@ export async function openListeners(listening: OpenListenersOptions): Promise<As
 
 async function openSecured(
   { flags, routes, log }: OpenListenersOptions,
-  { client, tls, role, flags: { metricsCertDir } }: ClusterListening,
+  { client, tls, component, flags: { metricsCertDir } }: ClusterListening,
   stack: AsyncDisposableStack,
   open: (options: Omit<ServerOptions, 'onError'>) => Promise<StatusServer | undefined>,
 ): Promise<void> {
   if (flags.port === 0) return
-  const dnsName = `${role}-monitor-service.${flags.namespace}.svc`
+  const dnsName = `${component}-monitor-service.${flags.namespace}.svc`
   const certificate = stack.use(await openMetricsCertificate({ dir: metricsCertDir, dnsName, log }))
   const server = await open({
     host: flags.host,
@@ -121,7 +122,7 @@ export function tlsOf(flags: {
   return tls
 }
 
-export interface RolePages {
+export interface ComponentPages {
   readonly metrics: Pick<Metrics, 'contentType' | 'text'>
   /** The reason why this process is not ready. Undefined when it is ready. */
   readonly unready: () => string | undefined
@@ -135,7 +136,7 @@ export interface RolePages {
 
 const JSON_TYPE = 'application/json'
 
-export function roleRoutes(pages: RolePages): HttpRoutes {
+export function componentRoutes(pages: ComponentPages): HttpRoutes {
   const { metrics, unready, livez, status = [] } = pages
   const metricsText = sharedText(() => metrics.text())
   const plan = sharedText(pages.plan)

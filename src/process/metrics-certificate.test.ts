@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto'
 import test from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
+import { openLog } from '../program/log.ts'
 import { renewCertificates } from '../webhook/certs.ts'
-import { openLog } from './log.ts'
 import { openMetricsCertificate } from './metrics-certificate.ts'
 
 const DAY = 86_400_000

@@ -1,11 +1,12 @@
 // The certificate of the metrics port: the files in `--metrics-cert-dir`, read again when they change, or a self-signed
 // certificate. Missing or wrong files do not stop the process, which uses the self-signed certificate until they are
 // right.
+
+import type { Certificate } from '../http/server.ts'
 import { describe } from '../net/describe.ts'
-import type { Certificate } from '../status/server.ts'
+import type { Log } from '../program/log.ts'
 import { readCertificateFiles, watchCertificateFiles } from '../webhook/certificate-files.ts'
 import { type CertificateData, renewCertificates } from '../webhook/certs.ts'
-import type { Log } from './log.ts'
 
 export interface MetricsCertificateOptions {
   /** `--metrics-cert-dir`; empty when the flag is not set. */

@@ -1,4 +1,4 @@
-// Proves how a process takes, waits for and releases the Lease. With a folder there is no Lease, so role.test.ts
+// Proves how a process takes, waits for and releases the Lease. With a folder there is no Lease, so component.test.ts
 // does not cover this.
 import assert from 'node:assert/strict'
 import test from 'node:test'
@@ -6,11 +6,11 @@ import { eventually } from '../../test/support/eventually.ts'
 import { type FakeApiServer, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { Metrics } from '../metrics/record.ts'
-import { onlyFlags } from './flags.ts'
-import { openLog } from './log.ts'
+import { sharedFlags } from '../program/component-flags.ts'
+import { onlyFlags } from '../program/flags.ts'
+import { openLog } from '../program/log.ts'
+import { type ProcessComponent, runComponents } from './component.ts'
 import { openSource } from './object-source.ts'
-import { type ProcessRole, runRoles } from './role.ts'
-import { sharedFlags } from './role-flags.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/metallb-system/leases'
 const HELD = {
@@ -37,11 +37,11 @@ async function start(server: FakeApiServer, args: readonly string[], leads = tru
   const log = openLog('info', { write: (line) => logged.push(JSON.parse(line).msg) })
   const stop = new AbortController()
   const { signal } = stop
-  const opening = openSource({ flags, log, role: 'controller', signal, leads })
-  const run = async (roles: readonly ProcessRole[]) => {
+  const opening = openSource({ flags, log, component: 'controller', signal, leads })
+  const run = async (components: readonly ProcessComponent[]) => {
     await using opened = await opening
     const { source } = opened
-    return await runRoles({ source, flags, log, metrics: new Metrics({}), roles, signal })
+    return await runComponents({ source, flags, log, metrics: new Metrics({}), components, signal })
   }
   return { stop, logged, opening, run, [Symbol.dispose]: () => folder[Symbol.dispose]() }
 }
@@ -51,8 +51,8 @@ test('--once waits for the Lease and logs this, and a signal ends the wait', asy
   server.put(LEASES, HELD)
   using once = await start(server, ['--once'])
   let passes = 0
-  const role = { name: 'one', pass: async () => void passes++, plan: () => undefined }
-  const code = once.run([role])
+  const component = { name: 'one', pass: async () => void passes++, plan: () => undefined }
+  const code = once.run([component])
   await eventually(() => assert.ok(server.asked.some(({ path }) => path.startsWith(LEASES))))
   assert.match(once.logged.join(), /waiting for the Lease metallb-system\/controller/)
   once.stop.abort()

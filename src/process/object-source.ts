@@ -2,17 +2,17 @@
 // process may write there: of several controllers in a cluster, one leads.
 import { once } from 'node:events'
 import { hostname } from 'node:os'
-import type { Access } from '../kube/access.ts'
-import type { Client } from '../kube/client.ts'
-import type { ObjectEvent } from '../kube/event-book.ts'
-import type { Lease } from '../kube/lease.ts'
+import type { AnswerRoute, HttpAnswer } from '../http/routes.ts'
+import type { Client } from '../kube/client/client.ts'
+import type { Access } from '../kube/client/credentials.ts'
+import type { Lease } from '../kube/lease/lease.ts'
 import type { ObjectSource } from '../kube/source.ts'
-import { type Fence, NO_FENCE } from '../kube/write.ts'
+import type { ObjectEvent } from '../kube/write/event-book.ts'
+import { type Fence, NO_FENCE } from '../kube/write/write.ts'
 import type { ApiView } from '../metrics/record.ts'
-import type { AnswerRoute, HttpAnswer } from '../status/routes.ts'
-import { type FlagValues, UsageError } from './flags.ts'
-import type { Log } from './log.ts'
-import type { sharedFlags } from './role-flags.ts'
+import type { sharedFlags } from '../program/component-flags.ts'
+import { type FlagValues, UsageError } from '../program/flags.ts'
+import type { Log } from '../program/log.ts'
 
 export type SharedFlags = FlagValues<typeof sharedFlags>
 
@@ -40,7 +40,7 @@ const ALWAYS: Leadership = { ...NO_FENCE, isLeading: true, onChange: () => {} }
 export interface OpenSourceOptions {
   readonly flags: SharedFlags
   readonly log: Log
-  readonly role: 'controller' | 'speaker'
+  readonly component: 'controller' | 'speaker'
   /** The speaker's node, as the source of its events. */
   readonly host?: string
   /** Ends the wait for the Lease. */
@@ -73,10 +73,10 @@ export async function openSource(options: OpenSourceOptions): Promise<OpenedSour
 }
 
 async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> {
-  const { flags, log, role, host, leads = role === 'controller' } = options
+  const { flags, log, component, host, leads = component === 'controller' } = options
   // Imported only here, because a folder needs none of these modules.
-  const { openClient } = await import('../kube/client.ts')
-  const { openCluster } = await import('../kube/cluster.ts')
+  const { openClient } = await import('../kube/client/client.ts')
+  const { openCluster } = await import('../kube/cluster/cluster.ts')
   const { namespace, frrk8sNamespace, podName } = flags
   await using stack = new AsyncDisposableStack()
   const client = stack.use(openClient(await accessOf(flags)))
@@ -85,7 +85,7 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
   const source = stack.use(
     openCluster({
       client,
-      role,
+      component,
       node: host,
       namespace,
       frrk8sNamespace,
@@ -98,11 +98,11 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
       onNote: (sentence) => log.debug({ op: 'kube' }, sentence),
     }),
   )
-  const { openEvents } = await import('../kube/events.ts')
+  const { openEvents } = await import('../kube/write/events.ts')
   const events = stack.use(
     openEvents({
       client,
-      component: `metallb-${role}`,
+      component: `metallb-${component}`,
       ...(host ? { host } : {}),
       onError: (error) => log.warn({ op: 'events', error }, 'events cannot be sent'),
     }),
@@ -122,8 +122,8 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
 const LEASE = 'controller'
 
 async function openLeaseOf(client: Client, { flags, log, signal, port }: OpenSourceOptions) {
-  const { openLease } = await import('../kube/lease.ts')
-  const { LEADER_PATH } = await import('../kube/leader-watch.ts')
+  const { openLease } = await import('../kube/lease/lease.ts')
+  const { LEADER_PATH } = await import('../kube/lease/leader-watch.ts')
   const { namespace, podName, once: isOnce, host } = flags
   const listeners = new Set<() => void>()
   const led = Promise.withResolvers<void>()
@@ -183,7 +183,7 @@ export async function clusterAccess(
   flags: Pick<SharedFlags, 'kubeconfig' | 'kubernetesHost' | 'kubernetesPort'>,
 ): Promise<Access | undefined> {
   const { kubeconfig, kubernetesHost: host, kubernetesPort: port } = flags
-  const { kubeconfigAccess, podAccess } = await import('../kube/access.ts')
+  const { kubeconfigAccess, podAccess } = await import('../kube/client/access.ts')
   if (kubeconfig !== '') return await kubeconfigAccess(kubeconfig)
   return host === '' ? undefined : podAccess({ host, port })
 }

@@ -1,5 +1,5 @@
 // Returns memory to the kernel after a burst of work. V8 collects garbage only when a process allocates, and an idle
-// role allocates nothing, so the garbage of a thousand Services would stay for hours.
+// component allocates nothing, so the garbage of a thousand Services would stay for hours.
 import { getHeapStatistics } from 'node:v8'
 
 /** A collection stops the process for 20 to 40 ms. Less garbage than this is not worth it. */

@@ -31,7 +31,7 @@ const CONFIG_KINDS: ReadonlySet<string> = new Set<ConfigKind>([
   'Namespace',
   'ConfigMap',
 ])
-/** `resolve` keeps the last accepted version of these kinds by itself, so a refused object is dropped here. */
+/** `resolve` keeps the last accepted version of these kinds by itself, so a rejected object is dropped here. */
 const KEPT_BY_RESOLVE: ReadonlySet<string> = new Set<string>([...OWN_KINDS, 'ConfigMap'])
 
 export interface SnapshotOptions extends HomeNamespaces {
@@ -50,7 +50,7 @@ export class WorldSnapshot {
   #stored: ConfigObjects | undefined
   /** Every object by kind, then by `namespace/name`. */
   readonly #objects = new Map<string, SortedMap<AnyObject>>()
-  readonly #refused = new Map<string, readonly Problem[]>()
+  readonly #rejected = new Map<string, readonly Problem[]>()
   #slices = new SortedMap<readonly EndpointSlice[]>()
   #sourceProblems: readonly Problem[] = []
   #resolution: Resolution | undefined
@@ -104,7 +104,7 @@ export class WorldSnapshot {
     return {
       now,
       ...this.#options,
-      // A refused object is not among them; its last accepted version is.
+      // A rejected object is not among them; its last accepted version is.
       installedLogLevel: installedLogLevelIn((kind) => this.#all(kind).values(), this.#options),
       config,
       problems: this.#problems,
@@ -116,12 +116,12 @@ export class WorldSnapshot {
     }
   }
 
-  /** Remembers the problems of a refused object. Returns true when the configuration must be resolved again. */
+  /** Remembers the problems of a rejected object. Returns true when the configuration must be resolved again. */
   #note({ ref, object, problems }: ObjectChange): boolean {
     const key = refKey(ref)
-    if (problems || this.#refused.has(key)) this.#problems = undefined
-    if (problems) this.#refused.set(key, problems)
-    else this.#refused.delete(key)
+    if (problems || this.#rejected.has(key)) this.#problems = undefined
+    if (problems) this.#rejected.set(key, problems)
+    else this.#rejected.delete(key)
     if (!CONFIG_KINDS.has(ref.kind)) return false
     if (ref.kind !== 'Node' && ref.kind !== 'Namespace') return true
     // Kubernetes writes Nodes all the time, but the configuration depends only on their labels.
@@ -131,7 +131,7 @@ export class WorldSnapshot {
 
   /** False for a configuration object with a mistake that was never accepted. */
   isInForce({ kind, name }: ObjectRef): boolean {
-    const own = OWN_KINDS.find((one) => one === kind)
+    const own = OWN_KINDS.find((ownKind) => ownKind === kind)
     return own === undefined || (this.#resolution?.accepted.objects[own].has(name) ?? true)
   }
 
@@ -141,7 +141,7 @@ export class WorldSnapshot {
   }
 
   /** The configuration that a new object has to fit, for the admission webhook. `exists` is false for deleted objects. */
-  standing(exists?: (ref: ObjectRef) => boolean): {
+  admissionContext(exists?: (ref: ObjectRef) => boolean): {
     readonly objects: ConfigObjects
     readonly accepted: Accepted
   } {
@@ -153,14 +153,14 @@ export class WorldSnapshot {
     const objects = Object.fromEntries(
       [...CONFIG_KINDS].map((kind) => {
         const all = [...this.#all(kind as KindName).values()]
-        return [kind, all.filter((one) => exists(refOfKind(one, kind)))]
+        return [kind, all.filter((object) => exists(refOfKind(object, kind)))]
       }),
     )
-    const refused = [...this.#refused.values()]
+    const rejected = [...this.#rejected.values()]
       .flat()
       .filter((problem) => CONFIG_KINDS.has(problem.kind))
     const { namespace, frrk8sNamespace } = this.#options
-    return { ...objects, namespace, frrk8sNamespace, refused } as ConfigObjects
+    return { ...objects, namespace, frrk8sNamespace, rejected } as ConfigObjects
   }
 
   #resolve(): Resolution {
@@ -180,17 +180,19 @@ export class WorldSnapshot {
   }
 
   #problemsBesideConfig(): Problem[] {
-    const refused = [...this.#refused.values()].flat()
+    const rejected = [...this.#rejected.values()].flat()
     return [
       ...this.#sourceProblems.filter(({ severity }) => !severity),
-      ...refused.filter((problem) => !CONFIG_KINDS.has(problem.kind)),
+      ...rejected.filter((problem) => !CONFIG_KINDS.has(problem.kind)),
     ]
   }
 
   #updateSlices(edits: readonly [string, AnyObject | undefined][]): void {
     const touched = new Map<string, Map<string, EndpointSlice>>()
     const of = (service: string) => {
-      const known = (this.#slices.get(service) ?? []).map((one) => [nameOf(one), one] as const)
+      const known = (this.#slices.get(service) ?? []).map(
+        (slice) => [nameOf(slice), slice] as const,
+      )
       const slices = touched.get(service) ?? new Map(known)
       touched.set(service, slices)
       return slices
@@ -221,5 +223,5 @@ const labelsOf = (object: AnyObject): string =>
   JSON.stringify(Object.entries(object.metadata.labels).sort())
 
 const sameList = (a: readonly Problem[], b: readonly Problem[]): boolean =>
-  a.length === b.length && a.every((one, index) => printed(one) === printed(b[index]!))
+  a.length === b.length && a.every((problem, index) => printed(problem) === printed(b[index]!))
 const printed = (problem: Problem): string => JSON.stringify(problem)

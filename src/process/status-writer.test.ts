@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import { openLog } from './log.ts'
+import { openLog } from '../program/log.ts'
 import { StatusWriter } from './status-writer.ts'
 
 interface Wish {

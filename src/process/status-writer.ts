@@ -3,9 +3,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { hasSameItems } from '../config/sorted-lists.ts'
 import type { StatusObject } from '../kube/source.ts'
+import type { Log } from '../program/log.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import { Loop } from '../tasks/loop.ts'
-import type { Log } from './log.ts'
 
 export interface StatusWish {
   readonly kind: string

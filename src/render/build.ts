@@ -1,4 +1,4 @@
-// Pure. Builds the model of FRR's configuration from routes and configuration. Decides which neighbour gets which
+// Pure. Builds the model of FRR's configuration from routes and configuration. Decides which neighbor gets which
 // route with which attributes, and groups equal routes into classes.
 import { crc32 } from 'node:zlib'
 import { type CommunityValue, compareCommunities } from '../api/community.ts'
@@ -74,7 +74,7 @@ function withProfilesOf(
 ): Config['bfdProfiles'] {
   const own = sessions.flatMap(({ bfd }) => (bfd?.name.includes('/') ? [bfd] : []))
   if (own.length === 0) return profiles
-  const byName = new Map([...profiles, ...own].map((one) => [one.name, one]))
+  const byName = new Map([...profiles, ...own].map((profile) => [profile.name, profile]))
   return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
@@ -195,7 +195,7 @@ class RouterNetworks {
       const memo = [family, ...ads.map((ad) => this.#id(ad)).sort()].join()
       if (!this.#classes.has(memo)) this.#classes.set(memo, classOf(neighbors, family, ads))
       const found = this.#classes.get(memo)
-      // FRR does not originate a prefix that no neighbour may get.
+      // FRR does not originate a prefix that no neighbor may get.
       return found && { family, prefix: text, class: found }
     })
     // Counted here, where the last version is at hand.
@@ -245,8 +245,12 @@ function mergeAttributes(ads: readonly BgpAd[]) {
   )
   const attributes: HeardAttributes = {
     ...Object.fromEntries(highest.filter(([, value]) => value > 0)),
-    communities: sorted.filter((one) => one.kind === 'standard').map((one) => one.text),
-    largeCommunities: sorted.filter((one) => one.kind === 'large').map((one) => one.text),
+    communities: sorted
+      .filter((communityValue) => communityValue.kind === 'standard')
+      .map((communityValue) => communityValue.text),
+    largeCommunities: sorted
+      .filter((communityValue) => communityValue.kind === 'large')
+      .map((communityValue) => communityValue.text),
   }
   return { attributes, tooMany }
 }
@@ -258,7 +262,7 @@ function joinCommunities(ads: readonly BgpAd[]) {
   for (const ad of [...ads].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const joined = new Map([
       ...communities,
-      ...ad.communities.map((one) => [one.text, one] as const),
+      ...ad.communities.map((community) => [community.text, community] as const),
     ])
     if (fitOnRoute(joined.values())) communities = joined
     else tooMany.push(ad.name)

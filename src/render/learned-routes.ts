@@ -1,7 +1,7 @@
 // Pure. Filters for the routes that a node learns. A learned route must not cut the node off the network, so the default
 // route and the node's own subnets need an entry of their own in a FRRConfiguration.
 import { hash } from 'node:crypto'
-import type { Learned, PrefixRange } from '../config/frr-parts.ts'
+import type { Learned, PrefixRange } from '../config/config.ts'
 import { type Family, widthOf } from '../net/address.ts'
 import { overlaps, type Prefix } from '../net/prefix.ts'
 
@@ -36,11 +36,13 @@ export function filterOf(
   if (!learns || (!learns.all && ranges.length === 0)) return undefined
   const width = widthOf(family)
   const within = (prefixes: readonly Prefix[]): string[] =>
-    prefixes.filter((one) => one.family === family).map(({ text }) => `deny ${text} le ${width}`)
+    prefixes
+      .filter((prefix) => prefix.family === family)
+      .map(({ text }) => `deny ${text} le ${width}`)
   const isAskedFor = ({ prefix, lengths }: PrefixRange): boolean =>
     prefix.length < SHORTEST
       ? lengths === undefined
-      : subnets.some((one) => overlaps(one, prefix) && one.length <= prefix.length)
+      : subnets.some((subnet) => overlaps(subnet, prefix) && subnet.length <= prefix.length)
   const texts = new Set([
     ...within(blocked),
     ...ranges.filter(isAskedFor).map(permit),

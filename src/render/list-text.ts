@@ -27,15 +27,15 @@ export class ListText<T> {
     }
     chunks.push(...chunksOf(items.slice(start), print))
     this.#chunks = new Map()
-    for (const one of chunks)
-      if (one.items.length >= CHUNK_MIN) this.#chunks.set(one.items[0]!, one)
+    for (const chunk of chunks)
+      if (chunk.items.length >= CHUNK_MIN) this.#chunks.set(chunk.items[0]!, chunk)
     return chunks.map(({ text }) => text)
   }
 
   /** The chunk of the last text that has the items from this place on. */
   #chunkAt(items: readonly T[], start: number): Chunk<T> | undefined {
     const chunk = this.#chunks.get(items[start]!)
-    return chunk?.items.every((one, at) => Object.is(one, items[start + at])) ? chunk : undefined
+    return chunk?.items.every((item, at) => Object.is(item, items[start + at])) ? chunk : undefined
   }
 }
 

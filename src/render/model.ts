@@ -44,23 +44,23 @@ export interface BgpNeighbor {
   /** Address or interface. */
   readonly name: string
   readonly remoteAs: string
-  /** The AS number shown to the neighbour in place of the node's. FRR refuses the node's own here. */
+  /** The AS number shown to the neighbor in place of the node's. FRR rejects the node's own here. */
   readonly localAs?: number | undefined
-  /** The neighbour has the same AS number as the one that the node shows to it. */
+  /** The neighbor has the same AS number as the one that the node shows to it. */
   readonly isInternal: boolean
   readonly families: readonly Family[]
   /** Allows more than one hop. FRR ignores the line for an internal or unnumbered session, and never shows it. */
   readonly allowMultihop: boolean
   /** Time between attempts to connect. */
   readonly connectSeconds: number
-  /** RFC 4271 demands a shared subnet, and FRR cannot see one when the IPv6 neighbour is behind a host route. */
+  /** RFC 4271 demands a shared subnet, and FRR cannot see one when the IPv6 neighbor is behind a host route. */
   readonly disableConnectedCheck: boolean
   readonly peer: Session
   /** For the routes that the node learns from it, at most one for each IP family. */
   readonly filters: readonly RouteFilter[]
 }
 
-/** The attributes with which one neighbour gets a route. Unset ones are absent. */
+/** The attributes with which one neighbor gets a route. Unset ones are absent. */
 export interface HeardAttributes extends Readonly<Partial<Record<RouteAttribute, number>>> {
   /** Such as `A:B`; sorted. */
   readonly communities: readonly string[]
@@ -68,7 +68,7 @@ export interface HeardAttributes extends Readonly<Partial<Record<RouteAttribute,
   readonly largeCommunities: readonly string[]
 }
 
-/** By id of the neighbour. Routes with equal members form one class, which has one tag in FRR's configuration. */
+/** By id of the neighbor. Routes with equal members form one class, which has one tag in FRR's configuration. */
 export type ClassMembers = ReadonlyMap<string, HeardAttributes>
 
 export interface BgpNetwork {

@@ -8,9 +8,9 @@ import {
   speakerIn,
   worldOf,
 } from '../../test/support/status-scenes.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
 import { statusChanges } from './changes.ts'
 import { remember, startMemory } from './memory.ts'
-import type { ProcessStatus } from './role-status.ts'
 
 const linesOf = (before: ProcessStatus, after: ProcessStatus) =>
   statusChanges(before, after).map(({ tone, subject, text }) => `${tone}: ${subject} ${text}`)
@@ -74,7 +74,7 @@ for (const [name, before, after, expected] of [
   [
     'the API server stops answering',
     {},
-    { away: 'gone' },
+    { outage: 'gone' },
     ['bad: The API server does not answer, so Ferrule continues with the last known objects: gone'],
   ],
   [

@@ -2,18 +2,18 @@
 // the status page. No other code has to report changes.
 import { type Problem, printRef } from '../config/problem.ts'
 import { hasSameItems, listChange } from '../config/sorted-lists.ts'
-import { serviceEvents } from '../reconciler/controller/service-events.ts'
-import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
-import { announcementChanges } from '../reconciler/speaker/speaker-news.ts'
-import { countedNoun } from './report-list.ts'
+import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
 import {
   type ControllerStatus,
   type ProcessStatus,
   type SpeakerStatus,
   statusProblems,
   statusTroubles,
-} from './role-status.ts'
+} from '../report/process-status.ts'
+import { serviceEvents } from '../report/service-events.ts'
+import { announcementChanges } from '../report/speaker-news.ts'
+import { countedNoun } from './report-list.ts'
 import type { StatusChange } from './status-report.ts'
 
 /** A change without its time. */
@@ -49,8 +49,8 @@ function troubleChanges(before: ProcessStatus, after: ProcessStatus): UntimedCha
 function problemChanges(before: ProcessStatus, after: ProcessStatus): UntimedChange[] {
   const [old, now] = [statusProblems(before), statusProblems(after)]
   return groupAlike([
-    ...onlyIn(now, old).map((one) => problemChange('bad', '', one)),
-    ...onlyIn(old, now).map((one) => problemChange('good', 'solved:', one)),
+    ...onlyIn(now, old).map((problem) => problemChange('bad', '', problem)),
+    ...onlyIn(old, now).map((problem) => problemChange('good', 'solved:', problem)),
   ])
 }
 
@@ -64,8 +64,8 @@ function problemChange(
 }
 
 /** The values whose key the other map does not have. */
-const onlyIn = <T>(one: ReadonlyMap<string, T>, other: ReadonlyMap<string, T>): T[] =>
-  [...one].flatMap(([key, value]) => (other.has(key) ? [] : [value]))
+const onlyIn = <T>(first: ReadonlyMap<string, T>, other: ReadonlyMap<string, T>): T[] =>
+  [...first].flatMap(([key, value]) => (other.has(key) ? [] : [value]))
 
 function sessionChanges(
   before: SpeakerStatus | undefined,
@@ -74,9 +74,9 @@ function sessionChanges(
   // The first look after a start finds old sessions, which are no changes.
   if (!before?.plan || !after) return []
   const [old, now] = [before, after].map(
-    ({ sessions }) => new Map(sessions.map((one) => [placeKey(one), one])),
+    ({ sessions }) => new Map(sessions.map((session) => [placeKey(session), session])),
   )
-  const flips = [...now!].flatMap(([key, one]) => sessionChange(old!.get(key), one))
+  const flips = [...now!].flatMap(([key, session]) => sessionChange(old!.get(key), session))
   const removed = onlyIn(old!, now!).map(({ name }) => ofSession(name, 'plain', 'removed'))
   return groupAlike([...flips, ...removed])
 }
@@ -162,21 +162,21 @@ function layer2Moves(
   after: readonly ServiceAnnouncement[],
 ): UntimedChange[] {
   const { gone, fresh } = listChange(before, after)
-  const known = new Map(gone.map((one) => [one.key, one]))
-  return fresh.flatMap((one): UntimedChange[] => {
-    const last = known.get(one.key)
-    const [from, to] = [ownerOf(last), ownerOf(one)]
+  const known = new Map(gone.map((announcement) => [announcement.key, announcement]))
+  return fresh.flatMap((announcement): UntimedChange[] => {
+    const last = known.get(announcement.key)
+    const [from, to] = [ownerOf(last), ownerOf(announcement)]
     if (from === undefined || to === undefined || from === to) return []
-    const text = `moved on layer 2 from ${from} to ${to} (${one.addresses.join(', ')})`
-    return [{ topic: 'service', tone: 'plain', subject: one.key, text }]
+    const text = `moved on layer 2 from ${from} to ${to} (${announcement.addresses.join(', ')})`
+    return [{ topic: 'service', tone: 'plain', subject: announcement.key, text }]
   })
 }
 
 const HERE = 'this node'
 
-function ownerOf(one: ServiceAnnouncement | undefined): string | undefined {
-  if (!one?.l2) return undefined
-  return one.l2.announce ? HERE : one.l2.owner
+function ownerOf(announcement: ServiceAnnouncement | undefined): string | undefined {
+  if (!announcement?.l2) return undefined
+  return announcement.l2.announce ? HERE : announcement.l2.owner
 }
 
 function addressChanges(

@@ -4,8 +4,8 @@ import { printProblem } from '../config/problem.ts'
 import type { ServiceDecision } from '../ipam/decision.ts'
 import type { PoolStatus } from '../ipam/pool-status.ts'
 import { controllerSentence } from '../ipam/reasons.ts'
+import type { ControllerStatus } from '../report/process-status.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
-import type { ControllerStatus } from './role-status.ts'
 import type { AddressRow, ControllerReport, PoolRow } from './status-report.ts'
 
 export function controllerReport(
@@ -63,7 +63,10 @@ function addressRow(decision: ServiceDecision): AddressRow {
     addresses,
     ...(pool === undefined ? {} : { pool }),
     ...(because === undefined ? {} : { because, sentence: sentence ?? '' }),
-    considered: some.map((one) => ({ pool: one.pool, sentence: controllerSentence(one.because) })),
+    considered: some.map((pool) => ({
+      pool: pool.pool,
+      sentence: controllerSentence(pool.because),
+    })),
   }
 }
 

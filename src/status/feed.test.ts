@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { speakerIn } from '../../test/support/status-scenes.ts'
+import type { AnswerRoute, StreamRoute } from '../http/routes.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
 import { StatusFeed } from './feed.ts'
-import type { ProcessStatus } from './role-status.ts'
-import type { AnswerRoute, StreamRoute } from './routes.ts'
 import type { StatusReport, StatusSummary } from './status-report.ts'
 
 const well = { speaker: speakerIn() }
@@ -76,7 +76,7 @@ test('many changes at once are one event', async () => {
 test('the timer finds changes without a pass and keeps sending summaries', async () => {
   using feed = open(well, { aliveMs: 1 })
   const { received } = feed.listen()
-  feed.at.status = { ...well, away: 'connection refused' }
+  feed.at.status = { ...well, outage: 'connection refused' }
   await eventually(() => assert.equal(received.at(-1)!.headline.mood, 'warn'))
   const count = received.length
   await eventually(() => assert.ok(received.length > count + 2))

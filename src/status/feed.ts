@@ -3,11 +3,11 @@
 // ones.
 import { isDeepStrictEqual } from 'node:util'
 import { hasSameItems } from '../config/sorted-lists.ts'
+import type { EventListener, HttpRoute } from '../http/routes.ts'
+import type { ControllerStatus, ProcessStatus, SpeakerStatus } from '../report/process-status.ts'
 import { remember, type StatusMemory, startMemory } from './memory.ts'
 import { reportOf, summaryOf } from './report.ts'
 import { parseReportQuery } from './report-list.ts'
-import type { ControllerStatus, ProcessStatus, SpeakerStatus } from './role-status.ts'
-import type { EventListener, HttpRoute } from './routes.ts'
 
 export interface FeedOptions {
   readonly look: () => ProcessStatus
@@ -108,7 +108,7 @@ function isSameStatus(a: ProcessStatus, b: ProcessStatus): boolean {
   return (
     a.unready === b.unready &&
     a.failure === b.failure &&
-    a.away === b.away &&
+    a.outage === b.outage &&
     isSameSpeaker(a.speaker, b.speaker) &&
     isSameController(a.controller, b.controller)
   )

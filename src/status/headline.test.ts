@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bgpAd, node, pool, service, slice, world } from '../../test/support/build.ts'
 import { BAD_POOL, controllerIn, speakerIn, worldOf } from '../../test/support/status-scenes.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
 import { headlineOf } from './headline.ts'
 import { remember, startMemory } from './memory.ts'
-import type { ProcessStatus } from './role-status.ts'
 
 /** The headline after a healthy state. */
 function headline(status: ProcessStatus): string {
@@ -32,13 +32,13 @@ for (const [status, expected] of [
   ],
   [{ speaker: down('tor-b', 'tor-c') }, 'bad: 1 of 3 sessions up: tor-b and tor-c are down'],
   [
-    { speaker: down('tor-b'), away: 'no route' },
+    { speaker: down('tor-b'), outage: 'no route' },
     'bad: 2 of 3 sessions up: tor-b is down since 20 (Peer closed the session)',
   ],
   [{ speaker: silent }, "bad: FRR's bgpd does not answer: connection refused since 20"],
   [{ speaker: { ...well, isUnseen: true } }, 'idle: FRR has not reported its sessions yet'],
   [
-    { speaker: well, away: 'no route' },
+    { speaker: well, outage: 'no route' },
     'warn: The API server does not answer, so Ferrule continues with the last known objects: no route since 20',
   ],
   [

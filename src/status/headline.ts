@@ -1,12 +1,16 @@
 // Pure. Describes the state of a process in one sentence. Of several problems it names the worst.
 import { printRef } from '../config/problem.ts'
+import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import { wholeSentence } from '../ipam/decision.ts'
-import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
-import { isListening, isMissing, STILL_LISTENING } from '../reconciler/speaker/speaker-contacts.ts'
+import {
+  type ControllerStatus,
+  type SpeakerStatus,
+  statusProblems,
+} from '../report/process-status.ts'
+import { isListening, isMissing, STILL_LISTENING } from '../report/speaker-contacts.ts'
 import { isWaiting, servedDecisions } from './controller-report.ts'
 import type { StatusMemory } from './memory.ts'
 import { countedNoun } from './report-list.ts'
-import { type ControllerStatus, type SpeakerStatus, statusProblems } from './role-status.ts'
 import { overviewOf } from './speaker-report.ts'
 import type { Headline, Mood } from './status-report.ts'
 
@@ -70,7 +74,7 @@ function ofSpeaker(
     const faults = fault === 1 ? '1 Service has' : `${fault} Services have`
     return { mood: 'warn', text: `${text}, but ${faults} a problem here` }
   }
-  if (speakers.some((one) => isMissing(one, now))) {
+  if (speakers.some((speaker) => isMissing(speaker, now))) {
     const heard = speakers.filter(({ isHeard }) => isHeard).length
     const share = `hears ${heard} of ${speakers.length} speakers`
     return { mood: 'warn', text: `${text}, but this speaker ${share}` }

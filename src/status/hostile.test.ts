@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import type { EventListener, HttpRoute } from './routes.ts'
-import { openServer, type StatusServer } from './server.ts'
+import type { EventListener, HttpRoute } from '../http/routes.ts'
+import { openServer, type StatusServer } from '../http/server.ts'
 
 const MIB = 1024 * 1024
 const LONG = 'x'.repeat(8 * MIB)

@@ -1,8 +1,8 @@
 // Pure. The history that the status page shows beside the present state: since when, and the last changes. Each new
 // status is one step from the old memory to the next; the size stays bounded.
-import { placeKey } from '../reconciler/sessions/sessions.ts'
+import { placeKey } from '../frr/sessions/sessions.ts'
+import { type ProcessStatus, statusProblems, statusTroubles } from '../report/process-status.ts'
 import { SESSION_DOWN, statusChanges } from './changes.ts'
-import { type ProcessStatus, statusProblems, statusTroubles } from './role-status.ts'
 import type { StatusChange, TroubleRow } from './status-report.ts'
 
 export interface StatusMemory {
@@ -37,9 +37,9 @@ export function startMemory(now: number): StatusMemory {
 }
 
 export function remember(before: StatusMemory, status: ProcessStatus, now: number): StatusMemory {
-  const latest = statusChanges(before.status, status).map((one) => ({ at: now, ...one }))
+  const latest = statusChanges(before.status, status).map((change) => ({ at: now, ...change }))
   const changes = [...latest, ...before.changes].slice(0, CHANGES_MAX)
-  const troubles = new Map(before.troubles.map((one) => [one.subject, one]))
+  const troubles = new Map(before.troubles.map((trouble) => [trouble.subject, trouble]))
   return {
     status,
     sessions: rememberSessions(before.sessions, status, now),
@@ -81,15 +81,17 @@ function addReasons(
   { speaker }: ProcessStatus,
 ): readonly StatusChange[] {
   const resets = new Map<string, string>()
-  for (const one of speaker?.sessions ?? []) {
-    const because = one.isUp ? undefined : speaker?.resets?.get(placeKey(one))?.because
-    if (because) resets.set(one.name, because)
+  for (const session of speaker?.sessions ?? []) {
+    const because = session.isUp ? undefined : speaker?.resets?.get(placeKey(session))?.because
+    if (because) resets.set(session.name, because)
   }
   // Only the newest change of a session: older ones had other reasons.
-  return changes.map((one) => {
-    const because = one.topic === 'session' ? resets.get(one.subject) : undefined
-    if (because === undefined) return one
-    resets.delete(one.subject)
-    return one.text === SESSION_DOWN ? { ...one, text: `${SESSION_DOWN} (${because})` } : one
+  return changes.map((change) => {
+    const because = change.topic === 'session' ? resets.get(change.subject) : undefined
+    if (because === undefined) return change
+    resets.delete(change.subject)
+    return change.text === SESSION_DOWN
+      ? { ...change, text: `${SESSION_DOWN} (${because})` }
+      : change
   })
 }

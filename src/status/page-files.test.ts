@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import type { AnswerRoute } from '../http/routes.ts'
 import { pageRoutes } from './page-files.ts'
-import type { AnswerRoute } from './routes.ts'
 
 const DIR = join(import.meta.dirname, 'page')
 

@@ -2,7 +2,7 @@
 // checkout, beside the bundle in a package. A new file of the page needs a line in the list.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { HttpRoute } from './routes.ts'
+import type { HttpRoute } from '../http/routes.ts'
 
 /** URL path → file in page/. */
 const FILES = {

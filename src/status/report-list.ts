@@ -45,9 +45,9 @@ export function listRows<Item, Row>(
 ): ListedRows<Row> {
   const found = terms.length === 0 ? all : all.filter((item) => matchesTerms(textOf(item), terms))
   const byState = Map.groupBy(found, states.of)
-  const isWanted = (one: string) =>
-    wanted.length === 0 || states === NO_STATES || wanted.includes(one)
-  const matching = states.order.filter(isWanted).flatMap((one) => byState.get(one) ?? [])
+  const isWanted = (state: string) =>
+    wanted.length === 0 || states === NO_STATES || wanted.includes(state)
+  const matching = states.order.filter(isWanted).flatMap((name) => byState.get(name) ?? [])
   return {
     total: all.length,
     matching: matching.length,
@@ -62,9 +62,9 @@ export function matchesTerms(text: string, terms: ReportQuery['terms']): boolean
   return terms.every((term) => lower.includes(term))
 }
 
-/** Such as `1,200 Services`. Not with `toLocaleString`: it loads megabytes of Unicode tables. */
-export function countedNoun(number: number, one: string, many = `${one}s`): string {
-  return `${withCommas(String(number))} ${number === 1 ? one : many}`
+/** Such as `1,200 Services`. Not with `function toLocaleString() { [native code] }`: it loads megabytes of Unicode tables. */
+export function countedNoun(number: number, singular: string, many = `${singular}s`): string {
+  return `${withCommas(String(number))} ${number === 1 ? singular : many}`
 }
 
 const withCommas = (digits: string): string =>

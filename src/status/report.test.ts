@@ -11,10 +11,10 @@ import {
   worldOf,
 } from '../../test/support/status-scenes.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
 import { remember, startMemory } from './memory.ts'
 import { reportOf } from './report.ts'
 import { parseReportQuery } from './report-list.ts'
-import type { ProcessStatus } from './role-status.ts'
 import type { AnnouncedRow } from './status-report.ts'
 
 const NOW = 1_000_000
@@ -204,7 +204,7 @@ test('a problem that both roles report appears once', () => {
 
 test('troubles of the process are separate from problems of objects', () => {
   const silent = new Map([['bgpd', 'no such file']])
-  const status = { speaker: speakerIn({ silent }), away: 'connection refused' }
+  const status = { speaker: speakerIn({ silent }), outage: 'connection refused' }
   assert.deepEqual(reportIn(status).troubles, [
     { subject: "FRR's bgpd", text: 'does not answer: no such file', since: NOW },
     {

@@ -2,11 +2,11 @@
 import { IN_FORCE } from '../config/acceptance.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
+import { statusProblems } from '../report/process-status.ts'
 import { controllerReport } from './controller-report.ts'
 import { headlineOf } from './headline.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, matchesTerms, type ReportQuery } from './report-list.ts'
-import { statusProblems } from './role-status.ts'
 import { speakerReport } from './speaker-report.ts'
 import type { ProblemRow, StatusReport, StatusSummary } from './status-report.ts'
 
@@ -56,5 +56,5 @@ function problemRow(problem: Problem, { problems }: StatusMemory, now: number): 
 function inForceOf({ kind, isInForce, isPartlyInForce }: Problem): ProblemRow['inForce'] {
   if (isInForce) return 'lastVersion'
   if (isPartlyInForce) return 'part'
-  return OWN_KINDS.some((one) => one === kind) ? 'nothing' : undefined
+  return OWN_KINDS.some((ownKind) => ownKind === kind) ? 'nothing' : undefined
 }

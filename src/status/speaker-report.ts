@@ -1,8 +1,7 @@
 // Pure. The speaker's part of the report: its sessions, and for each Service by which protocol this node
 // announces it, to which peers, or why not.
-import type { L2Decision } from '../l2/election/announce-l2.ts'
-import { type PeerSession, placeKey } from '../reconciler/sessions/sessions.ts'
-import { withoutTaken } from '../reconciler/speaker/address-conflicts.ts'
+
+import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import {
   ANNOUNCE_REASONS,
   type AnnounceReason,
@@ -10,13 +9,14 @@ import {
   PEER_REASONS,
   unheardBecause,
 } from '../reconciler/speaker/announce-reasons.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
 import { addressesOfNode, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
-import type { SpeakerContact } from '../reconciler/speaker/speaker-contacts.ts'
+import type { ServiceAnnouncement, ServicePeers } from '../reconciler/speaker/route-table.ts'
+import { withoutTaken } from '../report/address-conflicts.ts'
+import type { SpeakerStatus } from '../report/process-status.ts'
+import type { SpeakerContact } from '../report/speaker-contacts.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
-import type { SpeakerStatus } from './role-status.ts'
 import type {
   AnnouncedRow,
   AnnouncedState,
@@ -48,16 +48,16 @@ export function speakerReport(
     sessions: listRows(sessions, query, {
       textOf: ({ name, peer, vrf, state, bfd }) => [name, peer, vrf, state, bfd?.profile].join(' '),
       states: { order: ['down', 'up'], of: ({ isUp }) => (isUp ? 'up' : 'down') },
-      rowOf: (one) => sessionRow(one, memory),
+      rowOf: (session) => sessionRow(session, memory),
     }),
     otherPeers: listRows(others, query, {
       textOf: ({ name, because }) => `${name} ${because}`,
       rowOf: ({ name, because }) => ({ name, because, sentence: PEER_REASONS[because] }),
     }),
     services: listRows(services, query, {
-      textOf: (one) => searchText(one, audience),
-      states: { order: STATE_ORDER, of: (one) => states.get(one)! },
-      rowOf: (one) => announcedRow(one, audience),
+      textOf: (announcement) => searchText(announcement, audience),
+      states: { order: STATE_ORDER, of: (announcement) => states.get(announcement)! },
+      rowOf: (announcement) => announcedRow(announcement, audience),
     }),
   }
 }
@@ -74,14 +74,14 @@ function speakerList(
       addressesOfNode(node).map(({ text }) => [text, name] as const),
     ),
   )
-  const named = speakers.map((one): SpeakerContact => {
-    const node = one.node ?? names.get(one.address)
-    return node === undefined ? one : { ...one, node }
+  const named = speakers.map((speaker): SpeakerContact => {
+    const node = speaker.node ?? names.get(speaker.address)
+    return node === undefined ? speaker : { ...speaker, node }
   })
   const listed = listRows(named, query, {
     textOf: ({ node = '', address }) => `${node} ${address}`,
     states: { order: ['down', 'up'], of: ({ isHeard }) => (isHeard ? 'up' : 'down') },
-    rowOf: (one) => one,
+    rowOf: (contact) => contact,
   })
   return { ...listed, heard: speakers.filter(({ isHeard }) => isHeard).length }
 }
@@ -129,7 +129,7 @@ export function overviewOf(status: SpeakerStatus, plan: SpeakerPlan): ServiceOve
   const audience = audienceOf(plan, status.sessions)
   const problems = plan.problems.map(({ message }) => message)
   const services = withoutTaken(plan.services, problems)
-  const states = new Map(services.map((one) => [one, announcedState(one, audience)]))
+  const states = new Map(services.map((service) => [service, announcedState(service, audience)]))
   const counts = Object.fromEntries(STATE_ORDER.map((state) => [state, 0])) as Record<
     AnnouncedState,
     number
@@ -239,22 +239,25 @@ export function noRouterBecause(
     : unheardBecause(peers.map((name) => states.get(name) ?? 'Unknown'))
 }
 
-function announcedState(one: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
-  const bgp = bgpState(one, audience)
-  if (!one.l2) return bgp
-  const states = [bgp, one.l2.announce ? 'announced' : STATE_OF_REASON[one.l2.because]]
+function announcedState(announcement: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
+  const bgp = bgpState(announcement, audience)
+  if (!announcement.l2) return bgp
+  const states = [
+    bgp,
+    announcement.l2.announce ? 'announced' : STATE_OF_REASON[announcement.l2.because],
+  ]
   if (!states.includes('announced')) return STATE_ORDER.find((state) => states.includes(state))!
   return states.includes('fault') || states.includes('degraded') ? 'degraded' : 'announced'
 }
 
-export function bgpState(one: PlannedRoutes, audience: BgpAudience): AnnouncedState {
+export function bgpState(item: PlannedRoutes, audience: BgpAudience): AnnouncedState {
   // An advertisement may leave out this node, but a Service without any is probably not meant.
-  if (!one.bgp.announce && one.bgp.isUnadvertised) return 'waiting'
-  const because = noRouterBecause(one, audience)
+  if (!item.bgp.announce && item.bgp.isUnadvertised) return 'waiting'
+  const because = noRouterBecause(item, audience)
   // A node without any session has no BGP by configuration, which is no fault.
   if (because === 'noPeers' && audience.states.size === 0) return 'off'
   if (because) return STATE_OF_REASON[because]
-  return audience.peersOf.get(one.key)!.every(isUpIn(audience)) ? 'announced' : 'degraded'
+  return audience.peersOf.get(item.key)!.every(isUpIn(audience)) ? 'announced' : 'degraded'
 }
 
 const isUpIn =
@@ -262,15 +265,15 @@ const isUpIn =
   (peer: string): boolean =>
     states.get(peer) === 'Established'
 
-function announcedRow(one: ServiceAnnouncement, audience: BgpAudience): AnnouncedRow {
-  const { key, addresses, bgp, l2 } = one
+function announcedRow(announcement: ServiceAnnouncement, audience: BgpAudience): AnnouncedRow {
+  const { key, addresses, bgp, l2 } = announcement
   const pool = bgp.pool ?? l2?.pool
   return {
     service: key,
-    state: announcedState(one, audience),
+    state: announcedState(announcement, audience),
     addresses,
     ...(pool === undefined ? {} : { pool }),
-    bgp: bgpCell(one, audience),
+    bgp: bgpCell(announcement, audience),
     ...(l2 ? { layer2: layer2Cell(l2) } : {}),
   }
 }
@@ -278,9 +281,12 @@ function announcedRow(one: ServiceAnnouncement, audience: BgpAudience): Announce
 /** Peers in one row. /plan.json has all of them. */
 const PEERS_MAX = 12
 
-function bgpCell(one: ServiceAnnouncement, audience: BgpAudience): BgpAnnounced | NotAnnounced {
-  const { key, bgp } = one
-  const because = noRouterBecause(one, audience)
+function bgpCell(
+  announcement: ServiceAnnouncement,
+  audience: BgpAudience,
+): BgpAnnounced | NotAnnounced {
+  const { key, bgp } = announcement
+  const because = noRouterBecause(announcement, audience)
   const names = audience.peersOf.get(key) ?? []
   if (!bgp.announce || names.length === 0) return notAnnounced(because!)
   const isUp = isUpIn(audience)
@@ -313,8 +319,8 @@ const notAnnounced = (because: AnnounceReason): NotAnnounced => ({
 })
 
 /** Everything that the row shows. */
-function searchText(one: ServiceAnnouncement, audience: BgpAudience): string {
-  const { key, addresses, bgp, l2 } = one
+function searchText(announcement: ServiceAnnouncement, audience: BgpAudience): string {
+  const { key, addresses, bgp, l2 } = announcement
   const reasons = [bgp, l2].map((by) => (by && !by.announce ? by.because : ''))
   const owner = l2 && !l2.announce ? l2.owner : ''
   const interfaces = l2?.announce ? l2.interfaces : []

@@ -1,7 +1,7 @@
 // Pure. The format of `/status.json` and `/events`. Programs of users read it, too, so fields keep their
 // names. This file has only types, because the scripts of the page are checked against it. Times are
 // milliseconds since 1970.
-import type { HoldTimeInUse, PendingSetting } from '../reconciler/sessions/settings-in-use.ts'
+import type { HoldTimeInUse, PendingSetting } from '../frr/sessions/settings-in-use.ts'
 
 /**
  * `warn`: all Services are served, but something needs attention. `idle`: nothing to do, or not ready yet.

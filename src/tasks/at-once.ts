@@ -4,7 +4,7 @@
 /** Runs a few tasks that have been started already. */
 export async function together(tasks: readonly Promise<unknown>[]): Promise<void> {
   const settled = await Promise.allSettled(tasks)
-  const errors = settled.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []))
+  const errors = settled.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []))
   if (errors.length === 1) throw errors[0]
   if (errors.length > 1) throw new AggregateError(errors)
 }

@@ -6,7 +6,7 @@ import { printPath } from '../config/problem.ts'
 
 export interface BadRequest {
   /** The reason, in a sentence for the answer. */
-  readonly refused: string
+  readonly rejected: string
 }
 
 export function parseBody<Schema extends z.ZodType>(
@@ -19,5 +19,5 @@ export function parseBody<Schema extends z.ZodType>(
   const sentences = parsed.error.issues.map(({ path, message }) => {
     return path.length > 0 ? `${printPath(path)}: ${message}` : message
   })
-  return { refused: `this is no ${what}: ${sentences[0]}` }
+  return { rejected: `this is no ${what}: ${sentences[0]}` }
 }

@@ -128,16 +128,16 @@ function findsSigner(bundle: string, served: string): boolean {
   const trusted = certificatesIn(bundle)
   const [server, ...between] = certificatesIn(served)
   const left = new Set(between)
-  let one = server
-  while (one) {
-    const subject = one
+  let certificate = server
+  while (certificate) {
+    const subject = certificate
     if (trusted.some((ca) => ca.raw.equals(subject.raw) || hasSigned(ca, subject))) return true
     // Each certificate is used once. Two that signed each other would otherwise cause an endless loop.
-    one = [...left].find((next) => hasSigned(next, subject))
-    if (one) left.delete(one)
+    certificate = [...left].find((next) => hasSigned(next, subject))
+    if (certificate) left.delete(certificate)
   }
   return false
 }
 
-const hasSigned = (ca: X509Certificate, one: X509Certificate): boolean =>
-  one.checkIssued(ca) && one.verify(ca.publicKey)
+const hasSigned = (ca: X509Certificate, certificate: X509Certificate): boolean =>
+  certificate.checkIssued(ca) && certificate.verify(ca.publicKey)

@@ -49,7 +49,7 @@ async function stampOf(dir: string): Promise<string> {
     return `${ino} ${mtimeMs} ${size}`
   })
   return (await Promise.allSettled(stats))
-    .map((one) => (one.status === 'fulfilled' ? one.value : 'unreadable'))
+    .map((result) => (result.status === 'fulfilled' ? result.value : 'unreadable'))
     .join()
 }
 

@@ -177,7 +177,8 @@ export async function ensureCertificate(
 
 function wantedBundle(data: CertificateData, served: ServingCertificate | undefined): WantedBundle {
   const certificates = [data['tls.crt'], ...(served ? [served.certificate] : [])]
-  const isEnough = (bundle: string) => certificates.every((one) => vouchesFor(bundle, one))
+  const isEnough = (bundle: string) =>
+    certificates.every((certificate) => vouchesFor(bundle, certificate))
   const authority = data['ca.crt']
   const bundle = isEnough(authority) ? authority : authority + (served?.caBundle ?? '')
   return { bundle, isEnough }

@@ -25,7 +25,7 @@ const asked = (desiredAPIVersion: string, objects: unknown[], version = 'v1') =>
 
 function answerTo(body: unknown): ConversionReview {
   const answer = convert(body)
-  assert.ok(!('refused' in answer), 'a review is answered')
+  assert.ok(!('rejected' in answer), 'a review is answered')
   return answer
 }
 
@@ -221,7 +221,7 @@ for (const [what, desired, one, message] of [
   })
 }
 
-for (const [what, body, refused] of [
+for (const [what, body, rejected] of [
   ['nothing', null, 'this is no ConversionReview: must be an object with fields, not empty'],
   [
     'no request',
@@ -234,5 +234,5 @@ for (const [what, body, refused] of [
     'this is no ConversionReview: kind: must be one of ConversionReview, not "AdmissionReview"',
   ],
 ] as const) {
-  test(`a body that is no review: ${what}`, () => assert.deepEqual(convert(body), { refused }))
+  test(`a body that is no review: ${what}`, () => assert.deepEqual(convert(body), { rejected }))
 }

@@ -45,16 +45,16 @@ export interface ConversionReview {
 
 export function convert(body: unknown): ConversionReview | BadRequest {
   const parsed = parseBody(Review, 'ConversionReview', body)
-  if ('refused' in parsed) return parsed
+  if ('rejected' in parsed) return parsed
   const { apiVersion, kind, request } = parsed.review
   const written: Versioned[] = []
-  for (const one of request.objects) {
-    const object = parseBody(Versioned, 'object', one)
-    if ('refused' in object) return object
+  for (const otherObject of request.objects) {
+    const object = parseBody(Versioned, 'object', otherObject)
+    if ('rejected' in object) return object
     written.push(object.review)
   }
-  const objects = written.map((one) => convertObject(one, request.desiredAPIVersion))
-  const failure = objects.find((one) => typeof one === 'string')
+  const objects = written.map((object) => convertObject(object, request.desiredAPIVersion))
+  const failure = objects.find((object) => typeof object === 'string')
   const response =
     failure === undefined
       ? { result: { status: 'Success' } as const, convertedObjects: objects as object[] }

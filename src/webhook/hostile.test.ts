@@ -70,7 +70,7 @@ function reviewOf(fields: object): string {
   return JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request })
 }
 
-/** A request that the webhook refuses without looking at any object. */
+/** A request that the webhook rejects without looking at any object. */
 const isAnswered = async () => assert.equal(await ask(PATH, '{}'), 400)
 /** On a busy machine the short timeout could also end honest requests. */
 const isAnsweredThere = () =>

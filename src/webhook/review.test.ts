@@ -429,9 +429,9 @@ test('a new object is denied in favour of the one in service, even if its name a
 
 test('a user may correct an object that is already refused', () => {
   const bad = { kind: 'IPAddressPool', namespace: NAMESPACE, name: 'web' } as const
-  const refused = { ...bad, path: 'spec', code: 'wrong', message: 'wrong' }
+  const rejected = { ...bad, path: 'spec', code: 'wrong', message: 'wrong' }
   assert.deepEqual(
-    update('IPAddressPool', 'web', { addresses: ['192.0.2.0/24'] }, refused),
+    update('IPAddressPool', 'web', { addresses: ['192.0.2.0/24'] }, rejected),
     ALLOWED,
   )
 })
@@ -494,7 +494,7 @@ test('a long list of problems is shortened', () => {
   assert.match(status?.message ?? '', /; and 480 more$/)
 })
 
-for (const [what, body, refused] of [
+for (const [what, body, rejected] of [
   ['text', 'x', /^this is no AdmissionReview: must be an object with fields, not "x"$/],
   ['no request', REVIEW, /request: is required/],
   ['an older review', { ...REVIEW, apiVersion: 'admission.k8s.io/v1beta1' }, /apiVersion: must be/],
@@ -506,8 +506,8 @@ for (const [what, body, refused] of [
 ] as const) {
   test(`a body that is no review: ${what}`, () => {
     const answer = reviewWrite(body, contextOf())
-    assert.ok('refused' in answer)
-    assert.match(answer.refused, refused)
+    assert.ok('rejected' in answer)
+    assert.match(answer.rejected, rejected)
   })
 }
 

@@ -72,7 +72,7 @@ export function reviewWrite(
   context: AdmissionContext,
 ): AdmissionReview | BadRequest {
   const parsed = parseBody(Review, 'AdmissionReview', body)
-  if ('refused' in parsed) return parsed
+  if ('rejected' in parsed) return parsed
   const { apiVersion, kind, request } = parsed.review
   return { apiVersion, kind, response: { uid: request.uid, ...judge(request, context) } }
 }
@@ -95,7 +95,8 @@ function judge(request: Request, context: AdmissionContext): Judgement {
   }
 }
 
-const groupOf = (kind: OwnKind) => DEFINITIONS.find((one) => one.kind === kind)?.group ?? GROUP
+const groupOf = (kind: OwnKind) =>
+  DEFINITIONS.find((definition) => definition.kind === kind)?.group ?? GROUP
 const isOwnKind = (kind: string): kind is OwnKind => (OWN_KINDS as readonly string[]).includes(kind)
 
 function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext): Judgement {
@@ -112,16 +113,16 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   }
   const raw = named(request)
   const parsed = parseObject(raw, context.objects.namespace)
-  if ('problems' in parsed) return refuseUnread(parsed.problems)
+  if ('problems' in parsed) return rejectUnread(parsed.problems)
   const { object } = parsed
   const warnings = deprecations(request, object)
   if (!isInNamespace(object, namespace)) return judgeOtherNamespace(request, namespace, warnings)
   const found = problemsOf(object, kind, context)
-  const here = found.filter((one) => !isElsewhere(one))
+  const here = found.filter((problem) => !isElsewhere(problem))
   const elsewhere = found.filter(isElsewhere).map(print)
   if (here.length > 0) return { ...denied(here.map(print)), ...asWarnings(warnings) }
-  const doubtful = warningsOn(object, kind, context.objects).map(print)
-  return { allowed: true, ...asWarnings([...warnings, ...elsewhere, ...doubtful]) }
+  const dirtyKeys = warningsOn(object, kind, context.objects).map(print)
+  return { allowed: true, ...asWarnings([...warnings, ...elsewhere, ...dirtyKeys]) }
 }
 
 /** The API server always sends a name with the object; a request written by hand may lack it. */
@@ -145,10 +146,10 @@ function problemsOf(
   const accepted = context.accepted ?? resolveConfig(context.objects).accepted
   const blamed = (candidate: AnyObject) =>
     resolveConfig(replaced(context.objects, kind, candidate), accepted).problems.filter(
-      (one) =>
-        one.kind === kind &&
-        one.name === candidate.metadata.name &&
-        one.namespace === candidate.metadata.namespace,
+      (problem) =>
+        problem.kind === kind &&
+        problem.name === candidate.metadata.name &&
+        problem.namespace === candidate.metadata.namespace,
     )
   const found = blamed(object)
   const missing = found.filter(isElsewhere)
@@ -157,18 +158,18 @@ function problemsOf(
   // references too, so that its conflicts show now and not when the missing object is created.
   return [
     ...missing,
-    ...blamed(withoutReferences(object, missing)).filter((one) => !isElsewhere(one)),
+    ...blamed(withoutReferences(object, missing)).filter((problem) => !isElsewhere(problem)),
   ]
 }
 
 /** Names and selectors of the object that match nothing. Its advertisement may come after a pool. */
 const warningsOn = (object: AnyObject, kind: OwnKind, objects: ConfigObjects): Problem[] =>
   remarksOn(replaced(objects, kind, object)).filter(
-    (one) =>
-      one.kind === kind &&
-      one.name === object.metadata.name &&
-      one.severity === 'warning' &&
-      one.code !== NOT_ANNOUNCED,
+    (problem) =>
+      problem.kind === kind &&
+      problem.name === object.metadata.name &&
+      problem.severity === 'warning' &&
+      problem.code !== NOT_ANNOUNCED,
   )
 
 function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): ConfigObjects {
@@ -177,10 +178,10 @@ function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): 
       metadata.name !== candidate.metadata.name ||
       metadata.namespace !== candidate.metadata.namespace,
   )
-  const refused = (objects.refused ?? []).filter(
-    (one) => one.kind !== kind || one.name !== candidate.metadata.name,
+  const rejected = (objects.rejected ?? []).filter(
+    (problem) => problem.kind !== kind || problem.name !== candidate.metadata.name,
   )
-  return { ...objects, refused, [kind]: [...others, candidate] }
+  return { ...objects, rejected, [kind]: [...others, candidate] }
 }
 
 /** Objects outside Ferrule's namespace have no effect. Users may not create them, but may clean them up. */
@@ -211,9 +212,9 @@ function judgeDelete(
 
 function deprecations({ kind, requestKind }: Request, object: AnyObject): string[] {
   const { version } = requestKind ?? kind
-  const versions = DEFINITIONS.find((one) => one.kind === kind.kind)?.versions ?? []
+  const versions = DEFINITIONS.find((definition) => definition.kind === kind.kind)?.versions ?? []
   // The CRD has the same text. The API server also warns with it, and drops the second of two equal warnings.
-  const old = versions.find((one) => one.name === version)?.deprecation
+  const old = versions.find((definition) => definition.name === version)?.deprecation
   const usesOld = object.kind === 'BGPPeer' && (object as ObjectsByKind['BGPPeer']).spec.disableMP
   return [
     ...(old ? [old] : []),
@@ -224,9 +225,9 @@ function deprecations({ kind, requestKind }: Request, object: AnyObject): string
 /** Problems that mean the text is no object of its kind: status 400. A broken rule gives status 403. */
 const UNREAD: ReadonlySet<string> = new Set(['wrong-type', 'required', 'invalid-duration'])
 
-function refuseUnread(problems: readonly Problem[]): Judgement {
+function rejectUnread(problems: readonly Problem[]): Judgement {
   const sentences = problems.map(print)
-  const isUnread = problems.some((one) => UNREAD.has(one.code))
+  const isUnread = problems.some((problem) => UNREAD.has(problem.code))
   return isUnread ? invalid(listed(sentences)) : denied(sentences)
 }
 
@@ -274,7 +275,7 @@ const isElsewhere = (problem: Problem): boolean =>
 
 /** The object without the references that cause these problems. */
 function withoutReferences(object: AnyObject, problems: readonly Problem[]): AnyObject {
-  const paths = new Set(problems.map((one) => one.path))
+  const paths = new Set(problems.map((problem) => problem.path))
   switch (object.kind) {
     case 'BGPPeer':
       return withoutFields(object as BgpPeer, paths)
@@ -284,8 +285,8 @@ function withoutReferences(object: AnyObject, problems: readonly Problem[]): Any
     }
     case 'AddressPool': {
       const { spec, ...rest } = object as AddressPool
-      const bgpAdvertisements = spec.bgpAdvertisements.map((one, index) =>
-        withoutNames(one, `spec.bgpAdvertisements[${index}]`, paths),
+      const bgpAdvertisements = spec.bgpAdvertisements.map((advertisement, index) =>
+        withoutNames(advertisement, `spec.bgpAdvertisements[${index}]`, paths),
       )
       return { ...rest, spec: { ...spec, bgpAdvertisements } }
     }

@@ -29,7 +29,7 @@ const failures: unknown[] = []
 const HANDLERS: WebhookHandlers = {
   review: (body) => {
     if (body === 'broken') throw new Error('broken')
-    return body === 'bad' ? { refused: 'this is bad' } : { reviewed: body }
+    return body === 'bad' ? { rejected: 'this is bad' } : { reviewed: body }
   },
   convert: (body) => ({ converted: JSON.stringify(body).length }),
   onError: (error) => failures.push(error),

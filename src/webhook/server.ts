@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
-import { OpenConnections } from '../status/open-connections.ts'
+import { OpenConnections } from '../http/open-connections.ts'
 import type { BadRequest } from './bad-request.ts'
 import { vouchesFor } from './ca-bundle.ts'
 import type { ServingCertificate } from './certs.ts'
@@ -217,7 +217,7 @@ async function answer(
   const value = parseJson(body.toString())
   if (value === undefined) return { status: 400, text: 'the body is not JSON\n' }
   const result = isConvert ? handlers.convert(value) : handlers.review(value)
-  if ('refused' in result) return { status: 400, text: `${result.refused}\n` }
+  if ('rejected' in result) return { status: 400, text: `${result.rejected}\n` }
   return { status: 200, type: 'application/json', text: JSON.stringify(result) }
 }
 

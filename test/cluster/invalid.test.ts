@@ -84,9 +84,12 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
   test('after the CRDs get their rules back and all roles restart, no route is withdrawn', async () => {
     await unnoticed(cluster, async () => {
       await restoreCrds(cluster)
-      for (const role of [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]) {
-        await role.kill('SIGTERM')
-        await role.start()
+      for (const component of [
+        cluster.controller,
+        ...cluster.nodes.map(({ speaker }) => speaker),
+      ]) {
+        await component.kill('SIGTERM')
+        await component.start()
       }
       await untilAllReport(await problems())
     })

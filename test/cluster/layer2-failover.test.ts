@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { framesOf, ROUNDS } from '../../src/l2/link-queue.ts'
+import { framesOf, ROUNDS } from '../../src/l2/announce/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
-import { kill } from '../../src/lab/process.ts'
 import { address as parsed } from '../../src/net/address.ts'
+import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { PATIENCE, skipWithoutCluster } from './support/control-plane.ts'

@@ -3,7 +3,7 @@
 // `spread`.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { framesOf, ROUNDS } from '../../src/l2/link-queue.ts'
+import { framesOf, ROUNDS } from '../../src/l2/announce/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
 import { address as parsed } from '../../src/net/address.ts'
 import { eventually } from '../support/eventually.ts'

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { Vty } from '../../src/frr/vty.ts'
+import { Vty } from '../../src/frr/daemons/vty.ts'
 import { eventually } from '../support/eventually.ts'
 import { type BgpNode, type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { webText } from './support/objects.ts'
@@ -17,14 +17,14 @@ suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => 
 
   test('follows the MetalLB object and FRRK8sConfiguration, and returns to the flag when they are deleted', async () => {
     const marks = cluster.nodes.map((node) => ({ node, mark: node.hearing.mark() }))
-    const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
-    const pids = roles.map(({ pid }) => pid)
+    const components = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
+    const pids = components.map(({ pid }) => pid)
     for (const [level, frrLevel] of [
       ['debug', 'debugging'],
       ['error', 'errors'],
     ] as const) {
       const changes = await Promise.all(
-        roles.map((role) => role.tells(new RegExp(`"logLevel":"${level}"`))),
+        components.map((component) => component.tells(new RegExp(`"logLevel":"${level}"`))),
       )
       await cluster.apply(metalLb(level))
       for (const one of changes) await one.line()
@@ -33,7 +33,7 @@ suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => 
     await cluster.remove('MetalLB', 'metallb', 'metallb-system')
     for (const node of cluster.nodes) await logsAt(node, 'informational')
     assert.deepEqual(
-      roles.map(({ pid }) => pid),
+      components.map(({ pid }) => pid),
       pids,
     )
     await cluster.apply(frrK8sConfiguration('debug'))

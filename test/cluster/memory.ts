@@ -1,5 +1,5 @@
 // Measures the roles' memory, and their CPU time while idle, at a real API server. The roles run as they ship: the
-// bundle, started by bin/ferrule.js with the credentials of a Pod, each speaker with FRR and a neighbour. Prints a
+// bundle, started by bin/ferrule.js with the credentials of a Pod, each speaker with FRR and a neighbor. Prints a
 // table; not a test.
 //
 //   node test/cluster/memory.ts [--stages 0,1000,5000] [--idle 60] [--afresh] [--heap] [--as 'node --some-flag'…]
@@ -15,11 +15,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { parseAllDocuments } from 'yaml'
 import { buildProgram } from '../../bench/program.ts'
-import { textTable } from '../../src/cmd/table.ts'
-import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
-import { until } from '../../src/lab/until.ts'
+import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
+import { textTable } from '../../src/program/table.ts'
 import { forEachAtOnce } from '../../src/tasks/at-once.ts'
-import type { Role } from '../net/support/role-process.ts'
+import { until } from '../../tools/lab/until.ts'
+import type { Component } from '../net/support/component-process.ts'
 import { serviceName } from '../support/many-services.ts'
 import { type Cluster, openCluster } from './support/cluster.ts'
 import { inPod } from './support/in-pod.ts'
@@ -55,22 +55,23 @@ async function post({ client }: Cluster, kind: 'EndpointSlice' | 'Service', text
 async function fill(cluster: Cluster, from: number, to: number): Promise<void> {
   if (to === from) return
   const names = Array.from({ length: to - from }, (_, at) => serviceName('web', from + at))
-  const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
-  if (flags.afresh) for (const role of roles) await role.kill('SIGTERM')
+  const components = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
+  if (flags.afresh) for (const component of components) await component.kill('SIGTERM')
   await forEachAtOnce(names, AT_ONCE, async (name) => {
     await post(cluster, 'EndpointSlice', endpointsText(name, 'n1'))
     await post(cluster, 'Service', serviceText(name))
   })
-  if (flags.afresh) for (const role of roles) await role.start()
+  if (flags.afresh) for (const component of components) await component.start()
   for (const { hearing } of cluster.nodes) {
     await until(`${to} routes`, () => hearing.table.size === to, PATIENCE)
   }
 }
 
-const cpuOf = (roles: readonly Role[]) => Promise.all(roles.map((role) => role.cpuMs()))
+const cpuOf = (components: readonly Component[]) =>
+  Promise.all(components.map((component) => component.cpuMs()))
 
-async function quiet(roles: readonly Role[]): Promise<void> {
-  const spent = () => cpuOf(roles)
+async function quiet(components: readonly Component[]): Promise<void> {
+  const spent = () => cpuOf(components)
   let before = await spent()
   for (let looks = 0; looks < 3; ) {
     await delay(LOOK_MS)
@@ -82,9 +83,9 @@ async function quiet(roles: readonly Role[]): Promise<void> {
 }
 
 /** The size of the heap, the part that survives a garbage collection, and the memory of Buffers outside the heap. */
-async function heapOf(role: Role): Promise<string[]> {
-  const report = await role.tells(/"held"/)
-  process.kill(role.pid, 'SIGUSR2')
+async function heapOf(component: Component): Promise<string[]> {
+  const report = await component.tells(/"held"/)
+  process.kill(component.pid, 'SIGUSR2')
   const { held, alive } = JSON.parse(await report.line())
   return [mb(held.heapTotal), mb(alive.heapUsed), mb(alive.external)]
 }
@@ -107,11 +108,11 @@ const cluster = stack.use(
     },
   }),
 )
-const roles = [
+const components = [
   ['controller', cluster.controller] as const,
   ...cluster.nodes.map(({ name, speaker }) => [`speaker ${name}`, speaker] as const),
 ]
-const rows = roles.map(([name], at) => [name, variantOf(at === 0 ? '' : NAMES[at - 1]!) ?? ''])
+const rows = components.map(([name], at) => [name, variantOf(at === 0 ? '' : NAMES[at - 1]!) ?? ''])
 const header = ['RSS MB', 'AS']
 let present = 0
 const stages = flags.stages.split(',').map(Number)
@@ -119,26 +120,26 @@ for (const stage of stages) {
   say(`${stage} Services`)
   await fill(cluster, present, stage)
   present = stage
-  const all = roles.map(([, role]) => role)
+  const all = components.map(([, component]) => component)
   await quiet(all)
-  const settled = await Promise.all(all.map((role) => role.memoryMb()))
+  const settled = await Promise.all(all.map((component) => component.memoryMb()))
   await delay(SETTLE_MS)
   const before = await cpuOf(all)
   await delay(Number(flags.idle) * 1000)
-  const idle = await Promise.all(all.map((role) => role.memoryMb()))
-  const own = await Promise.all(all.map((role) => role.ownMemoryMb()))
+  const idle = await Promise.all(all.map((component) => component.memoryMb()))
+  const own = await Promise.all(all.map((component) => component.ownMemoryMb()))
   const after = await cpuOf(all)
   const withHeap = flags.heap && stage === stages.at(-1)
   header.push(`${stage}`, `IDLE ${flags.idle} S`, 'ITS OWN', 'CPU %')
   if (withHeap) header.push('HEAP', 'ALIVE', 'EXTERNAL')
-  for (const [at, role] of all.entries()) {
+  for (const [at, component] of all.entries()) {
     const share = (after[at]! - before[at]!) / Number(flags.idle) / 10
     const sizes = [settled, idle, own].map((mbs) => mbs[at]!.toFixed(0))
     rows[at]!.push(...sizes, share.toFixed(2))
-    if (withHeap) rows[at]!.push(...(await heapOf(role)))
+    if (withHeap) rows[at]!.push(...(await heapOf(component)))
   }
   process.stdout.write(`${textTable(header, rows)}\n`)
 }
-const spent = await cpuOf(roles.map(([, role]) => role))
+const spent = await cpuOf(components.map(([, component]) => component))
 for (const [at, row] of rows.entries()) row.push((spent[at]! / 1000).toFixed(1))
 process.stdout.write(`${textTable([...header, 'CPU S'], rows)}\n`)

@@ -22,7 +22,7 @@ const texts = Array.from({ length: UNCHANGED }, (_, at) => webText(serviceName('
 await cluster.apply(texts.join(''))
 const many = new ManyChanges(cluster, Number(changes))
 await many.prepare()
-const roles = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
+const components = [cluster.controller, ...cluster.nodes.map(({ speaker }) => speaker)]
 say(`${UNCHANGED} Services stay; ${changes}are created or deleted; ${seconds} s, ${outage}`)
 
 if (outage === 'stop') await cluster.server.stop('SIGKILL')
@@ -40,8 +40,8 @@ await many.check()
 for (const [at, when] of found.entries()) {
   say(`${cluster.nodes[at]!.name}: all at the router ${((when - back) / 1000).toFixed(2)} s after`)
 }
-for (const role of roles) {
-  const lines = (await role.log()).split('\n')
+for (const component of components) {
+  const lines = (await component.log()).split('\n')
   const messages = lines.filter((line) => /what was known stays in force|answers again/.test(line))
   say(
     `${messages.length} lines about the outage in a log: ${messages.map((line) => JSON.parse(line).msg).join(', ')}`,

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, beforeEach, suite, test } from 'node:test'
-import type { Role } from '../net/support/role-process.ts'
+import type { Component } from '../net/support/component-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { serviceName } from '../support/many-services.ts'
@@ -136,10 +136,10 @@ suite('an outage of the API server', { skip: await skipWithoutCluster() }, () =>
   })
 
   /** Resolves when the new process has logged that it cannot reach the API server. */
-  async function restartWithout(role: Role): Promise<void> {
-    await role.kill('SIGKILL')
-    const warning = await role.tells(UNREACHABLE)
-    await role.start()
+  async function restartWithout(component: Component): Promise<void> {
+    await component.kill('SIGKILL')
+    const warning = await component.tells(UNREACHABLE)
+    await component.start()
     await warning.line()
   }
 })

@@ -5,7 +5,7 @@
 //   node test/cluster/split.ts [MINUTES] [ADDRESSES] [NODES]       by default 10 minutes, 10 addresses, 3 nodes
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import type { Netns } from '../../src/lab/netns.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
 import type { CapturedFrame } from './support/frame-capture.ts'
 import { type Layer2Node, openLayer2Cluster } from './support/layer2-cluster.ts'
 import { layer2ServiceText } from './support/layer2-objects.ts'

@@ -2,7 +2,7 @@
 // interface in each. Every router receives its own community, and keeps working when another router fails.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { bareAddress, legOf } from '../../src/lab/topology.ts'
+import { bareAddress, legOf } from '../../tools/lab/topology.ts'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { allSigned, allUp, patiently, receives, vtysh } from './support/fleet-checks.ts'

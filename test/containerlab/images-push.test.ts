@@ -10,10 +10,14 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { parse, parseAllDocuments } from 'yaml'
-import { run } from '../../src/cmd/images.ts'
-import { type Docker, openDocker } from '../../src/lab/docker.ts'
-import { ARCHITECTURES, type Architecture, localName } from '../../src/lab/image-architecture.ts'
-import { anyExists } from '../../src/lab/packages.ts'
+import { run } from '../../tools/images/command.ts'
+import { type Docker, openDocker } from '../../tools/images/docker.ts'
+import {
+  ARCHITECTURES,
+  type Architecture,
+  localName,
+} from '../../tools/images/image-architecture.ts'
+import { anyExists } from '../../tools/setup/packages.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePort } from '../support/free-port.ts'
 import { skipOutsideCi } from '../support/skip.ts'

@@ -1,7 +1,7 @@
 // Measures how soon each router stops using a node when the node's Pod or one of its containers ends, and how
 // soon it uses the node again. Prints the table of README.md.
 //   node test/containerlab/kills-measure.ts [ROUNDS] [--graceful-restart]
-import { readSamples } from '../../src/lab/demo.ts'
+import { readSamples } from '../../tools/lab/demo.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { allUp } from './support/fleet-checks.ts'
 import { KILLS, type Kill, type Reaction, reactionsTo } from './support/kills.ts'

@@ -30,7 +30,7 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
     assert.deepEqual(client.addresses, ['192.0.2.200', '2001:db8:2::200'])
     for (const address of client.addresses) {
       owners.set(address, await client.owner(address))
-      assert.equal(await neighbourOf(address), await macOf(owners.get(address)!))
+      assert.equal(await neighborOf(address), await macOf(owners.get(address)!))
     }
   })
 
@@ -102,7 +102,7 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
   }
 
   /** The MAC address that the client's kernel sends packets for this address to. */
-  async function neighbourOf(address: string): Promise<string | undefined> {
+  async function neighborOf(address: string): Promise<string | undefined> {
     const text = await fleet.lab.netns('client').exec(['ip', '-j', 'neigh', 'show', address])
     return (JSON.parse(text) as { lladdr?: string }[])[0]?.lladdr
   }

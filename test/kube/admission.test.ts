@@ -8,7 +8,7 @@ import { parseAllDocuments, stringify } from 'yaml'
 import type { RawObject } from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { ensureCertificate } from '../../src/webhook/certs.ts'
-import { BY_WEBHOOK, MISTAKES, refusedBy, WARNED } from '../malformed/refusals.ts'
+import { BY_WEBHOOK, expectedRejecter, MISTAKES, WARNED } from '../malformed/rejections.ts'
 import { BROKEN_RULES } from '../support/broken-rules.ts'
 import { configObjects, type Given, NAMESPACE } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
@@ -105,7 +105,7 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
   }
 
   for (const name of MISTAKES) {
-    const expected = refusedBy(name)
+    const expected = expectedRejecter(name)
     test(`${name}: rejected by ${expected}`, async () => {
       const path = `malformed/inputs/${name}.yaml`
       const replies = await createAll(documentsIn(path), GOOD)

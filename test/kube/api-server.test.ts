@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { DEFINITIONS } from '../../src/api/definitions.ts'
-import { EXAMPLES } from '../../src/api/examples.ts'
+import { EXAMPLES } from '../../tools/generate/examples.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
@@ -67,8 +67,8 @@ suite('a real API server', { skip: await skipWithoutKube() }, () => {
     ['an unknown field', 'BGPPeer', { ...PEER, peerASNN: 1 }, /peerASNN.*not declared/],
   ] as const) {
     test(`it rejects ${what} in ${kind}`, async () => {
-      await assert.rejects(server.apply(objectOf(kind, 'refused', spec)), says)
-      assert.equal(await find(kind, 'refused', '--ignore-not-found'), '')
+      await assert.rejects(server.apply(objectOf(kind, 'rejected', spec)), says)
+      assert.equal(await find(kind, 'rejected', '--ignore-not-found'), '')
     })
   }
 

@@ -1,6 +1,6 @@
 // A folder reads what a user writes as the API server does. Each object is changed in one place, in the ways of people and
 // charts: no value, an empty text, other letters, a number as text. What the API server accepts then means the same in a
-// folder. What it refuses may be accepted in a folder, where Ferrule checks only the fields that it reads.
+// folder. What it rejects may be accepted in a folder, where Ferrule checks only the fields that it reads.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
@@ -8,10 +8,10 @@ import { inspect } from 'node:util'
 import { CLUSTER_SCOPED, type RawObject } from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { readYamlFile } from '../../src/folder/yaml-file.ts'
-import { kubeconfigAccess } from '../../src/kube/access.ts'
-import { ApiError } from '../../src/kube/api-error.ts'
-import { type Client, openClient } from '../../src/kube/client.ts'
-import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/resources.ts'
+import { kubeconfigAccess } from '../../src/kube/client/access.ts'
+import { ApiError } from '../../src/kube/client/api-error.ts'
+import { type Client, openClient } from '../../src/kube/client/client.ts'
+import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resources.ts'
 import { NAMESPACE } from '../support/build.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import {
@@ -47,12 +47,12 @@ function changesOf(value: unknown): unknown[] {
   return [null, Array.isArray(value) ? [] : {}, 'text']
 }
 
-const REFUSED = 'refused'
+const REJECTED = 'refused'
 
 /** What Ferrule reads, without what the API server and the kubelet add to every new object. */
 function meaningOf(raw: RawObject): string {
   const parsed = parseObject(raw, NAMESPACE)
-  if (!('object' in parsed)) return REFUSED
+  if (!('object' in parsed)) return REJECTED
   const { metadata, spec, ...rest } = parsed.object as unknown as Record<string, object>
   const { name, namespace, annotations, labels } = metadata as RawObject['metadata'] & {
     annotations?: object
@@ -69,7 +69,7 @@ function meaningOf(raw: RawObject): string {
 function meaningInFolder(object: unknown): string {
   const { entries, problems } = readYamlFile(JSON.stringify(object), NAMESPACE)
   const [entry] = entries.values()
-  return problems.length > 0 || !entry ? REFUSED : meaningOf(entry.raw)
+  return problems.length > 0 || !entry ? REJECTED : meaningOf(entry.raw)
 }
 
 suite('a folder and the API server read the same', { skip: await skipWithoutKube() }, () => {
@@ -98,7 +98,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
       const stored = await client.request<RawObject>({ method: 'POST', path, query, body: object })
       return meaningOf(stored)
     } catch (error) {
-      if (error instanceof ApiError) return REFUSED
+      if (error instanceof ApiError) return REJECTED
       throw error
     }
   }
@@ -110,11 +110,11 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
       for (const path of placesIn(object).filter(isChanged)) {
         const written = path.reduce<unknown>((at, step) => (at as Fields)[step], object)
         for (const value of [written, ...changesOf(written)]) {
-          // kubectl refuses such a label or annotation before it asks the API server.
+          // kubectl rejects such a label or annotation before it asks the API server.
           if (value === null && MAPS.has(path.at(-2))) continue
           const changed = withValue(object, path, value) as RawObject
           const stored = await meaningInCluster(changed)
-          if (stored === REFUSED) continue
+          if (stored === REJECTED) continue
           accepted++
           const read = meaningInFolder(changed)
           const what = `${path.join('.')}: ${JSON.stringify(value)}`

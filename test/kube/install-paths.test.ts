@@ -107,7 +107,7 @@ suite('ways to install', { skip }, () => {
     )
   })
 
-  const refusal = async (values: object): Promise<string> => {
+  const rejection = async (values: object): Promise<string> => {
     folder.write('refused.yaml', stringify(values))
     return await template('-f', folder.path('refused.yaml')).then(
       () => 'accepted',
@@ -139,12 +139,12 @@ suite('ways to install', { skip }, () => {
     [{ loadBalancerClass: 'a b' }, /loadBalancerClass/],
   ] as const) {
     test(`Helm rejects ${JSON.stringify(values)}`, async () => {
-      assert.match(await refusal(values), message)
+      assert.match(await rejection(values), message)
     })
   }
 
   test('one error names all rejected values', async () => {
-    const message = await refusal({ nameOverride: 'other', frrk8s: { external: true } })
+    const message = await rejection({ nameOverride: 'other', frrk8s: { external: true } })
     assert.match(message, /nameOverride: /)
     assert.match(message, /frrk8s\.external: /)
   })

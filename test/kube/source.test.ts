@@ -7,14 +7,14 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import type { RawObject } from '../../src/api/kinds.ts'
 import { printProblem } from '../../src/config/problem.ts'
-import { kubeconfigAccess } from '../../src/kube/access.ts'
-import { isStatus } from '../../src/kube/api-error.ts'
-import { type Client, openClient } from '../../src/kube/client.ts'
-import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster.ts'
-import { openEvents } from '../../src/kube/events.ts'
-import { printExact } from '../../src/kube/exact-json.ts'
-import { openLease } from '../../src/kube/lease.ts'
-import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/resources.ts'
+import { kubeconfigAccess } from '../../src/kube/client/access.ts'
+import { isStatus } from '../../src/kube/client/api-error.ts'
+import { type Client, openClient } from '../../src/kube/client/client.ts'
+import { printExact } from '../../src/kube/client/exact-json.ts'
+import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resources.ts'
+import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster/cluster.ts'
+import { openLease } from '../../src/kube/lease/lease.ts'
+import { openEvents } from '../../src/kube/write/events.ts'
 import { NAMESPACE } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
@@ -37,13 +37,13 @@ const bgpStatus = {
 /** The names that MetalLB uses. */
 const REPORTERS = [
   {
-    role: 'controller',
+    component: 'controller',
     name: 'controller',
     type: 'poolReconcilerValid',
     manager: 'poolReconciler',
   },
   {
-    role: 'speaker',
+    component: 'speaker',
     name: 'speaker-n1',
     type: 'configReconcilerValid',
     manager: 'configReconciler',
@@ -108,7 +108,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     const errors: string[] = []
     const cluster = openCluster({
       client,
-      role: 'controller',
+      component: 'controller',
       namespace: NAMESPACE,
       onError: ({ message }) => errors.push(message),
       ...options,
@@ -179,7 +179,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     const [data, backup] = [join(server.dir, 'etcd'), join(server.dir, 'backup')]
     await cp(data, backup, { recursive: true })
     await server.start()
-    await using opened = await open({ role: 'speaker' })
+    await using opened = await open({ component: 'speaker' })
     const { cluster } = opened
     await cluster.ready
     const reader = new Reader(cluster)
@@ -265,7 +265,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
 
   test('status objects that a user deletes or edits are restored', async () => {
     await clean()
-    await using opened = await open({ role: 'speaker' })
+    await using opened = await open({ component: 'speaker' })
     await opened.cluster.writeStatusObjects('ServiceBGPStatus', NODE_LABELS, [bgpStatus])
     const isRestored = async () =>
       assert.deepEqual((await read('ServiceBGPStatus', 'our-web'))?.status, bgpStatus.status)
@@ -277,9 +277,9 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     await eventually(isRestored)
   })
 
-  for (const { role, name, type, manager } of REPORTERS) {
-    test(`the ${role}'s condition belongs to ${manager} alone, also in an object of an earlier Ferrule`, async () => {
-      const labels = { 'metallb.io/component-type': role }
+  for (const { component, name, type, manager } of REPORTERS) {
+    test(`the ${component}'s condition belongs to ${manager} alone, also in an object of an earlier Ferrule`, async () => {
+      const labels = { 'metallb.io/component-type': component }
       const stateOf = (problem: string) => ({
         apiVersion: 'metallb.io/v1beta1',
         kind: 'ConfigurationState',
@@ -308,7 +308,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
         'f:result': ['ferrule'],
       })
 
-      await using opened = await open({ role })
+      await using opened = await open({ component })
       const write = (state: typeof old) =>
         opened.cluster.writeStatusObjects('ConfigurationState', labels, [state])
       for (const state of [old, stateOf('worse'), stateOf('')]) {
@@ -397,7 +397,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     await clean()
     const names = Array.from({ length: 30 }, (_, at) => `our-pool-${String(at).padStart(2, '0')}`)
     for (const [at, name] of names.entries()) await put(poolOf(name, `192.0.2.${at}/32`))
-    await using opened = await open({ role: 'speaker' })
+    await using opened = await open({ component: 'speaker' })
     await opened.cluster.ready
     assert.deepEqual(new Reader(opened.cluster).take(), names)
   })

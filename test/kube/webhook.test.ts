@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { kubeconfigAccess } from '../../src/kube/access.ts'
-import { type Client, openClient } from '../../src/kube/client.ts'
-import { openMemberlistSecret } from '../../src/kube/memberlist-secret.ts'
-import { openLog } from '../../src/process/log.ts'
-import { WebhookRunner } from '../../src/reconciler/controller/webhook-runner.ts'
+import { openMemberlistSecret } from '../../src/controller/memberlist-secret.ts'
+import { WebhookRunner } from '../../src/controller/webhook-runner.ts'
+import { kubeconfigAccess } from '../../src/kube/client/access.ts'
+import { type Client, openClient } from '../../src/kube/client/client.ts'
+import { openLog } from '../../src/program/log.ts'
 import { configObjects } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
@@ -59,7 +59,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
         port,
         tls: { minVersion: 'TLSv1.3' },
       },
-      standing: () => ({ objects: configObjects([]) }),
+      admissionContext: () => ({ objects: configObjects([]) }),
       log: openLog('info', { write: (line) => log.push(line) }),
     })
   })

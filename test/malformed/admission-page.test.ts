@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { MISTAKES, type Refuser, refusedBy } from './refusals.ts'
+import { expectedRejecter, MISTAKES, type Rejecter } from './rejections.ts'
 
 const PAGE = join(import.meta.dirname, '../../docs/admission.md')
-const REFUSERS: readonly Refuser[] = ['definition', 'webhook', 'nobody']
+const REJECTERS: readonly Rejecter[] = ['definition', 'webhook', 'nobody']
 const ROWS: Readonly<Record<string, string>> = {
   advertisement: 'BGPAdvertisements',
   bfd: 'BFDProfiles',
@@ -21,7 +21,9 @@ const ROWS: Readonly<Record<string, string>> = {
 test('the numbers on the page about admission match these inputs', () => {
   const about = (row: string) => MISTAKES.filter((name) => name.startsWith(`${row}-`))
   const counts = (names: readonly string[]) =>
-    REFUSERS.map((who) => names.filter((name) => refusedBy(name) === who).length).join(' | ')
+    REJECTERS.map((who) => names.filter((name) => expectedRejecter(name) === who).length).join(
+      ' | ',
+    )
   const rows = Object.entries(ROWS).map(([row, title]) => `| ${title} | ${counts(about(row))} |`)
   const table = [...rows, `| all ${MISTAKES.length} | ${counts(MISTAKES)} |`].join('\n')
   const page = readFileSync(PAGE, 'utf8')

@@ -3,8 +3,8 @@
 import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheDir } from '../../src/lab/cache-dir.ts'
-import { whyNoGo } from '../../src/lab/packages.ts'
+import { cacheDir } from '../../tools/setup/cache-dir.ts'
+import { whyNoGo } from '../../tools/setup/packages.ts'
 import { buildCommand } from '../support/go-build.ts'
 import { skipOutsideCi } from '../support/skip.ts'
 

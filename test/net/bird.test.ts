@@ -3,7 +3,7 @@
 // independently of the project's own receiver.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import type { RouterPath } from '../../src/lab/router-state.ts'
+import type { RouterPath } from '../../tools/lab/router-state.ts'
 import { worldOfCase } from '../support/case-options.ts'
 import { eventually } from '../support/eventually.ts'
 import { worldOfFiles } from '../support/world-of-files.ts'
@@ -116,7 +116,7 @@ async function nodeLearnsOnly({ frr }: Node, routers: readonly BirdRouter[]): Pr
   })
 }
 
-/** BIRD adds its own local preference to routes of external neighbours, so it is left out there. */
+/** BIRD adds its own local preference to routes of external neighbors, so it is left out there. */
 function toExpectationForm({ expected }: CaseRouter, { best: _, localPref, ...path }: RouterPath) {
   const isInternal = expected.asn === expected.sees.asn
   return {

@@ -1,4 +1,4 @@
-// Runs the plan of each case folder in a real FRR, with BGP receivers as the neighbours. Each receiver must
+// Runs the plan of each case folder in a real FRR, with BGP receivers as the neighbors. Each receiver must
 // get exactly the routes that the case's `peers.yaml` lists.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'

@@ -4,11 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { serviceText } from '../support/many-services.ts'
 import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
-import { NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 /** FRR before 10.7 ends when it shows this line. Ferrule knows the usual spelling of it, without the second zero. */
 const extras = (sequence: number): string => `---
@@ -34,7 +34,7 @@ test(`a line that ends bgpd is named, left out and never sent again, with ${vers
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
   const serves = async (name: string) => {
-    await node.write(`${name}.yaml`, serviceText(name, NEIGHBOUR.node))
+    await node.write(`${name}.yaml`, serviceText(name, NEIGHBOR.node))
     await node.hearing.hears(`${await node.addressOf(name)}/32`)
   }
   await node.start()

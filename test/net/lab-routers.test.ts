@@ -4,10 +4,10 @@ import assert from 'node:assert/strict'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Lab } from '../../src/lab/lab.ts'
-import { uniquePrefix } from '../../src/lab/netns.ts'
-import { demoTopology } from '../../src/lab/topology.ts'
-import { until } from '../../src/lab/until.ts'
+import { Lab } from '../../tools/lab/lab.ts'
+import { uniquePrefix } from '../../tools/lab/netns.ts'
+import { demoTopology } from '../../tools/lab/topology.ts'
+import { until } from '../../tools/lab/until.ts'
 import { installedFrr, skipOf } from './support/frr-versions.ts'
 
 /** The node's routes with all their attributes, as every router must receive them. */
@@ -31,7 +31,7 @@ test('BIRD and FRR accept the same routes of any pool, and reject one to a machi
   await lab.buildNetwork()
   for (const router of topology.routers) await lab.startRouter(router)
   const node = await lab.startNode('n1')
-  const neighbours = ['192.0.2.1', '192.0.2.2', '2001:db8:2::1', '2001:db8:2::2']
+  const neighbors = ['192.0.2.1', '192.0.2.2', '2001:db8:2::1', '2001:db8:2::2']
   await node.vtysh(
     'configure terminal',
     ...['route-map SERVICE permit 10', 'set community 64512:100'],
@@ -41,7 +41,7 @@ test('BIRD and FRR accept the same routes of any pool, and reject one to a machi
       'no bgp network import-check',
       'no bgp default ipv4-unicast',
     ],
-    ...neighbours.flatMap((address) => [
+    ...neighbors.flatMap((address) => [
       ...[`neighbor ${address} remote-as 64512`, `neighbor ${address} password ferrule-demo`],
       ...[`neighbor ${address} bfd`, `neighbor ${address} timers connect 1`],
       `address-family ${address.includes(':') ? 'ipv6' : 'ipv4'} unicast`,
@@ -73,7 +73,7 @@ test('BIRD and FRR accept the same routes of any pool, and reject one to a machi
       [...EXPECTED, { ...EXPECTED[0], prefix: '203.0.113.1/32' }],
       spec.implementation,
     )
-    const refused = (await state.refused()).map(({ prefix, nextHop }) => [prefix, nextHop])
-    assert.deepEqual(refused, [['192.0.2.12/32', '192.0.2.11']], spec.implementation)
+    const rejected = (await state.rejected()).map(({ prefix, nextHop }) => [prefix, nextHop])
+    assert.deepEqual(rejected, [['192.0.2.12/32', '192.0.2.11']], spec.implementation)
   }
 })

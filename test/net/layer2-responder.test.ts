@@ -6,10 +6,10 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, before, suite, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { buildBundle } from '../../src/cmd/build.ts'
-import { type Net, type Netns, openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { anyExists } from '../../src/lab/packages.ts'
-import { isRunning } from '../../src/lab/process.ts'
+import { buildBundle } from '../../tools/images/build.ts'
+import { type Net, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { isRunning } from '../../tools/lab/process.ts'
+import { anyExists } from '../../tools/setup/packages.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { skipOutsideCi } from '../support/skip.ts'
@@ -19,7 +19,7 @@ import {
   flood,
   macIn,
   mislead,
-  neighbourOf,
+  neighborOf,
   type Responding,
   startResponding,
   whoHas,
@@ -82,7 +82,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     eventually(async () => assert.equal(await whoHas(client, target, device), mac))
   /** Waits until the client's kernel has this MAC address, which it learns without asking. */
   const learns = (target: string, mac: string, device = 'eth0') =>
-    eventually(async () => assert.equal((await neighbourOf(client, target, device))?.lladdr, mac))
+    eventually(async () => assert.equal((await neighborOf(client, target, device))?.lladdr, mac))
 
   test('a client finds IPv4 and IPv6 addresses, and gets no answer for other addresses', async () => {
     await pair()
@@ -95,7 +95,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     // does not have the address.
     await assert.rejects(client.exec(['ping', '-c', '1', '-W', '1', V6]))
     await eventually(async () => {
-      const { lladdr, state } = (await neighbourOf(client, V6))!
+      const { lladdr, state } = (await neighborOf(client, V6))!
       assert.deepEqual([lladdr, state], [mac, ['REACHABLE']])
     })
     const found = await client.exec(['ndisc6', '-1', '-q', V6, 'eth0'])
@@ -133,7 +133,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
       // The kernel sends three requests to that MAC address. Without an answer the entry fails.
       await client.ip(`neigh replace ${target} lladdr ${mac} dev eth0 nud probe`)
       await eventually(async () => {
-        assert.deepEqual((await neighbourOf(client, target))?.state, ['REACHABLE'])
+        assert.deepEqual((await neighborOf(client, target))?.state, ['REACHABLE'])
       })
     })
   }
@@ -381,7 +381,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
   test('a node whose main thread hangs yields to another speaker, and answers again when it has applied its table', async () => {
     await pair()
     using folder = temporaryFolder()
-    const one = await responder({ addresses: [[V4]], hasHeirs: true, rank: 1 })
+    const one = await responder({ addresses: [[V4]], hasOtherCandidates: true, rank: 1 })
     const mac = await macIn(node, 'eth0')
     await answered(V4, mac)
     const until = folder.path('enough')

@@ -19,7 +19,7 @@ const HARMFUL = [
   // The networks of `--always-block`.
   ...['10.96.0.0/12', '10.96.0.1/32', 'fd00:96::/112'],
 ]
-/** The Internet, neighbours on the uplink, and its gateway, by which the node reaches everything else. */
+/** The Internet, neighbors on the uplink, and its gateway, by which the node reaches everything else. */
 const VITAL = [
   '192.0.2.1',
   '10.9.1.20',

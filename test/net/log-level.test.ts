@@ -1,13 +1,13 @@
 // The log level of a real FRR follows the speaker's level in every daemon, while a session stays up and the
-// neighbour receives no update.
+// neighbor receives no update.
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
-import { DEBUG_LINES, debugLinesIn, type LoggingDaemon } from '../../src/frr/log-lines.ts'
-import { Vty } from '../../src/frr/vty.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { Vty } from '../../src/frr/daemons/vty.ts'
+import { DEBUG_LINES, debugLinesIn, type LoggingDaemon } from '../../src/frr/syntax/log-lines.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'

@@ -1,5 +1,5 @@
 // Drill: faults. Puts every malformed input into the folder of a running node. The node reports which object is wrong
-// and why, the neighbour receives no update, and the status is valid again when the file is removed.
+// and why, the neighbor receives no update, and the status is valid again when the file is removed.
 
 import assert from 'node:assert/strict'
 import {
@@ -15,12 +15,12 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { until } from '../../src/lab/until.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { until } from '../../tools/lab/until.ts'
+import { Component } from './support/component-process.ts'
 import { openFrrPair } from './support/frr-node.ts'
 import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
 import type { Hearing } from './support/hearing.ts'
-import { Role } from './support/role-process.ts'
 
 const MALFORMED = join(import.meta.dirname, '../malformed')
 const STATE = '.status/ConfigurationState/metallb-system/speaker-n1.yaml'
@@ -84,13 +84,13 @@ async function startNode(
   objects: string,
 ): Promise<Hearing> {
   const net = stack.use(await openNet(uniquePrefix('malf')))
-  const neighbour = { nodeAddress: '192.168.1.10', address: '192.168.1.1', asn: 64512 }
-  const pair = stack.use(await openFrrPair({ net, name: 'malformed', dir, neighbour }))
+  const neighbor = { nodeAddress: '192.168.1.10', address: '192.168.1.1', asn: 64512 }
+  const pair = stack.use(await openFrrPair({ net, name: 'malformed', dir, neighbor }))
   const { netns, frr, hearing } = pair
   const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
   const args = ['standalone', '--objects', objects, '--node-name', 'n1', '--port', '0', ...paths]
-  const role = new Role({ netns, dir, name: 'standalone', args })
-  stack.defer(() => role.end())
-  await role.start()
+  const component = new Component({ netns, dir, name: 'standalone', args })
+  stack.defer(() => component.end())
+  await component.start()
   return hearing
 }

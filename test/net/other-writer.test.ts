@@ -6,21 +6,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import type { LabFrr } from '../../src/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { serviceText } from '../support/many-services.ts'
 import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
-const THEIRS = `neighbor ${NEIGHBOUR.address} timers 5 15`
+const THEIRS = `neighbor ${NEIGHBOR.address} timers 5 15`
 
 /** Writes the line about every second, as a job with `vtysh` does, until it is disposed. */
 async function startWriter(frr: LabFrr): Promise<AsyncDisposable> {
   const switchFile = join(frr.runDir, 'writes')
   await writeFile(switchFile, '')
-  const commands = ['configure terminal', `router bgp ${NEIGHBOUR.nodeAsn}`, THEIRS]
+  const commands = ['configure terminal', `router bgp ${NEIGHBOR.nodeAsn}`, THEIRS]
   const vtysh = `vtysh ${commands.map((one) => `-c '${one}'`).join(' ')}`
   const script = `while [ -e /run/frr/writes ]; do ${vtysh}; sleep 1; done`
   const [file = '', ...args] = frr.command(['/bin/sh', '-c', script])
@@ -43,7 +43,7 @@ test(`another program that never stops is named, and costs no route, with ${vers
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-writer-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
-  await node.write('web.yaml', serviceText('web', NEIGHBOUR.node))
+  await node.write('web.yaml', serviceText('web', NEIGHBOR.node))
   await node.start()
   await node.hearing.counts(1)
 

@@ -1,5 +1,5 @@
 // Drill: topologies. Alone. Runs the alternatives that the production guide describes: TTL security with BIRD and with FRR,
-// communities matched as on VyOS, and dynamic neighbours.
+// communities matched as on VyOS, and dynamic neighbors.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'

@@ -1,13 +1,13 @@
-// Records a real FRR's answers to the commands of `src/frr/observer.ts`, for its unit tests: sessions of
+// Records a real FRR's answers to the commands of `src/frr/sessions/observer.ts`, for its unit tests: sessions of
 // every kind, up and down. Writes `fixtures/sessions/frr-VERSION.json`. ROOT is the directory of an unpacked
 // FRR; without it the installed one is used.
 //   node test/net/record-sessions.ts [ROOT]
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../src/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { until } from '../../src/lab/until.ts'
+import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { until } from '../../tools/lab/until.ts'
 
 const NODE = `\
 router bgp 64512

@@ -5,7 +5,7 @@ import { eventually } from '../support/eventually.ts'
 import { type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
 import { openOldNode } from './support/old-node.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOUR, type WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, type WholeNode } from './support/whole-node.ts'
 
 /** Higher than the node's own address, so FRR prefers it. */
 const HIGHER = '203.0.113.5'
@@ -55,12 +55,12 @@ for (const version of await frrVersions()) {
   }, async () => {
     await using it = await openNode(version, ON_ALL_NODES)
     await it.node.start()
-    await eventually(async () => assert.equal(await idOf(it.node), NEIGHBOUR.nodeAddress))
+    await eventually(async () => assert.equal(await idOf(it.node), NEIGHBOR.nodeAddress))
     assert.match(await it.node.speaker.log(), /"before":"203.0.113.5".*BGP sessions restart/)
     await eventually(async () =>
       assert.match(await it.node.confText(), /^ bgp router-id 192\.0\.2\.11$/m),
     )
     await it.restartFrr()
-    assert.equal(await idOf(it.node), NEIGHBOUR.nodeAddress)
+    assert.equal(await idOf(it.node), NEIGHBOR.nodeAddress)
   })
 }

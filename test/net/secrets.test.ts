@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { suite, test } from 'node:test'
 import { execa } from 'execa'
-import { Vty } from '../../src/frr/vty.ts'
-import { type Net, openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { Vty } from '../../src/frr/daemons/vty.ts'
+import { type Net, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { MAIN } from '../support/program.ts'
 import { assertThere, type FrrVersion, imageFrr, skipOf } from './support/frr-versions.ts'
@@ -56,7 +56,7 @@ const FILES = {
   'peers.yaml': [
     peer('literal', '192.0.2.51', 'password: hush-literal'),
     peer('with-secret', '192.0.2.52', 'passwordSecret: {name: held}'),
-    // FRR 8.4 refuses it, FRR 10 does not.
+    // FRR 8.4 rejects it, FRR 10 does not.
     peer('refused', '192.0.2.53', 'localASN: 64512, password: hush-of-refused-peer'),
     peer('blanks', '192.0.2.54', 'password: hush with blanks'),
     peer('misplaced', '192.0.2.55', 'passwordSecret: hush-misplaced'),

@@ -2,7 +2,7 @@
 // that docs/troubleshooting.md gives for it.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import type { LabFrr } from '../../src/lab/frr.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/eventually.ts'
 import { read } from '../support/source.ts'
 import { openDemoPair } from './support/demo-pair.ts'

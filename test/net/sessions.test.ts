@@ -40,7 +40,7 @@ for (const version of await frrVersions()) {
     })
     after(() => stack.disposeAsync())
 
-    const isUp = (name: string) => node.role.sessions().find((one) => one.name === name)?.isUp
+    const isUp = (name: string) => node.component.sessions().find((one) => one.name === name)?.isUp
     const stateOf = (name: string) => {
       const states = node.statuses<BgpSessionStateStatus>('BGPSessionState')
       return states.find((one) => one.peer === ROUTERS[NAMES.indexOf(name)])?.bgpStatus
@@ -119,7 +119,7 @@ for (const version of await frrVersions()) {
       const { frr } = node.routers[1]!
       const configure = (line: string) =>
         frr.vtysh('configure terminal', `router bgp ${ROUTER_ASN}`, line)
-      const bfd = () => node.role.sessions().find(({ name }) => name === 'tor-1')?.bfd?.status
+      const bfd = () => node.component.sessions().find(({ name }) => name === 'tor-1')?.bfd?.status
       await eventually(() => assert.equal(bfd(), 'up'))
       const down = effectsOf('tor-1', 'sessionDown')
       await configure(`no neighbor ${NODE_ADDRESS} bfd`)
@@ -138,10 +138,10 @@ for (const version of await frrVersions()) {
       const downs = NAMES.map((name) => effectsOf(name, 'sessionDown'))
       await node.frr.kill('bgpd', 'SIGKILL')
       for (const down of downs) await allHold(down)
-      assert.deepEqual([...node.role.silent().keys()], ['bgpd'])
+      assert.deepEqual([...node.component.silent().keys()], ['bgpd'])
       await node.frr.start('bgpd')
       await allUp()
-      assert.equal(node.role.silent().size, 0)
+      assert.equal(node.component.silent().size, 0)
     })
   })
 }

@@ -1,16 +1,16 @@
 // Changes each setting of a session that is up, with every version of FRR, and compares the effect with the table in
-// src/frr/resets.ts: FRR resets the session, or the session uses the new value only after its next start.
+// src/frr/diff/resets.ts: FRR resets the session, or the session uses the new value only after its next start.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import pino from 'pino'
-import { openFrr } from '../../src/frr/apply.ts'
-import { Observer } from '../../src/frr/observer.ts'
-import { startFrr } from '../../src/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { peerSessions } from '../../src/reconciler/sessions/sessions.ts'
+import { openFrr } from '../../src/frr/apply/apply.ts'
+import { Observer } from '../../src/frr/sessions/observer.ts'
+import { peerSessions } from '../../src/frr/sessions/sessions.ts'
+import { startFrr } from '../../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { node, peer, world } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'

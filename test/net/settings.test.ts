@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { pino } from 'pino'
-import { type FrrClient, openFrr } from '../../src/frr/apply.ts'
-import { DAEMONS } from '../../src/frr/grammar.ts'
-import { linesIn } from '../../src/frr/printed-forms.ts'
-import { observeClasses } from '../../src/frr/running-config.ts'
-import { type ConfigTree, mergeOwned, ownedBy, parseTree } from '../../src/frr/tree.ts'
-import { type LabFrr, startFrr } from '../../src/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { renderFrrConf } from '../../src/process/templates.ts'
+import { type FrrClient, openFrr } from '../../src/frr/apply/apply.ts'
+import { linesIn } from '../../src/frr/diff/printed-forms.ts'
+import { DAEMONS } from '../../src/frr/syntax/grammar.ts'
+import { observeClasses } from '../../src/frr/syntax/running-config.ts'
+import { type ConfigTree, mergeOwned, ownedBy, parseTree } from '../../src/frr/syntax/tree.ts'
 import { numberClasses } from '../../src/render/classes.ts'
+import { renderFrrConf } from '../../src/render/templates.ts'
+import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { extras, type Given, node, peer, world } from '../support/build.ts'
 import { EXTRA_LINES, OTHER_VALUES } from './support/extra-lines.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
@@ -100,7 +100,7 @@ class Site implements AsyncDisposable {
   async runs(text: string): Promise<void> {
     await using client = await this.open()
     const result = await client.apply(text)
-    assert.ok(result.kind !== 'refused', JSON.stringify(result))
+    assert.ok(result.kind !== 'rejected', JSON.stringify(result))
     assert.deepEqual(linesOf(await client.running()), linesOf(parseTree(text)))
     await using restarted = await this.open()
     assert.deepEqual(await restarted.apply(text), { kind: 'unchanged' })

@@ -5,12 +5,12 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
-import { StartupLines } from '../../src/frr/startup-lines.ts'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { StartupLines } from '../../src/frr/apply/startup-lines.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
-import { NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const FAR = ['198.51.100.9', '2001:db8:9::9'] as const
 const STATIC_ROUTE = 'ip route 203.0.113.0/24 blackhole'
@@ -63,11 +63,11 @@ async function openNode(
     .netns('n1-node')
     .ip(
       'addr add 2001:db8:1::11/64 dev eth0 nodad',
-      `route add default via ${NEIGHBOUR.address}`,
+      `route add default via ${NEIGHBOR.address}`,
       'route add default via 2001:db8:1::1',
     )
-  // The node's neighbour takes sessions at every IPv4 address.
-  stack.use(await startWitness({ netns: router, asn: NEIGHBOUR.asn, listen: FAR[1] }))
+  // The node's neighbor takes sessions at every IPv4 address.
+  stack.use(await startWitness({ netns: router, asn: NEIGHBOR.asn, listen: FAR[1] }))
   return node
 }
 
@@ -77,8 +77,8 @@ kind: BGPPeer
 metadata:
   name: far-${at}
 spec:
-  myASN: ${NEIGHBOUR.nodeAsn}
-  peerASN: ${NEIGHBOUR.asn}
+  myASN: ${NEIGHBOR.nodeAsn}
+  peerASN: ${NEIGHBOR.asn}
   peerAddress: "${address}"
   ebgpMultiHop: true
   connectTime: 1s

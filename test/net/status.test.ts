@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { type Netns, openNet, uniquePrefix } from '../../src/lab/netns.ts'
-import { kill } from '../../src/lab/process.ts'
-import type { NodeStatusReport } from '../../src/status/node-status.ts'
+import type { NodeStatusReport } from '../../src/inspect/node-status.ts'
+import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { peerText } from '../support/many-services.ts'
 import { MAIN } from '../support/program.ts'
 import { commandsUnder } from '../support/troubleshooting-page.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
-import { fillWith, NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { fillWith, NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const PEER = 'router'
 const BFD_PROFILE = `---
@@ -85,8 +85,8 @@ for (const version of await frrVersions()) {
     })
 
     test('a manual change of FRR is shown until it is reverted', async () => {
-      const within = ['configure terminal', `router bgp ${NEIGHBOUR.nodeAsn}`]
-      const change = `neighbor ${NEIGHBOUR.address} advertisement-interval 7`
+      const within = ['configure terminal', `router bgp ${NEIGHBOR.nodeAsn}`]
+      const change = `neighbor ${NEIGHBOR.address} advertisement-interval 7`
       // A pass of the speaker may revert the change before the command runs.
       await eventually(async () => {
         await node.frr.vtysh(...within, change)
@@ -100,7 +100,7 @@ for (const version of await frrVersions()) {
     })
 
     test('a session that is down is shown with the reason of its last reset', async () => {
-      await node.write('peer.yaml', peerText({ ...NEIGHBOUR, asn: 64599 }))
+      await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
       await eventually(async () => {
         const { text, exitCode } = await status()
         assert.match(text, /^! session down: router \(.*\): \w+, last reset: .*Bad Peer AS$/m)
@@ -110,7 +110,7 @@ for (const version of await frrVersions()) {
       await eventually(async () => {
         assert.match(await sessionState(), /downSince: .*\n +lastReset: \S/)
       })
-      await node.write('peer.yaml', peerText(NEIGHBOUR))
+      await node.write('peer.yaml', peerText(NEIGHBOR))
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
@@ -121,18 +121,18 @@ for (const version of await frrVersions()) {
       return [holdTime?.seconds, ...texts]
     }
     test('an edited hold time waits for a new session, until `ferrule clear` restarts it', async () => {
-      await node.write('peer.yaml', peerText(NEIGHBOUR, { holdTime: '9s' }))
+      await node.write('peer.yaml', peerText(NEIGHBOR, { holdTime: '9s' }))
       const waiting = ['holdTime 90s 9s', 'keepaliveTime 30s 3s']
       await eventually(async () => assert.deepEqual(await settings(), [90, ...waiting]))
       await eventually(async () => assert.match(await sessionState(), /configured: 9s/))
       assert.equal((await status()).exitCode, 0)
-      const refused = await clear(PEER)
+      const rejected = await clear(PEER)
       assert.match(
-        refused.stderr,
+        rejected.stderr,
         /router \(192\.0\.2\.1\): a restart withdraws 2 routes .*holdTime changes/,
       )
-      assert.match(refused.stderr, /use --yes/)
-      assert.equal(refused.exitCode, 2)
+      assert.match(rejected.stderr, /use --yes/)
+      assert.equal(rejected.exitCode, 2)
       assert.deepEqual(await settings(), [90, ...waiting])
       const { stdout, exitCode } = await clear(PEER, '--yes')
       assert.match(stdout, /^router \(192\.0\.2\.1\) is up again after \d+\.\d s$/)
@@ -140,7 +140,7 @@ for (const version of await frrVersions()) {
       assert.deepEqual(await settings(), [9])
       await eventually(async () => assert.match(await sessionState(), /holdTime: 9s/))
       // FRR does not say whether the neighbor asked for 9 s. The speaker knows that it did not.
-      await node.write('peer.yaml', peerText(NEIGHBOUR))
+      await node.write('peer.yaml', peerText(NEIGHBOR))
       const longer = ['holdTime 9s 90s', 'keepaliveTime 3s 30s']
       await eventually(async () => assert.deepEqual(await settings(), [9, ...longer]))
       assert.equal((await clear(PEER, '--yes')).exitCode, 0)
@@ -166,25 +166,25 @@ for (const version of await frrVersions()) {
     test('`ferrule clear` restarts a session with BFD whose router has none', async () => {
       const bfdProfile = 'fast'
       await node.write('bfd.yaml', BFD_PROFILE)
-      await node.write('peer.yaml', peerText(NEIGHBOUR, { bfdProfile }))
+      await node.write('peer.yaml', peerText(NEIGHBOR, { bfdProfile }))
       await eventually(async () => {
         const [session] = (await json()).sessions
         assert.deepEqual([session?.isUp, session?.bfd?.status], [true, 'down'])
       })
-      const { stdout, exitCode } = await clear(NEIGHBOUR.address, '--yes')
+      const { stdout, exitCode } = await clear(NEIGHBOR.address, '--yes')
       assert.match(stdout, /is up again/)
       assert.equal(exitCode, 0)
-      await node.write('peer.yaml', peerText(NEIGHBOUR))
+      await node.write('peer.yaml', peerText(NEIGHBOR))
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
     test('`ferrule clear` says why a session does not come up', async () => {
-      await node.write('peer.yaml', peerText({ ...NEIGHBOUR, asn: 64599 }))
+      await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
       await eventually(async () => assert.match((await status()).text, /Bad Peer AS/))
       const { stdout, exitCode } = await clear(PEER, '--yes', '--wait-seconds', '1')
       assert.match(stdout, /^router .* is not up after 1 s: FRR says \w+, last reset: /)
       assert.equal(exitCode, 1)
-      await node.write('peer.yaml', peerText(NEIGHBOUR))
+      await node.write('peer.yaml', peerText(NEIGHBOR))
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
@@ -250,7 +250,7 @@ for (const version of await frrVersions()) {
     })
 
     test('a speaker that does not hear another one is not well', async () => {
-      const address = NEIGHBOUR.nodeAddress
+      const address = NEIGHBOR.nodeAddress
       await node.speaker.end()
       node.speaker.setFlags('--ml-bindaddr', address, '--ml-join', `${address},192.0.2.99`)
       await node.speaker.start()

@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { openNet, uniquePrefix } from '../../src/lab/netns.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { peerText, poolText, serviceName, serviceText } from '../support/many-services.ts'
 import { MAIN } from '../support/program.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOUR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const ROUTES = 1000
 /** Few enough to be written quickly, so that one broken file contains many Services. */
@@ -75,7 +75,7 @@ for (const version of await frrVersions()) {
       for (const daemon of node.frr.daemons) await node.frr.kill(daemon, 'SIGKILL')
       await node.hearing.closed()
       await writeFile(join(node.frr.configDir, 'frr.conf'), '')
-      await node.write('late.yaml', serviceText('late', NEIGHBOUR.node))
+      await node.write('late.yaml', serviceText('late', NEIGHBOR.node))
       const prefix = `${await node.addressOf('late')}/32`
       await node.frr.startAll()
       await node.hearing.hears(prefix)
@@ -87,7 +87,7 @@ for (const version of await frrVersions()) {
 
     test('bfdd is killed and started again: its profile comes back', async () => {
       await node.write('bfd.yaml', BFD_PROFILE)
-      const peer = peerText(NEIGHBOUR, { bfdProfile: 'fast' })
+      const peer = peerText(NEIGHBOR, { bfdProfile: 'fast' })
       await node.write('peer.yaml', peer)
       await eventually(async () => assert.match(await bfdConfig(node), /profile fast/))
       await node.frr.kill('bfdd', 'SIGKILL')
@@ -96,7 +96,7 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.match(await bfdConfig(node), /receive-interval 200/))
       await node.hearing.established()
       await node.hearing.counts(ROUTES)
-      await node.write('peer.yaml', peerText(NEIGHBOUR))
+      await node.write('peer.yaml', peerText(NEIGHBOR))
       await node.remove('bfd.yaml')
       await eventually(async () => assert.doesNotMatch(await bfdConfig(node), /profile fast/))
       await unnoticed(node, async () => {})
@@ -108,7 +108,7 @@ for (const version of await frrVersions()) {
       // An earlier change may be the first that finds the disk full, and only the first is reported.
       const warning = await node.speaker.tells(/lose it at its next start/)
       await inside('mount', '-t', 'tmpfs', '-o', 'size=8k,mode=0755', 'tmpfs', configDir)
-      await node.write('full.yaml', serviceText('full', NEIGHBOUR.node))
+      await node.write('full.yaml', serviceText('full', NEIGHBOR.node))
       const prefix = `${await node.addressOf('full')}/32`
       await node.hearing.hears(prefix)
       await warning.line()
@@ -125,7 +125,7 @@ for (const version of await frrVersions()) {
       [
         'a hold time that BGP does not allow',
         'peer.yaml',
-        peerText(NEIGHBOUR, { holdTime: '1s' }),
+        peerText(NEIGHBOR, { holdTime: '1s' }),
         'holdTime',
       ],
       [
@@ -137,7 +137,7 @@ for (const version of await frrVersions()) {
       [
         'a peer that is not valid YAML',
         'peer.yaml',
-        `${peerText(NEIGHBOUR)}  myASN: [1`,
+        `${peerText(NEIGHBOR)}  myASN: [1`,
         'peer.yaml',
       ],
       ['Services that are not valid YAML', servicesFile(0), 'kind: [Service\n', servicesFile(0)],
@@ -205,14 +205,14 @@ for (const version of await frrVersions()) {
       await unnoticed(node, async () => {
         const gone = await node.speaker.tells(/the folder is gone/)
         const back = await node.speaker.tells(/problemSolved/)
-        const roles = [node.controller, node.speaker]
-        for (const role of roles)
-          await role.inItsMounts(['mount', '-t', 'tmpfs', 'tmpfs', node.objectsDir])
+        const components = [node.controller, node.speaker]
+        for (const component of components)
+          await component.inItsMounts(['mount', '-t', 'tmpfs', 'tmpfs', node.objectsDir])
         await triggerRead(node)
         await gone.line()
-        for (const role of roles) {
+        for (const component of components) {
           // The role may be reading the folder at this moment.
-          await role.inItsMounts(['umount', '--lazy', node.objectsDir])
+          await component.inItsMounts(['umount', '--lazy', node.objectsDir])
         }
         await triggerRead(node)
         await back.line()
@@ -221,7 +221,7 @@ for (const version of await frrVersions()) {
   })
 }
 
-/** Resolves when the neighbour has all routes. Everything it opens is closed with the stack. */
+/** Resolves when the neighbor has all routes. Everything it opens is closed with the stack. */
 async function openNodeWithRoutes(
   version: FrrVersion,
   stack: AsyncDisposableStack,
@@ -240,7 +240,7 @@ async function openNodeWithRoutes(
 function servicesText(prefix: string, file: number): string {
   const each = ROUTES / FILES
   const names = Array.from({ length: each }, (_, at) => serviceName(prefix, file * each + at))
-  return names.map((name) => serviceText(name, NEIGHBOUR.node)).join('')
+  return names.map((name) => serviceText(name, NEIGHBOR.node)).join('')
 }
 
 const BFD_PROFILE = `---

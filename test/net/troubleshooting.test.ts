@@ -2,7 +2,7 @@
 // router. Each must print what the page says.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import type { LabFrr } from '../../src/lab/frr.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/eventually.ts'
 import { commandsUnder } from '../support/troubleshooting-page.ts'
 import { openDemoPair } from './support/demo-pair.ts'

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import type { Images } from '../../src/lab/images.ts'
+import type { Images } from '../../tools/images/images.ts'
 import { openHelm } from '../kube/support/helm.ts'
 import { skipWithoutHelm } from '../kube/support/programs.ts'
 import { eventually } from '../support/eventually.ts'

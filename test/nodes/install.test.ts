@@ -86,9 +86,9 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
   test('metrics need a token with permission', async () => {
     const token = await mayGetMetrics(cluster.server, 'prometheus')
     const url = `https://${addressesOf('n1').v4}:9120/metrics`
-    assert.equal((await ask(cluster.neighbour, url)).status, 401)
+    assert.equal((await ask(cluster.neighbor, url)).status, 401)
     await eventually(async () => {
-      const { status, body } = await ask(cluster.neighbour, url, token)
+      const { status, body } = await ask(cluster.neighbor, url, token)
       assert.equal(status, 200)
       assert.match(body, /^metallb_bgp_session_up\{.*\} 1$/m)
     }, PATIENCE_MS)

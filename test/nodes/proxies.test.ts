@@ -7,7 +7,7 @@ import { eventually } from '../support/eventually.ts'
 import { ROOT } from '../support/source.ts'
 import { ADVERTISEMENTS } from './support/advertisements.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
-import { CLIENT, type Dual, NEIGHBOUR, ROUTER } from './support/network.ts'
+import { CLIENT, type Dual, NEIGHBOR, ROUTER } from './support/network.ts'
 import { PROXY_MODES } from './support/node-files.ts'
 import { visit } from './support/visits.ts'
 import { webText } from './support/web.ts'
@@ -58,8 +58,8 @@ suite('modes of kube-proxy', { skip: await skipWithoutNodes() }, () => {
     const results = await Promise.all([
       wrongAnswers(cluster.client, CLIENT, SERVICES.filter(isBgp)),
       wrongAnswers(
-        cluster.neighbour,
-        NEIGHBOUR,
+        cluster.neighbor,
+        NEIGHBOR,
         SERVICES.filter((one) => !isBgp(one)),
       ),
     ])

@@ -116,7 +116,7 @@ function decode(png: Buffer): Image {
   return { width, height, pixels }
 }
 
-/** PNG §9.2: each byte is stored as its difference from neighbouring pixels. */
+/** PNG §9.2: each byte is stored as its difference from neighboring pixels. */
 function unfilter(raw: Buffer, stride: number, channels: number): Buffer {
   const out = Buffer.alloc((raw.length / (stride + 1)) * stride)
   for (let line = 0; line * stride < out.length; line++) {

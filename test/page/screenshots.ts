@@ -2,8 +2,8 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import { version } from '../../src/process/installed-file.ts'
-import type { ProcessStatus } from '../../src/status/role-status.ts'
+import { version } from '../../src/program/installed-file.ts'
+import type { ProcessStatus } from '../../src/report/process-status.ts'
 import {
   BAD_EDIT,
   BAD_POOL,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { ANNOUNCE_REASONS } from '../../src/reconciler/speaker/announce-reasons.ts'
-import type { ProcessStatus, SpeakerStatus } from '../../src/status/role-status.ts'
+import type { ProcessStatus, SpeakerStatus } from '../../src/report/process-status.ts'
 import { service } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import {

@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import { openServer } from '../../src/http/server.ts'
+import type { ProcessStatus } from '../../src/report/process-status.ts'
 import { StatusFeed } from '../../src/status/feed.ts'
 import { pageRoutes } from '../../src/status/page-files.ts'
-import type { ProcessStatus } from '../../src/status/role-status.ts'
-import { openServer } from '../../src/status/server.ts'
 import { skipOutsideCi } from '../support/skip.ts'
 
 /** The limit for each wait. On an idle machine a wait takes less than a second. */

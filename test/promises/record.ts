@@ -6,7 +6,7 @@ import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from '
 import { basename, dirname, join, resolve } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { parse } from 'yaml'
-import { flagName } from '../../src/process/flags.ts'
+import { flagName } from '../../src/program/flags.ts'
 import type { CaseInput } from './case-answers.ts'
 import { type CaseInputs, type Observation, observe } from './observe.ts'
 

@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse, parseAllDocuments } from 'yaml'
 import type { CommandEntry } from '../../src/cmd/commands.ts'
-import { flagName } from '../../src/process/flags.ts'
+import { flagName } from '../../src/program/flags.ts'
 import type { Manifest } from '../support/manifests.ts'
 
 export type Facts = Record<string, string>

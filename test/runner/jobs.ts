@@ -33,7 +33,7 @@ export const CHECKS: readonly Job[] = [
 /** The jobs that have to pass before these can start. */
 export function setUpFor(jobs: readonly Job[]): Job[] {
   // Tests that start Ferrule start this bundle, see test/support/program.ts.
-  const bundle = command('set-up', 'bundle', 'node', 'src/cmd/build.ts')
+  const bundle = command('set-up', 'bundle', 'node', 'tools/images/build.ts')
   const programs = command('set-up', 'Kubernetes and Helm', 'node', 'test/kube/install-programs.ts')
   // All jobs of a run have the same TEST_KUBE.
   const withKube = jobs.find(({ needsKube }) => needsKube)
@@ -89,7 +89,7 @@ const testArgv = (paths: readonly string[], flags: readonly string[]): string[] 
 
 const pathOf = ({ path }: TestFile): string => path
 
-/** Puts neighbours into different chunks, because the files of one folder take about the same time. */
+/** Puts neighbors into different chunks, because the files of one folder take about the same time. */
 function chunksOf<T>(items: readonly T[], count: number): T[][] {
   const chunks = Array.from({ length: count }, (_, chunk) =>
     items.filter((_, index) => index % count === chunk),

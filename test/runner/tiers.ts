@@ -41,7 +41,7 @@ export interface TestFile {
 const KUBE_PROGRAMS = 'test/kube/support/programs.ts'
 const NODES = 'test/nodes/support/kubernetes.ts'
 
-export const testFiles = (): TestFile[] => find('{src,test}/**/*.test.ts').map(testFile)
+export const testFiles = (): TestFile[] => find('{src,tools,test}/**/*.test.ts').map(testFile)
 
 export function testFile(path: string): TestFile {
   const [, drill, mark] = /^\/\/(?: Drill: ([\w-]+)\.)?(?: (Alone|Long)\.)?/.exec(read(path)) ?? []

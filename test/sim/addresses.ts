@@ -1,9 +1,10 @@
 // The layer 2 addresses that the members of a cluster share. Each member runs the real election on its own view.
 // Judges the whole run, not only its end: a healthy member that others remove, an address that leaves a healthy
 // owner, and how long an address has no owner or two.
-import { Elections } from '../../src/l2/election/elect.ts'
-import { type GossipRing, isMember } from '../../src/membership/ring.ts'
+
+import { type GossipRing, isMember } from '../../src/membership/swim/ring.ts'
 import { type Address, parseAddress } from '../../src/net/address.ts'
+import { Elections } from '../../src/reconciler/speaker/election/elect.ts'
 import type { Cluster, ClusterEvent, SimMember } from './cluster.ts'
 
 export interface RunReport {

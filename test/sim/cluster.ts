@@ -1,21 +1,21 @@
 // Many members in one process. Runs their steps and effects in virtual time, and lets members crash, stop,
 // return and leave. scenario.ts decides what happens when, and invariants.ts checks the result.
 import assert from 'node:assert/strict'
-import type { GossipEndpoint } from '../../src/membership/endpoint.ts'
-import type { SwimEffect, SwimEvent, SwimFact } from '../../src/membership/event.ts'
-import type { PacketMessage, PushPull } from '../../src/membership/message.ts'
-import { decodePacket, encodePacket } from '../../src/membership/packet.ts'
-import { isAddressedTo } from '../../src/membership/relay.ts'
+import type { SwimEffect, SwimEvent, SwimFact } from '../../src/membership/swim/event.ts'
+import { isAddressedTo } from '../../src/membership/swim/relay.ts'
 import {
   type GossipRing,
   isMember,
   membersOf,
   openRing,
   ownEntry,
-} from '../../src/membership/ring.ts'
-import { SEAL_BYTES } from '../../src/membership/seal.ts'
-import { nextTickAt, stepSwim } from '../../src/membership/swim.ts'
-import { LAN_TIMING } from '../../src/membership/timing.ts'
+} from '../../src/membership/swim/ring.ts'
+import { nextTickAt, stepSwim } from '../../src/membership/swim/swim.ts'
+import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
+import type { GossipEndpoint } from '../../src/membership/wire/endpoint.ts'
+import type { PacketMessage, PushPull } from '../../src/membership/wire/message.ts'
+import { decodePacket, encodePacket } from '../../src/membership/wire/packet.ts'
+import { SEAL_BYTES } from '../../src/membership/wire/seal.ts'
 import { Clock } from './clock.ts'
 import { GOOD_NETWORK, Network, type NetworkConditions } from './network.ts'
 import { type Random, seededRandom } from './random.ts'

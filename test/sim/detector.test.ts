@@ -2,7 +2,7 @@
 // trouble of its own accuses no other, and how many packets it costs.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isMember } from '../../src/membership/ring.ts'
+import { isMember } from '../../src/membership/swim/ring.ts'
 import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 

@@ -2,7 +2,7 @@
 // a minute. Then the cut-off node returns and still takes the dead one for alive. Nobody may believe it.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isMember } from '../../src/membership/ring.ts'
+import { isMember } from '../../src/membership/swim/ring.ts'
 import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 

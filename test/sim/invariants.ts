@@ -1,9 +1,10 @@
 // The rules that hold in every scenario: no member accuses another that answers while the network is sound.
 // Once all faults have ended, every member sees exactly the running members, and this no longer changes.
-import { Elections } from '../../src/l2/election/elect.ts'
-import { sameEndpoint } from '../../src/membership/endpoint.ts'
-import { type GossipRing, isMember } from '../../src/membership/ring.ts'
+
+import { type GossipRing, isMember } from '../../src/membership/swim/ring.ts'
+import { sameEndpoint } from '../../src/membership/wire/endpoint.ts'
 import { type Address, parseAddress } from '../../src/net/address.ts'
+import { Elections } from '../../src/reconciler/speaker/election/elect.ts'
 import { Cluster, type ClusterEvent, labelOf, type SimMember, viewOf } from './cluster.ts'
 import { playScenario, type Scenario, type ScenarioStep } from './scenario.ts'
 

@@ -1,19 +1,20 @@
 // A simulated LAN in virtual time: nodes with the pure parts of the thread of layer 2, machines that are no speakers,
 // and a client. Frames are real bytes.
-import { Answerer, type FrameAnswer } from '../../src/l2/answer.ts'
-import { ARP_REPLY, ARP_REQUEST, emptyArp, readArp, writeArp } from '../../src/l2/arp.ts'
-import { BROADCAST, type Mac, readMac } from '../../src/l2/bytes.ts'
-import { type ContestEvent, Contests } from '../../src/l2/contests.ts'
-import { type Frame, PACKET_BROADCAST, PACKET_HOST } from '../../src/l2/frame.ts'
+
 import {
   Gratuitous,
   type GratuitousEvent,
   writeAnnouncement,
   writeMessage,
-} from '../../src/l2/gratuitous.ts'
+} from '../../src/l2/announce/gratuitous.ts'
+import { Answerer, type FrameAnswer } from '../../src/l2/answer.ts'
+import { type ContestEvent, Contests } from '../../src/l2/disputes/contests.ts'
 import { type LastOwner, RANK_BYTES } from '../../src/l2/layer2.ts'
 import { Silence } from '../../src/l2/silence.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf } from '../../src/l2/table.ts'
+import { ARP_REPLY, ARP_REQUEST, emptyArp, readArp, writeArp } from '../../src/l2/wire/arp.ts'
+import { BROADCAST, type Mac, readMac } from '../../src/l2/wire/bytes.ts'
+import { type Frame, PACKET_BROADCAST, PACKET_HOST } from '../../src/l2/wire/frame.ts'
 import { address } from '../../src/net/address.ts'
 import { Clock } from './clock.ts'
 import type { Random } from './random.ts'
@@ -234,7 +235,7 @@ const RETRY_MS = 1_000
 const ANSWER_MS = 50
 
 /**
- * A client that talks to an address without pause. Its neighbour table follows the rules of Linux: an announcement
+ * A client that talks to an address without pause. Its neighbor table follows the rules of Linux: an announcement
  * changes an entry at once; an entry that nothing confirmed for 30 s is asked for by unicast, three times, and then by
  * broadcast. Beside that, a client without an entry asks twice a second and counts the answers.
  */
@@ -243,7 +244,7 @@ export class LanClient {
   readonly #target: number
   readonly #mac: Mac
   readonly #asker: Mac
-  /** The hardware address in the client's neighbour table. */
+  /** The hardware address in the client's neighbor table. */
   owner: Mac | undefined
   readonly changes: { readonly at: number; readonly owner: Mac }[] = []
   #confirmedAt = 0

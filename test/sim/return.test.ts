@@ -2,8 +2,8 @@
 // address: how long it and another node hold the same addresses.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sameEndpoint } from '../../src/membership/endpoint.ts'
-import { isMember } from '../../src/membership/ring.ts'
+import { isMember } from '../../src/membership/swim/ring.ts'
+import { sameEndpoint } from '../../src/membership/wire/endpoint.ts'
 import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 

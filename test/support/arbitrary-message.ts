@@ -8,8 +8,8 @@ import {
   type PingSource,
   type PushPullNode,
   type StreamMessage,
-} from '../../src/membership/message.ts'
-import type { DecodeOptions, EncodeOptions } from '../../src/membership/packet.ts'
+} from '../../src/membership/wire/message.ts'
+import type { DecodeOptions, EncodeOptions } from '../../src/membership/wire/packet.ts'
 
 const u32 = fc.oneof(
   fc.constantFrom(0, 1, 127, 128, 255, 256, 65535, 65536, 0x7fffffff, 0xffffffff),

@@ -8,8 +8,8 @@ import { parseObject } from '../../src/config/parse.ts'
 import { type Problem, printProblem } from '../../src/config/problem.ts'
 import { type Accepted, type ConfigObjects, resolveConfig } from '../../src/config/resolve.ts'
 import { installedLogLevelIn, type World } from '../../src/config/world.ts'
-import { parseFlags } from '../../src/process/flags.ts'
-import { type PlanFlags, planFlags } from '../../src/process/role-flags.ts'
+import { type PlanFlags, planFlags } from '../../src/program/component-flags.ts'
+import { parseFlags } from '../../src/program/flags.ts'
 
 export const NAMESPACE = 'metallb-system'
 
@@ -68,7 +68,7 @@ export function build<K extends KindName>(kind: K, name: string, body: Fields, m
 }
 
 /** The problems that the schema finds. Fails the test if it finds none. */
-export function refusal(kind: KindName, name: string, spec: Fields, meta: Meta = {}): Problem[] {
+export function rejection(kind: KindName, name: string, spec: Fields, meta: Meta = {}): Problem[] {
   const parsed = parseObject(raw(kind, name, { spec }, meta), NAMESPACE)
   assert.ok('problems' in parsed, `${kind} "${name}" must be refused`)
   return parsed.problems
@@ -158,12 +158,12 @@ export type Given = AnyObject | Problem
 /** Sorts objects and problems by kind, as `resolveConfig` expects them. */
 export function configObjects(given: readonly Given[]): ConfigObjects {
   const kinds: Record<string, AnyObject[]> = {}
-  const refused: Problem[] = []
+  const rejected: Problem[] = []
   for (const one of given) {
-    if ('code' in one) refused.push(one)
+    if ('code' in one) rejected.push(one)
     else (kinds[one.kind] ??= []).push(one)
   }
-  return { ...kinds, namespace: NAMESPACE, refused } as ConfigObjects
+  return { ...kinds, namespace: NAMESPACE, rejected } as ConfigObjects
 }
 
 export interface WorldGiven {

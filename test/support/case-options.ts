@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import { z } from 'zod'
 import { prefix } from '../../src/net/prefix.ts'
-import { flagName, parseFlags } from '../../src/process/flags.ts'
-import { planFlags } from '../../src/process/role-flags.ts'
+import { planFlags } from '../../src/program/component-flags.ts'
+import { flagName, parseFlags } from '../../src/program/flags.ts'
 import { worldOfFiles } from './world-of-files.ts'
 
 const names = z.array(z.string())
@@ -43,7 +43,7 @@ function optionsOf(dir: string): z.output<typeof Options> {
   return Options.parse(existsSync(path) ? parse(readFileSync(path, 'utf8')) : {})
 }
 
-export const refusedIn = (dir: string): readonly string[] => optionsOf(dir).refused
+export const rejectedIn = (dir: string): readonly string[] => optionsOf(dir).refused
 
 /** The world of the case's node. `more` are folders with further objects. */
 export const worldOfCase = (dir: string, ...more: readonly string[]) => ({

@@ -1,6 +1,6 @@
 // Waits for a condition in the outside world. Tests use this instead of a fixed sleep.
 import { setTimeout as delay } from 'node:timers/promises'
-import { pauseMs } from '../../src/lab/until.ts'
+import { pauseMs } from '../../tools/lab/until.ts'
 
 /**
  * Repeats `check` until it no longer throws and returns its value. After the time limit it throws

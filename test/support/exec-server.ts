@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { openAccess } from '../../src/kube/access.ts'
+import { openAccess } from '../../src/kube/client/access.ts'
 
 export const [STDOUT, STDERR, STATUS] = [1, 2, 3]
 export const SUCCESS = JSON.stringify({ status: 'Success' })
@@ -29,7 +29,7 @@ export function frame(channel: number, text: string): Buffer {
 /** `url` contains the path and the query of the request. */
 export type Answer = (socket: Duplex, url: URL) => void
 
-/** Answers each `exec` with `answer`, or refuses it with this status. `plain` answers all other requests. */
+/** Answers each `exec` with `answer`, or rejects it with this status. `plain` answers all other requests. */
 export async function serveExec(answer: Answer | number, plain: (url: URL) => string = () => '') {
   const asked: IncomingMessage[] = []
   const sockets: Duplex[] = []

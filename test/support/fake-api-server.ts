@@ -9,8 +9,9 @@ import {
   type ServerHttp2Session,
 } from 'node:http2'
 import type { AddressInfo, Socket } from 'node:net'
-import { type Access, openAccess } from '../../src/kube/access.ts'
-import { parseExact, printExact } from '../../src/kube/exact-json.ts'
+import { openAccess } from '../../src/kube/client/access.ts'
+import type { Access } from '../../src/kube/client/credentials.ts'
+import { parseExact, printExact } from '../../src/kube/client/exact-json.ts'
 import { makeCa, makeServer } from '../../src/webhook/x509.ts'
 
 export interface FakeObject {
@@ -240,7 +241,7 @@ export class FakeApiServer implements AsyncDisposable {
     if (!before && asked.headers['content-type'] === 'application/apply-patch+yaml') {
       return this.#create(path.slice(0, path.lastIndexOf('/')), asked.body as FakeObject)
     }
-    if (!before) return refusal(404, 'NotFound', `${path} not found`)
+    if (!before) return rejection(404, 'NotFound', `${path} not found`)
     switch (asked.method) {
       case 'GET':
         return [200, before]
@@ -255,7 +256,7 @@ export class FakeApiServer implements AsyncDisposable {
   #create(collection: string, object: FakeObject): Answer {
     const { name } = object.metadata
     if (this.#objects.has(`${collection}/${name}`)) {
-      return refusal(409, 'AlreadyExists', `${name} already exists`)
+      return rejection(409, 'AlreadyExists', `${name} already exists`)
     }
     // A create request ignores the status, as in a real API server.
     const { status: _status, ...created } = object
@@ -265,10 +266,10 @@ export class FakeApiServer implements AsyncDisposable {
   #update({ method, path, body }: Asked, target: string, before: FakeObject): Answer {
     const { resourceVersion } = (body as FakeObject).metadata ?? {}
     if (resourceVersion !== undefined && resourceVersion !== before.metadata.resourceVersion) {
-      return refusal(409, 'Conflict', 'the object has been modified')
+      return rejection(409, 'Conflict', 'the object has been modified')
     }
     const after = (method === 'PUT' ? body : patched(before, body)) as FakeObject
-    if (after === undefined) return refusal(422, 'Invalid', 'a test of the patch failed')
+    if (after === undefined) return rejection(422, 'Invalid', 'a test of the patch failed')
     // An update of the object keeps its status, and an update of the status keeps its spec. Kinds
     // without a status (Lease) are unaffected.
     const kept = path === target ? { status: before.status } : { spec: before.spec }
@@ -372,12 +373,12 @@ export function reply(response: ServerResponse, status: number, body: unknown): 
   response.end(printExact(body))
 }
 
-const refusal = (code: number, reason: string, message: string): Answer => [
+const rejection = (code: number, reason: string, message: string): Answer => [
   code,
   { kind: 'Status', status: 'Failure', code, reason, message },
 ]
 
-export function refuse(
+export function reject(
   response: ServerResponse,
   code: number,
   reason: string,
@@ -385,7 +386,7 @@ export function refuse(
   headers: Record<string, string> = {},
 ): void {
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value)
-  reply(response, ...refusal(code, reason, message))
+  reply(response, ...rejection(code, reason, message))
 }
 
 interface PatchStep {

@@ -1,10 +1,10 @@
 // A `Cluster` connected to the API server in memory. Knows the path of each kind there.
 import { CLUSTER_SCOPED } from '../../src/api/kinds.ts'
-import { openAccess } from '../../src/kube/access.ts'
-import { openClient } from '../../src/kube/client.ts'
-import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster.ts'
-import type { ServedKind } from '../../src/kube/resources.ts'
-import { pathOf, RESOURCES } from '../../src/kube/resources.ts'
+import { openAccess } from '../../src/kube/client/access.ts'
+import { openClient } from '../../src/kube/client/client.ts'
+import type { ServedKind } from '../../src/kube/client/resources.ts'
+import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
+import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster/cluster.ts'
 import { NAMESPACE } from './build.ts'
 import { type FakeApiServer, type FakeObject, startFakeApiServer } from './fake-api-server.ts'
 
@@ -49,7 +49,7 @@ export async function fakeCluster(
   prepare(base)
   const cluster = openCluster({
     client,
-    role: 'controller',
+    component: 'controller',
     namespace: NAMESPACE,
     onError: ({ message }) => errors.push(message),
     // A busy machine must not make an answer late.

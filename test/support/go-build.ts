@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
-import { holdLock } from '../../src/lab/process.ts'
+import { holdLock } from '../../tools/lab/process.ts'
 
 export interface GoCommand {
   /** Each project has its own go.mod, because their dependencies may conflict. */

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { type Acceptor, type AcceptorOptions, openAcceptor } from '../../src/membership/acceptor.ts'
-import { wireAddress } from '../../src/membership/endpoint.ts'
-import { type DropReason, type PushPull, VSN } from '../../src/membership/message.ts'
 import type { StreamRequest } from '../../src/membership/outgoing-streams.ts'
+import { wireAddress } from '../../src/membership/wire/endpoint.ts'
+import { type DropReason, type PushPull, VSN } from '../../src/membership/wire/message.ts'
 
 export const STREAM_PORT = 27_946
 const PLAIN = { keys: [] }

@@ -1,4 +1,4 @@
-// Messages recorded from memberlist, the gossip library of MetalLB (src/membership/vectors.json),
+// Messages recorded from memberlist, the gossip library of MetalLB (src/membership/wire/vectors.json),
 // converted to Ferrule's types: Go's field names to Ferrule's, hex text to bytes.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,11 +8,11 @@ import {
   type PacketMessage,
   type PushPullNode,
   type StreamMessage,
-} from '../../src/membership/message.ts'
+} from '../../src/membership/wire/message.ts'
 import { ROOT } from './source.ts'
 
 export const VECTORS = JSON.parse(
-  readFileSync(join(ROOT, 'src/membership/vectors.json'), 'utf8'),
+  readFileSync(join(ROOT, 'src/membership/wire/vectors.json'), 'utf8'),
 ) as Vectors
 
 type Fields = Readonly<Record<string, unknown>>

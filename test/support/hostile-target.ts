@@ -2,14 +2,14 @@
 // `test/hostile.test.ts` starts it with the flags of the images, and attacks it on loopback.
 
 import { openFolder } from '../../src/folder/folder.ts'
+import { openServer } from '../../src/http/server.ts'
 import type { ObjectChange } from '../../src/kube/source.ts'
 import { openMembers } from '../../src/membership/members.ts'
 import { GOSSIP_PROFILES } from '../../src/membership/settings.ts'
 import { Metrics } from '../../src/metrics/record.ts'
-import { roleRoutes } from '../../src/process/listening.ts'
-import { openLog } from '../../src/process/log.ts'
+import { componentRoutes } from '../../src/process/listening.ts'
 import { WorldSnapshot } from '../../src/process/snapshot.ts'
-import { openServer } from '../../src/status/server.ts'
+import { openLog } from '../../src/program/log.ts'
 import { renewCertificates } from '../../src/webhook/certs.ts'
 import { convert } from '../../src/webhook/convert.ts'
 import { reviewWrite } from '../../src/webhook/review.ts'
@@ -39,9 +39,9 @@ const webhook = await openWebhook(
     tls: { minVersion: 'TLSv1.3' },
     certificate: { certificate: made['tls.crt'], key: made['tls.key'] },
   },
-  { review: (body) => reviewWrite(body, snapshot.standing()), convert, onError },
+  { review: (body) => reviewWrite(body, snapshot.admissionContext()), convert, onError },
 )
-const routes = roleRoutes({
+const routes = componentRoutes({
   metrics: new Metrics({ controller: true, speaker: true }),
   unready: () => undefined,
   plan: () => JSON.stringify([...look().services.keys()]),

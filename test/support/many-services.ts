@@ -1,7 +1,7 @@
 // Generates clusters of any size as YAML text, for tests and benchmarks: one node with one BGP
 // peer, and Services with their endpoints.
 
-export interface Neighbour {
+export interface Neighbor {
   readonly node: string
   readonly nodeAddress: string
   readonly nodeAsn: number
@@ -28,7 +28,7 @@ export interface PeerOptions {
 }
 
 export const peerText = (
-  { nodeAsn, address, asn }: Neighbour,
+  { nodeAsn, address, asn }: Neighbor,
   { holdTime = '90s', bfdProfile }: PeerOptions = {},
 ): string => `---
 apiVersion: metallb.io/v1beta2
@@ -52,7 +52,7 @@ spec:
   addresses: [${addresses}]
 `
 
-export const nodeText = ({ node, nodeAddress }: Neighbour): string => `---
+export const nodeText = ({ node, nodeAddress }: Neighbor): string => `---
 apiVersion: v1
 kind: Node
 metadata:

@@ -1,16 +1,21 @@
-// One member of a gossip ring with simulated neighbours, for unit tests of the protocol steps.
-import type { GossipEndpoint } from '../../src/membership/endpoint.ts'
-import type { SwimEffect, SwimEvent, SwimFact } from '../../src/membership/event.ts'
+// One member of a gossip ring with simulated neighbors, for unit tests of the protocol steps.
+
+import type { SwimEffect, SwimEvent, SwimFact } from '../../src/membership/swim/event.ts'
+import {
+  type GossipRing,
+  type GossipRingOptions,
+  openRing,
+} from '../../src/membership/swim/ring.ts'
+import { nextTickAt, stepSwim } from '../../src/membership/swim/swim.ts'
+import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
+import type { GossipEndpoint } from '../../src/membership/wire/endpoint.ts'
 import {
   type Alive,
   type Dead,
   type PacketMessage,
   type Suspect,
   VSN,
-} from '../../src/membership/message.ts'
-import { type GossipRing, type GossipRingOptions, openRing } from '../../src/membership/ring.ts'
-import { nextTickAt, stepSwim } from '../../src/membership/swim.ts'
-import { LAN_TIMING } from '../../src/membership/timing.ts'
+} from '../../src/membership/wire/message.ts'
 import { seededRandom } from '../sim/random.ts'
 
 /** Node n has the address 10.0.0.n and the name `n<n>`. The member under test is n1. */

@@ -1,7 +1,7 @@
 // Runs promtool, the checker of Prometheus. Tests skip without it, except in CI.
 
 import { execa } from 'execa'
-import { anyExists } from '../../src/lab/packages.ts'
+import { anyExists } from '../../tools/setup/packages.ts'
 import { skipOutsideCi } from './skip.ts'
 
 const PROMTOOL = '/usr/bin/promtool'

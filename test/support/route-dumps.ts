@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const CAPTURED = JSON.parse(
-  readFileSync(join(import.meta.dirname, '../../src/l2/captured-dumps.json'), 'utf8'),
+  readFileSync(join(import.meta.dirname, '../../src/l2/wire/captured-dumps.json'), 'utf8'),
 ) as Record<'links' | 'addresses', string[]>
 
 /** All messages of a dump in one datagram. With `sequence` they answer that request. */

@@ -121,7 +121,7 @@ function readCisco(text: string) {
 
 function readBird(text: string): RouterFacts {
   const [address = '', asn = ''] = groups(text, /^ {2}local (\S+) as (\d+);$/)
-  const neighbours = all(text, /^protocol bgp (\w+) from nodes \{ neighbor (\S+) as (\d+); \}$/)
+  const neighbors = all(text, /^protocol bgp (\w+) from nodes \{ neighbor (\S+) as (\d+); \}$/)
   const [pool = '', length = ''] = groups(text, /if net !~ \[ (\S+)\{(\d+),\2\} \] then reject;/)
   if (one(text, /^router id (\S+);$/) !== address)
     throw new Error('the router ID is not the local address')
@@ -130,8 +130,8 @@ function readBird(text: string): RouterFacts {
     asn,
     pool,
     length,
-    nodeAsn: [...new Set(neighbours.map(([, , as]) => as))].join(),
-    nodes: neighbours.map(([name, neighbour]) => `${neighbour} ${name}`),
+    nodeAsn: [...new Set(neighbors.map(([, , as]) => as))].join(),
+    nodes: neighbors.map(([name, neighbor]) => `${neighbor} ${name}`),
     communities: all(text, /if \((\d+), (\d+)\) ~ bgp_community then bgp_local_pref = (\d+);/).map(
       ([high, low, preference]) => `${high}:${low} → ${preference}`,
     ),

@@ -1,7 +1,7 @@
 // One object of each kind that users write, and the means to change it in one place at a time.
 import { parse } from 'yaml'
-import { EXAMPLES } from '../../src/api/examples.ts'
 import type { RawObject } from '../../src/api/kinds.ts'
+import { EXAMPLES } from '../../tools/generate/examples.ts'
 
 const CONFIGURATION = [
   'IPAddressPool',

@@ -4,12 +4,15 @@
 import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import { openFolder } from '../../src/folder/folder.ts'
-import type { ApplyResult } from '../../src/frr/apply.ts'
-import { type FrrCounters, NOTHING_OBSERVED, type Observed } from '../../src/frr/observer.ts'
-import { parseTree } from '../../src/frr/tree.ts'
-import type { ObjectEvent } from '../../src/kube/event-book.ts'
-import { ALL_ABLE, type UnableNodes } from '../../src/l2/election/unable-links.ts'
-import { type FrameOutcome, OUTCOME_NAMES } from '../../src/l2/frame.ts'
+import type { ApplyResult } from '../../src/frr/apply/apply.ts'
+import {
+  type FrrCounters,
+  NOTHING_OBSERVED,
+  type Observed,
+} from '../../src/frr/sessions/observer.ts'
+import type { PeerSession } from '../../src/frr/sessions/sessions.ts'
+import { parseTree } from '../../src/frr/syntax/tree.ts'
+import type { ObjectEvent } from '../../src/kube/write/event-book.ts'
 import type {
   L2Address,
   L2ApplyOptions,
@@ -17,16 +20,14 @@ import type {
   L2Counters,
   Layer2,
 } from '../../src/l2/layer2.ts'
+import { type FrameOutcome, OUTCOME_NAMES } from '../../src/l2/wire/frame.ts'
 import { Metrics } from '../../src/metrics/record.ts'
-import { openLog } from '../../src/process/log.ts'
-import type { ObserverEdge } from '../../src/reconciler/sessions/session-role.ts'
-import type { PeerSession } from '../../src/reconciler/sessions/sessions.ts'
-import type {
-  OwnershipEdge,
-  OwnershipRuling,
-} from '../../src/reconciler/speaker/layer2-ownership.ts'
-import type { Candidacy } from '../../src/reconciler/speaker/ring-view.ts'
-import { type SpeakerEdges, SpeakerRole } from '../../src/reconciler/speaker/speaker-role.ts'
+import { openLog } from '../../src/program/log.ts'
+import { ALL_ABLE, type UnableNodes } from '../../src/reconciler/speaker/election/unable-links.ts'
+import type { ObserverEdge } from '../../src/speaker/bgp/session-monitor.ts'
+import type { OwnershipEdge, OwnershipRuling } from '../../src/speaker/layer2/layer2-ownership.ts'
+import type { Candidacy } from '../../src/speaker/layer2/ring-view.ts'
+import { Speaker, type SpeakerEdges } from '../../src/speaker/speaker.ts'
 import { PLAN_FLAGS } from './build.ts'
 
 export class FakeFrr {
@@ -58,7 +59,7 @@ export class FakeFrr {
 
 export class FakeObserver extends EventEmitter implements ObserverEdge {
   isStarted = false
-  hasLooked = false
+  hasPolled = false
   observed: Observed = NOTHING_OBSERVED
   counted: FrrCounters = { sessions: [], bfd: [] }
   /** The prefixes that FRR reports as sent, by the name of the peer. */
@@ -73,7 +74,7 @@ export class FakeObserver extends EventEmitter implements ObserverEdge {
 
   /** Simulates a new observation of FRR. Fields that are not given stay the same. */
   see(seen: Partial<Observed>): void {
-    this.hasLooked = true
+    this.hasPolled = true
     this.observed = { ...this.observed, ...seen }
     this.emit('change')
   }
@@ -133,7 +134,7 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
 
 export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdges['gossip']> {
   #alive: ReadonlySet<string> = new Set()
-  readonly canStand = true
+  readonly isEligible = true
   /** The latest argument of `stand`. */
   candidacy: Candidacy | undefined
   unableNodes: UnableNodes = ALL_ABLE
@@ -147,7 +148,7 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   speakers = () => []
   unable = () => this.unableNodes
 
-  stand(candidacy: Candidacy | undefined): void {
+  joinElection(candidacy: Candidacy | undefined): void {
     this.candidacy = candidacy
   }
 
@@ -215,7 +216,7 @@ export function startSpeaker(
   const l2 = new FakeLayer2()
   const options = { node, namespace: 'm', serviceBgpStatusMax, ...PLAN_FLAGS }
   const metrics = new Metrics({ speaker: true })
-  const role = new SpeakerRole(options, {
+  const component = new Speaker(options, {
     source,
     frr,
     observer,
@@ -230,7 +231,7 @@ export function startSpeaker(
     },
   })
   return {
-    role,
+    component,
     frr,
     l2,
     metrics,

@@ -2,11 +2,11 @@
 // real planners compute them from real objects.
 import type { Problem } from '../../src/config/problem.ts'
 import type { World } from '../../src/config/world.ts'
+import { type BgpSession, peerSessions } from '../../src/frr/sessions/sessions.ts'
 import { parseAddress } from '../../src/net/address.ts'
 import { planController } from '../../src/reconciler/controller/plan.ts'
-import { type BgpSession, peerSessions } from '../../src/reconciler/sessions/sessions.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
-import type { ControllerStatus, SpeakerStatus } from '../../src/status/role-status.ts'
+import type { ControllerStatus, SpeakerStatus } from '../../src/report/process-status.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -16,7 +16,7 @@ import {
   PLAN_FLAGS,
   peer,
   pool,
-  refusal,
+  rejection,
   service,
   slice,
   world,
@@ -88,12 +88,12 @@ export const worldOf = (more: readonly Given[] = [], base = SERVICES): World =>
 export const WAITING = served('reports', ['198.51.100.60'], { namespace: 'shop', on: '' })
 
 /** A pool with a typing error in its address range. */
-export const BAD_POOL: readonly Problem[] = refusal('IPAddressPool', 'guests', {
+export const BAD_POOL: readonly Problem[] = rejection('IPAddressPool', 'guests', {
   addresses: ['203.0.113.0/33'],
 })
 
 /** An edit that Ferrule does not accept. The peer keeps its session. */
-export const BAD_EDIT: readonly Problem[] = refusal('BGPPeer', 'tor-b', {
+export const BAD_EDIT: readonly Problem[] = rejection('BGPPeer', 'tor-b', {
   peerASN: 64512,
   myASN: 64500,
   peerAddress: '10.0.0.2',

@@ -1,7 +1,7 @@
 // Starts a watch on an API server in memory and records the changes that it reports.
 import assert from 'node:assert/strict'
-import { openAccess } from '../../src/kube/access.ts'
-import { type Client, openClient } from '../../src/kube/client.ts'
+import { openAccess } from '../../src/kube/client/access.ts'
+import { type Client, openClient } from '../../src/kube/client/client.ts'
 import { eventually } from './eventually.ts'
 import { startFakeApiServer } from './fake-api-server.ts'
 
@@ -11,7 +11,7 @@ export interface Watched<T> {
   readonly client: Client
   readonly signal: AbortSignal
   readonly onChange: (change: T) => void
-  readonly onRefused: (error: Error) => void
+  readonly onRejected: (error: Error) => void
 }
 
 export async function startWatching<T>(
@@ -22,13 +22,13 @@ export async function startWatching<T>(
   prepare(server)
   const client = openClient(openAccess(server.url))
   const seen: T[] = []
-  const refused: string[] = []
+  const rejected: string[] = []
   const stop = new AbortController()
   const watching = watch({
     client,
     signal: stop.signal,
     onChange: (change) => seen.push(change),
-    onRefused: ({ message }) => refused.push(message),
+    onRejected: ({ message }) => rejected.push(message),
   })
   const saw = (...expected: T[]) => eventually(() => assert.deepEqual(seen, expected))
   const end = async () => {
@@ -37,5 +37,5 @@ export async function startWatching<T>(
     client[Symbol.dispose]()
     await server[Symbol.asyncDispose]()
   }
-  return { server, refused, saw, [Symbol.asyncDispose]: end }
+  return { server, rejected, saw, [Symbol.asyncDispose]: end }
 }

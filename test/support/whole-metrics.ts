@@ -1,9 +1,9 @@
 // The metrics of a controller and a speaker with at least one sample in every series, as if every
 // feature were in use.
-import { readBfdCounters, readCounters } from '../../src/frr/sessions.ts'
+import { readBfdCounters, readCounters } from '../../src/frr/sessions/parse.ts'
+import type { PeerSession } from '../../src/frr/sessions/sessions.ts'
 import { Metrics } from '../../src/metrics/record.ts'
 import { planController } from '../../src/reconciler/controller/plan.ts'
-import type { PeerSession } from '../../src/reconciler/sessions/sessions.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
 import { bgpAd, l2Ad, node, PLAN_FLAGS, peer, pool, service, slice, world } from './build.ts'
 
@@ -29,7 +29,7 @@ function speakerMetrics(): Metrics {
   const endpoints = slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }])
   const objects = [POOL, bgpAd('a'), l2Ad('b'), peer('tor'), node('n1'), served, endpoints]
   const own = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
-  metrics.recordSpeaker(planSpeaker({ ...world(objects), ...own }), { isRefused: true })
+  metrics.recordSpeaker(planSpeaker({ ...world(objects), ...own }), { isRejected: true })
   metrics.recordReload({ ms: 10, commands: 3, resets: 1, isDrift: true })
   metrics.observeLayer2({
     counters: () => [

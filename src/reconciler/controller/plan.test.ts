@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Given, pool, refusal, service, world } from '../../../test/support/build.ts'
+import { type Given, pool, rejection, service, world } from '../../../test/support/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { LastAddresses } from '../../ipam/last-addresses.ts'
@@ -363,7 +363,7 @@ test('without any pool, every Service loses its address', () => {
 
 test('Services keep the addresses of a pool that is rejected, but not those of a deleted pool', () => {
   const web = service('web', {}, { ips: ['7.7.7.7'], annotations: from('bad') })
-  const bad = refusal('IPAddressPool', 'bad', { addresses: ['7.7.7.7'] })
+  const bad = rejection('IPAddressPool', 'bad', { addresses: ['7.7.7.7'] })
   for (const rest of [[], POOLS]) {
     const result = plan([...rest, web, ...bad])
     assert.deepEqual(outcome(result), { web: '7.7.7.7' })
@@ -375,7 +375,7 @@ test('Services keep the addresses of a pool that is rejected, but not those of a
 
 test('an address that another valid pool contains belongs to that pool', () => {
   const web = service('web', {}, { ips: ['1.2.3.1'], annotations: from('bad') })
-  const bad = refusal('IPAddressPool', 'bad', { addresses: ['7.7.7.7'] })
+  const bad = rejection('IPAddressPool', 'bad', { addresses: ['7.7.7.7'] })
   const { writes } = plan([...POOLS, web, ...bad])
   assert.equal(writes[0]?.annotation, 'pool1')
 })

@@ -83,105 +83,122 @@ export function planController(
   const { table } = memo
   const index = memo.indexOf(world.config.pools)
   table.update(world.services, allocationContextOf(world, index))
-  const stock: AddressInventory = { index, ledger: table.ledger }
+  const inventory: AddressInventory = { index, ledger: table.ledger }
   const outcomes: ServiceOutcomes = new Map()
-  const waiting = settleHolders(stock, table, previous?.decisions ?? [], outcomes)
+  const waiting = settleHolders(inventory, table, previous?.decisions ?? [], outcomes)
   // A Service with one address that needs two goes first. Its address is not claimed yet, so that others can get it
   // when there is no second one.
-  const halves = waiting.filter((one) => needsBoth(one))
-  const others = waiting.filter((one) => !needsBoth(one))
-  for (const half of halves) outcomes.set(half.one, serve(stock, half))
+  const missingSecondFamily = waiting.filter((service) => needsBoth(service))
+  const others = waiting.filter((service) => !needsBoth(service))
+  for (const half of missingSecondFamily) outcomes.set(half.one, serve(inventory, half))
   // Before the others, which could get these addresses.
-  const back = new Set(others.filter((one) => serveAgain(stock, one, last, outcomes)))
-  for (const other of others) if (!back.has(other)) outcomes.set(other.one, serve(stock, other))
+  const back = new Set(others.filter((service) => serveAgain(inventory, service, last, outcomes)))
+  for (const other of others) if (!back.has(other)) outcomes.set(other.one, serve(inventory, other))
   const { decisions, writes, served } = table.resultOf(outcomes)
   last?.note(decisions)
-  return { decisions, writes, pools: poolStatuses(stock, served), problems: world.problems }
+  return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
 }
 
 function allocationContextOf(world: World, index: PoolIndex): AllocationContext {
-  const refused = world.problems.filter(
+  const rejected = world.problems.filter(
     ({ kind, namespace, name }) =>
       (kind === 'IPAddressPool' || kind === 'AddressPool') &&
       namespace === world.namespace &&
       !index.byName.has(name),
   )
-  return { lbClass: world.lbClass, index, refusedPools: new Set(refused.map((one) => one.name)) }
+  return {
+    lbClass: world.lbClass,
+    index,
+    rejectedPools: new Set(rejected.map((problem) => problem.name)),
+  }
 }
 
-const needsBoth = ({ one, loss }: WaitingService): boolean =>
-  !loss && one.state.kind === 'holder' && one.state.wants === 'both-families'
+const needsBoth = ({ one: serviceCase, loss }: WaitingService): boolean =>
+  !loss && serviceCase.state.kind === 'holder' && serviceCase.state.wants === 'both-families'
 
 /** Gives a Service the addresses that it had last. Returns false when it cannot have them. */
 function serveAgain(
-  stock: AddressInventory,
-  { one, kept, loss }: WaitingService,
+  inventory: AddressInventory,
+  { one: serviceCase, kept, loss }: WaitingService,
   last: LastAddresses | undefined,
   outcomes: ServiceOutcomes,
 ): boolean {
-  const before = kept.length > 0 ? [] : (last?.of(one.request.key) ?? [])
+  const before = kept.length > 0 ? [] : (last?.of(serviceCase.request.key) ?? [])
   const addresses = before.flatMap((text) => parseAddress(text) ?? [])
-  const answer = allocateAgain(stock, one.request, addresses)
-  if (answer) outcomes.set(one, give(stock, one, answer, loss))
+  const answer = allocateAgain(inventory, serviceCase.request, addresses)
+  if (answer) outcomes.set(serviceCase, give(inventory, serviceCase, answer, loss))
   return answer !== undefined
 }
 
 /** Finds and claims addresses for a Service, or finds the reason why there are none. */
-function serve(stock: AddressInventory, waiting: WaitingService): ServiceOutcome {
-  const { one, kept, loss } = waiting
-  if (kept.length > 0) return serveSecond(stock, one, kept)
-  const answer = needsBoth(waiting) ? completed(stock, one) : allocate(stock, one.request)
+function serve(inventory: AddressInventory, waiting: WaitingService): ServiceOutcome {
+  const { one: serviceCase, kept, loss } = waiting
+  if (kept.length > 0) return serveSecond(inventory, serviceCase, kept)
+  const answer = needsBoth(waiting)
+    ? completed(inventory, serviceCase)
+    : allocate(inventory, serviceCase.request)
   if (!isAllocation(answer)) {
-    return settleService(one, { addresses: [], cause: answer, loss: loss ?? halfLost(one) })
+    return settleService(serviceCase, {
+      addresses: [],
+      cause: answer,
+      loss: loss ?? halfLost(serviceCase),
+    })
   }
-  return give(stock, one, answer, loss)
+  return give(inventory, serviceCase, answer, loss)
 }
 
 function give(
-  stock: AddressInventory,
-  one: ServiceCase,
+  inventory: AddressInventory,
+  serviceCase: ServiceCase,
   answer: Allocation,
   loss: AddressLoss | undefined,
 ): ServiceOutcome {
-  claim(stock.ledger, answer.pool, answer.addresses, one.request)
+  claim(inventory.ledger, answer.pool, answer.addresses, serviceCase.request)
   const addresses = textsOfAddresses(answer.addresses)
-  return settleService(one, {
+  return settleService(serviceCase, {
     addresses,
     pool: answer.pool,
     loss,
-    cause: whyOnlyOne(stock, one, answer),
+    cause: whyOnlyOne(inventory, serviceCase, answer),
   })
 }
 
 /** The reason why a Service with PreferDualStack got one IP family only. The next pass finds the same reason. */
-function whyOnlyOne(stock: AddressInventory, { request }: ServiceCase, { addresses }: Allocation) {
+function whyOnlyOne(
+  inventory: AddressInventory,
+  { request }: ServiceCase,
+  { addresses }: Allocation,
+) {
   const wanted = 'because' in request.wanted ? 0 : request.wanted.length
   if (addresses.length === (request.families?.length ?? 1) || wanted > 0) return undefined
-  const second = addFamily(stock, request, addresses[0]!)
+  const second = addFamily(inventory, request, addresses[0]!)
   return isAllocation(second) ? undefined : second
 }
 
 /** The Service keeps its address, whether or not there is one of the second IP family. */
 function serveSecond(
-  stock: AddressInventory,
-  one: ServiceCase,
+  inventory: AddressInventory,
+  serviceCase: ServiceCase,
   kept: readonly Address[],
 ): ServiceOutcome {
-  const answer = addFamily(stock, one.request, kept[0]!)
-  const { pool } = one.state as HolderState
+  const answer = addFamily(inventory, serviceCase.request, kept[0]!)
+  const { pool } = serviceCase.state as HolderState
   if (!isAllocation(answer))
-    return settleService(one, { addresses: textsOfAddresses(kept), pool, cause: answer })
+    return settleService(serviceCase, { addresses: textsOfAddresses(kept), pool, cause: answer })
   const second = answer.addresses.filter((at) => !kept.includes(at))
-  claim(stock.ledger, answer.pool, second, one.request)
-  return settleService(one, { addresses: textsOfAddresses(answer.addresses), pool: answer.pool })
+  claim(inventory.ledger, answer.pool, second, serviceCase.request)
+  return settleService(serviceCase, {
+    addresses: textsOfAddresses(answer.addresses),
+    pool: answer.pool,
+  })
 }
 
 /** Finds addresses of both IP families. Keeps the present address if its pool has one of the other family. */
-function completed(stock: AddressInventory, one: ServiceCase) {
-  const [held] = (one.state as HolderState).addresses
-  const isFree = held && !findConflict(stock.ledger, held, one.request)
-  const both = isFree ? addFamily(stock, one.request, held) : undefined
-  return both && isAllocation(both) ? both : allocate(stock, one.request)
+function completed(inventory: AddressInventory, serviceCase: ServiceCase) {
+  const [held] = (serviceCase.state as HolderState).addresses
+  const isFree = held && !findConflict(inventory.ledger, held, serviceCase.request)
+  const both = isFree ? addFamily(inventory, serviceCase.request, held) : undefined
+  return both && isAllocation(both) ? both : allocate(inventory, serviceCase.request)
 }
 
 function halfLost({ state: standing }: ServiceCase): AddressLoss | undefined {

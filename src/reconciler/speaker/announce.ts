@@ -15,7 +15,7 @@ import { hasServedClass, serviceKey, type World } from '../../config/world.ts'
 import { indexPools, type PoolIndex, poolHoldingAll } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
-import type { PlanFlags } from '../../process/role-flags.ts'
+import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
 
 export interface SpeakerWorld extends World, PlanFlags {
@@ -83,7 +83,7 @@ const isAdvertised = ({ bgp, l2 }: Pool, labels: Labels): boolean =>
 
 const LINK_LOCAL = prefix('fe80::/10')
 
-/** Such an address means something else on every link, so bgpd refuses the route. */
+/** Such an address means something else on every link, so bgpd rejects the route. */
 const isLinkLocal = (route: Prefix): boolean =>
   contains(LINK_LOCAL, route) && route.length >= LINK_LOCAL.length
 
@@ -138,17 +138,20 @@ function conflicts(pool: Pool, ads: readonly BgpAd[]): boolean {
 }
 
 const networkUnavailable = (node: Node): boolean =>
-  node.status.conditions.some((one) => one.type === 'NetworkUnavailable' && one.status === 'True')
+  node.status.conditions.some(
+    (condition) => condition.type === 'NetworkUnavailable' && condition.status === 'True',
+  )
 
 export interface UsableEndpoints {
   readonly anywhere: boolean
   readonly onThisNode: boolean
 }
 
-const isReady = (one: ServiceEndpoint): boolean => one.isReady
+const isReady = (endpoint: ServiceEndpoint): boolean => endpoint.isReady
 
 /** The Pod is ending and still answers. kube-proxy uses it only while a Service has nothing better. */
-const stillServes = (one: ServiceEndpoint): boolean => one.isServing && one.isTerminating
+const stillServes = (endpoint: ServiceEndpoint): boolean =>
+  endpoint.isServing && endpoint.isTerminating
 
 /**
  * Endpoints that still serve count only while no endpoint is ready. So a node withdraws its route as soon as its last
@@ -161,7 +164,7 @@ export function usableEndpoints(slices: readonly EndpointSlice[], node: string):
 }
 
 function endpointsThat(
-  isUsable: (one: ServiceEndpoint) => boolean,
+  isUsable: (endpoint: ServiceEndpoint) => boolean,
   slices: readonly EndpointSlice[],
   node: string,
 ): UsableEndpoints {
@@ -178,7 +181,9 @@ function endpointsThat(
 
 /** For layer 2, which needs no address of the endpoint. */
 export function hasUsableEndpoint(slices: readonly EndpointSlice[]): boolean {
-  return slices.some(({ endpoints }) => endpoints.some((one) => isReady(one) || stillServes(one)))
+  return slices.some(({ endpoints }) =>
+    endpoints.some((endpoint) => isReady(endpoint) || stillServes(endpoint)),
+  )
 }
 
 /**
@@ -187,11 +192,12 @@ export function hasUsableEndpoint(slices: readonly EndpointSlice[]): boolean {
  */
 export function servingNodes(
   slices: readonly EndpointSlice[],
-  canAnswer = (one: ServiceEndpoint): boolean => one.isReady || one.isServing,
+  canAnswer = (endpoint: ServiceEndpoint): boolean => endpoint.isReady || endpoint.isServing,
 ): ReadonlySet<string> {
   const nodes = new Set<string>()
   for (const { endpoints } of slices) {
-    for (const one of endpoints) if (one.nodeName && canAnswer(one)) nodes.add(one.nodeName)
+    for (const endpoint of endpoints)
+      if (endpoint.nodeName && canAnswer(endpoint)) nodes.add(endpoint.nodeName)
   }
   return nodes
 }

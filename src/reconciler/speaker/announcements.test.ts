@@ -11,8 +11,9 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
-import { type L2World, planLayer2 } from '../../l2/election/announce-l2.ts'
 import { AnnouncementMemo, announcementsOf } from './announcements.ts'
+import { planLayer2 } from './election/announce-l2.ts'
+import type { L2World } from './election/l2-world.ts'
 
 const POOL = pool('p', ['192.0.2.0/24', 'fd00::/64'])
 const ALL = l2Ad('all')

@@ -9,33 +9,16 @@ import { hasSameItems, listChange, placeOf, withChange } from '../../config/sort
 import { SortedMap } from '../../config/sorted-map.ts'
 import type { World } from '../../config/world.ts'
 import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
-import {
-  decideL2,
-  type L2Decision,
-  type L2World,
-  usesLayer2,
-} from '../../l2/election/announce-l2.ts'
-import { type Candidates, candidatesOf } from '../../l2/election/candidates.ts'
-import { Elections } from '../../l2/election/elect.ts'
-import {
-  L2ServiceCache,
-  type OwnerPriorities,
-  ownerPrioritiesOf,
-} from '../../l2/election/ownership.ts'
 import { NetworkMemo } from '../../render/build.ts'
 import { type BgpDecision, decideBgp } from './announce.ts'
-import { RouteTable } from './route-table.ts'
+import { decideL2, type L2Decision, usesLayer2 } from './election/announce-l2.ts'
+import { type Candidates, candidatesOf } from './election/candidates.ts'
+import { Elections } from './election/elect.ts'
+import type { L2World } from './election/l2-world.ts'
+import { L2ServiceCache, type OwnerPriorities, ownerPrioritiesOf } from './election/ownership.ts'
+import { RouteTable, type ServiceAnnouncement } from './route-table.ts'
 
 export type AnnounceProtocol = 'bgp' | 'layer2'
-
-export interface ServiceAnnouncement {
-  /** `namespace/name` */
-  readonly key: string
-  readonly addresses: readonly string[]
-  readonly bgp: BgpDecision
-  /** Undefined in a configuration without an L2Advertisement. */
-  readonly l2?: L2Decision
-}
 
 interface CachedDecision<Decision> {
   readonly slices: readonly EndpointSlice[] | undefined
@@ -195,8 +178,8 @@ type Announce = (key: string) => ServiceAnnouncement | undefined
 function announceAll(keys: Iterable<string>, announce: Announce): readonly ServiceAnnouncement[] {
   const announced: ServiceAnnouncement[] = []
   for (const key of keys) {
-    const one = announce(key)
-    if (one) announced.push(one)
+    const announcement = announce(key)
+    if (announcement) announced.push(announcement)
   }
   return announced
 }

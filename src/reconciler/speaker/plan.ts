@@ -4,25 +4,20 @@ import type { Node } from '../../api/core.ts'
 import { matchesAny } from '../../api/selector.ts'
 import { COMMUNITY_LIMIT } from '../../config/communities.ts'
 import { problemsOfNode } from '../../config/concerned.ts'
-import { isBgpPeer, type Peer } from '../../config/config.ts'
-import type { FrrPart } from '../../config/frr-parts.ts'
+import { isBgpPeer, type Peer, type ResolvedFrrConfiguration } from '../../config/config.ts'
 import { withPrefixes } from '../../config/join-parts.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { labelsOfNode } from '../../config/world.ts'
-import {
-  type L2World,
-  type Layer2Plan,
-  planLayer2,
-  usesLayer2,
-} from '../../l2/election/announce-l2.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import type { Prefix } from '../../net/prefix.ts'
 import { buildFrrModel } from '../../render/build.ts'
 import { classesOf } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import type { PeerReason } from './announce-reasons.ts'
-import { AnnouncementMemo, announcementsOf, type ServiceAnnouncement } from './announcements.ts'
-import type { ServicePeers } from './route-table.ts'
+import { AnnouncementMemo, announcementsOf } from './announcements.ts'
+import { type Layer2Plan, planLayer2, usesLayer2 } from './election/announce-l2.ts'
+import type { L2World } from './election/l2-world.ts'
+import type { ServiceAnnouncement, ServicePeers } from './route-table.ts'
 
 export interface PeerDecision {
   readonly name: string
@@ -34,7 +29,7 @@ export interface SpeakerPlan {
   readonly node: string
   /** Services of type LoadBalancer, sorted by key. */
   readonly services: readonly ServiceAnnouncement[]
-  /** Every BGPPeer, with or without a session on this node, and the neighbours that only FRRConfigurations name. */
+  /** Every BGPPeer, with or without a session on this node, and the neighbors that only FRRConfigurations name. */
   readonly peers: readonly PeerDecision[]
   readonly frr: FrrModel
   /** One for each Service that a peer is to get, sorted. */
@@ -45,8 +40,8 @@ export interface SpeakerPlan {
   readonly problems: readonly Problem[]
 }
 
-/** What FRR refuses. The plan leaves it out, so that everything else is served. */
-export interface RefusedParts {
+/** What FRR rejects. The plan leaves it out, so that everything else is served. */
+export interface RejectedParts {
   /** Names of BGPPeers. */
   readonly peers: ReadonlySet<string>
   /** Names of advertisements, as in `BgpAd`. */
@@ -54,7 +49,7 @@ export interface RefusedParts {
   readonly prefixes: ReadonlySet<string>
 }
 
-export const NOTHING_REFUSED: RefusedParts = {
+export const NOTHING_REJECTED: RejectedParts = {
   peers: new Set(),
   advertisements: new Set(),
   prefixes: new Set(),
@@ -62,7 +57,7 @@ export const NOTHING_REFUSED: RefusedParts = {
 
 export function planSpeaker(
   world: L2World,
-  without = NOTHING_REFUSED,
+  without = NOTHING_REJECTED,
   memo = new AnnouncementMemo(),
 ): SpeakerPlan {
   const peers = world.config.peers.map((peer) => decidePeer(world, peer, without.peers))
@@ -71,7 +66,7 @@ export function planSpeaker(
   const parts = partsOfNode(world)
   const joined = memo.parts.of(ownPeers, parts)
   const ofParts = joined.prefixes.filter(({ prefix }) => !without.prefixes.has(prefix.text))
-  const services = withoutRefused(announcementsOf(world, memo), without)
+  const services = withoutRejected(announcementsOf(world, memo), without)
   const frr = buildFrrModel({
     config: world.config,
     peers: joined.sessions,
@@ -87,7 +82,7 @@ export function planSpeaker(
   return {
     node: world.node,
     services,
-    peers: [...peers, ...joined.sessions.filter((one) => !isBgpPeer(one)).map(openSession)],
+    peers: [...peers, ...joined.sessions.filter((session) => !isBgpPeer(session)).map(openSession)],
     frr,
     bgpStatuses: memo.routes.peersOfServices(joined.sessions.filter(isBgpPeer)),
     ...(usesLayer2(world) ? { l2: planLayer2(services) } : {}),
@@ -99,7 +94,7 @@ const NO_SUBNETS: readonly Prefix[] = []
 
 const openSession = ({ name }: Peer): PeerDecision => ({ name, session: true })
 
-function partsOfNode({ config, nodes, node }: L2World): readonly FrrPart[] {
+function partsOfNode({ config, nodes, node }: L2World): readonly ResolvedFrrConfiguration[] {
   if (config.parts.length === 0) return config.parts
   const labels = labelsOfNode(nodes, node)
   return config.parts.filter(
@@ -108,15 +103,15 @@ function partsOfNode({ config, nodes, node }: L2World): readonly FrrPart[] {
 }
 
 /** A text with a lower priority comes first. */
-const textsOf = (parts: readonly FrrPart[]): FrrModel['texts'] =>
+const textsOf = (parts: readonly ResolvedFrrConfiguration[]): FrrModel['texts'] =>
   parts
     .filter(({ raw }) => raw.text.trim() !== '')
     .sort((a, b) => a.raw.priority - b.raw.priority)
     .map(({ name, raw }) => ({ part: name, text: raw.text.trimEnd() }))
 
-function withoutRefused(
+function withoutRejected(
   services: readonly ServiceAnnouncement[],
-  { advertisements, prefixes }: RefusedParts,
+  { advertisements, prefixes }: RejectedParts,
 ): readonly ServiceAnnouncement[] {
   if (advertisements.size + prefixes.size === 0) return services
   return services.map((service) => {
@@ -158,6 +153,6 @@ function decidePeer(world: L2World, peer: Peer, without: ReadonlySet<string>): P
 export function addressesOfNode(node: Node | undefined): Address[] {
   const own = node?.status.addresses ?? []
   return ['InternalIP', 'ExternalIP'].flatMap((wanted) =>
-    own.filter(({ type }) => type === wanted).flatMap((one) => parseAddress(one.address) ?? []),
+    own.filter(({ type }) => type === wanted).flatMap((entry) => parseAddress(entry.address) ?? []),
   )
 }

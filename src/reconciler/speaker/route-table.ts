@@ -6,8 +6,8 @@ import { compareText } from '../../config/problem.ts'
 import { hasSameItems, listChange, SortedResults, withChange } from '../../config/sorted-lists.ts'
 import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import { sessionFamilies } from '../../render/build.ts'
-import type { AnnouncedRoute } from './announce.ts'
-import type { ServiceAnnouncement } from './announcements.ts'
+import type { AnnouncedRoute, BgpDecision } from './announce.ts'
+import type { L2Decision } from './election/announce-l2.ts'
 
 /** The names are sorted. */
 export interface ServicePeers {
@@ -71,14 +71,14 @@ export class RouteTable {
       some.length === all.length ? all : some.map(({ peer }) => peer.name)
     const isFor = (peer: Peer, { prefix }: AnnouncedRoute) =>
       this.#entries.get(prefix.text)!.ads.some((ad) => includesPeer(ad, peer))
-    return this.#servicePeers.of(this.#services, (one) => {
-      const routes = routesOf(one)
+    return this.#servicePeers.of(this.#services, (service) => {
+      const routes = routesOf(service)
       const included = sessions.filter(({ peer }) => routes.some((route) => isFor(peer, route)))
       if (included.length === 0) return undefined
       const receiving = included.filter(({ peer, families }) =>
         routes.some((route) => families.includes(route.prefix.family) && isFor(peer, route)),
       )
-      return { service: one.key, peers: namesOf(included), receivedBy: namesOf(receiving) }
+      return { service: service.key, peers: namesOf(included), receivedBy: namesOf(receiving) }
     })
   }
 
@@ -115,3 +115,12 @@ export class RouteTable {
 
 const routesOf = ({ bgp }: ServiceAnnouncement): readonly AnnouncedRoute[] =>
   bgp.announce ? bgp.routes : []
+
+export interface ServiceAnnouncement {
+  /** `namespace/name` */
+  readonly key: string
+  readonly addresses: readonly string[]
+  readonly bgp: BgpDecision
+  /** Undefined in a configuration without an L2Advertisement. */
+  readonly l2?: L2Decision
+}

@@ -9,7 +9,7 @@ import { amount, ZONE } from './words.js'
  *   AddressRow, AnnouncedRow, AnnouncedState, Layer2Announced, NotAnnounced, PoolRow, ProblemRow, SessionRow,
  *   BgpAnnounced, SpeakerContactRow, WarningRow,
  * } from '../status-report.ts'
- * @import { HoldTimeInUse, PendingSetting } from '../../reconciler/sessions/settings-in-use.ts'
+ * @import { HoldTimeInUse, PendingSetting } from '../../frr/sessions/settings-in-use.ts'
  */
 
 /** Of `default/web`, the name is bold: people look for it. @param {string} key */

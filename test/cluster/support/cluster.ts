@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
+import { Component } from '../../net/support/component-process.ts'
 import { Hearing } from '../../net/support/hearing.ts'
-import { Role } from '../../net/support/role-process.ts'
 import type { Announced } from '../../support/lab/bgp-update.ts'
 import { startWitness, type Witness } from '../../support/lab/witness.ts'
 import { nodeText } from '../../support/many-services.ts'
@@ -38,7 +38,7 @@ export interface BgpNode {
   readonly name: NodeName
   readonly netns: Netns
   readonly frr: LabFrr
-  readonly speaker: Role
+  readonly speaker: Component
   /** The routes that the router receives from this node. */
   hearing: Hearing
 }
@@ -73,7 +73,7 @@ async function addNode(site: Site, witness: Witness, name: NodeName): Promise<Bg
   const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
   const start = await startOf(name)
   const args = [...start.args, '--node-name', name, ...paths]
-  const speaker = new Role({ netns, dir, name: 'speaker', ...start, args })
+  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args })
   stack.defer(() => speaker.end())
   return { name, netns, frr, speaker, hearing: new Hearing(witness, address) }
 }
@@ -107,7 +107,7 @@ export class Cluster extends ControlPlane {
 
   /** Creates the Node object, or updates it. */
   async addNode({ name, hearing }: BgpNode): Promise<void> {
-    await this.applyWithStatus(nodeText({ ...neighbourOf(name), nodeAddress: hearing.peer }))
+    await this.applyWithStatus(nodeText({ ...neighborOf(name), nodeAddress: hearing.peer }))
   }
 
   node(name: NodeName): BgpNode {
@@ -138,7 +138,7 @@ export class Cluster extends ControlPlane {
   }
 }
 
-const neighbourOf = (node: NodeName) => ({
+const neighborOf = (node: NodeName) => ({
   node,
   nodeAddress: addressOfNode(node),
   nodeAsn: NODE_ASN,

@@ -3,23 +3,23 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { kubeconfigAccess } from '../../../src/kube/access.ts'
-import { isStatus } from '../../../src/kube/api-error.ts'
-import { type Client, openClient } from '../../../src/kube/client.ts'
-import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/resources.ts'
-import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import { kubeconfigAccess } from '../../../src/kube/client/access.ts'
+import { isStatus } from '../../../src/kube/client/api-error.ts'
+import { type Client, openClient } from '../../../src/kube/client/client.ts'
+import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
+import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
 import { skipWithoutKube } from '../../kube/support/programs.ts'
+import { Component, type RoleOptions } from '../../net/support/component-process.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
-import { Role, type RoleOptions } from '../../net/support/role-process.ts'
 import { NAMESPACE, type NodeName, namespaceText, SHOP } from './objects.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../../manifests')
-const ROLES = ['controller', 'speaker'] as const
+const COMPONENTS = ['controller', 'speaker'] as const
 /** Each role uses its own account, so that it has only the permissions from its manifests. */
-export const accountOf = (role: string) => `system:serviceaccount:${NAMESPACE}:${role}`
+export const accountOf = (component: string) => `system:serviceaccount:${NAMESPACE}:${component}`
 export const CONTROL_PLANE = '192.0.2.100'
 /** After an outage, a watch waits up to 30 s before it tries again, and up to 30 s for a response. */
 export const PATIENCE = { timeoutMs: 180_000, everyMs: 5 }
@@ -65,7 +65,7 @@ export interface Parts {
   readonly control: Netns
   readonly server: ApiServer
   readonly client: Client
-  readonly controller: Role
+  readonly controller: Component
 }
 
 /** Builds and starts a cluster. If one of these steps fails, everything that was started is stopped. */
@@ -94,19 +94,19 @@ export async function buildControlPlane(
   const lan = await net.addLan('lan')
   const control = await addMachine({ net, lan }, 'control', [`${CONTROL_PLANE}/24`])
   const inside = { netns: control, address: CONTROL_PLANE }
-  const users = ROLES.map(accountOf)
+  const users = COMPONENTS.map(accountOf)
   const server = stack.use(await startApiServer({ dir: join(dir, 'server'), inside, users }))
   const client = stack.use(openClient(await kubeconfigAccess(server.kubeconfig)))
-  const startOf = async (role: (typeof ROLES)[number], name: 'controller' | NodeName) => {
-    const login = await server.access(accountOf(role), 'inside')
+  const startOf = async (component: (typeof COMPONENTS)[number], name: 'controller' | NodeName) => {
+    const login = await server.access(accountOf(component), 'inside')
     const program = await programOf?.(login, name)
     const access = program ? [] : ['--kubeconfig', login.kubeconfig]
-    const args = [role, ...access, '--port', '0']
+    const args = [component, ...access, '--port', '0']
     return { args, ...(program ? { program } : {}) }
   }
   const start = await startOf('controller', 'controller')
   const args = [...start.args, ...controllerArgs]
-  const controller = new Role({ netns: control, dir, name: 'controller', ...start, args })
+  const controller = new Component({ netns: control, dir, name: 'controller', ...start, args })
   stack.defer(() => controller.end())
   const startOfSpeaker = (name: NodeName) => startOf('speaker', name)
   const site = { net, lan, dir, stack, startOf: startOfSpeaker }
@@ -136,7 +136,7 @@ export class ControlPlane implements AsyncDisposable {
   readonly control: Netns
   readonly server: ApiServer
   readonly client: Client
-  readonly controller: Role
+  readonly controller: Component
   readonly #stack: AsyncDisposableStack
 
   constructor({ stack, control, server, client, controller }: Parts) {
@@ -153,7 +153,7 @@ export class ControlPlane implements AsyncDisposable {
     const apply = (...what: string[]) => server.kubectl('apply', '--server-side', ...what)
     await apply('-f', join(MANIFESTS, 'namespace.yaml'), '-f', join(MANIFESTS, 'crds'))
     await server.crdsEstablished()
-    for (const role of ROLES) await apply('-k', join(MANIFESTS, role))
+    for (const component of COMPONENTS) await apply('-k', join(MANIFESTS, component))
     await this.apply(namespaceText(SHOP))
   }
 

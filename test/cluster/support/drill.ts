@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { kill } from '../../../src/lab/process.ts'
 import { HOLD_MS } from '../../../src/process/held-deletions.ts'
-import type { Role } from '../../net/support/role-process.ts'
+import { kill } from '../../../tools/lab/process.ts'
+import type { Component } from '../../net/support/component-process.ts'
 import { type Random, seededRandom } from '../../sim/random.ts'
 import { eventually } from '../../support/eventually.ts'
 import { type BgpNode, type Cluster, openCluster } from './cluster.ts'
@@ -129,7 +129,7 @@ export class Drill implements AsyncDisposable {
     const { controller, nodes } = this.#cluster
     const { name, speaker, frr } = this.#random.oneOf(nodes)
     const signal = this.#random.oneOf(SIGNALS)
-    const roles = [controller, ...nodes.map((node) => node.speaker)]
+    const components = [controller, ...nodes.map((node) => node.speaker)]
     return [
       {
         kind: 'a speaker restarts',
@@ -140,7 +140,7 @@ export class Drill implements AsyncDisposable {
       {
         kind: 'the controller and all speakers restart',
         detail: signal,
-        run: () => restart(signal, ...roles),
+        run: () => restart(signal, ...components),
       },
       {
         kind: 'bgpd restarts',
@@ -374,11 +374,11 @@ export class Drill implements AsyncDisposable {
   }
 }
 
-async function restart(signal: Signal, ...roles: readonly Role[]): Promise<void> {
+async function restart(signal: Signal, ...components: readonly Component[]): Promise<void> {
   await Promise.all(
-    roles.map(async (role) => {
-      await role.kill(signal)
-      await role.start()
+    components.map(async (component) => {
+      await component.kill(signal)
+      await component.start()
     }),
   )
 }

@@ -34,7 +34,7 @@ function talk(host: string): void {
 }
 
 if (import.meta.main) {
-  const [role, ...addresses] = process.argv.slice(2)
-  if (role === 'serve') serve()
+  const [component, ...addresses] = process.argv.slice(2)
+  if (component === 'serve') serve()
   else for (const address of addresses) talk(address)
 }

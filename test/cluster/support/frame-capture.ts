@@ -1,9 +1,9 @@
-// Captures every ARP, neighbour discovery and test frame at one interface, with the kernel's timestamps. tcpdump
+// Captures every ARP, neighbor discovery and test frame at one interface, with the kernel's timestamps. tcpdump
 // decodes the frames: Ferrule's own codecs wrote them, so they cannot prove that the frames are right.
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { DISCARD_PORT } from './datagram-sender.ts'
 
 export interface CapturedFrame {

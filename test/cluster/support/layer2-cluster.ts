@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startFrr } from '../../../src/lab/frr.ts'
-import { type Lan, macOf, type Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
-import { Role } from '../../net/support/role-process.ts'
+import { startFrr } from '../../../tools/lab/frr.ts'
+import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
+import { Component } from '../../net/support/component-process.ts'
 import { eventually } from '../../support/eventually.ts'
 import { nodeText } from '../../support/many-services.ts'
 import {
@@ -36,7 +36,7 @@ const ROUNDS = 5
 export interface Layer2Node {
   readonly name: NodeName
   readonly netns: Netns
-  readonly speaker: Role
+  readonly speaker: Component
   /** Other machines on the LAN know the node by its hardware address. */
   readonly mac: string
 }
@@ -115,7 +115,7 @@ async function addNode(
   const gossip = ['--ml-bindaddr', address, '--ml-labels', 'app=metallb,component=speaker']
   const own = ['--node-name', name, '--pod-name', podName(name)]
   const args = [...start.args, ...own, ...paths, ...gossip, '--ml-secret-key-path', keyDir]
-  const speaker = new Role({ netns, dir, name: 'speaker', ...start, args, preload })
+  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args, preload })
   stack.defer(() => speaker.end())
   return { name, netns, speaker, mac: macOf(netns.name, card) }
 }

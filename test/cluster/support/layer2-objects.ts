@@ -1,8 +1,8 @@
 // Objects of a layer 2 cluster besides Services: advertisements, and the speakers' Pods, which a DaemonSet and a
 // kubelet would create. The speakers find each other through these Pods.
 
-import { elect } from '../../../src/l2/election/elect.ts'
 import { parseAddress } from '../../../src/net/address.ts'
+import { elect } from '../../../src/reconciler/speaker/election/elect.ts'
 import { addressOfNode, NAMESPACE, type NodeName, objectText, SHOP } from './objects.ts'
 
 /** Addresses in the subnet of the LAN, so that clients ask who has them. No machine has one of them. */

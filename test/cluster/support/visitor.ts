@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { execa, type ResultPromise } from 'execa'
-import { macOf, type Netns } from '../../../src/lab/netns.ts'
+import { macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { type CapturedFrame, captureFrames, type FrameCapture } from './frame-capture.ts'
 
 const SENDER = join(import.meta.dirname, 'datagram-sender.ts')

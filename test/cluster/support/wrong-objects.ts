@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
 import type { RawObject } from '../../../src/api/kinds.ts'
-import { MISTAKES } from '../../malformed/refusals.ts'
+import { MISTAKES } from '../../malformed/rejections.ts'
 
 const MALFORMED = join(import.meta.dirname, '../../malformed')
 /** A label of all these objects, by which the test deletes them. */

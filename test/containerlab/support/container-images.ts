@@ -1,10 +1,10 @@
 // Opens Docker with all images that a topology needs: Ferrule's own, and BIRD's if one of its routers runs
 // BIRD.
 
-import { LAB_IMAGES } from '../../../src/lab/containerlab.ts'
-import { type Docker, openDocker, whyNoDocker } from '../../../src/lab/docker.ts'
-import { ensureImages } from '../../../src/lab/images.ts'
-import type { LabNetwork } from '../../../src/lab/topology.ts'
+import { type Docker, openDocker, whyNoDocker } from '../../../tools/images/docker.ts'
+import { ensureImages } from '../../../tools/images/images.ts'
+import { LAB_IMAGES } from '../../../tools/lab/containerlab.ts'
+import type { LabNetwork } from '../../../tools/lab/topology.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
 import { skipOutsideCi } from '../../support/skip.ts'
 

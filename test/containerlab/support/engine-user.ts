@@ -1,6 +1,6 @@
 // Uses a Docker engine until docker.test.ts kills this process.
 import { once } from 'node:events'
-import { joinEngine } from '../../../src/lab/docker-engine.ts'
+import { joinEngine } from '../../../tools/images/docker-engine.ts'
 
 await using _ = await joinEngine(process.argv[2]!, () => {})
 process.stdout.write('here\n')

@@ -1,14 +1,14 @@
 // Checks of a stable topology: every session is up with BFD at both ends and uses TCP MD5, and each router
 // has the nodes' routes with all their attributes.
 import assert from 'node:assert/strict'
-import { frrState, type RouterPath, type RouterSession } from '../../../src/lab/router-state.ts'
+import { frrState, type RouterPath, type RouterSession } from '../../../tools/lab/router-state.ts'
 import {
   addressesOf,
   bareAddress,
   legOf,
   type RouterSpec,
   routerPeers,
-} from '../../../src/lab/topology.ts'
+} from '../../../tools/lab/topology.ts'
 import { eventually } from '../../support/eventually.ts'
 import type { Fleet } from './fleet.ts'
 import type { RouterContainer } from './router-container.ts'

@@ -2,14 +2,14 @@
 // that users install.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { TOPOLOGY_FILE } from '../../../src/lab/containerlab.ts'
-import { readSamples, type SampleFile } from '../../../src/lab/demo.ts'
+import { TOPOLOGY_FILE } from '../../../tools/lab/containerlab.ts'
+import { readSamples, type SampleFile } from '../../../tools/lab/demo.ts'
 import {
   addressesOf,
   type ClusterNetwork,
   CONTAINER_NETWORKS,
   type LabNetwork,
-} from '../../../src/lab/topology.ts'
+} from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { startControlPlane, startNodes } from '../../nodes/support/kubernetes.ts'
 import { bothOf, podSubnets } from '../../nodes/support/network.ts'

@@ -1,7 +1,7 @@
 // Ends a node's Pod or one of its containers in several ways, and reads how each router changes the node's
 // routes. The tests limit the times, and kills-measure.ts prints a table of them.
 import assert from 'node:assert/strict'
-import { bareAddress, legOf } from '../../../src/lab/topology.ts'
+import { bareAddress, legOf } from '../../../tools/lab/topology.ts'
 import type { Fleet } from './fleet.ts'
 import { nodesAt, patiently } from './fleet-checks.ts'
 import { type RouteChange, traceRoutes } from './route-trace.ts'

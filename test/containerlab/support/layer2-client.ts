@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import type { Fleet } from './fleet.ts'
 import { patiently } from './fleet-checks.ts'
 import type { Answer } from './tcp-caller.ts'
@@ -18,7 +18,7 @@ export interface Layer2Client extends AsyncDisposable {
   otherThan(address: string, node: string): Promise<string>
   /**
    * Waits until a single node answers for an address, and it is `node` if given. Returns its name. The client
-   * first removes its neighbour entry: a node that was wrongly taken for dead does not announce that it still
+   * first removes its neighbor entry: a node that was wrongly taken for dead does not announce that it still
    * has the address.
    */
   owner(address: string, node?: string): Promise<string>

@@ -2,8 +2,8 @@
 // same way for every router program, with a precision of 1 ms.
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { parseRouteLine, type RouteLine } from '../../support/lab/route-line.ts'
 
 export interface RouteChange extends RouteLine {

@@ -1,16 +1,16 @@
 // Reads the state of a router in a container, with the commands of FRR or of BIRD.
 
-import type { Docker } from '../../../src/lab/docker.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Docker } from '../../../tools/images/docker.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import {
   frrState,
   parseBirdRoutes,
   parseBirdSessions,
   type RouterState,
-} from '../../../src/lab/router-state.ts'
-import type { RouterSpec } from '../../../src/lab/topology.ts'
+} from '../../../tools/lab/router-state.ts'
+import type { RouterSpec } from '../../../tools/lab/topology.ts'
 
-/** The number of updates that a router received from a neighbour, and of sessions they had. */
+/** The number of updates that a router received from a neighbor, and of sessions they had. */
 export interface SessionCounts {
   readonly updates: number
   readonly sessions: number
@@ -38,7 +38,7 @@ export function routerContainer(
 type ShowCommand = (command: string) => Promise<string>
 type RouterQueries = Omit<RouterContainer, 'spec' | 'netns'>
 
-interface FrrNeighbour {
+interface FrrNeighbor {
   readonly messageStats: { readonly updatesRecv: number }
   readonly connectionsEstablished: number
 }
@@ -49,7 +49,7 @@ function frrRouter(show: ShowCommand): RouterQueries {
     show,
     ...frrState({ show: json }),
     async countsFor(peer) {
-      const all = await json<Record<string, FrrNeighbour>>(`show bgp neighbors ${peer}`)
+      const all = await json<Record<string, FrrNeighbor>>(`show bgp neighbors ${peer}`)
       const { messageStats, connectionsEstablished } = all[peer]!
       return { updates: messageStats.updatesRecv, sessions: connectionsEstablished }
     },
@@ -74,7 +74,7 @@ function birdRouter(show: ShowCommand): RouterQueries {
   return {
     show,
     paths: async () => parseBirdRoutes(await show('show route all')),
-    refused: async () => parseBirdRoutes(await show('show route filtered all')),
+    rejected: async () => parseBirdRoutes(await show('show route filtered all')),
     sessions: async () =>
       parseBirdSessions(await show('show protocols all'), await show('show bfd sessions')),
     async countsFor(peer) {

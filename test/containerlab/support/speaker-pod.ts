@@ -2,7 +2,7 @@
 // that a test kills.
 import assert from 'node:assert/strict'
 import type { V1ContainerStatus, V1Pod, V1PodList } from '@kubernetes/client-node'
-import { until } from '../../../src/lab/until.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { get } from '../../kube/support/access.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import type { ClusterNode } from '../../nodes/support/node.ts'

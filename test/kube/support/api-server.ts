@@ -4,7 +4,7 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/eventually.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Access, ADMIN, get, makeUser, type User, writeKubeconfig } from './access.ts'

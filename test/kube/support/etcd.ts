@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { Daemon } from './daemon.ts'
 
 // etcd requires `host:port` even for a Unix socket, and uses the pair as a relative path.

@@ -1,8 +1,8 @@
 // A fake kubelet for clusters where none runs: it reports a Pod with a node as ready at once, and deletes a
 // terminating Pod at once. It sees every Pod, so it also records Pods that shared a node although they must not.
-import { kubeconfigAccess } from '../../../src/kube/access.ts'
-import { ApiError } from '../../../src/kube/api-error.ts'
-import { type Client, openClient } from '../../../src/kube/client.ts'
+import { kubeconfigAccess } from '../../../src/kube/client/access.ts'
+import { ApiError } from '../../../src/kube/client/api-error.ts'
+import { type Client, openClient } from '../../../src/kube/client/client.ts'
 import type { ApiServer } from './api-server.ts'
 
 export interface FakeKubelet extends AsyncDisposable {

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { pipeline } from 'node:stream'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 
 export interface PortForward extends AsyncDisposable {
   readonly port: number

@@ -4,8 +4,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startBird } from '../../../src/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
+import { startBird } from '../../../tools/lab/bird.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import {
   type Lan,
   macOf,
@@ -13,7 +13,7 @@ import {
   type Netns,
   openNet,
   uniquePrefix,
-} from '../../../src/lab/netns.ts'
+} from '../../../tools/lab/netns.ts'
 import { worldOfFiles } from '../../support/world-of-files.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
 import { Node, planOf } from './node.ts'

@@ -1,11 +1,11 @@
 // Runs BIRD as one router of a case: writes the configuration that an engineer would write for this session,
 // and reads from BIRD what the node sent. BIRD also announces routes that the node must not accept.
 import { join } from 'node:path'
-import { type Bird, startBird } from '../../../src/lab/bird.ts'
-import type { RouterPath } from '../../../src/lab/router-state.ts'
-import { parseBirdRoutes } from '../../../src/lab/router-state.ts'
 import type { Family } from '../../../src/net/address.ts'
 import { prefix } from '../../../src/net/prefix.ts'
+import { type Bird, startBird } from '../../../tools/lab/bird.ts'
+import type { RouterPath } from '../../../tools/lab/router-state.ts'
+import { parseBirdRoutes } from '../../../tools/lab/router-state.ts'
 import type { CaseRouter } from './case-routers.ts'
 import { linkLocalOf } from './network.ts'
 
@@ -54,7 +54,7 @@ export class BirdRouter implements AsyncDisposable {
 }
 
 /**
- * Matches the capabilities that the neighbour announced. BIRD prints them before its own, and "Long-lived
+ * Matches the capabilities that the neighbor announced. BIRD prints them before its own, and "Long-lived
  * graceful restart" is a different capability.
  */
 const GRACEFUL_RESTART =
@@ -68,7 +68,7 @@ export function parseSession(text: string): SeenSession | undefined {
     routerId: field('Neighbor ID'),
     // In "2.104/3" the second number is the negotiated hold time, the first one is the time that remains.
     holdTimeSeconds: Number(field('Hold timer').split('/')[1]),
-    // A node that only helps its neighbours to restart announces the capability without a family.
+    // A node that only helps its neighbors to restart announces the capability without a family.
     gracefulRestart: GRACEFUL_RESTART.test(text),
   }
 }
@@ -86,7 +86,7 @@ async function birdConfigOf(router: CaseRouter): Promise<string> {
     'protocol direct { ipv4; ipv6; }',
     `protocol static { ipv4; ${blackholes(expected.announces, 4)} }`,
     `protocol static { ipv6; ${blackholes(expected.announces, 6)} }`,
-    // BIRD finds an unnumbered neighbour by its router advertisements.
+    // BIRD finds an unnumbered neighbor by its router advertisements.
     isUnnumbered &&
       `protocol radv { interface "${place.ifname}" { min ra interval 3; max ra interval 4; }; }`,
     'protocol bgp node {',

@@ -1,4 +1,4 @@
-// Parses a case's `peers.yaml`: the routes that each neighbour must receive. People write it by hand from
+// Parses a case's `peers.yaml`: the routes that each neighbor must receive. People write it by hand from
 // what a BGPPeer promises, never from Ferrule's output, so the parser rejects every unknown word.
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -20,10 +20,10 @@ const tuple = (length: number) => z.string().regex(new RegExp(`^\\d+(:\\d+){${le
 
 const Route = z.strictObject({
   prefix,
-  /** The node's own address on the link to this neighbour, or any other address. */
+  /** The node's own address on the link to this neighbor, or any other address. */
   nextHop: z.union([z.enum(['node4', 'node6', 'link-local']), z.ipv4()]),
   asPath: z.array(asn),
-  /** Only on internal sessions: an external neighbour never receives one. */
+  /** Only on internal sessions: an external neighbor never receives one. */
   localPref: z.number().int().optional(),
   /** FRR sends a MED to every neighbor, 0 where nothing sets it. */
   med: z.number().int().default(0),

@@ -1,19 +1,19 @@
-// The two ways in which tests build a node with a real FRR: with a receiver as its neighbour, which records
+// The two ways in which tests build a node with a real FRR: with a receiver as its neighbor, which records
 // every update, or with the speaker's role in the test's own process.
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openFolder } from '../../../src/folder/folder.ts'
-import { openFrr } from '../../../src/frr/apply.ts'
-import { Observer } from '../../../src/frr/observer.ts'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
-import type { Net, Netns } from '../../../src/lab/netns.ts'
+import { openFrr } from '../../../src/frr/apply/apply.ts'
+import { Observer } from '../../../src/frr/sessions/observer.ts'
 import { Metrics } from '../../../src/metrics/record.ts'
-import type { Log } from '../../../src/process/log.ts'
-import { type SpeakerEdges, SpeakerRole } from '../../../src/reconciler/speaker/speaker-role.ts'
+import type { Log } from '../../../src/program/log.ts'
+import { Speaker, type SpeakerEdges } from '../../../src/speaker/speaker.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import type { Net, Netns } from '../../../tools/lab/netns.ts'
 import { PLAN_FLAGS } from '../../support/build.ts'
 import { startWitness } from '../../support/lab/witness.ts'
-import type { Neighbour } from '../../support/many-services.ts'
+import type { Neighbor } from '../../support/many-services.ts'
 import { FakeLayer2 } from '../../support/start-speaker.ts'
 import { Hearing } from './hearing.ts'
 
@@ -22,14 +22,14 @@ export interface FrrPairOptions {
   /** Begins the names of both namespaces. */
   readonly name: string
   readonly dir: string
-  readonly neighbour: Pick<Neighbour, 'nodeAddress' | 'address' | 'asn'>
+  readonly neighbor: Pick<Neighbor, 'nodeAddress' | 'address' | 'asn'>
   /** The folder in which FRR is unpacked. Absent: the installed FRR. */
   readonly root?: string | undefined
   /** The configuration with which FRR starts. */
   readonly config?: string
 }
 
-/** An FRR and its neighbour, joined by a link. */
+/** An FRR and its neighbor, joined by a link. */
 export interface FrrPair extends AsyncDisposable {
   readonly netns: Netns
   readonly frr: LabFrr
@@ -37,24 +37,24 @@ export interface FrrPair extends AsyncDisposable {
 }
 
 export async function openFrrPair(options: FrrPairOptions): Promise<FrrPair> {
-  const { net, name, dir, neighbour, root, config } = options
+  const { net, name, dir, neighbor, root, config } = options
   const netns = await net.addNetns(`${name}-node`)
   const router = await net.addNetns(`${name}-router`)
   await net.link(
-    { netns, ifname: 'eth0', addresses: [`${neighbour.nodeAddress}/24`] },
-    { netns: router, ifname: 'eth0', addresses: [`${neighbour.address}/24`] },
+    { netns, ifname: 'eth0', addresses: [`${neighbor.nodeAddress}/24`] },
+    { netns: router, ifname: 'eth0', addresses: [`${neighbor.address}/24`] },
   )
   await using stack = new AsyncDisposableStack()
-  const witness = stack.use(await startWitness({ netns: router, asn: neighbour.asn }))
+  const witness = stack.use(await startWitness({ netns: router, asn: neighbor.asn }))
   const place = { netns, dir: join(dir, name), ...(root && { root }), ...(config && { config }) }
   const frr = stack.use(await startFrr(place))
-  const hearing = new Hearing(witness, neighbour.nodeAddress)
+  const hearing = new Hearing(witness, neighbor.nodeAddress)
   const open = stack.move()
   return { netns, frr, hearing, [Symbol.asyncDispose]: () => open.disposeAsync() }
 }
 
 export interface SpeakerOverFrr extends AsyncDisposable {
-  readonly role: SpeakerRole
+  readonly component: Speaker
   readonly metrics: Metrics
   /** The folder below which the speaker writes its statuses. */
   readonly objectsDir: string
@@ -80,8 +80,8 @@ export async function openSpeakerOverFrr(options: SpeakerOverFrrOptions): Promis
   const metrics = new Metrics({ speaker: true })
   const edges = { source, frr, observer, l2: new FakeLayer2(), log, metrics, record }
   const settings = { node, namespace: 'm', serviceBgpStatusMax: 100_000, ...PLAN_FLAGS }
-  const role = new SpeakerRole(settings, edges)
-  stack.defer(() => role.finish())
+  const component = new Speaker(settings, edges)
+  stack.defer(() => component.finish())
   const open = stack.move()
-  return { role, metrics, objectsDir, [Symbol.asyncDispose]: () => open.disposeAsync() }
+  return { component, metrics, objectsDir, [Symbol.asyncDispose]: () => open.disposeAsync() }
 }

@@ -3,8 +3,13 @@
 // they fail. `make test` runs a file that calls `frrVersions` with the FRR of the images, the drills with the others.
 
 import { execa } from 'execa'
-import { FRR_SUITES, type FrrSuite, frrRoot, frrRootVersion } from '../../../src/lab/frr-root.ts'
-import { anyExists } from '../../../src/lab/packages.ts'
+import {
+  FRR_SUITES,
+  type FrrSuite,
+  frrRoot,
+  frrRootVersion,
+} from '../../../tools/setup/frr-root.ts'
+import { anyExists } from '../../../tools/setup/packages.ts'
 import { skipOutsideCi } from '../../support/skip.ts'
 
 export interface FrrVersion {

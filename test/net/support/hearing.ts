@@ -1,8 +1,8 @@
-// Follows the routes that a neighbour receives, with times: its current table, when each route arrived or was
+// Follows the routes that a neighbor receives, with times: its current table, when each route arrived or was
 // withdrawn, and all events after a given point. Each call reads only new events, so waiting stays cheap with
 // many routes.
 
-import { type UntilOptions, until } from '../../../src/lab/until.ts'
+import { type UntilOptions, until } from '../../../tools/lab/until.ts'
 import type { Announced } from '../../support/lab/bgp-update.ts'
 import type { ReceiverEvent } from '../../support/lab/receiver.ts'
 import type { Witness } from '../../support/lab/witness.ts'
@@ -31,7 +31,7 @@ export class Hearing {
     this.peer = peer
   }
 
-  /** The routes that the same neighbour receives from another address. */
+  /** The routes that the same neighbor receives from another address. */
   from(peer: string): Hearing {
     return new Hearing(this.#witness, peer)
   }

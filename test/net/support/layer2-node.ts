@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { type LastOwner, RANK_BYTES } from '../../../src/l2/layer2.ts'
 import { type L2Options, openL2 } from '../../../src/l2/responder.ts'
 import { address } from '../../../src/net/address.ts'
-import { openLog } from '../../../src/process/log.ts'
+import { openLog } from '../../../src/program/log.ts'
 
 /** An address and its interfaces. Without interfaces, the address is announced on all of them. */
 export type Announced = readonly [address: string, ...interfaces: string[]]
@@ -32,7 +32,7 @@ export interface NodeOptions extends Omit<L2Options, 'log' | 'entry'> {
   readonly entry?: string
   readonly addresses?: readonly Announced[]
   readonly allNodesAlive?: boolean
-  readonly hasHeirs?: boolean
+  readonly hasOtherCandidates?: boolean
   /** The rank for all addresses, the lower the better. */
   readonly rank?: number
   readonly lastOwner?: LastOwner
@@ -42,7 +42,7 @@ const {
   entry,
   addresses = [],
   allNodesAlive = false,
-  hasHeirs = false,
+  hasOtherCandidates = false,
   rank,
   lastOwner,
   ...options
@@ -116,7 +116,7 @@ async function apply(all: readonly Announced[]): Promise<void> {
       ...(rank !== undefined && { rank: new Uint8Array(RANK_BYTES).fill(rank) }),
       ...(lastOwner && { lastOwner }),
     })),
-    { allNodesAlive, hasHeirs },
+    { allNodesAlive, hasOtherCandidates },
   )
 }
 

@@ -3,13 +3,13 @@
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Bird, startBird } from '../../../src/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
-import { type Netns, openNet, uniquePrefix } from '../../../src/lab/netns.ts'
-import { endProcess, startDetached } from '../../../src/lab/process.ts'
 import { prefix } from '../../../src/net/prefix.ts'
+import { type Bird, startBird } from '../../../tools/lab/bird.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { endProcess, startDetached } from '../../../tools/lab/process.ts'
+import { Component } from './component-process.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
-import { Role } from './role-process.ts'
 
 interface Parts {
   readonly stack: AsyncDisposableStack
@@ -17,7 +17,7 @@ interface Parts {
   readonly netns: Netns
   readonly frr: LabFrr
   readonly bird: Bird
-  readonly speaker: Role
+  readonly speaker: Component
 }
 
 export interface LearningNodeOptions {
@@ -30,7 +30,7 @@ export interface LearningNodeOptions {
 export class LearningNode implements AsyncDisposable {
   readonly netns: Netns
   readonly frr: LabFrr
-  readonly speaker: Role
+  readonly speaker: Component
   readonly #parts: Parts
 
   static async open(version: FrrVersion, options: LearningNodeOptions): Promise<LearningNode> {
@@ -62,7 +62,7 @@ export class LearningNode implements AsyncDisposable {
     const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
     const objects = ['--objects', join(dir, 'objects'), '--node-name', 'n1']
     const args = ['speaker', ...objects, ...paths, '--port', '0', ...flags]
-    const speaker = new Role({ netns, dir, name: 'speaker', args })
+    const speaker = new Component({ netns, dir, name: 'speaker', args })
     stack.defer(() => speaker.end())
     const monitor = ['ip', '-ts', '-o', 'monitor', 'route']
     const pid = await startDetached(join(dir, 'routes.log'), netns.command(monitor))

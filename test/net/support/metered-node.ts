@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import pino from 'pino'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
-import type { Lan, Net, Netns } from '../../../src/lab/netns.ts'
 import type { Metrics } from '../../../src/metrics/record.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import type { Lan, Net, Netns } from '../../../tools/lab/netns.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -107,9 +107,11 @@ export class MeteredNode implements AsyncDisposable {
     stack.use(await startFrr(far))
     const frr = stack.use(await startFrr({ netns: own, dir: join(dir, 'node'), ...place }))
     const log = pino({ level: 'silent' })
-    const { role, metrics } = stack.use(await openSpeakerOverFrr({ frr, dir, node: 'n1', log }))
+    const { component, metrics } = stack.use(
+      await openSpeakerOverFrr({ frr, dir, node: 'n1', log }),
+    )
     const objects = world(OBJECTS)
-    const pass = () => role.pass(objects)
+    const pass = () => component.pass(objects)
     // The observer sees changes of sessions without further passes.
     await pass()
     return new MeteredNode({ frr, metrics, pass, cable: { lan, router } }, stack.move())

@@ -1,6 +1,6 @@
 // Builds the machines around a node, with the addresses that the cases use, and knows which link leads to
-// which neighbour. All cases that fit share one network, so that their sessions can stay up.
-import type { Net, Netns } from '../../../src/lab/netns.ts'
+// which neighbor. All cases that fit share one network, so that their sessions can stay up.
+import type { Net, Netns } from '../../../tools/lab/netns.ts'
 import type { NetworkName } from './expectation.ts'
 
 /** A cable from the node to one machine, which plays all routers on this link. */
@@ -107,13 +107,13 @@ async function addLink(net: Net, node: Netns, link: Link): Promise<Place> {
   // one most similar to the router's.
   const addresses = [...preferred, ...link.node]
   const nodeEnd = { netns: node, ifname, addresses }
-  // Both ends use the same interface name, because an unnumbered session finds its neighbour by it.
+  // Both ends use the same interface name, because an unnumbered session finds its neighbor by it.
   const routersEnd = { netns: routers, ifname, addresses: link.routers }
   if (behind) {
     const hop = await net.addNetns(`${link.name}-hop`, { forwarding: true })
     await net.link(nodeEnd, { netns: hop, ifname: 'near', addresses: [behind.near] })
     await net.link({ netns: hop, ifname: 'far', addresses: [behind.far] }, routersEnd)
-    // Real nodes reach distant neighbours by their default route, which FRR must be configured to accept.
+    // Real nodes reach distant neighbors by their default route, which FRR must be configured to accept.
     await node.addRoute('default', bare(behind.near))
     for (const own of link.node) await routers.addRoute(bare(own), bare(behind.far))
   } else {

@@ -3,9 +3,9 @@
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openNet, uniquePrefix } from '../../../src/lab/netns.ts'
+import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
-import { NEIGHBOUR, WholeNode } from './whole-node.ts'
+import { NEIGHBOR, WholeNode } from './whole-node.ts'
 
 /** Six Services in two route classes. Never regenerate these files, because users have such files too. */
 const STORED = join(import.meta.dirname, '../fixtures/stored-by-0.1.0')
@@ -14,7 +14,7 @@ const NETWORK_LINES = /^ *network .*\n/gm
 export interface OldNode extends AsyncDisposable {
   readonly node: WholeNode
   /**
-   * Gives FRR and frr.conf the routes, and waits until the neighbour has them. FRR 10.7 stores the BGP identifier in
+   * Gives FRR and frr.conf the routes, and waits until the neighbor has them. FRR 10.7 stores the BGP identifier in
    * each route, and this version left the identifier to zebra. If FRR started with the routes, chance would decide
    * whether they have it.
    */
@@ -35,7 +35,7 @@ export async function openOldNode(version: FrrVersion): Promise<OldNode> {
   await node.hearing.established()
   const addRoutes = async (): Promise<void> => {
     const networks = [...whole.matchAll(NETWORK_LINES)].map(([line]) => line.trim())
-    const family = [`router bgp ${NEIGHBOUR.nodeAsn}`, 'address-family ipv4 unicast']
+    const family = [`router bgp ${NEIGHBOR.nodeAsn}`, 'address-family ipv4 unicast']
     await node.frr.vtysh('configure terminal', ...family, ...networks)
     await writeFile(join(node.frr.configDir, 'frr.conf'), whole)
     await node.hearing.counts(networks.length)

@@ -1,7 +1,7 @@
-// The second half of a case: the plan without the case's routes, and with one new Service, which a neighbour of a
+// The second half of a case: the plan without the case's routes, and with one new Service, which a neighbor of a
 // FRRConfiguration hears from there. BGP delivers in order, so when its route has arrived, every earlier update has, too.
 import { join } from 'node:path'
-import type { PartSession } from '../../../src/config/frr-parts.ts'
+import type { PartSession } from '../../../src/config/config.ts'
 import type { Family } from '../../../src/net/address.ts'
 import { prefix } from '../../../src/net/prefix.ts'
 import type { SpeakerPlan } from '../../../src/reconciler/speaker/plan.ts'

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
-import type { LabFrr } from '../../../src/lab/frr.ts'
-import { frrState, type RouterState } from '../../../src/lab/router-state.ts'
-import { bareAddress } from '../../../src/lab/topology.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import { frrState, type RouterState } from '../../../tools/lab/router-state.ts'
+import { bareAddress } from '../../../tools/lab/topology.ts'
 import { eventually } from '../../support/eventually.ts'
 import { assertWithinLimit } from '../../support/limit.ts'
 import type { Site } from './production-site.ts'

@@ -1,5 +1,5 @@
 // Runs layer2-node.ts in a network namespace and sends it commands. Also reads what a client on the same LAN
-// sees, with arping and from the kernel's neighbour table.
+// sees, with arping and from the kernel's neighbor table.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
 import type { TaskOptions } from '../../../bench/layer2-client.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { endProcess } from '../../../src/lab/process.ts'
 import { address } from '../../../src/net/address.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { endProcess } from '../../../tools/lab/process.ts'
 import type { Announced, Command, NodeOptions, State } from './layer2-node.ts'
 
 const PROGRAM = join(import.meta.dirname, 'layer2-node.ts')
@@ -149,19 +149,19 @@ export async function flood(client: Netns, target: string): Promise<AsyncDisposa
   return { [Symbol.asyncDispose]: () => endProcess(child.pid!) }
 }
 
-/** Writes a wrong MAC address into the client's neighbour table, so that only an announcement corrects it. */
+/** Writes a wrong MAC address into the client's neighbor table, so that only an announcement corrects it. */
 export async function mislead(client: Netns, target: string, device = 'eth0'): Promise<void> {
   await client.ip(`neigh replace ${target} lladdr 02:00:00:00:00:99 dev ${device} nud stale`)
 }
 
-export interface Neighbour {
+export interface Neighbor {
   readonly lladdr?: string
   readonly state: readonly string[]
 }
 
-export async function neighbourOf(client: Netns, target: string, device = 'eth0') {
+export async function neighborOf(client: Netns, target: string, device = 'eth0') {
   const text = await client.exec(['ip', '-j', 'neigh', 'show', 'to', target, 'dev', device])
-  return (JSON.parse(text || '[]') as Neighbour[])[0]
+  return (JSON.parse(text || '[]') as Neighbor[])[0]
 }
 
 export async function macIn(netns: Netns, device: string): Promise<string> {

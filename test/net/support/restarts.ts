@@ -1,17 +1,17 @@
 // Kills bgpd again and again while Services and advertisements change. FRR then loads an old frr.conf at the same time as the
-// speaker sends the new configuration. Each time the neighbour must end up with exactly the routes that the objects ask for,
+// speaker sends the new configuration. Each time the neighbor must end up with exactly the routes that the objects ask for,
 // each with the community of its own advertisement.
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { driftOf } from '../../../src/frr/drift.ts'
-import { ownedBy, parseTree } from '../../../src/frr/tree.ts'
-import { openNet, uniquePrefix } from '../../../src/lab/netns.ts'
+import { driftOf } from '../../../src/frr/apply/drift.ts'
+import { ownedBy, parseTree } from '../../../src/frr/syntax/tree.ts'
+import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/eventually.ts'
 import { poolText, serviceName, serviceText } from '../../support/many-services.ts'
 import type { FrrVersion } from './frr-versions.ts'
-import { NEIGHBOUR, WholeNode } from './whole-node.ts'
+import { NEIGHBOR, WholeNode } from './whole-node.ts'
 
 const CLASSES = 4
 const SERVICES = 75
@@ -36,7 +36,7 @@ spec:
   communities: ["${community}"]
 `
   const each = services.map((octet) =>
-    serviceText(serviceName(`class-${at}`, octet), NEIGHBOUR.node).replace(
+    serviceText(serviceName(`class-${at}`, octet), NEIGHBOR.node).replace(
       '  namespace: shop\nspec:',
       `  namespace: shop\n  annotations:\n    metallb.io/loadBalancerIPs: ${addressOf(at, octet)}\nspec:`,
     ),
@@ -44,7 +44,7 @@ spec:
   return [poolText(`class-${at}`, `198.18.${at}.0/24`), advertisement, ...each].join('')
 }
 
-/** Prefix → communities, as the neighbour must hear them. */
+/** Prefix → communities, as the neighbor must hear them. */
 const routesOf = (classes: readonly RouteClass[]): string[] =>
   classes
     .flatMap(({ community, services }, at) =>

@@ -3,10 +3,10 @@
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
-import { type Netns, openNet, uniquePrefix } from '../../../src/lab/netns.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { Component } from './component-process.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
-import { Role } from './role-process.ts'
 
 const NODE = 'n1'
 
@@ -16,8 +16,8 @@ interface Parts {
   readonly netns: Netns
   readonly frr: LabFrr
   readonly router: LabFrr
-  readonly controller: Role
-  readonly speaker: Role
+  readonly controller: Component
+  readonly speaker: Component
 }
 
 interface RouterSession {
@@ -29,8 +29,8 @@ export class RoutedNode implements AsyncDisposable {
   readonly netns: Netns
   readonly frr: LabFrr
   readonly router: LabFrr
-  readonly controller: Role
-  readonly speaker: Role
+  readonly controller: Component
+  readonly speaker: Component
   readonly #parts: Parts
 
   /** `session` are more lines of the router about each neighbor, such as `password one`. */
@@ -57,8 +57,8 @@ export class RoutedNode implements AsyncDisposable {
     const router = stack.use(await startFrr(place))
     const frr = stack.use(await startFrr({ netns, dir: join(dir, 'node'), ...root }))
     const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-    const role = (name: string, ...flags: string[]) => {
-      const started = new Role({
+    const component = (name: string, ...flags: string[]) => {
+      const started = new Component({
         netns,
         dir,
         name,
@@ -67,8 +67,8 @@ export class RoutedNode implements AsyncDisposable {
       stack.defer(() => started.end())
       return started
     }
-    const controller = role('controller', '--port', '0')
-    const speaker = role('speaker', '--node-name', NODE, ...paths)
+    const controller = component('controller', '--port', '0')
+    const speaker = component('speaker', '--node-name', NODE, ...paths)
     const parts = { objectsDir, netns, frr, router, controller, speaker }
     return new RoutedNode({ ...parts, stack: stack.move() })
   }

@@ -167,11 +167,11 @@ function parsedPeer(name: string, settings: Record<string, unknown>): Given | un
   const asn = 'dynamicASN' in settings ? {} : { peerASN: 64513 }
   const spec = { ...asn, ...settings }
   const parsed = parseObject(raw('BGPPeer', name, { spec }), NAMESPACE)
-  return 'object' in parsed && !isRefusedBySomeFrr(spec) ? parsed.object : undefined
+  return 'object' in parsed && !isRejectedBySomeFrr(spec) ? parsed.object : undefined
 }
 
-/** Settings that not every version of FRR runs: `test/net/refusals.test.ts` is about them. */
-function isRefusedBySomeFrr(spec: Record<string, unknown>): boolean {
+/** Settings that not every version of FRR runs: `test/net/rejections.test.ts` is about them. */
+function isRejectedBySomeFrr(spec: Record<string, unknown>): boolean {
   const { localASN, peerASN, myASN, dynamicASN, enableGracefulRestart, vrf } = spec
   // Without the VRF's device, FRR 10.7 sets graceful restart and reports an error all the same.
   if (enableGracefulRestart && vrf) return true

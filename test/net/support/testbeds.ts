@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Net, openNet, uniquePrefix } from '../../../src/lab/netns.ts'
+import { type Net, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import type { NetworkName } from './expectation.ts'
 import type { FrrVersion } from './frr-versions.ts'
 import { buildNetwork, type Network } from './network.ts'

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { serviceText } from '../../support/many-services.ts'
 import type { Hearing } from './hearing.ts'
-import { NEIGHBOUR, type WholeNode } from './whole-node.ts'
+import { NEIGHBOR, type WholeNode } from './whole-node.ts'
 
 export const MARKER = 'marker'
 
@@ -45,7 +45,7 @@ export async function unnoticed(node: WholeNode, happens: () => Promise<void>): 
 
 export const markerOf = (node: WholeNode): Marker => ({
   async comes() {
-    await node.write(`${MARKER}.yaml`, serviceText(MARKER, NEIGHBOUR.node))
+    await node.write(`${MARKER}.yaml`, serviceText(MARKER, NEIGHBOR.node))
     const prefix = `${await node.addressOf(MARKER)}/32`
     await node.hearing.hears(prefix)
     return prefix
@@ -65,7 +65,7 @@ interface Summary {
 /** FRR's own count of connections, in addition to the receiver's events. */
 async function connectionsOf({ frr }: WholeNode): Promise<number | undefined> {
   const { ipv4Unicast } = await frr.show<Summary>('show bgp summary')
-  const count = ipv4Unicast?.peers[NEIGHBOUR.address]?.connectionsEstablished
+  const count = ipv4Unicast?.peers[NEIGHBOR.address]?.connectionsEstablished
   assert.ok(count, 'FRR has no session with the neighbour')
   return count
 }

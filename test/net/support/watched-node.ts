@@ -8,18 +8,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import type { World } from '../../../src/config/world.ts'
-import type { ObjectEvent } from '../../../src/kube/event-book.ts'
-import { type LabFrr, startFrr } from '../../../src/lab/frr.ts'
+import type { ObjectEvent } from '../../../src/kube/write/event-book.ts'
+import { openLog } from '../../../src/program/log.ts'
+import type { Speaker } from '../../../src/speaker/speaker.ts'
+import { Loop } from '../../../src/tasks/loop.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import {
   type InterfaceSpec,
   type Net,
   type Netns,
   openNet,
   uniquePrefix,
-} from '../../../src/lab/netns.ts'
-import { openLog } from '../../../src/process/log.ts'
-import type { SpeakerRole } from '../../../src/reconciler/speaker/speaker-role.ts'
-import { Loop } from '../../../src/tasks/loop.ts'
+} from '../../../tools/lab/netns.ts'
 import { openSpeakerOverFrr } from './frr-node.ts'
 import type { FrrVersion } from './frr-versions.ts'
 
@@ -36,7 +36,7 @@ export interface Router {
 }
 
 export class WatchedNode implements AsyncDisposable {
-  readonly role: SpeakerRole
+  readonly component: Speaker
   /** The node's FRR. */
   readonly frr: LabFrr
   readonly routers: readonly Router[]
@@ -73,13 +73,13 @@ export class WatchedNode implements AsyncDisposable {
     const log = openLog('info', { write: (line) => note(logged, JSON.parse(line)) })
     const record = ({ reason, involved }: ObjectEvent) => events.push(`${reason} ${involved.name}`)
     const speaker = await openSpeakerOverFrr({ frr, dir, node: NODE, log, record })
-    const { role, objectsDir } = stack.use(speaker)
-    stack.use(startPasses(role, world))
-    return new WatchedNode({ role, frr, routers, logged, events, objectsDir }, stack.move())
+    const { component, objectsDir } = stack.use(speaker)
+    stack.use(startPasses(component, world))
+    return new WatchedNode({ component, frr, routers, logged, events, objectsDir }, stack.move())
   }
 
   private constructor(parts: Parts, stack: AsyncDisposableStack) {
-    this.role = parts.role
+    this.component = parts.component
     this.frr = parts.frr
     this.routers = parts.routers
     this.logged = parts.logged
@@ -102,16 +102,16 @@ export class WatchedNode implements AsyncDisposable {
   }
 }
 
-interface Parts extends Pick<WatchedNode, 'role' | 'frr' | 'routers' | 'logged' | 'events'> {
+interface Parts extends Pick<WatchedNode, 'component' | 'frr' | 'routers' | 'logged' | 'events'> {
   readonly objectsDir: string
 }
 
 /** Runs passes on this world as the speaker's process does, until it is disposed. */
-function startPasses(role: SpeakerRole, world: World): AsyncDisposable {
+function startPasses(component: Speaker, world: World): AsyncDisposable {
   const stop = new AbortController()
   const { signal } = stop
-  const loop = new Loop({ signal, pass: () => role.pass(world), onFailure: () => {} })
-  role.onChange(loop.markDirty)
+  const loop = new Loop({ signal, pass: () => component.pass(world), onFailure: () => {} })
+  component.onChange(loop.markDirty)
   const running = loop.run()
   return {
     async [Symbol.asyncDispose]() {

@@ -1,26 +1,26 @@
 // A complete node made of processes: FRR in a namespace, a controller and a speaker that read a folder of
-// objects, and a BGP receiver as the neighbour, which records every update with its time.
+// objects, and a BGP receiver as the neighbor, which records every update with its time.
 
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { LabFrr } from '../../../src/lab/frr.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/eventually.ts'
 import {
   advertisementText,
-  type Neighbour,
+  type Neighbor,
   nodeText,
   peerText,
   poolText,
   serviceName,
   serviceText,
 } from '../../support/many-services.ts'
+import { Component } from './component-process.ts'
 import { type FrrPair, type FrrPairOptions, openFrrPair } from './frr-node.ts'
 import type { Hearing } from './hearing.ts'
-import { Role } from './role-process.ts'
 
-export const NEIGHBOUR: Neighbour = {
+export const NEIGHBOR: Neighbor = {
   node: 'n1',
   nodeAddress: '192.0.2.11',
   nodeAsn: 64513,
@@ -29,25 +29,25 @@ export const NEIGHBOUR: Neighbour = {
 }
 export const COMMUNITY = '64513:100'
 
-export type WholeNodeOptions = Omit<FrrPairOptions, 'neighbour'>
+export type WholeNodeOptions = Omit<FrrPairOptions, 'neighbor'>
 
 export class WholeNode implements AsyncDisposable {
   readonly netns: Netns
   readonly frr: LabFrr
   readonly hearing: Hearing
   readonly objectsDir: string
-  readonly controller: Role
-  readonly speaker: Role
+  readonly controller: Component
+  readonly speaker: Component
   readonly #pair: FrrPair
 
   /** Starts everything except the two roles, so that a test can fill the folder first. */
   static async open(options: WholeNodeOptions): Promise<WholeNode> {
-    const pair = await openFrrPair({ ...options, neighbour: NEIGHBOUR })
+    const pair = await openFrrPair({ ...options, neighbor: NEIGHBOR })
     const objectsDir = join(options.dir, `${options.name}-objects`)
     await mkdir(objectsDir, { recursive: true })
     const node = new WholeNode(pair, objectsDir, join(options.dir, options.name))
-    await node.write('network.yaml', poolText() + nodeText(NEIGHBOUR))
-    await node.write('peer.yaml', peerText(NEIGHBOUR))
+    await node.write('network.yaml', poolText() + nodeText(NEIGHBOR))
+    await node.write('peer.yaml', peerText(NEIGHBOR))
     await node.write('advertisement.yaml', advertisementText(COMMUNITY))
     return node
   }
@@ -60,21 +60,21 @@ export class WholeNode implements AsyncDisposable {
     this.hearing = hearing
     this.objectsDir = objectsDir
     const shared = { netns, dir }
-    this.controller = new Role({
+    this.controller = new Component({
       ...shared,
       name: 'controller',
       args: ['controller', '--objects', objectsDir, '--port', '0'],
     })
     const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-    this.speaker = new Role({
+    this.speaker = new Component({
       ...shared,
       name: 'speaker',
-      args: ['speaker', '--objects', objectsDir, '--node-name', NEIGHBOUR.node, ...paths],
+      args: ['speaker', '--objects', objectsDir, '--node-name', NEIGHBOR.node, ...paths],
     })
   }
 
   /**
-   * Starts both roles, and waits for the session with the neighbour. `entry` is a bundle to run instead of
+   * Starts both roles, and waits for the session with the neighbor. `entry` is a bundle to run instead of
    * the source.
    */
   async start(entry?: string): Promise<void> {
@@ -126,6 +126,6 @@ export class WholeNode implements AsyncDisposable {
 export async function fillWith(node: WholeNode, prefix: string, count: number): Promise<void> {
   for (let at = 0; at < count; at++) {
     const name = serviceName(prefix, at)
-    await node.write(`${name}.yaml`, serviceText(name, NEIGHBOUR.node))
+    await node.write(`${name}.yaml`, serviceText(name, NEIGHBOR.node))
   }
 }

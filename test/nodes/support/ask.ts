@@ -2,7 +2,7 @@
 // token from stdin, accepts every certificate, because Ferrule's is self-signed, and prints the answer as JSON.
 import { request } from 'node:https'
 import { text } from 'node:stream/consumers'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 
 export interface Answer {
   readonly status: number

@@ -3,11 +3,11 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Docker, openDocker } from '../../../src/lab/docker.ts'
-import type { Images } from '../../../src/lab/images.ts'
-import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../src/lab/netns.ts'
-import { isRunning } from '../../../src/lab/process.ts'
-import type { BfdTimers } from '../../../src/lab/topology.ts'
+import { type Docker, openDocker } from '../../../tools/images/docker.ts'
+import type { Images } from '../../../tools/images/images.ts'
+import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { isRunning } from '../../../tools/lab/process.ts'
+import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -19,7 +19,7 @@ import {
   CLIENT,
   CONTROL_PLANE,
   type Dual,
-  NEIGHBOUR,
+  NEIGHBOR,
   NODES,
   type NodeName,
   numberOf,
@@ -53,7 +53,7 @@ export interface Cluster extends AsyncDisposable {
   readonly router: FabricRouter
   /** A machine behind the router, and one on the nodes' LAN. */
   readonly client: Netns
-  readonly neighbour: Netns
+  readonly neighbor: Netns
   readonly lan: Lan
   readonly images: NodeImages
   readonly docker: Docker
@@ -77,7 +77,7 @@ const PREFIX = 'nodes'
 
 async function build(stack: AsyncDisposableStack, options: ClusterOptions): Promise<Cluster> {
   const docker = stack.use(await openDocker(say))
-  // Docker refuses while another test removes the same containers.
+  // Docker rejects while another test removes the same containers.
   await eventually(() => removeLeftovers(docker))
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-nodes-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
@@ -92,14 +92,14 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
     netns: control,
     address: CONTROL_PLANE.v4,
   })
-  const { router, client, neighbour } = await addOutside(stack, { net, lan, dir, ...options })
+  const { router, client, neighbor } = await addOutside(stack, { net, lan, dir, ...options })
   const { proxyMode } = options
   const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode })
   return {
     server,
     router,
     client,
-    neighbour,
+    neighbor,
     lan,
     images,
     docker,
@@ -154,11 +154,11 @@ async function addMachine({ net, lan, name, address }: MachineOptions): Promise<
 async function addOutside(
   stack: AsyncDisposableStack,
   { net, lan, dir, bfd }: { net: Net; lan: Lan; dir: string; bfd?: BfdTimers },
-): Promise<Pick<Cluster, 'router' | 'client' | 'neighbour'>> {
+): Promise<Pick<Cluster, 'router' | 'client' | 'neighbor'>> {
   const outside = await net.addLan('outside')
   const client = await addMachine({ net, lan: outside, name: 'client', address: CLIENT })
   for (const gateway of bothOf(ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
-  const neighbour = await addMachine({ net, lan, name: 'neighbour', address: NEIGHBOUR })
+  const neighbor = await addMachine({ net, lan, name: 'neighbor', address: NEIGHBOR })
   const netns = await net.addNetns('router', { forwarding: true })
   await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(ROUTER)) })
   const addresses = bothOf(withLength(ROUTER_OUTSIDE))
@@ -166,7 +166,7 @@ async function addOutside(
   // Spreads connections, not only clients, over the nodes, as routers in data centres do.
   await netns.sysctl({ 'ipv4/fib_multipath_hash_policy': 1, 'ipv6/fib_multipath_hash_policy': 1 })
   const router = stack.use(await startFabricRouter(netns, { dir: join(dir, 'router'), bfd }))
-  return { router, client, neighbour }
+  return { router, client, neighbor }
 }
 
 /** Removes containers that killed runs left behind. openNet does the same for namespaces. */

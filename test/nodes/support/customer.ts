@@ -3,8 +3,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 
 /**
  * A connection is lost when a router or client moves it to another node before it has its answer. That is seldom more than

@@ -1,11 +1,11 @@
 // The FRR router on the nodes' LAN. Reads the routes of its kernel, and from its log when sessions went up and down.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startFrr } from '../../../src/lab/frr.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { frrConfig } from '../../../src/lab/router-config.ts'
-import type { BfdTimers } from '../../../src/lab/topology.ts'
-import { until } from '../../../src/lab/until.ts'
+import { startFrr } from '../../../tools/lab/frr.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { frrConfig } from '../../../tools/lab/router-config.ts'
+import type { BfdTimers } from '../../../tools/lab/topology.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { addressesOf, NODES, type NodeName, networkWith, ROUTER_SPEC } from './network.ts'
 import { type SessionChange, sessionChanges } from './router-log.ts'
 

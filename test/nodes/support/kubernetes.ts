@@ -2,8 +2,8 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { whyNoDocker } from '../../../src/lab/docker.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
+import { whyNoDocker } from '../../../tools/images/docker.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
 import { startControllerManager } from '../../kube/support/controller-manager.ts'
 import { programPath, skipWithoutNodePrograms } from '../../kube/support/programs.ts'

@@ -1,6 +1,6 @@
 // Pure. The addresses of the cluster whose nodes run real kubelets: three nodes and an FRR router on one LAN, and a
 // client behind the router. docs/install.md uses the same addresses for the router and the pool.
-import type { LabNetwork, Leg, RouterSpec } from '../../../src/lab/topology.ts'
+import type { LabNetwork, Leg, RouterSpec } from '../../../tools/lab/topology.ts'
 
 /** The names of the nodes, in the order of their numbers. */
 export const NODES = ['n1', 'n2', 'n3'] as const
@@ -24,8 +24,8 @@ export const addressesOf = (name: NodeName): Dual => onLan(10 + numberOf(name))
 
 export const CONTROL_PLANE = onLan(100)
 /** A client on the nodes' LAN. */
-export const NEIGHBOUR = onLan(200)
-/** The nodes' default gateway, and their BGP neighbour. */
+export const NEIGHBOR = onLan(200)
+/** The nodes' default gateway, and their BGP neighbor. */
 export const ROUTER = onLan(1)
 export const ROUTER_OUTSIDE = outside(1)
 /** A client behind the router. */

@@ -1,10 +1,10 @@
 // The images that the nodes' container runtimes get: both of Ferrule, and the one that holds a Pod's namespaces. They are
 // saved once into a file that every node reads.
 import { join } from 'node:path'
-import { cacheDir } from '../../../src/lab/cache-dir.ts'
-import type { Docker } from '../../../src/lab/docker.ts'
-import { ensureImages, type Images } from '../../../src/lab/images.ts'
-import { holdLock } from '../../../src/lab/process.ts'
+import type { Docker } from '../../../tools/images/docker.ts'
+import { ensureImages, type Images } from '../../../tools/images/images.ts'
+import { holdLock } from '../../../tools/lab/process.ts'
+import { cacheDir } from '../../../tools/setup/cache-dir.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
 import { PAUSE_IMAGE } from './node-files.ts'
 

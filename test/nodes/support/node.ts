@@ -1,9 +1,9 @@
 // A node of a cluster: a container with a real container runtime, kubelet and kube-proxy, on a network of the test.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { Docker } from '../../../src/lab/docker.ts'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { until } from '../../../src/lab/until.ts'
+import type { Docker } from '../../../tools/images/docker.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { nodeFiles, type ProxyMode } from './node-files.ts'
 import { NODE_IMAGE, type NodeImages } from './node-images.ts'
 

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 
 interface Look {
   readonly at: number

@@ -1,7 +1,7 @@
 // Reads from FRR's log when a router's sessions went up and down, with a precision of 1 ms.
 
 export interface SessionChange {
-  /** Address of the neighbour. */
+  /** Address of the neighbor. */
   readonly peer: string
   readonly isUp: boolean
   readonly at: number

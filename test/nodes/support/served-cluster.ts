@@ -75,7 +75,7 @@ export class ServedCluster implements AsyncDisposable {
 export async function openServedCluster(options: ClusterOptions = {}): Promise<ServedCluster> {
   await using stack = new AsyncDisposableStack()
   const cluster = stack.use(await openCluster(options))
-  const { server, client, neighbour } = cluster
+  const { server, client, neighbor } = cluster
   await server.apply(read('manifests/install.yaml'))
   const own = ['-n', 'metallb-system']
   await server.kubectl(...own, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
@@ -88,7 +88,7 @@ export async function openServedCluster(options: ClusterOptions = {}): Promise<S
   const outside = urlsOf(TARGETS.filter((target) => !isOnLan(target)))
   const customers = [
     stack.use(new Customer(client, outside, EVERY_MS)),
-    stack.use(new Customer(neighbour, urlsOf(TARGETS.filter(isOnLan)), EVERY_MS)),
+    stack.use(new Customer(neighbor, urlsOf(TARGETS.filter(isOnLan)), EVERY_MS)),
   ]
   for (const customer of customers) for (const url of customer.urls) await customer.served(url)
   return new ServedCluster(cluster, { customers, stack: stack.move() })

@@ -2,7 +2,7 @@
 // prints one result for each visit as JSON.
 import { get } from 'node:http'
 import { text } from 'node:stream/consumers'
-import type { Netns } from '../../../src/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 
 const TIMEOUT_MS = 5000
 

@@ -1,7 +1,7 @@
 // Checks a `ferrule …` command of the documentation against the real commands and their flags.
 import { COMMANDS } from '../../../src/cmd/commands.ts'
-import { printHelp } from '../../../src/cmd/help.ts'
-import { type FlagTable, parseFlags, UsageError } from '../../../src/process/flags.ts'
+import { type FlagTable, parseFlags, UsageError } from '../../../src/program/flags.ts'
+import { printHelp } from '../../../src/program/help.ts'
 
 const OF_ALL = ['--help', '--version']
 

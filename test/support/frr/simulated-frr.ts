@@ -1,10 +1,10 @@
 // Simulates how bgpd and bfdd run the configuration lines that Ferrule sends. Does not use tree.ts or
-// slot.ts, so that a mistake there cannot hide here. Stricter than FRR: it refuses to remove an absent line,
+// slot.ts, so that a mistake there cannot hide here. Stricter than FRR: it rejects to remove an absent line,
 // because diff.ts has no reason to send such a command.
 
 type Lines = Map<string, string>
 
-export class Refused extends Error {}
+export class Rejected extends Error {}
 
 interface Router {
   asn: string
@@ -65,9 +65,9 @@ export class SimulatedFrr {
   }
 
   #enterRouter(opener: string): void {
-    const [, asn, vrf = ''] = ROUTER.exec(opener) ?? refuse(`unknown command: ${opener}`)
+    const [, asn, vrf = ''] = ROUTER.exec(opener) ?? reject(`unknown command: ${opener}`)
     const known = this.routers.get(vrf)
-    if (known && known.asn !== asn) refuse(`BGP is already running; AS is ${known.asn}`)
+    if (known && known.asn !== asn) reject(`BGP is already running; AS is ${known.asn}`)
     if (known) return
     this.routers.set(vrf, {
       asn: asn!,
@@ -89,11 +89,11 @@ export class SimulatedFrr {
   #takeGlobal(line: string): void {
     const entry = ENTRY.exec(line.slice(3))
     const router = ROUTER.exec(line.slice(3))
-    if (!/^(no )?(bgp|ip|ipv6|route-map|router) /.test(line)) refuse(`unknown command: ${line}`)
+    if (!/^(no )?(bgp|ip|ipv6|route-map|router) /.test(line)) reject(`unknown command: ${line}`)
     if (!line.startsWith('no ')) this.globals.add(line)
     else if (entry) drop(this.entries, `${entry[1]} ${entry[3]}`)
     else if (router) drop(this.routers, router[2] ?? '')
-    else if (!this.globals.delete(line.slice(3))) refuse(`nothing to remove: ${line}`)
+    else if (!this.globals.delete(line.slice(3))) reject(`nothing to remove: ${line}`)
   }
 
   #takeBfd(inner: string | undefined, line: string): void {
@@ -136,9 +136,9 @@ export class SimulatedFrr {
     }
     if (!no && key === 'remote-as' && !router.neighbors.has(name))
       router.neighbors.set(name, new Map())
-    const lines = router.neighbors.get(name) ?? refuse('Specify remote-as or peer-group first')
-    if (!no && key === 'ebgp-multihop' && lines.has('ttl-security')) refuse('not both')
-    if (!no && key === 'ttl-security' && lines.has('ebgp-multihop')) refuse('not both')
+    const lines = router.neighbors.get(name) ?? reject('Specify remote-as or peer-group first')
+    if (!no && key === 'ebgp-multihop' && lines.has('ttl-security')) reject('not both')
+    if (!no && key === 'ttl-security' && lines.has('ebgp-multihop')) reject('not both')
     const slot = /timers connect|bfd profile/.exec(line)?.[0] ?? key
     if (no && slot === 'bfd') lines.delete('bfd profile')
     if (no) drop(lines, slot)
@@ -146,7 +146,7 @@ export class SimulatedFrr {
   }
 
   #takeFamily(router: Router, opener: string, line: string): void {
-    const family = router.families.get(opener) ?? refuse(`unknown command: ${opener}`)
+    const family = router.families.get(opener) ?? reject(`unknown command: ${opener}`)
     const words = line.split(' ')
     const no = words[0] === 'no'
     const [word, name = '', key, , direction = ''] = no ? words.slice(1) : words
@@ -155,7 +155,7 @@ export class SimulatedFrr {
       else family.networks.set(name, line)
       return
     }
-    if (!router.neighbors.has(name)) refuse('Specify remote-as or peer-group first')
+    if (!router.neighbors.has(name)) reject('Specify remote-as or peer-group first')
     const lines = family.neighbors.get(name) ?? new Map<string, string>()
     family.neighbors.set(name, lines)
     if (no) drop(lines, `${key} ${direction}`)
@@ -191,9 +191,9 @@ function printRouter(vrf: string, router: Router): string[] {
 const indented = (lines: Iterable<string>): string[] => [...lines].map((line) => ` ${line}`)
 
 function drop(map: Map<string, unknown>, key: string): void {
-  if (!map.delete(key)) refuse(`nothing to remove: ${key}`)
+  if (!map.delete(key)) reject(`nothing to remove: ${key}`)
 }
 
-function refuse(text: string): never {
-  throw new Refused(`% ${text}`)
+function reject(text: string): never {
+  throw new Rejected(`% ${text}`)
 }

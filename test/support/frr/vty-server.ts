@@ -1,7 +1,7 @@
 // Serves a daemon's VTY socket in front of a simulated FRR. Tests can override a reply or break it, to see
-// how Ferrule copes with refusals, hanging daemons and damaged bytes.
+// how Ferrule copes with rejections, hanging daemons and damaged bytes.
 import { createServer, type Server, type Socket } from 'node:net'
-import { Refused, SimulatedFrr } from './simulated-frr.ts'
+import { Rejected, SimulatedFrr } from './simulated-frr.ts'
 
 export interface VtyServerOptions {
   readonly frr?: SimulatedFrr
@@ -110,7 +110,7 @@ class Connection {
     try {
       this.#frr.take(opener ?? path, opener ? '' : line)
     } catch (error) {
-      if (!(error instanceof Refused)) throw error
+      if (!(error instanceof Rejected)) throw error
       return [error.message, 13]
     }
     this.#path = opener ?? path

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { parse } from 'yaml'
-import type { ClabFile, ClabNode } from '../../../src/lab/containerlab.ts'
-import type { Docker } from '../../../src/lab/docker.ts'
-import { Net, type Netns, uniquePrefix } from '../../../src/lab/netns.ts'
-import { isRunning } from '../../../src/lab/process.ts'
+import type { Docker } from '../../../tools/images/docker.ts'
+import type { ClabFile, ClabNode } from '../../../tools/lab/containerlab.ts'
+import { Net, type Netns, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { isRunning } from '../../../tools/lab/process.ts'
 
 export interface ContainerLabOptions {
   readonly docker: Docker

@@ -3,8 +3,8 @@
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import type { Netns } from '../../../src/lab/netns.ts'
-import { type UntilOptions, until } from '../../../src/lab/until.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { type UntilOptions, until } from '../../../tools/lab/until.ts'
 import type { Announced } from './bgp-update.ts'
 import type { ReceiverEvent } from './receiver.ts'
 

@@ -1,0 +1,454 @@
+// Makes FRR run a configuration: reads what FRR runs, sends the difference, reads it back, and rolls back
+// when FRR rejects a line. frr.conf, which FRR reads at its next start, gets only accepted configurations.
+import { EventEmitter } from 'node:events'
+import type { Logger } from 'pino'
+import { DaemonLinks, type RunningSnapshot, type ShortenConf } from '../daemons/daemon-links.ts'
+import { DaemonWatch } from '../daemons/daemons.ts'
+import {
+  describeFailure,
+  findUnsendable,
+  reasonOf,
+  type SendFailure,
+  type SendResult,
+  sendAnyway,
+  sendGroups,
+  type Vtys,
+} from '../daemons/send.ts'
+import { withoutCommonRoutes } from '../diff/common-routes.ts'
+import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
+import type { LateSetting, SessionReset } from '../diff/resets.ts'
+import { withoutPassword } from '../diff/router-diff.ts'
+import { sendSessionStart } from '../sessions/session-restart.ts'
+import type { SessionPlace } from '../sessions/sessions.ts'
+import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
+import {
+  type ConfigTree,
+  equalTrees,
+  isEmptyTree,
+  mergeOwned,
+  ownedBy,
+  parseTree,
+  subtractTree,
+} from '../syntax/tree.ts'
+import { CheckTimer } from './check-timer.ts'
+import { type ConfPerms, readConf } from './conf-file.ts'
+import { ConfWriter } from './conf-writer.ts'
+import { extrasIn, FatalLines } from './fatal-lines.ts'
+import { OtherWriter } from './other-writer.ts'
+import { ReadBack } from './read-back.ts'
+import { type RouterIdInUse, routerIdsInUse } from './router-ids.ts'
+import { StartupLines } from './startup-lines.ts'
+
+export interface FrrClientOptions {
+  readonly runDir: string
+  readonly configDir: string
+  /** Keeps what must last longer than this process and FRR. Default: `configDir`. */
+  readonly stateDir?: string
+  readonly confPerms?: ConfPerms
+  readonly log: Pick<Logger, 'debug' | 'info' | 'warn' | 'error'>
+  /** Delay until a large configuration is read back. Changes within this time share one reading. */
+  readonly checkAfterMs?: number
+}
+
+/**
+ * The difference to an earlier configuration, in two short texts. They lack routes that both configurations have, and are
+ * the same as these otherwise. With 10,000 routes, comparing the whole texts takes a hundred times as long.
+ */
+export interface ShortChange {
+  /** The whole text of the earlier configuration. */
+  readonly since: string
+  readonly before: string
+  readonly after: string
+  /** The whole text of the new configuration, in parts. */
+  readonly parts?: readonly string[]
+}
+
+export type ApplyResult =
+  | { readonly kind: 'unchanged'; readonly fileError?: string }
+  | {
+      readonly kind: 'applied'
+      readonly commands: number
+      readonly resets: readonly SessionReset[]
+      readonly late?: readonly LateSetting[]
+      /** Lines that FRR accepted and does not run, each with its contexts. */
+      readonly ignoredLines?: readonly string[]
+      readonly ms: number
+      readonly fileError?: string
+    }
+  | {
+      readonly kind: 'rejected'
+      readonly daemon: Daemon
+      readonly context: readonly string[]
+      /** The rejected line, without its password. */
+      readonly line: string
+      /** FRR's own text. */
+      readonly text: string
+      /** True when FRR runs its earlier configuration again. */
+      readonly restored: boolean
+      /** True when the change would also have reset sessions, so another attempt may cost them. */
+      readonly isCostly?: boolean
+    }
+
+/** A configuration up to this size, some 300 routes, reads in a millisecond: read it around each change. */
+const SMALL_BYTES = 16 * 1024
+
+export async function openFrr(options: FrrClientOptions): Promise<FrrClient> {
+  const watch = await DaemonWatch.open({ runDir: options.runDir, daemons: DAEMONS })
+  return new FrrClient(options, watch)
+}
+
+/** Emits `change` when FRR may run something else than the last applied configuration. */
+export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisposable {
+  readonly #options: FrrClientOptions
+  readonly #watch: DaemonWatch
+  readonly #links: DaemonLinks
+  readonly #startupLines: StartupLines
+  readonly #fatalLines: FatalLines
+  /** FRR has no transactions, so tasks run one after another. */
+  #queue: Promise<unknown> = Promise.resolve()
+  readonly #readBack = new ReadBack()
+  /** The lines that FRR accepted and did not keep when it was last read. */
+  #ignoredLines: readonly string[] = []
+  /** The configuration that FRR accepted last; undefined when FRR may run something else by now. */
+  #applied: AppliedConfig | undefined
+  /** The last configuration that FRR accepted since its start. It may run another one by now. */
+  #accepted: AppliedConfig | undefined
+  readonly #otherWriter = new OtherWriter()
+  #foreignLines = ''
+  /** Size of FRR's configuration when it was last read. */
+  #bytes = 0
+  #version: string | undefined
+  readonly #conf: ConfWriter
+  readonly #checks = new CheckTimer(() => this.#checkNow())
+
+  constructor(options: FrrClientOptions, watch: DaemonWatch) {
+    super()
+    this.#options = options
+    this.#watch = watch
+    this.#startupLines = new StartupLines(options)
+    // The next pass writes the file again, and reports why that fails.
+    this.#conf = new ConfWriter({ ...options, onLateFailure: () => this.#forgetApplied() })
+    this.#fatalLines = new FatalLines(options.stateDir || options.configDir, options.log)
+    const onLost = (): void => {
+      this.#startupLines.forget()
+      this.#readBack.forget()
+      this.#accepted = undefined
+      this.#checks.noteStart()
+      this.#forgetApplied()
+    }
+    this.#links = new DaemonLinks(options.runDir, onLost)
+    watch.on('change', onLost)
+  }
+
+  /** Idempotent. Throws when the configuration needs a daemon that cannot be reached. */
+  apply(text: string, change?: ShortChange): Promise<ApplyResult> {
+    this.#startupLines.follow(change?.after ?? text)
+    return this.#enqueue(() => this.#apply(text, change))
+  }
+
+  /** The configuration that bgpd and bfdd run. Throws when neither can be reached. */
+  running(): Promise<ConfigTree> {
+    return this.#enqueue(async () => {
+      const { vtys, missing, tree } = await this.#read()
+      if (vtys.size === 0) throw missing.get('bgpd')
+      return tree
+    })
+  }
+
+  /** The configuration of frr.conf, which vtysh may be loading into a daemon that has just started. */
+  async stored(): Promise<ConfigTree> {
+    return parseTree((await readConf(this.#options.configDir)) ?? '')
+  }
+
+  /** The users' lines that FRR accepted last. */
+  async storedExtras(): Promise<string> {
+    return extrasIn((await readConf(this.#options.configDir)) ?? '')
+  }
+
+  /** The BGP identifiers by VRF, as frr.conf has them, or else as FRR chose them. */
+  async routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>> {
+    // Without bgpd the other daemons get their part all the same. When it starts, the caller asks again.
+    const summary = await this.#links
+      .show('bgpd', 'show bgp vrf all summary json')
+      .catch(() => '{}')
+    return routerIdsInUse(await this.stored(), summary)
+  }
+
+  /** Makes bgpd start this session now, whatever timer it waits for. False when bgpd does not have it. */
+  startSession(place: SessionPlace): Promise<boolean> {
+    return this.#enqueue(async () => {
+      const known = await this.#known()
+      const { tree, vtys } = known ? knownBase(known) : await this.#readBase()
+      return await sendSessionStart(vtys, tree, place)
+    })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#checks[Symbol.dispose]()
+    this.#watch[Symbol.dispose]()
+    await this.#queue
+    await this.#conf[Symbol.asyncDispose]()
+    await this.#startupLines[Symbol.asyncDispose]()
+    await this.#links[Symbol.asyncDispose]()
+  }
+
+  #enqueue<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(task)
+    // The caller gets the error through `result`. The next task runs all the same.
+    this.#queue = result.catch(() => {})
+    return result
+  }
+
+  #forgetApplied(): void {
+    this.#applied = undefined
+    this.emit('change')
+  }
+
+  async #apply(text: string, change?: ShortChange): Promise<ApplyResult> {
+    const started = performance.now()
+    const known = await this.#known()
+    const persist = (mayWait: boolean) =>
+      this.#conf.write({ parts: change?.parts ?? [text], version: this.#version, mayWait })
+    if (known?.text === text) return { kind: 'unchanged', ...(await persist(true)) }
+    const isShort = change !== undefined && change.since === known?.text && !this.#readBack.hasForms
+    const wanted = parseTree(isShort ? change.after : text)
+    if (!isShort && known) this.#readBack.forgetDefaults(wanted)
+    const {
+      tree: base,
+      vtys,
+      missing,
+    } = known
+      ? knownBase(known, isShort ? change.before : known.text)
+      : await this.#readBase(wanted)
+    const extras = parseTree(isShort ? '' : extrasIn(text))
+    const unsendable =
+      findUnsendable(wanted, this.#version) ?? this.#fatalLines.find(extras, this.#version)
+    if (unsendable) return { kind: 'rejected', ...unsendable, restored: true }
+    const reachable = DAEMONS.filter((daemon) => vtys.has(daemon))
+    const target = partOf(reachable, wanted)
+    const difference = diffTrees(base, target, this.#version)
+    const commands = countCommands(difference)
+    let ignoredLines: readonly string[] = []
+    this.#applied = undefined
+    if (commands > 0) {
+      const fresh = subtractTree(extras, base)
+      const hasExtras = !isEmptyTree(fresh)
+      try {
+        const sent = await this.#send(vtys, difference)
+        // A known base may be out of date because a person changed FRR. Try again from what FRR runs now.
+        if (sent.failure && known) return await this.#apply(text)
+        if (sent.failure)
+          return await this.#rollBack(vtys, { base, sent, failure: sent.failure, difference })
+        // Some lines end bgpd only when it shows them. frr.conf must not have such a line.
+        if (!known || hasExtras) ignoredLines = await this.#confirm(vtys, target)
+      } catch (error) {
+        const hasEnded = [...vtys.values()].some((vty) => !vty.isOpen)
+        // Lines that FRR accepted before are not the cause: somebody ended it.
+        const news = subtractTree(fresh, parseTree(await this.storedExtras()))
+        if (hasEnded && !isEmptyTree(news)) await this.#fatalLines.add(news, this.#version)
+        throw error
+      }
+    }
+    // The reachable daemons have their part. The caller must still learn that another one has not.
+    const lacking = DAEMONS.find(
+      (daemon) => !vtys.has(daemon) && !isEmptyTree(ownedBy(daemon, wanted)),
+    )
+    if (lacking && known) return await this.#apply(text)
+    if (lacking) throw missing.get(lacking)
+    this.#applied = { text, daemons: reachable }
+    this.#accepted = this.#applied
+    if (known) this.#checks.planAfterChange(this.#options.checkAfterMs)
+    else this.#checks.plan()
+    const file = await persist(isShort)
+    if (commands === 0) return { kind: 'unchanged', ...file }
+    const ms = performance.now() - started
+    const { resets, late } = difference
+    return { kind: 'applied', commands, resets, late, ignoredLines, ms, ...file }
+  }
+
+  /** The last applied configuration, for a large one: reading it would block bgpd for milliseconds. */
+  async #known(): Promise<KnownConfig | undefined> {
+    const applied = this.#applied
+    if (!applied || this.#bytes <= SMALL_BYTES) return undefined
+    const vtys = await this.#links.openVtys(applied.daemons)
+    return vtys && { ...applied, vtys }
+  }
+
+  async #readBase(wanted?: ConfigTree): Promise<BaseConfig> {
+    const { tree, vtys, missing } = await this.#read()
+    if (wanted) {
+      const accepted = this.#accepted
+      const before = accepted && partOf(accepted.daemons, parseTree(accepted.text))
+      if (this.#leaveForeign(tree, before)) this.#otherWriter.noteCorrection(performance.now())
+      this.#readBack.forgetDefaults(wanted)
+    }
+    return { tree: this.#readBack.asSent(tree), vtys, missing }
+  }
+
+  /**
+   * Leaves changes of another program alone as long as their correction has to wait. Returns whether one is due. `accepted` is
+   * what FRR accepted last.
+   */
+  #leaveForeign(read: ConfigTree, accepted: ConfigTree | undefined): boolean {
+    this.#readBack.foreign = []
+    const isLoading = performance.now() < this.#checks.loadedAt
+    if (!accepted || isLoading || this.#ignoredLines.length > 0) return false
+    const running = this.#readBack.asSent(read)
+    const { forms, lines } = this.#otherWriter.waiting(running, accepted, performance.now())
+    this.#readBack.foreign = forms
+    const text = lines.join()
+    if (text !== '' && text !== this.#foreignLines) {
+      const sentence =
+        "another program keeps changing FRR's configuration, and Ferrule corrects it less and less often; stop that program, or add its lines to ConfigMap bgpextras"
+      this.#options.log.warn({ op: 'frr', lines }, sentence)
+      this.#foreignLines = text
+    }
+    return lines.length === 0 && !equalTrees(running, accepted)
+  }
+
+  /** Stops at the first rejected line. */
+  async #send(vtys: Vtys, { groups, refresh }: ConfigDifference): Promise<SendResult> {
+    const { log } = this.#options
+    const sent = await sendGroups(vtys, groups)
+    for (const remark of sent.remarks) log.debug({ remark }, 'FRR remarks')
+    if (sent.failure) return sent
+    for (const command of refresh) {
+      const { status, text } = await vtys.get('bgpd')!.request(command)
+      if (status !== 0) log.warn({ command, status, text }, 'FRR did not refresh a peer')
+    }
+    return sent
+  }
+
+  /** Returns the lines that FRR accepts and does not keep. */
+  async #confirm(vtys: Vtys, target: ConfigTree): Promise<readonly string[]> {
+    const ignoredLines = await this.#readBack.confirm(target, {
+      read: () => this.#readReachable(vtys),
+      send: async (difference) => {
+        const { failure } = await this.#send(vtys, difference)
+        if (failure)
+          this.#options.log.debug({ line: describeFailure(failure) }, 'FRR refuses a repair')
+        return failure === undefined
+      },
+    })
+    const isNew = ignoredLines.some((line) => !this.#ignoredLines.includes(line))
+    this.#ignoredLines = ignoredLines
+    if (isNew) {
+      const sentence = 'FRR accepts these lines and does not run them; trying again later'
+      this.#options.log.warn({ lines: ignoredLines }, sentence)
+    }
+    return ignoredLines
+  }
+
+  async #rollBack(
+    vtys: Vtys,
+    { base, sent, failure, difference }: FailedChange,
+  ): Promise<ApplyResult> {
+    await sendAnyway(
+      vtys,
+      [...sent.done].reverse().flatMap((step) => step.undo),
+    )
+    let running = this.#readBack.asSent(await this.#readReachable(vtys))
+    if (!equalTrees(running, base)) {
+      await sendGroups(vtys, diffTrees(running, base).groups)
+      running = this.#readBack.asSent(await this.#readReachable(vtys))
+    }
+    const { daemon, step } = failure
+    return {
+      kind: 'rejected',
+      daemon,
+      context: step.line === '' ? step.path.slice(0, -1) : step.path,
+      line: withoutPassword(step.line || step.path.at(-1)!),
+      text: reasonOf(failure),
+      restored: equalTrees(running, base),
+      ...(difference.resets.length > 0 ? { isCostly: true } : {}),
+    }
+  }
+
+  #checkNow(): void {
+    this.#enqueue(() => this.#check()).catch((error: unknown) => {
+      this.#options.log.warn({ error }, "cannot read FRR's configuration back")
+      this.#forgetApplied()
+    })
+  }
+
+  async #check(): Promise<void> {
+    const applied = this.#applied
+    const vtys = applied && (await this.#links.openVtys(applied.daemons))
+    if (!vtys) return
+    if (await this.#runsPlainly(applied)) return this.#checks.plan()
+    const target = partOf(applied.daemons, parseTree(applied.text))
+    const { loadedAt } = this.#checks
+    const isLoaded = performance.now() > loadedAt
+    if (isLoaded && this.#readBack.hasFormsFrom(loadedAt)) {
+      // Lines of the old frr.conf may have appeared during the measurement.
+      this.#readBack.forget()
+      await this.#confirm(vtys, target)
+    }
+    const read = await this.#readReachable(vtys)
+    this.#leaveForeign(read, target)
+    if (equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
+    const sentence =
+      'FRR does not run the configuration that it received; the next pass corrects it'
+    const isNews = isLoaded && this.#ignoredLines.length === 0
+    this.#options.log[isNews ? 'warn' : 'debug']({}, sentence)
+    this.#forgetApplied()
+  }
+
+  /** The quick way to the usual result for a large configuration: FRR prints what it got. False leaves the question open. */
+  async #runsPlainly({ text, daemons }: AppliedConfig): Promise<boolean> {
+    if (this.#bytes <= SMALL_BYTES || this.#readBack.hasForms) return false
+    let wanted = text
+    const { tree } = await this.#read((running) => {
+      const short = withoutCommonRoutes({ wanted, running })
+      wanted = short.wanted
+      return short.running
+    })
+    return equalTrees(tree, partOf(daemons, parseTree(wanted)))
+  }
+
+  async #read(shorten?: ShortenConf): Promise<RunningSnapshot> {
+    const started = performance.now()
+    const snapshot = await this.#links.read(shorten)
+    this.#bytes = snapshot.bytes
+    this.#version = snapshot.version ?? this.#version
+    this.#checks.noteRead(performance.now() - started)
+    return snapshot
+  }
+
+  /** Throws when one of these daemons went away in the middle of a change. */
+  async #readReachable(vtys: Vtys): Promise<ConfigTree> {
+    const { tree, missing } = await this.#read()
+    for (const daemon of vtys.keys()) if (missing.has(daemon)) throw missing.get(daemon)
+    return tree
+  }
+}
+
+/** Without its tree, which takes several times the memory of the text. */
+interface AppliedConfig {
+  readonly text: string
+  /** The daemons that run it. Another one may not run at all. */
+  readonly daemons: readonly Daemon[]
+}
+
+interface FailedChange {
+  readonly base: ConfigTree
+  readonly difference: ConfigDifference
+  readonly sent: SendResult
+  readonly failure: SendFailure
+}
+
+interface KnownConfig extends AppliedConfig {
+  readonly vtys: Vtys
+}
+
+/** The configuration that a change starts from, without the lines of missing daemons. */
+type BaseConfig = Pick<RunningSnapshot, 'tree' | 'vtys' | 'missing'>
+
+const knownBase = ({ daemons, vtys, text }: KnownConfig, before = text): BaseConfig => ({
+  tree: partOf(daemons, parseTree(before)),
+  vtys,
+  missing: new Map(),
+})
+
+const partOf = (daemons: readonly Daemon[], tree: ConfigTree): ConfigTree =>
+  mergeOwned(daemons.map((daemon) => ownedBy(daemon, tree)))

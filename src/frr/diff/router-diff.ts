@@ -1,0 +1,219 @@
+// Pure. Plans the changes of one `router bgp`, sorted into the phases of diff.ts. Separate from diff.ts,
+// because the right phase depends on the neighbor: new, staying, leaving, or about to lose its session.
+import { withoutSecrets } from '../../render/print.ts'
+import type { ConfigContext } from '../syntax/tree.ts'
+import { type ConfigStep, changedLines, createStep, type LineChange, stepFor } from './change.ts'
+import {
+  declaredNeighbors,
+  isActivation,
+  isPeerGroup,
+  linesOfNeighbor,
+  neighborLineRank,
+  neighborOf,
+  STARTING_RANK,
+} from './neighbor.ts'
+import { effectInFamily, effectInRouter, type LateSetting, type SessionReset } from './resets.ts'
+
+/** In the order of sending. Steps in `resets` end a session, so diff.ts sends them after everything else. */
+export const ROUTER_PHASES = [
+  'router',
+  'neighbors',
+  'policies',
+  'start',
+  'announce',
+  'withdraw',
+  'leave',
+  'resets',
+] as const
+type RouterPhase = (typeof ROUTER_PHASES)[number]
+
+interface RouterDifference {
+  readonly steps: Readonly<Record<RouterPhase, readonly ConfigStep[]>>
+  readonly resets: readonly SessionReset[]
+  readonly late: readonly LateSetting[]
+}
+
+interface Sides {
+  readonly running: ConfigContext | undefined
+  readonly wanted: ConfigContext
+  readonly stays: ReadonlySet<string>
+  readonly leaves: ReadonlySet<string>
+  readonly version: string | undefined
+}
+
+export function diffRouter(
+  running: ConfigContext | undefined,
+  wanted: ConfigContext,
+  version?: string,
+): RouterDifference {
+  const before = declaredNeighbors(running)
+  const after = declaredNeighbors(wanted)
+  const sides: Sides = {
+    running,
+    wanted,
+    stays: before.intersection(after),
+    leaves: before.difference(after),
+    version,
+  }
+  const steps = emptySteps()
+  const resets: SessionReset[] = []
+  const late: LateSetting[] = []
+  if (!running) steps.router.push(createStep([], wanted.opener))
+  diffSession(sides, steps, { resets, late })
+  for (const family of familiesOf(sides)) diffFamily(sides, family, steps, resets)
+  // FRR rejects this while a neighbor gets the best path of each AS.
+  const med = steps.router.findIndex(({ line }) => line === 'no bgp deterministic-med')
+  if (med >= 0) steps.resets.push(...steps.router.splice(med, 1))
+  steps.leave.push(...leaveSteps(sides))
+  return { steps, resets, late }
+}
+
+/** All steps that create a router, in the order of sending. */
+export function stepsToCreate(router: ConfigContext): ConfigStep[] {
+  const { steps } = diffRouter(undefined, router)
+  return ROUTER_PHASES.flatMap((phase) => steps[phase])
+}
+
+export function vrfOf(router: ConfigContext): string | undefined {
+  return / vrf (\S+)$/.exec(router.opener)?.[1]
+}
+
+type Steps = Record<RouterPhase, ConfigStep[]>
+
+const emptySteps = (): Steps =>
+  Object.fromEntries(ROUTER_PHASES.map((phase) => [phase, [] as ConfigStep[]])) as Steps
+
+interface SessionEffects {
+  readonly resets: SessionReset[]
+  readonly late: LateSetting[]
+}
+
+function diffSession(sides: Sides, steps: Steps, { resets, late }: SessionEffects): void {
+  const { running, wanted, leaves } = sides
+  const path = [wanted.opener]
+  const changes = changedLines(running, wanted)
+    .filter(({ slot }) => !leaves.has(neighborOf(slot) ?? ''))
+    .sort((a, b) => rankOfChange(wanted, a) - rankOfChange(wanted, b))
+  const resetting: LineChange[] = []
+  for (const change of changes) {
+    const step = stepFor(wanted, path, change)
+    const effect = effectInRouter(change, sides.version)
+    const affected = affectedBy(sides, change)
+    if (effect === 'late') late.push(...affected.map((name) => lateOf(wanted, name, change)))
+    if (typeof effect === 'object' && affected.length > 0) {
+      resets.push(...affected.map((name) => resetOf(wanted, name, step.line, effect.resets)))
+      resetting.push(change)
+    } else steps[sessionPhase(wanted, change.slot)].push(step)
+  }
+  // Removals first: FRR rejects `ttl-security` while `ebgp-multihop` is set.
+  resetting.sort((a, b) => Number(a.after !== undefined) - Number(b.after !== undefined))
+  steps.resets.push(...resetting.map((change) => stepFor(wanted, path, change)))
+}
+
+/** Removals go in the reverse order: `bfd profile` before `bfd`. */
+const rankOfChange = (router: ConfigContext, { slot, after }: LineChange): number =>
+  after === undefined ? -neighborLineRank(router, slot) : neighborLineRank(router, slot)
+
+function sessionPhase(router: ConfigContext, slot: string): RouterPhase {
+  // When a session starts without active families, the peer answers NOTIFICATION 2/7.
+  if (neighborLineRank(router, slot) >= STARTING_RANK) return 'start'
+  return neighborOf(slot) === undefined ? 'router' : 'neighbors'
+}
+
+/** A line of the router itself affects all its neighbors. New and leaving ones have no session to lose. */
+function affectedBy({ stays }: Sides, { slot }: LineChange): string[] {
+  const name = neighborOf(slot)
+  return [...stays].filter((item) => name === undefined || item === name)
+}
+
+function lateOf(router: ConfigContext, neighbor: string, change: LineChange): LateSetting {
+  const { slot, before, after } = change
+  const vrf = vrfOf(router)
+  const own = `neighbor ${neighbor} `
+  return {
+    neighbor,
+    ...(vrf === undefined ? {} : { vrf }),
+    setting: slot.replace(own, ''),
+    ...(before === undefined ? {} : { before: valueIn(before, slot) }),
+    ...(after === undefined ? {} : { after: valueIn(after, slot) }),
+  }
+}
+
+/** The rest of the line after the words of its slot. */
+const valueIn = (line: string, slot: string): string =>
+  line.startsWith('no ') ? 'no' : line.slice(slot.length).trim()
+
+export function resetOf(
+  router: ConfigContext,
+  neighbor: string,
+  line: string,
+  why: string,
+): SessionReset {
+  const vrf = vrfOf(router)
+  return { neighbor, ...(vrf === undefined ? {} : { vrf }), line: withoutPassword(line), why }
+}
+
+/** A line for logs, events and status: its password is replaced by `***`. */
+export const withoutPassword: (line: string) => string = withoutSecrets
+
+interface FamilySides {
+  readonly running: ConfigContext | undefined
+  readonly wanted: ConfigContext
+}
+
+function familiesOf({ running, wanted }: Sides): FamilySides[] {
+  const gone = [...(running?.contexts ?? [])].filter(([key]) => !wanted.contexts.has(key))
+  return [
+    ...[...wanted.contexts].map(([key, family]) => ({
+      running: running?.contexts.get(key),
+      wanted: family,
+    })),
+    ...gone.map(([, family]) => ({ running: family, wanted: { ...family, lines: new Map() } })),
+  ]
+}
+
+function diffFamily(sides: Sides, family: FamilySides, steps: Steps, resets: SessionReset[]): void {
+  const { running, wanted } = family
+  const path = [sides.wanted.opener, wanted.opener]
+  const changes = changedLines(running, wanted)
+    .filter(({ slot }) => !sides.leaves.has(neighborOf(slot) ?? ''))
+    // Route-maps first: a family announces its routes as soon as it is active.
+    .sort((a, b) => Number(isActivation(a.slot)) - Number(isActivation(b.slot)))
+  const deactivated = new Set(
+    changes
+      .filter((change) => isActivation(change.slot) && !change.after)
+      .map((change) => change.slot),
+  )
+  const late: ConfigStep[] = []
+  for (const change of changes) {
+    const step = stepFor(wanted, path, change)
+    const name = neighborOf(change.slot)
+    const effect = effectInFamily(change, sides.version)
+    if (typeof effect === 'object' && name !== undefined && sides.stays.has(name)) {
+      resets.push(resetOf(sides.wanted, name, `${wanted.opener}: ${step.line}`, effect.resets))
+      steps.resets.push(step)
+    } else if (deactivated.has(`neighbor ${name} activate`) && change.after === undefined) {
+      // Without its route-map an active family announces every route, so the map goes after `activate`.
+      late.push(step)
+    } else steps[familyPhase(change)].push(step)
+  }
+  steps.resets.push(...late)
+}
+
+function familyPhase({ slot, after }: LineChange): RouterPhase {
+  if (!slot.startsWith('network ')) return 'policies'
+  return after === undefined ? 'withdraw' : 'announce'
+}
+
+/** Members before their groups: removing a group makes FRR remove all its members. */
+function leaveSteps({ running, leaves }: Sides): ConfigStep[] {
+  if (!running) return []
+  const names = [...leaves].sort(
+    (a, b) => Number(isPeerGroup(running, a)) - Number(isPeerGroup(running, b)),
+  )
+  return names.map((name) => ({
+    path: [running.opener],
+    line: `no neighbor ${name}`,
+    undo: linesOfNeighbor(running, name),
+  }))
+}

@@ -1,0 +1,126 @@
+// Restarts a session whose routes lead to an address that the node no longer has. FRR chooses the next hop for the other
+// IP family when a session opens, and keeps it when the node's address changes. That family would stay a black hole.
+import type { NetworkInterfaceInfo } from 'node:os'
+import * as z from 'zod'
+import { watchInterfaces } from '../../net/interfaces.ts'
+import type { Log } from '../../program/log.ts'
+import { DaemonLink } from '../daemons/daemon-links.ts'
+import { bgpIn } from './agreements.ts'
+import { readSessions } from './parse.ts'
+import { endSession } from './session-restart.ts'
+import { placeKey } from './sessions.ts'
+
+/** An address must last this long: the kernel may still be checking it. */
+const EVERY_MS = 2_000
+/** The next session waits at most this long until the last one is up again. */
+const BACK_MS = 30_000
+
+type Interfaces = NodeJS.Dict<readonly Pick<NetworkInterfaceInfo, 'address' | 'family'>[]>
+
+const Neighbor = z.object({
+  hostLocal: z.string().default(''),
+  nexthop: z.string().default(''),
+  nexthopGlobal: z.string().default(''),
+})
+
+export interface LostNextHop {
+  /** The family that the neighbor cannot reach. */
+  readonly family: 4 | 6
+  readonly nextHop: string
+  /** The node's addresses of that family on the interface of the session. */
+  readonly offered: readonly string[]
+}
+
+/** Reads `show bgp neighbors PEER json`. Undefined when the next hop is right, or the node has none to offer. */
+export function lostNextHop(
+  text: string,
+  peer: string,
+  interfaces: Interfaces,
+): LostNextHop | undefined {
+  const { data } = Neighbor.safeParse(JSON.parse(text)[peer])
+  if (!data) return undefined
+  const { hostLocal, nexthop, nexthopGlobal } = data
+  // Several interfaces may have the same link-local address.
+  if (hostLocal.startsWith('fe80:')) return undefined
+  const [family, nextHop] = hostLocal.includes(':')
+    ? ([4, nexthop] as const)
+    : ([6, nexthopGlobal] as const)
+  const link = Object.values(interfaces).find((all) =>
+    all?.some(({ address }) => address === hostLocal),
+  )
+  const offered = (link ?? [])
+    .filter((address) => address.family === `IPv${family}` && !NEVER_SENT.test(address.address))
+    .map(({ address }) => address)
+  if (offered.length === 0 || offered.includes(nextHop)) return undefined
+  return { family, nextHop, offered }
+}
+
+const NEVER_SENT = /^(fe80:|::1$|127\.)/
+
+/** Looks at FRR only after the addresses of the node have changed. */
+export class NextHops implements AsyncDisposable {
+  readonly #bgpd: DaemonLink
+  readonly #log: Log
+  readonly #watch: Disposable
+  #addresses = ''
+  /** The addresses with which all next hops were right. */
+  #settled = ''
+  /** Each restart with its cause. The same one again would not help. */
+  readonly #restarted = new Set<string>()
+  #last: { readonly key: string; readonly until: number } | undefined
+  #look: Promise<void> | undefined
+
+  constructor({ runDir, log }: { readonly runDir: string; readonly log: Log }) {
+    this.#bgpd = new DaemonLink({ runDir, daemon: 'bgpd', onLost: () => {} })
+    this.#log = log
+    const onRead = (interfaces: Interfaces) => {
+      // Without an answer of FRR the next look tries again.
+      this.#look ??= this.#lookOnce(interfaces)
+        .catch(() => {})
+        .finally(() => {
+          this.#look = undefined
+        })
+    }
+    this.#watch = watchInterfaces({ everyMs: EVERY_MS, onRead })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#watch[Symbol.dispose]()
+    await this.#bgpd[Symbol.asyncDispose]()
+    await this.#look
+  }
+
+  async #lookOnce(interfaces: Interfaces): Promise<void> {
+    // A node of Kubernetes gets a new interface for each Pod, mostly with a link-local address only.
+    const all = Object.values(interfaces).flatMap((list) =>
+      (list ?? []).map((info) => info.address),
+    )
+    const addresses = all.filter((address) => !NEVER_SENT.test(address)).join()
+    const isNew = addresses !== this.#addresses
+    this.#addresses = addresses
+    if (isNew || addresses === this.#settled) return
+    const sessions = readSessions(await this.#bgpd.show('show bgp vrf all summary json'))
+    // One after the other, so that the node keeps its routes at the other routers.
+    const { key: last, until = 0 } = this.#last ?? {}
+    const isBack = !sessions.some((session) => placeKey(session) === last && !session.isUp)
+    if (!isBack && performance.now() < until) return
+    for (const session of sessions) {
+      const { peer, vrf, sent, isUp } = session
+      if (!isUp) continue
+      const text = await this.#bgpd.show(`show ${bgpIn(session)} neighbors ${peer} json`)
+      const lost = lostNextHop(text, peer, interfaces)
+      const key = placeKey(session)
+      const cause = JSON.stringify([key, lost])
+      if (!lost || sent[lost.family] === 0 || this.#restarted.has(cause)) continue
+      this.#restarted.add(cause)
+      this.#last = { key, until: performance.now() + BACK_MS }
+      const fields = { op: 'session', event: 'nextHopLost', peer, vrf, ...lost }
+      this.#log.warn(
+        fields,
+        'routes lead to an address that the node no longer has; restarting the session',
+      )
+      return await endSession(this.#bgpd, session)
+    }
+    this.#settled = addresses
+  }
+}

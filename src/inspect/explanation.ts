@@ -1,0 +1,355 @@
+// Prints an explanation for a terminal with 100 columns. Nodes with the same answer share one paragraph, and rows that do
+// not fit into a table become lists.
+import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
+import { type Problem, printProblem } from '../config/problem.ts'
+import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
+import { HOLD_MS } from '../process/held-deletions.ts'
+import { wrapText } from '../program/help.ts'
+import { oneLine } from '../program/print.ts'
+import { textTable } from '../program/table.ts'
+import type { ServiceDecision } from '../reconciler/controller/plan.ts'
+import type { AnnounceReason, PeerReason } from '../reconciler/speaker/announce-reasons.ts'
+import type {
+  Explanation,
+  Layer2Explanation,
+  Layer2OnNode,
+  NodeExplanation,
+  PeerWithRoute,
+  TakenAddress,
+} from '../report/explain.ts'
+import type { SessionDown } from '../report/sessions-down.ts'
+
+const WIDTH = 100
+
+export interface ExplanationContext {
+  /** Problems of objects that do not take effect as they are written. */
+  readonly problems: readonly Problem[]
+  /** Of the configuration: what is allowed and probably not meant. */
+  readonly warnings?: readonly Problem[]
+  /** Kinds that could not be read. */
+  readonly unread: readonly Problem[]
+  /** Each with its node and object. */
+  readonly frrRejections: readonly string[]
+  /** Those that should carry a route of the Service. */
+  readonly sessionsDown?: readonly SessionDown[]
+  /** Reasons why the nodes above may announce less. */
+  readonly doubts?: readonly string[]
+  /** Other machines that have an address of the Service, as the speakers report them. */
+  readonly conflicts?: readonly string[]
+  /** Writes to the Service that the API server rejects, as the controller reports them. */
+  readonly rejections?: readonly string[]
+  /** True for a cluster, where the real controller gives the addresses. */
+  readonly isLive: boolean
+  /** False when there is no EndpointSlice of the Service at all. */
+  readonly hasSlices?: boolean
+}
+
+export function printExplanation(
+  { service, allocation, nodes, layer2 }: Explanation,
+  {
+    problems,
+    warnings = [],
+    unread,
+    frrRejections,
+    sessionsDown = [],
+    doubts = [],
+    conflicts = [],
+    rejections = [],
+    isLive,
+    hasSlices = true,
+  }: ExplanationContext,
+): string {
+  const doubt = doubtOf(unread)
+  const doubtOfLayer2 = doubtOf(unread, 'l2advertisements')
+  const lines = [`Service ${service}`, '', ...addressLines(allocation, isLive, doubt)]
+  if (layer2?.owner !== undefined && isUnused(nodes, doubt)) {
+    lines.push('', 'BGP: not used, because no BGPAdvertisement of its pool includes a node')
+  } else {
+    for (const alike of Map.groupBy(nodes, (node) => digestOf(node, doubt)).values()) {
+      const not = layer2 ? 'not announced over BGP' : 'not announced'
+      lines.push('', ...titleOf(alike, not, doubt), ...routeLines(alike[0]!, doubt))
+    }
+  }
+  const isElsewhere = nodes.some(usesBgp) && !layer2?.answering?.length
+  if (layer2 && isElsewhere && isUnused(layer2.nodes, doubtOfLayer2)) {
+    lines.push('', 'Layer 2: not used, because no L2Advertisement of its pool includes a node')
+  } else if (layer2) lines.push('', ...layer2Lines(layer2, doubtOfLayer2))
+  if (!hasSlices) lines.push('', ...hanging(isLive ? NO_PODS : NO_SLICES, 0))
+  if (nodes.length === 0) lines.push('', 'No node is known; ask about one with --node NAME.')
+  if (unread.length > 0) {
+    const said = unread.map(({ name, message }) => `${name}: ${message}`)
+    lines.push(
+      '',
+      'Kinds that you may not read, and the effect on this answer:',
+      ...said.flatMap(item),
+    )
+  }
+  if (rejections.length > 0) {
+    lines.push('', 'The controller cannot write to this Service:', ...rejections.flatMap(item))
+  }
+  if (conflicts.length > 0) {
+    lines.push('', 'Another machine has an address of this Service:', ...conflicts.flatMap(item))
+  }
+  if (sessionsDown.length > 0) {
+    const states = sessionsDown.map(({ node, peer, neighbor, state }) => {
+      return `node ${node}, peer ${peer} (${neighbor}): ${state}`
+    })
+    lines.push('', 'These BGP sessions are down, so the peer has no route of the node:')
+    lines.push(...states.flatMap(item))
+  }
+  for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
+  if (frrRejections.length > 0) {
+    lines.push(
+      '',
+      'FRR refuses parts of the configuration, so these nodes announce less than above:',
+    )
+    lines.push(...frrRejections.flatMap(item))
+  }
+  if (problems.length > 0) {
+    lines.push('', 'Objects with a problem, which do not take effect as written:')
+    lines.push(...problems.map(printProblem).flatMap(item))
+    if (isLive || nodes.some(({ stillAnnouncedTo }) => stillAnnouncedTo))
+      lines.push(
+        'Running controllers and speakers use its last valid version; speakers after a restart, too.',
+      )
+  }
+  if (problems.length === 0 && mayFollowDeletion({ nodes, layer2 })) {
+    lines.push('', ...hanging(AFTER_DELETION, 0))
+  }
+  if (warnings.length > 0) {
+    lines.push('', 'Probably not meant:', ...warnings.map(printProblem).flatMap(item))
+  }
+  return lines.join('\n')
+}
+
+/** Reasons that the deletion of a pool, an advertisement or a peer can cause. */
+const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([
+  'notOwner',
+  'noMatchingAdvertisement',
+  'noPeers',
+  'ipNotAllowed',
+  'noIPAllocated',
+])
+
+/** Whether speakers still announce what the objects do not, as they do while they wait after a deletion. */
+function mayFollowDeletion({ nodes, layer2 }: Pick<Explanation, 'nodes' | 'layer2'>): boolean {
+  const still = nodes.filter(({ stillAnnouncedTo }) => stillAnnouncedTo)
+  const answering = layer2?.owner === undefined ? (layer2?.answering ?? []) : []
+  const others = layer2?.nodes.filter(({ node }) => answering.includes(node)) ?? []
+  return [...still, ...others].some(({ because }) => OF_DELETED.has(because))
+}
+
+const AFTER_DELETION = `If you have just deleted an object: speakers act on that only after ${HOLD_MS / 1000} s, because it may come back.`
+
+const usesBgp = ({ routes, stillAnnouncedTo }: NodeExplanation): boolean =>
+  routes.length > 0 || stillAnnouncedTo !== undefined
+
+/** True if the pool does not use a protocol. Where the other one serves the Service, this is no fault. */
+const isUnused = (
+  nodes: readonly (Pick<NodeExplanation, 'because'> & { readonly stillAnnouncedTo?: unknown })[],
+  doubt: DoubtOf,
+): boolean =>
+  doubt('notOwner') === '' &&
+  nodes.length > 0 &&
+  nodes.every(({ because, stillAnnouncedTo }) => because === 'notOwner' && !stillAnnouncedTo)
+
+const NO_PODS =
+  'The Service has no EndpointSlice: its selector matches no Pod, or it has no selector.'
+const NO_SLICES =
+  'The Service has no EndpointSlice. Kubernetes writes them in a cluster. In a folder you write one, with the label kubernetes.io/service-name, and an endpoint for each node that serves.'
+
+type AnyReason = AnnounceReason | PeerReason | ControllerReason
+/** Returns a remark when a reason may be wrong, because some kinds could not be read. Empty otherwise. */
+type DoubtOf = (because: AnyReason | undefined) => string
+
+/** Stands for `bgpadvertisements` or `l2advertisements`, depending on the protocol. */
+const ADVERTISEMENTS = 'advertisements'
+
+/** The kinds that each reason depends on. Without them the reason may be wrong. */
+const NEEDED: { readonly [R in AnyReason]?: readonly string[] } = {
+  nodeNotSelected: ['nodes'],
+  notOwner: ['nodes', ADVERTISEMENTS],
+  noMatchingAdvertisement: ['nodes', ADVERTISEMENTS],
+  notInAdvertisement: ['nodes', ADVERTISEMENTS],
+  otherOwner: ['nodes', 'endpointslices', ADVERTISEMENTS],
+  noSuchNode: ['nodes'],
+  noPeers: ['nodes', 'bgppeers'],
+  namespaceNotSelected: ['namespaces'],
+  noPoolFits: ['namespaces', 'ipaddresspools'],
+  noPools: ['ipaddresspools'],
+  unknownPool: ['ipaddresspools'],
+  addressNotInPool: ['ipaddresspools'],
+  ipNotAllowed: ['ipaddresspools'],
+}
+
+function doubtOf(
+  unread: readonly Problem[],
+  advertisements: 'bgpadvertisements' | 'l2advertisements' = 'bgpadvertisements',
+): DoubtOf {
+  const missing = new Set(unread.map(({ name }) => name))
+  const isMissing = (kind: string) => missing.has(kind === ADVERTISEMENTS ? advertisements : kind)
+  return (because) => {
+    const needed = (because && NEEDED[because])?.filter(isMissing) ?? []
+    const found = needed.map((kind) => (kind === ADVERTISEMENTS ? advertisements : kind))
+    return found.length > 0 ? ` (in doubt: ${found.join(' and ')} could not be read)` : ''
+  }
+}
+
+function addressLines(
+  decision: ServiceDecision | undefined,
+  isLive: boolean,
+  doubt: DoubtOf,
+): string[] {
+  if (!decision) return ['Address: none; Ferrule does not serve this Service.']
+  const { addresses, fresh, pool, because, sentence, considered, lost } = decision
+  const due = isLive ? fresh : []
+  const held = addresses.filter((address) => !due.includes(address))
+  const from = pool === undefined ? '' : ` from pool ${pool}`
+  const lines = [`Address: ${held.length > 0 ? `${held.join(', ')}${from}` : '<pending>'}`]
+  if (due.length > 0) {
+    lines.push(
+      ...item(`the controller will give it ${due.join(', ')}${from}, but has not done so yet`),
+    )
+  }
+  if (sentence) lines.push(...item(sentence + doubt(because)))
+  if (lost) {
+    const why = lost.sentence + doubt(lost.because)
+    lines.push(...item(`the controller will revoke ${lost.addresses.join(', ')}; ${why}`))
+  }
+  if (addresses.length > 0) return lines
+  const reasons = considered.map(
+    (pool) => `pool ${pool.pool}: ${CONTROLLER_REASONS[pool.because]}${doubt(pool.because)}`,
+  )
+  return [...lines, ...reasons.flatMap(item)]
+}
+
+/** Equal for nodes with the same answer. */
+const digestOf = (node: NodeExplanation, doubt: DoubtOf): string =>
+  [node.sentence, node.stillAnnouncedTo, ...routeLines(node, doubt)].join('\n')
+
+function titleOf(alike: readonly NodeExplanation[], not: string, doubt: DoubtOf): string[] {
+  const { announced, because, sentence = '', stillAnnouncedTo } = alike[0]!
+  const whyNot = `${not}, ${sentence}${doubt(because)}`
+  if (!stillAnnouncedTo) {
+    return hanging(`${namesOf(alike)}: ${announced ? 'announced over BGP' : whyNot}`, 0)
+  }
+  const to = stillAnnouncedTo.join(', ')
+  const who = alike.length > 1 ? 'their speakers report' : 'its speaker reports'
+  return [
+    ...hanging(`${namesOf(alike)}: announced over BGP to ${to}, as ${who} (ServiceBGPStatus)`, 0),
+    ...item(`${AS_WRITTEN} ${whyNot}`),
+  ]
+}
+
+/** Begins what the objects say, where the speakers report something else. */
+const AS_WRITTEN = 'by the objects as they are written now:'
+
+function namesOf(nodes: readonly { readonly node: string }[]): string {
+  const names = nodes.map(({ node }) => node).join(', ')
+  return `${nodes.length === 1 ? 'Node' : 'Nodes'} ${names}`
+}
+
+function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
+  const { owner, isAssumed, nodes, answering = [], taken } = explanation
+  const here = nodes.find(({ answers }) => answers)
+  const others = nodes.filter(({ answers }) => !answers)
+  const isByEarlierObjects = owner === undefined && answering.length > 0
+  const lines = isByEarlierObjects
+    ? [
+        ...hanging(
+          `Layer 2: node ${answering.join(', ')} answers, as it reports (ServiceL2Status)`,
+          0,
+        ),
+        ...item(`${AS_WRITTEN} no node answers`),
+      ]
+    : taken
+      ? taken.flatMap((address) => hanging(`Layer 2: ${whyTaken(address)}`, 0))
+      : [...hanging(`Layer 2: ${whoAnswers(here, owner)}`, 0), ...saidLines(explanation)]
+  for (const alike of Map.groupBy(others, ({ because }) => because).values()) {
+    const { because, sentence = '' } = alike[0]!
+    lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
+  }
+  const isElected = owner !== undefined && isAssumed && !taken
+  return isElected ? [...lines, ...item(ASSUMED)] : lines
+}
+
+/** Only printed when other nodes answer than the hash elects. */
+function saidLines({ owner, answering }: Layer2Explanation): string[] {
+  if (!answering || answering.join() === (owner ?? '')) return []
+  if (answering.length === 0) return item('No node says that it answers (no ServiceL2Status does).')
+  const many = answering.length > 1
+  const who = `${many ? 'Nodes' : 'Node'} ${answering.join(', ')}`
+  const what = many ? 'say that they answer' : 'says that it answers'
+  const down =
+    owner === undefined
+      ? ''
+      : ` It also goes to another node while the interfaces of ${owner} cannot answer; the status page of ${owner} names them.`
+  return item(
+    `${who} ${what} (ServiceL2Status). With --l2-ownership=sticky or spread an address stays with the node that has it.${down}`,
+  )
+}
+
+const ASSUMED =
+  'This assumes that a speaker runs on every node. Only the speakers themselves know which ones do.'
+
+function whoAnswers(here: Layer2OnNode | undefined, owner: string | undefined): string {
+  if (!here) return owner === undefined ? 'no node answers' : `node ${owner} is elected to answer`
+  const { node, interfaces } = here
+  const where = interfaces.length === 0 ? 'all its interfaces' : interfaces.join(', ')
+  return `node ${node} answers, on ${where}`
+}
+
+/** A node or a speaker that has the address answers for the Service, too. */
+const whyTaken = ({ address, interface: link, node, by }: TakenAddress): string =>
+  `${by === 'another machine' ? 'no node answers' : `node ${node} does not answer`} on ${link}, because ${by} has ${address}`
+
+const routeLines = ({ routes }: Pick<NodeExplanation, 'routes'>, doubt: DoubtOf): string[] =>
+  routes.flatMap(({ prefix, peers, notTo }) => [
+    `  ${prefix}`,
+    ...peerLines(peers),
+    ...notTo.flatMap((route) =>
+      hanging(`not to ${route.peer}: ${route.sentence}${doubt(route.because)}`, 4),
+    ),
+  ])
+
+/** `localPref` → `LOCAL-PREF` */
+const columnOf = (attribute: string) => attribute.replace(/(?=[A-Z])/g, '-').toUpperCase()
+const HEADER = [
+  ...['PEER', 'NEIGHBOR', 'AS', 'VRF'],
+  ...ROUTE_ATTRIBUTES.map(columnOf),
+  ...['COMMUNITIES', 'ADVERTISEMENT'],
+]
+
+function peerLines(peers: readonly PeerWithRoute[]): string[] {
+  if (peers.length === 0) return ['    no peer of this node receives it']
+  const rows = peers.map(peerRow)
+  const lines = textTable(HEADER, rows).split('\n')
+  if (lines.every((line) => line.length + 4 <= WIDTH)) return lines.map((line) => `    ${line}`)
+  return rows.flatMap(peerList)
+}
+
+/** Prints a row as a paragraph: `PEER r1, NEIGHBOR 10.0.0.1, …` */
+function peerList(row: readonly string[]): string[] {
+  const named = HEADER.map((title, at) => [title, row[at] ?? ''] as const)
+  const told = named.filter(([, cell]) => cell !== '').map(([title, cell]) => `${title} ${cell}`)
+  return hanging(told.join(', '), 4)
+}
+
+const peerRow = (heard: PeerWithRoute): string[] => [
+  heard.peer,
+  heard.neighbor,
+  heard.remoteAs,
+  heard.vrf ?? '',
+  ...ROUTE_ATTRIBUTES.map((name) => String(heard[name] ?? '')),
+  [...heard.communities, ...heard.largeCommunities].join(' '),
+  heard.advertisements.join(' '),
+]
+
+const item = (text: string): string[] => hanging(text, 2)
+
+/** Breaks lines between words, and indents all but the first by two more columns. */
+function hanging(text: string, indent: number): string[] {
+  const [first = '', ...more] = wrapText(oneLine(text), WIDTH - indent - 2)
+  const margin = ' '.repeat(indent)
+  return [margin + first, ...more.map((line) => `${margin}  ${line}`)]
+}

@@ -1,0 +1,312 @@
+// Pure. Computes the output of `ferrule status` from the answers of FRR and the speaker. It takes the
+// sessions from FRR itself, not from the speaker's `/status.json`, so that the command also works while the
+// speaker hangs. Then only Services and layer 2 are missing.
+import type { ConfSession, Drift } from '../frr/apply/drift.ts'
+import {
+  type BfdSession,
+  type BgpSession,
+  bfdOfPeer,
+  isSameTime,
+  type ObservedSessions,
+  type PeerSession,
+  placeKey,
+  type SessionPlace,
+} from '../frr/sessions/sessions.ts'
+import { type SettingsInUse, settingsInUse } from '../frr/sessions/settings-in-use.ts'
+import { ANNOUNCE_REASONS, type AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
+import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-conflicts.ts'
+import { isListening, isMissing } from '../report/speaker-contacts.ts'
+import { audienceOf, bgpState, noRouterBecause, STATE_OF_REASON } from '../status/speaker-report.ts'
+import type { AnnouncedState } from '../status/status-report.ts'
+import {
+  type ServedPlan,
+  type SpeakerContacts,
+  type SpeakerMemory,
+  sessionsOf,
+} from './served-plan.ts'
+
+/** Everything that the command read from the node at one moment. */
+export interface NodeObservation extends ObservedSessions {
+  /** Milliseconds since 1970. */
+  readonly at: number
+  /** `placeKey` of a session that is down → why it went down last. */
+  readonly resets?: ReadonlyMap<string, string>
+  /** Daemons of FRR that do not answer, each with the reason. */
+  readonly silent: ReadonlyMap<string, string>
+  /** The speaker's plan, or why the speaker does not answer. */
+  readonly speaker: { readonly plan: ServedPlan } | { readonly silent: string }
+  /** Absent while the speaker does not answer. */
+  readonly memory?: SpeakerMemory
+  /** The content of frr.conf, or why it cannot be read. */
+  readonly conf:
+    | { readonly sessions: readonly ConfSession[]; readonly drift: readonly Drift[] }
+    | { readonly unread: string }
+}
+
+export interface NodeSession extends SessionPlace, Partial<SettingsInUse> {
+  /** Name of the BGPPeer. */
+  readonly name: string
+  readonly state: string
+  readonly isUp: boolean
+  readonly upAt?: number
+  readonly dropped: number
+  /** Only if the session is down: the reason in FRR's words. */
+  readonly lastReset?: string
+  readonly sent: BgpSession['sent']
+  /** Absent while the speaker does not answer. */
+  readonly wanted?: BgpSession['sent']
+  readonly bfd?: { readonly profile: string; readonly status: string }
+}
+
+export interface Layer2Address {
+  readonly address: string
+  /** The node that answers for the address; absent if none does. */
+  readonly owner?: string
+  readonly isHere: boolean
+  /** The machine that has the address, so that this node does not answer for it. */
+  readonly takenBy?: string
+  /** Empty: all interfaces. */
+  readonly interfaces: readonly string[]
+  readonly service: string
+}
+
+export interface UnannouncedService {
+  readonly service: string
+  readonly addresses: readonly string[]
+  readonly because: AnnounceReason
+  readonly sentence: string
+}
+
+/** The output of `ferrule status --json`. Programs of users read it, so fields keep their names. */
+export interface NodeStatusReport {
+  readonly at: number
+  readonly node?: string
+  readonly sessions: readonly NodeSession[]
+  readonly bfd: readonly BfdSession[]
+  /** Absent while the speaker does not answer, like `node` and `services`. */
+  readonly layer2?: readonly Layer2Address[]
+  readonly services?: {
+    readonly count: number
+    readonly announced: number
+    readonly unannounced: readonly UnannouncedService[]
+  }
+  /** Absent where speakers do not gossip. */
+  readonly speakers?: SpeakerContacts
+  readonly drift: readonly Drift[]
+  /** One sentence for each problem. */
+  readonly wrong: readonly string[]
+  /** True while the speaker does not know yet whether it hears all others; absent otherwise. */
+  readonly isListening?: true
+}
+
+export function nodeStatus(look: NodeObservation): NodeStatusReport {
+  const plan = 'plan' in look.speaker ? look.speaker.plan : undefined
+  const found = plan ? sessionsOf(plan, look) : confSessions(look)
+  const { settings, speakers } = look.memory ?? {}
+  const sessions = withRemembered(withResets(found, look.resets), settings)
+  const services = plan && servicesOf(plan, sessionsOf(plan, look))
+  const drift = 'drift' in look.conf ? look.conf.drift : []
+  return {
+    at: look.at,
+    ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
+    sessions,
+    bfd: look.bfd,
+    drift,
+    ...(services ? { services } : {}),
+    ...(speakers ? { speakers } : {}),
+    ...(speakers && isListening(speakers.rows, look.at) ? { isListening: true } : {}),
+    wrong: [
+      ...missingAnswers(look, plan),
+      ...missingSpeakers(look.at, speakers),
+      ...sessions.flatMap(sessionProblems),
+      ...drift.map(driftSentence),
+      ...(services?.unannounced ?? [])
+        .filter(({ because }) => isProblem(because))
+        .map(({ service, sentence }) => `Service ${service} is not announced: ${sentence}`),
+      ...(plan?.problems ?? []),
+    ],
+  }
+}
+
+/** False on the machine of an administrator, also if FRR is installed there. */
+export const isNode = (look: NodeObservation): boolean =>
+  'plan' in look.speaker || confSessions(look).length > 0
+
+const withResets = (
+  sessions: readonly NodeSession[],
+  resets: NodeObservation['resets'] = new Map(),
+): NodeSession[] =>
+  sessions.map((session) => {
+    const lastReset = session.isUp ? '' : (resets.get(placeKey(session)) ?? '')
+    return lastReset === '' ? session : { ...session, lastReset }
+  })
+
+/** FRR's port of a neighbor without a line about it. */
+const BGP_PORT = 179
+
+/** The speaker knows more than FRR shows: which settings were changed since the session came up. */
+const withRemembered = (
+  sessions: readonly NodeSession[],
+  remembered: SpeakerMemory['settings'] = new Map(),
+): NodeSession[] =>
+  sessions.map((session) => {
+    const { since, holdTime, pending } = remembered.get(placeKey(session)) ?? {}
+    if (!session.isUp || !isSameTime(since, session.upAt) || !holdTime) return session
+    const { pending: _, ...rest } = session
+    return { ...rest, holdTime, ...(pending ? { pending } : {}) }
+  })
+
+/**
+ * Used while the speaker does not answer: the sessions of frr.conf, or those of FRR if it cannot be read.
+ */
+function confSessions({ conf, sessions, bfd }: NodeObservation): NodeSession[] {
+  const known = new Map(sessions.map((session) => [placeKey(session), session]))
+  const wanted: readonly ConfSession[] =
+    'sessions' in conf
+      ? conf.sessions
+      : sessions.map((session) => ({ ...session, name: session.peer }))
+  return wanted.map(({ vrf, peer, name, profile, timers, peerPort = BGP_PORT }) => {
+    const found = known.get(placeKey({ vrf, peer }))
+    const {
+      state = 'Unknown',
+      isUp = false,
+      upAt,
+      dropped = 0,
+      sent = { 4: 0, 6: 0 },
+    } = found ?? {}
+    const inUse =
+      found?.agreed && timers && settingsInUse(found.agreed, { timers, peerPort }, undefined)
+    const { status } = bfdOfPeer({ vrf, peer }, bfd, [...wanted, ...sessions]) ?? {}
+    return {
+      vrf,
+      peer,
+      name,
+      state,
+      isUp,
+      dropped,
+      sent,
+      ...(upAt === undefined ? {} : { upAt }),
+      ...(profile === undefined ? {} : { bfd: { profile, status: status ?? 'unknown' } }),
+      ...inUse,
+    }
+  })
+}
+
+function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
+  const taken = takenAddressesIn(problems)
+  return services.flatMap(({ key: service, addresses, l2 }) => {
+    if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
+    const owner = l2.announce ? node : l2.owner
+    return addresses.map((address) => {
+      const takenBy = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
+      if (takenBy) return { address, service, isHere: false, takenBy, interfaces: [] }
+      return {
+        address,
+        service,
+        isHere: l2.announce,
+        interfaces: l2.announce ? l2.interfaces : [],
+        ...(owner === undefined ? {} : { owner }),
+      }
+    })
+  })
+}
+
+/** This node should not announce the Service: by configuration, or because another node does. */
+const EXPECTED: readonly AnnouncedState[] = ['off', 'elsewhere']
+
+const isExpected = (because: AnnounceReason): boolean => EXPECTED.includes(STATE_OF_REASON[because])
+
+/**
+ * These Services appear in the list, and are no problem of their own: without endpoints the node is not at fault, one
+ * session that is down is one problem, however many Services need it, and the speaker reports the machine that has an
+ * address.
+ */
+const LISTED_ONLY: readonly AnnounceReason[] = [
+  'noEndpoints',
+  'noPeers',
+  'sessionsDown',
+  'sessionsUnknown',
+  'addressTaken',
+]
+
+const isProblem = (because: AnnounceReason): boolean =>
+  !isExpected(because) && !LISTED_ONLY.includes(because)
+
+function servicesOf(
+  plan: ServedPlan,
+  sessions: readonly PeerSession[],
+): NonNullable<NodeStatusReport['services']> {
+  const audience = audienceOf(plan, sessions)
+  const silent = withoutTaken(plan.services, plan.problems).flatMap((service) => {
+    const because = noRouterBecause(service, audience)
+    return because && !service.l2?.announce ? [{ service, because }] : []
+  })
+  const unannounced = silent.flatMap(({ service, because: ofBgp }) => {
+    const { key, addresses, l2 } = service
+    const isOff = EXPECTED.includes(bgpState(service, audience))
+    const ofLayer2 = l2 && !l2.announce && !isExpected(l2.because) ? l2.because : undefined
+    const because = isOff ? ofLayer2 : ofBgp
+    // If another node answers on layer 2, the Service is reachable, whatever BGP does.
+    const isElsewhere = l2 && !l2.announce && STATE_OF_REASON[l2.because] === 'elsewhere'
+    if (because === undefined || isElsewhere) return []
+    return [{ service: key, addresses, because, sentence: ANNOUNCE_REASONS[because] ?? because }]
+  })
+  const { length: count } = plan.services
+  return { count, announced: count - silent.length, unannounced }
+}
+
+/** Ignores FRR on a node whose plan has no BGP. */
+function missingAnswers(
+  { silent, speaker, conf }: NodeObservation,
+  plan: ServedPlan | undefined,
+): string[] {
+  const needsFrr = !plan || plan.frr.routers.length > 0
+  const daemons = needsFrr
+    ? [...silent].map(([name, why]) => `${name} does not answer: ${why}`)
+    : []
+  return [
+    ...('silent' in speaker ? [`the speaker does not answer: ${speaker.silent}`] : []),
+    ...daemons,
+    ...('unread' in conf && needsFrr ? [conf.unread] : []),
+  ]
+}
+
+/** One sentence for all: a split ring may lack hundreds. */
+function missingSpeakers(now: number, speakers: SpeakerContacts | undefined): string[] {
+  if (!speakers) return []
+  const { total, heard, rows } = speakers
+  const missing = rows.filter((row) => isMissing(row, now))
+  if (missing.length === 0) return []
+  const some = missing.slice(0, NAMED_MAX).map(({ node, address }) => node ?? address)
+  const more = total - heard - some.length
+  const names = [...some, ...(more > 0 ? [`${more} more`] : [])].join(', ')
+  return [`this speaker hears ${heard} of ${total} speakers, and not those of ${names}`]
+}
+
+const NAMED_MAX = 5
+
+function sessionProblems(session: NodeSession): string[] {
+  const { name, state, isUp, lastReset, sent, wanted, bfd } = session
+  const who = `${name} (${placeText(session)})`
+  const why = lastReset === undefined ? '' : `, last reset: ${lastReset}`
+  if (!isUp) return [`session down: ${who}: ${state}${why}`]
+  const missing = wanted ? Math.max(0, wanted[4] - sent[4]) + Math.max(0, wanted[6] - sent[6]) : 0
+  return [
+    ...(missing > 0 ? [`prefixes missing: ${who}: ${missing} not sent`] : []),
+    ...(bfd && bfd.status !== 'up' ? [`BFD down: ${who}: ${bfd.status}`] : []),
+  ]
+}
+
+export const placeText = ({ vrf, peer }: SessionPlace): string =>
+  vrf === 'default' ? peer : `${peer} vrf ${vrf}`
+
+function driftSentence({ daemon, missing, extra }: Drift): string {
+  const parts = [
+    ...(missing.length > 0 ? [`does not run ${countText(missing, 'line')} of frr.conf`] : []),
+    ...(extra.length > 0 ? [`runs ${countText(extra, 'line')} that frr.conf does not have`] : []),
+  ]
+  return `${daemon} ${parts.join(' and ')}`
+}
+
+export const countText = (list: readonly unknown[], what: string): string =>
+  `${list.length} ${what}${list.length === 1 ? '' : 's'}`

@@ -1,0 +1,77 @@
+// The flags that name the objects for commands such as `check` and `plan`: a folder, or a cluster. Without flags they use
+// the same cluster as kubectl, and print on stderr which one that is.
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import type { Access } from '../kube/client/credentials.ts'
+import { frrk8sNamespaceFlag, namespaceFlag, sharedFlags } from '../program/component-flags.ts'
+import { type FlagValues, textFlag, UsageError } from '../program/flags.ts'
+import { warn } from '../program/print.ts'
+
+const { kubernetesHost, kubernetesPort } = sharedFlags
+
+export const objectsFlags = {
+  objects: textFlag(
+    'Folder with the objects as YAML or JSON files, to use instead of a cluster. Subfolders are read, too.',
+    '',
+    { value: 'DIR' },
+  ),
+  kubeconfig: textFlag(
+    'Kubeconfig file of a cluster. Without this flag, the same as for kubectl: ~/.kube/config, or the service account of the Pod.',
+    '',
+    { env: 'KUBECONFIG', value: 'FILE' },
+  ),
+  context: textFlag('Context of the kubeconfig to use instead of its current one.', '', {
+    value: 'NAME',
+  }),
+  kubernetesHost,
+  kubernetesPort,
+  namespace: namespaceFlag,
+  frrk8sNamespace: frrk8sNamespaceFlag,
+}
+
+export type ObjectsFlags = FlagValues<typeof objectsFlags>
+
+/** `objects` is absent for a command that cannot read a folder. */
+type AccessFlags = Omit<ObjectsFlags, 'frrk8sNamespace' | 'objects'> & { readonly objects?: string }
+
+/** For the usage line of a command. */
+export const OBJECTS_USAGE = '[--objects DIR | --kubeconfig FILE]'
+
+export async function accessTo(flags: AccessFlags, home = homedir()): Promise<Access> {
+  const { kubeconfigAccess, podAccess } = await import('../kube/client/access.ts')
+  const { kubernetesHost, kubernetesPort, context } = flags
+  const file = kubeconfigOf(flags, home)
+  if (file !== '') return announceCluster(await kubeconfigAccess(file, context), flags, file)
+  if (context !== '') throw new UsageError('--context needs a kubeconfig: --kubeconfig FILE')
+  if (kubernetesHost === '') {
+    const advice =
+      flags.objects === undefined
+        ? 'this command needs a cluster: --kubeconfig FILE'
+        : 'say where the objects are: --objects DIR for a folder, --kubeconfig FILE for a cluster'
+    throw new UsageError(`${advice} (there is no ~/.kube/config)`)
+  }
+  return announceCluster(
+    podAccess({ host: kubernetesHost, port: kubernetesPort }),
+    flags,
+    'service account',
+  )
+}
+
+/** Empty without a kubeconfig. */
+export function kubeconfigOf(
+  { kubeconfig }: Pick<AccessFlags, 'kubeconfig'>,
+  home = homedir(),
+): string {
+  if (kubeconfig !== '') return kubeconfig
+  const usual = join(home, '.kube/config')
+  return existsSync(usual) ? usual : ''
+}
+
+/** An answer about the wrong cluster misleads, so this prints which cluster was asked. */
+function announceCluster(access: Access, { namespace }: AccessFlags, by: string): Access {
+  const context = access.context === undefined ? '' : `context ${access.context} of `
+  const server = `${access.server.origin}${access.server.pathname.replace(/\/$/, '')}`
+  warn(`cluster ${server} (${context}${by}), configuration in ${namespace}`)
+  return access
+}

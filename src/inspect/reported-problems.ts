@@ -1,0 +1,44 @@
+// Reads the problems that the controller and the speakers report in their ConfigurationStates. Some are known to nobody
+// else: what FRR rejects on a node, which addresses other machines have, and which Services the API server does not let the
+// controller write.
+import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import type { Client } from '../kube/client/client.ts'
+import { listReports } from '../kube/cluster/layer2-holders.ts'
+import { API_REJECTS } from '../kube/source.ts'
+
+interface StateReport {
+  readonly metadata: { readonly name: string }
+  readonly status?: Pick<ConfigurationStateStatus, 'errorSummary'>
+}
+
+/** The sentence of src/report/address-conflicts.ts about a Service, or that of a rejected status. */
+const ABOUT_SERVICE = new RegExp(`^Service .*( answers for "|: ${API_REJECTS})`)
+
+export interface ReportedProblem {
+  /** `controller`, or `speaker-` and the name of the node. */
+  readonly reporter: string
+  readonly message: string
+}
+
+interface Place {
+  readonly client: Client
+  readonly namespace: string
+  readonly signal: AbortSignal
+}
+
+/** Undefined when the kind may not be read, or is not installed. */
+export async function listReportedProblems(place: Place): Promise<ReportedProblem[] | undefined> {
+  const states = await listReports<StateReport>({ ...place, kind: 'ConfigurationState' })
+  return states?.flatMap(({ metadata: { name: reporter }, status }) => {
+    const lines = status?.errorSummary?.split('\n') ?? []
+    return lines.filter(Boolean).map((message) => ({ reporter, message }))
+  })
+}
+
+/** Those that no plan contains, as lines such as `speaker-n1: BGPPeer …`. Empty when the kind may not be read. */
+export async function listFrrRejections(place: Place): Promise<string[]> {
+  const problems = (await listReportedProblems(place)) ?? []
+  return problems
+    .filter(({ message }) => message.includes(': FRR refused "') || ABOUT_SERVICE.test(message))
+    .map(({ reporter, message }) => `${reporter}: ${message}`)
+}

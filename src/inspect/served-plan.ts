@@ -1,0 +1,144 @@
+// Pure. Parses the fields of the speaker's /plan.json that `ferrule status` needs.
+
+import * as z from 'zod'
+import { printProblem } from '../config/problem.ts'
+import {
+  type ObservedSessions,
+  type PeerSession,
+  peerSessions,
+  placeKey,
+} from '../frr/sessions/sessions.ts'
+import type { SettingsInUse } from '../frr/sessions/settings-in-use.ts'
+import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
+import type { FrrModel } from '../render/model.ts'
+import type { SpeakerContact } from '../report/speaker-contacts.ts'
+
+const reason = z.string().transform((word) => word as AnnounceReason)
+const Decision = z.discriminatedUnion('announce', [
+  z.object({ announce: z.literal(true), interfaces: z.array(z.string()).default([]) }),
+  z.object({
+    announce: z.literal(false),
+    because: reason,
+    owner: z.string().exactOptional(),
+    isUnadvertised: z.literal(true).exactOptional(),
+  }),
+])
+const Service = z.object({
+  key: z.string(),
+  addresses: z.array(z.string()),
+  bgp: Decision,
+  l2: Decision.optional(),
+})
+const family = z.union([z.literal(4), z.literal(6)])
+const Neighbor = z.object({
+  id: z.string(),
+  name: z.string(),
+  families: z.array(family),
+  connectSeconds: z.number(),
+  peer: z.object({
+    name: z.string(),
+    peerPort: z.number(),
+    timers: z.object({ keepaliveSeconds: z.number(), holdSeconds: z.number() }),
+    bfd: z.object({ name: z.string() }).optional(),
+  }),
+})
+const Network = z.object({
+  family,
+  class: z.object({
+    members: z
+      .record(z.string(), z.unknown())
+      .transform((members) => new Map(Object.entries(members))),
+  }),
+})
+const Router = z.object({
+  vrf: z.string(),
+  neighbors: z.array(Neighbor),
+  networks: z.array(Network),
+})
+const Problem = z.object({
+  kind: z.string(),
+  namespace: z.string(),
+  name: z.string(),
+  path: z.string(),
+  code: z.string(),
+  message: z.string(),
+})
+const Speaker = z.object({
+  node: z.string(),
+  services: z.array(Service),
+  frr: z.object({ routers: z.array(Router) }),
+  bgpStatuses: z.array(z.object({ service: z.string(), receivedBy: z.array(z.string()) })),
+  problems: z.array(Problem).transform((all) => all.map(printProblem)),
+})
+const Plans = z.object({ speaker: Speaker })
+
+export type ServedPlan = z.output<typeof Speaker>
+
+export function readServedPlan(text: string): ServedPlan {
+  return Plans.parse(JSON.parse(text)).speaker
+}
+
+const Pending = z.object({ setting: z.string(), inUse: z.string(), configured: z.string() })
+const SessionSettings = z.object({
+  peer: z.string(),
+  vrf: z.string().default('default'),
+  since: z.number().optional(),
+  holdTime: z
+    .object({
+      seconds: z.number(),
+      configuredSeconds: z.number(),
+      isOfNeighbor: z.boolean().exactOptional(),
+    })
+    .exactOptional(),
+  pending: z.array(Pending).exactOptional(),
+})
+const Speakers = z.object({
+  total: z.number(),
+  heard: z.number(),
+  rows: z.array(
+    z.object({
+      node: z.string().exactOptional(),
+      address: z.string(),
+      isHeard: z.boolean(),
+      since: z.number(),
+    }),
+  ),
+})
+const Report = z.object({
+  speaker: z.object({
+    sessions: z.object({ rows: z.array(SessionSettings) }),
+    speakers: Speakers.exactOptional(),
+  }),
+})
+
+/** Parses what only the speaker remembers, from its `/status.json`. */
+export function readSpeakerMemory(text: string): SpeakerMemory {
+  const { sessions, speakers } = Report.parse(JSON.parse(text)).speaker
+  const settings = new Map(sessions.rows.map((row) => [placeKey(row), row]))
+  return { settings, ...(speakers ? { speakers } : {}) }
+}
+
+export function sessionsOf({ frr }: ServedPlan, seen: ObservedSessions): PeerSession[] {
+  // `peerSessions` reads only the fields of the model that the schemas above parse.
+  return peerSessions(frr as unknown as Pick<FrrModel, 'routers'>, seen)
+}
+
+/** The speaker alone knows this, neither FRR nor the plan. */
+export interface SpeakerMemory {
+  /** `placeKey` of a session that is up → the settings in use, as far as the speaker remembers them. */
+  readonly settings: ReadonlyMap<string, RememberedSettings>
+  readonly speakers?: SpeakerContacts
+}
+
+/** The speakers that this one hears over the gossip, itself included, and those that it should hear. */
+export interface SpeakerContacts {
+  readonly total: number
+  readonly heard: number
+  /** Those that this speaker does not hear come first. */
+  readonly rows: readonly SpeakerContact[]
+}
+
+export interface RememberedSettings extends Partial<SettingsInUse> {
+  /** When the session came up, in milliseconds since 1970. */
+  readonly since?: number | undefined
+}

@@ -1,0 +1,44 @@
+// Pure. What `ferrule check` says about Services: those that get no address, and pools whose addresses nothing announces.
+// A running controller says the first in events, in its log and on its status page.
+import type { Problem } from '../config/problem.ts'
+import { NOT_ANNOUNCED } from '../config/remarks.ts'
+import type { World } from '../config/world.ts'
+import { type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
+
+export function remarksOnServices(
+  {
+    config: { pools },
+    namespace,
+    problems,
+    remarks = () => [],
+  }: Pick<World, 'config' | 'namespace' | 'problems' | 'remarks'>,
+  decisions: readonly ServiceDecision[],
+): Problem[] {
+  const waiting = decisions.filter(({ addresses }) => addresses.length === 0)
+  const hasAdvertisement =
+    pools.some(({ bgp, l2 }) => bgp.length + l2.length > 0) ||
+    // One with a mistake has its own problem.
+    problems.some(({ kind }) => kind.endsWith('Advertisement')) ||
+    remarks().some(({ code }) => code === NOT_ANNOUNCED)
+  const used = new Set(decisions.flatMap(({ pool }) => pool ?? []))
+  const unannounced = hasAdvertisement ? [] : pools.filter(({ name }) => used.has(name))
+  return [
+    ...waiting.flatMap(remarkOnWaiting),
+    ...unannounced.map(({ kind, name }): Problem => {
+      const message =
+        'there is no L2Advertisement or BGPAdvertisement, so nothing announces its addresses'
+      return { kind, namespace, name, path: '', code: NOT_ANNOUNCED, message, severity: 'note' }
+    }),
+  ]
+}
+
+function remarkOnWaiting(decision: ServiceDecision): Problem[] {
+  const { key, because } = decision
+  // Such a Service asks for no address, or Kubernetes has not finished it.
+  if (because === undefined || because === 'notLoadBalancer' || because === 'noClusterIP') return []
+  const [namespace = '', name = ''] = key.split('/')
+  const message = `gets no address: ${wholeSentence(decision)}`
+  // A folder of applications has no pools.
+  const severity = because === 'noPools' ? 'note' : 'warning'
+  return [{ kind: 'Service', namespace, name, path: '', code: 'no-address', message, severity }]
+}

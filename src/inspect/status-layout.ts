@@ -1,0 +1,241 @@
+// Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
+// terminal cuts the end.
+import { STILL_LISTENING } from '../report/speaker-contacts.ts'
+import {
+  countText,
+  type Layer2Address,
+  type NodeSession,
+  type NodeStatusReport,
+  placeText,
+  type UnannouncedService,
+} from './node-status.ts'
+import {
+  fitLine,
+  fitTable,
+  type TableCell,
+  type TerminalLine,
+  type TextSpan,
+  type TextTone,
+} from './terminal.ts'
+
+/** Rows per table; `--json` has all of them. */
+const ROWS_MAX = 50
+const DRIFT_MAX = 8
+
+export function layoutStatus(status: NodeStatusReport, width: number): TerminalLine[] {
+  const name = status.node === undefined ? 'This node' : `Node ${status.node}`
+  const sections = [
+    [titleLine(name, status), ...status.wrong.map((line) => toned('bad', `! ${line}`))],
+    sessionLines(status, width),
+    pendingLines(status, width),
+    bfdLines(status, width),
+    layer2Lines(status, width),
+    serviceLines(status, width),
+    speakerLines(status, width),
+    driftLines(status),
+  ].filter((lines) => lines.length > 0)
+  const spaced = sections.flatMap((lines, at) => (at === 0 ? lines : [[], ...lines]))
+  return spaced.map((line) => fitLine(line, width))
+}
+
+export const toned = (tone: TextTone, text: string): TerminalLine => [{ text, tone }]
+
+export function titleLine(
+  name: string,
+  {
+    wrong,
+    at,
+    isListening,
+    services,
+  }: Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services'>,
+): TerminalLine {
+  const clock = new Date(at).toISOString().slice(11, 19)
+  const silent = silentText(services?.unannounced ?? [])
+  const well: TextSpan = silent
+    ? { text: `all is well, but ${silent}` }
+    : { text: 'all is well', tone: 'good' }
+  const calm: TextSpan = isListening ? { text: STILL_LISTENING } : well
+  const verdict: TextSpan =
+    wrong.length === 0 ? calm : { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
+  return [{ text: name, tone: 'title' }, { text: `  ${clock} UTC  ` }, verdict]
+}
+
+/** The list of these Services is at the end, where a small terminal may cut it. */
+function silentText([first, ...more]: readonly UnannouncedService[]): string {
+  if (!first) return ''
+  const are = more.length === 0 ? 'is' : `and ${more.length} more are`
+  return `${first.service} ${are} not announced`
+}
+
+function sessionLines({ sessions, at }: NodeStatusReport, width: number): TerminalLine[] {
+  const up = sessions.filter(({ isUp }) => isUp)
+  const columns = [
+    { title: 'PEER', least: 8 },
+    { title: 'NEIGHBOR', least: 8 },
+    { title: 'STATE', least: 6 },
+    { title: 'SINCE' },
+    { title: 'SENT' },
+    { title: 'BFD', least: 4 },
+    { title: 'HOLD' },
+    { title: 'DROPS' },
+  ]
+  const rows = sessions.map((session) => sessionRow(session, at))
+  return section(`Sessions: ${up.length} of ${sessions.length} up`, rows, (kept) =>
+    fitTable(columns, kept, width),
+  )
+}
+
+function sessionRow(session: NodeSession, at: number): TableCell[] {
+  const { name, state, isUp, upAt, bfd, dropped, wanted } = session
+  const sent = sum(session.sent)
+  const isBehind = isUp && wanted !== undefined && sent < sum(wanted)
+  const prefixes = wanted === undefined ? `${sent}` : `${sent} of ${sum(wanted)}`
+  return [
+    name,
+    placeText(session),
+    { text: state, tone: isUp ? 'good' : 'bad' },
+    upAt === undefined ? '' : since(at - upAt),
+    isBehind ? { text: prefixes, tone: 'bad' } : prefixes,
+    bfd ? { text: bfd.status, tone: bfd.status === 'up' ? 'good' : 'bad' } : '',
+    holdText(session),
+    String(dropped),
+  ]
+}
+
+/** `9s of 30s`: the neighbor asked for less, or the session is older than the setting. */
+function holdText({ holdTime }: NodeSession): string {
+  if (!holdTime) return ''
+  const { seconds, configuredSeconds } = holdTime
+  return seconds === configuredSeconds ? `${seconds}s` : `${seconds}s of ${configuredSeconds}s`
+}
+
+function pendingLines({ sessions }: NodeStatusReport, width: number): TerminalLine[] {
+  const rows = sessions.flatMap(({ name, pending = [] }) =>
+    pending.map(({ setting, inUse, configured }) => [name, setting, inUse, configured]),
+  )
+  if (rows.length === 0) return []
+  const columns = [
+    { title: 'PEER', least: 8 },
+    { title: 'SETTING', least: 8 },
+    { title: 'IN USE' },
+    { title: 'CONFIGURED' },
+  ]
+  return section('Not in use until the session restarts (ferrule clear PEER)', rows, (kept) =>
+    fitTable(columns, kept, width),
+  )
+}
+
+const sum = (sent: NodeSession['sent']): number => sent[4] + sent[6]
+
+/** Prints an age like kubectl: the two largest units. */
+export function since(ms: number): string {
+  const seconds = Math.max(0, Math.floor(ms / 1000))
+  const parts = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'm'],
+    [seconds % 60, 's'],
+  ] as const
+  const first = parts.findIndex(([count]) => count > 0)
+  const shown = first < 0 ? parts.slice(-1) : parts.slice(first, first + 2)
+  return shown.map(([count, unit]) => `${count}${unit}`).join('')
+}
+
+function bfdLines({ bfd }: NodeStatusReport, width: number): TerminalLine[] {
+  if (bfd.length === 0) return []
+  const columns = ['NEIGHBOR', 'INTERFACE', 'STATUS', 'RECEIVE', 'TRANSMIT', 'DOWN AFTER']
+  const rows = bfd.map((session): TableCell[] => [
+    placeText(session),
+    session.interface ?? '',
+    { text: session.status, tone: session.status === 'up' ? 'good' : 'bad' },
+    `${session.receiveInterval} ms`,
+    `${session.transmitInterval} ms`,
+    `${session.receiveInterval * session.detectMultiplier} ms`,
+  ])
+  const up = bfd.filter(({ status }) => status === 'up').length
+  return section(`BFD: ${up} of ${bfd.length} up`, rows, (kept) =>
+    fitTable(
+      columns.map((title) => ({ title })),
+      kept,
+      width,
+    ),
+  )
+}
+
+function layer2Lines({ layer2 }: NodeStatusReport, width: number): TerminalLine[] {
+  if (!layer2 || layer2.length === 0) return []
+  const here = layer2.filter(({ isHere }) => isHere)
+  const addresses = new Set(here.map(({ address }) => address)).size
+  const columns = [
+    { title: 'ADDRESS', least: 12 },
+    { title: 'ANSWERED BY' },
+    { title: 'INTERFACES' },
+    { title: 'SERVICE' },
+  ]
+  // Addresses of this node come first, because the list may be cut.
+  const rows = [...here, ...layer2.filter(({ isHere }) => !isHere)].map(layer2Row)
+  return section(`Layer 2: ${addresses} answered from here`, rows, (kept) =>
+    fitTable(columns, kept, width),
+  )
+}
+
+function layer2Row(layer2Address: Layer2Address): TableCell[] {
+  const { address, owner, isHere, takenBy, interfaces, service } = layer2Address
+  const by: TableCell = isHere
+    ? { text: 'this node', tone: 'good' }
+    : owner === undefined
+      ? { text: takenBy ?? 'nobody', tone: 'bad' }
+      : owner
+  return [address, by, isHere ? interfaces.join(' ') || 'all' : '', service]
+}
+
+function serviceLines({ services }: NodeStatusReport, width: number): TerminalLine[] {
+  if (!services) return []
+  const { count, announced, unannounced } = services
+  const title = `Services: ${announced} of ${count} announced from here`
+  const rows = unannounced.map(({ service, addresses, sentence }) => [
+    service,
+    addresses.join(' '),
+    sentence,
+  ])
+  const columns = [{ title: 'SERVICE' }, { title: 'ADDRESSES' }, { title: 'WHY NOT', least: 12 }]
+  return section(title, rows, (kept) => fitTable(columns, kept, width))
+}
+
+function speakerLines({ speakers, at }: NodeStatusReport, width: number): TerminalLine[] {
+  if (!speakers || speakers.total === 0) return []
+  const { total, heard, rows } = speakers
+  const missing = rows.filter(({ isHeard }) => !isHeard)
+  const columns = [{ title: 'NOT HEARD' }, { title: 'ADDRESS' }, { title: 'SINCE' }]
+  return section(
+    `Speakers: ${heard} of ${total} heard from here`,
+    missing.map(({ node = '', address, since: from }) => [node, address, since(at - from)]),
+    (kept) => fitTable(columns, kept, width),
+  )
+}
+
+function driftLines({ drift }: NodeStatusReport): TerminalLine[] {
+  const lines = drift.flatMap(({ missing, extra }) => [
+    ...missing.map((line) => `- ${line}`),
+    ...extra.map((line) => `+ ${line}`),
+  ])
+  if (lines.length === 0) return []
+  const title = toned('title', 'FRR and frr.conf differ: - only in frr.conf, + only in FRR')
+  return [title, ...firstLines(lines, DRIFT_MAX).map((text): TerminalLine => [{ text }])]
+}
+
+function firstLines(lines: readonly string[], max: number): string[] {
+  if (lines.length <= max) return [...lines]
+  return [...lines.slice(0, max - 1), `… ${lines.length - max + 1} lines more`]
+}
+
+export function section(
+  title: string,
+  rows: TableCell[][],
+  draw: (rows: TableCell[][]) => TerminalLine[],
+): TerminalLine[] {
+  if (rows.length === 0) return [toned('title', title)]
+  const more = rows.length - ROWS_MAX
+  const rest = more > 0 ? [toned('faint', `… ${more} more; --json has all of them`)] : []
+  return [toned('title', title), ...draw(rows.slice(0, ROWS_MAX)), ...rest]
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { RawObject } from '../../api/kinds.ts'
+import { RESOURCES, type ServedKind } from '../client/resources.ts'
+import { isServiceNeeded, KindCopy } from './kind-copy.ts'
+
+let version = 0
+const object = (kind: string, fields: object = {}, labels = {}): RawObject => {
+  const metadata = { name: 'x', namespace: 'default', labels, resourceVersion: `${++version}` }
+  return { apiVersion: '', kind, metadata, ...fields }
+}
+const nodeAt = (lastHeartbeatTime: string, status = 'False') => {
+  const conditions = [{ type: 'NetworkUnavailable', status, lastHeartbeatTime }]
+  return object('Node', { status: { conditions } })
+}
+const pool = (address: string, fields: object = {}, labels = {}) =>
+  object('IPAddressPool', { spec: { addresses: [address] }, ...fields }, labels)
+const service = () => object('Service', { spec: {} })
+const peer = (password: string) =>
+  object('BGPPeer', { spec: { myASN: 1, peerASN: 2, peerAddress: '192.0.2.1', password } })
+
+for (const [title, before, now, isChange] of [
+  ['the next heartbeat of a Node', nodeAt('1'), nodeAt('2'), false],
+  ['a Node that lost its network', nodeAt('1'), nodeAt('2', 'True'), true],
+  ['a pool with another status', pool('::/64'), pool('::/64', { status: { free: 1n } }), false],
+  ['a pool with another address', pool('::/64'), pool('1::/64'), true],
+  ['a pool with another label', pool('::/64'), pool('::/64', {}, { a: 'b' }), true],
+  ['a pool with another mistake', pool('a'), pool('b'), true],
+  ['a peer with another password', peer('a'), peer('b'), true],
+  ['a Service, in any new version', service(), service(), true],
+] as const) {
+  test(`${title} is ${isChange ? 'a' : 'no'} change to a pass`, () => {
+    const copy = new KindCopy(RESOURCES[before.kind as ServedKind], 'default')
+    copy.put(before)
+    assert.equal(copy.take().length, 1)
+    copy.put(now)
+    assert.equal(copy.take().length, isChange ? 1 : 0)
+  })
+}
+
+test('a Service that is no load balancer exists for the passes only until its address is taken back', () => {
+  const copy = new KindCopy(RESOURCES.Service, 'default', { isNeeded: isServiceNeeded })
+  const seen = (type: string, ingress: readonly object[]) => {
+    copy.put(object('Service', { spec: { type }, status: { loadBalancer: { ingress } } }))
+    return copy.take().map((change) => (change.object ? 'changed' : 'removed'))
+  }
+  assert.deepEqual(seen('ClusterIP', []), [])
+  assert.deepEqual(seen('LoadBalancer', []), ['changed'])
+  assert.deepEqual(seen('ClusterIP', [{ ip: '192.0.2.1' }]), ['changed'])
+  assert.deepEqual(seen('ClusterIP', []), ['removed'])
+  assert.deepEqual(seen('ClusterIP', []), [])
+})

@@ -1,0 +1,177 @@
+// Pure. Copies of the objects of one kind for the passes: parsed once per version, and reported to a pass
+// once per change. A new version without a difference that Ferrule reads is no change, and neither is one of
+// a Service that gets no address, or of its EndpointSlices.
+import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
+import type { Service } from '../../api/core.ts'
+import type { AnyObject, RawObject } from '../../api/kinds.ts'
+import { type Labels, matches, parseSelector, type WrittenSelector } from '../../api/selector.ts'
+import { parseObject, refOf } from '../../config/parse.ts'
+import { keyInKind, type ObjectRef } from '../../config/problem.ts'
+import { sameValue } from '../../config/same.ts'
+import type { Resource, VersionedObject } from '../client/resources.ts'
+import type { ObjectChange } from '../source.ts'
+import { Store } from '../watch/store.ts'
+
+export interface ChangeFilter {
+  /** An object for which this is false is stored, but does not exist for the passes. */
+  isNeeded(change: ObjectChange): boolean
+  /** True when every plan is the same with both versions. The passes keep the one that they have, until `report`. */
+  isEquivalent?(before: ObjectChange, now: ObjectChange): boolean
+}
+
+export class KindCopy {
+  readonly resource: Resource
+  readonly namespace: string
+  readonly #filter: ChangeFilter
+  readonly #store = new Store<ObjectChange>()
+  /** Changes that no pass has taken yet. */
+  readonly #pending = new Map<string, ObjectChange>()
+  /** Keys of objects that a pass has taken. */
+  readonly #taken = new Set<string>()
+
+  /** `namespace` is the default for configuration objects that name none. */
+  constructor(
+    resource: Resource,
+    namespace: string,
+    filter: ChangeFilter = { isNeeded: () => true },
+  ) {
+    this.resource = resource
+    this.namespace = namespace
+    this.#filter = filter
+  }
+
+  get hasPending(): boolean {
+    return this.#pending.size > 0
+  }
+
+  /** The latest version, whether a pass has taken it or not. */
+  object(key: string): AnyObject | undefined {
+    return this.#store.get(key)?.object
+  }
+
+  /** Also true for an object that its schema rejects. */
+  has(object: VersionedObject): boolean {
+    return this.#store.get(keyInKind(this.#refOf(object))) !== undefined
+  }
+
+  /** Whether a pass has taken the latest version. */
+  isTaken(key: string): boolean {
+    return this.#taken.has(key) && !this.#pending.has(key)
+  }
+
+  /** Takes a version from the watch. Returns the change, if there is one. */
+  put(listed: VersionedObject): ObjectChange | undefined {
+    return this.#accept(listed, (key, version) => this.#store.isNews(key, version), 'put')
+  }
+
+  /** Takes the answer to a write. Returns the change, if there is one. */
+  wrote(written: RawObject): ObjectChange | undefined {
+    return this.#accept(written, () => true, 'wrote')
+  }
+
+  /** Returns the last state of the removed object. */
+  remove(object: VersionedObject): ObjectChange | undefined {
+    const key = keyInKind(this.#refOf(object))
+    const removed = this.#store.remove(key, object.metadata.resourceVersion)
+    return removed && this.#reportRemoved(key, removed)
+  }
+
+  begin(): void {
+    this.#store.begin()
+  }
+
+  /** Returns the last states of the removed objects. */
+  sweep(): ObjectChange[] {
+    return this.#store.sweep().map(([key, removed]) => this.#reportRemoved(key, removed))
+  }
+
+  /** Reports the latest version of an object, because another object has made it needed. */
+  report(key: string): void {
+    const stored = this.#store.get(key)
+    if (stored) this.#pending.set(key, stored)
+  }
+
+  /** Returns the pending changes, each once. */
+  take(): ObjectChange[] {
+    if (this.#pending.size === 0) return []
+    const taken = [...this.#pending.values()]
+    for (const [key, { object, problems }] of this.#pending) {
+      if (object || problems) this.#taken.add(key)
+      else this.#taken.delete(key)
+    }
+    this.#pending.clear()
+    return taken
+  }
+
+  #accept(
+    object: VersionedObject,
+    isNews: (key: string, version: string) => boolean,
+    how: 'put' | 'wrote',
+  ): ObjectChange | undefined {
+    const { apiVersion, kind } = this.resource
+    // The items of a list lack their apiVersion and kind.
+    const whole = { ...object, apiVersion, kind }
+    const ref = this.#refOf(whole)
+    const key = keyInKind(ref)
+    const version = object.metadata.resourceVersion ?? ''
+    if (!isNews(key, version)) return undefined
+    const before = this.#store.get(key)
+    const change = { ref, ...parseObject(whole, this.namespace) }
+    this.#store[how](key, version, change)
+    // The store keeps its own version when that is newer than the answer to a write.
+    const isStored = this.#store.get(key) === change
+    if (!isStored || (before && this.#isNoChange(before, change))) return undefined
+    if (this.#filter.isNeeded(change)) this.#pending.set(key, change)
+    else this.#reportRemoved(key, change)
+    return change
+  }
+
+  #isNoChange(before: ObjectChange, now: ObjectChange): boolean {
+    return this.#filter.isEquivalent?.(before, now) || isSameToPasses(before, now)
+  }
+
+  #reportRemoved(key: string, last: ObjectChange): ObjectChange {
+    // A pass that never saw the object needs no report of its end.
+    if (this.#taken.has(key)) this.#pending.set(key, { ref: last.ref })
+    else this.#pending.delete(key)
+    return last
+  }
+
+  #refOf({ metadata }: Pick<RawObject, 'metadata'>): ObjectRef {
+    const { apiVersion, kind } = this.resource
+    return refOf({ apiVersion, kind, metadata } as RawObject, this.namespace)
+  }
+}
+
+/**
+ * Whether a pass would see no difference. A kubelet writes its Node every few minutes and changes nothing that
+ * Ferrule keeps.
+ */
+function isSameToPasses(before: ObjectChange, now: ObjectChange): boolean {
+  // Every version of a Service counts, because a write to it must name the version that the pass planned on.
+  return now.ref.kind !== 'Service' && sameValue(readByPasses(before), readByPasses(now))
+}
+
+function readByPasses({ object, problems }: ObjectChange): unknown {
+  if (!object) return problems
+  const { metadata, ...fields } = object
+  // Ferrule itself writes the status of its own kinds, and no pass reads that.
+  const status = object.kind === 'Node' && 'status' in object ? object.status : undefined
+  return { ...fields, status, metadata: { ...metadata, resourceVersion: '', generation: 0 } }
+}
+
+/** Most Services are no load balancers. Passes need one of them only while the controller has to take its address back. */
+export function isServiceNeeded({ object }: ObjectChange): boolean {
+  if (object === undefined) return true
+  const { spec, status, metadata } = object as Service
+  const hasTrace =
+    status.loadBalancer.ingress.length > 0 || ALLOCATED_FROM_POOL in metadata.annotations
+  return spec.type === 'LoadBalancer' || hasTrace
+}
+
+/** Whether a FRRConfiguration selects a node with these labels. True when its selector is invalid, so that this is reported. */
+export function selectsLabels(object: VersionedObject, labels: Labels): boolean {
+  const { spec } = object as { readonly spec?: { readonly nodeSelector?: WrittenSelector } }
+  const selector = parseSelector(spec?.nodeSelector ?? {})
+  return typeof selector === 'string' || matches(selector, labels)
+}

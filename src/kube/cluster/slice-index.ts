@@ -1,0 +1,87 @@
+// Pure. Decides which changes of EndpointSlices start a pass. They are most of the changes in a cluster, and few of them
+// change an announcement.
+import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts'
+import { keyInKind } from '../../config/problem.ts'
+import { serviceKeyOfSlice } from '../../config/world.ts'
+import type { ObjectChange } from '../source.ts'
+import type { ChangeFilter } from './kind-copy.ts'
+
+export class SliceIndex implements ChangeFilter {
+  /** Key of a Service → keys of its EndpointSlices. Most have one, and a Set takes 150 bytes. */
+  readonly #slices = new Map<string, string | Set<string>>()
+  /** Key of each LoadBalancer Service → whether its externalTrafficPolicy is Local. */
+  readonly #needed = new Map<string, boolean>()
+  /** For the policy Local, only the Pods on this node matter. Undefined: those of all nodes do. */
+  #node: string | undefined
+
+  constructor(node: string | undefined) {
+    this.#node = node
+  }
+
+  noteSlice({ ref, object }: ObjectChange): void {
+    if (!object) return
+    const service = serviceKeyOfSlice(object)
+    const keys = this.#keysOf(service).add(keyInKind(ref))
+    this.#slices.set(service, keys.size > 1 ? keys : keyInKind(ref))
+  }
+
+  /** Takes the last state of a removed slice. */
+  forgetSlice({ ref, object }: ObjectChange): void {
+    if (!object) return
+    const keys = this.#keysOf(serviceKeyOfSlice(object))
+    keys.delete(keyInKind(ref))
+    if (keys.size === 0) this.#slices.delete(serviceKeyOfSlice(object))
+  }
+
+  /** Returns the keys of the slices that passes need because of this change. */
+  noteService({ ref, object, problems }: ObjectChange): Iterable<string> {
+    // A rejected Service keeps its last valid state.
+    if (problems) return []
+    const key = keyInKind(ref)
+    const spec = (object as Service | undefined)?.spec
+    if (spec?.type !== 'LoadBalancer') {
+      this.#needed.delete(key)
+      return []
+    }
+    if (this.#needed.get(key) === isLocalOnly(spec)) return []
+    this.#needed.set(key, isLocalOnly(spec))
+    return this.#keysOf(key)
+  }
+
+  /**
+   * Layer 2 elects one of all nodes that have a Pod. This lasts, because a deleted advertisement stays in force for a
+   * while. Returns the keys of the slices that passes need again.
+   */
+  noteLayer2(): Iterable<string> {
+    if (this.#node === undefined) return []
+    this.#node = undefined
+    return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.#keysOf(key)] : []))
+  }
+
+  /** Passes need the slices of LoadBalancer Services, and those that their schema rejects, to report the problems. */
+  isNeeded({ object }: ObjectChange): boolean {
+    return object === undefined || this.#needed.has(serviceKeyOfSlice(object))
+  }
+
+  /** While some Pod is ready, a speaker asks at most on which nodes the Pods are: see `usableEndpoints`. */
+  isEquivalent(first: ObjectChange, second: ObjectChange): boolean {
+    const [before, now] = [first.object, second.object] as (EndpointSlice | undefined)[]
+    if (!before || !now || !hasReadyPod(before) || !hasReadyPod(now)) return false
+    const service = serviceKeyOfSlice(now)
+    if (serviceKeyOfSlice(before) !== service) return false
+    if (!this.#needed.get(service)) return true
+    const node = this.#node
+    return node !== undefined && hasReadyPod(before, node) === hasReadyPod(now, node)
+  }
+
+  #keysOf(service: string): Set<string> {
+    const keys = this.#slices.get(service) ?? new Set()
+    return typeof keys === 'string' ? new Set([keys]) : keys
+  }
+}
+
+const hasReadyPod = ({ endpoints }: EndpointSlice, node?: string): boolean =>
+  endpoints.some(
+    (endpoint) =>
+      endpoint.isReady && endpoint.hasAddress && (node === undefined || endpoint.nodeName === node),
+  )

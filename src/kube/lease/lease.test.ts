@@ -1,0 +1,193 @@
+import assert from 'node:assert/strict'
+import { dirname } from 'node:path'
+import test from 'node:test'
+import { eventually } from '../../../test/support/eventually.ts'
+import { type FakeApiServer, startFakeApiServer } from '../../../test/support/fake-api-server.ts'
+import { freePort } from '../../../test/support/free-port.ts'
+import { LEADER_WATCH } from '../../api/annotations.ts'
+import type { AnswerRoute } from '../../http/routes.ts'
+import { openServer } from '../../http/server.ts'
+import { openAccess } from '../client/access.ts'
+import { openClient } from '../client/client.ts'
+import { LEADER_PATH } from './leader-watch.ts'
+import { type Lease, openLease } from './lease.ts'
+
+const PATH = '/apis/coordination.k8s.io/v1/namespaces/metallb-system/leases/controller'
+/** Long enough that a busy machine does not lose the Lease. */
+const PATIENT = { leaseMs: 60_000, renewMs: 40_000, everyMs: 20, retryMs: 20 }
+const QUICK = { leaseMs: 600, renewMs: 400, everyMs: 20, retryMs: 20 }
+
+interface Candidate extends AsyncDisposable {
+  readonly lease: Lease
+  readonly changes: boolean[]
+  readonly errors: string[]
+}
+
+function candidate(
+  server: FakeApiServer,
+  identity: string,
+  times = PATIENT,
+  address?: string,
+): Candidate {
+  const client = openClient(openAccess(server.url, { 'x-from': identity }))
+  const changes: boolean[] = []
+  const errors: string[] = []
+  const lease = openLease({
+    client,
+    namespace: 'metallb-system',
+    name: 'controller',
+    identity,
+    times,
+    address,
+    onChange: (isLeading) => changes.push(isLeading),
+    onError: ({ message }) => errors.push(message),
+  })
+  return {
+    lease,
+    changes,
+    errors,
+    [Symbol.asyncDispose]: async () => {
+      await lease[Symbol.asyncDispose]()
+      client[Symbol.dispose]()
+    },
+  }
+}
+
+const holder = (server: FakeApiServer) =>
+  (server.get(PATH)?.spec as { holderIdentity?: string } | undefined)?.holderIdentity
+
+test('one controller leads, renews and releases the Lease; then the other one leads at once', async () => {
+  await using server = await startFakeApiServer()
+  const first = candidate(server, 'a')
+  await eventually(() => assert.ok(first.lease.isLeading))
+  await using second = candidate(server, 'b')
+  const puts = () => server.asked.filter(({ method }) => method === 'PUT').length
+  await eventually(() => assert.ok(puts() >= 3, 'the Lease is renewed'))
+  assert.equal(second.lease.isLeading, false)
+  assert.equal(holder(server), 'a')
+  assert.match((server.get(PATH)!.spec as { renewTime: string }).renewTime, /\.\d{6}Z$/)
+  await first[Symbol.asyncDispose]()
+  assert.deepEqual(first.changes, [true, false])
+  await eventually(() => assert.ok(second.lease.isLeading))
+  assert.equal(holder(server), 'b')
+})
+
+test('a leader that cannot renew stops before another one may start, and reports it once', async () => {
+  await using server = await startFakeApiServer()
+  await using first = candidate(server, 'a', QUICK)
+  await eventually(() => assert.ok(first.lease.isLeading))
+  await server.stop()
+  await eventually(() => assert.equal(first.changes.at(-1), false))
+  assert.equal(first.lease.leftMs(), 0)
+  assert.deepEqual(first.errors, ['cannot read or write the Lease metallb-system/controller'])
+  await server.start()
+  await eventually(() => assert.equal(first.changes.at(-1), true))
+})
+
+test('a leader stops when another controller has taken the Lease', async () => {
+  await using server = await startFakeApiServer()
+  await using first = candidate(server, 'a')
+  await eventually(() => assert.ok(first.lease.isLeading))
+  const { metadata, ...rest } = server.get(PATH)!
+  const spec = { holderIdentity: 'another', leaseDurationSeconds: 3600 }
+  server.put(PATH.slice(0, PATH.lastIndexOf('/')), { ...rest, metadata, spec })
+  await eventually(() => assert.deepEqual(first.changes, [true, false]))
+  assert.equal(holder(server), 'another')
+})
+
+test('the leader creates a deleted Lease again, while the other controller waits', async () => {
+  await using server = await startFakeApiServer()
+  await using first = candidate(server, 'a')
+  await eventually(() => assert.ok(first.lease.isLeading))
+  await using second = candidate(server, 'b')
+  const reads = () => server.asked.filter(({ method }) => method === 'GET').length
+  const before = reads()
+  await eventually(() => assert.ok(reads() > before + 1, 'the other controller has read the Lease'))
+  server.remove(PATH)
+  await eventually(() => assert.equal(holder(server), 'a'))
+  assert.deepEqual([first.changes, second.changes], [[true], []])
+})
+
+test('renewals keep the labels and annotations that others put on the Lease', async () => {
+  await using server = await startFakeApiServer()
+  await using first = candidate(server, 'a')
+  await eventually(() => assert.ok(first.lease.isLeading))
+  const { metadata, ...rest } = server.get(PATH)!
+  const labels = { backup: 'no' }
+  const annotations = { 'example.com/tool': 'argo' }
+  const { resourceVersion: version } = server.put(PATH.slice(0, PATH.lastIndexOf('/')), {
+    ...rest,
+    metadata: { ...metadata, labels, annotations },
+  }).metadata
+  await eventually(() => assert.notEqual(server.get(PATH)!.metadata.resourceVersion, version))
+  const { metadata: after } = server.get(PATH)!
+  assert.deepEqual([after.labels, after.annotations], [labels, annotations])
+})
+
+test('the leader releases the Lease also when somebody has changed it since the last renewal', async () => {
+  await using server = await startFakeApiServer()
+  const first = candidate(server, 'a', { ...PATIENT, everyMs: 30_000 })
+  await eventually(() => assert.ok(first.lease.isLeading))
+  const { metadata, ...rest } = server.get(PATH)!
+  const changed = { ...metadata, labels: { backup: 'no' } }
+  server.put(PATH.slice(0, PATH.lastIndexOf('/')), { ...rest, metadata: changed })
+  await first[Symbol.asyncDispose]()
+  assert.equal(holder(server), '')
+})
+
+/** Opens a controller that others can ask, as the health port of a controller does. */
+async function watched(server: FakeApiServer, identity: string) {
+  const port = await freePort()
+  const one = candidate(server, identity, PATIENT, `127.0.0.1:${port}`)
+  const page: AnswerRoute = {
+    isOpen: true,
+    answer: (query) => ({ text: one.lease.answerStandBy(query) ?? assert.fail('does not lead') }),
+  }
+  const pages = await openServer({
+    host: '127.0.0.1',
+    port,
+    routes: new Map([[LEADER_PATH, page]]),
+    onError: () => {},
+  })
+  return { ...one, pages }
+}
+
+test('a stand-by that no longer hears the leader takes over long before the Lease expires', async () => {
+  await using server = await startFakeApiServer()
+  const first = await watched(server, 'a')
+  await eventually(() => assert.ok(first.lease.isLeading))
+  const second = await watched(server, 'b')
+  const note = () => server.get(PATH)?.metadata.annotations as Record<string, string> | undefined
+  await eventually(() => assert.match(note()?.[LEADER_WATCH] ?? '', / a$/))
+  // The leader is cut off from the stand-by and from the API server, and goes on.
+  server.intercept = ({ headers }, response) => {
+    if (headers['x-from'] !== 'a') return false
+    response.destroy()
+    return true
+  }
+  await first.pages[Symbol.asyncDispose]()
+  await eventually(() => assert.ok(second.lease.isLeading), 30_000)
+  assert.equal(first.lease.leftMs(), 0)
+  await first[Symbol.asyncDispose]()
+  await second[Symbol.asyncDispose]()
+  await second.pages[Symbol.asyncDispose]()
+})
+
+test('the leader names another program that keeps writing the Lease, once', async () => {
+  await using server = await startFakeApiServer()
+  await using leader = candidate(server, 'a')
+  await eventually(() => assert.ok(leader.lease.isLeading))
+  const managedFields = [{ manager: 'backup', fieldsV1: { 'f:spec': { 'f:renewTime': {} } } }]
+  const puts = () => server.asked.filter(({ method }) => method === 'PUT').length
+  const restore = async () => {
+    const { resourceVersion: _old, ...metadata } = server.get(PATH)!.metadata
+    server.put(dirname(PATH), { ...server.get(PATH)!, metadata: { ...metadata, managedFields } })
+    const before = puts()
+    await eventually(() => assert.ok(puts() > before + 1))
+  }
+  for (let time = 0; time < 10; time++) await restore()
+  assert.deepEqual(leader.errors, [
+    '"backup" keeps writing the Lease metallb-system/controller, by which the controllers agree who leads; exclude it from what that program manages',
+  ])
+  assert.ok(leader.lease.isLeading)
+})

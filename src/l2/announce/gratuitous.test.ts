@@ -1,0 +1,517 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { address } from '../../net/address.ts'
+import { RANK_BYTES } from '../layer2.ts'
+import {
+  type AddressEntry,
+  AddressTable,
+  type AnsweringLink,
+  addressEntryOf,
+  bytesOf,
+} from '../table.ts'
+import { emptyArp, readArp, readArpRank } from '../wire/arp.ts'
+import { readMac } from '../wire/bytes.ts'
+import { frameOf } from '../wire/frame.ts'
+import { emptyNdp, readNdp, readNdpRank } from '../wire/ndp.ts'
+import {
+  Gratuitous,
+  type GratuitousEvent,
+  type GratuitousOptions,
+  SLICE_FRAMES,
+  writeAnnouncement,
+  writeMessage,
+} from './gratuitous.ts'
+import { framesOf } from './link-queue.ts'
+
+const LINK_LOCAL = bytesOf(address('fe80::1'))
+const eth0: AnsweringLink = {
+  index: 2,
+  name: 'eth0',
+  mac: 0x02000000aa01,
+  arp: true,
+  linkLocal: LINK_LOCAL,
+}
+const eth1: AnsweringLink = { ...eth0, index: 3, name: 'eth1', mac: 0x02000000aa02 }
+const entry = (text: string, interfaces: string[] = []): AddressEntry =>
+  addressEntryOf({ address: address(text), interfaces, slot: 0, sinceMs: 0 })
+
+interface Sent {
+  readonly at: number
+  readonly what: string
+  readonly frames: number
+}
+
+/** Runs a simulated clock with a tick whenever one is due, and lists what was sent and when. */
+function run(options: Partial<GratuitousOptions> = {}) {
+  const table = new AddressTable()
+  const gratuitous = new Gratuitous({ table, refreshEveryMs: 0, ...options })
+  const sent: Sent[] = []
+  const questions: string[] = []
+  let now = 0
+  let nextAt = Number.POSITIVE_INFINITY
+  let steps = 0
+  const step = (event: GratuitousEvent) => {
+    steps += 1
+    const { sends, messages, nextAt: next } = gratuitous.step(event, now)
+    for (const { kind, entry, link, to } of messages) {
+      // Every burst has questions to all machines. One test looks at them.
+      if (to === undefined) questions.push(`${now} ${entry.address.text}@${link.name}`)
+      else sent.push({ at: now, what: `${kind} ${entry.address.text}@${link.name}`, frames: 1 })
+    }
+    for (const { entry, link, frames } of sends) {
+      sent.push({ at: now, what: `${entry.address.text}@${link.name}`, frames })
+    }
+    const frames = sends.reduce((sum, send) => sum + send.frames, messages.length)
+    assert.ok(frames <= SLICE_FRAMES, `${frames} frames in one slice`)
+    nextAt = next
+  }
+  return {
+    sent,
+    questions,
+    step,
+    steps: () => steps,
+    put(...entries: AddressEntry[]) {
+      for (const one of entries) table.put(one)
+      step({ kind: 'put', entries })
+    },
+    remove(...addresses: string[]) {
+      for (const one of addresses) table.remove(one)
+      step({ kind: 'removed', addresses })
+    },
+    link: (link: AnsweringLink) => step({ kind: 'link', link }),
+    until(end: number) {
+      while (nextAt <= end) {
+        now = Math.max(now, nextAt)
+        step({ kind: 'tick' })
+      }
+      now = end
+    },
+    /** Time passes without a timer, as when the machine is suspended. */
+    suspend(end: number) {
+      now = end
+    },
+    /** Returns what was sent since the last call. */
+    take: () => sent.splice(0).map(({ at, what }) => `${at} ${what}`),
+  }
+}
+const BURST = [0, 1100, 2200, 3300, 4400]
+const burst = (what: string, from = 0) => BURST.map((at) => `${from + at} ${what}`)
+
+test('a new address is announced five times, 1.1 s apart', () => {
+  const { put, link, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'))
+  until(1e6)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0'))
+})
+
+test('putting a known address again does not announce it again', () => {
+  const { put, link, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'))
+  until(50_000)
+  take()
+  put(entry('192.0.2.1'), entry('192.0.2.2'))
+  link(eth0)
+  until(100_000)
+  assert.deepEqual(take(), burst('192.0.2.2@eth0', 50_000))
+})
+
+test('the next round uses the changed entry, so that its new counters count', () => {
+  const table = new AddressTable()
+  const gratuitous = new Gratuitous({ table })
+  const changed = { ...entry('192.0.2.1'), slot: 7 }
+  gratuitous.step({ kind: 'link', link: eth0 }, 0)
+  gratuitous.step({ kind: 'put', entries: [entry('192.0.2.1')] }, 0)
+  gratuitous.step({ kind: 'put', entries: [changed] }, 500)
+  assert.deepEqual(gratuitous.step({ kind: 'tick' }, 1100).sends, [
+    { entry: changed, link: eth0, frames: 2 },
+  ])
+})
+
+test('announce-all starts a whole burst for each address on each interface', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  link(eth1)
+  put(entry('192.0.2.1', ['eth0']), entry('2001:db8::1', ['eth1']))
+  until(50_000)
+  take()
+  step({ kind: 'announce-all' })
+  until(100_000)
+  const both = BURST.flatMap((at) => [
+    `${50_000 + at} 192.0.2.1@eth0`,
+    `${50_000 + at} 2001:db8::1@eth1`,
+  ])
+  assert.deepEqual(take().sort(), both.sort())
+})
+
+test('when frames to an interface take another way, only that interface announces again', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  link(eth1)
+  put(entry('192.0.2.1'))
+  until(50_000)
+  take()
+  step({ kind: 'link-moved', index: 3 })
+  step({ kind: 'link-moved', index: 9 })
+  until(100_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth1', 50_000))
+})
+
+test('announce-all during a burst starts the rounds over, but not faster', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'))
+  for (const at of [100, 1200, 1300, 1400]) {
+    until(at)
+    step({ kind: 'announce-all' })
+  }
+  until(100_000)
+  const times = [0, 1, 2, 3, 4, 5, 6].map((round) => round * 1100)
+  assert.deepEqual(
+    take(),
+    times.map((at) => `${at} 192.0.2.1@eth0`),
+  )
+})
+
+test('announce-all leaves out removed addresses', () => {
+  const { put, remove, link, step, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'), entry('192.0.2.2'))
+  until(50_000)
+  take()
+  step({ kind: 'announce-all' })
+  remove('192.0.2.1')
+  until(51_000)
+  assert.deepEqual(take().sort(), ['50000 192.0.2.1@eth0', '50000 192.0.2.2@eth0'])
+  remove('192.0.2.2')
+  step({ kind: 'announce-all' })
+  until(100_000)
+  assert.deepEqual(take(), [])
+})
+
+test('a removed address is no longer announced, and is new when it comes back', () => {
+  const { put, remove, link, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'), entry('192.0.2.2'))
+  until(1500)
+  take()
+  remove('192.0.2.1')
+  until(2500)
+  assert.deepEqual(take(), ['2200 192.0.2.2@eth0'])
+  put(entry('192.0.2.1'))
+  assert.deepEqual(take(), ['2500 192.0.2.1@eth0'])
+})
+
+test('an address is announced on added interfaces, and no longer on removed ones', () => {
+  const { put, link, until, take } = run()
+  link(eth0)
+  link(eth1)
+  put(entry('192.0.2.1', ['eth0']))
+  until(10_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0'))
+  put(entry('192.0.2.1'))
+  until(20_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth1', 10_000))
+  put(entry('192.0.2.1', ['eth0']))
+  put(entry('192.0.2.1', ['eth1']))
+  until(20_500)
+  put(entry('192.0.2.1', ['eth0']))
+  until(30_000)
+  assert.deepEqual(take(), ['20000 192.0.2.1@eth1', ...burst('192.0.2.1@eth0', 20_500)])
+})
+
+for (const [what, before, after, expected] of [
+  ['appears', undefined, eth0, ['192.0.2.1', '2001:db8::1']],
+  ['gets another hardware address', eth0, { ...eth0, mac: 2 }, ['192.0.2.1', '2001:db8::1']],
+  ['gets its link-local address', { ...eth0, linkLocal: undefined }, eth0, ['2001:db8::1']],
+  ['starts to answer ARP', { ...eth0, arp: false }, eth0, ['192.0.2.1']],
+  ['gets a name that an advertisement lists', eth0, { ...eth0, name: 'lan' }, ['192.0.2.7']],
+  ['is put again without a change', eth0, { ...eth0 }, []],
+] as const) {
+  test(`announcements on an interface that ${what}`, () => {
+    const { put, link, until, take } = run()
+    if (before) link(before)
+    put(entry('192.0.2.1'), entry('2001:db8::1'), entry('192.0.2.7', ['lan']))
+    until(10_000)
+    take()
+    link(after)
+    assert.deepEqual(
+      take(),
+      expected.map((text) => `10000 ${text}@${after.name}`),
+    )
+  })
+}
+
+test('an interface that disappears gets nothing, and is new when it comes back', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'))
+  step({ kind: 'link-gone', index: 2 })
+  until(10_000)
+  assert.deepEqual(take(), ['0 192.0.2.1@eth0'])
+  link(eth0)
+  until(20_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0', 10_000))
+})
+
+test('a defence sends one round at once, and nothing during a burst', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  put(entry('192.0.2.1'))
+  const defend = { kind: 'defend', address: '192.0.2.1', index: 2 } as const
+  step(defend)
+  until(10_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0'))
+  step(defend)
+  step({ kind: 'defend', address: '192.0.2.99', index: 2 })
+  until(20_000)
+  assert.deepEqual(take(), ['10000 192.0.2.1@eth0'])
+})
+
+test('a burst asks twice whether another machine has the address, after a previous owner gave it up', () => {
+  const { put, link, until, questions } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  put(entry('192.0.2.1'))
+  until(300_000)
+  assert.deepEqual(questions, ['2200 192.0.2.1@eth0', '3300 192.0.2.1@eth0'])
+})
+
+test('an address that another machine claims is not refreshed until the machine is silent', () => {
+  const { put, link, step, until, take } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  put(entry('192.0.2.1'))
+  step({ kind: 'contested', address: '192.0.2.1', isContested: true })
+  until(600_000)
+  assert.equal(take().length, BURST.length)
+  step({ kind: 'defend', address: '192.0.2.1', index: 2 })
+  assert.equal(take().length, 1)
+  until(900_000)
+  assert.equal(take().length, 0)
+  step({ kind: 'contested', address: '192.0.2.1', isContested: false })
+  until(959_000)
+  assert.deepEqual(take(), ['900000 192.0.2.1@eth0'])
+})
+
+test('an address on hold is not announced until it begins a new burst', () => {
+  const { put, link, step, until, take } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  put(entry('192.0.2.1'))
+  const place = { address: '192.0.2.1', index: 2 }
+  step({ kind: 'hold', ...place })
+  take()
+  step({ kind: 'announce-all' })
+  step({ kind: 'defend', ...place })
+  until(100_000)
+  assert.equal(take().length, 0)
+  step({ kind: 'announce', ...place })
+  until(110_000)
+  assert.equal(take().length, BURST.length)
+})
+
+test('a message is sent once, even during a burst, and only on its interface', () => {
+  const { put, link, step, until, take } = run()
+  link(eth0)
+  link(eth1)
+  put(entry('192.0.2.1', ['eth0']))
+  take()
+  const message = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  step(message)
+  step({ ...message, link: { ...eth0, index: 4 } })
+  assert.deepEqual(take(), ['0 ask 192.0.2.1@eth0'])
+  until(10_000)
+  assert.equal(take().length, BURST.length - 1)
+  step({ ...message, kind: 'tell' })
+  assert.deepEqual(take(), ['10000 tell 192.0.2.1@eth0'])
+})
+
+test('messages keep to the budget, and equal ones are sent once', () => {
+  const { put, link, step, until, take } = run({ packetsPerSecond: 10 })
+  link(eth0)
+  put(entry('192.0.2.1'))
+  until(20_000)
+  take()
+  for (let i = 0; i < 4; i++) put(entry(`192.0.2.${2 + i}`))
+  const message = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  for (let i = 0; i < 10; i++) step(message)
+  until(30_000)
+  const asked = take().filter((line) => line.includes('ask'))
+  assert.equal(asked.length, 1)
+})
+
+test('each address is refreshed once in a period, and the refreshes are spread evenly', () => {
+  const { put, link, until, sent } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  put(...Array.from({ length: 60 }, (_, i) => entry(`192.0.2.${i}`)))
+  until(70_000)
+  sent.splice(0)
+  until(70_000 + 600_000)
+  const ofOne = sent.filter(({ what }) => what === '192.0.2.7@eth0').map(({ at }) => at)
+  assert.ok(ofOne.length === 10 || ofOne.length === 9, `${ofOne.length} refreshes in ten periods`)
+  for (let i = 1; i < ofOne.length; i++) {
+    assert.ok(
+      Math.abs(ofOne[i]! - ofOne[i - 1]! - 60_000) <= 100,
+      'refreshes are a period apart, within one wake-up',
+    )
+  }
+  const inSecond = new Map<number, number>()
+  for (const { at } of sent) {
+    const second = Math.floor(at / 1000)
+    inSecond.set(second, (inSecond.get(second) ?? 0) + 1)
+  }
+  assert.ok(Math.max(...inSecond.values()) <= 2, 'one address per second')
+})
+
+test('the first refresh comes one period after the burst', () => {
+  const { put, link, until, take } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  until(100_000)
+  put(entry('192.0.2.1'))
+  until(200_000)
+  assert.deepEqual(take(), [...burst('192.0.2.1@eth0', 100_000), '164400 192.0.2.1@eth0'])
+})
+
+test('refreshes of many addresses stay below the limit of switches that inspect ARP', () => {
+  const { put, link, until, suspend, sent, steps } = run({ refreshEveryMs: 60_000 })
+  link(eth0)
+  put(...many(5000))
+  until(20_000)
+  sent.splice(0)
+  const before = steps()
+  until(700_000)
+  assert.equal(new Set(sent.map(({ what }) => what)).size, 5000, 'each address was refreshed')
+  assert.ok(steps() - before <= 8 * 680 + 1, 'no wake-up without a frame')
+  // After a suspension, only part of the missed refreshes is made up for.
+  suspend(3_600_000)
+  until(3_700_000)
+  const most = Math.max(...sent.map(({ at }) => framesIn(sent, at)))
+  assert.ok(most <= 15, `${most} frames in a second`)
+})
+
+/** Frames in the second that ends at `end`. */
+const framesIn = (sent: readonly Sent[], end: number): number =>
+  sent.reduce((sum, { at, frames }) => sum + (at > end - 1000 && at <= end ? frames : 0), 0)
+
+/** Addresses from 198.18.0.0 on. */
+const many = (count: number) =>
+  Array.from({ length: count }, (_, i) => entry(`198.18.${i >> 8}.${i & 255}`))
+
+test('10,000 addresses on four interfaces: all rounds are sent, within the budget, first rounds first', () => {
+  const packetsPerSecond = 20_000
+  const { put, link, until, sent } = run({ packetsPerSecond })
+  const links = [2, 3, 4, 5].map((index) => ({ ...eth0, index, name: `eth${index}`, mac: index }))
+  for (const one of links) link(one)
+  put(...many(10_000))
+  until(20_000)
+  assert.equal(sent.length, 10_000 * links.length * BURST.length)
+  for (const { name } of links) {
+    const here = sent.filter(({ what }) => what.endsWith(`@${name}`))
+    const firstRound = new Set(here.slice(0, 10_000).map(({ what }) => what))
+    assert.equal(firstRound.size, 10_000, 'no address is repeated before all were announced')
+    const perSecond = new Map<number, number>()
+    for (const { at, frames } of here) {
+      const second = Math.floor(at / 1000)
+      perSecond.set(second, (perSecond.get(second) ?? 0) + frames)
+    }
+    const most = Math.max(...perSecond.values())
+    assert.ok(most <= packetsPerSecond * 1.05, `${most} frames in a second on ${name}`)
+  }
+  const last = sent.at(-1)!.at
+  assert.ok(last <= 6_500, `the last frame left after ${last} ms`)
+})
+
+test('on a slow interface a new address comes before repetitions of others', () => {
+  const { put, link, until, sent } = run({ packetsPerSecond: 100 })
+  link(eth0)
+  // A round of 200 takes four seconds, so the first addresses are due again long before the last are sent.
+  put(...many(200))
+  until(2_000)
+  put(entry('192.0.2.1'))
+  until(10_000)
+  const firsts = sent.slice(0, 201).map(({ what }) => what)
+  assert.equal(new Set(firsts).size, 201)
+  assert.equal(firsts.at(-1), '192.0.2.1@eth0')
+})
+
+test('interfaces take turns, so that a long burst on one does not hold up another', () => {
+  const { put, link, until, sent } = run({ packetsPerSecond: 1e6 })
+  link(eth0)
+  link(eth1)
+  put(...many(1000))
+  until(0)
+  const half = new Set(sent.slice(0, 1000).map(({ what }) => what.split('@')[1]))
+  assert.equal(sent.length, 2000)
+  assert.deepEqual([...half].sort(), ['eth0', 'eth1'])
+})
+
+test('an ARP announcement is a request and then a reply', () => {
+  const send = { entry: entry('192.0.2.1'), link: eth0 }
+  const bytes = new Uint8Array(100)
+  const operations = [0, 1].map((nth) => {
+    const packet = emptyArp()
+    const length = writeAnnouncement(bytes, 3, send, nth)
+    assert.equal(readArp({ ...frameOf(bytes), at: 3, length }, packet), 0)
+    assert.deepEqual([packet.senderMac, packet.senderAddress], [eth0.mac, 0xc0000201])
+    return packet.operation
+  })
+  assert.deepEqual([operations, framesOf(send.entry)], [[1, 2], 2])
+})
+
+test('a question leads no neighbour to another machine', () => {
+  const bytes = new Uint8Array(128)
+  const arp = emptyArp()
+  const v4 = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: undefined } as const
+  assert.equal(readArp({ ...frameOf(bytes), length: writeMessage(bytes, 0, v4) }, arp), 0)
+  assert.deepEqual(
+    [arp.operation, arp.senderMac, arp.senderAddress, arp.targetAddress, arp.destination],
+    [1, eth0.mac, 0, 0xc0000201, 0xffff_ffff_ffff],
+  )
+  const ndp = emptyNdp()
+  const v6 = { ...v4, entry: entry('2001:db8::12:3456') }
+  assert.equal(readNdp({ ...frameOf(bytes), length: writeMessage(bytes, 0, v6) }, ndp), 0)
+  // The answer to a source of `::` would go to all machines.
+  assert.deepEqual([ndp.target, ndp.from, ndp.linkLayer], [v6.entry.bytes, LINK_LOCAL, eth0.mac])
+  assert.deepEqual(
+    [ndp.to, ndp.destination],
+    [bytesOf(address('ff02::1:ff12:3456')), 0x3333ff123456],
+  )
+  assert.equal(writeMessage(bytes, 0, { ...v6, link: { ...eth0, linkLocal: undefined } }), 0)
+})
+
+for (const text of ['192.0.2.1', '2001:db8::1']) {
+  test(`announcements and messages carry the rank, and a message goes to one machine: ${text}`, () => {
+    const rank = Uint8Array.from({ length: RANK_BYTES }, (_, i) => i + 1)
+    const one = { entry: { ...entry(text), rank }, link: eth0 }
+    const bytes = new Uint8Array(128)
+    const heard = new Uint8Array(RANK_BYTES)
+    const readRank = text.includes(':') ? readNdpRank : readArpRank
+    const check = (length: number) => {
+      assert.ok(readRank({ ...frameOf(bytes), length }, heard.fill(0)))
+      assert.deepEqual(heard, rank)
+    }
+    check(writeAnnouncement(bytes, 0, one, 0))
+    for (const kind of ['ask', 'tell'] as const) {
+      check(writeMessage(bytes, 0, { ...one, kind, to: 0x02000000aa02 }))
+      assert.equal(readMac(bytes, 0), 0x02000000aa02)
+    }
+    const plain = writeAnnouncement(bytes, 0, { ...one, entry: entry(text) }, 0)
+    assert.equal(readRank({ ...frameOf(bytes), length: plain }, heard), false)
+  })
+}
+
+test('an NDP announcement is one frame, and none without a link-local address', () => {
+  const send = { entry: entry('2001:db8::1'), link: eth0 }
+  const bytes = new Uint8Array(100)
+  const packet = emptyNdp()
+  const length = writeAnnouncement(bytes, 0, send, 0)
+  assert.equal(readNdp({ ...frameOf(bytes), length }, packet), 0)
+  assert.deepEqual(
+    [packet.target, packet.linkLayer, packet.flags],
+    [send.entry.bytes, eth0.mac, 0x20],
+  )
+  assert.equal(framesOf(send.entry), 1)
+  assert.equal(
+    writeAnnouncement(bytes, 0, { ...send, link: { ...eth0, linkLocal: undefined } }, 0),
+    0,
+  )
+})

@@ -1,0 +1,85 @@
+// The rules of other-owners.ts that the simulated LAN of test/sim does not reach.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { address } from '../../net/address.ts'
+import { type LastOwner, RANK_BYTES } from '../layer2.ts'
+import { Silence } from '../silence.ts'
+import { type AnsweringLink, addressEntryOf } from '../table.ts'
+import { type HeardClaim, OtherOwners, type OwnerEvent, precedes } from './other-owners.ts'
+
+const eth0: AnsweringLink = { index: 2, name: 'eth0', mac: 1, arp: true, linkLocal: undefined }
+const rank = (value: number) => new Uint8Array(RANK_BYTES).fill(value)
+const entryOf = (nth: number, lastOwner: LastOwner = 'living') =>
+  addressEntryOf({
+    address: address(`198.18.${nth >> 8}.${nth & 255}`),
+    interfaces: [],
+    slot: nth,
+    sinceMs: 0,
+    rank: rank(5),
+    lastOwner,
+  })
+
+/** Another speaker that answers every question at once, until it is dead. */
+function against(count: number, lastOwner: LastOwner = 'living') {
+  const silence = new Silence()
+  const owners = new OtherOwners({ silence })
+  const entries = Array.from({ length: count }, (_, nth) => entryOf(nth, lastOwner))
+  const seen = { now: 0, questions: 0, announced: 0, isDead: false }
+  let nextAt = Number.POSITIVE_INFINITY
+  const claim = (entry: HeardClaim['entry'], isDirect: boolean): OwnerEvent => {
+    return { kind: 'claim', entry, link: eth0, mac: 9, rank: rank(1), isDirect }
+  }
+  const step = (event: OwnerEvent) => {
+    const { effects, nextAt: next } = owners.step(event, seen.now)
+    nextAt = next
+    for (const effect of effects) {
+      if (effect.kind === 'announce') seen.announced += 1
+      if (effect.kind !== 'ask') continue
+      seen.questions += 1
+      if (!seen.isDead) step(claim(effect.entry, true))
+    }
+  }
+  const until = (end: number) => {
+    while (nextAt <= end) {
+      seen.now = Math.max(seen.now, nextAt)
+      step({ kind: 'tick' })
+    }
+    seen.now = end
+  }
+  step({ kind: 'link', link: eth0 })
+  step({ kind: 'put', entries })
+  const claimAll = () => {
+    for (const entry of entries) step(claim(entry, false))
+  }
+  return { seen, silence, until, claimAll }
+}
+
+test('a better speaker has 5,000 addresses: few questions, and its death is noticed for all of them at once', () => {
+  const { seen, silence, until, claimAll } = against(5_000)
+  claimAll()
+  until(60_000)
+  assert.ok(silence.covers(entryOf(0), eth0) && silence.covers(entryOf(4_999), eth0))
+  const before = seen.questions
+  until(120_000)
+  assert.ok(seen.questions - before <= 60 * 200 + 200, `${seen.questions - before} in a minute`)
+  seen.isDead = true
+  until(125_000)
+  assert.equal(seen.announced, 5_000)
+  assert.equal(silence.covers(entryOf(4_999), eth0), false)
+})
+
+test('10,000 new addresses are tried a part at a time, each with three questions', () => {
+  const { seen, until } = against(10_000, 'none')
+  seen.isDead = true
+  until(190)
+  assert.ok(seen.questions <= 3_000)
+  until(10_000)
+  assert.deepEqual([seen.questions, seen.announced], [30_000, 10_000])
+})
+
+test('of two ranks the lower one is better, and of equal ranks the lower hardware address', () => {
+  assert.ok(precedes({ rank: rank(1), mac: 9 }, { rank: rank(2), mac: 1 }))
+  assert.ok(precedes({ rank: rank(1), mac: 1 }, { rank: rank(1), mac: 9 }))
+  assert.ok(!precedes({ rank: rank(1), mac: 9 }, { rank: rank(1), mac: 1 }))
+  assert.ok(!precedes({ rank: undefined, mac: 1 }, { rank: rank(1), mac: 9 }))
+})

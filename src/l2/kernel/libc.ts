@@ -1,0 +1,152 @@
+// The calls of the C library that layer 2 makes, and sockets watched by Node's own event loop. No other file
+// knows koffi, so that it can be replaced when Node brings such calls itself.
+import { getSystemErrorName } from 'node:util'
+import koffi from 'koffi'
+
+const libc = koffi.load(null)
+// Pointers are plain numbers: the address of a NativeMemory is taken once, and its buffer never moves.
+const socket = libc.func('socket', 'int', ['int', 'int', 'int'])
+const bind = libc.func('bind', 'int', ['int', 'uintptr_t', 'uint'])
+const setsockopt = libc.func('setsockopt', 'int', ['int', 'int', 'int', 'uintptr_t', 'uint'])
+const send = libc.func('send', 'intptr_t', ['int', 'uintptr_t', 'size_t', 'int'])
+const recv = libc.func('recv', 'intptr_t', ['int', 'uintptr_t', 'size_t', 'int'])
+const sendmmsg = libc.func('sendmmsg', 'int', ['int', 'uintptr_t', 'uint', 'int'])
+const recvmmsg = libc.func('recvmmsg', 'int', ['int', 'uintptr_t', 'uint', 'int', 'uintptr_t'])
+const close = libc.func('close', 'int', ['int'])
+
+const MSG_DONTWAIT = 0x40
+/** SOCK_NONBLOCK and SOCK_CLOEXEC: a call never blocks, and child processes do not inherit the socket. */
+const NONBLOCK_CLOEXEC = 0o2004000
+const { EAGAIN, EINTR } = koffi.os.errno as { EAGAIN: number; EINTR: number }
+
+/** A system call failed. `code` is the name of the error, such as EPERM or ENOBUFS. */
+export class SystemError extends Error {
+  override readonly name = 'SystemError'
+  readonly code: string
+
+  constructor(call: string, errno: number) {
+    const code = getSystemErrorName(-errno)
+    super(`${call}: ${code}`)
+    this.code = code
+  }
+}
+
+export const isSystemError = (error: unknown, code: string): boolean =>
+  error instanceof SystemError && error.code === code
+
+/**
+ * A buffer that the kernel reads or writes. The kernel knows only its address, so keep a reference to the
+ * object for as long as the kernel uses it.
+ */
+export interface NativeMemory {
+  readonly bytes: Uint8Array
+  readonly view: DataView
+  readonly address: number
+}
+
+export function memoryOf(size: number): NativeMemory {
+  const buffer = new ArrayBuffer(size)
+  const address = Number(koffi.address(buffer))
+  return { bytes: new Uint8Array(buffer), view: new DataView(buffer), address }
+}
+
+export function memoryWith(bytes: Uint8Array): NativeMemory {
+  const memory = memoryOf(bytes.length)
+  memory.bytes.set(bytes)
+  return memory
+}
+
+export interface SocketKind {
+  readonly domain: number
+  readonly type: number
+  readonly protocol: number
+}
+
+export function openSocket({ domain, type, protocol }: SocketKind): number {
+  return checked('socket', socket(domain, type | NONBLOCK_CLOEXEC, protocol))
+}
+
+export function bindSocket(fd: number, name: NativeMemory): void {
+  checked('bind', bind(fd, name.address, name.bytes.length))
+}
+
+export interface SocketOption {
+  readonly level: number
+  readonly name: number
+  readonly value: NativeMemory
+}
+
+export function setOption(fd: number, { level, name, value }: SocketOption): void {
+  checked('setsockopt', setsockopt(fd, level, name, value.address, value.bytes.length))
+}
+
+export function sendBytes(fd: number, { address, bytes }: NativeMemory): void {
+  checked('send', send(fd, address, bytes.length, MSG_DONTWAIT))
+}
+
+/** Returns the number of received bytes, or undefined if no message is waiting. */
+export function receiveBytes(fd: number, { address, bytes }: NativeMemory): number | undefined {
+  const length = recv(fd, address, bytes.length, MSG_DONTWAIT)
+  return length < 0 && isNothingWaiting() ? undefined : checked('recv', length)
+}
+
+/** `vector` is the address of `count` mmsghdr structures. Returns how many messages were received. */
+export function receiveMessages(fd: number, vector: number, count: number): number {
+  const received = recvmmsg(fd, vector, count, MSG_DONTWAIT, 0)
+  return received < 0 && isNothingWaiting() ? 0 : checked('recvmmsg', received)
+}
+
+/**
+ * Returns how many messages the kernel accepted. 0 means that it rejected the first one; the caller skips that
+ * one and continues with the next.
+ */
+export function sendMessages(fd: number, vector: number, count: number): number {
+  return Math.max(0, sendmmsg(fd, vector, count, MSG_DONTWAIT))
+}
+
+export function closeSocket(fd: number): void {
+  checked('close', close(fd))
+}
+
+/** Call this right after the failed call, because the next call overwrites errno. */
+function isNothingWaiting(): boolean {
+  const errno = koffi.errno()
+  return errno === EAGAIN || errno === EINTR
+}
+
+function checked(call: string, result: number): number {
+  if (result < 0) throw new SystemError(call, koffi.errno())
+  return result
+}
+
+/**
+ * Calls `onReadable` whenever the socket has a message or an error to read. Keep the returned object: koffi's
+ * handle stops silently when it is garbage collected.
+ *
+ * An error of the socket makes libuv stop watching, because it takes the error for a bad descriptor. A
+ * netlink socket that lost messages would then stay deaf. So `onReadable` reads the error, which clears it,
+ * and the watch starts again.
+ *
+ * An exception inside koffi's callback would block the event loop, so it is thrown in a later turn.
+ */
+export function watchSocket(fd: number, onReadable: () => void): Disposable {
+  let isClosed = false
+  const listener = (status: number) => {
+    try {
+      onReadable()
+      if (status < 0 && !isClosed) handle.start({ readable: true }, callback)
+    } catch (error) {
+      setImmediate(() => {
+        throw error
+      })
+    }
+  }
+  // koffi passes libuv's status first; its type definitions do not mention that argument.
+  const callback = listener as unknown as () => void
+  const handle = koffi.node.poll(fd, { readable: true }, callback)
+  const close = () => {
+    isClosed = true
+    handle.close()
+  }
+  return { [Symbol.dispose]: close }
+}

@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { AddressMessage, LinkMessage } from '../wire/rtnetlink.ts'
+import { parseExclusion } from './exclusion.ts'
+import { LinkTable } from './links.ts'
+
+const UP = 0x1_0043
+const eth0: LinkMessage = {
+  kind: 'link',
+  index: 2,
+  name: 'eth0',
+  flags: UP,
+  mac: 0x0200_0000_0001,
+  master: undefined,
+  masterKind: undefined,
+  type: undefined,
+  lower: undefined,
+}
+const linkLocal: AddressMessage = {
+  kind: 'address',
+  index: 2,
+  flags: 0x80,
+  address: Uint8Array.of(0xfe, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1),
+}
+
+function tableOf(messages: readonly (LinkMessage | AddressMessage)[], excluded: string[] = []) {
+  const table = new LinkTable(parseExclusion(excluded))
+  for (const message of messages) table.apply(message)
+  return table
+}
+
+const NO_NDP = 'no NDP: it has no IPv6 link-local address'
+for (const [name, change, address, expected] of [
+  ['both protocols', {}, linkLocal, 'arp ndp'],
+  ['without a link-local address', {}, undefined, `arp ${NO_NDP}`],
+  [
+    'with a global address only',
+    {},
+    { ...linkLocal, address: new Uint8Array(16) },
+    `arp ${NO_NDP}`,
+  ],
+  [
+    'duplicate detection under way',
+    {},
+    { ...linkLocal, flags: 0xc0 },
+    'arp no NDP: its IPv6 link-local address is still being checked for duplicates',
+  ],
+  [
+    'a duplicate link-local address',
+    {},
+    { ...linkLocal, flags: 0x88 },
+    'arp no NDP: its IPv6 link-local address is in use by another machine',
+  ],
+  ['no broadcast', { flags: 0x1_0041 }, linkLocal, 'ndp no ARP: it cannot broadcast'],
+  ['down', { flags: 0x1002 }, linkLocal, 'it is down'],
+  ['no carrier', { flags: 0x1003 }, linkLocal, 'it has no carrier'],
+  ['NOARP', { flags: UP | 0x80 }, linkLocal, 'its flag NOARP is set'],
+  ['loopback', { flags: 0x1_0049, mac: 0 }, undefined, 'it is a loopback'],
+  ['a tunnel', { mac: undefined }, linkLocal, 'it has no Ethernet address'],
+  [
+    'the virtual router of keepalived',
+    { type: 'macvlan', mac: 0x0000_5e00_0133 },
+    linkLocal,
+    'its Ethernet address belongs to a virtual router (VRRP), which moves between machines',
+  ],
+  [
+    'the virtual router for IPv6',
+    { type: 'macvlan', mac: 0x0000_5e00_0201 },
+    linkLocal,
+    'its Ethernet address belongs to a virtual router (VRRP), which moves between machines',
+  ],
+  ['another address of IANA', { mac: 0x0000_5e00_0301 }, linkLocal, 'arp ndp'],
+  ['a bridge port', { master: 9, masterKind: 'bridge' }, linkLocal, 'it is a port of bridge br0'],
+  [
+    'a bond slave',
+    { master: 8, masterKind: 'bond' },
+    linkLocal,
+    'it is a port of bond interface 8',
+  ],
+  ['a port of an unknown kind of interface', { master: 9 }, linkLocal, 'it is a port of br0'],
+  ['in a VRF', { master: 9, masterKind: 'vrf' }, linkLocal, 'arp ndp'],
+] as const) {
+  test(`ARP and NDP on an interface: ${name}`, () => {
+    const br0 = { ...eth0, index: 9, name: 'br0', mac: 0x0200_0000_0009 }
+    const messages = [br0, { ...eth0, ...change }, ...(address ? [address] : [])]
+    const { seen, answering } = tableOf(messages).read()
+    const { arp, ndp, why } = seen.find((link) => link.name === 'eth0')!
+    const text = [arp ? 'arp' : '', ndp ? 'ndp' : '', why ?? ''].filter(Boolean).join(' ')
+    assert.equal(text, expected)
+    const link = answering.find((one) => one.name === 'eth0')
+    assert.deepEqual([link?.arp ?? false, link?.linkLocal !== undefined], [arp, ndp])
+  })
+}
+
+test('an excluded interface is left out, but its hardware address still counts as own', () => {
+  const { seen, answering, multicast, ownMacs } = tableOf([eth0, linkLocal], ['^eth']).read()
+  assert.deepEqual([seen, answering, multicast], [[], [], []])
+  assert.ok(ownMacs.has(eth0.mac!))
+})
+
+test('an interface keeps its addresses when its name or hardware address changes', () => {
+  const table = tableOf([eth0, linkLocal, { ...eth0, name: 'lan', mac: 0x0200_0000_0002 }])
+  const [link] = table.read().seen
+  assert.deepEqual(link, {
+    name: 'lan',
+    index: 2,
+    mac: '02:00:00:00:00:02',
+    arp: true,
+    ndp: true,
+  })
+})
+
+test('an interface can join groups while its link-local address is checked for duplicates', () => {
+  assert.deepEqual(tableOf([eth0, { ...linkLocal, flags: 0xc0 }]).read().multicast, [2])
+  assert.deepEqual(tableOf([{ ...eth0, flags: 0x1002 }, linkLocal]).read().multicast, [])
+})
+
+test('the source of advertisements stays the same as long as its address exists', () => {
+  const other = { ...linkLocal, address: Uint8Array.from(linkLocal.address).fill(2, 15) }
+  const table = tableOf([eth0, linkLocal, other])
+  const sourceOf = () => table.read().answering[0]?.linkLocal
+  assert.deepEqual(sourceOf(), linkLocal.address)
+  table.apply({ ...linkLocal, flags: 0x80 })
+  assert.deepEqual(sourceOf(), linkLocal.address)
+  table.apply({ ...linkLocal, kind: 'address-gone' })
+  assert.deepEqual(sourceOf(), other.address)
+})
+
+test('a dump removes what it does not list, except for links that appeared meanwhile', () => {
+  const eth1 = { ...eth0, index: 3, name: 'eth1' }
+  const eth2 = { ...eth0, index: 4, name: 'eth2' }
+  const table = tableOf([eth0, eth1, linkLocal])
+  table.beginDump('links')
+  table.apply(eth2)
+  table.apply(eth0)
+  table.endDump()
+  table.beginDump('addresses')
+  table.endDump()
+  const { seen } = table.read()
+  assert.deepEqual(
+    seen.map(({ name, ndp }) => [name, ndp]),
+    [
+      ['eth0', false],
+      ['eth2', false],
+    ],
+  )
+})
+
+test('the addresses of a link are gone with it', () => {
+  const table = tableOf([eth0, linkLocal])
+  table.apply({ kind: 'link-gone', index: 2 })
+  table.apply(eth0)
+  assert.equal(table.read().seen[0]?.ndp, false)
+})
+
+test('when frames take another way, that counts for every interface above, and once', () => {
+  const port = { ...eth0, master: 8, masterKind: 'bond' }
+  const bond0 = { ...eth0, index: 8, name: 'bond0', type: 'bond', master: 9, masterKind: 'bridge' }
+  const br0 = { ...eth0, index: 9, name: 'br0', type: 'bridge' }
+  const vlan = { ...eth0, index: 10, name: 'br0.5', type: 'vlan', lower: 9 }
+  const shim = { ...eth0, index: 11, name: 'shim', type: 'macvlan', lower: 10 }
+  const pod = { ...eth0, index: 12, name: 'veth1', type: 'veth', lower: 9 }
+  const table = tableOf([port, bond0, br0, vlan, shim, pod])
+  table.apply({ kind: 'notify-peers', index: 8 })
+  assert.deepEqual(table.takeMoved(), [8, 9, 10, 11])
+  assert.deepEqual(table.takeMoved(), [])
+})
+
+test('the sender of a frame is known by its hardware address, or by its index where several have that', () => {
+  const eth1 = { ...eth0, index: 3, name: 'eth1', mac: 0x0200_0000_0002 }
+  const vlan = { ...eth0, index: 0x1_0004, name: 'eth0.5', type: 'vlan', lower: 2 }
+  const port = { ...eth1, index: 5, name: 'eth2', master: 3, masterKind: 'bond' }
+  const table = tableOf([eth0, eth1, vlan, port])
+  assert.deepEqual([table.senderOf(eth1.mac, 0), table.senderOf(eth1.mac, 3)], [3, 3])
+  assert.deepEqual(
+    [table.senderOf(eth0.mac!, 0), table.senderOf(eth0.mac!, 4)],
+    [undefined, 0x1_0004],
+  )
+  assert.deepEqual([table.senderOf(eth0.mac!, 3), table.senderOf(7, 0)], [undefined, undefined])
+})
+
+test('a macvlan knows the interface below, a veth has none', () => {
+  const shim = { ...eth0, index: 3, name: 'shim', type: 'macvlan', lower: 2 }
+  const pod = { ...eth0, index: 4, name: 'veth1', type: 'veth', lower: 2 }
+  assert.deepEqual([...tableOf([eth0, shim, pod]).read().below], [[3, 2]])
+})

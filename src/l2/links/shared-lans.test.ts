@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { address } from '../../net/address.ts'
+import type { L2Link } from '../layer2.ts'
+import { type AnsweringLink, addressEntryOf, canAnswerOn } from '../table.ts'
+import { CONFIRM_MS, explainLans, type LanMember, SharedLans } from './shared-lans.ts'
+
+const MINUTE = 60_000
+const member = (index: number, more: Partial<LanMember> = {}): LanMember => ({
+  link: { index, name: `eth${index}`, mac: index, arp: true, linkLocal: undefined },
+  below: undefined,
+  isSteady: true,
+  ...more,
+})
+const seenOf = (link: AnsweringLink): L2Link => ({ ...link, mac: '', ndp: false })
+
+interface Options {
+  readonly addressless?: readonly number[]
+  readonly others?: readonly number[]
+}
+/** `addressless` are interfaces without addresses, `others` exist and cannot answer. */
+function open({ addressless = [], others = [] }: Options = {}) {
+  const lans = new SharedLans()
+  const arrange = (now: number, ...members: readonly LanMember[]) => {
+    const seen = [...members, ...others.map((index) => member(index))].map(({ link }) =>
+      seenOf(link),
+    )
+    const hasAddress = ({ index }: AnsweringLink) => !addressless.includes(index)
+    return lans.arrange({ members, seen, hasAddress }, now)
+  }
+  /** Interfaces that answer for everything, because none is ahead of them. */
+  const first = (now: number, ...members: readonly LanMember[]) =>
+    arrange(now, ...members)
+      .links.filter(({ ahead }) => !ahead)
+      .map(({ index }) => index)
+  return { lans, arrange, first }
+}
+
+test('interfaces that do not hear each other all answer', () => {
+  const { first } = open()
+  assert.deepEqual(first(0, member(2), member(3)), [2, 3])
+})
+
+for (const [name, members, options, expected] of [
+  ['the lower index', [member(2), member(3)], {}, 2],
+  ['the one with an address', [member(2), member(3)], { addressless: [2] }, 3],
+  ['the one that stands', [member(2, { isSteady: false }), member(3)], {}, 3],
+  [
+    'the one with an address, even if it came back just now',
+    [member(2, { isSteady: false }), member(3)],
+    { addressless: [3] },
+    2,
+  ],
+] as const) {
+  test(`of two interfaces in one LAN, one answers: ${name}`, () => {
+    const { lans, first } = open(options)
+    first(0, ...members)
+    assert.deepEqual([lans.hear([3, 2], 1), lans.hear([2, 3], 2)], [true, false])
+    assert.deepEqual(first(3, ...members), [expected])
+  })
+}
+
+test('a macvlan leaves the answers to the interface below, without having heard it', () => {
+  const { first } = open()
+  const shim = member(3, { below: 9 })
+  assert.deepEqual(first(0, shim, member(9)), [9])
+  assert.deepEqual(first(1, shim), [3], 'the interface below is excluded')
+})
+
+test('three interfaces are in one LAN even if not all have heard each other', () => {
+  const { lans, first } = open()
+  const all = [member(2), member(3), member(4)]
+  first(0, ...all)
+  lans.hear([2, 3], 0)
+  lans.hear([3, 4], 0)
+  assert.deepEqual(first(1, ...all), [2])
+})
+
+test('an address that may only use the second interface is answered there', () => {
+  const { lans, arrange } = open()
+  arrange(0, member(2), member(3))
+  lans.hear([2, 3], 0)
+  const { links } = arrange(0, member(2), member(3))
+  const answeredOn = (interfaces: string[]) => {
+    const entry = addressEntryOf({ address: address('192.0.2.1'), interfaces, slot: 0, sinceMs: 0 })
+    return links.filter((link) => canAnswerOn(entry, link)).map(({ name }) => name)
+  }
+  assert.deepEqual(answeredOn([]), ['eth2'])
+  assert.deepEqual(answeredOn(['eth2', 'eth3']), ['eth2'])
+  assert.deepEqual(answeredOn(['eth3']), ['eth3'])
+  const [, why] = explainLans(links.map(seenOf), links).map((link) => link.why)
+  assert.equal(why, 'eth2 is in the same LAN, and answers for every address that it may')
+})
+
+test('when the first interface fails, the second one answers at once', () => {
+  const { lans, first } = open({ others: [2] })
+  first(0, member(2), member(3))
+  lans.hear([2, 3], 0)
+  assert.deepEqual(first(1, member(3)), [3])
+})
+
+test('an interface that is back waits until it has heard the other, or knows that it cannot', () => {
+  for (const isHeard of [true, false]) {
+    const { lans, arrange, first } = open({ others: [2, 3] })
+    first(0, member(2), member(3))
+    lans.hear([2, 3], 0)
+    first(10, member(2))
+    assert.equal(lans.nextAt(), Number.POSITIVE_INFINITY)
+    const at = 20 * MINUTE
+    const back = arrange(at, member(2), member(3))
+    assert.deepEqual([back.links[1]!.ahead?.length, back.toBeHeard], [1, [2]])
+    assert.equal(lans.nextAt(), at + CONFIRM_MS)
+    if (isHeard) assert.equal(lans.hear([2, 3], at + 5), false)
+    assert.deepEqual(first(at + CONFIRM_MS, member(2), member(3)), isHeard ? [2] : [2, 3])
+  }
+})
+
+test('without a frame for minutes, or without the interface, the finding is forgotten', () => {
+  const { lans, first } = open()
+  const both = [member(2), member(3)]
+  first(0, ...both)
+  lans.hear([2, 3], 0)
+  assert.deepEqual(first(4 * MINUTE, ...both), [2])
+  lans.hear([2, 3], 4 * MINUTE)
+  assert.deepEqual(first(8 * MINUTE, ...both), [2])
+  assert.deepEqual(first(9 * MINUTE, ...both), [2, 3])
+  lans.hear([2, 3], 9 * MINUTE)
+  first(9 * MINUTE, member(2))
+  assert.deepEqual(first(9 * MINUTE, ...both), [2, 3], 'eth3 was deleted')
+})

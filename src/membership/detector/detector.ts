@@ -1,0 +1,221 @@
+// Pure. Ferrule's fast failure detection, where memberlist takes about six seconds. It never decides on its own
+// who is a member. It only sends memberlist's dead message sooner, to all members.
+//
+// Each member watches a few others. An idle one gets a ping each 200 ms; one that answers for addresses sends a
+// heartbeat each 40 ms (heartbeat.ts). The steps are the same for both, in units of this pace:
+//
+//   3 without a sign of life   questions, three times: to the member, to it through others, and to its kernel,
+//                              which opens a TCP connection
+//   4.75                       dead{incarnation, node} to all members, who act at once on one member's word
+//
+// The kernel's answer tells three deaths apart. It rejects: the process is gone, so the member is accused at
+// once. It accepts, and nothing follows: the process hangs or gets no CPU, while the machine still forwards
+// packets, so there is time to wait. Silence: the machine or its link is dead.
+//
+// A wrong accusation is expensive. So the detector waits longer where the network lately kept back signs of life,
+// and it does not accuse: a node that it never reached; a node that answers others; a node that has just refuted
+// a death (false-death.ts); and any node while more than half of the watched ones are silent, because then this
+// member itself is cut off. A single peer is the exception: there is nothing to compare it with, and each of two
+// nodes must be able to go on without the other.
+
+import type { SwimEvent } from '../swim/event.ts'
+import { sendToMembers } from '../swim/gossip.ts'
+import {
+  type FastDetector,
+  type GossipRing,
+  type Inquiry,
+  isMember,
+  type NodeEntry,
+  nextSeqNo,
+  ownSource,
+  reportFact,
+  type WatchedMember,
+} from '../swim/ring.ts'
+import { applyDead, suspicionOf } from '../swim/rules.ts'
+import type { Dead, IndirectPing, Ping } from '../wire/message.ts'
+import { watchedBy } from './circle.ts'
+import { seemsCutOff } from './cut-off.ts'
+import { chooseReceivers } from './heartbeat.ts'
+import { askKernel, fastPingMs, stallMs } from './signs-of-life.ts'
+
+const PACES_ASKING = 1.75
+const ROUNDS = 3
+/** A ping that got no ack for so long is lost, or the slow probes have found out more. */
+const PINGS_REMEMBERED = 32
+const STALL_MARGIN = 1.5
+
+export function startDetector({ random, timing, detector }: GossipRing, now: number): void {
+  if (detector) detector.tickAt = now + random() * fastPingMs(timing)
+}
+
+export function nextDetectionAt({ detector }: GossipRing): number {
+  if (!detector) return Number.POSITIVE_INFINITY
+  let at = Math.min(detector.tickAt, detector.heartbeatAt)
+  for (const { judgeAt } of detector.watched) at = Math.min(at, judgeAt)
+  return at
+}
+
+export function runDetector(ring: GossipRing, now: number): void {
+  const { detector, timing } = ring
+  if (!detector) return
+  for (const watched of detector.watched)
+    if (now >= watched.judgeAt) judge(ring, detector, watched, now)
+  if (now < detector.tickAt) return
+  const missed = Math.floor((now - detector.tickAt) / fastPingMs(timing))
+  detector.tickAt += (missed + 1) * fastPingMs(timing)
+  if (detector.isStale) chooseWatched(ring, detector)
+  for (const watched of detector.watched)
+    if (!callsByItself(ring, watched, now)) ping(ring, watched, now)
+}
+
+/**
+ * Whether pings are unnecessary: the member sends heartbeats, or it watches this one as well. Then its pings tell
+ * what acks would, and one of the two pings for both. Where the network loses packets, both do.
+ */
+function callsByItself({ name, timing }: GossipRing, watched: WatchedMember, now: number): boolean {
+  const pingMs = fastPingMs(timing)
+  if (watched.paceMs < pingMs) return true
+  const isRecent = now - watched.calledAt < 1.5 * pingMs
+  return isRecent && watched.name < name && watched.networkDelayMs < pingMs
+}
+
+function ping(
+  ring: GossipRing,
+  watched: WatchedMember,
+  now: number,
+  ...more: readonly IndirectPing[]
+): void {
+  const entry = ring.table.get(watched.name)
+  if (!entry || !isMember(entry)) return
+  const question: Ping = { kind: 'ping', node: watched.name, seqNo: nextSeqNo(ring) }
+  watched.asked.push({ seqNo: question.seqNo, at: now })
+  if (watched.asked.length > PINGS_REMEMBERED) watched.asked.shift()
+  // Carries no broadcasts: they would always go to the same few members.
+  const along = entry.state === 'suspect' ? [suspicionOf(ring, entry)] : []
+  const to = { addr: entry.addr, port: entry.port }
+  ring.effects.push({ kind: 'send', to, messages: [question, ...more, ...along] })
+}
+
+/** Takes the next step against a member that has been silent until now. */
+function judge(
+  ring: GossipRing,
+  detector: FastDetector,
+  watched: WatchedMember,
+  now: number,
+): void {
+  const pingMs = fastPingMs(ring.timing)
+  watched.judgeAt = now + pingMs
+  const entry = ring.table.get(watched.name)
+  if (!entry || !isMember(entry) || !watched.isKnown || watched.isExcused) return
+  if (entry.fastHold && now < entry.fastHold.until) return
+  watched.inquiry ??= openInquiry(ring, detector, now)
+  const { inquiry } = watched
+  if (!inquiry) return
+  if (inquiry.isAccepted) {
+    const patienceMs = Math.max(stallMs(ring.timing), STALL_MARGIN * watched.silenceMs)
+    watched.judgeAt = watched.heardAt + patienceMs
+    if (now < watched.judgeAt) return
+  } else if (inquiry.rounds < ROUNDS) {
+    inquiry.rounds++
+    watched.judgeAt = now + (PACES_ASKING * watched.paceMs) / ROUNDS
+    ask(ring, detector, watched, entry, now)
+    return
+  }
+  delete watched.inquiry
+  watched.judgeAt = now + pingMs
+  if (seemsCutOff(detector, inquiry.startedAt, now))
+    reportFact(ring, { what: 'spared', node: watched.name })
+  else accuse(ring, detector, entry, now)
+}
+
+/** Undefined while this member itself seems cut off. */
+function openInquiry(ring: GossipRing, detector: FastDetector, now: number): Inquiry | undefined {
+  if (seemsCutOff(detector, now - 2 * fastPingMs(ring.timing), now)) return undefined
+  return { seqNo: nextSeqNo(ring), startedAt: now, rounds: 0, isAccepted: false }
+}
+
+/**
+ * Asks the member, its kernel, and all other watched members to ask it. These get a ping as well: their acks show
+ * that this member is not cut off.
+ */
+function ask(
+  ring: GossipRing,
+  detector: FastDetector,
+  watched: WatchedMember,
+  { name: node, addr, port }: NodeEntry,
+  now: number,
+): void {
+  const { seqNo } = watched.inquiry!
+  ping(ring, watched, now)
+  const indirect: IndirectPing = {
+    kind: 'indirectPing',
+    node,
+    seqNo,
+    target: addr,
+    port,
+    nack: false,
+    ...ownSource(ring),
+  }
+  for (const helper of detector.watched) if (helper !== watched) ping(ring, helper, now, indirect)
+  askKernel(ring, { node, seqNo }, { addr, port })
+}
+
+function accuse(ring: GossipRing, detector: FastDetector, entry: NodeEntry, now: number): void {
+  const { name: node, incarnation, addr, port } = entry
+  const accusation: Dead = { kind: 'dead', node, incarnation, from: ring.name }
+  detector.accusedAt.push(now)
+  detector.watched = detector.watched.filter(({ name }) => name !== node)
+  applyDead(ring, accusation, now)
+  reportFact(ring, { what: 'accused', accusation })
+  // The accused node gets the message first: if it lives after all, it can refute it soonest.
+  ring.effects.push({ kind: 'send', to: { addr, port }, messages: [accusation] })
+  sendToMembers(ring, accusation)
+}
+
+/** Notes the answer of a silent member's kernel. */
+export function hearKernel(
+  ring: GossipRing,
+  { kind, seqNo }: Extract<SwimEvent, { kind: 'streamAccepted' | 'streamRefused' }>,
+  now: number,
+): void {
+  const { detector } = ring
+  const watched = detector?.watched.find(
+    ({ inquiry, kernelSeqNo }) => inquiry?.seqNo === seqNo || kernelSeqNo === seqNo,
+  )
+  if (!detector || !watched) return
+  const { inquiry, hasAccepted } = watched
+  if (kind === 'streamAccepted') {
+    watched.hasAccepted = true
+    if (inquiry) inquiry.isAccepted = true
+    return
+  }
+  const entry = ring.table.get(watched.name)
+  // A firewall may reject as well, so a rejection means something only after an earlier connection.
+  if (inquiry && hasAccepted && entry && isMember(entry)) accuse(ring, detector, entry, now)
+}
+
+/** Keeps what is known about members that stay watched. */
+export function chooseWatched(ring: GossipRing, detector: FastDetector): void {
+  detector.isStale = false
+  const known = new Map(detector.watched.map((watched) => [watched.name, watched]))
+  const paceMs = fastPingMs(ring.timing)
+  detector.watched = watchedBy(ring).map(
+    ({ name }) => known.get(name) ?? startWatching(name, paceMs),
+  )
+  chooseReceivers(ring)
+}
+
+const startWatching = (name: string, paceMs: number): WatchedMember => ({
+  name,
+  asked: [],
+  isKnown: false,
+  isExcused: false,
+  heardAt: Number.NEGATIVE_INFINITY,
+  calledAt: Number.NEGATIVE_INFINITY,
+  paceMs,
+  networkDelayMs: 0,
+  silenceMs: 0,
+  hasAccepted: false,
+  triedKernelAt: Number.NEGATIVE_INFINITY,
+  judgeAt: Number.POSITIVE_INFINITY,
+})

@@ -1,0 +1,156 @@
+// Pure. The signs of life of watched members: acks, pings and heartbeats. Each one also shows how long the network lately
+// kept signs back, and so how long a silence must be to mean death. detector.ts judges a member that is silent for longer.
+
+import {
+  type GossipRing,
+  nextSeqNo,
+  ownSource,
+  type ReceivedHeartbeat,
+  type WatchedMember,
+} from '../swim/ring.ts'
+import type { GossipTiming } from '../swim/timing.ts'
+import { type GossipEndpoint, sameEndpoint } from '../wire/endpoint.ts'
+import { decodeHeartbeat } from '../wire/heartbeat-payload.ts'
+import type { Ping, UserMessage } from '../wire/message.ts'
+
+const PACES_TO_ASK = 3
+/** How many times longer than the longest silence of a network a silence must be to mean death. */
+export const NETWORK_MARGIN = 2.5
+/** A silence of more pings than this was an outage. It says nothing about how long a sound network takes. */
+const PINGS_TO_OUTAGE = 10
+/** After this time, a longest silence counts a third. */
+const FADES_MS = 120_000
+const TRY_KERNEL_MS = 10_000
+
+/** 200 ms with LAN settings; in proportion where acks may take seconds. */
+export const fastPingMs = ({ probeTimeoutMs }: GossipTiming): number => 0.4 * probeTimeoutMs
+/** Longer than a process starves on a busy machine, shorter than memberlist takes. */
+export const stallMs = ({ probeTimeoutMs }: GossipTiming): number => 2.6 * probeTimeoutMs
+
+export function askKernel(
+  ring: GossipRing,
+  about: Pick<Ping, 'node' | 'seqNo'>,
+  to: GossipEndpoint,
+): void {
+  if (ring.timing.disableTcpPings) return
+  const question: Ping = { kind: 'ping', ...about, ...ownSource(ring) }
+  ring.effects.push({ kind: 'streamPing', to, ping: question, timeoutMs: stallMs(ring.timing) })
+}
+
+/**
+ * Asks the kernel of a member that has begun to send heartbeats. If a firewall keeps its answer back, silence does
+ * not tell a dead machine from a busy process, and the pace of the pings must do.
+ */
+function tryKernel(ring: GossipRing, watched: WatchedMember, now: number): void {
+  if (now - watched.triedKernelAt < TRY_KERNEL_MS) return
+  const { addr, port } = ring.table.get(watched.name)!
+  watched.triedKernelAt = now
+  watched.kernelSeqNo = nextSeqNo(ring)
+  askKernel(ring, { node: watched.name, seqNo: watched.kernelSeqNo }, { addr, port })
+}
+
+/** Notes an ack, direct or through a helper or a stream, if a watched member was asked for it. */
+export function ackWatched({ detector, timing }: GossipRing, seqNo: number, now: number): void {
+  for (const watched of detector?.watched ?? []) {
+    if (watched.inquiry?.seqNo === seqNo) {
+      delete watched.inquiry
+      watched.isExcused = true
+      return
+    }
+    const index = watched.asked.findIndex((ping) => ping.seqNo === seqNo)
+    if (index < 0) continue
+    // A process that was stopped answers all pings, the oldest first. So the network lost those before this one.
+    const lostMs = watched.asked[index]!.at - watched.asked[0]!.at
+    watched.asked.splice(0, index + 1)
+    noteAnswer(watched, { pingMs: fastPingMs(timing), lostMs, now })
+    return
+  }
+}
+
+/** The ping of another fast detector is a sign of life, too. */
+export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number): void {
+  const watched = watchedAt(ring, from)
+  if (!watched) return
+  watched.calledAt = now
+  const pingMs = fastPingMs(ring.timing)
+  // After a longer silence this member has sent pings as well, and their acks tell more.
+  noteAnswer(watched, { pingMs, lostMs: 2 * pingMs, now })
+}
+
+function watchedAt({ detector, table }: GossipRing, from: GossipEndpoint) {
+  return detector?.watched.find(({ name }) => {
+    const entry = table.get(name)
+    return entry !== undefined && sameEndpoint(entry, from)
+  })
+}
+
+interface Answer {
+  readonly pingMs: number
+  /** At most so much of the silence is to blame on the network. */
+  readonly lostMs: number
+  readonly now: number
+}
+
+function noteAnswer(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
+  // Answers, but has ceased to send heartbeats. The next one restores their pace.
+  if (watched.inquiry) watched.paceMs = pingMs
+  const isPinged = watched.paceMs >= pingMs
+  const lateMs = Math.max(0, now - watched.heardAt - pingMs)
+  noteSign(watched, { pingMs, lostMs: isPinged ? Math.min(lostMs, lateMs) : 0, now })
+}
+
+/** Notes the heartbeat in a message for applications, if there is one. */
+export function noteHeartbeat(
+  ring: GossipRing,
+  { payload }: UserMessage,
+  from: GossipEndpoint,
+  now: number,
+): void {
+  const heartbeat = decodeHeartbeat(payload)
+  const watched = heartbeat && watchedAt(ring, from)
+  if (!watched) return
+  const received = { ...heartbeat, at: now }
+  const before = watched.lastHeartbeat
+  watched.lastHeartbeat = received
+  if (!watched.hasAccepted) tryKernel(ring, watched, now)
+  const isClose = watched.hasAccepted && heartbeat.intervalMs > 0
+  watched.paceMs = isClose ? heartbeat.intervalMs : fastPingMs(ring.timing)
+  const lostMs = before ? networkDelayBetween(before, received) : 0
+  noteSign(watched, { pingMs: fastPingMs(ring.timing), lostMs, now })
+}
+
+function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
+  const silenceMs = watched.isKnown ? now - watched.heardAt : 0
+  const kept = Math.max(0, 1 - silenceMs / FADES_MS)
+  const learned = (ms: number): number => (ms > PINGS_TO_OUTAGE * pingMs ? 0 : ms)
+  watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
+  watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
+  watched.isKnown = true
+  watched.isExcused = false
+  expectNextSign(watched, now)
+}
+
+function expectNextSign(watched: WatchedMember, now: number): void {
+  const { paceMs, networkDelayMs } = watched
+  delete watched.inquiry
+  watched.heardAt = now
+  watched.judgeAt = now + PACES_TO_ASK * paceMs + NETWORK_MARGIN * networkDelayMs
+}
+
+/** For a pause of this process, in which it could not receive any sign of life. */
+export function excuseWatched({ detector }: GossipRing, now: number): void {
+  for (const watched of detector?.watched ?? []) {
+    delete watched.lastHeartbeat
+    expectNextSign(watched, now)
+  }
+}
+
+/** How much longer than usual the network, and not the sender, kept the receiver waiting for `after`. */
+export function networkDelayBetween(before: ReceivedHeartbeat, after: ReceivedHeartbeat): number {
+  const sent = after.number - before.number
+  // Out of order, or from a new process.
+  if (sent <= 0) return 0
+  // The sender's clock has 32 bits.
+  const sentAfterMs = (after.sentAt - before.sentAt) | 0
+  return (sent - 1) * after.intervalMs + Math.max(0, after.at - before.at - sentAfterMs)
+}

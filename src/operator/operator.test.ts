@@ -1,0 +1,284 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import pino from 'pino'
+import type { RawObject } from '../api/kinds.ts'
+import { ApiError } from '../kube/client/api-error.ts'
+import type { ApiRequest, Client } from '../kube/client/client.ts'
+import type { ObjectEvent } from '../kube/write/event-book.ts'
+import { describe } from '../net/describe.ts'
+import { readBase } from './base.ts'
+import type { OperatorEnvironment } from './installation.ts'
+import { Operator } from './operator.ts'
+
+const OWN = 'metallb-system'
+const BASE = readBase()
+const GIVEN: OperatorEnvironment = {
+  namespace: OWN,
+  controllerImage: 'a:1',
+  speakerImage: 'a:1',
+  frrImage: 'b:1',
+  pullSecrets: [],
+  memberlistPort: 7946,
+  metricsPort: 9120,
+  healthPort: 17472,
+  tlsMinVersion: '',
+  tlsCipherSuites: '',
+  tlsCurvePreferences: '',
+}
+
+type StoredObject = RawObject & {
+  metadata: { generation?: number }
+  status?: { conditions?: ConditionLike[] }
+}
+interface ConditionLike {
+  readonly type: string
+  readonly status: string
+  readonly reason: string
+  readonly message: string
+}
+
+/** A cluster that accepts every request but those that `reject` rejects. */
+class Cluster {
+  readonly objects = new Map<string, StoredObject>()
+  readonly asked: ApiRequest[] = []
+  readonly events: ObjectEvent[] = []
+  readonly later: number[] = []
+  leftMs = 1_000
+  reject: (request: ApiRequest) => Error | undefined = () => undefined
+  #version = 0
+
+  readonly operator = new Operator({
+    given: GIVEN,
+    base: BASE,
+    log: pino({ level: 'silent' }),
+    copies: {
+      all: (kind) => [...this.objects.values()].filter((one) => one.kind === kind),
+      wrote: (object) => void this.objects.set(`${object.kind}/${object.metadata.name}`, object),
+    },
+    writing: {
+      client: { request: async (request: ApiRequest) => this.#answer(request) } as Client,
+      fence: { leftMs: () => this.leftMs },
+    },
+    record: (event) => this.events.push(event),
+    later: (ms) => this.later.push(ms),
+  })
+
+  put(name: string, spec: object = {}): void {
+    const metadata = { name, namespace: OWN, uid: 'u', generation: 1, resourceVersion: '1' }
+    const object = { apiVersion: 'metallb.io/v1beta1', kind: 'MetalLB', metadata, spec }
+    this.objects.set(`MetalLB/${name}`, object)
+  }
+
+  /** The requests of one pass. */
+  async pass(): Promise<string[]> {
+    this.asked.length = 0
+    await this.operator.pass()
+    return this.asked.map(
+      ({ method = 'GET', path }) => `${method} ${path.split('/').slice(-2).join('/')}`,
+    )
+  }
+
+  conditions(name = 'metallb'): Record<string, ConditionLike> {
+    const { status } = this.objects.get(`MetalLB/${name}`)!
+    return Object.fromEntries((status?.conditions ?? []).map((one) => [one.type, one]))
+  }
+
+  #answer(request: ApiRequest) {
+    this.asked.push(request)
+    const error = this.reject(request)
+    if (error) throw error
+    const resourceVersion = `${++this.#version}`
+    if (request.path.endsWith('/status')) {
+      const [, name = ''] = /metallbs\/(.+)\/status$/.exec(request.path) ?? []
+      const stored = this.objects.get(`MetalLB/${name}`)!
+      return {
+        ...stored,
+        ...(request.body as object),
+        metadata: { ...stored.metadata, resourceVersion },
+      }
+    }
+    if (request.patch !== 'apply') return { metadata: { uid: 'n' } }
+    const body = request.body as RawObject
+    return { ...body, metadata: { ...body.metadata, resourceVersion, generation: 1 } }
+  }
+}
+
+test('the first pass applies everything and reports the rollout; the second sends no request', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  const first = await cluster.pass()
+  assert.equal(first.filter((one) => one.startsWith('PATCH')).length, 11)
+  assert.ok(first.includes('PATCH daemonsets/speaker'))
+  assert.equal(first.at(-1), 'PATCH metallb/status')
+  const { Progressing } = cluster.conditions()
+  assert.deepEqual([Progressing?.status, Progressing?.reason], ['True', 'RollingOut'])
+  assert.deepEqual(await cluster.pass(), [])
+  assert.deepEqual(
+    cluster.events.map(({ reason }) => reason),
+    ['Progressing'],
+  )
+})
+
+const failing = (cluster: Cluster, expected: RegExp) =>
+  assert.rejects(cluster.pass(), (error) => {
+    assert.match(describe(error), expected)
+    return true
+  })
+
+test('an operator that does not lead sends no request', async () => {
+  const cluster = new Cluster()
+  cluster.leftMs = 0
+  cluster.put('metallb')
+  assert.deepEqual(await cluster.pass(), [])
+})
+
+test('a rejected object is named in the status, and the others are applied', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  const rejection = { status: 422, reason: 'Invalid', detail: 'no such field', causes: [] }
+  cluster.reject = ({ path }) =>
+    path.endsWith('/speaker') ? new ApiError('PATCH speaker', rejection) : undefined
+  await failing(cluster, /cannot apply DaemonSet speaker: .* no such field/)
+  assert.equal(cluster.objects.has('Deployment/controller'), true)
+  const { Available, Degraded } = cluster.conditions()
+  assert.deepEqual([Available?.status, Degraded?.reason], ['False', 'NotApplied'])
+  assert.match(Degraded?.message ?? '', /^cannot apply DaemonSet speaker: /)
+  cluster.reject = () => undefined
+  assert.deepEqual(await cluster.pass(), ['PATCH daemonsets/speaker', 'PATCH metallb/status'])
+  assert.equal(cluster.conditions().Degraded?.status, 'False')
+})
+
+test('a conflict while an installation is taken over is retried, and no status or event reports it', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  const managedFields = [
+    { manager: 'kubectl', operation: 'Apply', apiVersion: 'apps/v1', fieldsV1: { 'f:spec': {} } },
+  ]
+  const metadata = {
+    name: 'speaker',
+    namespace: OWN,
+    uid: 'd',
+    resourceVersion: '7',
+    managedFields,
+  }
+  const speaker = { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata }
+  cluster.objects.set('DaemonSet/speaker', speaker)
+  const conflict = { status: 409, reason: 'Conflict', detail: 'it has been modified', causes: [] }
+  cluster.reject = ({ patch }) =>
+    patch === 'json' ? new ApiError('PATCH speaker', conflict) : undefined
+  await cluster.pass()
+  assert.equal(cluster.conditions().Degraded, undefined)
+  assert.equal(cluster.later.length, 1)
+  cluster.reject = () => undefined
+  await cluster.pass()
+  assert.equal(cluster.conditions().Progressing?.status, 'True')
+  assert.deepEqual(
+    cluster.events.map(({ reason }) => reason),
+    ['Adopted', 'Progressing'],
+  )
+})
+
+test('the status reports a missing permission only when it lasts: a server that has just started refuses everything', async (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  const rejection = { status: 403, reason: 'Forbidden', detail: 'not yet', causes: [] }
+  cluster.reject = ({ patch }) =>
+    patch === 'apply' ? new ApiError('PATCH speaker', rejection) : undefined
+  for (const [at, expected] of [
+    [0, undefined],
+    [9_999, undefined],
+    [10_000, 'NotApplied'],
+  ] as const) {
+    now = at
+    await failing(cluster, /not yet/)
+    assert.equal(cluster.conditions().Degraded?.reason, expected)
+  }
+})
+
+test('the status reports a failure without an answer only after three passes', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  await cluster.pass()
+  cluster.put('metallb', { loadBalancerClass: 'a' })
+  cluster.reject = ({ path }) =>
+    /controller$|speaker$/.test(path) ? new Error('no answer') : undefined
+  for (const expected of ['False', 'False', 'True']) {
+    await failing(cluster, /no answer/)
+    assert.equal(cluster.conditions().Degraded?.status ?? 'False', expected)
+  }
+})
+
+for (const [name, spec, reason, message] of [
+  ['second', {}, 'IncorrectMetalLBResourceName', /^MetalLB "second" has no effect/],
+  ['metallb', { logLevel: 'trace' }, 'InvalidSpec', /spec.logLevel: must be one of/],
+  [
+    'metallb',
+    { bgpBackend: 'frr-k8s-external', frrk8sConfig: { namespace: 'frr' } },
+    'BGPBackendNotServed',
+    /Nothing was changed/,
+  ],
+] as const) {
+  test(`the operator writes only a status: ${reason}`, async () => {
+    const cluster = new Cluster()
+    cluster.put(name, spec)
+    assert.deepEqual(await cluster.pass(), [`PATCH ${name}/status`])
+    const { Degraded } = cluster.conditions(name)
+    assert.equal(Degraded?.reason, reason)
+    assert.match(Degraded?.message ?? '', message)
+    assert.deepEqual(await cluster.pass(), [])
+    assert.deepEqual(
+      cluster.events.map(({ type, reason }) => `${type} ${reason}`),
+      ['Warning Degraded'],
+    )
+  })
+}
+
+test('an object that another program keeps changing is restored later, and an event names the program', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  await cluster.pass()
+  const stored = cluster.objects.get('ConfigMap/frr-startup')!
+  for (let round = 1; round <= 6; round++) {
+    const metadata = { ...stored.metadata, managedFields: [{ manager: 'argocd' }] }
+    cluster.objects.set('ConfigMap/frr-startup', { ...stored, metadata, data: {} } as StoredObject)
+    const asked = await cluster.pass()
+    assert.deepEqual(asked, round <= 5 ? ['PATCH configmaps/frr-startup'] : [])
+  }
+  assert.equal(cluster.later.length, 1)
+  const { reason, message } = cluster.events.at(-1)!
+  assert.equal(reason, 'Contested')
+  assert.match(message, /^"argocd" keeps changing ConfigMap\/frr-startup; stop it/)
+})
+
+test('conditions that another program keeps changing are corrected later', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  await cluster.pass()
+  for (let round = 1; round <= 6; round++) {
+    cluster.put('metallb')
+    assert.deepEqual(await cluster.pass(), round <= 5 ? ['PATCH metallb/status'] : [])
+  }
+  assert.equal(cluster.later.length, 1)
+})
+
+test('without a MetalLB object the webhooks are removed, and the Lease once no controller runs', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb')
+  await cluster.pass()
+  cluster.objects.delete('MetalLB/metallb')
+  const labels = { app: 'metallb', component: 'controller' }
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'controller-a', namespace: OWN, labels },
+  }
+  cluster.objects.set('Pod/controller-a', pod)
+  const hooks = 'DELETE validatingwebhookconfigurations/metallb-webhook-configuration'
+  assert.deepEqual(await cluster.pass(), [hooks])
+  cluster.objects.delete('ValidatingWebhookConfiguration/metallb-webhook-configuration')
+  cluster.objects.delete('Pod/controller-a')
+  assert.deepEqual(await cluster.pass(), ['DELETE leases/controller'])
+  assert.deepEqual(await cluster.pass(), [])
+})

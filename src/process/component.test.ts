@@ -1,0 +1,254 @@
+import assert from 'node:assert/strict'
+import test from 'node:test'
+import { eventually } from '../../test/support/eventually.ts'
+import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
+import { freePort } from '../../test/support/free-port.ts'
+import { type Problem, problemAt } from '../config/problem.ts'
+import type { World } from '../config/world.ts'
+import { Metrics } from '../metrics/record.ts'
+import { sharedFlags } from '../program/component-flags.ts'
+import { onlyFlags } from '../program/flags.ts'
+import { openLog } from '../program/log.ts'
+import type { StatusReport } from '../status/status-report.ts'
+import { AcceptedFile } from './accepted-file.ts'
+import { type ProcessComponent, runComponents } from './component.ts'
+import { openSource, type SharedFlags } from './object-source.ts'
+
+/** A component that records its passes, and fails when `failure` is set. */
+class Probe implements ProcessComponent {
+  readonly name: string
+  readonly seen: string[][] = []
+  problemsSeen: readonly Problem[] = []
+  failure: string | undefined
+  left: string[] = []
+  finished = 0
+  /** Runs in `finish`. */
+  ending: () => Promise<void> = async () => {}
+
+  constructor(name: string) {
+    this.name = name
+  }
+  async pass(world: World): Promise<void> {
+    this.seen.push([...world.services.keys()])
+    this.problemsSeen = world.problems
+    if (this.failure !== undefined) throw new Error(this.failure)
+  }
+  plan(): unknown {
+    return { passes: this.seen.length }
+  }
+  problems(): readonly Problem[] {
+    const ref = { kind: 'BGPPeer', namespace: 'ns', name: 'r1' }
+    return this.left.map((message) => problemAt(ref, 'spec', 'refused-by-frr', message))
+  }
+  async finish(): Promise<void> {
+    this.finished++
+    await this.ending()
+  }
+}
+
+async function start(
+  dir: string,
+  args: string[],
+  components: readonly ProcessComponent[],
+  accepted?: AcceptedFile,
+) {
+  const flags: SharedFlags = onlyFlags(sharedFlags, ['--objects', dir, '--port=0', ...args], {})
+  const lines: Record<string, unknown>[] = []
+  const log = openLog('info', { write: (line) => lines.push(JSON.parse(line)) })
+  const stop = new AbortController()
+  const { source } = await openSource({ flags, log, component: 'controller', signal: stop.signal })
+  const metrics = new Metrics({})
+  const more = { finishMs: 50, ...(accepted ? { accepted } : {}) }
+  const running = runComponents({
+    source,
+    flags,
+    log,
+    metrics,
+    components,
+    signal: stop.signal,
+    ...more,
+  })
+  const end = async () => {
+    stop.abort()
+    const code = await running
+    await source[Symbol.asyncDispose]()
+    return code
+  }
+  const messages = () => lines.map(({ msg, error }) => [msg, error].filter(Boolean).join(': '))
+  return { end, running, messages, metrics, source, log }
+}
+
+test('a change causes a pass of every role, and a stop finishes every role', async () => {
+  using files = temporaryFolder({ 'a.yaml': serviceYaml('a') })
+  const components = [new Probe('one'), new Probe('two')]
+  const { end } = await start(files.dir, [], components)
+  await eventually(() => assert.deepEqual(components[1]!.seen.at(-1), ['default/a']))
+  files.write('b.yaml', serviceYaml('b'))
+  const both = ['default/a', 'default/b']
+  await eventually(() =>
+    assert.deepEqual(
+      components.map(({ seen }) => seen.at(-1)),
+      [both, both],
+    ),
+  )
+  assert.equal(await end(), 0)
+  assert.deepEqual(
+    components.map(({ finished }) => finished),
+    [1, 1],
+  )
+})
+
+for (const [what, ending, reason] of [
+  ['fails', () => Promise.reject(new Error('no disk')), 'no disk'],
+  ['hangs', () => new Promise<void>(() => {}), 'not finished within 0.05 s'],
+] as const) {
+  test(`when the finish of one role ${what}, the other roles are finished, and the process ends`, async () => {
+    using files = temporaryFolder()
+    const components = [new Probe('one'), new Probe('two')]
+    components[0]!.ending = ending
+    const { end, messages } = await start(files.dir, [], components)
+    assert.equal(await end(), 0)
+    assert.equal(components[1]!.finished, 1)
+    assert.ok(messages().includes(`stopped before all statuses were written: ${reason}`))
+  })
+}
+
+const metalLb = (logLevel: string) =>
+  `{apiVersion: metallb.io/v1beta1, kind: MetalLB, metadata: {name: metallb}, spec: {logLevel: ${logLevel}}}`
+
+test('the log level follows the MetalLB object, and the flag when there is no object', async () => {
+  using files = temporaryFolder()
+  const component = new Probe('one')
+  const { end, messages, log } = await start(files.dir, [], [component])
+  await eventually(() => assert.match(messages().join('\n'), /running/))
+  const isLogged = (level: 'debug' | 'warn') => {
+    const before = messages().length
+    log[level]('is it heard?')
+    return messages().length > before
+  }
+  assert.equal(isLogged('debug'), false)
+  files.write('metallb.yaml', metalLb('debug'))
+  await eventually(() => assert.equal(isLogged('debug'), true))
+  files.write('metallb.yaml', metalLb('error'))
+  await eventually(() => assert.equal(isLogged('warn'), false))
+  const passes = component.seen.length
+  // This object is rejected with a reason, and the last valid level stays.
+  files.write('metallb.yaml', metalLb('loud'))
+  await eventually(() => assert.ok(component.seen.length > passes))
+  assert.equal(isLogged('warn'), false)
+  const problemOfMetalLb = () => component.problemsSeen.find(({ kind }) => kind === 'MetalLB')
+  assert.equal(problemOfMetalLb()?.path, 'spec.logLevel')
+  files.remove('metallb.yaml')
+  await eventually(() => assert.equal(isLogged('warn'), true))
+  assert.equal(isLogged('debug'), false)
+  await end()
+})
+
+test('a MetalLB object with another name or namespace has no effect', async () => {
+  const elsewhere = metalLb('debug').replace('{name', '{namespace: other, name')
+  using files = temporaryFolder({
+    'a.yaml': elsewhere,
+    'b.yaml': metalLb('debug').replace('{name: metallb}', '{name: mine}'),
+  })
+  const component = new Probe('one')
+  const { end, messages, log } = await start(files.dir, [], [component])
+  await eventually(() => assert.equal(component.seen.length, 1))
+  log.debug('is it heard?')
+  assert.equal(messages().includes('is it heard?'), false)
+  await end()
+})
+
+test('a role that fails does not block the next role, and its error is logged once', async () => {
+  using files = temporaryFolder()
+  const [bad, good] = [new Probe('bad'), new Probe('good')]
+  bad.failure = 'no disk'
+  const { end, messages, metrics } = await start(files.dir, [], [bad, good])
+  await eventually(() => assert.ok(good.seen.length >= 3))
+  bad.failure = undefined
+  await eventually(() => assert.match(messages().join('\n'), /the pass succeeds again/))
+  await end()
+  assert.equal(messages().filter((one) => one.includes('no disk')).length, 1)
+  assert.match(await metrics.text(), /metallb_k8s_client_update_errors_total [1-9]/)
+})
+
+for (const [name, failure, left, code] of [
+  ['all done', undefined, [], 0],
+  ['a failure', 'no FRR', [], 1],
+  ['something FRR refuses', undefined, ['a line'], 1],
+] as const) {
+  test(`--once ends after one pass, with ${code} after ${name}`, async () => {
+    using files = temporaryFolder({ 'a.yaml': serviceYaml('a') })
+    const component = new Probe('one')
+    component.failure = failure
+    component.left = [...left]
+    const { running, source } = await start(files.dir, ['--once'], [component])
+    assert.equal(await running, code)
+    assert.deepEqual(component.seen, [['default/a']])
+    await source[Symbol.asyncDispose]()
+  })
+}
+
+test('the status page shows a pass that fails, and its later success', async () => {
+  using files = temporaryFolder({ 'a.yaml': serviceYaml('a') })
+  const port = await freePort()
+  const probe = new Probe('probe')
+  probe.failure = 'no power'
+  const { end } = await start(files.dir, [`--port=${port}`], [probe])
+  const get = async (path: string) => await fetch(`http://127.0.0.1:${port}${path}`)
+  const headline = async () => ((await (await get('/status.json')).json()) as StatusReport).headline
+  await eventually(async () => {
+    assert.match((await headline()).text, /^The last pass failed and will be repeated: .*no power$/)
+  })
+  const page = await get('/')
+  assert.equal(page.headers.get('content-type'), 'text/html; charset=utf-8')
+  assert.match(await page.text(), /<main id="report"/)
+  probe.failure = undefined
+  files.write('b.yaml', serviceYaml('b'))
+  await eventually(async () => assert.equal((await headline()).mood, 'idle'))
+  await end()
+})
+
+test('a speaker is not ready while it leaves out an object that the last one may have served', async () => {
+  const pool = (range: string) =>
+    `{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: p}, spec: {addresses: [${range}]}}`
+  using files = temporaryFolder({ 'pool.yaml': pool('nonsense') })
+  using state = temporaryFolder()
+  const port = await freePort()
+  const ready = async () => await (await fetch(`http://127.0.0.1:${port}/readyz`)).text()
+  const log = openLog('none')
+  const options = { stateDir: state.dir, frrConfigDir: '', namespace: 'metallb-system', log }
+  const run = async (isUpdate: boolean) => {
+    const accepted = await AcceptedFile.open({ ...options, hadSpeaker: async () => isUpdate })
+    const { end } = await start(files.dir, [`--port=${port}`], [new Probe('probe')], accepted)
+    return async () => {
+      await end()
+      await accepted[Symbol.asyncDispose]()
+    }
+  }
+  const endFirst = await run(true)
+  await eventually(async () => assert.match(await ready(), /left out: IPAddressPool .*\/p spec/))
+  files.write('pool.yaml', pool('192.0.2.0/24'))
+  await eventually(async () => assert.match(await ready(), /^ok/))
+  await endFirst()
+  files.write('pool.yaml', pool('nonsense'))
+  const endSecond = await run(true)
+  await eventually(async () => assert.match(await ready(), /^ok/))
+  await endSecond()
+  state.remove('accepted-objects.metallb-system.json')
+  const endNew = await run(false)
+  await eventually(async () => assert.match(await ready(), /^ok/))
+  await endNew()
+})
+
+test('without a folder or a cluster, the error names the missing flag', async () => {
+  const flags = onlyFlags(sharedFlags, [], {})
+  await assert.rejects(
+    openSource({
+      flags,
+      log: openLog('none'),
+      component: 'controller',
+      signal: new AbortController().signal,
+    }),
+    /say where the objects are: --objects DIR/,
+  )
+})

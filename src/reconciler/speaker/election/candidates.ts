@@ -1,0 +1,219 @@
+// Pure. Which nodes may answer for a Service on layer 2, before one of them is elected. Everything here is
+// the same on every node, so that all speakers elect the same owner.
+import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
+import { isLocalOnly, type Service } from '../../../api/core.ts'
+import { matchesAny } from '../../../api/selector.ts'
+import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
+import { hasSameItems } from '../../../config/sorted-lists.ts'
+import { serviceKey } from '../../../config/world.ts'
+import type { PoolIndex } from '../../../ipam/pool-index.ts'
+import type { Address, Family } from '../../../net/address.ts'
+import {
+  hasUsableEndpoint,
+  type PoolAndAddresses,
+  poolAndAddressesOf,
+  readyNodes,
+  servingNodes,
+  whyNodeExcluded,
+} from '../announce.ts'
+import type { AnnounceReason } from '../announce-reasons.ts'
+import { Elections, type PreferenceScores, withHighestScore } from './elect.ts'
+import type { L2World } from './l2-world.ts'
+import { commonNodes, isAmong } from './node-lists.ts'
+import { ALL_ABLE, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
+
+/** A Service that layer 2 can announce, with its pool and addresses. */
+export interface ServiceOnL2 extends PoolAndAddresses {
+  /** The advertisements of the pool that select the Service. */
+  readonly ads: readonly L2Ad[]
+  /** With externalTrafficPolicy Local only nodes with a serving endpoint can win. Undefined: any node can. */
+  readonly localNodes: ReadonlySet<string> | undefined
+}
+
+/** No node can announce the Service on layer 2. */
+export interface NotOnL2 {
+  readonly because: AnnounceReason
+  readonly pool?: Pool
+}
+
+export function serviceOnL2(
+  world: L2World,
+  service: Service,
+  pools: PoolIndex,
+): ServiceOnL2 | NotOnL2 {
+  const found = poolAndAddressesOf(world, service, pools)
+  if (typeof found === 'string') return { because: found }
+  const { pool } = found
+  if (pool.l2.length === 0) return { because: 'notOwner', pool }
+  const ads = adsFor(pool, service)
+  if (ads.length === 0) return { because: 'noMatchingAdvertisement', pool }
+  // Services that share an address must elect the same node. If an advertisement selects only some of them,
+  // their candidates could differ.
+  if (mayShareAddress(service) && ads.some((ad) => ad.serviceSelectors.length > 0)) {
+    return { because: 'sharedIPWithServiceSelector', pool }
+  }
+  const slices = world.slices.get(serviceKey(service)) ?? []
+  if (!hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
+  const nodesWithPods = world.unable ? readyNodes : servingNodes
+  return {
+    ...found,
+    ads,
+    localNodes: isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined,
+  }
+}
+
+function adsFor({ l2 }: Pool, { metadata }: Service): readonly L2Ad[] {
+  const selects = (ad: L2Ad) => matchesAny(ad.serviceSelectors, metadata.labels)
+  // `Candidates` looks lists up by identity, so this returns the pool's own list where it can.
+  return l2.every(selects) ? l2 : l2.filter(selects)
+}
+
+const mayShareAddress = ({ metadata }: Service): boolean =>
+  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined
+
+/** The candidates for all Services that the same advertisements select. */
+interface CandidateList {
+  readonly nodes: readonly string[]
+  /** Those whose interfaces can answer now, for each IP family. */
+  readonly able: Readonly<Record<Family, readonly string[]>>
+  /** Also those with interfaces that came back a short time ago. */
+  readonly returned: Readonly<Record<Family, readonly string[]>>
+  readonly scores: PreferenceScores
+  /** The nodes with the highest score, whether or not they can answer. */
+  readonly preferred: readonly string[]
+  /** The nodes that can win, unless `localNodes` excludes them. */
+  readonly best: Readonly<Record<Family, readonly string[]>>
+}
+
+/**
+ * The candidates for every Service. One object serves many passes, as long as the same nodes may announce.
+ */
+export class Candidates {
+  readonly pools: Config['pools']
+  /** The nodes that may announce anything, sorted. */
+  readonly eligible: readonly string[]
+  readonly unable: UnableNodes
+  readonly elections: Elections
+  /** Keyed by the names of the advertisements, which are unique in a configuration. */
+  readonly #byNames = new Map<string, CandidateList>()
+  /** A faster way to the same lists: most pools have one list of advertisements for all Services. */
+  readonly #byAds = new WeakMap<readonly L2Ad[], CandidateList>()
+
+  constructor(
+    { pools, eligible, unable }: Pick<Candidates, 'pools' | 'eligible' | 'unable'>,
+    elections: Elections = new Elections(),
+  ) {
+    this.pools = pools
+    this.eligible = eligible
+    this.unable = unable
+    this.elections = elections
+  }
+
+  /** Elects the owner of an address. Nodes in `first` win before other nodes with the same score. */
+  owner(
+    { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
+    address: Address,
+    first?: ReadonlySet<string>,
+  ): string | undefined {
+    const able = this.ableToWin({ ads, localNodes }, address)
+    const ahead = first ? commonNodes(able, first) : []
+    return this.elections.winner(ahead.length > 0 ? ahead : able, address)
+  }
+
+  /** The nodes with the highest score among the candidates whose interfaces can answer for the address. */
+  ableToWin(
+    { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
+    { family }: Pick<Address, 'family'>,
+  ): readonly string[] {
+    const list = this.#byAds.get(ads) ?? this.#findList(ads)
+    if (!localNodes) return list.best[family]
+    const lists = [list.able[family], list.returned[family], list.nodes]
+    return bestOf(
+      lists.map((nodes) => commonNodes(nodes, localNodes)),
+      list.scores,
+    )
+  }
+
+  /** The node that the hash would elect if its interfaces could answer. Undefined if there is none but the owner. */
+  passedOver(
+    { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
+    address: Address,
+    owner: string | undefined,
+  ): string | undefined {
+    if (this.unable.size === 0) return undefined
+    const { nodes, able, scores, preferred } = this.#byAds.get(ads) ?? this.#findList(ads)
+    const all = localNodes ? withHighestScore(commonNodes(nodes, localNodes), scores) : preferred
+    const first = this.elections.winner(all, address)
+    const isUnable = first !== undefined && !isAmong(able[address.family], first)
+    return isUnable && first !== owner ? first : undefined
+  }
+
+  scoreOf(ads: readonly L2Ad[], node: string): number {
+    const { scores } = this.#byAds.get(ads) ?? this.#findList(ads)
+    return scores.get(node) ?? 0
+  }
+
+  #findList(ads: readonly L2Ad[]): CandidateList {
+    const names = ads.map(({ name }) => name).join()
+    const list = this.#byNames.get(names) ?? this.#buildList(ads)
+    this.#byNames.set(names, list)
+    this.#byAds.set(ads, list)
+    return list
+  }
+
+  #buildList(ads: readonly L2Ad[]): CandidateList {
+    const nodes = this.eligible.filter((node) => ads.some((ad) => includesNode(ad, node)))
+    const scores = scoresOf(ads)
+    const ableFor = (family: Family, isSteady: boolean) =>
+      nodes.filter((node) =>
+        canAnswer(this.unable.get(node), interfacesOf(ads, node), family, { isSteady }),
+      )
+    const forBoth = (isSteady: boolean) =>
+      this.unable.size === 0
+        ? { 4: nodes, 6: nodes }
+        : { 4: ableFor(4, isSteady), 6: ableFor(6, isSteady) }
+    const [able, returned] = [forBoth(true), forBoth(false)]
+    const bestFor = (family: Family) => bestOf([able[family], returned[family], nodes], scores)
+    const preferred = withHighestScore(nodes, scores)
+    return { nodes, able, returned, scores, preferred, best: { 4: bestFor(4), 6: bestFor(6) } }
+  }
+}
+
+/**
+ * Takes the first list that is not empty. If no node can answer, one of them is elected all the same, so that it can
+ * tell users what is missing.
+ */
+const bestOf = (
+  lists: readonly (readonly string[])[],
+  scores: PreferenceScores,
+): readonly string[] => withHighestScore(lists.find(({ length }) => length > 0) ?? [], scores)
+
+/** Returns `before` itself if the pools, the eligible nodes and their interfaces are the same. */
+export function candidatesOf(
+  world: L2World,
+  before?: Candidates,
+  elections = before?.elections,
+): Candidates {
+  const eligible = eligibleIn(world)
+  const { pools } = world.config
+  const { unable = ALL_ABLE } = world
+  const isSame = before?.pools === pools && before.unable === unable
+  if (isSame && hasSameItems(before.eligible, eligible)) return before
+  return new Candidates({ pools, eligible, unable }, elections)
+}
+
+/** A node counts if its speaker is alive, even while the node is not ready, cordoned or tainted. */
+function eligibleIn(world: L2World): string[] {
+  const { members, nodes, node } = world
+  // A host without Node objects is the only node.
+  const known = nodes.size === 0 ? [node] : nodes.keys()
+  return [...(members ?? known)].filter((name) => !whyNodeExcluded(world, nodes.get(name))).sort()
+}
+
+function scoresOf(ads: readonly L2Ad[]): PreferenceScores {
+  const scores = new Map<string, number>()
+  for (const { preferred } of ads) {
+    for (const [node, weight] of preferred) scores.set(node, (scores.get(node) ?? 0) + weight)
+  }
+  return scores
+}

@@ -1,0 +1,33 @@
+// Pure. The inputs of the layer 2 election: the objects, and what the gossip and this node's interfaces add to them.
+import type { SpeakerWorld } from '../announce.ts'
+import type { UnableNodes } from './unable-links.ts'
+
+export interface L2World extends SpeakerWorld {
+  /** Nodes with a living speaker, including this one. Absent without gossip: then every node counts. */
+  readonly members?: ReadonlySet<string> | undefined
+  /** This node has lost most members, which replace it. */
+  readonly isCutOff?: boolean | undefined
+  /** Names of this node's interfaces. Absent until layer 2 has read them. */
+  readonly linkNames?: ReadonlySet<string> | undefined
+  /** Names of this node's interfaces that cannot answer, each with the reason. */
+  readonly linkFaults?: ReadonlyMap<string, string> | undefined
+  /**
+   * The same object until it changes. Absent: not all living speakers know what this node knows, or there is no gossip.
+   * Then the election is exactly that of MetalLB.
+   */
+  readonly unable?: UnableNodes | undefined
+  /** Absent: the hash alone elects the owner, as in MetalLB. */
+  readonly ownership?: Ownership | undefined
+}
+
+export interface Ownership {
+  readonly mode: Exclude<OwnershipMode, 'hash'>
+  readonly holders: Holders
+}
+
+export type OwnershipMode = (typeof OWNERSHIP_MODES)[number]
+
+/** `namespace/name` of a Service → the nodes that say that they answer for it → since when. */
+export type Holders = ReadonlyMap<string, ReadonlyMap<string, number>>
+
+export const OWNERSHIP_MODES = ['hash', 'sticky', 'spread'] as const

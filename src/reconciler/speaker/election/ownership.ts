@@ -1,0 +1,192 @@
+// Pure. Which nodes come first in the election of an address, for the modes `sticky` and `spread` of
+// --l2-ownership. With both, an address stays with the node that answers for it. With `spread`, an address
+// without an owner goes to a node that has less than its share. Every node computes the same from the same
+// world, and no address that has an owner moves for the sake of balance.
+import assert from 'node:assert/strict'
+import type { EndpointSlice, Service } from '../../../api/core.ts'
+import { serviceKey } from '../../../config/world.ts'
+import type { PoolIndex } from '../../../ipam/pool-index.ts'
+import { type Address, compareAddresses } from '../../../net/address.ts'
+import { type Candidates, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
+import type { Holders, L2World } from './l2-world.ts'
+import { isAmong } from './node-lists.ts'
+
+/** The nodes that win an address before other candidates. */
+export interface OwnerPriority {
+  readonly nodes: ReadonlySet<string>
+  /** True if the nodes answer for the address already. False if `spread` assigned it to the node. */
+  readonly isHeld: boolean
+  /** Since when the nodes answer for the address, as in `Holders`. Infinity if they do not yet. */
+  readonly heldSince: number
+  /** Equal for equal priorities, so that callers can compare them cheaply. */
+  readonly text: string
+}
+
+/** By `namespace/name` of the Service. Services that share an address share one object. */
+export type OwnerPriorities = ReadonlyMap<string, OwnerPriority>
+
+const NO_PRIORITIES: OwnerPriorities = new Map()
+
+/** Pass the same `cache` in every pass, or each one looks at every Service again. */
+export function ownerPrioritiesOf(
+  world: L2World,
+  pools: PoolIndex,
+  candidates: Candidates,
+  cache = new L2ServiceCache(),
+): OwnerPriorities {
+  const { ownership } = world
+  if (!ownership) return NO_PRIORITIES
+  const owned = ownedAddressesIn(cache.list(world, pools), ownership.holders, candidates)
+  const assigned = ownership.mode === 'spread' ? spread(owned, candidates) : NOTHING_ASSIGNED
+  const priorities = new Map<string, OwnerPriority>()
+  for (const address of owned) {
+    const priority = priorityFor(address, assigned.get(address))
+    if (priority) for (const service of address.services) priorities.set(service, priority)
+  }
+  return priorities
+}
+
+/** An address with the Services that share it, the nodes that can win it, and those that hold it. */
+interface OwnedAddress {
+  readonly address: Address
+  readonly services: string[]
+  readonly ableToWin: readonly string[]
+  /**
+   * The nodes that have answered for the address longest. A node that was cut off and comes back claims it,
+   * too, but for a shorter time.
+   */
+  readonly holders: Set<string>
+  heldSince: number
+}
+
+function ownedAddressesIn(
+  services: Iterable<readonly [string, ServiceOnL2]>,
+  holders: Holders,
+  candidates: Candidates,
+): OwnedAddress[] {
+  const byAddress = new Map<string, OwnedAddress>()
+  for (const [service, { ads, addresses, localNodes }] of services) {
+    const address = addresses[0]!
+    let owned = byAddress.get(address.text)
+    if (!owned) {
+      const ableToWin = candidates.ableToWin({ ads, localNodes }, address)
+      owned = { address, services: [], ableToWin, holders: new Set(), heldSince: Infinity }
+      byAddress.set(address.text, owned)
+    }
+    owned.services.push(service)
+    for (const [node, since] of holders.get(service) ?? []) addHolder(owned, node, since)
+  }
+  return [...byAddress.values()]
+}
+
+function addHolder(owned: OwnedAddress, node: string, since: number): void {
+  if (since > owned.heldSince || !isAmong(owned.ableToWin, node)) return
+  if (since < owned.heldSince) owned.holders.clear()
+  owned.holders.add(node)
+  owned.heldSince = since
+}
+
+function priorityFor(
+  { holders, heldSince }: OwnedAddress,
+  assigned: string | undefined,
+): OwnerPriority | undefined {
+  if (holders.size > 0) return priorityOf(holders, heldSince)
+  return assigned === undefined ? undefined : priorityOf(new Set([assigned]), Infinity)
+}
+
+function priorityOf(nodes: ReadonlySet<string>, heldSince: number): OwnerPriority {
+  const isHeld = heldSince !== Infinity
+  const text = [isHeld ? `held ${heldSince}` : 'assigned', ...[...nodes].sort()].join(' ')
+  return { nodes, isHeld, heldSince, text }
+}
+
+/** An address without a holder → the node that gets it. */
+type Assignments = ReadonlyMap<OwnedAddress, string>
+const NOTHING_ASSIGNED: Assignments = new Map()
+
+/** Spreads the addresses of each group, which are those with the same nodes that can win. */
+function spread(owned: readonly OwnedAddress[], candidates: Candidates): Assignments {
+  const keys = new Map<readonly string[], string>()
+  const groupKeyOf = ({ ableToWin }: OwnedAddress) => {
+    const key = keys.get(ableToWin) ?? JSON.stringify(ableToWin)
+    keys.set(ableToWin, key)
+    return key
+  }
+  const groups = [...Map.groupBy(owned, groupKeyOf).values()]
+  return new Map(groups.flatMap((group) => spreadGroup(group, candidates)))
+}
+
+/**
+ * Gives each node its share of the group: first the addresses that it holds, then free addresses in their
+ * order, each to the node that the hash elects among those whose share is not full.
+ *
+ * The result stays the same after some nodes have begun to hold what they were assigned. A node that gets an
+ * address has room for it. Counting its later addresses as held from the start still leaves room for the
+ * earlier ones. That only holds because no node is ever assigned more than its share. So addresses of one
+ * group must not count in another: a group with few nodes would have to exceed their shares.
+ */
+function spreadGroup(
+  group: readonly OwnedAddress[],
+  { elections }: Candidates,
+): [OwnedAddress, string][] {
+  const { ableToWin } = group[0]!
+  if (ableToWin.length === 0) return []
+  const share = Math.ceil(group.length / ableToWin.length)
+  const counts = new Map(ableToWin.map((node) => [node, 0]))
+  let withRoom = ableToWin
+  const count = (node: string) => {
+    const owned = counts.get(node)! + 1
+    counts.set(node, owned)
+    if (owned === share) withRoom = withRoom.filter((other) => other !== node)
+  }
+  const free: OwnedAddress[] = []
+  for (const owned of group) {
+    if (owned.holders.size === 0) free.push(owned)
+    else count(elections.winner([...owned.holders], owned.address)!)
+  }
+  free.sort((a, b) => compareAddresses(a.address, b.address))
+  return free.map((owned) => {
+    const node = elections.winner(withRoom, owned.address)
+    assert(node !== undefined, 'all shares together have room for every address')
+    count(node)
+    return [owned, node]
+  })
+}
+
+interface CachedService {
+  readonly pools: PoolIndex
+  readonly lbClass: string
+  /** See `unable` of `L2World`. */
+  readonly isShared: boolean
+  readonly slices: readonly EndpointSlice[] | undefined
+  readonly found: ServiceOnL2 | undefined
+}
+
+/** Remembers the result of `serviceOnL2` for each version of a Service and its endpoints. */
+export class L2ServiceCache {
+  readonly #cache = new WeakMap<Service, CachedService>()
+
+  /** The Services that layer 2 can announce, by key and in the order of `world.services`. */
+  list(world: L2World, pools: PoolIndex): (readonly [string, ServiceOnL2])[] {
+    const all: [string, ServiceOnL2][] = []
+    for (const [key, service] of world.services) {
+      if (service.spec.type !== 'LoadBalancer') continue
+      const found = this.#find(world, service, pools)
+      if (found) all.push([key, found])
+    }
+    return all
+  }
+
+  #find(world: L2World, service: Service, pools: PoolIndex): ServiceOnL2 | undefined {
+    const { lbClass } = world
+    const isShared = world.unable !== undefined
+    const slices = world.slices.get(serviceKey(service))
+    const cached = this.#cache.get(service)
+    const isSame = cached?.slices === slices && cached?.pools === pools
+    if (isSame && cached.lbClass === lbClass && cached.isShared === isShared) return cached.found
+    const result = serviceOnL2(world, service, pools)
+    const found = 'because' in result ? undefined : result
+    this.#cache.set(service, { pools, lbClass, isShared, slices, found })
+    return found
+  }
+}

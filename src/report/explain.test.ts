@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict'
+import test from 'node:test'
+import {
+  type Given,
+  l2Ad,
+  node,
+  PLAN_FLAGS,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../test/support/build.ts'
+import type { Holders } from '../reconciler/speaker/election/l2-world.ts'
+import { explainService } from './explain.ts'
+
+const OBJECTS: Given[] = [
+  ...[pool('p', ['192.0.2.0/24']), node('n1'), node('n2'), node('n3')],
+  service('web', {}, { ips: ['192.0.2.1'] }),
+  slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+]
+const options = { ...PLAN_FLAGS }
+const ask = { decisions: [], service: 'default/web', nodes: ['n1', 'n2', 'n3'] }
+
+test('without an L2Advertisement the explanation has no part about layer 2', () => {
+  const given = { ...world(OBJECTS), ...options }
+  assert.equal(explainService({ ...ask, world: given }).layer2, undefined)
+})
+
+test('the explanation names the owner, and for every other node the reason why it does not answer', () => {
+  const given = { ...world([...OBJECTS, l2Ad('a', { interfaces: ['eth0'] })]), ...options }
+  const { layer2 } = explainService({ ...ask, world: given })
+  assert.ok(layer2?.isAssumed)
+  assert.equal(layer2.owner, 'n2')
+  assert.deepEqual(
+    layer2.nodes.map((one) => [one.node, one.because ?? one.interfaces.join()]),
+    [
+      ['n1', 'otherOwner'],
+      ['n2', 'eth0'],
+      ['n3', 'otherOwner'],
+    ],
+  )
+})
+
+test('when the living speakers are known, the explanation names the owner without an assumption', () => {
+  const members = new Set(['n1', 'n3'])
+  const given = { ...world([...OBJECTS, l2Ad('a')]), ...options, members }
+  const { layer2 } = explainService({ ...ask, world: given, nodes: ['n2'] })
+  assert.equal(layer2?.isAssumed, false)
+  assert.equal(layer2?.owner, 'n1')
+  assert.equal(layer2?.nodes[0]?.because, 'speakerNotAlive')
+})
+
+test('the explanation lists the nodes that report to answer, when these are known', () => {
+  const given = { ...world([...OBJECTS, l2Ad('a')]), ...options }
+  const layer2With = (holders?: Holders) => explainService({ ...ask, world: given, holders }).layer2
+  const both = new Map([
+    ['n3', 2],
+    ['n1', 1],
+  ])
+  assert.deepEqual(layer2With(new Map([['default/web', both]]))?.answering, ['n1', 'n3'])
+  assert.deepEqual(layer2With(new Map())?.answering, [])
+  assert.ok(!('answering' in layer2With()!))
+})
+
+test('a Service of type ClusterIP has no owner', () => {
+  const inside = service('inside', { type: 'ClusterIP' })
+  const given = { ...world([...OBJECTS, inside, l2Ad('a')]), ...options }
+  const { layer2 } = explainService({ ...ask, world: given, service: 'default/inside' })
+  assert.equal(layer2?.owner, undefined)
+  assert.deepEqual(
+    new Set(layer2?.nodes.map(({ because }) => because)),
+    new Set(['notLoadBalancer']),
+  )
+})

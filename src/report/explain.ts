@@ -1,0 +1,207 @@
+// Pure. Explains one Service for `ferrule explain`: its addresses, the routes and peers on every node, and the node that
+// answers on layer 2, each with the reason when there is none. This file decides nothing itself. It reads the plans that
+// controller and speakers make from the same world.
+
+import { type BgpAd, includesPeer } from '../config/config.ts'
+import type { ReportedPeers } from '../kube/cluster/service-reports.ts'
+import type { ServiceDecision } from '../reconciler/controller/plan.ts'
+import {
+  ANNOUNCE_REASONS,
+  type AnnounceReason,
+  PEER_REASONS,
+  type PeerReason,
+} from '../reconciler/speaker/announce-reasons.ts'
+import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
+import type { Holders, L2World } from '../reconciler/speaker/election/l2-world.ts'
+import { planSpeaker, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { HeardAttributes } from '../render/model.ts'
+
+export interface Explanation {
+  /** `namespace/name` */
+  readonly service: string
+  /** Undefined when Ferrule does not serve this Service. */
+  readonly allocation?: ServiceDecision
+  /** Each node's answer over BGP. */
+  readonly nodes: readonly NodeExplanation[]
+  /** Undefined in a configuration without an L2Advertisement. */
+  readonly layer2?: Layer2Explanation
+}
+
+export interface Layer2Explanation {
+  /** The elected node. Undefined when no node may answer. */
+  readonly owner?: string
+  /** True when the living speakers are not known, so that the election takes every node for alive. */
+  readonly isAssumed: boolean
+  /** Nodes with a ServiceL2Status for the Service. Undefined when these could not be read, or in a folder. */
+  readonly answering?: readonly string[]
+  /** Addresses of the Service that other machines have, if no node answers for that reason. */
+  readonly taken?: readonly TakenAddress[]
+  readonly nodes: readonly Layer2OnNode[]
+}
+
+export interface Layer2OnNode {
+  readonly node: string
+  readonly answers: boolean
+  /** The interfaces of a node that answers. Empty means all. */
+  readonly interfaces: readonly string[]
+  readonly because?: AnnounceReason
+  readonly sentence?: string
+}
+
+export interface NodeExplanation {
+  readonly node: string
+  readonly announced: boolean
+  readonly because?: AnnounceReason
+  readonly sentence?: string
+  readonly routes: readonly RouteExplanation[]
+  /** The BGPPeers that have the Service from this node although the objects, as they are written, do not announce it. */
+  readonly stillAnnouncedTo?: readonly string[]
+}
+
+export interface RouteExplanation {
+  readonly prefix: string
+  readonly peers: readonly PeerWithRoute[]
+  readonly notTo: readonly PeerWithoutRoute[]
+}
+
+/** A peer of the configuration that does not get the route. */
+export interface PeerWithoutRoute {
+  readonly peer: string
+  readonly because: PeerReason
+  readonly sentence: string
+}
+
+export interface PeerWithRoute extends HeardAttributes {
+  /** Name of the BGPPeer. */
+  readonly peer: string
+  /** Its address or interface. */
+  readonly neighbor: string
+  readonly remoteAs: string
+  /** The BGPAdvertisements that send the route to this peer. */
+  readonly advertisements: readonly string[]
+  readonly vrf?: string
+}
+
+export interface ExplainInput {
+  /** The status of the Services must have the addresses that the controller gives. */
+  readonly world: Omit<L2World, 'node' | 'hostname' | 'linkNames'>
+  readonly decisions: readonly ServiceDecision[]
+  readonly service: string
+  readonly nodes: readonly string[]
+  /** Known only for a running cluster. */
+  readonly holders?: Holders | undefined
+  readonly servicePeers?: ReportedPeers
+}
+
+export function explainService({
+  world,
+  decisions,
+  service,
+  nodes,
+  holders,
+  servicePeers,
+}: ExplainInput): Explanation {
+  const allocation = decisions.find((decision) => decision.key === service)
+  const plans = nodes.map((node) => planSpeaker({ ...world, node, hostname: node }))
+  const isAssumed = world.members === undefined
+  const said = holders && { answering: [...(holders.get(service)?.keys() ?? [])].sort() }
+  const peersOf = servicePeers?.get(service)
+  return {
+    service,
+    ...(allocation ? { allocation } : {}),
+    nodes: plans.map((plan) => {
+      const explained = explainNode(plan, service)
+      const still = explained.announced ? undefined : peersOf?.get(plan.node)
+      return still ? { ...explained, stillAnnouncedTo: still } : explained
+    }),
+    // An L2Advertisement with a mistake may be in force all the same.
+    ...(plans.some(({ l2 }) => l2) || (said?.answering.length ?? 0) > 0
+      ? { layer2: { ...explainLayer2(plans, service, isAssumed), ...said } }
+      : {}),
+  }
+}
+
+function explainLayer2(
+  plans: readonly SpeakerPlan[],
+  service: string,
+  isAssumed: boolean,
+): Layer2Explanation {
+  const found = plans.map(({ node, services }) => {
+    const l2 = services.find(({ key }) => key === service)?.l2 ?? NO_LOAD_BALANCER
+    return { node, l2 }
+  })
+  const owner = found.flatMap(({ node, l2 }) => (l2.announce ? node : (l2.owner ?? [])))[0]
+  return {
+    ...(owner === undefined ? {} : { owner }),
+    isAssumed,
+    nodes: found.map(({ node, l2 }) => layer2On(node, l2)),
+  }
+}
+
+const NO_LOAD_BALANCER: L2Decision = { announce: false, because: 'notLoadBalancer' }
+
+function layer2On(node: string, l2: L2Decision): Layer2OnNode {
+  if (l2.announce) return { node, answers: true, interfaces: l2.interfaces }
+  const { because } = l2
+  const sentence = ANNOUNCE_REASONS[because]
+  return { node, answers: false, interfaces: [], because, sentence }
+}
+
+function explainNode(plan: SpeakerPlan, service: string): NodeExplanation {
+  const { node } = plan
+  const bgp = plan.services.find((announcement) => announcement.key === service)?.bgp
+  if (!bgp) return notAnnounced(node, 'notLoadBalancer')
+  if (!bgp.announce) return notAnnounced(node, bgp.because)
+  const adsOf = Map.groupBy(bgp.routes, ({ prefix }) => prefix.text)
+  const routes = [...adsOf].map(([prefix, because]) => {
+    const ads = because.map(({ ad }) => ad)
+    const peers = heardBy(plan, prefix, ads)
+    return { prefix, peers, notTo: notTo(plan, peers, ads) }
+  })
+  if (routes.every((route) => route.peers.length === 0)) return notAnnounced(node, 'noPeers')
+  return { node, announced: true, routes }
+}
+
+const notAnnounced = (node: string, because: AnnounceReason): NodeExplanation => ({
+  node,
+  announced: false,
+  because,
+  sentence: ANNOUNCE_REASONS[because],
+  routes: [],
+})
+
+function heardBy(plan: SpeakerPlan, prefix: string, ads: readonly BgpAd[]): PeerWithRoute[] {
+  return plan.frr.routers.flatMap((router) => {
+    const network = router.networks.find((network) => network.prefix === prefix)
+    return router.neighbors.flatMap((neighbor) => {
+      const heard = network?.class.members.get(neighbor.id)
+      if (!heard) return []
+      const { name, remoteAs, peer } = neighbor
+      const vrf = router.vrf === '' ? {} : { vrf: router.vrf }
+      const advertisements = ads.filter((ad) => includesPeer(ad, peer)).map((ad) => ad.name)
+      return [{ peer: peer.name, neighbor: name, remoteAs, advertisements, ...vrf, ...heard }]
+    })
+  })
+}
+
+function notTo(
+  plan: SpeakerPlan,
+  heard: readonly PeerWithRoute[],
+  ads: readonly BgpAd[],
+): PeerWithoutRoute[] {
+  return plan.peers.flatMap(({ name, because }) => {
+    if (heard.some((route) => route.peer === name)) return []
+    const named = ads.some((ad) => includesPeer(ad, { name }))
+    const reason = because ?? (named ? 'familyNotCarried' : 'notInAdvertisement')
+    return [{ peer: name, because: reason, sentence: PEER_REASONS[reason] }]
+  })
+}
+
+/** An address that a node leaves to another machine. */
+export interface TakenAddress {
+  readonly address: string
+  readonly interface: string
+  readonly node: string
+  /** `another machine`, `another speaker` or `node "n2"`. */
+  readonly by: string
+}

@@ -1,0 +1,190 @@
+// Pure. Reports what happens to BGP and BFD sessions: a line in the log, with MetalLB's event name where MetalLB
+// has one, and an event on the BGPPeer. Separate from the passes, because FRR has to be asked why a session went
+// down, and no pass should wait for that answer.
+
+import {
+  endpointOf,
+  type PeerSession,
+  placeKey,
+  type SessionFall,
+} from '../frr/sessions/sessions.ts'
+import { RESOURCES } from '../kube/client/resources.ts'
+import type { InvolvedObject, ObjectEvent } from '../kube/write/event-book.ts'
+import type { Log } from '../program/log.ts'
+import type { PeerDecision } from '../reconciler/speaker/plan.ts'
+
+/** The sessions at one moment. */
+export interface SessionsSeen {
+  readonly sessions: readonly PeerSession[]
+  /** False until FRR has answered once. Until then a session that is not up may well be up. */
+  readonly hasPolled: boolean
+}
+
+export const NO_SESSIONS_SEEN: SessionsSeen = { sessions: [], hasPolled: false }
+
+export type SessionChange = { readonly session: PeerSession } & (
+  | { readonly kind: 'peerAdded' | 'sessionUp' | 'sessionDown' | 'bfdUp' | 'bfdDown' }
+  | { readonly kind: 'peerRemoved'; readonly reason: RemovalReason }
+  /** The session was up before this speaker started, so nothing happened that needs an event. */
+  | { readonly kind: 'sessionStands' }
+)
+
+/** MetalLB's words, except for `refusedByFrr`. */
+export type RemovalReason = 'removedFromConfig' | 'filteredByNodeSelector' | 'refusedByFrr'
+
+/** Compares two moments, so that each transition is reported once, however often a pass runs. */
+export function sessionChanges(
+  before: SessionsSeen,
+  now: SessionsSeen,
+  peers: readonly PeerDecision[],
+): SessionChange[] {
+  const known = new Map(before.sessions.map((session) => [identityOf(session), session]))
+  const isFirst = now.hasPolled && !before.hasPolled
+  const changes: SessionChange[] = []
+  for (const session of now.sessions) {
+    const last = known.get(identityOf(session))
+    known.delete(identityOf(session))
+    if (!last) changes.push({ kind: 'peerAdded', session })
+    if (isFirst && session.isUp) changes.push({ kind: 'sessionStands', session })
+    else if (now.hasPolled && !isFirst) changes.push(...transitionsOf(last, session))
+  }
+  const removed = [...known.values()].map((session) => {
+    const reason = removalReason(session, peers)
+    return { kind: 'peerRemoved', session, reason } as const
+  })
+  return [...removed, ...changes]
+}
+
+function transitionsOf(last: PeerSession | undefined, session: PeerSession): SessionChange[] {
+  const wasUp = last?.isUp ?? false
+  // A session can go down and come up again between two looks. Only FRR's counter shows that.
+  const hasFlapped = wasUp && session.isUp && session.dropped > last!.dropped
+  const changes: SessionChange[] = []
+  const [hadBfd, hasBfd] = [isBfdUp(last), isBfdUp(session)]
+  if (hadBfd && !hasBfd) changes.push({ kind: 'bfdDown', session })
+  if (wasUp && (!session.isUp || hasFlapped)) changes.push({ kind: 'sessionDown', session })
+  if (!hadBfd && hasBfd) changes.push({ kind: 'bfdUp', session })
+  if (session.isUp && (!wasUp || hasFlapped)) changes.push({ kind: 'sessionUp', session })
+  return changes
+}
+
+const isBfdUp = (session: PeerSession | undefined): boolean => session?.bfd?.status === 'up'
+
+/** A peer that gets another address has another session. */
+const identityOf = (session: PeerSession): string => `${session.name} ${placeKey(session)}`
+
+function removalReason({ name }: PeerSession, peers: readonly PeerDecision[]): RemovalReason {
+  const because = peers.find((peer) => peer.name === name)?.because
+  if (because === 'nodeNotSelected') return 'filteredByNodeSelector'
+  return because ?? 'removedFromConfig'
+}
+
+export interface SessionNewsOptions {
+  readonly node: string
+  /** The namespace of the BGPPeers. */
+  readonly namespace: string
+  readonly log: Log
+  readonly record?: ((told: ObjectEvent) => void) | undefined
+  /** Asks FRR why sessions went down; by place. */
+  readonly latestResets: () => Promise<ReadonlyMap<string, SessionFall>>
+}
+
+/** Facts that belong to the time of a change, because the report may come later. */
+export interface SessionNewsContext {
+  /** UIDs of BGPPeers, by name. */
+  readonly uids: ReadonlyMap<string, string | undefined>
+  /** The reason why bgpd does not answer, if so. */
+  readonly silence: string | undefined
+}
+
+export class SessionNews {
+  readonly #options: SessionNewsOptions
+  /** Keeps the reports in order. The chain stays short, because the speaker looks at FRR four times a second. */
+  #last: Promise<void> = Promise.resolve()
+
+  constructor(options: SessionNewsOptions) {
+    this.#options = options
+  }
+
+  report(changes: readonly SessionChange[], context: SessionNewsContext): void {
+    if (changes.length === 0) return
+    this.#last = this.#last.then(() => this.#reportAll(changes, context))
+  }
+
+  /** Resolves when every change is reported. */
+  finish(): Promise<void> {
+    return this.#last
+  }
+
+  async #reportAll(changes: readonly SessionChange[], context: SessionNewsContext): Promise<void> {
+    const { namespace, latestResets } = this.#options
+    const { silence } = context
+    const needsReason = changes.some(({ kind }) => kind === 'sessionDown') && !silence
+    const resets = needsReason ? await latestResets() : new Map<string, SessionFall>()
+    for (const change of changes) {
+      const reason =
+        silence ?? (resets.get(placeKey(change.session))?.because || 'FRR does not say why')
+      this.#reportOne(change, reason, involvedIn(change, namespace, context))
+    }
+  }
+
+  #reportOne(change: SessionChange, reason: string, involved: InvolvedObject): void {
+    const { log } = this.#options
+    const { kind: event, session } = change
+    const { vrf, name, state, upAt, bfd } = session
+    const fields = { op: 'session', event, peer: endpointOf(session), vrf, name }
+    switch (change.kind) {
+      case 'peerAdded':
+        log.info(fields, 'opening a BGP session')
+        return
+      case 'peerRemoved':
+        log.info({ ...fields, reason: change.reason }, 'closing a BGP session')
+        return
+      case 'sessionStands':
+        log.info({ ...fields, event: 'sessionUp', state, ...sinceOf(upAt) }, 'BGP session is up')
+        return
+      case 'sessionUp':
+        log.info({ ...fields, state }, 'BGP session is up')
+        this.#record(involved, 'Normal', event, `${this.#describe(session)} is up`)
+        return
+      case 'sessionDown':
+        log.warn({ ...fields, state, reason }, 'BGP session went down')
+        this.#record(involved, 'Warning', event, `${this.#describe(session)} went down: ${reason}`)
+        return
+      case 'bfdUp':
+        log.info({ ...fields, ...bfd }, 'BFD session is up')
+        return
+      case 'bfdDown':
+        log.warn({ ...fields, ...bfd }, 'BFD session went down')
+    }
+  }
+
+  #describe(session: PeerSession): string {
+    const { vrf } = session
+    const inVrf = vrf === 'default' ? '' : ` in VRF "${vrf}"`
+    return `BGP session of node "${this.#options.node}" with ${endpointOf(session)}${inVrf}`
+  }
+
+  #record(
+    involved: InvolvedObject,
+    type: ObjectEvent['type'],
+    reason: string,
+    message: string,
+  ): void {
+    this.#options.record?.({ involved, type, reason, message })
+  }
+}
+
+const sinceOf = (upAt: number | undefined) =>
+  upAt === undefined ? {} : { since: `${new Date(upAt).toISOString().slice(0, 19)}Z` }
+
+function involvedIn(
+  { session }: SessionChange,
+  namespace: string,
+  { uids }: SessionNewsContext,
+): InvolvedObject {
+  const { apiVersion, kind } = RESOURCES.BGPPeer
+  const { name } = session
+  const uid = uids.get(name)
+  return { apiVersion, kind, namespace, name, ...(uid === undefined ? {} : { uid }) }
+}

@@ -1,0 +1,134 @@
+// Pure. Builds one BGPSessionState for each session of a node, in frr-k8s's format. A session that stays down
+// changes between `Idle`, `Connect` and `Active` every few seconds, on every node of a cluster, so its state is
+// written once a minute at most.
+import { hash } from 'node:crypto'
+import { type BgpSessionStateStatus, FRR_K8S_GROUP, NO_BFD } from '../api/status-kinds.ts'
+import { type PeerSession, placeKey, type SessionFall } from '../frr/sessions/sessions.ts'
+import { parseAddress } from '../net/address.ts'
+import { nodeLabel, type WrittenStatus } from './status-objects.ts'
+
+export type SessionState = WrittenStatus<BgpSessionStateStatus>
+
+export interface SessionStateList {
+  /** An unchanged state is the same object as before, so that it is not written again. */
+  readonly objects: readonly SessionState[]
+  /** When to call `of` again although nothing happens, because a change is held back. */
+  readonly nextAt?: number
+}
+
+const HOLD_MS = 60_000
+
+interface BuiltState {
+  readonly isUp: boolean
+  /** The time when the object was built. */
+  readonly at: number
+  readonly object: SessionState
+}
+
+export interface SessionStatesInput {
+  readonly node: string
+  readonly sessions: readonly PeerSession[]
+  /** By `placeKey`, as far as they are known. */
+  readonly resets: ReadonlyMap<string, SessionFall>
+  /** The time of a monotonic clock in milliseconds. */
+  readonly now: number
+}
+
+export class SessionStates {
+  readonly #namespace: string
+  #known = new Map<string, BuiltState>()
+
+  constructor(namespace: string) {
+    this.#namespace = namespace
+  }
+
+  of({ node, sessions, resets, now }: SessionStatesInput): SessionStateList {
+    const next = new Map<string, BuiltState>()
+    let nextAt = Number.POSITIVE_INFINITY
+    for (const session of sessions) {
+      const key = placeKey(session)
+      const known = this.#known.get(key)
+      const status = statusOf(node, session, resets.get(key))
+      if (known && isSame(known.object.status, status)) next.set(key, known)
+      else if (known && isHeld(known, session, status, now)) {
+        next.set(key, known)
+        nextAt = Math.min(nextAt, known.at + HOLD_MS)
+      } else {
+        const object = this.#build(key, status)
+        next.set(key, { isUp: session.isUp, at: now, object })
+      }
+    }
+    this.#known = next
+    const objects = [...next.values()].map(({ object }) => object)
+    return { objects, ...(Number.isFinite(nextAt) ? { nextAt } : {}) }
+  }
+
+  #build(key: string, status: BgpSessionStateStatus): SessionState {
+    const { node = '', peer = '', vrf = '' } = status
+    // An object's name has at most 253 characters, and the name of a node may be that long.
+    const name = `${node.slice(0, 240)}-${hash('sha1', `${node}/${key}`).slice(0, 12)}`
+    const labels = {
+      // This label marks Ferrule's objects. frr-k8s may write the same states for itself.
+      ...nodeLabel(node),
+      [`${FRR_K8S_GROUP}/node`]: labelValue(node),
+      [`${FRR_K8S_GROUP}/peer`]: labelValue(peer),
+      [`${FRR_K8S_GROUP}/vrf`]: labelValue(vrf),
+    }
+    const metadata = { name, namespace: this.#namespace, labels }
+    return { apiVersion: `${FRR_K8S_GROUP}/v1beta1`, kind: 'BGPSessionState', metadata, status }
+  }
+}
+
+function statusOf(
+  node: string,
+  { peer, vrf, state, isUp, bfd, holdTime, pending }: PeerSession,
+  reset: SessionFall | undefined,
+): BgpSessionStateStatus {
+  const { because = '', at } = (isUp ? undefined : reset) ?? {}
+  return {
+    bgpStatus: state,
+    bfdStatus: bfd?.status ?? NO_BFD,
+    node,
+    peer: peerInState(peer),
+    vrf: vrf === 'default' ? '' : vrf,
+    ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
+    ...(pending ? { pendingSettings: [...pending] } : {}),
+    ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),
+    ...(because === '' ? {} : { lastReset: because }),
+  }
+}
+
+/** frr-k8s writes IPv6 addresses with dashes, because a label cannot hold a colon. */
+export function peerInState(peer: string): string {
+  const address = parseAddress(peer)
+  if (address?.family !== 6) return peer
+  const hex = address.bits.toString(16).padStart(32, '0')
+  return hex.match(/.{4}/g)!.join('-')
+}
+
+/** The neighbor as people write it. */
+export const peerFromState = (peer: string): string =>
+  parseAddress(peer.replaceAll('-', ':'))?.text ?? peer
+
+/** The name of a node can be too long for a label, and the name of an interface can have forbidden characters. */
+const labelValue = (text: string): string =>
+  text
+    .replaceAll(/[^\w.-]/g, '-')
+    .slice(0, 63)
+    .replaceAll(/^[^A-Za-z0-9]+|(?<![^A-Za-z0-9])[^A-Za-z0-9]+$/g, '')
+
+const isSame = (a: BgpSessionStateStatus, b: BgpSessionStateStatus): boolean =>
+  JSON.stringify(a) === JSON.stringify(b)
+
+function isHeld(
+  known: BuiltState,
+  session: PeerSession,
+  status: BgpSessionStateStatus,
+  now: number,
+) {
+  const { bfdStatus, lastReset } = known.object.status
+  const isBfdSame = bfdStatus === status.bfdStatus
+  // FRR says a moment later why a session went down.
+  const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
+  return !known.isUp && !session.isUp && isBfdSame && !isReason && now < known.at + HOLD_MS
+}

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { NodeExplanation, PeerWithRoute } from './explain.ts'
+import { sessionsDownIn, withSessions } from './sessions-down.ts'
+
+const peerWithRoute = (peer: string, neighbor: string, vrf?: string): PeerWithRoute => ({
+  peer,
+  neighbor,
+  ...(vrf ? { vrf } : {}),
+  remoteAs: '64512',
+  advertisements: [],
+  communities: [],
+  largeCommunities: [],
+})
+const announcing = (node: string, ...peers: PeerWithRoute[]): NodeExplanation => ({
+  node,
+  announced: true,
+  routes: ['192.0.2.1/32', '2001:db8::1/128'].map((prefix) => ({ prefix, peers, notTo: [] })),
+})
+
+test('finds each session once, on its node and in its VRF', () => {
+  const peers = [peerWithRoute('r4', '10.0.0.1'), peerWithRoute('r6', '2001:db8::2', 'red')]
+  const nodes = [announcing('n1', ...peers), announcing('n2', ...peers)]
+  const r6 = { node: 'n2', peer: '2001-0db8-0000-0000-0000-0000-0000-0002' }
+  const down = [
+    { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active' },
+    { ...r6, vrf: 'red', bgpStatus: 'Connect' },
+    { ...r6, vrf: '', bgpStatus: 'Idle' },
+    { node: 'n2', peer: '10.0.0.9', vrf: '', bgpStatus: 'Idle' },
+    { node: 'n2', peer: '10.0.0.1', vrf: '', bgpStatus: 'Established' },
+  ]
+  const reports = down.map((status) => ({ status }))
+  assert.deepEqual(sessionsDownIn({ nodes }, reports), [
+    { node: 'n1', peer: 'r4', neighbor: '10.0.0.1', state: 'Active' },
+    { node: 'n2', peer: 'r6', neighbor: '2001:db8::2', vrf: 'red', state: 'Connect' },
+  ])
+})
+
+test('a node without any session that is up announces nothing', () => {
+  const peers = [peerWithRoute('r4', '10.0.0.1'), peerWithRoute('r5', '10.0.0.2')]
+  const explanation = { service: 'a/b', nodes: [announcing('n1', ...peers)] }
+  const down = (neighbor: string, state = 'Active') => ({ node: 'n1', peer: '', neighbor, state })
+  const [first, second] = [down('10.0.0.1'), down('10.0.0.2')]
+  assert.deepEqual(withSessions(explanation, [first]), explanation)
+  const [node] = withSessions(explanation, [first, second]).nodes
+  assert.deepEqual([node!.announced, node!.because], [false, 'sessionsDown'])
+  assert.deepEqual(node!.routes, explanation.nodes[0]!.routes)
+})

@@ -1,0 +1,48 @@
+// Pure. The speakers that this one hears, and those that it should hear. In a split ring each part takes the other one for
+// dead, and looks healthy to itself. Only the addresses of all speakers show the split.
+
+export interface SpeakerContact {
+  readonly address: string
+  /** The node; absent if this speaker has never heard it. */
+  readonly node?: string
+  readonly isHeard: boolean
+  /** When this speaker began or ceased to hear it, in milliseconds since 1970. */
+  readonly since: number
+}
+
+/** A speaker that starts or restarts becomes a member within this time. */
+const JOINS_WITHIN_MS = 15_000
+
+/** True if somebody should look why this speaker does not hear that one. */
+export const isMissing = ({ isHeard, since }: SpeakerContact, now: number): boolean =>
+  !isHeard && now - since > JOINS_WITHIN_MS
+
+/** True while this speaker cannot know yet whether it hears all others: it waits for some, or for their addresses. */
+export const isListening = (speakers: readonly SpeakerContact[], now: number): boolean =>
+  speakers.length === 0 || speakers.some((speaker) => !speaker.isHeard && !isMissing(speaker, now))
+
+export const STILL_LISTENING = 'still listening for other speakers'
+
+interface RingNow {
+  /** The living members, this speaker included. */
+  readonly members: readonly { readonly name: string; readonly address: string }[]
+  /** The addresses of all speakers that should be members. */
+  readonly expected: readonly string[]
+  readonly now: number
+}
+
+/** `before` is the last result. It knows the names of members that are gone. */
+export function speakerContacts(
+  { members, expected, now }: RingNow,
+  before: readonly SpeakerContact[],
+): SpeakerContact[] {
+  const known = new Map(before.map((contact) => [contact.address, contact]))
+  const heard = new Map(members.map(({ name, address }) => [address, name]))
+  return [...new Set([...heard.keys(), ...expected])].sort().map((address) => {
+    const last = known.get(address)
+    const isHeard = heard.has(address)
+    const node = heard.get(address) ?? last?.node
+    const since = last?.isHeard === isHeard ? last.since : now
+    return { address, ...(node === undefined ? {} : { node }), isHeard, since }
+  })
+}

@@ -1,0 +1,483 @@
+import assert from 'node:assert/strict'
+import test from 'node:test'
+import {
+  bfdProfile,
+  bgpAd,
+  build,
+  extras,
+  node,
+  PLAN_FLAGS,
+  peer,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../../test/support/build.ts'
+import type { World } from '../../config/world.ts'
+import type { ApplyResult } from '../../frr/apply/apply.ts'
+import { type ConfigTree, parseTree } from '../../frr/syntax/tree.ts'
+import { Metrics } from '../../metrics/record.ts'
+import { openLog } from '../../program/log.ts'
+import { planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { withoutSecrets } from '../../render/print.ts'
+import { FrrDriver, type FrrEdge } from './frr-driver.ts'
+
+interface ConfLine {
+  readonly context: string[]
+  readonly line: string
+}
+
+/** A fake FRR that rejects any text with a line that matches `rejected`. */
+class PickyFrr implements FrrEdge {
+  text = ''
+  rejected: RegExp = /^\b$/
+  /** Rejected until the text contains what it removes. */
+  rejectedRemoval: ConfLine | undefined
+  isAway = false
+  applied = 0
+  readonly #listeners: (() => void)[] = []
+
+  async apply(text: string): Promise<ApplyResult> {
+    this.#reach()
+    this.applied++
+    const found = linesIn(parseTree(text), []).find(({ line }) => this.rejected.test(line))
+    if (found) {
+      const line = withoutSecrets(found.line)
+      return { kind: 'rejected', ...found, line, text: '% no', restored: true, daemon: 'bgpd' }
+    }
+    const removal = this.rejectedRemoval
+    if (removal && !text.includes(removal.line.slice(3))) {
+      return { kind: 'rejected', ...removal, text: '', restored: true, daemon: 'bgpd' }
+    }
+    if (text === this.text) return { kind: 'unchanged' }
+    this.text = text
+    return { kind: 'applied', commands: 1, resets: [], ms: 1 }
+  }
+
+  async running() {
+    this.#reach()
+    return parseTree(this.text)
+  }
+
+  stored = async () => parseTree('')
+  startSession = async () => true
+  routerIds = async () => new Map()
+  storedExtras = async () => ''
+
+  on(_event: 'change', listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  restart(): void {
+    for (const listener of this.#listeners) listener()
+  }
+
+  #reach(): void {
+    if (this.isAway) throw new Error('cannot reach FRR at /x/bgpd.vty')
+  }
+}
+
+/** All lines, each with the openers around it. */
+function linesIn({ lines, contexts }: ConfigTree, context: string[]): ConfLine[] {
+  const inner = [...contexts.values()].flatMap((one) => [
+    { context, line: one.opener },
+    ...linesIn(one, [...context, one.opener]),
+  ])
+  return [...[...lines.values()].map((line) => ({ context, line })), ...inner]
+}
+
+const SPEAKER = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
+
+function start() {
+  const lines: string[] = []
+  const log = openLog('info', { write: (line) => lines.push(line) })
+  const frr = new PickyFrr()
+  const metrics = new Metrics({ speaker: true })
+  const component = new FrrDriver({ frr, log, metrics })
+  /** The plan that FRR runs, or the error that makes the speaker try again. */
+  const apply = async (given: World) => {
+    const own = { ...given, ...SPEAKER }
+    const outcome = await component.apply(own, planSpeaker(own))
+    if (outcome.error) throw outcome.error
+    return outcome
+  }
+  return { frr, component, apply, lines, metrics }
+}
+
+const objects = (...peers: ReturnType<typeof peer>[]) => [
+  ...[node('n1'), pool('p', ['192.0.2.0/24']), bgpAd('a'), ...peers],
+  service('web', { clusterIP: '10.96.0.1' }, { ips: ['192.0.2.1'] }),
+  slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+]
+const good = peer('good', { peerAddress: '10.0.0.1' })
+const bad = peer('bad', { peerAddress: '10.0.0.2', holdTime: '33s' })
+const NEIGHBOR_LINE = /neighbor 10\.0\.0\.2 timers/
+const NEIGHBOR_LINE_OF_33 = /neighbor 10\.0\.0\.2 timers \d+ 33/
+
+test('a new peer that FRR refuses is left out and logged once, and the other peers are served', async () => {
+  const { frr, component, apply, lines } = start()
+  frr.rejected = NEIGHBOR_LINE
+  const given = world(objects(good, bad))
+  const { plan } = await apply(given)
+  assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
+  assert.doesNotMatch(frr.text, /10\.0\.0\.2/)
+  assert.equal(plan.peers.find(({ name }) => name === 'bad')?.because, 'refusedByFrr')
+  assert.match(component.problems('ns')[0]!.message, NEIGHBOR_LINE)
+  const tries = frr.applied
+  await apply(given)
+  assert.equal(frr.applied, tries + 1, 'the refused line is not sent again')
+  assert.equal(lines.filter((line) => line.includes('FRR refused')).length, 1)
+})
+
+test('when FRR refuses a change of a peer, the peer keeps its old settings', async () => {
+  const { frr, component, apply } = start()
+  const before = peer('bad', { peerAddress: '10.0.0.2', holdTime: '90s' })
+  await apply(world(objects(good, before)))
+  frr.rejected = /neighbor 10\.0\.0\.2 timers \d+ 33/
+  await apply(world(objects(good, bad)))
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 90/)
+  assert.equal(component.problems('ns').length, 1)
+})
+
+test('the speaker tries a refused peer again when the peer changes or FRR restarts', async () => {
+  const { frr, component, apply } = start()
+  frr.rejected = /neighbor 10\.0\.0\.2 timers \d+ 33/
+  const given = world(objects(good, bad))
+  await apply(given)
+  await apply(world(objects(good, peer('bad', { peerAddress: '10.0.0.2', holdTime: '90s' }))))
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 timers/)
+  assert.deepEqual(component.problems('ns'), [])
+  await apply(given)
+  frr.rejected = /^\b$/
+  frr.restart()
+  await apply(given)
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 33/)
+  assert.deepEqual(component.problems('ns'), [])
+})
+
+test('refused lines are tried again after growing pauses, and logged once', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const { frr, component, apply, lines } = start()
+  const given = world(objects(good, bad))
+  let retries = 0
+  component.onRetry(() => retries++)
+  frr.rejected = NEIGHBOR_LINE
+  await apply(given)
+  for (const [at, minutes] of [1, 2, 4].entries()) {
+    t.mock.timers.tick(minutes * 60_000 - 1)
+    assert.equal(retries, at)
+    t.mock.timers.tick(1)
+    assert.equal(retries, at + 1)
+    await apply(given)
+    assert.equal(component.problems('ns').length, 1)
+  }
+  assert.equal(lines.filter((line) => line.includes('FRR refused')).length, 1)
+  frr.rejected = /^\b$/
+  t.mock.timers.tick(8 * 60_000)
+  await apply(given)
+  assert.deepEqual([retries, component.problems('ns')], [4, []])
+  t.mock.timers.tick(3_600_000)
+  assert.equal(retries, 4)
+})
+
+test('a restarted speaker keeps the extra text that FRR accepted, when the new one is refused', async () => {
+  const { frr, apply } = start()
+  frr.storedExtras = async () => 'route-map x permit 5'
+  frr.rejected = /no such line/
+  await apply(world([...objects(good), extras('no such line')]))
+  assert.match(frr.text, /route-map x permit 5/)
+})
+
+test('a peer is left out when FRR refuses its old settings too', async () => {
+  const { frr, apply } = start()
+  const given = world(objects(good, bad))
+  await apply(given)
+  frr.rejected = /neighbor 10\.0\.0\.2 /
+  frr.restart()
+  await apply(given)
+  assert.doesNotMatch(frr.text, /10\.0\.0\.2/)
+  assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
+})
+
+test('when FRR refuses new extra text, the old text stays, and all other changes are applied', async () => {
+  const { frr, component, apply } = start()
+  await apply(world([...objects(good), extras('route-map x permit 5')]))
+  frr.rejected = /no +such line/
+  await apply(world([...objects(good, bad), extras('  no   such line')]))
+  assert.match(frr.text, /route-map x permit 5/)
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 timers/)
+  assert.deepEqual(
+    component
+      .problems('ns')
+      .map(({ kind, name, path, code }) => [kind, name, path, code].join(' ')),
+    ['ConfigMap bgpextras data.extras refused-by-frr'],
+  )
+  await apply(world([...objects(good, bad), extras('route-map y permit 5')]))
+  assert.match(frr.text, /route-map y permit 5/)
+  assert.deepEqual(component.problems('ns'), [])
+})
+
+test('a refused line of extra text about a neighbour is a problem of the text, not of the peer', async () => {
+  const { frr, component, apply } = start()
+  frr.rejected = /neighbor 10\.0\.0\.1 nonsense/
+  const text = 'router bgp 64500\n neighbor 10.0.0.1 nonsense'
+  await apply(world([...objects(good), extras(text)]))
+  assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
+  assert.deepEqual(
+    component.problems('ns').map(({ kind }) => kind),
+    ['ConfigMap'],
+  )
+})
+
+test('when FRR refuses the raw text of a FRRConfiguration, its sessions and all other objects count', async () => {
+  const { frr, component, apply } = start()
+  const part = (name: string, address: string, rawConfig = '') => {
+    const bgp = { routers: [{ asn: 64500, neighbors: [{ address, asn: 64501 }] }] }
+    return build('FRRConfiguration', name, { spec: { bgp, raw: { rawConfig } } })
+  }
+  await apply(world([...objects(good), part('a', '10.0.0.3', 'route-map x permit 5')]))
+  frr.rejected = /no such line/
+  const edited = [part('a', '10.0.0.4', 'no such line'), part('b', '10.0.0.5')]
+  await apply(world([...objects(good), ...edited]))
+  for (const address of ['10.0.0.1', '10.0.0.4', '10.0.0.5']) {
+    assert.ok(frr.text.includes(`neighbor ${address} remote-as`), address)
+  }
+  assert.match(frr.text, /route-map x permit 5/, 'the text that FRR took before')
+  assert.deepEqual(
+    component.problems('ns').map(({ kind, name, path }) => [kind, name, path].join(' ')),
+    ['FRRConfiguration a spec.raw.rawConfig'],
+  )
+  assert.match(component.problems('ns')[0]!.message, /no such line/)
+})
+
+const second = pool('second', ['198.51.100.0/24'])
+const api = [
+  service('api', { clusterIP: '10.96.0.2' }, { ips: ['198.51.100.1'] }),
+  slice('api', [{ nodeName: 'n1', addresses: ['10.1.0.2'] }]),
+]
+const shop = [...objects(good, bad), second, ...api]
+
+for (const [name, rejected, given, problem, absent] of [
+  [
+    'a route',
+    /network 192\.0\.2\.1/,
+    shop,
+    'Service default/web status.loadBalancer.ingress',
+    /192\.0\.2\.1/,
+  ],
+  [
+    'a community',
+    /set community .*64500:7/,
+    [...shop, bgpAd('new', { ipAddressPools: ['p'], communities: ['64500:7'] })],
+    'BGPAdvertisement metallb-system/new spec.communities',
+    /64500:7/,
+  ],
+  [
+    'a BFD profile',
+    /^profile fast/,
+    [...shop, bfdProfile('fast')],
+    'BFDProfile metallb-system/fast spec',
+    /profile fast/,
+  ],
+  [
+    'a field of a BFD profile',
+    /receive-interval/,
+    [...shop, bfdProfile('fast', { receiveInterval: 50, transmitInterval: 60 })],
+    'BFDProfile metallb-system/fast spec.receiveInterval',
+    /receive-interval/,
+  ],
+  [
+    'BFD of a peer',
+    /neighbor 10\.0\.0\.3 bfd/,
+    [...shop, bfdProfile('fast'), peer('third', { peerAddress: '10.0.0.3', bfdProfile: 'fast' })],
+    'BGPPeer metallb-system/third spec.bfdProfile',
+    /neighbor 10\.0\.0\.3 bfd/,
+  ],
+  ['a line of the template', /coalesce-time/, shop, 'FRR /bgpd ', /coalesce-time/],
+] as const) {
+  test(`when FRR refuses ${name}, everything else is applied`, async () => {
+    const { frr, component, apply } = start()
+    await apply(world([...given]))
+    const whole = frr.text.split('\n')
+    const fresh = start()
+    fresh.frr.rejected = rejected
+    await fresh.apply(world([...given]))
+    const { text } = fresh.frr
+    assert.doesNotMatch(text, absent)
+    const lost = whole.filter((line) => /^ neighbor|^ {2}(network|neighbor)/.test(line))
+    const withoutClass = (line: string) => line.replace(/svc-.*/, '')
+    const kept = new Set(text.split('\n').map(withoutClass))
+    const missing = lost.filter((line) => !kept.has(withoutClass(line)) && !rejected.test(line))
+    assert.deepEqual(missing, [])
+    const found = fresh.component.problems('metallb-system')
+    assert.deepEqual(
+      found.map((one) => `${one.kind} ${one.namespace}/${one.name} ${one.path}`),
+      [problem],
+    )
+    assert.deepEqual(component.problems('metallb-system'), [])
+  })
+}
+
+test('a Service whose route FRR refuses is not announced, and says why', async () => {
+  const { frr, apply } = start()
+  frr.rejected = /network 192\.0\.2\.1/
+  const { plan } = await apply(world(shop))
+  assert.deepEqual(
+    plan.services.map(({ key, bgp }) => [key, bgp.announce || bgp.because]),
+    [
+      ['default/api', true],
+      ['default/web', 'refusedByFrr'],
+    ],
+  )
+  assert.deepEqual(
+    plan.bgpStatuses.map((one) => one.service),
+    ['default/api'],
+  )
+})
+
+test('when FRR refuses the new communities of an advertisement, its routes keep the old ones', async () => {
+  const { frr, apply } = start()
+  const marked = (community: string) => [
+    ...objects(good).filter((one) => one.kind !== 'BGPAdvertisement'),
+    bgpAd('a', { communities: [community] }),
+  ]
+  await apply(world(marked('64500:1')))
+  frr.rejected = /64500:2/
+  await apply(world([...marked('64500:2'), second, ...api]))
+  assert.match(frr.text, /set community 64500:1 additive/)
+  assert.match(frr.text, /network 198\.51\.100\.1/)
+})
+
+test('a peer is left out when its last accepted version contradicts the other peers', async () => {
+  const { frr, apply } = start()
+  const ofAs = (myASN: number, holdTime: string) =>
+    objects(
+      peer('good', { peerAddress: '10.0.0.1', myASN }),
+      peer('bad', { peerAddress: '10.0.0.2', myASN, holdTime }),
+    )
+  await apply(world(ofAs(64500, '90s')))
+  frr.rejected = NEIGHBOR_LINE_OF_33
+  await apply(world(ofAs(64999, '33s')))
+  assert.match(frr.text, /router bgp 64999/)
+  assert.match(frr.text, /neighbor 10\.0\.0\.1 /)
+  assert.doesNotMatch(frr.text, /neighbor 10\.0\.0\.2 /)
+})
+
+test('what FRR refuses to remove stays, and everything else is applied', async () => {
+  const { frr, component, apply } = start()
+  await apply(world(objects(good, bad)))
+  frr.rejectedRemoval = { context: ['router bgp 64500'], line: 'no neighbor 10.0.0.2' }
+  await apply(world([...objects(good), second, ...api]))
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 remote-as/)
+  assert.match(frr.text, /network 198\.51\.100\.1/)
+  assert.deepEqual(
+    component.problems('ns').map((one) => one.kind),
+    ['FRR'],
+  )
+})
+
+test('a refusal that concerns nothing in the configuration is sent once until FRR restarts', async () => {
+  const { frr, component, apply } = start()
+  await apply(world(objects(good)))
+  const { text, applied } = frr
+  frr.rejectedRemoval = { context: [], line: 'no such line' }
+  const given = world(objects(good, bad))
+  await apply(given)
+  await apply(given)
+  assert.equal(frr.text, text)
+  assert.equal(frr.applied, applied + 1)
+  assert.equal(component.problems('ns').length, 1)
+  frr.rejectedRemoval = undefined
+  frr.restart()
+  await apply(given)
+  assert.deepEqual(component.problems('ns'), [])
+})
+
+test('after a restart of the speaker, a session keeps the setting that FRR runs when it refuses the new one', async () => {
+  const first = start()
+  const secret = { peerAddress: '10.0.0.2', password: 'old' }
+  await first.apply(world(objects(good, peer('bad', { ...secret, holdTime: '90s' }))))
+  const { frr, component, apply } = start()
+  frr.text = first.frr.text
+  frr.rejected = /neighbor 10\.0\.0\.2 (timers \d+ 33|password new|port)/
+  const edited = { ...secret, holdTime: '33s', password: 'new', peerPort: 1179 }
+  await apply(world(objects(good, peer('bad', edited))))
+  const text = frr.text.replaceAll(/\n *exit\n/g, '\n')
+  assert.match(text, /neighbor 10\.0\.0\.2 timers \d+ 90/)
+  assert.match(text, /neighbor 10\.0\.0\.2 password old/)
+  assert.doesNotMatch(text, / 33$|password new|port 1179/m)
+  assert.deepEqual(
+    component
+      .problems('ns')
+      .map(({ name, path }) => `${name} ${path}`)
+      .sort(),
+    ['bad spec.holdTime', 'bad spec.password', 'bad spec.peerPort'],
+  )
+  await apply(world(objects(good, peer('bad', { ...secret, holdTime: '60s' }))))
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 60/)
+  assert.doesNotMatch(frr.text, /timers \d+ 90/)
+  assert.deepEqual(component.problems('ns'), [])
+})
+
+test('after a restart of the speaker, route classes keep the numbers that FRR runs', async () => {
+  const first = start()
+  await first.apply(world(objects(good)))
+  const renumbered = first.frr.text.replaceAll('tag 1', 'tag 7')
+  const second = start()
+  second.frr.text = renumbered
+  await second.apply(world(objects(good)))
+  assert.match(second.frr.text, /set tag 7/)
+})
+
+test('a missing FRR is logged once, and is no error until the node needs FRR', async () => {
+  const { frr, apply, lines } = start()
+  frr.isAway = true
+  await apply(world(objects()))
+  const { isTaken } = await apply(world(objects()))
+  const entries = lines.map((line) => JSON.parse(line))
+  assert.deepEqual(
+    entries.map(({ event, error }) => [event, error]),
+    [['frrAbsent', 'cannot reach FRR at /x/bgpd.vty']],
+  )
+  assert.equal(isTaken, false, 'nothing is announced')
+  await assert.rejects(apply(world(objects(good))), /bgpd\.vty/)
+  await assert.rejects(apply(world([...objects(), extras('route-map x permit 5')])), /bgpd\.vty/)
+  assert.equal(frr.applied, 0)
+})
+
+test('the speaker removes its old configuration from an FRR that starts again', async () => {
+  const { frr, apply } = start()
+  await apply(world(objects(good)))
+  frr.isAway = true
+  frr.restart()
+  await apply(world(objects()))
+  frr.isAway = false
+  frr.restart()
+  assert.match(frr.text, /10\.0\.0\.1/)
+  await apply(world(objects()))
+  assert.doesNotMatch(frr.text, /10\.0\.0\.1/)
+})
+
+test('a pass fails while FRR is away, and the next one after its return succeeds', async () => {
+  const { frr, apply } = start()
+  frr.isAway = true
+  await assert.rejects(apply(world(objects(good))), /bgpd\.vty/)
+  frr.isAway = false
+  await apply(world(objects(good)))
+  assert.match(frr.text, /neighbor 10\.0\.0\.1/)
+})
+
+test('a metric counts the lines that the speaker restores in FRR, not the ones that it changes', async () => {
+  const { frr, apply, lines, metrics } = start()
+  const undone = async () =>
+    /^ferrule_frr_undone_lines_total (\d+)$/m.exec(await metrics.text())?.[1]
+  const given = world(objects(good))
+  await apply(given)
+  await apply(given)
+  await apply(world(objects(peer('good', { peerAddress: '10.0.0.1', holdTime: '90s' }))))
+  assert.equal(await undone(), '0')
+  frr.text = '! somebody was here'
+  await apply(world(objects(peer('good', { peerAddress: '10.0.0.1', holdTime: '90s' }))))
+  assert.equal(await undone(), '1')
+  assert.equal(lines.filter((line) => line.includes('corrected')).length, 1)
+})

@@ -1,0 +1,60 @@
+// The subnets of this node's interfaces. A route that a neighbor announces must not take their traffic away.
+import { networkInterfaces } from 'node:os'
+import { keepIdentity } from '../../config/same.ts'
+import { widthOf } from '../../net/address.ts'
+import { type MachineInterfaces, watchInterfaces } from '../../net/interfaces.ts'
+import { type Prefix, parseCidr } from '../../net/prefix.ts'
+
+/** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
+export function ownSubnets(interfaces: MachineInterfaces): readonly Prefix[] {
+  const found = new Map<string, Prefix>()
+  for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
+    const subnet = internal || !cidr ? undefined : parseCidr(cidr)
+    if (subnet && subnet.length < widthOf(subnet.family)) found.set(subnet.text, subnet)
+  }
+  return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1))
+}
+
+const LOOK_EVERY_MS = 1000
+const NONE: readonly Prefix[] = []
+
+/** Reports a new interface, for which no object changes. */
+export class SubnetWatch {
+  #subnets = NONE
+  #watch: Disposable | undefined
+  #changed: (() => void) | undefined
+
+  onChange(changed: () => void): void {
+    this.#changed = changed
+  }
+
+  /** The same list as before while nothing changes. Only a node that may learn routes needs it. */
+  of({ isNeeded }: { readonly isNeeded: boolean }): readonly Prefix[] {
+    if (!isNeeded) {
+      this.finish()
+      return NONE
+    }
+    if (this.#watch) return this.#subnets
+    this.#take(networkInterfaces())
+    const changed = this.#changed
+    if (changed) {
+      const onRead = (interfaces: MachineInterfaces) => {
+        if (this.#take(interfaces)) changed()
+      }
+      this.#watch = watchInterfaces({ everyMs: LOOK_EVERY_MS, onRead })
+    }
+    return this.#subnets
+  }
+
+  finish(): void {
+    this.#watch?.[Symbol.dispose]()
+    this.#watch = undefined
+  }
+
+  /** Returns whether the subnets have changed. */
+  #take(interfaces: MachineInterfaces): boolean {
+    const before = this.#subnets
+    this.#subnets = keepIdentity(before, ownSubnets(interfaces))
+    return this.#subnets !== before
+  }
+}

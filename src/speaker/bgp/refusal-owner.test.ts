@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict'
+import test from 'node:test'
+import {
+  bfdProfile,
+  bgpAd,
+  extras,
+  node,
+  PLAN_FLAGS,
+  peer,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../../test/support/build.ts'
+import { planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { numberClasses } from '../../render/classes.ts'
+import { renderFrrConf } from '../../render/templates.ts'
+import { type LineOwner, ownerOfLine, type SentConfig } from './refusal-owner.ts'
+
+const LONG = 'a-profile-with-a-name-of-more-than-sixty-three-characters-is-renamed'
+const BLUE = { vrf: 'blue', routerID: '10.0.0.9' }
+const given = world([
+  node('n1'),
+  peer('tor', { peerAddress: '10.0.0.1', password: 'hush', bfdProfile: LONG }),
+  peer('other', { peerAddress: '10.0.0.11', dualStackAddressFamily: true }),
+  peer('red-tor', { peerAddress: '10.0.0.1', vrf: 'red' }),
+  peer('blue-1', { peerAddress: '10.0.0.1', ...BLUE }),
+  peer('blue-2', { peerAddress: '10.0.0.2', ...BLUE }),
+  bfdProfile(LONG, { receiveInterval: 100 }),
+  bfdProfile('fast', { receiveInterval: 50 }),
+  pool('p', ['192.0.2.0/24']),
+  bgpAd('a', { communities: ['64500:1'] }),
+  service('web', {}, { ips: ['192.0.2.1'] }),
+  slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+  extras(`router bgp 64500
+  neighbor 10.0.0.1   maximum-prefix 5
+  neighbor 10.0.0.11 password hush`),
+])
+const { frr: model } = planSpeaker({ ...given, node: 'n1', hostname: 'n1', ...PLAN_FLAGS })
+const numbers = numberClasses(model)
+const sent: SentConfig = {
+  model,
+  numbers,
+  text: renderFrrConf(model, numbers),
+  textWithoutExtras: renderFrrConf({ ...model, extras: '' }, numbers),
+}
+
+const ROUTER = 'router bgp 64500'
+const V4 = 'address-family ipv4 unicast'
+const { key } = model.routers[0]!.networks[0]!.class
+const MAP = `svc-${key}`
+const CLAUSE = `route-map 10.0.0.1-out permit ${numbers.get(key)! * 10}`
+const [PROFILE = ''] = /a-profile-\S+/.exec(sent.text) ?? []
+
+const peers = (field: string, ...names: string[]): LineOwner => ({ kind: 'BGPPeer', names, field })
+const profiles = (field: string, ...names: string[]): LineOwner => ({
+  kind: 'BFDProfile',
+  names,
+  field,
+})
+const ads = (field: string): LineOwner => ({ kind: 'BGPAdvertisement', names: ['a'], field })
+
+for (const [name, context, line, expected] of [
+  ['a line of a neighbour', [ROUTER], 'neighbor 10.0.0.1 timers 10 30', peers('holdTime', 'tor')],
+  ['its password', [ROUTER], 'neighbor 10.0.0.1 password ***', peers('password', 'tor')],
+  [
+    'the same address in a VRF',
+    [`${ROUTER} vrf red`],
+    'neighbor 10.0.0.1 timers connect 5',
+    peers('connectTime', 'red-tor'),
+  ],
+  ['a line of an address family', [ROUTER, V4], 'neighbor 10.0.0.1 activate', peers('', 'tor')],
+  ['an address family', [ROUTER], 'address-family ipv6 unicast', peers('', 'other')],
+  ['an inbound route-map', [], 'route-map 10.0.0.1-in deny 20', peers('', 'tor')],
+  ['the end of an outbound one', [], 'route-map 10.0.0.1-red-out deny 65000', peers('', 'red-tor')],
+  ['a clause', [], CLAUSE, ads('')],
+  ['a community', [CLAUSE], 'set community 64500:1 additive', ads('communities')],
+  [
+    'the map of a route class',
+    [`route-map ${MAP} permit 1`],
+    `set tag ${numbers.get(key)}`,
+    ads(''),
+  ],
+  [
+    'a network',
+    [ROUTER, V4],
+    `network 192.0.2.1/32 route-map ${MAP}`,
+    { kind: 'route', prefix: '192.0.2.1/32' },
+  ],
+  [
+    'a line of a BFD profile',
+    ['bfd', `profile ${PROFILE}`],
+    'receive-interval 100',
+    profiles('receiveInterval', LONG),
+  ],
+  ['a BFD profile', ['bfd'], 'profile fast', profiles('', 'fast')],
+  ['all BFD profiles', [], 'bfd', profiles('', LONG, 'fast')],
+  ['a router', [], `${ROUTER} vrf red`, peers('myASN', 'red-tor')],
+  [
+    'a router ID',
+    [`${ROUTER} vrf blue`],
+    'bgp router-id 10.0.0.9',
+    peers('routerID', 'blue-1', 'blue-2'),
+  ],
+  [
+    'a line that keeps routes from peers',
+    [`${ROUTER} vrf blue`],
+    'no bgp default ipv4-unicast',
+    peers('', 'blue-1', 'blue-2'),
+  ],
+  ['a line that FRR can do without', [ROUTER], 'coalesce-time 10', { kind: 'template' }],
+  ['a line of the file', [], 'bgp route-map delay-timer 0', { kind: 'template' }],
+  ['extra text', [ROUTER, V4], 'neighbor 10.0.0.1 maximum-prefix 5', { kind: 'extras' }],
+  ['a password in extra text', [ROUTER], 'neighbor 10.0.0.11 password ***', { kind: 'extras' }],
+  ['a removal', [ROUTER], 'no neighbor 10.0.0.7', { kind: 'removal' }],
+] as [string, string[], string, LineOwner][]) {
+  test(`finds the owner of a refused line: ${name}`, () =>
+    assert.deepEqual(ownerOfLine({ context, line }, sent), expected))
+}

@@ -1,0 +1,218 @@
+// The BGP and BFD sessions of this node: FRR's view of each, matched with the peers that the speaker planned.
+// Log, status page, status objects and metrics all read the sessions here. FRR is observed only while the plan
+// has a session: a node that announces on layer 2 alone may have no FRR.
+
+import type { LateSetting } from '../../frr/diff/resets.ts'
+import {
+  addLateSettings,
+  type LateSettings,
+  lateSettingsOf,
+  NO_LATE_SETTINGS,
+} from '../../frr/sessions/late-settings.ts'
+import { type FrrCounters, NOTHING_OBSERVED, type Observed } from '../../frr/sessions/observer.ts'
+import {
+  type PeerSession,
+  peerSessions,
+  placeKey,
+  type SessionFall,
+} from '../../frr/sessions/sessions.ts'
+import type { FrrModel } from '../../render/model.ts'
+
+/** The part of `Observer` that the speaker uses. */
+export interface ObserverEdge {
+  start(): void
+  /** The same object until something changes. */
+  readonly observed: Observed
+  /** False until FRR has answered once; until then `observed` is empty. */
+  readonly hasPolled: boolean
+  counters(): Promise<FrrCounters>
+  /** The prefixes that FRR sends to this peer; undefined when FRR does not say. */
+  advertised(session: PeerSession): Promise<ReadonlySet<string> | undefined>
+  on(event: 'change', listener: () => void): unknown
+}
+
+export class SessionMonitor {
+  readonly #observer: ObserverEdge | undefined
+  readonly #resets: SessionResets
+  #frr: FrrModel | undefined
+  #known:
+    | { readonly frr: FrrModel; readonly observed: Observed; readonly late: LateSettings }
+    | undefined
+  #late = NO_LATE_SETTINGS
+  readonly #startedAt = performance.now()
+  #sessions: readonly PeerSession[] = []
+  /** The digest at the last report, see `#digest`. */
+  #reported = ''
+
+  constructor(observer: ObserverEdge | undefined) {
+    this.#observer = observer
+    this.#resets = new SessionResets(() => this.counters())
+  }
+
+  /** Calls back when a session changed in a way that users can see, and when FRR has said why one went down. */
+  onChange(listener: () => void): void {
+    this.#resets.onChange(listener)
+    this.#observer?.on('change', () => {
+      const digest = this.#digest()
+      if (digest === this.#reported) return
+      this.#reported = digest
+      listener()
+    })
+  }
+
+  /** From now on these are the sessions that this node should have. */
+  follow(frr: FrrModel): void {
+    this.#frr = frr
+    if (frr.routers.length > 0) this.#observer?.start()
+    this.#reported = this.#digest()
+  }
+
+  /** Empty before the first plan. The same array until the plan or FRR's answer changes. */
+  sessions(): readonly PeerSession[] {
+    const frr = this.#frr
+    if (!frr) return []
+    const observed = this.#observer?.observed ?? NOTHING_OBSERVED
+    const late = this.#late
+    const isSame = this.#known?.frr === frr && this.#known.observed === observed
+    if (isSame && this.#known?.late === late) return this.#sessions
+    this.#known = { frr, observed, late }
+    this.#sessions = peerSessions(frr, observed, (session) => {
+      const taken = lateSettingsOf(late, session)
+      // Another speaker may have changed settings of an older session.
+      return (session.startedAt ?? 0) > this.#startedAt || taken.length > 0 ? taken : undefined
+    })
+    this.#resets.follow(this.#sessions)
+    return this.#sessions
+  }
+
+  /** FRR took these settings just now. Sessions that are up use them only after their next start. */
+  addLate(taken: readonly LateSetting[]): void {
+    this.#late = addLateSettings(this.#late, taken, this.sessions())
+  }
+
+  /** Daemons that do not answer, each with the reason. */
+  silent(): ReadonlyMap<string, string> {
+    return this.#observer?.observed.silent ?? NOTHING_OBSERVED.silent
+  }
+
+  get isObserved(): boolean {
+    return this.#observer !== undefined
+  }
+
+  get hasPolled(): boolean {
+    return this.#observer?.hasPolled ?? false
+  }
+
+  async advertised(session: PeerSession): Promise<ReadonlySet<string> | undefined> {
+    return await this.#observer?.advertised(session)
+  }
+
+  async counters(): Promise<FrrCounters> {
+    return (await this.#observer?.counters()) ?? { sessions: [], bfd: [] }
+  }
+
+  /** Why sessions went down, by place, as far as FRR has answered. */
+  resets(): ReadonlyMap<string, SessionFall> {
+    return this.#resets.known(this.sessions())
+  }
+
+  /** The same, after FRR has answered for every session that went down until now. */
+  latestResets(): Promise<ReadonlyMap<string, SessionFall>> {
+    return this.#resets.latest(this.sessions())
+  }
+
+  /** Changes exactly when users must be told. Numbers that only count are left out. */
+  #digest(): string {
+    const sessions = this.sessions().map(digestOf)
+    return JSON.stringify([this.#observer?.hasPolled, ...this.silent().keys(), ...sessions])
+  }
+}
+
+function digestOf(session: PeerSession) {
+  const { vrf, peer, state, established, dropped, sent, wanted, bfd, pending } = session
+  const isSent = sent[4] === wanted[4] && sent[6] === wanted[6]
+  return [vrf, peer, state, established, dropped, bfd?.status, isSent, pending]
+}
+
+/** Each attempt of a session to come up again may fail for another reason. */
+const AGAIN_MS = 30_000
+
+/**
+ * FRR's reasons why sessions went down. FRR names them only in a long answer about every neighbor, so the speaker
+ * asks when a session goes down, and twice a minute while one stays down.
+ */
+export class SessionResets {
+  readonly #counters: () => Promise<FrrCounters>
+  readonly #againMs: number
+  #answeredAt = performance.now()
+  /** How often each session had gone down at the last question that FRR answered, by place. */
+  #askedAt: ReadonlyMap<string, number> = new Map()
+  #reasons: ReadonlyMap<string, SessionFall> = new Map()
+  #question: Promise<void> | undefined
+  #listener: () => void = () => {}
+
+  constructor(counters: () => Promise<FrrCounters>, againMs = AGAIN_MS) {
+    this.#counters = counters
+    this.#againMs = againMs
+  }
+
+  /** Calls back after each answer with news. */
+  onChange(listener: () => void): void {
+    this.#listener = listener
+  }
+
+  /** Takes each new state. A bgpd that restarts counts from 0 again, so the reasons that the last one gave must go. */
+  follow(sessions: readonly PeerSession[]): void {
+    const isRestarted = (session: PeerSession) =>
+      session.dropped < (this.#askedAt.get(placeKey(session)) ?? 0)
+    if (!sessions.some(isRestarted)) return
+    this.#askedAt = new Map()
+    this.#reasons = new Map()
+  }
+
+  /** Does not wait. The same map until FRR answers again. */
+  known(sessions: readonly PeerSession[]): ReadonlyMap<string, SessionFall> {
+    const isOld = performance.now() >= this.#answeredAt + this.#againMs
+    const isDue = sessions.some(
+      (session) => !session.isUp && (isOld || this.#isUnexplained(session)),
+    )
+    if (isDue) this.#question ??= this.#ask(sessions)
+    return this.#reasons
+  }
+
+  async latest(sessions: readonly PeerSession[]): Promise<ReadonlyMap<string, SessionFall>> {
+    while (sessions.some((session) => this.#isUnexplained(session))) {
+      this.#question ??= this.#ask(sessions)
+      await this.#question
+    }
+    return this.#reasons
+  }
+
+  #isUnexplained(session: PeerSession): boolean {
+    return session.dropped > 0 && this.#askedAt.get(placeKey(session)) !== session.dropped
+  }
+
+  async #ask(all: readonly PeerSession[]): Promise<void> {
+    const askedAt = new Map(all.map((session) => [placeKey(session), session.dropped]))
+    const { sessions } = await this.#counters()
+    const before = this.#reasons
+    const reasons = sessions.map(({ lastReset: because, sinceResetMs, ...place }) => {
+      const key = placeKey(place)
+      const known = before.get(key)
+      const isSameFall = known && this.#askedAt.get(key) === askedAt.get(key)
+      if (isSameFall && because === known.because) return [key, known] as const
+      const at = sinceResetMs === undefined ? undefined : Date.now() - sinceResetMs
+      return [key, { because, at: isSameFall ? known.at : at }] as const
+    })
+    this.#askedAt = askedAt
+    this.#answeredAt = performance.now()
+    this.#question = undefined
+    if (
+      reasons.length === before.size &&
+      reasons.every(([key, reason]) => before.get(key) === reason)
+    )
+      return
+    this.#reasons = new Map(reasons)
+    this.#listener()
+  }
+}

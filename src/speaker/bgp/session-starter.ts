@@ -1,0 +1,123 @@
+// Makes FRR start the sessions that it would otherwise leave down. FRR 10.2 and 10.3 keep a neighbor `Idle`,
+// without any timer, while its BFD session is down, both at first and after a loss. Without this file a router
+// that has no BFD, or no longer has it, would never get a session. See docs/adr/0012.
+
+import { endpointOf, type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'
+import type { Log } from '../../program/log.ts'
+import type { FrrEdge } from './frr-driver.ts'
+import type { ObserverEdge } from './session-monitor.ts'
+
+/**
+ * For a router that had BFD, and between two starts. When the router is back, so is BFD, and FRR starts the session sooner
+ * by itself.
+ */
+export const GONE_MS = 30_000
+
+interface WatchedSession {
+  readonly hadBfd: boolean
+  /** The time since when BFD keeps the session idle, or of the last start; undefined when it does not. */
+  readonly since: number | undefined
+  readonly isStarted: boolean
+}
+
+/** Sessions with BFD, by place. */
+export type WatchedSessions = ReadonlyMap<string, WatchedSession>
+
+export interface SessionStarts {
+  readonly watched: WatchedSessions
+  readonly start: readonly PeerSession[]
+  /** When to decide again although nothing happens; undefined when there is nothing to wait for. */
+  readonly nextAt: number | undefined
+}
+
+/**
+ * `now` is the time of a monotonic clock in milliseconds. One start leads to one attempt. If the router ends that with a
+ * notification, the session is idle again before anybody looks, so an idle session is started again and again.
+ */
+export function planSessionStarts(
+  before: WatchedSessions,
+  sessions: readonly PeerSession[],
+  now: number,
+): SessionStarts {
+  const watched = new Map<string, WatchedSession>()
+  const start: PeerSession[] = []
+  let nextAt: number | undefined
+  for (const session of sessions) {
+    const { state, bfd, connectSeconds } = session
+    if (!bfd) continue
+    const last = before.get(placeKey(session))
+    const isBfdUp = bfd.status === 'up'
+    const hadBfd = isBfdUp || (last?.hadBfd ?? false)
+    const since = state === 'Idle' && !isBfdUp ? (last?.since ?? now) : undefined
+    const wasStarted = since !== undefined && (last?.isStarted ?? false)
+    // As long as FRR waits between two attempts to connect.
+    const connectMs = connectSeconds * 1000
+    const againMs = Math.max(GONE_MS, connectMs)
+    const firstMs = hadBfd ? GONE_MS : connectMs
+    const delayMs = wasStarted ? againMs : firstMs
+    const isDue = since !== undefined && since + delayMs <= now
+    if (isDue) start.push(session)
+    if (since !== undefined) {
+      const dueAt = isDue ? now + againMs : since + delayMs
+      nextAt = Math.min(nextAt ?? dueAt, dueAt)
+    }
+    const isStarted = wasStarted || isDue
+    watched.set(placeKey(session), { hadBfd, since: isDue ? now : since, isStarted })
+  }
+  return { watched, start, nextAt }
+}
+
+export interface SessionStarterOptions {
+  readonly frr: Pick<FrrEdge, 'startSession'>
+  readonly observer?: Pick<ObserverEdge, 'on'> | undefined
+  /** The sessions as FRR showed them last. */
+  readonly sessions: () => readonly PeerSession[]
+  readonly log: Log
+}
+
+/** Decides at every look at FRR, not in a pass, because a pass that hangs must not delay a session. */
+export class SessionStarter {
+  readonly #options: SessionStarterOptions
+  #starts: SessionStarts = { watched: new Map(), start: [], nextAt: undefined }
+  #timer: NodeJS.Timeout | undefined
+  #isFinished = false
+
+  constructor(options: SessionStarterOptions) {
+    this.#options = options
+    options.observer?.on('change', () => this.#look())
+  }
+
+  finish(): void {
+    this.#isFinished = true
+    clearTimeout(this.#timer)
+  }
+
+  #look(): void {
+    if (this.#isFinished) return
+    const now = performance.now()
+    const { watched } = this.#starts
+    this.#starts = planSessionStarts(watched, this.#options.sessions(), now)
+    for (const session of this.#starts.start) {
+      void this.#start(session, watched.get(placeKey(session))?.isStarted ?? false)
+    }
+    const { nextAt } = this.#starts
+    clearTimeout(this.#timer)
+    if (nextAt !== undefined) {
+      this.#timer = setTimeout(() => this.#look(), nextAt - now + 1).unref()
+    }
+  }
+
+  /** Logs only the first start. */
+  async #start(session: PeerSession, isRepeated: boolean): Promise<void> {
+    const { log, frr } = this.#options
+    const { vrf, name, state, bfd } = session
+    const fields = { op: 'session', event: 'sessionStarted', peer: endpointOf(session), vrf, name }
+    try {
+      if (!(await frr.startSession(session)) || isRepeated) return
+      log.info({ ...fields, state, bfd: bfd?.status }, 'FRR left a BGP session down; started it')
+    } catch (error) {
+      if (isRepeated) return
+      log.warn({ ...fields, error }, 'FRR leaves a BGP session down, and it cannot be started')
+    }
+  }
+}

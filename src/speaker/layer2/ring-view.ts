@@ -1,0 +1,288 @@
+// The gossip ring as a pass can trust it, and this speaker's place in it. A speaker is a member while it can answer,
+// because the others elect every member. One that has just joined knows only itself, and would elect itself for every
+// address. One that leaves would see all others go. Both times this file holds the answer back.
+import { EventEmitter } from 'node:events'
+import {
+  ALL_ABLE,
+  parseUnableLinks,
+  printUnableLinks,
+  type UnableLinks,
+  type UnableNodes,
+} from '../../reconciler/speaker/election/unable-links.ts'
+import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
+
+/** The part of `Members` that this file uses. */
+export interface SpeakerRing {
+  alive(): ReadonlySet<string>
+  list(): readonly RingRow[]
+  join(addresses: readonly string[]): void
+  on(event: 'change' | 'revived', listener: () => void): unknown
+  setMeta(meta: Uint8Array): void
+  enter(): void
+  leave(): Promise<void>
+}
+
+interface RingRow {
+  readonly name: string
+  readonly address: string
+  readonly state: string
+  readonly meta: string
+  readonly isExtended: boolean
+}
+
+/** The part of layer 2 that this speaker cannot do. */
+export interface Candidacy {
+  /** The others leave this node out of the elections that need these interfaces. */
+  readonly unable: UnableLinks
+  /** No interface of this node that may answer for any address can do so. */
+  readonly isMute: boolean
+}
+
+const NOBODY: ReadonlySet<string> = new Set()
+
+/** The time to meet the other speakers after joining. A speaker that is not met by then is dead. */
+const MEET_MS = 3_000
+
+/**
+ * The time after which a node that can answer for nothing leaves speakers of MetalLB. If it was cut off from them as
+ * well, it has noticed by then. It stays, because it returns faster than a node that left.
+ */
+const MUTE_MS = 2_000
+
+export interface RingViewOptions {
+  readonly meetMs?: number
+  readonly muteMs?: number
+  /** This speaker sends it to all others, followed by what `stand` adds. */
+  readonly metadata?: string
+}
+
+/** See `Gossip` for what each event means. */
+type Events = { change: []; regained: []; revived: [] }
+
+interface RingAnswers {
+  readonly alive: ReadonlySet<string>
+  readonly isUnanimous: boolean
+  readonly unable: UnableNodes | undefined
+}
+
+export class RingView extends EventEmitter<Events> implements Disposable {
+  readonly #ring: SpeakerRing
+  readonly #meetMs: number
+  readonly #muteMs: number
+  readonly #metadata: string
+  #published: string
+  /** Undefined while this speaker is no member. */
+  #candidacy: Candidacy | undefined
+  #isMember = false
+  /** The speakers to meet after joining. */
+  #expected: readonly string[] | undefined
+  #timer: NodeJS.Timeout | undefined
+  #muteTimer: NodeJS.Timeout | undefined
+  /** No interface could answer for `muteMs`, beside speakers that do not know it. */
+  #isMute = false
+  #hasMet = false
+  #isCutOff = false
+  /** Living speakers. Undefined after a change of the ring. */
+  #living: readonly RingRow[] | undefined
+  #contacts: readonly SpeakerContact[] = []
+  #areContactsOld = true
+  #unable: { readonly text: string; readonly nodes: UnableNodes } = { text: '', nodes: ALL_ABLE }
+  /** The answers at the moment when this speaker began to leave for good. They stay until its end. */
+  #final: RingAnswers | undefined
+
+  constructor(ring: SpeakerRing, options: RingViewOptions = {}) {
+    super()
+    const { meetMs = MEET_MS, muteMs = MUTE_MS, metadata = '' } = options
+    this.#muteMs = muteMs
+    this.#metadata = metadata
+    this.#published = metadata
+    this.#ring = ring
+    this.#meetMs = meetMs
+    ring.on('change', () => {
+      this.#living = undefined
+      this.#areContactsOld = true
+      this.#look()
+    })
+    ring.on('revived', () => {
+      if (!this.#final) this.emit('revived')
+    })
+  }
+
+  /** Empty until the other speakers are met, so that this node answers for nothing before. */
+  alive(): ReadonlySet<string> {
+    if (this.#final) return this.#final.alive
+    return this.#hasMet ? this.#ring.alive() : NOBODY
+  }
+
+  /** True when all living speakers decide in the same way as this one. */
+  isUnanimous(): boolean {
+    if (this.#final) return this.#final.isUnanimous
+    const living = this.#livingRows()
+    // Speakers of earlier versions compare the whole texts, so all others must do the same beside them.
+    const isSame = living.every(({ isExtended }) => isExtended)
+      ? ({ meta }: RingRow) => ruleIn(meta) === this.#metadata
+      : ({ meta }: RingRow) => meta === this.#metadata
+    return living.every(isSame)
+  }
+
+  /** The same object until it changes. Undefined unless all living speakers read it. */
+  unable(): UnableNodes | undefined {
+    if (this.#final) return this.#final.unable
+    if (this.#hasOldSpeakers()) return undefined
+    const rows = this.#livingRows().filter(({ meta }) => offIn(meta))
+    const text = rows.map(({ name, meta }) => `${name} ${offIn(meta)}`).join('\n')
+    if (text !== this.#unable.text) {
+      const nodes = new Map(rows.map(({ name, meta }) => [name, parseUnableLinks(offIn(meta))]))
+      this.#unable = { text, nodes }
+    }
+    return this.#unable.nodes
+  }
+
+  /**
+   * All speakers that this one hears or should hear. The same list until it changes. Empty until their addresses are known.
+   */
+  speakers(): readonly SpeakerContact[] {
+    const expected = this.#expected
+    if (this.#areContactsOld && expected) {
+      const ring = { members: this.#livingRows(), expected, now: Date.now() }
+      this.#contacts = speakerContacts(ring, this.#contacts)
+      this.#areContactsOld = false
+    }
+    return this.#contacts
+  }
+
+  /** Takes the addresses of all speakers, this one included. Call it again when they change. */
+  meet(addresses: readonly string[]): void {
+    this.#expected = addresses
+    this.#areContactsOld = true
+    this.#ring.join(addresses)
+    this.#startMeeting()
+  }
+
+  /** Makes this speaker a member, or changes what the others know of it. Undefined: it cannot answer, and leaves. */
+  joinElection(candidacy: Candidacy | undefined): void {
+    if (this.#final) return
+    this.#candidacy = candidacy
+    this.#publish()
+    this.#watchMuteness()
+    const isFit = candidacy !== undefined && !this.#isMute
+    if (isFit === this.#isMember) return
+    this.#isMember = isFit
+    if (isFit) {
+      this.#ring.enter()
+      this.#startMeeting()
+      return
+    }
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#hasMet = false
+    void this.#ring.leave()
+    this.emit('change')
+  }
+
+  /** This node goes on with what it has while the others take over. */
+  async leave(): Promise<void> {
+    this.#final ??= {
+      alive: this.alive(),
+      isUnanimous: this.isUnanimous(),
+      unable: this.unable(),
+    }
+    this[Symbol.dispose]()
+    if (this.#isMember) await this.#ring.leave()
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#muteTimer)
+    clearTimeout(this.#timer)
+  }
+
+  /** Speakers of MetalLB elect any member, whatever its interfaces can do. */
+  #watchMuteness(): void {
+    if (this.#candidacy?.isMute && this.#hasOldSpeakers()) {
+      this.#muteTimer ??= setTimeout(() => {
+        this.#isMute = true
+        this.joinElection(this.#candidacy)
+      }, this.#muteMs)
+      return
+    }
+    clearTimeout(this.#muteTimer)
+    this.#muteTimer = undefined
+    this.#isMute = false
+  }
+
+  /** Beside speakers of earlier versions the metadata stays as they know it, because they compare all of it. */
+  #publish(): void {
+    const off = this.#hasOldSpeakers() ? '' : printUnableLinks(this.#candidacy?.unable ?? new Set())
+    const text = [this.#metadata, off && OFF + off].filter(Boolean).join(' ')
+    if (text === this.#published) return
+    this.#published = text
+    this.#ring.setMeta(Buffer.from(text))
+  }
+
+  #startMeeting(): void {
+    if (!this.#isMember || !this.#expected) return
+    this.#timer ??= setTimeout(() => this.#endMeeting(), this.#meetMs)
+    this.#look()
+  }
+
+  #look(): void {
+    if (this.#final || !this.#isMember) return
+    // Other speakers came or went, which may change what this one publishes, and whether it is a member.
+    this.joinElection(this.#candidacy)
+    if (!this.#isMember) return
+    if (this.#hasMet) this.#reportChange()
+    else if (this.#expected && this.#areMembers(this.#expected)) this.#endMeeting()
+  }
+
+  #endMeeting(): void {
+    clearTimeout(this.#timer)
+    if (this.#hasMet) return
+    this.#hasMet = true
+    this.#isCutOff = this.#reachesFew()
+    this.emit('change')
+  }
+
+  #reportChange(): void {
+    const wasCutOff = this.#isCutOff
+    this.#isCutOff = this.#reachesFew()
+    this.emit('change')
+    if (wasCutOff && !this.#isCutOff) this.emit('regained')
+  }
+
+  /** True when at most half of the other speakers are alive. Speakers that left on purpose do not count. */
+  #reachesFew(): boolean {
+    const present = this.#ring.list().filter(({ state }) => state !== 'left')
+    return (this.#livingRows().length - 1) * 2 <= present.length - 1
+  }
+
+  #areMembers(addresses: readonly string[]): boolean {
+    const members = new Set(this.#livingRows().map(({ address }) => address))
+    return addresses.every((address) => members.has(address))
+  }
+
+  #hasOldSpeakers(): boolean {
+    return this.#livingRows().some(({ isExtended }) => !isExtended)
+  }
+
+  #livingRows(): readonly RingRow[] {
+    this.#living ??= this.#ring
+      .list()
+      .filter(({ state }) => state === 'alive' || state === 'suspect')
+    return this.#living
+  }
+}
+
+/** The metadata is a rule for the election, and then words about what differs from the normal state. */
+const OFF = 'off='
+
+const offIn = (meta: string): string =>
+  meta
+    .split(' ')
+    .find((word) => word.startsWith(OFF))
+    ?.slice(OFF.length) ?? ''
+
+const ruleIn = (meta: string): string =>
+  meta
+    .split(' ')
+    .filter((word) => !/^(off|keys)=/.test(word))
+    .join(' ')

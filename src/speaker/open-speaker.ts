@@ -1,0 +1,87 @@
+// Opens everything that a speaker needs, for `ferrule speaker` and `ferrule standalone`.
+import { openFrr } from '../frr/apply/apply.ts'
+import { NextHops } from '../frr/sessions/next-hops.ts'
+import { Observer } from '../frr/sessions/observer.ts'
+import type { AnswerRoute } from '../http/routes.ts'
+import { whyNoLayer2 } from '../l2/kernel/machine.ts'
+import { openL2 } from '../l2/responder.ts'
+import type { Metrics } from '../metrics/record.ts'
+import type { OpenedSource, SharedFlags } from '../process/object-source.ts'
+import { nodeFlags } from '../program/component-flags.ts'
+import type { FlagValues } from '../program/flags.ts'
+import type { Log } from '../program/log.ts'
+import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
+import {
+  followExcludedInterfaces,
+  l2ExcludeFile,
+  readExcludedInterfaces,
+} from './layer2/excluded-interfaces.ts'
+import { gossipFlags, openGossip } from './layer2/gossip.ts'
+import { layer2Flags } from './layer2/layer2-flags.ts'
+import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
+import { livezRoute } from './livez.ts'
+import { bgpStatusFlags } from './report/bgp-status-limit.ts'
+import { Speaker } from './speaker.ts'
+
+export const speakerFlags = {
+  ...nodeFlags,
+  ...bgpStatusFlags,
+  l2ExcludeFile,
+  ...layer2Flags,
+  ...gossipFlags,
+}
+
+export interface OpenSpeakerOptions {
+  readonly flags: SharedFlags &
+    FlagValues<typeof speakerFlags> & { readonly l2Ownership: OwnershipMode }
+  readonly node: string
+  readonly opened: OpenedSource
+  readonly log: Log
+  readonly metrics: Metrics
+  /** Aborted when the speaker is told to stop. */
+  readonly signal: AbortSignal
+}
+
+export interface OpenedSpeaker extends AsyncDisposable {
+  readonly component: Speaker
+  readonly livez: AnswerRoute
+}
+
+/** The order matters, because everything is closed in reverse. */
+export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSpeaker> {
+  const { flags, node, log, metrics, signal } = options
+  const { source, client, record } = options.opened
+  const { frrRunDir: runDir, frrConfigDir: configDir, stateDir } = flags
+  const excluded = readExcludedInterfaces(flags.l2ExcludeFile)
+  await using stack = new AsyncDisposableStack()
+  const frr = stack.use(await openFrr({ runDir, configDir, stateDir, log }))
+  // With `--once` the pass ends before a session can be up.
+  const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
+  if (!flags.once) stack.use(new NextHops({ runDir, log }))
+  const { l2AnnouncementsPerSecond: packetsPerSecond, l2Promiscuous: promiscuous } = flags
+  const l2 = stack.use(await openL2({ excluded, log, packetsPerSecond, promiscuous }))
+  const { l2ExcludeFile: path } = flags
+  if (!flags.once) stack.use(followExcludedInterfaces({ path, excluded, l2, log }))
+  // The gossip closes before layer 2 does: the other nodes take over while this one still answers.
+  const gossip = stack.use(
+    await openGossip({
+      flags,
+      node,
+      metadata: ownershipMetadata(flags.l2Ownership),
+      whyNoLayer2: whyNoLayer2(),
+      client,
+      log,
+      signal,
+    }),
+  )
+  const ownership = stack.use(openOwnership({ flags, client, gossip, log }))
+  if (gossip) metrics.observeGossip(gossip)
+  const edges = { source, frr, observer, l2, gossip, ownership, log, metrics, record }
+  const component = new Speaker({ ...flags, node }, edges)
+  const open = stack.move()
+  return {
+    component,
+    livez: livezRoute(runDir),
+    [Symbol.asyncDispose]: () => open.disposeAsync(),
+  }
+}

@@ -1,0 +1,30 @@
+// Pure. Decides whether this node reports every single Service that it announces over BGP: by a ServiceBGPStatus, and by
+// an event `nodeAssigned`. All nodes do, so their number is nodes × Services, and etcd holds only so many.
+import { countFlag } from '../../program/flags.ts'
+
+export const bgpStatusFlags = {
+  serviceBgpStatusMax: countFlag(
+    'Highest number of ServiceBGPStatus objects in the cluster. If nodes × Services are more, the speakers write none of them, and no event nodeAssigned for BGP. The status page, the metrics and "ferrule explain" still show every Service. 0: write none.',
+    100_000,
+    0,
+  ),
+}
+
+/** A node that comes or goes must not remove and create all objects each time. */
+const AGAIN_BELOW = 0.9
+
+export class BgpStatusLimit {
+  readonly #max: number
+  #isOver = false
+
+  constructor(max: number) {
+    this.#max = max
+  }
+
+  /** `services` is the number that this node announces. The others are taken to announce as many. */
+  allows({ services, nodes }: { readonly services: number; readonly nodes: number }): boolean {
+    const count = services * Math.max(1, nodes)
+    this.#isOver = count > this.#max * (this.#isOver ? AGAIN_BELOW : 1)
+    return !this.#isOver
+  }
+}

@@ -1,0 +1,222 @@
+// Proves that the speaker reports the sessions that FRR shows in its log, in events and in status objects.
+import assert from 'node:assert/strict'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import test from 'node:test'
+import { parse } from 'yaml'
+import {
+  bgpAd,
+  build,
+  node,
+  peer,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../../test/support/build.ts'
+import { eventually } from '../../../test/support/eventually.ts'
+import { temporaryFolder } from '../../../test/support/folder.ts'
+import { FakeObserver, startSpeaker } from '../../../test/support/start-speaker.ts'
+import type { BgpSession, SessionCounters } from '../../frr/sessions/sessions.ts'
+import type { ObjectEvent } from '../../kube/write/event-book.ts'
+
+const AT = '10.0.0.1'
+const place = { vrf: 'default', peer: AT }
+const up: BgpSession = {
+  ...place,
+  state: 'Established',
+  isUp: true,
+  upAt: 1_767_225_600_000,
+  established: 1,
+  dropped: 0,
+  sent: { 4: 1, 6: 0 },
+}
+const down: BgpSession = { ...up, state: 'Idle', isUp: false, dropped: 1, sent: { 4: 0, 6: 0 } }
+const web = [
+  service('web', {}, { ips: ['192.0.2.1'] }),
+  slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+]
+const tor = (spec = {}) => peer('tor', spec, { uid: 'tor-uid' })
+const BASE = [node('n1'), pool('p', ['192.0.2.0/24']), bgpAd('a'), ...web]
+const given = (...more: Parameters<typeof world>[0]) => world([...BASE, ...more])
+
+/** Starts a speaker whose session was up before. */
+async function startWithSession(dir: string, { peer: other = tor(), dirty = () => {} } = {}) {
+  const observer = new FakeObserver()
+  const speaker = startSpeaker(dir, { observer })
+  speaker.component.onChange(dirty)
+  await speaker.component.pass(given(other))
+  observer.see({ sessions: [up] })
+  await speaker.component.pass(given(other))
+  return { ...speaker, observer }
+}
+
+/** `peers` and `receivedBy` of each ServiceBGPStatus. */
+const bgpStatuses = (files: { path(name: string): string }): string[] => {
+  const dir = files.path('.status/ServiceBGPStatus/m')
+  if (!existsSync(dir)) return []
+  const whole = readdirSync(dir).filter((name) => !name.startsWith('.'))
+  return whole.map((name) => {
+    const { peers, receivedBy } = parse(readFileSync(`${dir}/${name}`, 'utf8')).status
+    return `${peers}:${receivedBy}`
+  })
+}
+
+test('a speaker that ends does not report that the FRR of its Pod ends, too', async () => {
+  using files = temporaryFolder()
+  const { component, observer, sessionLog, newEvents } = await startWithSession(files.dir)
+  newEvents()
+  await component.finish()
+  observer.see({ sessions: [down] })
+  await component.finish()
+  assert.deepEqual(sessionLog(), ['peerAdded tor 10.0.0.1:179', 'sessionUp tor 10.0.0.1:179'])
+  assert.deepEqual(newEvents(), [])
+})
+
+test('a session that was up before is only logged; its later changes are logged and cause events', async () => {
+  using files = temporaryFolder()
+  const { component, observer, sessionLog, newEvents } = await startWithSession(files.dir)
+  newEvents()
+  observer.counted = {
+    sessions: [{ ...place, lastReset: 'Hold Timer Expired' } as SessionCounters],
+    bfd: [],
+  }
+  observer.see({ sessions: [down] })
+  await component.pass(given(tor()))
+  observer.see({ sessions: [{ ...up, established: 2, dropped: 1 }] })
+  await component.pass(given(tor()))
+  await component.pass(given(tor()))
+  await component.finish()
+  assert.deepEqual(sessionLog(), [
+    'peerAdded tor 10.0.0.1:179',
+    'sessionUp tor 10.0.0.1:179',
+    'sessionDown tor 10.0.0.1:179 Hold Timer Expired',
+    'sessionUp tor 10.0.0.1:179',
+  ])
+  assert.deepEqual(newEvents(), [
+    'sessionDown tor: BGP session of node "n1" with 10.0.0.1:179 went down: Hold Timer Expired',
+    'sessionUp tor: BGP session of node "n1" with 10.0.0.1:179 is up',
+  ])
+})
+
+test('an event names the BGPPeer with its uid, so that kubectl describe shows it', async () => {
+  using files = temporaryFolder()
+  const { component, observer, involved } = await startWithSession(files.dir)
+  observer.see({ sessions: [down] })
+  await component.pass(given(tor()))
+  await component.finish()
+  const expected: ObjectEvent['involved'] = {
+    apiVersion: 'metallb.io/v1beta2',
+    kind: 'BGPPeer',
+    namespace: 'm',
+    name: 'tor',
+    uid: 'tor-uid',
+  }
+  assert.deepEqual(involved().at(-1), expected)
+})
+
+test('the log names a bgpd that does not answer as the reason why a session is down', async () => {
+  using files = temporaryFolder()
+  const { component, observer, sessionLog } = await startWithSession(files.dir)
+  observer.see({ sessions: [], silent: new Map([['bgpd', 'cannot reach FRR']]) })
+  await component.pass(given(tor()))
+  assert.deepEqual([...component.silent()], [['bgpd', 'cannot reach FRR']])
+  assert.equal(component.sessions()[0]!.isUp, false)
+  await component.finish()
+  assert.equal(sessionLog().at(-1), 'sessionDown tor 10.0.0.1:179 cannot reach FRR')
+})
+
+test('while FRR hangs, a pass waits, but the log and the events report the lost session at once', async () => {
+  using files = temporaryFolder()
+  const { component, observer, frr, sessionLog, newEvents } = await startWithSession(files.dir)
+  const hanging = Promise.withResolvers<void>()
+  frr.stuck = hanging.promise
+  const pass = component.pass(given(tor()))
+  observer.see({ sessions: [], silent: new Map([['bgpd', 'does the daemon hang?']]) })
+  await eventually(() => {
+    assert.equal(sessionLog().at(-1), 'sessionDown tor 10.0.0.1:179 does the daemon hang?')
+    assert.match(newEvents().at(-1) ?? '', /^sessionDown tor/)
+  })
+  hanging.resolve()
+  await pass
+  await component.finish()
+})
+
+test('the log says whether a peer was deleted or no longer selects this node', async () => {
+  using files = temporaryFolder()
+  const { component, sessionLog } = await startWithSession(files.dir)
+  const elsewhere = { nodeSelectors: [{ matchLabels: { rack: '2' } }] }
+  await component.pass(given(tor(elsewhere)))
+  await component.pass(given(tor()))
+  await component.pass(given())
+  await component.finish()
+  assert.deepEqual(sessionLog().slice(2), [
+    'peerRemoved tor 10.0.0.1:179 filteredByNodeSelector',
+    'peerAdded tor 10.0.0.1:179',
+    'sessionUp tor 10.0.0.1:179',
+    'peerRemoved tor 10.0.0.1:179 removedFromConfig',
+  ])
+})
+
+test('the log reports when BFD loses the neighbour', async () => {
+  using files = temporaryFolder()
+  const fast = build('BFDProfile', 'fast', { spec: {} })
+  const observer = new FakeObserver()
+  const { component, sessionLog } = startSpeaker(files.dir, { observer })
+  const watched = given(fast, tor({ bfdProfile: 'fast' }))
+  const bfd = { ...place, multihop: false, status: 'up' }
+  const timers = { receiveInterval: 300, transmitInterval: 300, detectMultiplier: 3 }
+  await component.pass(watched)
+  observer.see({ sessions: [up], bfd: [{ ...bfd, ...timers }] })
+  await component.pass(watched)
+  observer.see({ bfd: [{ ...bfd, ...timers, status: 'down' }] })
+  await component.pass(watched)
+  await component.finish()
+  assert.equal(sessionLog().at(-1), 'bfdDown tor 10.0.0.1:179')
+})
+
+test('a ServiceBGPStatus is written after the first look at FRR, and names the peers that FRR sent the Service', async () => {
+  using files = temporaryFolder()
+  const observer = new FakeObserver()
+  const { component } = startSpeaker(files.dir, { observer })
+  await component.pass(given(tor()))
+  observer.see({ sessions: [up] })
+  assert.deepEqual(bgpStatuses(files), [])
+  await component.pass(given(tor()))
+  await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:tor']))
+  await component.finish()
+})
+
+test('when FRR keeps sending other prefixes, the speaker asks for them, and the answer causes a pass', async () => {
+  using files = temporaryFolder()
+  let isDirty = false
+  const { component, observer } = await startWithSession(files.dir, {
+    dirty: () => {
+      isDirty = true
+    },
+  })
+  await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:tor']))
+  observer.sent.set('tor', new Set(['192.0.2.98/32', '192.0.2.99/32']))
+  observer.see({ sessions: [{ ...up, sent: { 4: 2, 6: 0 } }] })
+  await eventually(async () => {
+    const isDue = isDirty
+    isDirty = false
+    if (isDue) await component.pass(given(tor()))
+    assert.deepEqual(bgpStatuses(files), ['tor:'])
+  })
+  await component.finish()
+})
+
+test('each session has a BGPSessionState, which is deleted with the session', async () => {
+  using files = temporaryFolder()
+  const { component } = await startWithSession(files.dir)
+  const dir = files.path('.status/BGPSessionState/m')
+  const states = () => readdirSync(dir).filter((name) => !name.startsWith('.'))
+  await eventually(async () => {
+    const [file = ''] = states()
+    const { status } = parse(readFileSync(`${dir}/${file}`, 'utf8'))
+    assert.deepEqual([status.peer, status.bgpStatus, status.bfdStatus], [AT, 'Established', 'N/A'])
+  })
+  await component.pass(given())
+  await component.finish()
+  assert.deepEqual(states(), [])
+})

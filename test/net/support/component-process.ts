@@ -1,0 +1,124 @@
+// Runs the controller or the speaker as a separate process. A test can end it as a kubelet or a crash would,
+// start it again, and measure it. All starts write to the same log.
+
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import { endProcess, isRunning, kill, startDetached } from '../../../tools/lab/process.ts'
+import { until } from '../../../tools/lab/until.ts'
+import { MAIN } from '../../support/program.ts'
+
+export interface RoleOptions {
+  readonly netns: Netns
+  readonly dir: string
+  readonly name: string
+  /** Subcommand and flags. */
+  readonly args: readonly string[]
+  /** The command to run instead of Node with Ferrule's source. */
+  readonly program?: readonly string[]
+  /** A module that Node loads before Ferrule. */
+  readonly preload?: string | undefined
+}
+
+const ROOT = join(import.meta.dirname, '../../..')
+
+/** Node with the flags from the first line of bin/ferrule.js, but the executable that runs this test. */
+async function nodeAsShipped(): Promise<string[]> {
+  const [shebang = ''] = (await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')).split('\n')
+  const words = shebang.split(' ').slice(2)
+  return ['env', ...words.map((word) => (word === 'node' ? process.execPath : word))]
+}
+
+export class Component {
+  readonly #options: RoleOptions
+  #flags: readonly string[] = []
+  #pid = 0
+
+  constructor(options: RoleOptions) {
+    this.#options = options
+  }
+
+  get pid(): number {
+    return this.#pid
+  }
+
+  /** Additional flags, used from the next start on. */
+  setFlags(...flags: readonly string[]): void {
+    this.#flags = flags
+  }
+
+  /** `entry` is a bundle to run instead of the source. */
+  async start(entry = MAIN): Promise<void> {
+    const { netns, args, program, preload } = this.#options
+    const plain = [...(await nodeAsShipped()), ...(preload ? ['--import', preload] : []), entry]
+    const command = [...(program ?? plain), ...args, ...this.#flags]
+    this.#pid = await startDetached(this.#logPath, netns.command(command))
+  }
+
+  /** Sends a signal, and waits until the process has ended. */
+  async kill(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    kill(this.#pid, signal)
+    await until(`${this.#options.name} ends after ${signal}`, () => !isRunning(this.#pid))
+  }
+
+  async end(): Promise<void> {
+    if (this.#pid !== 0) await endProcess(this.#pid)
+  }
+
+  /** Its whole log so far, one JSON line per event. */
+  async log(): Promise<string> {
+    return await readFile(this.#logPath, 'utf8')
+  }
+
+  /** Finds a log line that is written after this call. Call `line` to wait for it. */
+  async tells(what: RegExp): Promise<{ line(): Promise<string> }> {
+    const from = (await this.log()).length
+    const found = async () =>
+      (await this.log())
+        .slice(from)
+        .split('\n')
+        .find((line) => what.test(line))
+    const { name } = this.#options
+    return { line: () => until(`${name} logs ${what}`, found, { timeoutMs: 180_000 }) }
+  }
+
+  /** Runs a program in the mount namespace of this process, where it can mount file systems. */
+  async inItsMounts(argv: readonly string[]): Promise<string> {
+    return (await execa('nsenter', ['--mount', '--target', String(this.#pid), ...argv])).stdout
+  }
+
+  /** Resident memory, in MB of 10^6 bytes. */
+  memoryMb(): Promise<number> {
+    return this.#memoryMb('VmRSS')
+  }
+
+  /** Without pages of files, which processes share and the kernel takes back at any time. */
+  ownMemoryMb(): Promise<number> {
+    return this.#memoryMb('RssAnon')
+  }
+
+  /** The most resident memory since the process started. */
+  peakMb(): Promise<number> {
+    return this.#memoryMb('VmHWM')
+  }
+
+  /** CPU time of all its threads so far, in milliseconds. */
+  async cpuMs(): Promise<number> {
+    const dir = `/proc/${this.#pid}/task`
+    const spent = (await readdir(dir)).map(async (thread) => {
+      const text = await readFile(join(dir, thread, 'schedstat'), 'utf8')
+      return Number(text.split(' ')[0]) / 1e6
+    })
+    return (await Promise.all(spent)).reduce((sum, ms) => sum + ms, 0)
+  }
+
+  async #memoryMb(field: 'VmRSS' | 'VmHWM' | 'RssAnon'): Promise<number> {
+    const status = await readFile(`/proc/${this.#pid}/status`, 'utf8')
+    return (Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024) / 1e6
+  }
+
+  get #logPath(): string {
+    return join(this.#options.dir, `${this.#options.name}.log`)
+  }
+}

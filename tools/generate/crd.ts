@@ -1,0 +1,112 @@
+// Pure. Builds the CustomResourceDefinition of a kind. The CRD contains the same schemas that parse the objects at run
+// time, so the two always agree.
+import type * as z from 'zod'
+import type {
+  CrdDefinition,
+  CrdVersionDefinition,
+  PrinterColumn,
+} from '../../src/api/definitions.ts'
+import { type JsonSchema, jsonSchemaOf, structuralSchemaOf } from '../../src/api/json-schema.ts'
+import { GROUP } from '../../src/api/kinds.ts'
+import { celRuleOf } from '../../src/api/rules.ts'
+
+/** The place of the webhook in a default installation. */
+const WEBHOOK_NAMESPACE = 'metallb-system'
+const WEBHOOK_SERVICE = 'metallb-webhook-service'
+
+export interface CustomResourceDefinition {
+  readonly apiVersion: 'apiextensions.k8s.io/v1'
+  readonly kind: 'CustomResourceDefinition'
+  readonly metadata: { readonly name: string }
+  readonly spec: {
+    readonly group: string
+    readonly names: {
+      readonly kind: string
+      readonly listKind: string
+      readonly plural: string
+      readonly singular: string
+    }
+    readonly scope: 'Namespaced' | 'Cluster'
+    readonly conversion?: object
+    readonly versions: readonly CrdVersion[]
+  }
+}
+
+export interface CrdVersion {
+  readonly name: string
+  readonly served: true
+  readonly storage: boolean
+  readonly deprecated?: true
+  readonly deprecationWarning?: string
+  readonly schema: { readonly openAPIV3Schema: JsonSchema }
+  readonly subresources: { readonly status: object }
+  readonly additionalPrinterColumns?: readonly PrinterColumn[]
+}
+
+export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
+  const { kind, plural, versions, group = GROUP, scope = 'Namespaced' } = definition
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.${group}` },
+    spec: {
+      group,
+      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase() },
+      scope,
+      ...(versions.length > 1 ? { conversion: conversion() } : {}),
+      versions: versions.map((version) => buildVersion(definition, version)),
+    },
+  }
+}
+
+function buildVersion(definition: CrdDefinition, version: CrdVersionDefinition) {
+  const { kind, storage, columns } = definition
+  const { name, deprecation } = version
+  return {
+    name,
+    served: true as const,
+    storage: name === storage,
+    ...(deprecation ? { deprecated: true as const, deprecationWarning: deprecation } : {}),
+    schema: { openAPIV3Schema: schemaOf(version, { ...definition, path: `${kind} ${name}` }) },
+    subresources: { status: {} },
+    ...(columns.length > 0 ? { additionalPrinterColumns: columns } : {}),
+  }
+}
+
+function schemaOf(
+  version: CrdVersionDefinition,
+  whole: Pick<CrdDefinition, 'description' | 'rules'> & { path: string },
+) {
+  const { path, description, rules = [] } = whole
+  const part = (schema: z.ZodType, name: string, text: string) => ({
+    [name]: structuralSchemaOf({ description: text, ...jsonSchemaOf(schema) }, `${path} ${name}`),
+  })
+  return {
+    description,
+    type: 'object',
+    properties: {
+      apiVersion: { description: 'Group and version of this object.', type: 'string' },
+      kind: { description: 'Kind of this object.', type: 'string' },
+      metadata: { type: 'object' },
+      ...(version.spec ? part(version.spec, 'spec', 'What is wanted.') : {}),
+      ...part(version.status, 'status', 'What was observed.'),
+    },
+    ...(version.specRequired ? { required: ['spec'] } : {}),
+    ...(rules.length > 0 ? { 'x-kubernetes-validations': rules.map(celRuleOf) } : {}),
+  }
+}
+
+// Without `caBundle`: the controller writes it after it has made its certificate. With an empty or invalid bundle the
+// API server would reject the CRD, or later reject to delete it. Until then the storage version works, because only
+// other versions need the webhook. Review version v1beta2 does not exist, but MetalLB's CRDs name it too.
+function conversion() {
+  return {
+    strategy: 'Webhook',
+    webhook: {
+      conversionReviewVersions: ['v1beta1', 'v1beta2'],
+      clientConfig: {
+        service: { namespace: WEBHOOK_NAMESPACE, name: WEBHOOK_SERVICE, path: '/convert' },
+      },
+    },
+  }
+}

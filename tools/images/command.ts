@@ -1,0 +1,118 @@
+// `ferrule images`: builds the container images that manifests/ use and writes a list of their parts (SBOM). They get to
+// nodes through a registry (--push), or as files (--save).
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { booleanFlag, onlyFlags, textFlag, UsageError } from '../../src/program/flags.ts'
+import type { CommandHelp } from '../../src/program/help.ts'
+import { openDocker, whyNoDocker } from './docker.ts'
+import { ARCHITECTURES, type Architecture, HOST } from './image-architecture.ts'
+import { compressedBytes, saveImage, writeSbom } from './image-files.ts'
+import { writeInstallation } from './image-installation.ts'
+import { checkRegistry, type PushedImages, pushImages } from './image-push.ts'
+import { parseRegistry } from './image-registry.ts'
+import { ensureImagesFor } from './images.ts'
+
+const flags = {
+  tag: textFlag('Tag of both images.', 'dev', { value: 'TAG' }),
+  base: textFlag(
+    'Base image with apt. By default Debian stable, from a registry or else built on this machine.',
+    '',
+    { value: 'IMAGE' },
+  ),
+  fresh: booleanFlag("Build again, with Debian's current packages."),
+  save: textFlag('Folder to save both images in, as files that nodes can load.', '', {
+    value: 'DIR',
+  }),
+  architecture: textFlag(
+    'Architectures of the nodes, with commas: amd64, arm64. By default that of this machine, and both with --push.',
+    '',
+    { value: 'ARCH' },
+  ),
+  push: textFlag(
+    'Registry to push both images to, with the credentials of your Docker client. For example registry.example/team.',
+    '',
+    { value: 'REGISTRY' },
+  ),
+  installation: textFlag(
+    'With --push: folder for install.yaml, operator.yaml and values.yaml, which name the pushed images.',
+    'installation',
+    { value: 'DIR' },
+  ),
+  sbom: textFlag(
+    'Folder for the SBOMs, the lists of what is in the images. By default the folder of --save, or dist/sbom.',
+    '',
+    {
+      value: 'DIR',
+    },
+  ),
+}
+
+export const help: CommandHelp = {
+  usage:
+    'images [--tag TAG] [--push REGISTRY] [--save DIR] [--architecture ARCH] [--base IMAGE] [--fresh]',
+  about:
+    'Builds the container images ferrule and ferrule-frr, if their sources have changed. Needs a checkout. Uses the Docker engine of this machine, or, as root, starts one of its own. docs/images.md describes the images.',
+  flags,
+}
+
+const ROOT = join(import.meta.dirname, '../..')
+const TAG = /^\w[\w.-]{0,127}$/
+const say = (line: string) => process.stderr.write(`images: ${line}\n`)
+const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`
+
+export async function run(args: string[], signal: AbortSignal): Promise<number> {
+  const { tag, base, fresh, save, push, installation, sbom, ...rest } = onlyFlags(flags, args)
+  if (!TAG.test(tag)) throw new UsageError(`--tag: "${tag}" is not a valid image tag`)
+  if (base.startsWith('-')) throw new UsageError(`--base: "${base}" is not a valid image name`)
+  const registry = push === '' ? undefined : parseRegistry(push)
+  if (registry && 'rejection' in registry) {
+    throw new UsageError(`--push: "${push}" ${registry.rejection}`)
+  }
+  const architectures = parseArchitectures(rest.architecture) ?? (registry ? ARCHITECTURES : [HOST])
+  if (!existsSync(join(ROOT, 'images'))) throw new Error('images are built in a checkout')
+  const why = await whyNoDocker()
+  if (why !== undefined) throw new Error(why)
+  await using docker = await openDocker(say)
+  if (registry) await checkRegistry(docker, registry)
+  const options = { tag, fresh, ...(base ? { base } : {}) }
+  const built = await ensureImagesFor(architectures, docker, say, options)
+  for (const [architecture, { frr, ferrule }] of built) {
+    for (const image of [frr, ferrule]) {
+      signal.throwIfAborted()
+      const bytes = await docker.run(['image', 'inspect', '--format', '{{.Size}}', image])
+      process.stdout.write(`${image}  ${megabytes(Number(bytes))}\n`)
+      const list = await writeSbom(docker, image, sbom || save || join(ROOT, 'dist/sbom'))
+      process.stdout.write(`  ${list}\n`)
+      if (save === '') continue
+      const archive = await saveImage(docker, image, save, architecture)
+      const packed = megabytes(await compressedBytes(archive.path))
+      process.stdout.write(`  ${archive.path}  ${megabytes(archive.bytes)}, ${packed} with gzip\n`)
+    }
+  }
+  if (registry) {
+    const pushed = await pushImages(docker, built, { registry, tag }, say)
+    await reportInstallation(pushed, installation)
+  }
+  return 0
+}
+
+function parseArchitectures(text: string): readonly Architecture[] | undefined {
+  if (text === '') return undefined
+  return text.split(',').map((name) => {
+    const found = ARCHITECTURES.find((architecture) => architecture === name)
+    if (found) return found
+    throw new UsageError(`--architecture: "${name}" is not one of ${ARCHITECTURES.join(', ')}`)
+  })
+}
+
+async function reportInstallation(pushed: PushedImages, dir: string): Promise<void> {
+  for (const { name, digest } of Object.values(pushed)) {
+    process.stdout.write(`${name}  ${digest}\n`)
+  }
+  const { install, operator, values } = await writeInstallation(pushed, dir)
+  process.stdout.write(`Install them in one of these ways:
+  kubectl apply --server-side -f ${install}
+  kubectl apply --server-side -f ${operator}
+  helm install ferrule charts/ferrule -n metallb-system --create-namespace --values ${values}
+`)
+}

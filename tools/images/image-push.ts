@@ -1,0 +1,111 @@
+// Pushes the images of all architectures to a registry, each as one image from which every node takes its own part.
+// The Docker client does it, so its credentials count.
+import { BlockList, isIP } from 'node:net'
+import { ExecaError } from 'execa'
+import type { Docker } from './docker.ts'
+import type { Architecture } from './image-architecture.ts'
+import { explainFault, faultIn, type Registry } from './image-registry.ts'
+import type { Images } from './images.ts'
+
+export interface PushedImage {
+  /** With the tag. */
+  readonly name: string
+  /** Of the list that has every architecture. */
+  readonly digest: string
+}
+
+export type PushedImages = Readonly<Record<keyof Images, PushedImage>>
+
+export interface PushTarget {
+  readonly registry: Registry
+  readonly tag: string
+}
+
+/**
+ * Fails before minutes of building when no push can succeed. Asks the engine for an image that is not there, because it
+ * is the engine that pushes. Only a push shows whether the registry accepts one.
+ */
+export async function checkRegistry(docker: Docker, { host, prefix }: Registry): Promise<void> {
+  try {
+    await docker.run(['pull', '--quiet', `${prefix}/ferrule:no-such-tag`])
+  } catch (error) {
+    const output = printedBy(error)
+    if (['rejected', 'other'].includes(faultIn(output))) return
+    throw new Error(explainFault(host, output))
+  }
+}
+
+export async function pushImages(
+  docker: Docker,
+  built: ReadonlyMap<Architecture, Images>,
+  { registry, tag }: PushTarget,
+  say: (line: string) => void,
+): Promise<PushedImages> {
+  const push = async (which: keyof Images, repository: string): Promise<PushedImage> => {
+    const name = `${registry.prefix}/${repository}:${tag}`
+    const parts = [...built].map(([architecture, images]) => ({
+      local: images[which],
+      remote: `${name}-${architecture}`,
+    }))
+    for (const { local, remote } of parts) {
+      say(`pushing ${remote}`)
+      await docker.run(['tag', local, remote])
+      await explained(registry, docker.run(['push', '--quiet', remote]))
+      await docker.run(['rmi', remote])
+    }
+    // Parts of an earlier push that failed stay in the client's folder.
+    await docker.run(['manifest', 'rm', name]).catch(() => '')
+    const create = ['create', name, ...parts.map(({ remote }) => remote)]
+    await explained(registry, manifest(docker, registry, create))
+    const digest = await explained(registry, manifest(docker, registry, ['push', '--purge', name]))
+    return { name, digest }
+  }
+  return {
+    ferrule: await push('ferrule', 'ferrule'),
+    frr: await push('frr', 'ferrule-frr'),
+  }
+}
+
+/** `docker manifest` does not ask the engine which registries may speak plain HTTP. */
+async function manifest(
+  docker: Docker,
+  { host }: Registry,
+  [command = '', ...args]: readonly string[],
+): Promise<string> {
+  const flags = (await isInsecure(docker, host)) ? ['--insecure'] : []
+  return await docker.run(['manifest', command, ...flags, ...args])
+}
+
+interface RegistryConfig {
+  readonly InsecureRegistryCIDRs?: readonly string[]
+  readonly IndexConfigs?: Readonly<Record<string, { readonly Secure: boolean }>>
+}
+
+/** True when the engine is configured so. */
+async function isInsecure(docker: Docker, host: string): Promise<boolean> {
+  const config = JSON.parse(
+    await docker.run(['info', '--format', '{{json .RegistryConfig}}']),
+  ) as RegistryConfig
+  if (config.IndexConfigs?.[host]?.Secure === false) return true
+  const address = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
+  if (address === 'localhost') return true
+  const family = isIP(address) === 6 ? 'ipv6' : 'ipv4'
+  const allowed = new BlockList()
+  for (const cidr of config.InsecureRegistryCIDRs ?? []) {
+    const [net = '', length] = cidr.split('/')
+    allowed.addSubnet(net, Number(length), isIP(net) === 6 ? 'ipv6' : 'ipv4')
+  }
+  return isIP(address) !== 0 && allowed.check(address, family)
+}
+
+async function explained<T>({ host }: Registry, work: Promise<T>): Promise<T> {
+  try {
+    return await work
+  } catch (error) {
+    // Without the cause, which would repeat the same words.
+    throw new Error(explainFault(host, printedBy(error)))
+  }
+}
+
+const printedBy = (error: unknown): string =>
+  error instanceof ExecaError ? String(error.stderr || error.shortMessage) : String(error)
