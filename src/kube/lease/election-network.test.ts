@@ -127,11 +127,9 @@ class Cluster {
     const { now } = this
     const { heard, watch } = one
     const at = { now, time: `t${now}`, random: 0, heard, leader: watch }
-    const [state, effects] = stepElection(one.state, one.event, at)
+    const [state, effect] = stepElection(one.state, one.event, at)
     one.state = state
     this.#connect(one)
-    const effect = effects.at(-1)
-    assert.ok(effect, 'every event leads to another effect')
     if (effect.kind === 'wait') {
       Object.assign(one, { due: now + effect.ms, event: { kind: 'waited' } })
       return

@@ -16,12 +16,17 @@ const lease = (holderIdentity: string, resourceVersion = '1'): CurrentLease => (
   spec: { holderIdentity, leaseDurationSeconds: 15, leaseTransitions: 4 },
 })
 
-/** Plays events, each at its time, and returns the effects of the last one as text. */
+/** Plays events, each at its time, and returns as text how the last one changes the lead, and its effect. */
 function play(...events: readonly (readonly [now: number, event: ElectionEvent])[]) {
   let state: Election = { identity: 'me', times: ELECTION_TIMES }
-  let effects: ElectionEffect[] = []
-  for (const [now, event] of events) [state, effects] = stepElection(state, event, moment(now))
-  return { state, printed: effects.map(print) }
+  let printed: string[] = []
+  for (const [now, event] of events) {
+    const [after, effect] = stepElection(state, event, moment(now))
+    const [led, leads] = [state, after].map(({ renewedAt }) => renewedAt !== undefined)
+    printed = [...(led === leads ? [] : [leads ? 'lead' : 'lose']), print(effect)]
+    state = after
+  }
+  return { state, printed }
 }
 
 function print(effect: ElectionEffect): string {

@@ -95,7 +95,7 @@ export type ElectionEffect =
       'resourceVersion'
     >)
   | { readonly kind: 'wait'; readonly ms: number }
-  | { readonly kind: 'lead' | 'lose' | 'done' }
+  | { readonly kind: 'done' }
 
 export interface ElectionMoment {
   /** Milliseconds of a monotonic clock. */
@@ -110,7 +110,7 @@ export interface ElectionMoment {
   readonly leader?: LeaderSeen | undefined
 }
 
-type Step = [Election, ElectionEffect[]]
+type Step = [Election, ElectionEffect]
 
 /**
  * How long this controller may still write: until another one may take over, but not at all once a renewal is
@@ -131,7 +131,7 @@ const isHeardBy = (key: string, heard: LeaderHeard | undefined, since: number): 
 export function stepElection(state: Election, event: ElectionEvent, at: ElectionMoment): Step {
   switch (event.kind) {
     case 'start':
-      return [state, [{ kind: 'read' }]]
+      return [state, { kind: 'read' }]
     case 'waited':
       return continueAfterWait(state, at)
     case 'read':
@@ -139,9 +139,9 @@ export function stepElection(state: Election, event: ElectionEvent, at: Election
     case 'written':
       return written(state, event, at)
     case 'conflict':
-      return continueOrLose(state, at, [{ kind: 'read' }])
+      return continueOrLose(state, at, { kind: 'read' })
     case 'failed':
-      return continueOrLose(state, at, [pause(state, at)])
+      return continueOrLose(state, at, pause(state, at))
     case 'stop':
       return stop(state, at)
   }
@@ -151,7 +151,7 @@ export function stepElection(state: Election, event: ElectionEvent, at: Election
 function continueAfterWait(state: Election, at: ElectionMoment): Step {
   return leftMs(state, at) > 0 && state.seen
     ? claim(state, state.seen.lease, at)
-    : lose(state, [{ kind: 'read' }])
+    : lose(state, { kind: 'read' })
 }
 
 function read(state: Election, lease: CurrentLease | undefined, at: ElectionMoment): Step {
@@ -164,9 +164,9 @@ function read(state: Election, lease: CurrentLease | undefined, at: ElectionMome
     return claim(after, lease, at)
   }
   const { leader } = at
-  if (!leader || leader.isSilent || lease.watch) return lose(after, [pause(after, at)])
+  if (!leader || leader.isSilent || lease.watch) return lose(after, pause(after, at))
   const { resourceVersion, spec } = lease
-  return lose(after, [{ kind: 'write', spec, resourceVersion, watch: { key: leader.key } }])
+  return lose(after, { kind: 'write', spec, resourceVersion, watch: { key: leader.key } })
 }
 
 /**
@@ -177,7 +177,7 @@ function readNothing(state: Election, at: ElectionMoment): Step {
   if (!state.seen || leftMs(state, at) > 0) return claim(state, undefined, at)
   const isNews = state.seen.lease !== DELETED
   const after = isNews ? { ...state, seen: { lease: DELETED, since: at.now } } : state
-  return isFree(after, at) ? claim(after, undefined, at) : lose(after, [pause(after, at)])
+  return isFree(after, at) ? claim(after, undefined, at) : lose(after, pause(after, at))
 }
 
 const DELETED: CurrentLease = { resourceVersion: '', spec: { holderIdentity: 'unknown' } }
@@ -201,19 +201,18 @@ function written(
   const { lease, sentAt } = event
   const seen = { lease, since: sentAt }
   // A stand-by has offered to watch, or the leader has released the Lease at its end.
-  if (lease.spec.holderIdentity !== state.identity) return [{ ...state, seen }, [pause(state, at)]]
+  if (lease.spec.holderIdentity !== state.identity) return [{ ...state, seen }, pause(state, at)]
   const boundTo = lease.watch?.acceptedBy === state.identity ? lease.watch.key : undefined
   const after = { ...state, seen, renewedAt: sentAt, boundTo }
-  const wait: ElectionEffect = { kind: 'wait', ms: state.times.everyMs }
   // The answer arrived after the renewal had expired.
-  if (leftMs(after, at) === 0) return lose({ ...state, seen, boundTo }, [{ kind: 'read' }])
-  return [after, state.renewedAt === undefined ? [{ kind: 'lead' }, wait] : [wait]]
+  if (leftMs(after, at) === 0) return lose({ ...state, seen, boundTo }, { kind: 'read' })
+  return [after, { kind: 'wait', ms: state.times.everyMs }]
 }
 
 /** Releases the Lease, so that another controller need not wait until it expires. */
 function stop(state: Election, at: ElectionMoment): Step {
   const isHeld = leftMs(state, at) > 0 && state.seen
-  if (!isHeld) return lose(state, [{ kind: 'done' }])
+  if (!isHeld) return lose(state, { kind: 'done' })
   const { resourceVersion, spec } = state.seen.lease
   const free: LeaseSpec = {
     ...spec,
@@ -221,18 +220,17 @@ function stop(state: Election, at: ElectionMoment): Step {
     leaseDurationSeconds: 1,
     renewTime: at.time,
   }
-  return lose(state, [{ kind: 'write', spec: free, resourceVersion }])
+  return lose(state, { kind: 'write', spec: free, resourceVersion })
 }
 
-/** Continues with these effects, and stops leading first if the renewal is overdue. */
-function continueOrLose(state: Election, at: ElectionMoment, next: ElectionEffect[]): Step {
+/** Continues with this effect, and stops leading first if the renewal is overdue. */
+function continueOrLose(state: Election, at: ElectionMoment, next: ElectionEffect): Step {
   return leftMs(state, at) > 0 ? [state, next] : lose(state, next)
 }
 
-function lose(state: Election, next: ElectionEffect[]): Step {
-  if (state.renewedAt === undefined) return [state, next]
+function lose(state: Election, next: ElectionEffect): Step {
   const { renewedAt: _over, ...after } = state
-  return [after, [{ kind: 'lose' }, ...next]]
+  return [after, next]
 }
 
 function claim(state: Election, lease: CurrentLease | undefined, at: ElectionMoment): Step {
@@ -250,7 +248,7 @@ function claim(state: Election, lease: CurrentLease | undefined, at: ElectionMom
   const watch = isOwn ? nextWatch(state, lease, at) : undefined
   const boundTo = watch?.acceptedBy === undefined ? state.boundTo : watch.key
   const version = lease ? { resourceVersion: lease.resourceVersion } : {}
-  return continueOrLose({ ...state, boundTo }, at, [{ kind: 'write', spec, watch, ...version }])
+  return continueOrLose({ ...state, boundTo }, at, { kind: 'write', spec, watch, ...version })
 }
 
 /** Accepts a stand-by that hears this leader. Removes one that still does not hear it at the next renewal. */

@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
 import test from 'node:test'
 import { eventually } from '../../../test/support/eventually.ts'
-import { type FakeApiServer, startFakeApiServer } from '../../../test/support/fake-api-server.ts'
+import {
+  type FakeApiServer,
+  type FakeObject,
+  reply,
+  startFakeApiServer,
+} from '../../../test/support/fake-api-server.ts'
 import { freePort } from '../../../test/support/free-port.ts'
 import { LEADER_WATCH } from '../../api/annotations.ts'
 import type { AnswerRoute } from '../../http/routes.ts'
@@ -171,6 +176,32 @@ test('a stand-by that no longer hears the leader takes over long before the Leas
   await first[Symbol.asyncDispose]()
   await second[Symbol.asyncDispose]()
   await second.pages[Symbol.asyncDispose]()
+})
+
+test('a leader that may not write until it has released its stand-by reports when it may again', async () => {
+  await using server = await startFakeApiServer()
+  await using first = await watched(server, 'a')
+  await using _pages = first.pages
+  await eventually(() => assert.ok(first.lease.isLeading))
+  const second = await watched(server, 'b')
+  const watchIn = (lease: FakeObject | undefined) =>
+    (lease?.metadata.annotations as Record<string, string> | undefined)?.[LEADER_WATCH] ?? ''
+  await eventually(() => assert.match(watchIn(server.get(PATH)), / a$/))
+  await second[Symbol.asyncDispose]()
+  await second.pages[Symbol.asyncDispose]()
+  const release = Promise.withResolvers<() => void>()
+  server.intercept = ({ method, body }, response) => {
+    if (method !== 'PUT' || watchIn(body as FakeObject).endsWith(' a')) return false
+    release.resolve(() => reply(response, 200, server.put(dirname(PATH), body as FakeObject)))
+    return true
+  }
+  const answer = await release.promise
+  await eventually(() => assert.equal(first.lease.isLeading, false))
+  const reported = first.changes.length
+  server.intercept = () => false
+  answer()
+  await eventually(() => assert.ok(first.lease.isLeading))
+  assert.deepEqual(first.changes.slice(reported - 1), [false, true])
 })
 
 test('the leader names another program that keeps writing the Lease, once', async () => {

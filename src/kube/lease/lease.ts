@@ -32,7 +32,7 @@ export interface LeaseOptions {
   readonly times?: ElectionTimes
   /** `host:port` at which a stand-by can ask this process for `answerStandBy`. Without it no stand-by watches. */
   readonly address?: string | undefined
-  /** Called when this process starts to lead, and when it stops. */
+  /** Called whenever `isLeading` changes, also for a moment. */
   readonly onChange: (isLeading: boolean) => void
   /** The Lease cannot be read or written. Called once until it can. */
   readonly onError: (error: Error) => void
@@ -67,8 +67,8 @@ export class Lease implements Fence, AsyncDisposable {
   /** The Lease as it was last read or written. A write keeps the labels and annotations of others. */
   #lease: LeaseObject | undefined
   readonly #corrections = new Corrections(IS_RIVAL)
-  /** Aborts the writes that are under way when this process must not write any more. */
-  #writes = new AbortController()
+  /** Present while this process leads. Its end aborts the writes that are under way. */
+  #term: AbortController | undefined
   /** When the last write of the Lease was sent. */
   #sentAt = 0
   /** Ends the present wait. */
@@ -86,16 +86,20 @@ export class Lease implements Fence, AsyncDisposable {
   }
 
   leftMs(): number {
-    return leftMs(this.#state, { now: performance.now(), heard: this.#answers.heard })
+    // The permission ends by the clock. A caller that skips its work now needs a call when the permission returns.
+    return this.#reportChange()
   }
 
   get signal(): AbortSignal {
-    return this.#writes.signal
+    return this.#term?.signal ?? AbortSignal.abort()
   }
 
   /** Answers a stand-by that watches this leader. Undefined: this process does not lead. */
   answerStandBy(query: URLSearchParams): string | undefined {
-    return this.#state.renewedAt === undefined ? undefined : this.#answers.answer(query)
+    if (this.#state.renewedAt === undefined) return undefined
+    const answer = this.#answers.answer(query)
+    this.#reportChange()
+    return answer
   }
 
   /** Releases the Lease. Call this after the last write. */
@@ -112,7 +116,7 @@ export class Lease implements Fence, AsyncDisposable {
     while (!signal.aborted) effect = this.#dispatch(await this.#do(effect, signal))
     clearInterval(checking)
     const last = this.#dispatch({ kind: 'stop' })
-    if (last?.kind === 'write') await this.#release(last)
+    if (last.kind === 'write') await this.#release(last)
   }
 
   /** Tries twice, because a stand-by may just have written its key into the Lease. */
@@ -125,20 +129,24 @@ export class Lease implements Fence, AsyncDisposable {
   }
 
   /** Reports a change of leadership, and returns the next effect to carry out. */
-  #dispatch(event: ElectionEvent): ElectionEffect | undefined {
-    const [state, effects] = stepElection(this.#state, event, this.#moment())
+  #dispatch(event: ElectionEvent): ElectionEffect {
+    const [state, effect] = stepElection(this.#state, event, this.#moment())
     this.#state = state
     this.#answers.expect(state.boundTo ?? state.seen?.lease.watch?.key)
     if (this.#lease) this.#watchLeader(this.#lease, state.seen?.lease.watch)
-    let next: ElectionEffect | undefined
-    for (const effect of effects) {
-      if (effect.kind === 'lead') this.#options.onChange(true)
-      else if (effect.kind === 'lose') {
-        this.#abortWrites()
-        this.#options.onChange(false)
-      } else next = effect
-    }
-    return next
+    this.#reportChange()
+    return effect
+  }
+
+  /** Begins or ends the term when the permission to write has changed. Returns the time that is left of it. */
+  #reportChange(): number {
+    const ms = leftMs(this.#state, { now: performance.now(), heard: this.#answers.heard })
+    const [ended, isLeading] = [this.#term, ms > 0]
+    if (isLeading === (ended !== undefined)) return ms
+    this.#term = isLeading ? new AbortController() : undefined
+    ended?.abort()
+    this.#options.onChange(isLeading)
+    return ms
   }
 
   #moment(): ElectionMoment {
@@ -151,16 +159,11 @@ export class Lease implements Fence, AsyncDisposable {
     }
   }
 
-  #abortWrites(): void {
-    this.#writes.abort()
-    this.#writes = new AbortController()
-  }
-
   /** Ends the leader's writes in time, and its wait as soon as the stand-by is late. */
   #check(): void {
     const { boundTo, renewedAt } = this.#state
     if (boundTo === undefined || renewedAt === undefined) return
-    if (this.leftMs() === 0) this.#abortWrites()
+    this.#reportChange()
     const lastAt = Math.max(this.#answers.heard?.at ?? 0, this.#sentAt)
     if (performance.now() - lastAt >= LATE_MS) this.#wake()
   }
@@ -178,7 +181,7 @@ export class Lease implements Fence, AsyncDisposable {
     this.#watch = address ? new LeaderWatch({ address, onLost }) : undefined
   }
 
-  async #do(effect: ElectionEffect | undefined, signal?: AbortSignal): Promise<ElectionEvent> {
+  async #do(effect: ElectionEffect, signal?: AbortSignal): Promise<ElectionEvent> {
     try {
       const event = await this.#ask(effect, signal)
       if (event.kind !== 'waited') this.#isReported = false
@@ -191,10 +194,10 @@ export class Lease implements Fence, AsyncDisposable {
     }
   }
 
-  async #ask(effect: ElectionEffect | undefined, signal?: AbortSignal): Promise<ElectionEvent> {
+  async #ask(effect: ElectionEffect, signal?: AbortSignal): Promise<ElectionEvent> {
     // A write is never aborted. Nobody would know whether the server has carried it out.
-    if (effect?.kind === 'write') return await this.#write(effect)
-    if (effect?.kind === 'wait') {
+    if (effect.kind === 'write') return await this.#write(effect)
+    if (effect.kind === 'wait') {
       const woken = new AbortController()
       this.#wake = () => woken.abort()
       const signals = [woken.signal, ...(signal ? [signal] : [])]

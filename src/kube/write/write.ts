@@ -13,7 +13,7 @@ import type { PoolCounters, ServiceWrite } from '../source.ts'
 export interface Fence {
   /** How long this process may still write; 0: not at all. Until then the time is usually extended. */
   leftMs(): number
-  /** Aborts the requests that are under way when this process loses the permission earlier. */
+  /** Aborts when the present permission ends, also before its time. */
   readonly signal?: AbortSignal
 }
 
