@@ -1,7 +1,7 @@
 // A `Cluster` connected to the API server in memory. Knows the path of each kind there.
 import { CLUSTER_SCOPED } from '../../src/api/kinds.ts'
 import { openAccess } from '../../src/kube/client/access.ts'
-import { openClient } from '../../src/kube/client/client.ts'
+import { type Client, openClient } from '../../src/kube/client/client.ts'
 import type { ServedKind } from '../../src/kube/client/resources.ts'
 import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
 import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster/cluster.ts'
@@ -10,6 +10,7 @@ import { type FakeApiServer, type FakeObject, startFakeApiServer } from './fake-
 
 export interface FakeCluster extends AsyncDisposable {
   readonly server: FakeApiServer
+  readonly client: Client
   readonly cluster: Cluster
   readonly errors: string[]
   /**
@@ -43,8 +44,8 @@ export async function fakeCluster(
     const named = Map.groupBy(changing, ({ method, path }) => `${method} ${whatOf(path)}`)
     return Object.fromEntries([...named].map(([what, list]) => [what, list.length]))
   }
-  const fake = { server, errors, put, path, writes }
   const client = openClient(openAccess(server.url))
+  const fake = { server, client, errors, put, path, writes }
   const base = { ...fake, [Symbol.asyncDispose]: async () => {} }
   prepare(base)
   const cluster = openCluster({

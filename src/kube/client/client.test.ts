@@ -152,45 +152,47 @@ test('reports once that the server is back after an outage', async () => {
   assert.equal(recoveries, 1)
 })
 
-/** Answers the first request with 429 and this `Retry-After`. Notes how much of the pause is left at each other one. */
+const PEERS = '/apis/metallb.io/v1beta2/namespaces/m/bgppeers'
+
+/** Answers the first request, a list of BGPPeers, with 429 and this `Retry-After`. Notes when each request arrives. */
 async function pausedClient(seconds: string) {
   const server = await startFakeApiServer()
   const client = openClient(openAccess(server.url))
-  const leftMs: number[] = []
+  const askedAt: number[] = []
   server.intercept = (_, response) => {
-    if (server.asked.length === 1) {
-      reject(response, 429, 'TooManyRequests', 'try later', { 'retry-after': seconds })
-    } else {
-      leftMs.push(client.pauseMs())
-      reply(response, 200, {})
-    }
+    askedAt.push(performance.now())
+    if (server.asked.length > 1) reply(response, 200, {})
+    else reject(response, 429, 'TooManyRequests', 'try later', { 'retry-after': seconds })
     return true
   }
-  assert.equal(client.pauseMs(), 0)
-  await failureOf(client.request({ path: '/x' }))
-  assert.ok(client.pauseMs() > 0)
+  await failureOf(client.request({ path: PEERS }))
   const close = async () => {
     client[Symbol.dispose]()
     await server[Symbol.asyncDispose]()
   }
-  return { client, server, leftMs, [Symbol.asyncDispose]: close }
+  return { client, server, askedAt, [Symbol.asyncDispose]: close }
 }
 
-test('holds back every request until the pause is over that the server demanded', async () => {
+test('holds back every request for a resource until the pause is over that the server demanded', async () => {
   await using paused = await pausedClient('0.2')
-  await Promise.all(['/a', '/b'].map((path) => paused.client.request({ path })))
-  assert.deepEqual(paused.leftMs, [0, 0])
+  await Promise.all([PEERS, `${PEERS}/a`].map((path) => paused.client.request({ path })))
+  const [first = 0, ...later] = paused.askedAt
+  assert.deepEqual(
+    later.map((at) => at - first >= 200),
+    [true, true],
+  )
 })
 
-test('sends only urgent requests during a long pause, and refuses others without asking', async () => {
+test('during a long pause, sends only urgent requests and those for other resources', async () => {
   await using paused = await pausedClient('3600')
   const { client, server } = paused
-  const error = await failureOf(client.request({ path: '/a', timeoutMs: 10_000 }))
-  assert.match(error.message, /^GET \/a: 429 TooManyRequests: try later$/)
+  const error = await failureOf(client.request({ path: PEERS, timeoutMs: 10_000 }))
+  assert.match(error.message, /^GET \S+bgppeers: 429 TooManyRequests: try later$/)
   assert.ok(error instanceof ApiError && error.retryAfterMs! <= 30_000, 'a pause has a limit')
   assert.equal(server.asked.length, 1)
-  await client.request({ path: '/lease', isUrgent: true })
-  assert.equal(server.asked.length, 2)
+  await client.request({ path: PEERS, isUrgent: true })
+  await client.request({ path: '/api/v1/services', timeoutMs: 10_000 })
+  assert.equal(server.asked.length, 3)
 })
 
 test('gives up a connection attempt sooner than a request', async (t) => {

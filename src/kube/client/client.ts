@@ -49,11 +49,6 @@ export interface Client extends Disposable {
    * recover as the outage took.
    */
   reconnect(): void
-  /**
-   * How long the server still demands a pause (`Retry-After` of a 429 or 503); 0: not at all. The client holds
-   * back every request until then. Ask this before planning many writes, or to know when to plan them again.
-   */
-  pauseMs(): number
   /** Numbers of requests by `GET services 200`, or `GET services error` when no answer arrived. */
   readonly requests: ReadonlyMap<string, number>
 }
@@ -90,8 +85,11 @@ class KubeClient implements Client {
   /** When the last answer arrived. */
   #answeredAt = 0
   readonly #onBack = new Set<() => void>()
-  /** The last answer that demanded a pause. */
-  #pause: { readonly until: number; readonly response: ErrorResponse } | undefined
+  /**
+   * The last answer that demanded a pause (`Retry-After` of a 429 or 503), by resource. The server also answers so while
+   * it cannot fill its cache of one kind, and serves all others.
+   */
+  readonly #pauses = new Map<string, { readonly until: number; readonly response: ErrorResponse }>()
 
   constructor(access: Access) {
     this.#access = access
@@ -156,10 +154,6 @@ class KubeClient implements Client {
     this.#connection?.reset()
   }
 
-  pauseMs(): number {
-    return Math.max(0, (this.#pause?.until ?? 0) - performance.now())
-  }
-
   [Symbol.dispose](): void {
     this.#connection?.[Symbol.dispose]()
   }
@@ -169,21 +163,24 @@ class KubeClient implements Client {
     const { signal, timeoutMs = TIMEOUT_MS, isUrgent = false } = request
     const deadline = performance.now() + timeoutMs
     // While this request waits, an answer to another one may demand more.
-    while (this.#pause && !isUrgent) {
-      const retryAfterMs = Math.ceil(this.pauseMs())
-      if (retryAfterMs === 0) return
+    while (!isUrgent) {
+      const pause = this.#pauses.get(resourceOf(request.path))
+      const retryAfterMs = Math.ceil((pause?.until ?? 0) - performance.now())
+      if (!pause || retryAfterMs <= 0) return
       if (performance.now() + retryAfterMs >= deadline) {
-        throw new ApiError(nameOf(request), { ...this.#pause.response, retryAfterMs })
+        throw new ApiError(nameOf(request), { ...pause.response, retryAfterMs })
       }
       await delay(retryAfterMs, undefined, signal ? { signal } : {})
     }
   }
 
-  #noteRejection(response: ErrorResponse): void {
+  #noteRejection({ path }: ApiRequest, response: ErrorResponse): void {
     const { status, retryAfterMs = 0 } = response
     if ((status !== 429 && status !== 503) || retryAfterMs === 0) return
     const until = performance.now() + Math.min(retryAfterMs, PAUSE_MAX_MS)
-    if (until > (this.#pause?.until ?? 0)) this.#pause = { until, response }
+    const resource = resourceOf(path)
+    if (until > (this.#pauses.get(resource)?.until ?? 0))
+      this.#pauses.set(resource, { until, response })
   }
 
   /** The error to throw. Only a missing answer is an outage; an error response or an abort is not. */
@@ -220,7 +217,7 @@ class KubeClient implements Client {
     if (status === 401) this.#access.forget('rejected')
     const retryAfter = headers['retry-after']
     const rejection = parseErrorResponse({ status, retryAfter, body: await readBody(body) })
-    this.#noteRejection(rejection)
+    this.#noteRejection(request, rejection)
     throw new ApiError(nameOf(request), rejection)
   }
 

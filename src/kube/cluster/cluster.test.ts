@@ -319,6 +319,26 @@ suite('a cluster as a source', { concurrency: true }, () => {
     assert.deepEqual(cluster.problems(), [])
   })
 
+  test('a pause that the API server demands for one kind delays no write of another kind', async () => {
+    await using fake = await fakeCluster({}, ({ put }) => put('Service', 'web', LB))
+    const { cluster, server } = fake
+    await cluster.ready
+    cluster.takeChanges()
+    const asked = () => server.asked.filter(({ path }) => path.endsWith('/bgppeers')).length
+    await eventually(() => assert.equal(asked(), 2, 'the list and the watch'))
+    server.intercept = ({ path }, response) => {
+      if (!path.endsWith('/bgppeers')) return false
+      reject(response, 429, 'TooManyRequests', 'storage is initializing', { 'retry-after': '30' })
+      return true
+    }
+    server.endWatches(fake.path('BGPPeer'), 'close')
+    await eventually(() => assert.equal(fake.client.requests.get('GET bgppeers 429'), 1))
+    fake.put('Node', 'n1', {})
+    await next(fake, 'Node/n1')
+    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    assert.ok(server.get(fake.path('Service', 'web'))?.status)
+  })
+
   test('a refused status of a pool is a problem until the API server accepts it', async () => {
     await using fake = await fakeCluster({}, ({ put, server }) => {
       put('IPAddressPool', 'a', POOL)

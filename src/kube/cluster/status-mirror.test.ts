@@ -51,9 +51,6 @@ class Hasty implements Client {
     return () => {}
   }
   reconnect(): void {}
-  pauseMs(): number {
-    return 0
-  }
   [Symbol.dispose](): void {}
 }
 

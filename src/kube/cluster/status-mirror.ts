@@ -132,7 +132,7 @@ export class StatusMirror implements AsyncDisposable {
       this.#corrections.markDirty()
       if (this.#held.rivals().size > 0) options.onContested()
     }
-    this.#held = new HeldWrites({ client, onDue, lateMs: options.lateMs })
+    this.#held = new HeldWrites({ onDue, lateMs: options.lateMs })
     this.#correcting = this.#corrections.run()
     const selection = {
       path: pathOf(resource, { namespace }),

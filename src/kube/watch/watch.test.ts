@@ -351,9 +351,6 @@ class Unreachable implements Client {
     assert.fail('there is no list to watch on from')
   }
   reconnect(): void {}
-  pauseMs(): number {
-    return 0
-  }
   onBack(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

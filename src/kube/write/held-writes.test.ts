@@ -22,7 +22,6 @@ const RBAC = answer(
 function held(error: Error | undefined) {
   const probe = { now: 0, error, sent: 0, due: 0 }
   const writes = new HeldWrites({
-    client: { pauseMs: () => 0 },
     clock: () => probe.now,
     onDue: () => probe.due++,
   })

@@ -2,11 +2,9 @@
 // another program keeps undoing, waits for its own growing delay. One that the API server answers late goes on alone.
 import { type Backoff, backoffMs } from '../../tasks/backoff.ts'
 import { type ApiError, apiErrorIn, isRejection } from '../client/api-error.ts'
-import type { Client } from '../client/client.ts'
 import { Corrections, type FieldsOfWriter } from './corrections.ts'
 
 export interface HeldWritesOptions {
-  readonly client: Pick<Client, 'pauseMs'>
   /** Called when a write that was held back may be sent again, and after a late answer. */
   readonly onDue: () => void
   /** Tells whether another program has written the same fields. */
@@ -149,12 +147,6 @@ export class HeldWrites implements Disposable {
     write: () => Promise<T>,
     content: unknown,
   ): Promise<T> {
-    // The client would wait, and the caller with it. Other work of the caller needs no API server.
-    const pauseMs = this.#options.client.pauseMs()
-    if (pauseMs > 0) {
-      this.#callIn(pauseMs)
-      throw new Error('the API server is overloaded and demands a pause')
-    }
     try {
       const answer = await write()
       this.#held.delete(key)
