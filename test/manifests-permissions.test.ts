@@ -5,7 +5,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { V1Capabilities, V1PolicyRule } from '@kubernetes/client-node'
 import { parse } from 'yaml'
-import { RESOURCES } from '../src/kube/client/resources.ts'
 import { containersOf, installed, optional, podOf, silentRules } from './support/manifests.ts'
 import { find, read } from './support/source.ts'
 
@@ -26,41 +25,6 @@ for (const { path, name, object } of ROLES) {
       const words = [...apiGroups, ...resources, ...nonResourceURLs, ...verbs]
       assert.doesNotMatch(words.join(' '), /\*/)
     }
-  })
-}
-
-for (const [role, unread] of [
-  // Only the speakers read endpoints and the reports that speakers write.
-  [
-    'controller',
-    [
-      'BGPSessionState',
-      'EndpointSlice',
-      'FRRK8sConfiguration',
-      'FRRNodeState',
-      'ServiceBGPStatus',
-      'ServiceL2Status',
-    ],
-  ],
-  ['speaker', []],
-] as const) {
-  test(`the ${role} may list and watch every kind it reads`, () => {
-    const rules = ROLES.filter(({ name }) => name.endsWith(role)).flatMap(
-      ({ object }) => object.rules as V1PolicyRule[],
-    )
-    const mayRead = ({ apiVersion, plural }: { apiVersion: string; plural: string }) => {
-      const group = apiVersion.includes('/') ? apiVersion.split('/')[0]! : ''
-      return rules.some(
-        ({ apiGroups, resources, resourceNames, verbs }) =>
-          apiGroups?.includes(group) &&
-          resources?.includes(plural) &&
-          // The controller and the speaker read one object of these kinds, by its name.
-          (!resourceNames || ['configmaps', 'frrk8sconfigurations', 'metallbs'].includes(plural)) &&
-          ['list', 'watch'].every((verb) => verbs.includes(verb)),
-      )
-    }
-    const denied = Object.values(RESOURCES).filter((resource) => !mayRead(resource))
-    assert.deepEqual(denied.map(({ kind }) => kind).toSorted(), unread)
   })
 }
 

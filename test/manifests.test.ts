@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { test } from 'node:test'
 import type { IntOrString, V1PolicyRule, V1Volume } from '@kubernetes/client-node'
+import { CONFIGURATION_KINDS } from '../src/api/kinds.ts'
 import { help as controllerHelp } from '../src/cmd/controller.ts'
 import { help as speakerHelp } from '../src/cmd/speaker.ts'
 import { onlyFlags } from '../src/program/flags.ts'
@@ -243,7 +244,7 @@ const matches = (labels: Record<string, string>, selector: Record<string, string
 
 test('the Service of all webhooks and conversions exists', () => {
   const webhooks = of('ValidatingWebhookConfiguration').flatMap(({ object }) => object.webhooks)
-  assert.equal(webhooks.length, 8)
+  assert.equal(webhooks.length, CONFIGURATION_KINDS.length)
   const conversions = CONVERTED.map(({ object }) => object.spec.conversion.webhook)
   for (const { clientConfig } of [...webhooks, ...conversions]) {
     assert.equal(clientConfig.service.namespace, NAMESPACE)

@@ -27,7 +27,7 @@ const WRONG: unknown[] = [
   {},
   { toString: 1 },
 ]
-const OWN = OWN_KINDS.map((kind) => parse(EXAMPLES[kind]!) as RawObject)
+const OWN = OWN_KINDS.map((kind) => parse(EXAMPLES[kind]) as RawObject)
 
 function assertNeverThrows(honest: object, take: (json: string) => unknown): void {
   const exceptions = placesIn(honest).flatMap((path) =>
@@ -72,7 +72,7 @@ for (const [from, to] of [
   ['v1beta2', 'v1beta1'],
 ]) {
   test(`the conversion of a BGPPeer to ${to}`, () => {
-    const { spec, ...peer } = parse(EXAMPLES.BGPPeer!)
+    const { spec, ...peer } = parse(EXAMPLES.BGPPeer)
     const matchExpressions = [{ key: 'a', operator: 'In', values: ['b'] }]
     const full = { ...spec, holdTime: '9s', nodeSelectors: [{ matchExpressions }] }
     const objects = [{ ...peer, apiVersion: `metallb.io/${from}`, spec: full }]

@@ -1,49 +1,49 @@
-// Pure. The list of all kinds that an installation of Ferrule adds to a cluster: names, versions with their schemas,
-// and the columns of `kubectl get`. `crd.ts` and `reference.ts` generate CRDs and pages from it.
+// Pure. Adds to each kind of `kinds.ts` the parts that only its CRD and its reference page need, such as the columns of
+// `kubectl get`. Only `tools/generate` and tests load this file.
 import * as z from 'zod'
-import { AddressPoolSpec } from './address-pool.ts'
-import { BfdProfileSpec } from './bfd-profile.ts'
-import { BgpAdvertisementSpec } from './bgp-advertisement.ts'
-import { BgpPeerSpec } from './bgp-peer.ts'
-import { WrittenBgpPeerV1Beta1 } from './bgp-peer-v1beta1.ts'
-import { CommunitySpec } from './community.ts'
-import { FrrConfigurationSpec } from './frr-configuration.ts'
-import { FRR_K8S_CONFIGURATION_NAME, FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
-import { IpAddressPoolSpec, IpAddressPoolStatus } from './ip-address-pool.ts'
-import { L2AdvertisementSpec } from './l2-advertisement.ts'
-import { MetalLbSpec, MetalLbStatus, ONLY_ONE } from './metallb.ts'
+import { FRR_K8S_CONFIGURATION_NAME } from './frr-k8s-configuration.ts'
+import { IpAddressPoolStatus } from './ip-address-pool.ts'
+import { parseApiVersion, versionsOf } from './kind-descriptor.ts'
+import { DESCRIPTORS, type KindWithRole } from './kinds.ts'
+import { MetalLbStatus, ONLY_ONE } from './metallb.ts'
 import type { ServerRule } from './rules.ts'
 import {
   BgpSessionStateStatus,
   ConfigurationStateStatus,
-  FRR_K8S_GROUP,
   FrrNodeStateStatus,
   ServiceBgpStatusStatus,
   ServiceL2StatusStatus,
 } from './status-kinds.ts'
 
-export interface CrdDefinition {
-  /** Absent: `metallb.io`. */
-  readonly group?: string
-  /** Absent: the objects are in namespaces. */
-  readonly scope?: 'Cluster'
-  readonly kind: string
-  readonly plural: string
+export type CustomKind = KindWithRole<'configuration' | 'settings' | 'status'>
+
+interface CrdDetails {
   readonly description: string
-  /** The version in which the API server stores objects. */
-  readonly storage: string
-  readonly versions: readonly CrdVersionDefinition[]
   readonly columns: readonly PrinterColumn[]
   /** Rules for the whole object. Only these can use `metadata.name`. */
   readonly rules?: readonly ServerRule[]
+  /** Absent: the status has no fields. */
+  readonly status?: z.ZodType
+  /** The CRD of this status kind allows `spec: {}`, as MetalLB's does. */
+  readonly hasEmptySpec?: true
+}
+
+export interface CrdDefinition extends Pick<CrdDetails, 'description' | 'columns' | 'rules'> {
+  readonly group: string
+  readonly scope: 'Namespaced' | 'Cluster'
+  readonly kind: CustomKind
+  readonly plural: string
+  /** The version in which the API server stores objects. */
+  readonly storage: string
+  /** Oldest first. */
+  readonly versions: readonly CrdVersionDefinition[]
 }
 
 export interface CrdVersionDefinition {
   readonly name: string
-  /** The warning for users of this version. */
-  readonly deprecation?: string
-  readonly spec?: z.ZodType
-  readonly specRequired?: true
+  readonly deprecation?: string | undefined
+  readonly spec?: z.ZodType | undefined
+  readonly isSpecRequired?: true | undefined
   readonly status: z.ZodType
 }
 
@@ -78,15 +78,11 @@ const phase = (type: string, description: string): PrinterColumn => ({
   description,
 })
 
-export const DEFINITIONS: readonly CrdDefinition[] = [
-  {
-    kind: 'IPAddressPool',
-    plural: 'ipaddresspools',
+/** In the order of the index of the reference pages. */
+const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
+  IPAddressPool: {
     description: 'Addresses that may be given to Services of type LoadBalancer.',
-    storage: 'v1beta1',
-    versions: [
-      { name: 'v1beta1', spec: IpAddressPoolSpec, specRequired: true, status: IpAddressPoolStatus },
-    ],
+    status: IpAddressPoolStatus,
     columns: [
       column('Auto Assign', 'boolean', '.spec.autoAssign'),
       column('Avoid Buggy IPs', 'boolean', '.spec.avoidBuggyIPs'),
@@ -96,20 +92,8 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       wide(column('Assigned IPv6', 'integer', '.status.assignedIPv6')),
     ],
   },
-  {
-    kind: 'BGPPeer',
-    plural: 'bgppeers',
+  BGPPeer: {
     description: 'A BGP neighbour of the nodes, and the session with it.',
-    storage: 'v1beta2',
-    versions: [
-      {
-        name: 'v1beta1',
-        deprecation: 'v1beta1 is deprecated, please use v1beta2',
-        spec: WrittenBgpPeerV1Beta1,
-        status: nothing,
-      },
-      { name: 'v1beta2', spec: BgpPeerSpec, status: nothing },
-    ],
     columns: [
       column('Address', 'string', '.spec.peerAddress'),
       column('ASN', 'string', '.spec.peerASN'),
@@ -117,28 +101,16 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       column('Multi Hops', 'string', '.spec.ebgpMultiHop'),
     ],
   },
-  {
-    kind: 'BGPAdvertisement',
-    plural: 'bgpadvertisements',
+  BGPAdvertisement: {
     description: 'Announces addresses of some pools to BGP neighbours.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: BgpAdvertisementSpec, status: nothing }],
     columns: [...selectedPools, column('Peers', 'string', '.spec.peers'), selectedNodes],
   },
-  {
-    kind: 'L2Advertisement',
-    plural: 'l2advertisements',
+  L2Advertisement: {
     description: 'Announces addresses of some pools on the local network, by ARP and NDP.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: L2AdvertisementSpec, status: nothing }],
     columns: [...selectedPools, column('Interfaces', 'string', '.spec.interfaces'), selectedNodes],
   },
-  {
-    kind: 'BFDProfile',
-    plural: 'bfdprofiles',
+  BFDProfile: {
     description: 'Timers of the BFD sessions that watch over BGP sessions.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: BfdProfileSpec, status: nothing }],
     columns: [
       column('Passive Mode', 'boolean', '.spec.passiveMode'),
       column('Transmit Interval', 'integer', '.spec.transmitInterval'),
@@ -146,56 +118,35 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       column('Multiplier', 'integer', '.spec.detectMultiplier'),
     ],
   },
-  {
-    kind: 'Community',
-    plural: 'communities',
+  Community: {
     description: 'Names for BGP communities, for use in BGPAdvertisements.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: CommunitySpec, status: nothing }],
     columns: [],
   },
-  {
-    kind: 'ServiceL2Status',
-    plural: 'servicel2statuses',
+  ServiceL2Status: {
     description: 'The node that answers ARP and NDP for a Service. Written by the speakers.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: nothing, status: ServiceL2StatusStatus }],
+    hasEmptySpec: true,
+    status: ServiceL2StatusStatus,
     columns: [column('Allocated Node', 'string', '.status.node'), ...service],
   },
-  {
-    kind: 'ServiceBGPStatus',
-    plural: 'servicebgpstatuses',
+  ServiceBGPStatus: {
     description: 'The neighbours to which a node announces a Service. Written by the speakers.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: nothing, status: ServiceBgpStatusStatus }],
+    hasEmptySpec: true,
+    status: ServiceBgpStatusStatus,
     columns: [column('Node', 'string', '.status.node'), ...service],
   },
-  {
-    group: FRR_K8S_GROUP,
-    kind: 'FRRConfiguration',
-    plural: 'frrconfigurations',
+  FRRConfiguration: {
     description:
       'A part of the BGP configuration of nodes: sessions, prefixes to announce, and routes to learn. All that select a node count there, beside the BGPPeers.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: FrrConfigurationSpec, status: nothing }],
     columns: [],
   },
-  {
-    group: FRR_K8S_GROUP,
-    kind: 'FRRK8sConfiguration',
-    plural: 'frrk8sconfigurations',
+  FRRK8sConfiguration: {
     description: `Settings of all speakers. Only the object with the name \`${FRR_K8S_CONFIGURATION_NAME}\` has an effect.`,
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: FrrK8sConfigurationSpec, status: nothing }],
     columns: [],
   },
-  {
-    group: FRR_K8S_GROUP,
-    kind: 'BGPSessionState',
-    plural: 'bgpsessionstates',
+  BGPSessionState: {
     description: 'One BGP session of a node, as FRR sees it. Written by the speakers.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: nothing, status: BgpSessionStateStatus }],
+    hasEmptySpec: true,
+    status: BgpSessionStateStatus,
     columns: [
       column('Node', 'string', '.status.node'),
       column('Peer', 'string', '.status.peer'),
@@ -206,60 +157,31 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       column('Last Reset', 'string', '.status.lastReset'),
     ],
   },
-  {
-    group: FRR_K8S_GROUP,
-    scope: 'Cluster',
-    kind: 'FRRNodeState',
-    plural: 'frrnodestates',
+  FRRNodeState: {
     description:
       'What FRR runs on a node, and whether all FRRConfigurations for the node are in use. Written by the speakers of nodes that have such objects.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: nothing, status: FrrNodeStateStatus }],
+    hasEmptySpec: true,
+    status: FrrNodeStateStatus,
     columns: [],
   },
-  {
-    kind: 'ConfigurationState',
-    plural: 'configurationstates',
+  ConfigurationState: {
     description:
       'Whether the controller, or one speaker, accepts the configuration. Written by the controller and the speakers.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', status: ConfigurationStateStatus }],
+    status: ConfigurationStateStatus,
     columns: [
       column('Result', 'string', '.status.result'),
       column('ErrorSummary', 'string', '.status.errorSummary'),
       age,
     ],
   },
-  {
-    kind: 'AddressPool',
-    plural: 'addresspools',
+  AddressPool: {
     description: 'Addresses and how to announce them, in one object. Use IPAddressPool instead.',
-    storage: 'v1beta1',
-    versions: [
-      {
-        name: 'v1alpha1',
-        deprecation: 'metallb.io v1alpha1 AddressPool is deprecated',
-        spec: AddressPoolSpec,
-        specRequired: true,
-        status: nothing,
-      },
-      {
-        name: 'v1beta1',
-        deprecation: 'metallb.io v1beta1 AddressPool is deprecated, consider using IPAddressPool',
-        spec: AddressPoolSpec,
-        specRequired: true,
-        status: nothing,
-      },
-    ],
     columns: [],
   },
-  {
-    kind: 'MetalLB',
-    plural: 'metallbs',
-    rules: [ONLY_ONE],
+  MetalLB: {
     description: 'The installation. The operator makes the cluster match it.',
-    storage: 'v1beta1',
-    versions: [{ name: 'v1beta1', spec: MetalLbSpec, status: MetalLbStatus }],
+    rules: [ONLY_ONE],
+    status: MetalLbStatus,
     columns: [
       phase('Available', 'Everything runs.'),
       phase('Degraded', 'The installation failed.'),
@@ -267,4 +189,28 @@ export const DEFINITIONS: readonly CrdDefinition[] = [
       age,
     ],
   },
-]
+}
+
+export const DEFINITIONS: readonly CrdDefinition[] = (Object.keys(DETAILS) as CustomKind[]).map(
+  definitionOf,
+)
+
+function definitionOf(kind: CustomKind): CrdDefinition {
+  const descriptor = DESCRIPTORS[kind]
+  const { status = nothing, hasEmptySpec, ...details } = DETAILS[kind]
+  const { group, version: storage } = parseApiVersion(descriptor.apiVersion)
+  const versions: CrdVersionDefinition[] =
+    descriptor.role === 'status'
+      ? [{ name: storage, spec: hasEmptySpec && nothing, status }]
+      : versionsOf(descriptor)
+          .toReversed()
+          .map(({ apiVersion, spec, deprecation }) => ({
+            name: parseApiVersion(apiVersion).version,
+            deprecation,
+            spec,
+            isSpecRequired: descriptor.isSpecRequired,
+            status,
+          }))
+  const scope = descriptor.scope === 'cluster' ? 'Cluster' : 'Namespaced'
+  return { ...details, group, scope, kind, plural: descriptor.plural, storage, versions }
+}

@@ -1,67 +1,280 @@
-// Pure. The kinds that Ferrule reads, with the schema of each version. `config/parse.ts` parses objects with them.
+// Pure. The table of all kinds that Ferrule reads or writes. Parser, watches, webhook, CRDs and `must-gather` derive their
+// lists from it, and test/manifests-kinds.test.ts compares the manifests with it.
 import * as z from 'zod'
 import { AddressPoolSpec } from './address-pool.ts'
+import { SERVICE_NAME_LABEL } from './annotations.ts'
 import { BfdProfileSpec } from './bfd-profile.ts'
 import { BgpAdvertisementSpec } from './bgp-advertisement.ts'
 import { BgpPeerSpec } from './bgp-peer.ts'
 import { BgpPeerV1Beta1Spec } from './bgp-peer-v1beta1.ts'
 import { CommunitySpec } from './community.ts'
 import {
-  type ConfigMap,
   configMapSchema,
-  type EndpointSlice,
   endpointSliceSchema,
-  type Namespace,
-  type Node,
   namespaceSchema,
   nodeSchema,
-  type SecretObject,
-  type Service,
   secretSchema,
   serviceSchema,
 } from './core.ts'
-import { type ApiObject, metadata, orDefaults } from './fields.ts'
+import type { ApiObject } from './fields.ts'
 import { FrrConfigurationSpec } from './frr-configuration.ts'
-import { FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
+import { FRR_K8S_CONFIGURATION_NAME, FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
 import { IpAddressPoolSpec } from './ip-address-pool.ts'
+import type { KindDescriptor } from './kind-descriptor.ts'
 import { L2AdvertisementSpec } from './l2-advertisement.ts'
-import { METALLB_NAME, MetalLbSpec, ONLY_ONE } from './metallb.ts'
-import { addIssue } from './rules.ts'
+import { checkMetalLbName, METALLB_NAME, MetalLbSpec } from './metallb.ts'
+import { FRR_K8S_GROUP } from './status-kinds.ts'
 
-export type IpAddressPool = ApiObject<IpAddressPoolSpec>
-export type AddressPool = ApiObject<AddressPoolSpec>
-export type BgpPeer = ApiObject<BgpPeerSpec>
-export type BgpAdvertisement = ApiObject<BgpAdvertisementSpec>
-export type L2Advertisement = ApiObject<L2AdvertisementSpec>
-export type BfdProfileObject = ApiObject<BfdProfileSpec>
-export type Community = ApiObject<CommunitySpec>
-export type FrrConfiguration = ApiObject<FrrConfigurationSpec>
-export type FrrK8sConfiguration = ApiObject<FrrK8sConfigurationSpec>
-export type MetalLb = ApiObject<MetalLbSpec>
+export const GROUP = 'metallb.io'
 
-/** Every kind that Ferrule reads. */
-export interface ObjectsByKind {
-  IPAddressPool: IpAddressPool
-  AddressPool: AddressPool
-  BGPPeer: BgpPeer
-  BGPAdvertisement: BgpAdvertisement
-  L2Advertisement: L2Advertisement
-  BFDProfile: BfdProfileObject
-  Community: Community
-  FRRConfiguration: FrrConfiguration
-  FRRK8sConfiguration: FrrK8sConfiguration
-  MetalLB: MetalLb
-  Service: Service
-  EndpointSlice: EndpointSlice
-  Node: Node
-  Namespace: Namespace
-  Secret: SecretObject
-  ConfigMap: ConfigMap
+const V1BETA1 = `${GROUP}/v1beta1`
+const FRR_K8S_V1BETA1 = `${FRR_K8S_GROUP}/v1beta1`
+
+/** A cluster has thousands of Services, Nodes and EndpointSlices. A compiled schema takes half of the time. */
+const compiled = <Schema extends z.ZodType>(schema: Schema) => z.compile(schema, { strict: true })
+
+// A process starts its watches in this order. Of two conflicting objects of the same age, the earlier kind wins.
+const TABLE = [
+  {
+    kind: 'Service',
+    apiVersion: 'v1',
+    plural: 'services',
+    role: 'builtIn',
+    readers: ['controller', 'speaker'],
+    scope: 'allNamespaces',
+    schema: compiled(serviceSchema),
+  },
+  {
+    kind: 'Node',
+    apiVersion: 'v1',
+    plural: 'nodes',
+    role: 'builtIn',
+    readers: ['controller', 'speaker'],
+    scope: 'cluster',
+    schema: compiled(nodeSchema),
+  },
+  {
+    kind: 'Namespace',
+    apiVersion: 'v1',
+    plural: 'namespaces',
+    role: 'builtIn',
+    readers: ['controller', 'speaker'],
+    scope: 'cluster',
+    schema: namespaceSchema,
+  },
+  {
+    kind: 'BFDProfile',
+    apiVersion: V1BETA1,
+    plural: 'bfdprofiles',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: BfdProfileSpec,
+  },
+  {
+    kind: 'Community',
+    apiVersion: V1BETA1,
+    plural: 'communities',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: CommunitySpec,
+  },
+  {
+    kind: 'IPAddressPool',
+    apiVersion: V1BETA1,
+    plural: 'ipaddresspools',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: IpAddressPoolSpec,
+    isSpecRequired: true,
+    hasBigIntegers: true,
+  },
+  {
+    kind: 'AddressPool',
+    apiVersion: V1BETA1,
+    plural: 'addresspools',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: AddressPoolSpec,
+    isSpecRequired: true,
+    // Only clusters that come from an old MetalLB have the CRD.
+    optional: 'crd',
+    deprecation: 'metallb.io v1beta1 AddressPool is deprecated, consider using IPAddressPool',
+    olderVersions: [
+      {
+        apiVersion: `${GROUP}/v1alpha1`,
+        spec: AddressPoolSpec,
+        deprecation: 'metallb.io v1alpha1 AddressPool is deprecated',
+      },
+    ],
+  },
+  {
+    kind: 'BGPPeer',
+    apiVersion: `${GROUP}/v1beta2`,
+    plural: 'bgppeers',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: BgpPeerSpec,
+    hasPasswords: true,
+    olderVersions: [
+      {
+        apiVersion: V1BETA1,
+        spec: BgpPeerV1Beta1Spec,
+        deprecation: 'v1beta1 is deprecated, please use v1beta2',
+      },
+    ],
+  },
+  {
+    kind: 'BGPAdvertisement',
+    apiVersion: V1BETA1,
+    plural: 'bgpadvertisements',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: BgpAdvertisementSpec,
+  },
+  {
+    kind: 'L2Advertisement',
+    apiVersion: V1BETA1,
+    plural: 'l2advertisements',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: L2AdvertisementSpec,
+  },
+  {
+    kind: 'FRRConfiguration',
+    apiVersion: FRR_K8S_V1BETA1,
+    plural: 'frrconfigurations',
+    role: 'configuration',
+    readers: ['controller', 'speaker'],
+    spec: FrrConfigurationSpec,
+    hasPasswords: true,
+    optional: 'crdAndPermission',
+  },
+  {
+    kind: 'Secret',
+    apiVersion: 'v1',
+    plural: 'secrets',
+    role: 'builtIn',
+    readers: ['controller', 'speaker'],
+    schema: secretSchema,
+    // Helm keeps whole releases in Secrets, up to a megabyte each.
+    fieldSelector: 'type!=helm.sh/release.v1',
+  },
+  {
+    kind: 'ConfigMap',
+    apiVersion: 'v1',
+    plural: 'configmaps',
+    role: 'builtIn',
+    readers: ['controller', 'speaker'],
+    schema: configMapSchema,
+    onlyName: 'bgpextras',
+  },
+  {
+    kind: 'MetalLB',
+    apiVersion: V1BETA1,
+    plural: 'metallbs',
+    role: 'settings',
+    readers: ['controller', 'speaker', 'operator'],
+    spec: MetalLbSpec,
+    check: checkMetalLbName,
+    onlyName: METALLB_NAME,
+    optional: 'crdAndPermission',
+  },
+  {
+    kind: 'EndpointSlice',
+    apiVersion: 'discovery.k8s.io/v1',
+    plural: 'endpointslices',
+    role: 'builtIn',
+    readers: ['speaker'],
+    scope: 'allNamespaces',
+    schema: compiled(endpointSliceSchema),
+    labelSelector: SERVICE_NAME_LABEL,
+  },
+  {
+    kind: 'FRRK8sConfiguration',
+    apiVersion: FRR_K8S_V1BETA1,
+    plural: 'frrk8sconfigurations',
+    role: 'settings',
+    readers: ['speaker'],
+    spec: FrrK8sConfigurationSpec,
+    onlyName: FRR_K8S_CONFIGURATION_NAME,
+    optional: 'crdAndPermission',
+  },
+  {
+    kind: 'ServiceBGPStatus',
+    apiVersion: V1BETA1,
+    plural: 'servicebgpstatuses',
+    role: 'status',
+    readers: ['speaker'],
+  },
+  {
+    kind: 'ServiceL2Status',
+    apiVersion: V1BETA1,
+    plural: 'servicel2statuses',
+    role: 'status',
+    readers: ['speaker'],
+  },
+  {
+    kind: 'BGPSessionState',
+    apiVersion: FRR_K8S_V1BETA1,
+    plural: 'bgpsessionstates',
+    role: 'status',
+    readers: ['speaker'],
+  },
+  {
+    kind: 'FRRNodeState',
+    apiVersion: FRR_K8S_V1BETA1,
+    plural: 'frrnodestates',
+    role: 'status',
+    readers: ['speaker'],
+    scope: 'cluster',
+  },
+  {
+    kind: 'ConfigurationState',
+    apiVersion: V1BETA1,
+    plural: 'configurationstates',
+    role: 'status',
+    readers: ['controller', 'speaker'],
+  },
+] as const satisfies readonly KindDescriptor[]
+
+type Row = (typeof TABLE)[number]
+
+export type KindWithRole<Role extends KindDescriptor['role']> = Extract<Row, { role: Role }>['kind']
+
+export const KINDS: readonly (KindDescriptor & Pick<Row, 'kind'>)[] = TABLE
+
+/** The kinds that have a CRD in `manifests/`. */
+export const CUSTOM_KINDS = KINDS.filter((descriptor) => descriptor.role !== 'builtIn')
+export const BUILT_IN_KINDS = KINDS.filter((descriptor) => descriptor.role === 'builtIn')
+export const CONFIGURATION_KINDS = KINDS.filter(({ role }) => role === 'configuration')
+
+export const DESCRIPTORS = Object.fromEntries(
+  KINDS.map((descriptor) => [descriptor.kind, descriptor]),
+) as { readonly [Each in Row as Each['kind']]: Each & KindDescriptor }
+
+export const CLUSTER_SCOPED: ReadonlySet<string> = new Set(
+  KINDS.filter(({ scope }) => scope === 'cluster').map(({ kind }) => kind),
+)
+
+/** The parsed objects of every kind that Ferrule reads. */
+export type ObjectsByKind = {
+  [Each in Exclude<Row, { role: 'status' }> as Each['kind']]: Each extends { spec: infer Spec }
+    ? ApiObject<z.output<Spec>>
+    : Each extends { schema: infer Schema }
+      ? z.output<Schema>
+      : never
 }
 export type KindName = keyof ObjectsByKind
 export type AnyObject = ObjectsByKind[KindName]
 
-export const GROUP = 'metallb.io'
+export type IpAddressPool = ObjectsByKind['IPAddressPool']
+export type AddressPool = ObjectsByKind['AddressPool']
+export type BgpPeer = ObjectsByKind['BGPPeer']
+export type BgpAdvertisement = ObjectsByKind['BGPAdvertisement']
+export type L2Advertisement = ObjectsByKind['L2Advertisement']
+export type Community = ObjectsByKind['Community']
+export type FrrConfiguration = ObjectsByKind['FRRConfiguration']
+export type MetalLb = ObjectsByKind['MetalLB']
 
 /** An object from YAML or JSON before parsing. */
 export interface RawObject {
@@ -69,47 +282,3 @@ export interface RawObject {
   readonly kind: string
   readonly metadata: { readonly name: string; readonly namespace?: string }
 }
-
-const custom = <Spec extends z.ZodType>(spec: Spec, specRequired = false) =>
-  z.object({
-    apiVersion: z.string(),
-    kind: z.string(),
-    metadata,
-    spec: specRequired ? spec : orDefaults(spec),
-    // The controller compares a pool's status with its own count before it writes.
-    status: z.unknown().optional(),
-  })
-
-function isOnlyOne({ metadata }: { metadata: { name: string } }, ctx: z.core.$RefinementCtx): void {
-  if (metadata.name === METALLB_NAME) return
-  addIssue(ctx, {
-    code: 'second-installation',
-    message: ONLY_ONE.message,
-    path: ['metadata', 'name'],
-  })
-}
-
-/** By `apiVersion/kind`. All versions of a kind parse to the same values. */
-export const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType>([
-  ['metallb.io/v1beta1/IPAddressPool', custom(IpAddressPoolSpec, true)],
-  ['metallb.io/v1beta1/AddressPool', custom(AddressPoolSpec, true)],
-  ['metallb.io/v1alpha1/AddressPool', custom(AddressPoolSpec, true)],
-  ['metallb.io/v1beta2/BGPPeer', custom(BgpPeerSpec)],
-  ['metallb.io/v1beta1/BGPPeer', custom(BgpPeerV1Beta1Spec)],
-  ['metallb.io/v1beta1/BGPAdvertisement', custom(BgpAdvertisementSpec)],
-  ['metallb.io/v1beta1/L2Advertisement', custom(L2AdvertisementSpec)],
-  ['metallb.io/v1beta1/BFDProfile', custom(BfdProfileSpec)],
-  ['metallb.io/v1beta1/Community', custom(CommunitySpec)],
-  ['frrk8s.metallb.io/v1beta1/FRRConfiguration', custom(FrrConfigurationSpec)],
-  ['frrk8s.metallb.io/v1beta1/FRRK8sConfiguration', custom(FrrK8sConfigurationSpec)],
-  ['metallb.io/v1beta1/MetalLB', custom(MetalLbSpec).superRefine(isOnlyOne)],
-  // A cluster has thousands of these three. A compiled schema takes half of the time.
-  ['v1/Service', z.compile(serviceSchema, { strict: true })],
-  ['discovery.k8s.io/v1/EndpointSlice', z.compile(endpointSliceSchema, { strict: true })],
-  ['v1/Node', z.compile(nodeSchema, { strict: true })],
-  ['v1/Namespace', namespaceSchema],
-  ['v1/Secret', secretSchema],
-  ['v1/ConfigMap', configMapSchema],
-])
-
-export const CLUSTER_SCOPED: ReadonlySet<string> = new Set(['Node', 'Namespace', 'FRRNodeState'])

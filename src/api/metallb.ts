@@ -4,7 +4,7 @@ import { parseCidr } from '../net/prefix.ts'
 import { isPrefixInCel } from './address-in-cel.ts'
 import { Condition } from './condition.ts'
 import { Affinity, ResourceRequirements, Toleration } from './pod-placement.ts'
-import { celText, type ObjectRule, type ServerRule, withRules } from './rules.ts'
+import { addIssue, celText, type ObjectRule, type ServerRule, withRules } from './rules.ts'
 
 /** The operator acts on the object with this name only. */
 export const METALLB_NAME = 'metallb'
@@ -16,6 +16,19 @@ export const METALLB_NAME = 'metallb'
 export const ONLY_ONE: ServerRule = {
   message: `the one installation of a namespace is named "${METALLB_NAME}"`,
   cel: `self.metadata.name == '${METALLB_NAME}' || has(self.status)`,
+}
+
+/** `ONLY_ONE` for the parser. */
+export function checkMetalLbName(
+  { metadata }: { metadata: { name: string } },
+  ctx: z.core.$RefinementCtx,
+): void {
+  if (metadata.name === METALLB_NAME) return
+  addIssue(ctx, {
+    code: 'second-installation',
+    message: ONLY_ONE.message,
+    path: ['metadata', 'name'],
+  })
 }
 
 /** `all` is everything, `none` nothing. */

@@ -1,22 +1,14 @@
 // Pure. The input of `resolve.ts`: parsed objects by kind, with helpers to find and select them. API server, folder
 // and webhook all fill this form.
 import type { SecretObject, ShortMetadata } from '../api/core.ts'
-import type { ObjectsByKind } from '../api/kinds.ts'
+import { CONFIGURATION_KINDS, KINDS, type KindWithRole, type ObjectsByKind } from '../api/kinds.ts'
 import { type Labels, matchesAny, type Selector } from '../api/selector.ts'
+import { FRR_K8S_GROUP } from '../api/status-kinds.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 
 /** Ferrule's configuration kinds. Each object of them is accepted or rejected by itself. */
-export const OWN_KINDS = [
-  'BFDProfile',
-  'Community',
-  'IPAddressPool',
-  'AddressPool',
-  'BGPPeer',
-  'BGPAdvertisement',
-  'L2Advertisement',
-  'FRRConfiguration',
-] as const
-export type OwnKind = (typeof OWN_KINDS)[number]
+export type OwnKind = KindWithRole<'configuration'>
+export const OWN_KINDS = CONFIGURATION_KINDS.map(({ kind }) => kind) as readonly OwnKind[]
 
 export type ConfigKind = OwnKind | 'Secret' | 'Node' | 'Namespace' | 'ConfigMap'
 
@@ -28,7 +20,12 @@ export interface HomeNamespaces {
   readonly frrk8sNamespace?: string | undefined
 }
 
-const OF_FRR_K8S: ReadonlySet<string> = new Set(['FRRConfiguration', 'FRRK8sConfiguration'])
+/** Ferrule writes the status kinds of this group into its own namespace. */
+const OF_FRR_K8S: ReadonlySet<string> = new Set(
+  KINDS.filter(
+    ({ apiVersion, role }) => role !== 'status' && apiVersion.startsWith(`${FRR_K8S_GROUP}/`),
+  ).map(({ kind }) => kind),
+)
 
 /** The namespace in which objects of the kind count. */
 export const homeNamespaceOf = (
@@ -60,8 +57,8 @@ export const labelled = (object: { readonly metadata: ShortMetadata }): Labelled
 
 export function secretsFor(kind: ConfigKind, objects: ConfigObjects): Map<string, SecretObject> {
   const home = homeNamespaceOf(kind, objects)
-  const ours = (objects.Secret ?? []).filter((secret) => isInNamespace(secret, home))
-  return new Map(ours.map((secret) => [secret.metadata.name, secret]))
+  const atHome = (objects.Secret ?? []).filter((secret) => isInNamespace(secret, home))
+  return new Map(atHome.map((secret) => [secret.metadata.name, secret]))
 }
 
 /** The user's text for the end of FRR's configuration, from key `extras` of the ConfigMap `bgpextras`. */

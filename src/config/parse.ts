@@ -1,11 +1,34 @@
 // Pure. Parses an object from YAML or JSON into typed values, or returns all its problems. Every object enters
 // Ferrule here, so the rest of the code never parses text of users.
-import { type Metadata, selectors } from '../api/fields.ts'
-import { type AnyObject, CLUSTER_SCOPED, GROUP, type RawObject, SCHEMAS } from '../api/kinds.ts'
+import * as z from 'zod'
+import { type Metadata, metadata, orDefaults, selectors } from '../api/fields.ts'
+import { type KindDescriptor, parseApiVersion, versionsOf } from '../api/kind-descriptor.ts'
+import { type AnyObject, CLUSTER_SCOPED, GROUP, KINDS, type RawObject } from '../api/kinds.ts'
 import { FRR_K8S_GROUP } from '../api/status-kinds.ts'
 import { issueSentence, withoutMiddle } from './issue.ts'
 import { nearest } from './nearest.ts'
 import { type ObjectRef, type Problem, schemaProblems } from './problem.ts'
+
+/** By `apiVersion/kind`. */
+const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map(KINDS.flatMap(schemasOf))
+
+function schemasOf(descriptor: KindDescriptor): [string, z.ZodType][] {
+  const { kind, role } = descriptor
+  if (role === 'status') return []
+  if (role === 'builtIn') return [[`${descriptor.apiVersion}/${kind}`, descriptor.schema]]
+  const { isSpecRequired, check } = descriptor
+  return versionsOf(descriptor).map(({ apiVersion, spec }) => {
+    const schema = z.object({
+      apiVersion: z.string(),
+      kind: z.string(),
+      metadata,
+      spec: isSpecRequired ? spec : orDefaults(spec),
+      // The controller compares a pool's status with its own count before it writes.
+      status: z.unknown().optional(),
+    })
+    return [`${apiVersion}/${kind}`, check ? schema.superRefine(check) : schema]
+  })
+}
 
 /** The specs of configuration objects as they were written. Kept apart, so that no log or status shows their passwords. */
 const WRITTEN = new WeakMap<object, object>()
@@ -24,10 +47,10 @@ export const isReadKind = (apiVersion: string, kind: string): boolean =>
 
 /**
  * Whether the user probably meant a kind that Ferrule reads: in other letters, in the plural, or in a wrong group. A group
- * with a dot is somebody else's, such as `projectcalico.org`, which has a BGPPeer, too.
+ * with a dot belongs to another project, such as `projectcalico.org`, which has a BGPPeer, too.
  */
 export function isNearlyRead(apiVersion: string, kind: string): boolean {
-  const group = apiVersion.slice(0, Math.max(0, apiVersion.lastIndexOf('/')))
+  const { group } = parseApiVersion(apiVersion)
   const written = lettersOf(kind)
   const meant = [...SCHEMAS.keys()].filter((key) => {
     const known = key.slice(key.lastIndexOf('/') + 1).toLowerCase()
@@ -45,11 +68,11 @@ const lettersOf = (kind: string): string =>
     .toLowerCase()
 
 /**
- * An object from a file may lack a namespace. Then a configuration object gets `ourNamespace`, and any other
+ * An object from a file may lack a namespace. Then a configuration object gets `ownNamespace`, and any other
  * object gets `default`.
  */
-export function parseObject(raw: RawObject, ourNamespace: string): ParsedObject {
-  const ref = refOf(raw, ourNamespace)
+export function parseObject(raw: RawObject, ownNamespace: string): ParsedObject {
+  const ref = refOf(raw, ownNamespace)
   const schema = SCHEMAS.get(`${raw.apiVersion}/${raw.kind}`)
   if (!schema) return { problems: [unknownKind(ref, raw.apiVersion)] }
   const parsed = schema.safeParse(raw, { reportInput: true, error: issueSentence })
@@ -74,7 +97,7 @@ function nodeSelectorsOf(raw: RawObject): Pick<Problem, 'nodeSelectors'> {
   return data && data.length > 0 ? { nodeSelectors: data } : {}
 }
 
-export function refOf(object: RawObject | AnyObject, ourNamespace = ''): ObjectRef {
+export function refOf(object: RawObject | AnyObject, ownNamespace = ''): ObjectRef {
   const {
     kind,
     apiVersion,
@@ -82,7 +105,7 @@ export function refOf(object: RawObject | AnyObject, ourNamespace = ''): ObjectR
   } = object as { kind: string; apiVersion: string; metadata?: Partial<Metadata> }
   // An admission request may contain any value.
   const isOwn = typeof apiVersion === 'string' && isConfiguration(apiVersion)
-  const fallback = isOwn ? ourNamespace : 'default'
+  const fallback = isOwn ? ownNamespace : 'default'
   const namespace = CLUSTER_SCOPED.has(kind) ? '' : (meta?.namespace ?? fallback)
   return { kind, namespace, name: meta?.name ?? '' }
 }

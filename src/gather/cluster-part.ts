@@ -2,7 +2,8 @@
 // command. The index lists each rejected request instead of failing.
 import { stringify } from 'yaml'
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
-import { GROUP } from '../api/kinds.ts'
+import type { KindDescriptor } from '../api/kind-descriptor.ts'
+import { CUSTOM_KINDS, GROUP } from '../api/kinds.ts'
 import { homeNamespacesOf } from '../config/objects.ts'
 import { pathOf } from '../kube/client/resources.ts'
 import type { Collection } from './collection.ts'
@@ -53,7 +54,10 @@ const isLoadBalancer = ({ spec }: ListItem): boolean => spec?.type === 'LoadBala
 const isSliceOfLoadBalancer = ({ metadata }: ListItem, services: ReadonlySet<string>): boolean =>
   services.has(`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME_LABEL]}`)
 
-const BETA1 = `${GROUP}/v1beta1`
+const customKind = ({ apiVersion, kind, plural, scope }: KindDescriptor): GatheredKind =>
+  (scope ? inCluster : inNamespace)(apiVersion, kind, plural)
+const hasPasswords = (descriptor: KindDescriptor): boolean => 'hasPasswords' in descriptor
+
 const RBAC = 'rbac.authorization.k8s.io/v1'
 const ADMISSION = 'admissionregistration.k8s.io/v1'
 
@@ -63,21 +67,9 @@ const ADMISSION = 'admissionregistration.k8s.io/v1'
  */
 const GATHERED_KINDS: readonly GatheredKind[] = [
   inNamespace('v1', 'Secret', 'secrets'),
-  inNamespace(`${GROUP}/v1beta2`, 'BGPPeer', 'bgppeers'),
-  inNamespace(`frrk8s.${GROUP}/v1beta1`, 'FRRConfiguration', 'frrconfigurations'),
-  inNamespace(`frrk8s.${GROUP}/v1beta1`, 'FRRK8sConfiguration', 'frrk8sconfigurations'),
+  ...CUSTOM_KINDS.filter(hasPasswords).map(customKind),
   inNamespace('v1', 'ConfigMap', 'configmaps'),
-  inNamespace(BETA1, 'MetalLB', 'metallbs'),
-  inNamespace(BETA1, 'IPAddressPool', 'ipaddresspools'),
-  inNamespace(BETA1, 'AddressPool', 'addresspools'),
-  inNamespace(BETA1, 'BGPAdvertisement', 'bgpadvertisements'),
-  inNamespace(BETA1, 'L2Advertisement', 'l2advertisements'),
-  inNamespace(BETA1, 'BFDProfile', 'bfdprofiles'),
-  inNamespace(BETA1, 'Community', 'communities'),
-  inNamespace(BETA1, 'ServiceBGPStatus', 'servicebgpstatuses'),
-  inNamespace(BETA1, 'ServiceL2Status', 'servicel2statuses'),
-  inNamespace(BETA1, 'ConfigurationState', 'configurationstates'),
-  inNamespace(`frrk8s.${GROUP}/v1beta1`, 'BGPSessionState', 'bgpsessionstates'),
+  ...CUSTOM_KINDS.filter((kind) => !hasPasswords(kind)).map(customKind),
   inNamespace('apps/v1', 'DaemonSet', 'daemonsets'),
   inNamespace('apps/v1', 'Deployment', 'deployments'),
   inNamespace('apps/v1', 'ReplicaSet', 'replicasets'),

@@ -1,5 +1,6 @@
 // Lists the objects of a cluster once, for commands that answer and exit, like `ferrule explain`. The objects
 // are the same that a component would watch. Kinds that the user may not read are returned by name.
+import { DESCRIPTORS } from '../api/kinds.ts'
 import type { HomeNamespaces } from '../config/objects.ts'
 import type { Client } from '../kube/client/client.ts'
 import {
@@ -59,7 +60,7 @@ async function listKind(place: KindPlace, options: ListOptions): Promise<Cluster
   const isWanted = rejection.status === 403 && namespace !== options.namespace
   if (!isWanted && isOptionalKind(kind, rejection.status)) return { changes: [], unread: [] }
   const unread = { kind, namespace, ...rejection }
-  const isInEveryNamespace = kind === 'Service' || kind === 'EndpointSlice'
+  const isInEveryNamespace = DESCRIPTORS[kind].scope === 'allNamespaces'
   if (isInEveryNamespace && within !== undefined && rejection.status === 403) {
     const path = pathOf(RESOURCES[kind], { namespace: within })
     const isRead = !(await fill(copy, { ...selection, path }, options))

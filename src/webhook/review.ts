@@ -1,13 +1,13 @@
 // Pure. Answers the API server's admission requests: would this write cause a problem beside the objects that
 // exist? `config/resolve.ts` decides, so webhook, speaker, controller and `ferrule check` always agree.
 import * as z from 'zod'
-import { DEFINITIONS } from '../api/definitions.ts'
+import { parseApiVersion, versionsOf } from '../api/kind-descriptor.ts'
 import {
   type AddressPool,
   type AnyObject,
   type BgpAdvertisement,
   type BgpPeer,
-  GROUP,
+  DESCRIPTORS,
   type ObjectsByKind,
   type RawObject,
 } from '../api/kinds.ts'
@@ -79,7 +79,7 @@ export function reviewWrite(
 
 function judge(request: Request, context: AdmissionContext): Judgement {
   const { group, kind } = request.kind
-  if (!isOwnKind(kind) || group !== groupOf(kind)) {
+  if (!isOwnKind(kind) || group !== parseApiVersion(DESCRIPTORS[kind].apiVersion).group) {
     return invalid(`no rules for kind "${kind}" of group "${group}"`)
   }
   // A status is no configuration.
@@ -95,8 +95,6 @@ function judge(request: Request, context: AdmissionContext): Judgement {
   }
 }
 
-const groupOf = (kind: OwnKind) =>
-  DEFINITIONS.find((definition) => definition.kind === kind)?.group ?? GROUP
 const isOwnKind = (kind: string): kind is OwnKind => (OWN_KINDS as readonly string[]).includes(kind)
 
 function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext): Judgement {
@@ -115,14 +113,14 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   const parsed = parseObject(raw, context.objects.namespace)
   if ('problems' in parsed) return rejectUnread(parsed.problems)
   const { object } = parsed
-  const warnings = deprecations(request, object)
+  const warnings = deprecations(request, kind, object)
   if (!isInNamespace(object, namespace)) return judgeOtherNamespace(request, namespace, warnings)
   const found = problemsOf(object, kind, context)
   const here = found.filter((problem) => !isElsewhere(problem))
   const elsewhere = found.filter(isElsewhere).map(print)
   if (here.length > 0) return { ...denied(here.map(print)), ...asWarnings(warnings) }
-  const dirtyKeys = warningsOn(object, kind, context.objects).map(print)
-  return { allowed: true, ...asWarnings([...warnings, ...elsewhere, ...dirtyKeys]) }
+  const remarks = warningsOn(object, kind, context.objects).map(print)
+  return { allowed: true, ...asWarnings([...warnings, ...elsewhere, ...remarks]) }
 }
 
 /** The API server always sends a name with the object; a request written by hand may lack it. */
@@ -210,11 +208,11 @@ function judgeDelete(
   ])
 }
 
-function deprecations({ kind, requestKind }: Request, object: AnyObject): string[] {
-  const { version } = requestKind ?? kind
-  const versions = DEFINITIONS.find((definition) => definition.kind === kind.kind)?.versions ?? []
+function deprecations(request: Request, kind: OwnKind, object: AnyObject): string[] {
+  const { group, version } = request.requestKind ?? request.kind
+  const versions = versionsOf(DESCRIPTORS[kind])
   // The CRD has the same text. The API server also warns with it, and drops the second of two equal warnings.
-  const old = versions.find((definition) => definition.name === version)?.deprecation
+  const old = versions.find(({ apiVersion }) => apiVersion === `${group}/${version}`)?.deprecation
   const usesOld = object.kind === 'BGPPeer' && (object as ObjectsByKind['BGPPeer']).spec.disableMP
   return [
     ...(old ? [old] : []),

@@ -1,9 +1,12 @@
 // The HTTPS server for the API server's admission and conversion requests. It can change its certificate while it
 // runs, without losing a connection. Limits time, memory and connections, because any Pod may reach the port.
+
 import { X509Certificate } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
+import type { KindDescriptor } from '../api/kind-descriptor.ts'
+import { CONFIGURATION_KINDS } from '../api/kinds.ts'
 import { OpenConnections } from '../http/open-connections.ts'
 import type { BadRequest } from './bad-request.ts'
 import { vouchesFor } from './ca-bundle.ts'
@@ -29,16 +32,11 @@ export interface WebhookOptions {
   readonly requestMs?: number
 }
 
-const REVIEWS: ReadonlySet<string> = new Set([
-  '/validate-metallb-io-v1beta2-bgppeer',
-  '/validate-metallb-io-v1beta1-ipaddresspool',
-  '/validate-metallb-io-v1beta1-addresspool',
-  '/validate-metallb-io-v1beta1-bgpadvertisement',
-  '/validate-metallb-io-v1beta1-l2advertisement',
-  '/validate-metallb-io-v1beta1-community',
-  '/validate-metallb-io-v1beta1-bfdprofile',
-  '/validate-frrk8s-metallb-io-v1beta1-frrconfiguration',
-])
+/** The path of a kind's webhook, as MetalLB names it: `/validate-metallb-io-v1beta2-bgppeer`. */
+export const reviewPathOf = ({ apiVersion, kind }: KindDescriptor): string =>
+  `/validate-${apiVersion.replaceAll(/[./]/g, '-')}-${kind.toLowerCase()}`
+
+const REVIEWS: ReadonlySet<string> = new Set(CONFIGURATION_KINDS.map(reviewPathOf))
 
 const MIB = 1024 * 1024
 /** A short value, such as an empty list, takes 25 times its text in memory, so values have a limit of their own. */

@@ -1,9 +1,16 @@
 // Builds Kubernetes objects and worlds for tests. The real schemas parse every object, so a test
 // cannot use an object that Ferrule would reject.
+
 import assert from 'node:assert/strict'
 import { SERVICE_NAME_LABEL } from '../../src/api/annotations.ts'
 import type { EndpointSlice, Namespace, Node, Service } from '../../src/api/core.ts'
-import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../../src/api/kinds.ts'
+import {
+  type AnyObject,
+  DESCRIPTORS,
+  type KindName,
+  type ObjectsByKind,
+  type RawObject,
+} from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { type Problem, printProblem } from '../../src/config/problem.ts'
 import { type Accepted, type ConfigObjects, resolveConfig } from '../../src/config/resolve.ts'
@@ -29,25 +36,6 @@ export interface Meta {
 
 type Fields = Record<string, unknown>
 
-const API_VERSIONS: Record<KindName, string> = {
-  IPAddressPool: 'metallb.io/v1beta1',
-  AddressPool: 'metallb.io/v1beta1',
-  BGPPeer: 'metallb.io/v1beta2',
-  BGPAdvertisement: 'metallb.io/v1beta1',
-  L2Advertisement: 'metallb.io/v1beta1',
-  BFDProfile: 'metallb.io/v1beta1',
-  Community: 'metallb.io/v1beta1',
-  FRRConfiguration: 'frrk8s.metallb.io/v1beta1',
-  FRRK8sConfiguration: 'frrk8s.metallb.io/v1beta1',
-  MetalLB: 'metallb.io/v1beta1',
-  Service: 'v1',
-  EndpointSlice: 'discovery.k8s.io/v1',
-  Node: 'v1',
-  Namespace: 'v1',
-  Secret: 'v1',
-  ConfigMap: 'v1',
-}
-
 /** The object as a user writes it, before it is parsed. */
 export function raw(kind: KindName, name: string, body: Fields, meta: Meta = {}): RawObject {
   const { created, ...rest } = meta
@@ -56,7 +44,7 @@ export function raw(kind: KindName, name: string, body: Fields, meta: Meta = {})
       ? new Date(Date.UTC(2026, 0, 1, 0, 0, created)).toISOString()
       : created
   const metadata = { name, ...rest, ...(creationTimestamp ? { creationTimestamp } : {}) }
-  return { apiVersion: API_VERSIONS[kind], kind, metadata, ...body } as RawObject
+  return { apiVersion: DESCRIPTORS[kind].apiVersion, kind, metadata, ...body } as RawObject
 }
 
 /** The parsed object. Fails the test if the schema rejects it. */

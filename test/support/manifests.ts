@@ -26,7 +26,7 @@ export const optional = (): Manifest[] =>
 /** Files that list objects or are generated from them. */
 export const NOT_SOURCES = ['kustomization.yaml', 'install.yaml', 'operator.yaml']
 
-const manifestsIn = (pattern: string): Manifest[] =>
+export const manifestsIn = (pattern: string): Manifest[] =>
   find(pattern)
     .filter((path) => !NOT_SOURCES.includes(basename(path)))
     .flatMap((path) => documentsOf(path).map((document) => manifestOf(path, document.toJS())))

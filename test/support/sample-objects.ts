@@ -3,14 +3,16 @@ import { parse } from 'yaml'
 import type { RawObject } from '../../src/api/kinds.ts'
 import { EXAMPLES } from '../../tools/generate/examples.ts'
 
-const CONFIGURATION = [
-  'IPAddressPool',
-  'BGPPeer',
-  'BGPAdvertisement',
-  'L2Advertisement',
-  'BFDProfile',
-  'Community',
-].map((kind) => EXAMPLES[kind]!)
+const CONFIGURATION = (
+  [
+    'IPAddressPool',
+    'BGPPeer',
+    'BGPAdvertisement',
+    'L2Advertisement',
+    'BFDProfile',
+    'Community',
+  ] as const
+).map((kind) => EXAMPLES[kind])
 
 export const SAMPLE_OBJECTS = [
   ...CONFIGURATION,

@@ -7,7 +7,6 @@ import type {
   PrinterColumn,
 } from '../../src/api/definitions.ts'
 import { type JsonSchema, jsonSchemaOf, structuralSchemaOf } from '../../src/api/json-schema.ts'
-import { GROUP } from '../../src/api/kinds.ts'
 import { celRuleOf } from '../../src/api/rules.ts'
 
 /** The place of the webhook in a default installation. */
@@ -44,7 +43,7 @@ export interface CrdVersion {
 }
 
 export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
-  const { kind, plural, versions, group = GROUP, scope = 'Namespaced' } = definition
+  const { kind, plural, versions, group, scope } = definition
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -91,7 +90,7 @@ function schemaOf(
       ...(version.spec ? part(version.spec, 'spec', 'What is wanted.') : {}),
       ...part(version.status, 'status', 'What was observed.'),
     },
-    ...(version.specRequired ? { required: ['spec'] } : {}),
+    ...(version.isSpecRequired ? { required: ['spec'] } : {}),
     ...(rules.length > 0 ? { 'x-kubernetes-validations': rules.map(celRuleOf) } : {}),
   }
 }

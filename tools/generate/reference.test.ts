@@ -3,13 +3,12 @@ import { test } from 'node:test'
 import { parse } from 'yaml'
 import * as z from 'zod'
 import { type CrdDefinition, DEFINITIONS } from '../../src/api/definitions.ts'
-import { GROUP } from '../../src/api/kinds.ts'
 import { EXAMPLES } from './examples.ts'
 import { renderReference, renderReferenceIndex } from './reference.ts'
 
-for (const { group = GROUP, kind, storage, versions } of DEFINITIONS) {
+for (const { group, kind, storage, versions } of DEFINITIONS) {
   test(`the example of ${kind} is valid`, () => {
-    const object = parse(EXAMPLES[kind]!)
+    const object = parse(EXAMPLES[kind])
     assert.equal(object.apiVersion, `${group}/${storage}`)
     assert.equal(object.kind, kind)
     const { spec, status } = versions.find(({ name }) => name === storage)!

@@ -1,6 +1,5 @@
 // Pure. Renders the reference page of a kind for `docs/reference`: every field with type, default, validation and
 // description. Uses the same schemas as parser and CRD, so a new field appears on its page by itself.
-import assert from 'node:assert/strict'
 import { USER_ANNOTATIONS } from '../../src/api/annotations.ts'
 import type { CrdDefinition, CrdVersionDefinition } from '../../src/api/definitions.ts'
 import { type JsonSchema, jsonSchemaOf } from '../../src/api/json-schema.ts'
@@ -8,22 +7,20 @@ import { GROUP } from '../../src/api/kinds.ts'
 import { EXAMPLES } from './examples.ts'
 
 export function renderReference(definition: CrdDefinition): string {
-  const { kind, plural, description, storage, versions, group = GROUP, scope } = definition
-  const example = EXAMPLES[kind]
-  assert(example, `examples.ts has no example of ${kind}`)
+  const { kind, plural, description, storage, versions, group, scope } = definition
   // The newest version first, because users should use that one.
   const sections = versions.toReversed().flatMap(renderVersion)
   return paragraphs([
     `# ${kind}`,
     description,
     `${scope === 'Cluster' ? 'Without a namespace' : 'Namespaced'}, \`${group}/${storage}\`; \`kubectl get ${plural}.${group}\`.`,
-    `\`\`\`yaml\n${example}\`\`\``,
+    `\`\`\`yaml\n${EXAMPLES[kind]}\`\`\``,
     ...sections,
   ])
 }
 
 export function renderReferenceIndex(definitions: readonly CrdDefinition[]): string {
-  const rows = definitions.map(({ kind, description, versions, group = GROUP }) => [
+  const rows = definitions.map(({ kind, description, versions, group }) => [
     `[${kind}](${pageOf(kind)})`,
     versions.map(({ name }) => (group === GROUP ? name : `${group}/${name}`)).join(', '),
     description,
