@@ -6,7 +6,7 @@ import { engineDir, isEngineUp, joinEngine, whyNoEngine } from './docker-engine.
 
 type Env = Readonly<Record<string, string | undefined>>
 
-export interface RunOptions {
+export interface DockerRunOptions {
   /** Standard input of the command. */
   readonly input?: string | Readable
   readonly signal?: AbortSignal
@@ -20,7 +20,7 @@ export interface Docker extends AsyncDisposable {
   /** The value of DOCKER_HOST for this engine. */
   readonly host: string
   /** Returns stdout without the last line break. An error has stderr in its message. */
-  run(args: readonly string[], options?: RunOptions): Promise<string>
+  run(args: readonly string[], options?: DockerRunOptions): Promise<string>
 }
 
 /** Why Docker cannot be used here; undefined when it can. */
