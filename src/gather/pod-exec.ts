@@ -23,8 +23,8 @@ export async function execInPod(
   { namespace, pod, container, argv }: PodProgram,
   { timeoutMs, bytesMax }: ExecLimits,
 ): Promise<string> {
-  // Loaded on demand: the library takes 30 MB of memory.
-  const { Exec } = await import('@kubernetes/client-node')
+  // Loaded on demand, because `must-gather --node` runs in the speaker's container and needs no WebSocket.
+  const { Exec } = await import('@kubernetes/client-node/dist/exec.js')
   const [stdout, stderr] = [new BoundedOutput(bytesMax), new BoundedOutput(STDERR_MAX)]
   const ended = Promise.withResolvers<ExitStatus>()
   const exec = new Exec(configOf(access, timeoutMs))

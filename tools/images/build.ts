@@ -1,5 +1,5 @@
 // `npm run build`: writes the bundle that ships to dist/, which needs no node_modules. It has main.js, chunks that
-// load only when they are needed (reading a kubeconfig alone takes 15 MB), the thread of layer 2, and the package
+// load only when they are needed (such as the library for kubeconfigs), the thread of layer 2, and the package
 // koffi, because machine code cannot be bundled. The bundle starts in a third of the processor time of the sources
 // and with 40 MB less memory. Templates stay files beside it.
 import { cp, readdir, rm, writeFile } from 'node:fs/promises'

@@ -211,3 +211,76 @@ test('merges the files of KUBECONFIG: the first definition counts, and missing f
 test('the error about a missing kubeconfig names it', async () => {
   await assert.rejects(kubeconfigAccess('/nowhere/config'), /ENOENT.*\/nowhere\/config/)
 })
+
+test('ignores the mistakes of entries that the context does not use', async () => {
+  const config = named('a', { 'current-context': 'a' })
+  using files = temporaryFolder({
+    config: JSON.stringify({
+      ...config,
+      contexts: [...config.contexts, { name: 'misspelt', context: { cluster: '', user: '' } }],
+      clusters: [...config.clusters, { name: 'unfinished', cluster: null }],
+    }),
+  })
+  assert.equal((await kubeconfigAccess(files.path('config'))).server.hostname, 'a.example')
+})
+
+test('skips an empty file in KUBECONFIG', async () => {
+  using files = temporaryFolder({ empty: '', config: kubeconfig({}) })
+  const access = await kubeconfigAccess([files.path('empty'), files.path('config')].join(delimiter))
+  assert.equal(access.context, 'c')
+})
+
+for (const [name, user, expected] of [
+  ['a token', { token: 't' }, 'Bearer t'],
+  ['a token file', { tokenFile: 'token' }, 'Bearer from-a-file'],
+  ['a password', { username: 'u', password: 'p' }, `Basic ${btoa('u:p')}`],
+  ['a certificate', { 'client-certificate': 'token', 'client-key-data': btoa('key') }, undefined],
+] as const) {
+  test(`does not run the plugin of a user with ${name}`, async () => {
+    const config = kubeconfig({ ...user, ...plugin('exit 1') })
+    using files = temporaryFolder({ config, token: 'from-a-file' })
+    const access = await kubeconfigAccess(files.path('config'))
+    assert.equal((await access.credentials()).headers.authorization, expected)
+  })
+}
+
+test('uses the authority of the cluster when the context has no user', async () => {
+  const config = JSON.parse(kubeconfig({}, { 'certificate-authority-data': btoa('ca') }))
+  using files = temporaryFolder({ config: JSON.stringify({ ...config, users: null }) })
+  const { tls } = await (await kubeconfigAccess(files.path('config'))).credentials()
+  assert.equal(String(tls.ca), 'ca')
+})
+
+test('finds each certificate relative to the kubeconfig that names it', async () => {
+  const user = { 'client-certificate': 'cert', 'client-key': 'key' }
+  const { users, ...rest } = JSON.parse(kubeconfig(user, { 'certificate-authority': 'ca' }))
+  using files = temporaryFolder({
+    'a/config': JSON.stringify(rest),
+    'a/ca': 'CA',
+    'b/config': JSON.stringify({ users }),
+    'b/cert': 'CERTIFICATE',
+    'b/key': 'KEY',
+  })
+  const list = [files.path('a/config'), files.path('b/config')].join(delimiter)
+  const { tls } = await (await kubeconfigAccess(list)).credentials()
+  assert.deepEqual([tls.ca, tls.cert, tls.key].map(String), ['CA', 'CERTIFICATE', 'KEY'])
+})
+
+test('takes the token of the auth-provider oidc', async () => {
+  const token = [{}, { exp: 2 ** 40 }, '']
+    .map((part) => btoa(JSON.stringify(part)).replaceAll('=', ''))
+    .join('.')
+  const user = { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } }
+  using files = temporaryFolder({ config: kubeconfig(user) })
+  const access = await kubeconfigAccess(files.path('config'))
+  assert.equal((await access.credentials()).headers.authorization, `Bearer ${token}`)
+})
+
+test('the error about invalid YAML names the file and the line, and quotes no token', async () => {
+  using files = temporaryFolder({ config: 'users:\n- user: {token: top-secret}}\n' })
+  await assert.rejects(kubeconfigAccess(files.path('config')), ({ message }: Error) => {
+    assert.doesNotMatch(message, /top-secret/)
+    assert.match(message, /config: .* line 2/)
+    return true
+  })
+})

@@ -1,6 +1,5 @@
 // Runs the credential plugin of a kubeconfig (`exec`), as kubectl does. Its messages go to the terminal, because some
 // plugins ask people to open a page and enter a code.
-import { dirname, isAbsolute, join } from 'node:path'
 import { ExecaError, execa } from 'execa'
 
 export interface CredentialPlugin {
@@ -22,10 +21,10 @@ export interface PluginCredential {
   readonly expirationTimestamp?: string
 }
 
-/** `file` is the kubeconfig that names the plugin, `cluster` what a plugin may ask to know of the cluster. */
+/** A plugin gets `cluster` if it asks for it. */
 export async function runPlugin(
   plugin: CredentialPlugin,
-  { file, cluster }: { readonly file: string; readonly cluster: object },
+  cluster: object,
 ): Promise<PluginCredential> {
   const { command, args, env, provideClusterInfo, installHint } = plugin
   const { apiVersion = 'client.authentication.k8s.io/v1', interactiveMode = 'IfAvailable' } = plugin
@@ -35,20 +34,15 @@ export async function runPlugin(
   }
   const spec = { interactive, ...(provideClusterInfo ? { cluster } : {}) }
   const info = { apiVersion, kind: 'ExecCredential', spec }
-  const isRelative = command.includes('/') && !isAbsolute(command)
   try {
-    const { stdout } = await execa(
-      isRelative ? join(dirname(file), command) : command,
-      args ?? [],
-      {
-        env: {
-          ...Object.fromEntries((env ?? []).map(({ name, value }) => [name, value])),
-          KUBERNETES_EXEC_INFO: JSON.stringify(info),
-        },
-        stdin: interactive ? 'inherit' : 'ignore',
-        stderr: ['inherit', 'pipe'],
+    const { stdout } = await execa(command, args ?? [], {
+      env: {
+        ...Object.fromEntries((env ?? []).map(({ name, value }) => [name, value])),
+        KUBERNETES_EXEC_INFO: JSON.stringify(info),
       },
-    )
+      stdin: interactive ? 'inherit' : 'ignore',
+      stderr: ['inherit', 'pipe'],
+    })
     return credentialIn(stdout)
   } catch (error) {
     if (!(error instanceof ExecaError)) throw error

@@ -23,7 +23,7 @@ function isDirect({ hostname, port, protocol }: URL, exceptions: string): boolea
     .some((entry) => isMeant(entry.trim(), host, usedPort))
 }
 
-/** `one` is `*`, an address, a prefix, or a domain, the last with or without its own name (`.example.com`). */
+/** `entry` is `*`, an address, a prefix, or a domain, the last with or without its own name (`.example.com`). */
 function isMeant(entry: string, host: string, usedPort: string): boolean {
   if (entry === '') return false
   if (entry === '*') return true
