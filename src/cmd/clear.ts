@@ -6,8 +6,8 @@ import { DaemonLink } from '../frr/daemons/daemon-links.ts'
 import { readSessions } from '../frr/sessions/parse.ts'
 import { endSession, startSession } from '../frr/sessions/session-restart.ts'
 import { type BgpSession, placeKey, type SessionPlace } from '../frr/sessions/sessions.ts'
-import { NodeLook, nodeLookFlags } from '../inspect/node-look.ts'
 import { nodeStatus } from '../inspect/node-status.ts'
+import { NodeObserver, nodeObserverFlags } from '../inspect/observe-node.ts'
 import {
   chooseSession,
   describeRestart,
@@ -31,7 +31,7 @@ const flags = {
   yes: booleanFlag('Restart the session without a question.'),
   vrf: textFlag('VRF of the session, when several have the same neighbour.', '', { value: 'VRF' }),
   waitSeconds,
-  ...nodeLookFlags,
+  ...nodeObserverFlags,
 }
 
 export const help: CommandHelp = {
@@ -51,8 +51,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (peer === undefined || more.length > 0) {
     throw new UsageError('say which session to restart: the name of one BGPPeer')
   }
-  await using look = new NodeLook(given)
-  const seen = await look.look()
+  await using observer = new NodeObserver(given)
+  const seen = await observer.observe()
   const silence = seen.silent.get('bgpd')
   if (silence !== undefined) throw new Error(`bgpd does not answer: ${silence}`)
   const report = nodeStatus(seen)
@@ -71,7 +71,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     return 0
   }
   signal.throwIfAborted()
-  const after = nodeStatus(await look.look()).sessions
+  const after = nodeStatus(await observer.observe()).sessions
   const same = after.find((nodeSession) => placeKey(nodeSession) === placeKey(session)) ?? session
   print(explainDowntime(same, given.waitSeconds))
   return 1

@@ -2,9 +2,9 @@
 // speaker adds what only it knows. On a machine that is no node, it shows all nodes of the cluster instead.
 import { setTimeout as delay } from 'node:timers/promises'
 import { clusterStatus, layoutClusterStatus } from '../inspect/cluster-status.ts'
-import { NodeLook, nodeLookFlags } from '../inspect/node-look.ts'
 import { isNode, nodeStatus } from '../inspect/node-status.ts'
 import { accessTo, kubeconfigOf, objectsFlags } from '../inspect/objects-flags.ts'
+import { NodeObserver, nodeObserverFlags } from '../inspect/observe-node.ts'
 import { layoutStatus } from '../inspect/status-layout.ts'
 import { paint, Screen, type TerminalLine } from '../inspect/terminal.ts'
 import { booleanFlag, type Flag, type FlagValues, onlyFlags, UsageError } from '../program/flags.ts'
@@ -36,7 +36,7 @@ const flags = {
   cluster: booleanFlag(
     'Show all nodes, as they report to the API server: the BGP sessions that are down, invalid objects, and addresses that another machine has. With a kubeconfig, this is the default on a machine without a speaker.',
   ),
-  ...nodeLookFlags,
+  ...nodeObserverFlags,
   ...clusterFlags,
   width,
   noColor,
@@ -50,7 +50,7 @@ export const help: CommandHelp = {
 }
 
 const EVERY_MS = 1_000
-/** Each look reads the reports of all nodes. */
+/** Each observation reads the reports of all nodes. */
 const CLUSTER_EVERY_MS = 5_000
 const UNLIMITED = 10_000
 
@@ -62,14 +62,14 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   }
   const hasColor = stdout.isTTY === true && !given.noColor
   await using stack = new AsyncDisposableStack()
-  const look = await lookIn(given, signal, stack)
+  const observe = await observerOf(given, signal, stack)
   if (given.watch) {
     if (given.json)
-      return await repeat(look, signal, ({ report }) => printData(printPlan(report, 0)))
+      return await repeat(observe, signal, ({ report }) => printData(printPlan(report, 0)))
     using screen = new Screen(stdout, hasColor)
-    return await repeat(look, signal, ({ layout }) => screen.draw(layout))
+    return await repeat(observe, signal, ({ layout }) => screen.draw(layout))
   }
-  const { report, layout } = await look()
+  const { report, layout } = await observe()
   const columns = given.width || stdout.columns || UNLIMITED
   const lines = () => layout(columns).map((line) => paint(line, hasColor))
   if (given.json) printData(printPlan(report))
@@ -84,42 +84,42 @@ interface Shown {
   readonly layout: (columns: number) => readonly TerminalLine[]
 }
 
-async function lookIn(
+async function observerOf(
   given: FlagValues<typeof flags>,
   signal: AbortSignal,
   stack: AsyncDisposableStack,
 ): Promise<() => Promise<Shown>> {
-  const node = stack.use(new NodeLook(given))
+  const node = stack.use(new NodeObserver(given))
   if (!given.cluster && !(await isElsewhere(node, given))) {
     return async () => {
-      const report = nodeStatus(await node.look())
+      const report = nodeStatus(await node.observe())
       return { everyMs: EVERY_MS, report, layout: (columns) => layoutStatus(report, columns) }
     }
   }
   // Imported only here, because a node needs none of these modules.
   const { openClient } = await import('../kube/client/client.ts')
-  const { lookAtCluster } = await import('../inspect/cluster-look.ts')
+  const { observeCluster } = await import('../inspect/observe-cluster.ts')
   const client = stack.use(openClient(await accessTo(given)))
   return async () => {
-    const report = clusterStatus(await lookAtCluster({ client, ...given, signal }))
+    const report = clusterStatus(await observeCluster({ client, ...given, signal }))
     const layout = (columns: number) => layoutClusterStatus(report, columns)
     return { everyMs: CLUSTER_EVERY_MS, report, layout }
   }
 }
 
 /** True with a kubeconfig on a machine that is no node. A user who names the folder of FRR asks about a node. */
-async function isElsewhere(node: NodeLook, given: FlagValues<typeof flags>): Promise<boolean> {
-  const namesNode = given.frrRunDir !== nodeLookFlags.frrRunDir.fallback
-  return !namesNode && kubeconfigOf(given) !== '' && !isNode(await node.look())
+async function isElsewhere(node: NodeObserver, given: FlagValues<typeof flags>): Promise<boolean> {
+  const namesNode = given.frrRunDir !== nodeObserverFlags.frrRunDir.fallback
+  return !namesNode && kubeconfigOf(given) !== '' && !isNode(await node.observe())
 }
 
 async function repeat(
-  look: () => Promise<Shown>,
+  observe: () => Promise<Shown>,
   signal: AbortSignal,
   show: (shown: Shown) => void,
 ): Promise<number> {
   for (;;) {
-    const shown = await look()
+    const shown = await observe()
     if (!signal.aborted) show(shown)
     // Ctrl-C ends the wait, and is no failure.
     await delay(shown.everyMs, undefined, { signal }).catch(() => {})

@@ -9,7 +9,7 @@ import type { GatheredFile } from './collection.ts'
 
 const FOLDER_MODE = 0o700
 const FILE_MODE = 0o600
-/** Replaces an earlier archive. Fails for a link, which somebody else may have left in a directory such as /tmp. */
+/** Replaces an earlier archive. Fails for a link, which another user may have left in a directory such as /tmp. */
 const REPLACE = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW
 
 /** Throws for a folder with files in it, so that two collections never mix. */

@@ -40,8 +40,8 @@ export interface ClusterSession {
   readonly lastReset?: string
 }
 
-export function clusterStatus(look: ClusterObservation): ClusterStatusReport {
-  const { at, sessions, problems, speakers } = look
+export function clusterStatus(observation: ClusterObservation): ClusterStatusReport {
+  const { at, sessions, problems, speakers } = observation
   const down = sessions.flatMap(sessionDownIn).sort(byPlace)
   const isSingle = down.length === 1
   return {

@@ -331,8 +331,8 @@ function peerLines(peers: readonly PeerWithRoute[]): string[] {
 /** Prints a row as a paragraph: `PEER r1, NEIGHBOR 10.0.0.1, …` */
 function peerList(row: readonly string[]): string[] {
   const named = HEADER.map((title, at) => [title, row[at] ?? ''] as const)
-  const told = named.filter(([, cell]) => cell !== '').map(([title, cell]) => `${title} ${cell}`)
-  return hanging(told.join(', '), 4)
+  const fields = named.filter(([, cell]) => cell !== '').map(([title, cell]) => `${title} ${cell}`)
+  return hanging(fields.join(', '), 4)
 }
 
 const peerRow = (heard: PeerWithRoute): string[] => [

@@ -56,7 +56,7 @@ async function listKind(place: KindPlace, options: ListOptions): Promise<Cluster
   const selection = selectionOf(place)
   const rejection = await fill(copy, selection, options)
   if (!rejection) return { changes: copy.take(), unread: [] }
-  // Nobody names another namespace without wanting its objects.
+  // A user who names another namespace wants its objects.
   const isWanted = rejection.status === 403 && namespace !== options.namespace
   if (!isWanted && isOptionalKind(kind, rejection.status)) return { changes: [], unread: [] }
   const unread = { kind, namespace, ...rejection }

@@ -68,13 +68,13 @@ const DEAD = new Map([
   ['bgpd', 'the daemon is not running'],
   ['bfdd', 'the daemon is not running'],
 ])
-const drawn = (look: NodeObservation, width: number) =>
-  layoutStatus(nodeStatus(look), width).map((line) => paint(line, false))
+const drawn = (observation: NodeObservation, width: number) =>
+  layoutStatus(nodeStatus(observation), width).map((line) => paint(line, false))
 test('settings that wait for a new session are listed, and are no problem', () => {
   const agreed = { holdSeconds: 180, keepaliveSeconds: 60, peerPort: 179 }
   const [first, ...others] = GUIDE.sessions
-  const look = { ...GUIDE, sessions: [{ ...first!, agreed }, ...others] }
-  const lines = drawn(look, 100)
+  const observation = { ...GUIDE, sessions: [{ ...first!, agreed }, ...others] }
+  const lines = drawn(observation, 100)
   assert.ok(lines[0]!.endsWith('all is well'), lines[0])
   assert.ok(
     lines.some((line) => / 180s of 90s +\d+$/.test(line)),
@@ -169,12 +169,12 @@ for (const [what, sessions, because] of [
   ['FRR does not report the sessions', [], 'sessionsUnknown'],
 ] as const) {
   test(`no Service is announced when ${what}`, () => {
-    const look = { ...GUIDE, sessions }
-    const lines = drawn(look, 120)
+    const observation = { ...GUIDE, sessions }
+    const lines = drawn(observation, 120)
     const at = lines.indexOf('Services: 0 of 1 announced from here')
     assert.match(lines[at + 2]!, new RegExp(`${ANNOUNCE_REASONS[because]}$`))
     // The sessions are the problem, not each Service that needs them.
-    assert.ok(nodeStatus(look).wrong.every((one) => one.startsWith('session down')))
+    assert.ok(nodeStatus(observation).wrong.every((one) => one.startsWith('session down')))
   })
 }
 
@@ -196,8 +196,8 @@ test('only a session that is down has the reason of its last reset', () => {
 })
 
 test('FRR does not answer: the sessions of the plan are shown', () => {
-  const look = { ...GUIDE, sessions: [], bfd: [], silent: DEAD }
-  const lines = drawn(look, 80)
+  const observation = { ...GUIDE, sessions: [], bfd: [], silent: DEAD }
+  const lines = drawn(observation, 80)
   assert.equal(lines[1], '! bgpd does not answer: the daemon is not running')
   assert.ok(lines.includes('Sessions: 0 of 4 up'), lines.join('\n'))
   assert.match(lines.join('\n'), /dc1-router-primary +192\.168\.1\.1 +Unknown +0 of 1 +unknown/)

@@ -99,25 +99,25 @@ export interface NodeStatusReport {
   readonly isListening?: true
 }
 
-export function nodeStatus(look: NodeObservation): NodeStatusReport {
-  const plan = 'plan' in look.speaker ? look.speaker.plan : undefined
-  const found = plan ? sessionsOf(plan, look) : confSessions(look)
-  const { settings, speakers } = look.memory ?? {}
-  const sessions = withRemembered(withResets(found, look.resets), settings)
-  const services = plan && servicesOf(plan, sessionsOf(plan, look))
-  const drift = 'drift' in look.conf ? look.conf.drift : []
+export function nodeStatus(observation: NodeObservation): NodeStatusReport {
+  const plan = 'plan' in observation.speaker ? observation.speaker.plan : undefined
+  const found = plan ? sessionsOf(plan, observation) : confSessions(observation)
+  const { settings, speakers } = observation.memory ?? {}
+  const sessions = withRemembered(withResets(found, observation.resets), settings)
+  const services = plan && servicesOf(plan, sessionsOf(plan, observation))
+  const drift = 'drift' in observation.conf ? observation.conf.drift : []
   return {
-    at: look.at,
+    at: observation.at,
     ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
     sessions,
-    bfd: look.bfd,
+    bfd: observation.bfd,
     drift,
     ...(services ? { services } : {}),
     ...(speakers ? { speakers } : {}),
-    ...(speakers && isListening(speakers.rows, look.at) ? { isListening: true } : {}),
+    ...(speakers && isListening(speakers.rows, observation.at) ? { isListening: true } : {}),
     wrong: [
-      ...missingAnswers(look, plan),
-      ...missingSpeakers(look.at, speakers),
+      ...missingAnswers(observation, plan),
+      ...missingSpeakers(observation.at, speakers),
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
       ...(services?.unannounced ?? [])
@@ -129,8 +129,8 @@ export function nodeStatus(look: NodeObservation): NodeStatusReport {
 }
 
 /** False on the machine of an administrator, also if FRR is installed there. */
-export const isNode = (look: NodeObservation): boolean =>
-  'plan' in look.speaker || confSessions(look).length > 0
+export const isNode = (observation: NodeObservation): boolean =>
+  'plan' in observation.speaker || confSessions(observation).length > 0
 
 const withResets = (
   sessions: readonly NodeSession[],

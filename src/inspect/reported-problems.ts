@@ -1,5 +1,5 @@
-// Reads the problems that the controller and the speakers report in their ConfigurationStates. Some are known to nobody
-// else: what FRR rejects on a node, which addresses other machines have, and which Services the API server does not let the
+// Reads the problems that the controller and the speakers report in their ConfigurationStates. Only they know some
+// of them: what FRR rejects on a node, which addresses other machines have, and which Services the API server does not let the
 // controller write.
 import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
 import type { Client } from '../kube/client/client.ts'

@@ -1,5 +1,5 @@
 // Finds FRRConfigurations in namespaces that Ferrule does not read. Watching them would need a permission for every namespace,
-// so only commands look, with the permissions of their user.
+// so only commands search for them, with the permissions of their user.
 import type { FrrConfiguration, RawObject } from '../api/kinds.ts'
 import { isOfMetalLB } from '../config/frr-parts.ts'
 import { type HomeNamespaces, homeNamespaceOf } from '../config/objects.ts'

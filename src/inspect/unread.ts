@@ -21,7 +21,7 @@ export interface UnreadKind {
   readonly readIn?: string
 }
 
-/** Stands in FRR's configuration for a password. FRR takes one word there, and nobody uses this one. */
+/** Replaces a password in FRR's configuration. FRR takes one word there, and no real password is this word. */
 export const NOT_READABLE = '<not-readable>'
 
 const UNKNOWN: { readonly [Kind in ServedKind]?: string } = {

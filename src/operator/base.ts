@@ -1,5 +1,5 @@
 // Reads manifests/, the one source of every way to install: install.yaml, the chart and the operator. In a
-// checkout the folder stands beside src/, in the image and in a package beside dist/.
+// checkout the folder is beside src/, in the image and in a package beside dist/.
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Document, isScalar, parse, parseAllDocuments, visit } from 'yaml'

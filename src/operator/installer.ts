@@ -15,7 +15,7 @@ export interface InstallerOptions {
   readonly copies: Pick<RawCopies, 'wrote'>
   readonly writing: Writing
   readonly log: Log
-  readonly record: (told: ObjectEvent) => void
+  readonly record: (event: ObjectEvent) => void
   /** Asks for another pass after this time. */
   readonly later: (ms: number) => void
 }

@@ -40,7 +40,7 @@ export interface OperatorOptions {
   /** The objects of manifests/. */
   readonly base: readonly KubeObject[]
   readonly log: Log
-  readonly record: (told: ObjectEvent) => void
+  readonly record: (event: ObjectEvent) => void
   /** Asks for another pass after this time. */
   readonly later: (ms: number) => void
 }
@@ -180,7 +180,7 @@ export class Operator {
     }
   }
 
-  /** Read once: the operator runs in this namespace, so nobody can replace it meanwhile. */
+  /** Read once: the operator runs in this namespace, so the namespace cannot be replaced meanwhile. */
   async #ownNamespace(): Promise<ObjectOwner> {
     const { given, writing } = this.#options
     const path = pathOf({ apiVersion: 'v1', plural: 'namespaces' }, { name: given.namespace })
@@ -205,7 +205,7 @@ export class Operator {
       copies.wrote(await writeConditions(writing, written))
       this.#corrections.wrote(name, content, performance.now())
     } catch (error) {
-      // Somebody deleted or changed the object. The watch starts another pass.
+      // Another client deleted or changed the object. The watch starts another pass.
       if (isStatus(error, 404, 409)) return
       throw error
     }

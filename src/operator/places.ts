@@ -25,7 +25,7 @@ export type ObjectEdit =
   | { readonly do: 'append'; readonly at: Spot }
   /** Makes one item of the setting and adds it to the end of a list. */
   | { readonly do: 'insert'; readonly at: Spot; readonly as: (value: string) => Json }
-  /** Removes what stands at the spot when the setting is empty, or when it equals `unless`. */
+  /** Removes the value at the spot when the setting is empty, or when it equals `unless`. */
   | { readonly do: 'keep'; readonly at: Spot; readonly unless?: string }
   /** Sets image and pull policy of a container. */
   | { readonly do: 'image'; readonly at: Spot }

@@ -196,5 +196,5 @@ export const InstallSettings = z.strictObject({
 })
 export type InstallSettings = z.output<typeof InstallSettings>
 
-/** All settings but the namespace, which stands in many places; `buildObjects` replaces it. */
+/** All settings but the namespace, which occurs in many places; `buildObjects` replaces it. */
 export const SETTINGS = settingsIn(InstallSettings)

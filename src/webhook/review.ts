@@ -101,8 +101,8 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   if (!request.object) return invalid('object: is required: an object with fields')
   if (request.object.kind !== kind) return invalid(`kind: must be ${kind}`)
   if (typeof request.object.apiVersion !== 'string') return invalid('apiVersion: must be a text')
-  // Allow writes that change neither spec nor labels, however wrong the object is. Otherwise nobody could
-  // remove its finalizer, and so nobody could delete it. Labels count because advertisements select pools by them.
+  // Allow writes that change neither spec nor labels, however wrong the object is. Otherwise users could not
+  // remove its finalizer, and so could not delete it. Labels count because advertisements select pools by them.
   if (request.oldObject && isSameText(request.object, request.oldObject)) return { allowed: true }
   const namespace = homeNamespaceOf(kind, context.objects)
   if (kind === 'FRRConfiguration' && request.namespace !== namespace) {

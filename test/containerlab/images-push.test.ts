@@ -10,13 +10,9 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { parse, parseAllDocuments } from 'yaml'
+import { ARCHITECTURES, type Architecture, localName } from '../../tools/images/architecture.ts'
 import { run } from '../../tools/images/command.ts'
 import { type Docker, openDocker } from '../../tools/images/docker.ts'
-import {
-  ARCHITECTURES,
-  type Architecture,
-  localName,
-} from '../../tools/images/image-architecture.ts'
 import { anyExists } from '../../tools/setup/packages.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePort } from '../support/free-port.ts'

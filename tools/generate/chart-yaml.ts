@@ -75,7 +75,7 @@ export function printYaml(document: Document): string {
   return document.toString({ lineWidth: 110, flowCollectionPadding: false })
 }
 
-/** Lines of a template without their indentation. `indent` is the column where they will stand. */
+/** Lines of a template without their indentation. `indent` is the column where they will begin. */
 export type TemplateLines = (indent: number) => readonly string[]
 
 const WORD = /__(\d+)__/g

@@ -196,7 +196,7 @@ async function leftovers(root: string, wanted: ReadonlySet<string>): Promise<Sta
     for (const name of names.sort()) {
       const path = `${folder}/${name}`
       if (wanted.has(path)) continue
-      // The folder can have files that somebody wrote by hand.
+      // The folder can have files that a person wrote by hand.
       const content = await orAbsent(readFile(join(root, path), 'utf8'))
       if (content?.includes(MARK_BEGINS)) found.push({ path })
     }

@@ -1,4 +1,4 @@
-// Pure. Renders the tables of docs/security.md: every permission of the manifests, with the reason that stands as a
+// Pure. Renders the tables of docs/security.md: every permission of the manifests, with the reason that is written as a
 // comment above its rule.
 import assert from 'node:assert/strict'
 import { type Document, isMap, isSeq, type YAMLMap } from 'yaml'

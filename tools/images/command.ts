@@ -4,13 +4,13 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { booleanFlag, onlyFlags, textFlag, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
+import { ARCHITECTURES, type Architecture, HOST } from './architecture.ts'
 import { openDocker, whyNoDocker } from './docker.ts'
-import { ARCHITECTURES, type Architecture, HOST } from './image-architecture.ts'
-import { compressedBytes, saveImage, writeSbom } from './image-files.ts'
-import { writeInstallation } from './image-installation.ts'
-import { checkRegistry, type PushedImages, pushImages } from './image-push.ts'
-import { parseRegistry } from './image-registry.ts'
+import { compressedBytes, saveImage, writeSbom } from './files.ts'
 import { ensureImagesFor } from './images.ts'
+import { writeInstallation } from './installation.ts'
+import { checkRegistry, type PushedImages, pushImages } from './push.ts'
+import { parseRegistry } from './registry.ts'
 
 const flags = {
   tag: textFlag('Tag of both images.', 'dev', { value: 'TAG' }),

@@ -7,10 +7,10 @@ import { commit } from '../../src/program/commit.ts'
 import { version } from '../../src/program/installed-file.ts'
 import { holdLock } from '../lab/process.ts'
 import { cacheDir } from '../setup/cache-dir.ts'
+import { type Architecture, HOST, localName, setArchitecture } from './architecture.ts'
+import { findBase, mirrorArgs } from './base.ts'
+import { dockerfile, fingerprint, type ImageName, stageContext } from './context.ts'
 import type { Docker } from './docker.ts'
-import { type Architecture, HOST, localName, setArchitecture } from './image-architecture.ts'
-import { findBase, mirrorArgs } from './image-base.ts'
-import { dockerfile, fingerprint, type ImageName, stageContext } from './image-context.ts'
 
 const SOURCES = 'ferrule.sources'
 const VERSION = 'org.opencontainers.image.version'
@@ -18,7 +18,7 @@ const BASE_NAME = 'org.opencontainers.image.base.name'
 
 export interface ImageOptions {
   readonly tag?: string
-  /** An image with apt that provides the packages. Default: see image-base.ts. */
+  /** An image with apt that provides the packages. Default: see base.ts. */
   readonly base?: string
   /** Builds without any cache, to get today's packages of Debian. */
   readonly fresh?: boolean

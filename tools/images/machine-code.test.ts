@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { copyWithoutSymbols } from './image-machine-code.ts'
+import { copyWithoutSymbols } from './machine-code.ts'
 
 test('Node runs without its symbols, and is smaller', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'node-'))

@@ -7,7 +7,7 @@ import type { ClusterObservation } from './cluster-status.ts'
 import { listReportedProblems } from './reported-problems.ts'
 import { listSpeakers } from './speaker-readiness.ts'
 
-export async function lookAtCluster(place: {
+export async function observeCluster(place: {
   readonly client: Client
   readonly namespace: string
   readonly signal: AbortSignal

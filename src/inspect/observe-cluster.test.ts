@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { reject, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
-import { lookAtCluster } from './cluster-look.ts'
+import { observeCluster } from './observe-cluster.ts'
 
 const STATES = '/apis/frrk8s.metallb.io/v1beta1/namespaces/ours/bgpsessionstates'
 const PROBLEMS = '/apis/metallb.io/v1beta1/namespaces/ours/configurationstates'
@@ -27,8 +27,8 @@ test('reads sessions, problems and speakers, and needs the permission only for t
   server.put(PODS, { ...pod, metadata })
   server.put(PODS, { ...pod, metadata: { ...metadata, name: 'other', labels: {} } })
   const signal = AbortSignal.timeout(10_000)
-  const look = () => lookAtCluster({ client, namespace: 'ours', signal })
-  const { sessions, problems, speakers } = await look()
+  const observe = () => observeCluster({ client, namespace: 'ours', signal })
+  const { sessions, problems, speakers } = await observe()
   assert.deepEqual([sessions[0]!.status, sessions.length], [status, 1])
   assert.deepEqual(problems, [{ reporter: 'speaker-n1', message: 'Service default/web: no' }])
   assert.deepEqual(speakers, [{ node: 'n1', isReady: true }])
@@ -41,9 +41,9 @@ test('reads sessions, problems and speakers, and needs the permission only for t
     }
   }
   forbid(PODS)
-  assert.equal((await look()).speakers, undefined)
+  assert.equal((await observe()).speakers, undefined)
   forbid(PROBLEMS)
-  assert.equal((await look()).problems, undefined)
+  assert.equal((await observe()).problems, undefined)
   forbid(STATES)
-  await assert.rejects(look(), /BGPSessionStates of namespace ours cannot be read/)
+  await assert.rejects(observe(), /BGPSessionStates of namespace ours cannot be read/)
 })

@@ -2,10 +2,10 @@
 // The Docker client does it, so its credentials count.
 import { BlockList, isIP } from 'node:net'
 import { ExecaError } from 'execa'
+import type { Architecture } from './architecture.ts'
 import type { Docker } from './docker.ts'
-import type { Architecture } from './image-architecture.ts'
-import { explainFault, faultIn, type Registry } from './image-registry.ts'
 import type { Images } from './images.ts'
+import { explainFault, faultIn, type Registry } from './registry.ts'
 
 export interface PushedImage {
   /** With the tag. */

@@ -3,7 +3,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { type Architecture, HOST, NODE_NAMES } from './image-architecture.ts'
+import { type Architecture, HOST, NODE_NAMES } from './architecture.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

@@ -18,7 +18,7 @@ import { readServedPlan, readSpeakerMemory } from './served-plan.ts'
 
 const { frrRunDir, frrConfigDir } = nodeFlags
 /** How commands find FRR and the speaker of this node. */
-export const nodeLookFlags = {
+export const nodeObserverFlags = {
   frrRunDir,
   frrConfigDir,
   healthProbePort: portFlag(
@@ -27,7 +27,7 @@ export const nodeLookFlags = {
   ),
 }
 
-export interface NodeLookOptions {
+export interface NodeObserverOptions {
   readonly frrRunDir: string
   readonly frrConfigDir: string
   /** The port of the speaker on loopback. */
@@ -52,13 +52,13 @@ const SESSIONS = { bgpd: 'show bgp vrf all summary json', bfdd: 'show bfd peers 
 
 const RESETS = 'show bgp vrf all neighbors json'
 
-export class NodeLook implements AsyncDisposable {
-  readonly #options: NodeLookOptions
+export class NodeObserver implements AsyncDisposable {
+  readonly #options: NodeObserverOptions
   readonly #links: ReadonlyMap<Daemon, DaemonLink>
   readonly #agreements = new SessionAgreements()
   readonly #running = new Map<Daemon, { tree: ConfigTree; bytes: number; at: number }>()
 
-  constructor(options: NodeLookOptions) {
+  constructor(options: NodeObserverOptions) {
     this.#options = options
     const { frrRunDir: runDir } = options
     const onLost = (): void => this.#running.clear()
@@ -70,7 +70,7 @@ export class NodeLook implements AsyncDisposable {
     )
   }
 
-  async look(): Promise<NodeObservation> {
+  async observe(): Promise<NodeObservation> {
     const at = Date.now()
     const silent = new Map<Daemon, string>()
     const show = (command: string) => this.#links.get('bgpd')!.show(command)

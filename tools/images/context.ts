@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto'
 import { cp, glob, mkdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { execa } from 'execa'
-import { type Architecture, HOST } from './image-architecture.ts'
-import { copyWithoutSymbols, findMachineCode, nodePackage } from './image-machine-code.ts'
+import { type Architecture, HOST } from './architecture.ts'
+import { copyWithoutSymbols, findMachineCode, nodePackage } from './machine-code.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

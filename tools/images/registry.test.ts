@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { explainFault, faultIn, parseRegistry } from './image-registry.ts'
+import { explainFault, faultIn, parseRegistry } from './registry.ts'
 
 const ACCEPTED: readonly (readonly [string, { host: string; prefix: string }])[] = [
   ['registry.example/team', { host: 'registry.example', prefix: 'registry.example/team' }],

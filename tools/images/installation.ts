@@ -3,7 +3,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
-import type { PushedImage, PushedImages } from './image-push.ts'
+import type { PushedImage, PushedImages } from './push.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
+import { type Architecture, HOST, saveAs } from './architecture.ts'
 import type { Docker } from './docker.ts'
-import { type Architecture, HOST, saveAs } from './image-architecture.ts'
-import { nodePackage } from './image-machine-code.ts'
+import { nodePackage } from './machine-code.ts'
 import {
   cycloneDx,
   type DebianPackage,
