@@ -1,5 +1,5 @@
 // Pure. Addresses that this node shall answer for, and does not at the moment: another machine has them, or may
-// have them (other-owners.ts). The answerer asks for every frame, so the usual case costs one comparison.
+// have them (dispute-table.ts). The answerer reads this for every frame, so the usual case costs one comparison.
 import type { AddressEntry, AnsweringLink } from './table.ts'
 
 export class Silence {
@@ -7,7 +7,7 @@ export class Silence {
   isHung = false
   /** Another node took over while the main thread hung. This one answers for nothing at all and announces nothing. */
   isTotal = false
-  /** Texts of addresses, by the index of the interface on which nobody gets an answer. */
+  /** Texts of addresses, by the index of the interface that does not answer for them. */
   readonly #byLink = new Map<number, Set<string>>()
 
   covers({ address }: AddressEntry, { index }: AnsweringLink): boolean {

@@ -8,7 +8,7 @@ import { Announcer } from './announce/announcer.ts'
 import type { GratuitousEvent } from './announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from './answer.ts'
 import { FrameCounters } from './counters.ts'
-import { ConflictWatch } from './disputes/conflict-watch.ts'
+import { DisputeWatch } from './disputes/dispute-watch.ts'
 import { MulticastGroups } from './kernel/multicast-groups.ts'
 import { openProxyCheck } from './kernel/neighbors.ts'
 import { PacketSocket } from './kernel/packet-socket.ts'
@@ -52,7 +52,7 @@ class Layer2Worker implements Disposable {
   readonly #links = new AnsweringLinks()
   #linkTimer: NodeJS.Timeout | undefined
   readonly #announcer: Announcer
-  readonly #conflicts: ConflictWatch
+  readonly #disputes: DisputeWatch
   readonly #life: LifeWatch
   readonly #groups: MulticastGroups
   readonly #promiscuous: PromiscuousLinks
@@ -77,8 +77,8 @@ class Layer2Worker implements Disposable {
         { arp: arp.announcements, ndp: ndp.announcements },
       ),
     )
-    this.#conflicts = stack.use(
-      new ConflictWatch({
+    this.#disputes = stack.use(
+      new DisputeWatch({
         counters,
         report,
         silence,
@@ -100,7 +100,7 @@ class Layer2Worker implements Disposable {
         this.#change(order)
         return
       case 'nodes':
-        this.#conflicts.handle(order)
+        this.#disputes.handle(order)
         this.#links.admission.setNodes(order.allAlive)
         break
       case 'exclude':
@@ -115,7 +115,7 @@ class Layer2Worker implements Disposable {
         this.#announcer.handle({ kind: 'announce-all' })
         return
       case 'announce-all':
-        this.#conflicts.handle({ kind: 'believed-dead' })
+        this.#disputes.handle({ kind: 'believed-dead' })
         this.#links.admission.requestAnnounceAll(performance.now())
         break
     }
@@ -127,7 +127,7 @@ class Layer2Worker implements Disposable {
   #setHung(isHung: boolean): void {
     this.#state.silence.isHung = isHung
     // The nodes that took over claim the addresses until they know that this one is back.
-    if (isHung) this.#conflicts.handle({ kind: 'believed-dead' })
+    if (isHung) this.#disputes.handle({ kind: 'believed-dead' })
   }
 
   /** Another node takes over. This one cannot learn which addresses it still has before its main thread is back. */
@@ -166,7 +166,7 @@ class Layer2Worker implements Disposable {
     const entries = put.map((address) => this.#put(address))
     if (entries.length > 0) {
       // An address that may be in use is silent before the first announcement could leave.
-      this.#conflicts.handle({ kind: 'put', entries })
+      this.#disputes.handle({ kind: 'put', entries })
       this.#announcer.handle({ kind: 'put', entries })
     }
     if (this.#reportedLinks === undefined) this.#waitingGeneration = generation
@@ -190,7 +190,7 @@ class Layer2Worker implements Disposable {
       if (entry?.address.family === 6) this.#groups.removeAddress(entry.bytes)
     }
     this.#announcer.handle({ kind: 'removed', addresses })
-    this.#conflicts.handle({ kind: 'removed', addresses })
+    this.#disputes.handle({ kind: 'removed', addresses })
   }
 
   #claim({ claimed, asked, claimant, rank, isDirect }: FrameAnswer, index: number): void {
@@ -198,8 +198,8 @@ class Layer2Worker implements Disposable {
     const entry = claimed ?? asked
     if (!entry || !link) return
     if (this.#state.silence.isHung) this.#fallSilent()
-    const kind = claimed ? 'claim' : 'question'
-    this.#conflicts.handle({ kind, entry, link, mac: claimant, rank, isDirect })
+    const kind = claimed ? 'claim' : 'probe'
+    this.#disputes.handle({ kind, entry, link, mac: claimant, rank, isDirect })
   }
 
   /** Two interfaces in one LAN hear each other. The one that stays announces once more, to be the last one heard. */
@@ -221,10 +221,10 @@ class Layer2Worker implements Disposable {
     this.#state.ownMacs = overview.ownMacs
     this.#state.links = links
     for (const index of before.keys()) {
-      if (!links.has(index)) this.#tell({ kind: 'link-gone', index })
+      if (!links.has(index)) this.#passLinkEvent({ kind: 'link-gone', index })
     }
     for (const link of links.values()) {
-      if (before.get(link.index) !== link) this.#tell({ kind: 'link', link })
+      if (before.get(link.index) !== link) this.#passLinkEvent({ kind: 'link', link })
     }
     for (const index of this.#linkTable.takeMoved()) {
       this.#announcer.handle({ kind: 'link-moved', index })
@@ -244,8 +244,8 @@ class Layer2Worker implements Disposable {
   }
 
   /** The order matters: what is silent must not be announced. */
-  #tell(event: GratuitousEvent & { readonly kind: 'link' | 'link-gone' }): void {
-    this.#conflicts.handle(event)
+  #passLinkEvent(event: GratuitousEvent & { readonly kind: 'link' | 'link-gone' }): void {
+    this.#disputes.handle(event)
     this.#announcer.handle(event)
   }
 

@@ -160,6 +160,27 @@ scenario(
 )
 
 scenario(
+  'a better node that was deaf hears again: the conflict stays reported while the other node yields',
+  { size: 2 },
+  ({ lan, nodes, best, runUntil }) => {
+    const other = nodes.find((node) => node !== best)!
+    lan.wire = (from, to) => !(to === best.mac && from === other.mac)
+    nodes[1]!.own([VIP])
+    // Further claims make the other node report the deaf one.
+    for (const afterMs of [11_000, 22_000, 33_000]) {
+      runUntil(afterMs)
+      best.disown([VIP])
+      best.own([VIP])
+    }
+    runUntil(MINUTE_MS)
+    assert.deepEqual(other.news, [`conflict defending ${VIP} ${best.mac & 0xff}`])
+    lan.wire = () => true
+    runUntil(10 * MINUTE_MS)
+    assert.equal(other.news.at(-1), `conflict yielded ${VIP} ${best.mac & 0xff}`)
+  },
+)
+
+scenario(
   'half of all broadcasts are lost: the client finds one owner, and stays there',
   { size: 3 },
   ({ lan, client, nodes, best, runUntil }) => {
@@ -181,11 +202,11 @@ scenario(
     nodes[0]!.own([text], 'none')
     runUntil(5 * MINUTE_MS)
     assert.deepEqual([client.owner, client.changes.length], [machine.mac, 1])
-    assert.deepEqual([client.doubled, nodes[0]!.news], [[], [`occupied ${text} 99`]])
+    assert.deepEqual([client.doubled, nodes[0]!.news], [[], [`conflict yielded ${text} 99`]])
     machine.leave()
     runUntil(6 * MINUTE_MS)
     assert.equal(client.owner, nodes[0]!.mac)
-    assert.deepEqual(nodes[0]!.news.at(-1), `free ${text} 99`)
+    assert.deepEqual(nodes[0]!.news.at(-1), `conflict-over yielded ${text} 99`)
   },
 )
 
@@ -208,7 +229,7 @@ scenario(
   ({ lan, client, nodes, runUntil }) => {
     const machine = new ForeignMachine(lan, 99, VIP)
     runUntil(10 * MINUTE_MS)
-    assert.ok(nodes[0]!.news.includes(`report ${VIP} ${machine.mac & 0xff}`))
+    assert.ok(nodes[0]!.news.includes(`conflict defending ${VIP} ${machine.mac & 0xff}`))
     assert.equal(client.changesAfter(START_MS + 1_000), 0)
     assert.equal(client.owner, nodes[0]!.mac)
   },

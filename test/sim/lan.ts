@@ -8,7 +8,8 @@ import {
   writeMessage,
 } from '../../src/l2/announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from '../../src/l2/answer.ts'
-import { type ContestEvent, Contests } from '../../src/l2/disputes/contests.ts'
+import { DisputeTable } from '../../src/l2/disputes/dispute-table.ts'
+import { type DisputeEvent, stepDisputes } from '../../src/l2/disputes/step.ts'
 import { type LastOwner, RANK_BYTES } from '../../src/l2/layer2.ts'
 import { Silence } from '../../src/l2/silence.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf } from '../../src/l2/table.ts'
@@ -82,7 +83,7 @@ export class LanNode {
   readonly #silence = new Silence()
   readonly #link: AnsweringLink
   readonly #answerer: Answerer
-  readonly #contests = new Contests({ silence: this.#silence })
+  readonly #disputes = new DisputeTable({ silence: this.#silence })
   readonly #gratuitous = new Gratuitous({ table: this.#table, silence: this.#silence })
   #isAlive = true
   /** The conflicts that users of this node see. */
@@ -101,7 +102,7 @@ export class LanNode {
       silence: this.#silence,
     })
     lan.plug({ mac: this.mac, receive: (frame) => this.#receive(frame) })
-    this.#contest({ kind: 'link', link: this.#link })
+    this.#dispute({ kind: 'link', link: this.#link })
     this.#announce({ kind: 'link', link: this.#link })
   }
 
@@ -118,14 +119,14 @@ export class LanNode {
       }),
     )
     for (const entry of entries) this.#table.put(entry)
-    this.#contest({ kind: 'put', entries })
+    this.#dispute({ kind: 'put', entries })
     this.#announce({ kind: 'put', entries })
   }
 
   disown(addresses: readonly string[]): void {
     for (const text of addresses) this.#table.remove(text)
     this.#announce({ kind: 'removed', addresses })
-    this.#contest({ kind: 'removed', addresses })
+    this.#dispute({ kind: 'removed', addresses })
   }
 
   die(): void {
@@ -143,28 +144,30 @@ export class LanNode {
   #hear({ claimed, asked, claimant, rank, isDirect }: FrameAnswer): void {
     const entry = claimed ?? asked
     if (!entry) return
-    const kind = claimed ? 'claim' : 'question'
-    this.#contest({ kind, entry, link: this.#link, mac: claimant, rank, isDirect })
+    const kind = claimed ? 'claim' : 'probe'
+    this.#dispute({ kind, entry, link: this.#link, mac: claimant, rank, isDirect })
   }
 
-  #contest(event: ContestEvent): void {
-    const { effects, nextAt } = this.#contests.step(event, this.#lan.clock.now)
+  #dispute(event: DisputeEvent): void {
+    const { effects, nextAt } = stepDisputes(this.#disputes, event, this.#lan.clock.now)
     for (const effect of effects) {
       switch (effect.kind) {
         case 'split':
           this.splits += 1
           break
-        case 'report':
-        case 'occupied':
-        case 'over':
-        case 'free':
-          this.news.push(`${effect.kind} ${effect.entry.address.text} ${effect.mac & 0xff}`)
+        case 'conflict':
+        case 'conflict-over': {
+          const state = effect.isSilent ? 'yielded' : 'defending'
+          this.news.push(
+            `${effect.kind} ${state} ${effect.entry.address.text} ${effect.mac & 0xff}`,
+          )
           break
+        }
         default:
           this.#announce(effect)
       }
     }
-    this.#wake(nextAt, () => this.#contest({ kind: 'tick' }))
+    this.#wake(nextAt, () => this.#dispute({ kind: 'tick' }))
   }
 
   #announce(event: GratuitousEvent): void {

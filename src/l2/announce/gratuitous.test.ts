@@ -281,14 +281,14 @@ test('an address that another machine claims is not refreshed until the machine 
   const { put, link, step, until, take } = run({ refreshEveryMs: 60_000 })
   link(eth0)
   put(entry('192.0.2.1'))
-  step({ kind: 'contested', address: '192.0.2.1', isContested: true })
+  step({ kind: 'contested', address: '192.0.2.1', index: eth0.index, isContested: true })
   until(600_000)
   assert.equal(take().length, BURST.length)
   step({ kind: 'defend', address: '192.0.2.1', index: 2 })
   assert.equal(take().length, 1)
   until(900_000)
   assert.equal(take().length, 0)
-  step({ kind: 'contested', address: '192.0.2.1', isContested: false })
+  step({ kind: 'contested', address: '192.0.2.1', index: eth0.index, isContested: false })
   until(959_000)
   assert.deepEqual(take(), ['900000 192.0.2.1@eth0'])
 })
@@ -315,14 +315,14 @@ test('a message is sent once, even during a burst, and only on its interface', (
   link(eth1)
   put(entry('192.0.2.1', ['eth0']))
   take()
-  const message = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  const message = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
   step(message)
   step({ ...message, link: { ...eth0, index: 4 } })
-  assert.deepEqual(take(), ['0 ask 192.0.2.1@eth0'])
+  assert.deepEqual(take(), ['0 probe 192.0.2.1@eth0'])
   until(10_000)
   assert.equal(take().length, BURST.length - 1)
-  step({ ...message, kind: 'tell' })
-  assert.deepEqual(take(), ['10000 tell 192.0.2.1@eth0'])
+  step({ ...message, kind: 'claim' })
+  assert.deepEqual(take(), ['10000 claim 192.0.2.1@eth0'])
 })
 
 test('messages keep to the budget, and equal ones are sent once', () => {
@@ -332,10 +332,10 @@ test('messages keep to the budget, and equal ones are sent once', () => {
   until(20_000)
   take()
   for (let i = 0; i < 4; i++) put(entry(`192.0.2.${2 + i}`))
-  const message = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  const message = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
   for (let i = 0; i < 10; i++) step(message)
   until(30_000)
-  const asked = take().filter((line) => line.includes('ask'))
+  const asked = take().filter((line) => line.includes('probe'))
   assert.equal(asked.length, 1)
 })
 
@@ -460,7 +460,7 @@ test('an ARP announcement is a request and then a reply', () => {
 test('a question leads no neighbour to another machine', () => {
   const bytes = new Uint8Array(128)
   const arp = emptyArp()
-  const v4 = { kind: 'ask', entry: entry('192.0.2.1'), link: eth0, to: undefined } as const
+  const v4 = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: undefined } as const
   assert.equal(readArp({ ...frameOf(bytes), length: writeMessage(bytes, 0, v4) }, arp), 0)
   assert.deepEqual(
     [arp.operation, arp.senderMac, arp.senderAddress, arp.targetAddress, arp.destination],
@@ -490,7 +490,7 @@ for (const text of ['192.0.2.1', '2001:db8::1']) {
       assert.deepEqual(heard, rank)
     }
     check(writeAnnouncement(bytes, 0, one, 0))
-    for (const kind of ['ask', 'tell'] as const) {
+    for (const kind of ['probe', 'claim'] as const) {
       check(writeMessage(bytes, 0, { ...one, kind, to: 0x02000000aa02 }))
       assert.equal(readMac(bytes, 0), 0x02000000aa02)
     }

@@ -47,10 +47,15 @@ export type GratuitousEvent =
   | { readonly kind: 'link-gone'; readonly index: number }
   /** Frames to the interface take another way, which the LAN learns from its next frames. */
   | { readonly kind: 'link-moved'; readonly index: number }
-  /** Another machine claims the address on this interface (conflicts.ts). */
+  /** Another machine claims the address on this interface (claims.ts). */
   | { readonly kind: 'defend'; readonly address: string; readonly index: number }
-  /** Another machine claims the address, so it is not refreshed until nobody does. */
-  | { readonly kind: 'contested'; readonly address: string; readonly isContested: boolean }
+  /** Another machine claims the address on this interface, so it is not refreshed until the claims end. */
+  | {
+      readonly kind: 'contested'
+      readonly address: string
+      readonly index: number
+      readonly isContested: boolean
+    }
   /** Another machine may have the address on this interface, so it is not announced until `announce`. */
   | { readonly kind: 'hold' | 'announce'; readonly address: string; readonly index: number }
   | Message
@@ -104,7 +109,7 @@ export class Gratuitous {
       room -= queue.take(sends, now, room)
     }
     const nextAt = Math.min(...queues.map((queue) => queue.nextAt(now)))
-    // Afterwards all addresses are announced anew.
+    // Afterwards all addresses are announced again.
     return this.#silence?.isTotal ? { ...NOTHING, nextAt } : { sends, messages, nextAt }
   }
 
@@ -133,9 +138,7 @@ export class Gratuitous {
         this.#queues.get(event.index)?.announceOnce(event.address)
         return
       case 'contested':
-        for (const queue of this.#queues.values()) {
-          queue.setContested(event.address, event.isContested)
-        }
+        this.#queues.get(event.index)?.setContested(event.address, event.isContested)
         return
       case 'hold':
         this.#queues.get(event.index)?.hold(event.address)
@@ -143,8 +146,8 @@ export class Gratuitous {
       case 'announce':
         this.#queues.get(event.index)?.announce(event.address)
         return
-      case 'ask':
-      case 'tell':
+      case 'probe':
+      case 'claim':
         this.#queues.get(event.link.index)?.addMessage(event)
         return
       case 'announce-all':
@@ -202,14 +205,14 @@ export function writeMessage(bytes: Uint8Array, at: number, message: Message): n
   if (entry.address.family === 4) {
     const address = readU32(target, 0)
     const length =
-      kind === 'ask'
+      kind === 'probe'
         ? writeArpProbe(bytes, at, { mac, address, to })
         : writeGratuitousArp(bytes, at, { mac, address, operation: ARP_REPLY, to })
     if (rank) writeArpRank(bytes, at, rank)
     return length
   }
   if (linkLocal === undefined) return 0
-  return kind === 'ask'
+  return kind === 'probe'
     ? writeSolicitation(bytes, at, { mac, target, rank, to, from: linkLocal })
     : writeUnsolicitedAdvertisement(bytes, at, { mac, target, rank, to })
 }

@@ -28,10 +28,10 @@ const REFRESH_WAKE_MS = 100
 const REFRESH_DEBT_MS = 500
 
 /**
- * The rounds that come with a question whether another machine has the address: as late as RFC 5227 §2.1.1
+ * The rounds that come with a probe for other machines with the address: as late as RFC 5227 §2.1.1
  * asks, because some machines answer late. By then a previous owner has given the address up.
  */
-const ASKING_ROUNDS = [3, 4]
+const PROBING_ROUNDS = [3, 4]
 
 /** An address to announce on an interface. */
 export interface AddressOnLink {
@@ -44,10 +44,10 @@ export interface Announcement extends AddressOnLink {
   readonly frames: number
 }
 
-/** A frame for one machine, or a question to all machines: `to` is undefined then. */
+/** A frame for one machine, or a probe to all machines: `to` is undefined then. */
 export interface Message extends AddressOnLink {
-  /** `ask` whether the machine has the address, or `tell` it that this node has the address. */
-  readonly kind: 'ask' | 'tell'
+  /** A `probe` asks whether the machine has the address. A `claim` says that this node has it. */
+  readonly kind: 'probe' | 'claim'
   readonly to: Mac | undefined
 }
 
@@ -232,8 +232,8 @@ export class LinkQueue {
   #send(queued: QueuedAddress, sends: Announcement[], now: number, frames: number): void {
     const { entry } = queued
     sends.push({ entry, link: this.link, frames })
-    if (ASKING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
-      this.addMessage({ kind: 'ask', entry, link: this.link, to: undefined })
+    if (PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
+      this.addMessage({ kind: 'probe', entry, link: this.link, to: undefined })
     }
     queued.roundsLeft = Math.max(0, queued.roundsLeft - 1)
     queued.dueAt = queued.roundsLeft > 0 ? now + ROUND_MS : 0

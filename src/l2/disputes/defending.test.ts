@@ -2,23 +2,14 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { address } from '../../net/address.ts'
 import { RANK_BYTES } from '../layer2.ts'
+import { Silence } from '../silence.ts'
 import { type AnsweringLink, addressEntryOf } from '../table.ts'
 import { macText } from '../wire/bytes.ts'
-import {
-  CALM_AFTER_MS,
-  CLAIMANTS_MAX,
-  CONTESTS_MAX,
-  type ConflictEffect,
-  Conflicts,
-  DEFEND_AFTER_MS,
-  DEFEND_MS,
-  QUIET_MS,
-  REPORT_AGAIN_MS,
-  SERIES_MS,
-  SETTLE_MS,
-  TAKEOVER_MS,
-} from './conflicts.ts'
-import type { HeardClaim } from './other-owners.ts'
+import { REPORT_AGAIN_MS, SERIES_MS, SETTLE_MS, TAKEOVER_MS } from './claimant.ts'
+import { CLAIMANTS_MAX, DEFEND_MS, type HeardFrame, MOVE_MS } from './claims.ts'
+import { CONTESTED_MAX, type DisputeEffect, DisputeTable } from './dispute-table.ts'
+import { CALM_AFTER_MS, type DisputeEvent, stepDisputes } from './step.ts'
+import { QUIET_MS } from './timers.ts'
 
 const eth0: AnsweringLink = { index: 2, name: 'eth0', mac: 1, arp: true, linkLocal: undefined }
 const RIVAL = 0x020000000bad
@@ -29,78 +20,57 @@ const LATER = 1_000_000
 /** The time that an answer to a probe takes. */
 const SOON_MS = 5
 
+function linesOf(effect: DisputeEffect): string[] {
+  if (effect.kind === 'contested' || effect.kind === 'split') return []
+  if ('address' in effect) return [`${effect.kind} ${effect.address}@${effect.index}`]
+  const { text } = effect.entry.address
+  if ('to' in effect) return [`${effect.kind} ${text}@${effect.link.index}`]
+  const what = effect.kind === 'conflict' ? `report ${effect.claims}` : 'over'
+  return [`${what} ${text} ${macText(effect.mac)}`]
+}
+
 /** Runs a simulated clock with a tick whenever one is due, and lists the effects with their times. */
 function run({ allAlive = false } = {}) {
-  const conflicts = new Conflicts()
+  const table = new DisputeTable({ silence: new Silence() })
   const lines: string[] = []
   let nextAt = Number.POSITIVE_INFINITY
-  const note = (at: number, effects: readonly ConflictEffect[]) => {
-    for (const effect of effects) {
-      if (effect.kind === 'contested' || effect.kind === 'split') continue
-      if (effect.kind === 'defend') {
-        lines.push(`${at} defend ${effect.address}@${effect.index}`)
-      } else if ('to' in effect) {
-        lines.push(`${at} ${effect.kind} ${effect.entry.address.text}@${effect.link.index}`)
-      } else {
-        const claims = effect.kind === 'report' ? ` ${effect.claims}` : ''
-        lines.push(
-          `${at} ${effect.kind}${claims} ${effect.entry.address.text} ${macText(effect.mac)}`,
-        )
-      }
-    }
+  const step = (event: DisputeEvent, now: number) => {
+    const result = stepDisputes(table, event, now)
+    nextAt = result.nextAt
+    lines.push(...result.effects.flatMap(linesOf).map((line) => `${now} ${line}`))
   }
   const until = (end: number) => {
-    while (nextAt <= end) {
-      const at = nextAt
-      const step = conflicts.step({ kind: 'tick' }, at)
-      nextAt = step.nextAt
-      note(at, step.effects)
-    }
+    while (nextAt <= end) step({ kind: 'tick' }, nextAt)
   }
-  const ring = (allAlive: boolean, now: number) => {
+  const send = (event: DisputeEvent, now: number) => {
     until(now)
-    nextAt = conflicts.step({ kind: 'nodes', allAlive }, now).nextAt
+    step(event, now)
   }
-  ring(allAlive, 0)
+  const frameOf = (mac: number, text: string): HeardFrame => {
+    const entry = addressEntryOf({ address: address(text), interfaces: [], slot: 0, sinceMs: 0 })
+    return { entry, link: eth0, mac, rank: undefined, isDirect: false }
+  }
+  send({ kind: 'link', link: eth0 }, 0)
+  send({ kind: 'nodes', allAlive }, 0)
   return {
     until,
-    ring,
-    believedDead(now: number) {
-      until(now)
-      nextAt = conflicts.step({ kind: 'believed-dead' }, now).nextAt
+    send,
+    ring: (allAlive: boolean, now: number) => send({ kind: 'nodes', allAlive }, now),
+    believedDead: (now: number) => send({ kind: 'believed-dead' }, now),
+    claim: (now: number, mac = RIVAL, text = '192.0.2.1', more: Partial<HeardFrame> = {}) =>
+      send({ kind: 'claim', ...frameOf(mac, text), ...more }, now),
+    probedBySpeaker(now: number) {
+      const rank = new Uint8Array(RANK_BYTES)
+      send({ kind: 'probe', ...frameOf(RIVAL, '192.0.2.1'), rank, isDirect: true }, now)
     },
-    claim(now: number, mac = RIVAL, text = '192.0.2.1', more: Partial<HeardClaim> = {}) {
-      until(now)
-      const entry = addressEntryOf({ address: address(text), interfaces: [], slot: 0, sinceMs: 0 })
-      const heard = { entry, link: eth0, mac, rank: undefined, isDirect: false, ...more }
-      const step = conflicts.step({ kind: 'claim', ...heard }, now)
-      nextAt = step.nextAt
-      note(now, step.effects)
-    },
-    question(now: number) {
-      until(now)
-      const entry = addressEntryOf({ ...VIP, interfaces: [], slot: 0, sinceMs: 0 })
-      const heard = {
-        entry,
-        link: eth0,
-        mac: RIVAL,
-        rank: new Uint8Array(RANK_BYTES),
-        isDirect: true,
-      }
-      const step = conflicts.step({ kind: 'question', ...heard }, now)
-      nextAt = step.nextAt
-      note(now, step.effects)
-    },
-    remove(...addresses: string[]) {
-      nextAt = conflicts.step({ kind: 'removed', addresses }, 0).nextAt
-    },
+    remove: (...addresses: string[]) => step({ kind: 'removed', addresses }, 0),
     take: () => lines.splice(0),
   }
 }
 const VIP = { address: address('192.0.2.1') }
 const rival = '192.0.2.1 02:00:00:00:0b:ad'
 const defend = 'defend 192.0.2.1@2'
-const probe = 'ask 192.0.2.1@2'
+const probe = 'probe 192.0.2.1@2'
 
 test('all nodes are alive: one claim is reported within a second', () => {
   const { claim, until, take } = run({ allAlive: true })
@@ -108,7 +78,7 @@ test('all nodes are alive: one claim is reported within a second', () => {
   assert.deepEqual(take(), [])
   until(LATER + 1000)
   assert.deepEqual(take(), [
-    `${LATER + DEFEND_AFTER_MS} ${defend}`,
+    `${LATER + MOVE_MS} ${defend}`,
     `${LATER + SETTLE_MS} report 1 ${rival}`,
   ])
 })
@@ -118,10 +88,7 @@ test('a node is missing: a claimant is probed, and reported if it answers', () =
   claim(LATER)
   claim(LATER + 700)
   until(LATER + SETTLE_MS)
-  assert.deepEqual(take(), [
-    `${LATER + DEFEND_AFTER_MS} ${defend}`,
-    `${LATER + SETTLE_MS} ${probe}`,
-  ])
+  assert.deepEqual(take(), [`${LATER + MOVE_MS} ${defend}`, `${LATER + SETTLE_MS} ${probe}`])
   claim(LATER + SETTLE_MS + SOON_MS)
   until(LATER + 2 * SETTLE_MS + SOON_MS)
   assert.deepEqual(take(), [`${LATER + 2 * SETTLE_MS + SOON_MS} report 3 ${rival}`])
@@ -134,7 +101,7 @@ test('other nodes believed that this one was dead: a claimant is probed after a 
   const calm = LATER + SETTLE_MS - 1 + CALM_AFTER_MS
   claim(calm - 1)
   until(calm)
-  assert.deepEqual(take(), [`${LATER + DEFEND_AFTER_MS} ${defend}`, `${calm} ${probe}`])
+  assert.deepEqual(take(), [`${LATER + MOVE_MS} ${defend}`, `${calm} ${probe}`])
   claim(calm, OTHER)
   until(calm + SETTLE_MS)
   assert.equal(take().at(-1), `${calm + SETTLE_MS} report 1 192.0.2.1 02:00:00:00:0d:ad`)
@@ -178,10 +145,7 @@ test('a claimant is probed if a node dies before the decision', () => {
   claim(LATER)
   ring(false, LATER + 100)
   until(LATER + QUIET_MS)
-  assert.deepEqual(take(), [
-    `${LATER + DEFEND_AFTER_MS} ${defend}`,
-    `${LATER + SETTLE_MS} ${probe}`,
-  ])
+  assert.deepEqual(take(), [`${LATER + MOVE_MS} ${defend}`, `${LATER + SETTLE_MS} ${probe}`])
 })
 
 test('a machine with two series of claims is probed twice, and the third series is reported', () => {
@@ -206,10 +170,7 @@ test('a conflict that was never reported does not end with a report', () => {
   const { claim, until, take } = run()
   claim(LATER)
   until(LATER + 2 * QUIET_MS)
-  assert.deepEqual(take(), [
-    `${LATER + DEFEND_AFTER_MS} ${defend}`,
-    `${LATER + SETTLE_MS} ${probe}`,
-  ])
+  assert.deepEqual(take(), [`${LATER + MOVE_MS} ${defend}`, `${LATER + SETTLE_MS} ${probe}`])
 })
 
 test('the previous owner has two seconds to notice; further claims are reported', () => {
@@ -218,7 +179,7 @@ test('the previous owner has two seconds to notice; further claims are reported'
     claim(100)
     claim(TAKEOVER_MS - 1)
     until(TAKEOVER_MS - 1)
-    assert.deepEqual(take(), [`${100 + DEFEND_AFTER_MS} ${defend}`])
+    assert.deepEqual(take(), [`${100 + MOVE_MS} ${defend}`])
     until(TAKEOVER_MS)
     // The first seconds after the start count as a time in which nodes may come back.
     assert.deepEqual(take(), [`${TAKEOVER_MS} ${probe}`])
@@ -234,7 +195,7 @@ test('an address that came from another node: its last claims are no conflict, a
   claim(LATER + 100, RIVAL, '192.0.2.1', { entry })
   until(LATER + TAKEOVER_MS)
   assert.deepEqual(take(), [
-    `${LATER + 100 + DEFEND_AFTER_MS} ${defend}`,
+    `${LATER + 100 + MOVE_MS} ${defend}`,
     `${LATER + TAKEOVER_MS} ${probe}`,
   ])
   until(LATER + QUIET_MS)
@@ -247,7 +208,7 @@ test('an address that came from another node: its last claims are no conflict, a
 test('a claim has no effect if the address moves away from this node in time', () => {
   const { claim, remove, until, take } = run({ allAlive: true })
   claim(LATER)
-  claim(LATER + DEFEND_AFTER_MS - 1)
+  claim(LATER + MOVE_MS - 1)
   remove('192.0.2.1')
   until(LATER + QUIET_MS * 2)
   assert.deepEqual(take(), [])
@@ -264,7 +225,7 @@ test('a conflict is reported again after a minute with the number of claims, and
   )
   assert.deepEqual(
     lines.filter((line) => line.includes('defend')),
-    [`${LATER + DEFEND_AFTER_MS} ${defend}`],
+    [`${LATER + MOVE_MS} ${defend}`],
   )
 })
 
@@ -275,20 +236,20 @@ test('RFC 5227: a claim is defended if the previous one is old enough', () => {
   claim(LATER + 4 * DEFEND_MS, RIVAL, '192.0.2.1', { isDirect: true })
   until(LATER + 5 * DEFEND_MS)
   const defences = take().filter((line) => line.includes('defend'))
-  const expected = [0, 2 * DEFEND_MS - 1].map((at) => `${LATER + at + DEFEND_AFTER_MS} ${defend}`)
+  const expected = [0, 2 * DEFEND_MS - 1].map((at) => `${LATER + at + MOVE_MS} ${defend}`)
   assert.deepEqual(defences, expected)
 })
 
-test('a speaker with a worse rank is told three times who has the address, and the neighbours once it yields', () => {
-  const { claim, question, until, take } = run()
+test('a speaker with a worse rank gets three claims, and the neighbors get one when it yields', () => {
+  const { claim, probedBySpeaker, until, take } = run()
   const speaker = { rank: new Uint8Array(RANK_BYTES) }
   for (let at = LATER; at < LATER + 9_000; at += 100) claim(at, RIVAL, '192.0.2.1', speaker)
-  question(LATER + 9_000)
-  question(LATER + 9_100)
+  probedBySpeaker(LATER + 9_000)
+  probedBySpeaker(LATER + 9_100)
   until(LATER + 20_000)
-  const lines = take().filter((line) => /tell|defend/.test(line))
+  const lines = take().filter((line) => /claim|defend/.test(line))
   assert.deepEqual(lines, [
-    ...[0, 1_000, 2_000].map((after) => `${LATER + DEFEND_AFTER_MS + after} tell 192.0.2.1@2`),
+    ...[0, 1_000, 2_000].map((after) => `${LATER + MOVE_MS + after} claim 192.0.2.1@2`),
     `${LATER + 9_000} ${defend}`,
   ])
 })
@@ -314,7 +275,7 @@ test('two claimants of one address get two reports and one defence', () => {
   until(LATER + SETTLE_MS)
   const at = LATER + SETTLE_MS
   assert.deepEqual(take(), [
-    `${LATER + DEFEND_AFTER_MS} ${defend}`,
+    `${LATER + MOVE_MS} ${defend}`,
     `${at} report 1 ${rival}`,
     `${at} report 1 192.0.2.1 02:00:00:00:0d:ad`,
   ])
@@ -342,11 +303,47 @@ test('of many hardware addresses that claim one address, only the first ones are
 
 test('of many claimed addresses, those with the latest claims are kept', () => {
   const { claim, until, take } = run({ allAlive: true })
-  const all = Array.from({ length: CONTESTS_MAX + 10 }, (_, i) => `198.18.${i >> 8}.${i & 255}`)
+  const all = Array.from({ length: CONTESTED_MAX + 10 }, (_, i) => `198.18.${i >> 8}.${i & 255}`)
   for (const text of all) claim(LATER, RIVAL, text)
   until(LATER + SETTLE_MS)
   const reported = take()
     .filter((line) => line.includes('report'))
     .map((line) => line.split(' ')[3])
   assert.deepEqual(reported, all.slice(10))
+})
+
+test('an address is defended and reported on each interface with a claim, until that interface is gone', () => {
+  const { claim, send, until, take } = run({ allAlive: true })
+  const eth1 = { ...eth0, index: 3, name: 'eth1' }
+  send({ kind: 'link', link: eth1 }, 0)
+  claim(LATER)
+  claim(LATER, OTHER, '192.0.2.1', { link: eth1 })
+  send({ kind: 'link-gone', index: eth0.index }, LATER + 1_000)
+  // The interface answers without probes when it is back.
+  send({ kind: 'link', link: eth0 }, LATER + 2_000)
+  until(LATER + 3_000)
+  assert.deepEqual(take(), [
+    `${LATER + MOVE_MS} ${defend}`,
+    `${LATER + MOVE_MS} defend 192.0.2.1@3`,
+    `${LATER + SETTLE_MS} report 1 ${rival}`,
+    `${LATER + SETTLE_MS} report 1 192.0.2.1 02:00:00:00:0d:ad`,
+    `${LATER + 1_000} over ${rival}`,
+  ])
+})
+
+test('a challenge without an answer does not end the conflict with another machine', () => {
+  const { claim, until, take } = run({ allAlive: true })
+  const rank = new Uint8Array(RANK_BYTES).fill(5)
+  const entry = addressEntryOf({ ...VIP, interfaces: [], slot: 0, sinceMs: 0, rank })
+  claim(LATER, RIVAL, '192.0.2.1', { entry })
+  claim(LATER + 1_000, OTHER, '192.0.2.1', { entry, rank: new Uint8Array(RANK_BYTES) })
+  until(LATER + QUIET_MS)
+  assert.deepEqual(
+    take().filter((line) => /hold|announce|over/.test(line)),
+    [
+      `${LATER + 1_000} hold 192.0.2.1@2`,
+      `${LATER + 2_250} announce 192.0.2.1@2`,
+      `${LATER + QUIET_MS} over ${rival}`,
+    ],
+  )
 })

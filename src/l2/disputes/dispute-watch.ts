@@ -1,37 +1,42 @@
-// Carries out what contests.ts decides about machines that claim this node's addresses, and wakes it up when a
-// decision is due.
+// Runs the effects of the table of disputes, and gives it a tick when one is due.
 
 import type { GratuitousEvent } from '../announce/gratuitous.ts'
 import type { FrameCounters } from '../counters.ts'
+import type { L2Conflict } from '../layer2.ts'
 import type { WorkerReport } from '../thread.ts'
 import { macText } from '../wire/bytes.ts'
-import { type ContestEffect, type ContestEvent, Contests } from './contests.ts'
-import type { OtherOwnersOptions } from './other-owners.ts'
+import {
+  type DisputeEffect,
+  DisputeTable,
+  type DisputeTableOptions,
+  type MachineConflict,
+} from './dispute-table.ts'
+import { type DisputeEvent, stepDisputes } from './step.ts'
 
-/** The gossip is told at most this often that the ring may be split. */
+/** The gossip hears at most this often that the ring may be split. */
 const SPLIT_MS = 1_000
 
-export interface ConflictWatchOptions extends OtherOwnersOptions {
+export interface DisputeWatchOptions extends DisputeTableOptions {
   readonly counters: FrameCounters
   readonly report: (report: WorkerReport) => void
   readonly announce: (event: GratuitousEvent) => void
 }
 
-export class ConflictWatch implements Disposable {
-  readonly #contests: Contests
-  readonly #options: ConflictWatchOptions
+export class DisputeWatch implements Disposable {
+  readonly #table: DisputeTable
+  readonly #options: DisputeWatchOptions
   #timer: NodeJS.Timeout | undefined
   #wakeAt = Number.POSITIVE_INFINITY
   #splitAt = Number.NEGATIVE_INFINITY
 
-  constructor(options: ConflictWatchOptions) {
+  constructor(options: DisputeWatchOptions) {
     this.#options = options
-    this.#contests = new Contests(options)
+    this.#table = new DisputeTable(options)
   }
 
-  handle(event: ContestEvent): void {
+  handle(event: DisputeEvent): void {
     const now = performance.now()
-    const { effects, nextAt } = this.#contests.step(event, now)
+    const { effects, nextAt } = stepDisputes(this.#table, event, now)
     for (const effect of effects) this.#run(effect)
     // Without this check a flood of claims would set a timer for each.
     if (nextAt === this.#wakeAt) return
@@ -58,23 +63,18 @@ export class ConflictWatch implements Disposable {
     this.#options.report({ kind: 'split' })
   }
 
-  #run(effect: ContestEffect): void {
+  #run(effect: DisputeEffect): void {
     const { counters, report, announce } = this.#options
     switch (effect.kind) {
       case 'split':
         this.#reportSplit()
         return
-      case 'report':
+      case 'conflict':
         counters.addConflicts(effect.entry.slot, effect.claims)
-        report({ kind: 'conflict', conflict: conflictOf(effect) })
+        report({ kind: 'conflict', conflict: l2ConflictOf(effect) })
         return
-      case 'occupied':
-        counters.addConflicts(effect.entry.slot, 1)
-        report({ kind: 'conflict', conflict: { ...conflictOf(effect), isSilent: true } })
-        return
-      case 'over':
-      case 'free':
-        report({ kind: 'conflict-over', conflict: conflictOf(effect) })
+      case 'conflict-over':
+        report({ kind: 'conflict-over', conflict: l2ConflictOf(effect) })
         return
       default:
         announce(effect)
@@ -82,12 +82,11 @@ export class ConflictWatch implements Disposable {
   }
 }
 
-type ReportEffect = Extract<ContestEffect, { kind: 'report' | 'over' | 'occupied' | 'free' }>
-
-const conflictOf = ({ entry, link, mac, rank }: ReportEffect) => ({
+const l2ConflictOf = ({ entry, link, mac, isSpeaker, isSilent }: MachineConflict): L2Conflict => ({
   address: entry.address.text,
   interface: link.name,
   mac: macText(mac),
   at: Date.now(),
-  ...(rank && { isSpeaker: true }),
+  ...(isSpeaker && { isSpeaker }),
+  ...(isSilent && { isSilent }),
 })

@@ -1,11 +1,13 @@
-// The rules of other-owners.ts that the simulated LAN of test/sim does not reach.
+// The rules for probing and yielding that the simulated LAN of test/sim does not reach.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { address } from '../../net/address.ts'
 import { type LastOwner, RANK_BYTES } from '../layer2.ts'
 import { Silence } from '../silence.ts'
 import { type AnsweringLink, addressEntryOf } from '../table.ts'
-import { type HeardClaim, OtherOwners, type OwnerEvent, precedes } from './other-owners.ts'
+import { type HeardFrame, precedes } from './claims.ts'
+import { DisputeTable } from './dispute-table.ts'
+import { type DisputeEvent, stepDisputes } from './step.ts'
 
 const eth0: AnsweringLink = { index: 2, name: 'eth0', mac: 1, arp: true, linkLocal: undefined }
 const rank = (value: number) => new Uint8Array(RANK_BYTES).fill(value)
@@ -19,23 +21,23 @@ const entryOf = (nth: number, lastOwner: LastOwner = 'living') =>
     lastOwner,
   })
 
-/** Another speaker that answers every question at once, until it is dead. */
+/** Another speaker that answers every probe at once, until it is dead. */
 function against(count: number, lastOwner: LastOwner = 'living') {
   const silence = new Silence()
-  const owners = new OtherOwners({ silence })
+  const table = new DisputeTable({ silence })
   const entries = Array.from({ length: count }, (_, nth) => entryOf(nth, lastOwner))
-  const seen = { now: 0, questions: 0, announced: 0, isDead: false }
+  const seen = { now: 0, probes: 0, announced: 0, isDead: false }
   let nextAt = Number.POSITIVE_INFINITY
-  const claim = (entry: HeardClaim['entry'], isDirect: boolean): OwnerEvent => {
+  const claim = (entry: HeardFrame['entry'], isDirect: boolean): DisputeEvent => {
     return { kind: 'claim', entry, link: eth0, mac: 9, rank: rank(1), isDirect }
   }
-  const step = (event: OwnerEvent) => {
-    const { effects, nextAt: next } = owners.step(event, seen.now)
+  const step = (event: DisputeEvent) => {
+    const { effects, nextAt: next } = stepDisputes(table, event, seen.now)
     nextAt = next
     for (const effect of effects) {
       if (effect.kind === 'announce') seen.announced += 1
-      if (effect.kind !== 'ask') continue
-      seen.questions += 1
+      if (effect.kind !== 'probe') continue
+      seen.probes += 1
       if (!seen.isDead) step(claim(effect.entry, true))
     }
   }
@@ -54,27 +56,27 @@ function against(count: number, lastOwner: LastOwner = 'living') {
   return { seen, silence, until, claimAll }
 }
 
-test('a better speaker has 5,000 addresses: few questions, and its death is noticed for all of them at once', () => {
+test('a better speaker has 5,000 addresses: few probes, and its death is noticed for all of them at once', () => {
   const { seen, silence, until, claimAll } = against(5_000)
   claimAll()
   until(60_000)
   assert.ok(silence.covers(entryOf(0), eth0) && silence.covers(entryOf(4_999), eth0))
-  const before = seen.questions
+  const before = seen.probes
   until(120_000)
-  assert.ok(seen.questions - before <= 60 * 200 + 200, `${seen.questions - before} in a minute`)
+  assert.ok(seen.probes - before <= 60 * 200 + 200, `${seen.probes - before} in a minute`)
   seen.isDead = true
   until(125_000)
   assert.equal(seen.announced, 5_000)
   assert.equal(silence.covers(entryOf(4_999), eth0), false)
 })
 
-test('10,000 new addresses are tried a part at a time, each with three questions', () => {
+test('10,000 new addresses are probed a part at a time, each with three probes', () => {
   const { seen, until } = against(10_000, 'none')
   seen.isDead = true
   until(190)
-  assert.ok(seen.questions <= 3_000)
+  assert.ok(seen.probes <= 3_000)
   until(10_000)
-  assert.deepEqual([seen.questions, seen.announced], [30_000, 10_000])
+  assert.deepEqual([seen.probes, seen.announced], [30_000, 10_000])
 })
 
 test('of two ranks the lower one is better, and of equal ranks the lower hardware address', () => {
