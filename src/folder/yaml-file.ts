@@ -3,7 +3,6 @@
 import { type Document, isCollection, LineCounter, parseAllDocuments, visit } from 'yaml'
 import { type FileObject, type ObjectMistake, objectsIn } from './file-objects.ts'
 import { DOCUMENT_MAX, lineBreaksIn, parseJson, partsOf } from './file-parts.ts'
-import { parsePlainYaml } from './plain-yaml.ts'
 
 /** An object of a file. The same value as before while the text of its document is the same. */
 export interface YamlObject extends FileObject {
@@ -107,8 +106,6 @@ function readDocument(text: string, defaultNamespace: string): YamlDocument {
     const line = 1 + lineBreaksIn(/^\s*/.exec(text)![0])
     return { ...objectsAt(line, json, defaultNamespace), isBroken: false }
   }
-  const plain = parsePlainYaml(text)
-  if (plain) return { ...objectsAt(plain.line, plain.value, defaultNamespace), isBroken: false }
   if (text.length > DOCUMENT_MAX) return broken(tooLong(text))
   const lineCounter = new LineCounter()
   // YAML 1.2, because YAML 1.1, which kubectl reads, turns `65000:10` into a number. The schemas reject words
