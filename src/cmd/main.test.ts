@@ -228,11 +228,8 @@ test('check --watch checks again after each change of a file, until it is interr
   })
   const ended = once(child, 'exit')
   await eventually(() => assert.match(output, /1 problem in 1 object/))
-  // The command misses edits before it begins to watch, so this writes the file again and again.
-  await eventually(() => {
-    files.write('a.yaml', POOL)
-    assert.match(output, /no problems; 1 object read/)
-  })
+  files.write('a.yaml', POOL)
+  await eventually(() => assert.match(output, /no problems; 1 object read/))
   child.kill('SIGINT')
   assert.equal((await ended)[0], 0)
 })

@@ -1,10 +1,12 @@
-// Reports the paths in a folder at which something has happened. Uses one inotify watch per directory and no
-// library, because each millisecond here delays a route (ADR 5).
-import { type FSWatcher, readdirSync, watch } from 'node:fs'
-import { basename, join } from 'node:path'
-import { directoryIdentity } from './read-tree.ts'
+// Reports the paths in a folder at which something has happened. chokidar watches each directory, and its raw events
+// name the changed file at once (ADR 5).
+import { readdirSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { FSWatcher } from 'chokidar'
+import { directoryIdentity, isGone } from './read-tree.ts'
 
 export interface TreeWatchOptions {
+  /** An absolute path. */
   readonly root: string
   /** True for the names of directories that are not watched. */
   readonly skips: (name: string) => boolean
@@ -16,14 +18,35 @@ export interface TreeWatchOptions {
 /** Stops at circles of symbolic links. No folder of objects is this deep. */
 const DEPTH_MAX = 32
 
+/** Watches one directory and nothing else. chokidar has no options for that. */
+class DirectoryWatcher extends FSWatcher {
+  /** Denies every listing. chokidar would call lstat for all files of the directory after each event. */
+  override _throttle(): false {
+    return false
+  }
+
+  /** Reports a missing directory, too. chokidar would silently watch its parent instead. */
+  override _handleError(error: Error): false {
+    if (!this.closed) this.emit('error', error)
+    return false
+  }
+}
+
+interface WatchedDirectory {
+  readonly identity: string
+  readonly close: () => void
+}
+
 export class TreeWatch implements Disposable {
+  /** Resolves when the directories that existed at the start are watched. */
+  readonly ready: Promise<void>
   readonly #options: TreeWatchOptions
-  readonly #watchers = new Map<string, { watcher: FSWatcher; identity: string }>()
+  readonly #watched = new Map<string, WatchedDirectory>()
   #isMissing = false
 
   constructor(options: TreeWatchOptions) {
     this.#options = options
-    this.#enter(options.root, 0)
+    this.ready = this.#enter(options.root)
   }
 
   /** The folder did not exist when it was to be watched, so no event will report it. */
@@ -33,84 +56,90 @@ export class TreeWatch implements Disposable {
 
   /** Finds directories without events: the event was lost, or a link has a new target. */
   resync(): void {
-    for (const dir of [...this.#watchers.keys()]) if (!isDirectory(dir)) this.#leave(dir)
-    this.#enter(this.#options.root, 0)
+    for (const dir of this.#watched.keys()) if (!isDirectory(dir)) this.#leave(dir)
+    void this.#enter(this.#options.root)
   }
 
   [Symbol.dispose](): void {
     this.#leave(this.#options.root)
   }
 
-  #enter(dir: string, depth: number): void {
-    const identity = directoryIdentity(dir)
-    if (dir === this.#options.root) this.#isMissing = identity === undefined
-    if (depth > DEPTH_MAX || identity === undefined) return
-    // Another directory has taken the name. The old watch does not see its files.
-    if (this.#watchers.has(dir) && this.#watchers.get(dir)?.identity !== identity) this.#leave(dir)
-    // Watch before listing. A file that appears in between is then seen twice instead of never.
-    if (!this.#watchers.has(dir)) {
-      this.#watch(dir, identity)
-      this.#options.onPath(dir)
-    }
-    for (const entry of listOf(dir)) {
-      if (entry.isFile() || this.#options.skips(entry.name)) continue
-      this.#enter(join(dir, entry.name), depth + 1)
-    }
-  }
-
-  #watch(dir: string, identity: string): void {
+  /** Watches a directory and all directories below it. */
+  async #enter(dir: string, isRetry = false): Promise<void> {
+    const { root, skips, onPath, onError } = this.#options
     try {
-      const watcher = watch(dir, (_, name) => this.#happened(dir, name))
-      watcher.on('error', (error) => this.#options.onError(error))
-      this.#watchers.set(dir, { watcher, identity })
-    } catch (cause) {
-      const code = (cause as NodeJS.ErrnoException).code
-      if (code === 'ENOENT') {
-        this.#isMissing ||= dir === this.#options.root
-        return
+      const identity = directoryIdentity(dir)
+      if (dir === root) this.#isMissing = identity === undefined
+      const known = this.#watched.get(dir)
+      // The directory is gone, or another one has taken its name. The old watch does not see the new files.
+      if (known && known.identity !== identity) this.#leave(dir)
+      if (identity === undefined || depthOf(dir) - depthOf(root) > DEPTH_MAX) return
+      if (!this.#watched.has(dir)) {
+        // Watch before listing. A file that appears in between is then seen twice instead of never.
+        await this.#watch(dir, identity)
+        if (!this.#watched.has(dir)) return
+        onPath(dir)
+        // The watch begins asynchronously, so check the identity again.
+        return await this.#enter(dir)
       }
-      const hint = code === 'ENOSPC' ? ' (raise fs.inotify.max_user_watches)' : ''
-      this.#options.onError(new Error(`cannot watch ${dir}${hint}`, { cause }))
+      const entries = readdirSync(dir, { withFileTypes: true }).filter(
+        (entry) => !entry.isFile() && !skips(entry.name),
+      )
+      await Promise.all(entries.map(({ name }) => this.#enter(join(dir, name))))
+    } catch (cause) {
+      if (isGone(cause) && !isRetry) {
+        // The directory was deleted meanwhile. Another one may exist there already.
+        onPath(dir)
+        return await this.#enter(dir, true)
+      }
+      const isFull = (cause as NodeJS.ErrnoException).code === 'ENOSPC'
+      const hint = isFull ? ' (raise fs.inotify.max_user_watches)' : ''
+      onError(new Error(`cannot watch ${dir}${hint}`, { cause }))
     }
   }
 
-  #happened(dir: string, name: string | null): void {
+  /** Resolves when the watch has begun, or was closed before that. */
+  #watch(dir: string, identity: string): Promise<void> {
+    const begun = Promise.withResolvers<void>()
+    // With `atomic`, chokidar would ignore a directory whose name ends with a tilde.
+    const watcher = new DirectoryWatcher({ atomic: false })
+    watcher.on('ready', begun.resolve)
+    watcher.on('raw', (_, name) => this.#handle(dir, name))
+    watcher.on('error', (error) => {
+      begun.reject(error)
+      // The next `resync` tries again.
+      this.#leave(dir)
+    })
+    const close = (): void => {
+      void watcher.close()
+      begun.resolve()
+    }
+    this.#watched.set(dir, { identity, close })
+    watcher.add(dir)
+    return begun.promise
+  }
+
+  #handle(dir: string, name: string | null): void {
     // Without a name, the event is about any file in the directory.
-    const path = name === null ? dir : join(dir, name)
-    if (name !== null && !this.#options.skips(name)) this.#follow(path)
+    const path = resolve(dir, name ?? '')
+    if (name !== null && !this.#options.skips(name)) void this.#enter(path)
     this.#options.onPath(path)
     // A deleted directory is reported under its own name. Another one may exist there already.
     if (name === basename(dir)) {
       this.#leave(dir)
-      this.#enter(dir, this.#depthOf(dir))
+      void this.#enter(dir)
     }
-  }
-
-  #follow(path: string): void {
-    if (isDirectory(path)) this.#enter(path, this.#depthOf(path))
-    else if (this.#watchers.has(path)) this.#leave(path)
-  }
-
-  #depthOf(path: string): number {
-    return path.split('/').length - this.#options.root.split('/').length
   }
 
   #leave(dir: string): void {
-    for (const [path, { watcher }] of this.#watchers) {
+    for (const [path, { close }] of this.#watched) {
       if (path !== dir && !path.startsWith(`${dir}/`)) continue
-      watcher.close()
-      this.#watchers.delete(path)
+      close()
+      this.#watched.delete(path)
     }
   }
 }
 
-const isDirectory = (path: string): boolean => directoryIdentity(path) !== undefined
+const depthOf = (path: string): number => path.split('/').length
 
-function listOf(dir: string) {
-  try {
-    return readdirSync(dir, { withFileTypes: true })
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []
-    throw error
-  }
-}
+const isDirectory = (path: string): boolean => directoryIdentity(path) !== undefined

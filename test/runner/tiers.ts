@@ -74,7 +74,7 @@ function tierOf(path: string, isAlone: boolean): Tier {
 
 /** Modules that open sockets, start processes or threads, or call the kernel. */
 const OUTSIDE =
-  /^(?:node:(?:child_process|dgram|http|http2|https|net|tls|worker_threads)|@kubernetes\/client-node|chokidar|esbuild|execa|koffi)$/
+  /^(?:node:(?:child_process|dgram|http|http2|https|net|tls|worker_threads)|@kubernetes\/client-node|esbuild|execa|koffi)$/
 const reachesOut = ({ from, names }: Import): boolean =>
   OUTSIDE.test(from) && !(names.length > 0 && names.every((name) => name.startsWith('isIP')))
 
