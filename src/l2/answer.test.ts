@@ -318,19 +318,19 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
     const fields = { address: address(text), interfaces: [], slot: 0, sinceMs: 0, rank: own }
     state.table.put(addressEntryOf(fields))
   }
-  const one = new Answerer(state)
+  const answerer = new Answerer(state)
   const heard = new Uint8Array(RANK_BYTES)
   const reply = { bytes: new Uint8Array(128), at: 0 }
   for (const hasRank of [true, false]) {
     const question = arp({ senderAddress: 0 })
     if (hasRank) writeArpRank(question, 0, asking)
-    const answer = one.arp(frameOf(question, 2, 0), reply)
+    const answer = answerer.arp(frameOf(question, 2, 0), reply)
     assert.deepEqual([answer.rank, answer.isDirect], [hasRank ? asking : undefined, true])
     assert.equal(readArpRank({ ...frameOf(reply.bytes), length: answer.length }, heard), hasRank)
 
     const bytes = new Uint8Array(128)
     const length = writeNdp(bytes, 0, SOLICITATION, hasRank ? asking : undefined)
-    const { length: replied, rank } = one.ndp({ ...frameOf(bytes, 2, 0), length }, reply)
+    const { length: replied, rank } = answerer.ndp({ ...frameOf(bytes, 2, 0), length }, reply)
     assert.deepEqual(rank, hasRank ? asking : undefined)
     assert.equal(readNdpRank({ ...frameOf(reply.bytes), length: replied }, heard), hasRank)
   }
@@ -338,9 +338,9 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
   // While the main thread hangs, a speaker that asks takes the address over.
   state.silence.isHung = true
   const question = arp({ senderAddress: 0 })
-  assert.equal(one.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME.answered)
+  assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME.answered)
   writeArpRank(question, 0, asking)
-  assert.equal(one.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME['silent-address'])
+  assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME['silent-address'])
   state.silence.isHung = false
 })
 

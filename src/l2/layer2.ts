@@ -19,9 +19,9 @@ export interface L2Address {
 }
 
 /**
- * - `none`: ask first whether another machine has the address.
+ * - `none`: probe first whether another machine has the address.
  * - `living`: it gives the address up, so clients wait for this node.
- * - `dead`: the gossip says so. If only the gossip is blocked, it still answers, so it is asked for a moment.
+ * - `dead`: the gossip says so. If only the gossip is blocked, it still answers, so it is probed for a moment.
  */
 export type LastOwner = 'none' | 'living' | 'dead'
 
@@ -29,7 +29,7 @@ export const RANK_BYTES = 12
 
 /**
  * A network interface of this node. `arp` and `ndp` are right within milliseconds after a change, and nodes are
- * elected by them. So an ability that was lost and came back is true again only after it has stood for 5 seconds,
+ * elected by them. So an ability that was lost and came back is true again only after it has lasted for 5 seconds,
  * or for 3 minutes if it was lost before within 3 minutes. The interface answers sooner than that.
  */
 export interface L2Link {
@@ -41,7 +41,7 @@ export interface L2Link {
   readonly arp: boolean
   /** True while Ferrule can answer neighbor solicitations on this interface. */
   readonly ndp: boolean
-  /** It answers, but `arp` or `ndp` is false because it has not stood for long enough. */
+  /** It answers, but `arp` or `ndp` is false because it has not been up for long enough. */
   readonly isUnsteady?: true
   /** The reason why the interface does not answer ARP, NDP or both, or leaves answers to another interface. */
   readonly why?: string

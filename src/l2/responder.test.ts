@@ -26,7 +26,7 @@ const REPORTING = `
   const links = []
   parentPort.on('message', (order) => {
     if (order.kind === 'stop') return parentPort.close()
-    const put = order.put.map((one) => one.address.text + one.interfaces.join())
+    const put = order.put.map((wanted) => wanted.address.text + wanted.interfaces.join())
     links.push({ name: '+' + put + '-' + order.removed })
     say({ kind: 'links', links })
     say({ kind: 'applied', generation: order.generation })
@@ -247,13 +247,13 @@ const C = conflict('10.0.0.2', '02:00:00:00:00:01')
 
 test('a conflict that is reported again is listed once, with its latest time', () => {
   const conflicts = new CurrentConflicts()
-  for (const one of [A, B, { ...A, at: 2 }]) conflicts.put(one)
+  for (const conflict of [A, B, { ...A, at: 2 }]) conflicts.put(conflict)
   assert.deepEqual(conflicts.list(), [B, { ...A, at: 2 }])
 })
 
 test('a conflict ends for one machine, or for all machines when the address is removed', () => {
   const conflicts = new CurrentConflicts()
-  for (const one of [A, B, C]) conflicts.put(one)
+  for (const conflict of [A, B, C]) conflicts.put(conflict)
   conflicts.end(A)
   assert.deepEqual(conflicts.list(), [B, C])
   conflicts.endAddress('10.0.0.1')

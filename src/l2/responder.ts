@@ -1,5 +1,5 @@
 // Implements Layer2: keeps a worker thread alive that answers, and remembers everything that a new worker
-// must be told. Nothing is started or loaded before the first address, so that a node that speaks only BGP
+// needs. Nothing is started or loaded before the first address, so that a node that speaks only BGP
 // does not load koffi.
 import { EventEmitter } from 'node:events'
 import type { Log } from '../program/log.ts'
@@ -64,7 +64,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #deaths: readonly number[] = []
   #restarts = 0
   #isWarnedOfArp = false
-  /** Writes signs of life. Undefined while nobody needs them. */
+  /** Writes signs of life. Undefined while no other node could take over. */
   #beat: NodeJS.Timeout | undefined
   /** The main thread hung, and the worker waits for the next `apply`. */
   #isSilent = false
@@ -324,7 +324,7 @@ function conflictMessageOf({ isSpeaker, isSilent }: L2Conflict): string {
 const CONFLICTS_MAX = 256
 
 export class CurrentConflicts {
-  /** The one with the latest report stands last. */
+  /** The conflict with the latest report is the last one. */
   readonly #byKey = new Map<string, L2Conflict>()
 
   list(): L2Conflict[] {
@@ -341,7 +341,7 @@ export class CurrentConflicts {
     this.#byKey.delete(conflictKeyOf(conflict))
   }
 
-  /** This node no longer announces the address, so nobody contests it. */
+  /** This node no longer announces the address, so its conflicts end. */
   endAddress(address: string): void {
     for (const [key, conflict] of this.#byKey) {
       if (conflict.address === address) this.#byKey.delete(key)

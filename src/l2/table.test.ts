@@ -27,11 +27,11 @@ test('finds exactly the addresses that were put and not removed, by text and by 
         else expected.delete(text)
       }
       assert.deepEqual(new Set([...table.entries()].map(({ address }) => address.text)), expected)
-      for (const [one] of steps) {
-        const bytes = bytesOf(one)
-        const found = one.family === 4 ? table.findV4(readU32(bytes, 0)) : table.findV6(bytes)
-        assert.equal(found, table.get(one.text))
-        assert.equal(found !== undefined, expected.has(one.text))
+      for (const [picked] of steps) {
+        const bytes = bytesOf(picked)
+        const found = picked.family === 4 ? table.findV4(readU32(bytes, 0)) : table.findV6(bytes)
+        assert.equal(found, table.get(picked.text))
+        assert.equal(found !== undefined, expected.has(picked.text))
       }
     }),
   )

@@ -119,7 +119,7 @@ export class AddressTable {
   #removeV6(entry: AddressEntry): void {
     const key = hashOf(entry.bytes)
     const bucket = this.#v6.get(key)
-    assert(bucket, `${entry.address.text} must stand under its hash`)
+    assert(bucket, `${entry.address.text} must be stored under its hash`)
     const rest = bucket.filter((other) => other !== entry)
     if (rest.length === 0) this.#v6.delete(key)
     else this.#v6.set(key, rest)

@@ -10,7 +10,7 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 
 /** A thread that has not ended by then is stuck, and the main thread goes on without it. */
 const STOP_MS = 1000
 
-/** In a source tree the worker stands beside this file. The bundle has all its files in one folder. */
+/** In a source tree the worker is beside this file. The bundle has all its files in one folder. */
 export const WORKER_ENTRY = new URL(
   import.meta.url.endsWith('.ts') ? './worker.ts' : './layer2-worker.js',
   import.meta.url,

@@ -1,5 +1,5 @@
 // Speakers that cannot gossip settle on a LAN which one has an address. A judge looks at the whole run: how often
-// a client is led to another machine, and when nobody or several machines answer.
+// a client is led to another machine, and when no machine or several machines answer.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ForeignMachine, Lan, LanClient, LanNode, type NodeFacts } from './lan.ts'
@@ -34,7 +34,7 @@ function scenario(
       const facts = Array.from({ length: size }, (_, i): NodeFacts => {
         return { id: i + 1, ...(isRanked && { rank: random.whole(1, 200) }) }
       })
-      const nodes = facts.map((one) => new LanNode(lan, one))
+      const nodes = facts.map((nodeFacts) => new LanNode(lan, nodeFacts))
       // Of equal ranks the lower hardware address decides.
       const [first] = facts.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.id - b.id)
       const best = nodes[facts.indexOf(first!)]!
@@ -211,7 +211,7 @@ scenario(
 )
 
 scenario(
-  'a new address that nobody has is answered after a fifth of a second',
+  'a new address that no machine has is answered after a fifth of a second',
   { size: 1 },
   ({ lan, nodes, runUntil }) => {
     const text = '192.0.2.9'
@@ -236,7 +236,7 @@ scenario(
 )
 
 scenario(
-  'a move between two nodes that agree within a second leaves nobody without an answer',
+  'a move between two nodes that agree within a second leaves no client without an answer',
   { size: 2 },
   ({ lan, client, nodes, runUntil }) => {
     nodes[1]!.own([VIP])

@@ -48,7 +48,7 @@ export class Lan {
   }
 
   unplug({ mac }: Pick<Machine, 'mac'>): void {
-    const at = this.#machines.findIndex((one) => one.mac === mac)
+    const at = this.#machines.findIndex((machine) => machine.mac === mac)
     this.#machines.splice(at, 1)
   }
 
@@ -177,9 +177,9 @@ export class LanNode {
       this.#lan.send(this.mac, bytes.subarray(0, write(bytes)))
     }
     for (const message of messages) send((bytes) => writeMessage(bytes, 0, message))
-    for (const one of sends) {
-      for (let nth = 0; nth < one.frames; nth++) {
-        send((bytes) => writeAnnouncement(bytes, 0, one, nth))
+    for (const announcement of sends) {
+      for (let nth = 0; nth < announcement.frames; nth++) {
+        send((bytes) => writeAnnouncement(bytes, 0, announcement, nth))
       }
     }
     this.#wake(nextAt, () => this.#announce({ kind: 'tick' }))
@@ -253,7 +253,7 @@ export class LanClient {
   #confirmedAt = 0
   #unicasts = 0
   readonly #answers = new Set<Mac>()
-  /** Times at which nobody, and at which several machines, answered. */
+  /** Times at which no machine, and at which several machines, answered. */
   readonly unanswered: number[] = []
   readonly doubled: number[] = []
 

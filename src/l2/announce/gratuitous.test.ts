@@ -71,11 +71,11 @@ function run(options: Partial<GratuitousOptions> = {}) {
     step,
     steps: () => steps,
     put(...entries: AddressEntry[]) {
-      for (const one of entries) table.put(one)
+      for (const added of entries) table.put(added)
       step({ kind: 'put', entries })
     },
     remove(...addresses: string[]) {
-      for (const one of addresses) table.remove(one)
+      for (const text of addresses) table.remove(text)
       step({ kind: 'removed', addresses })
     },
     link: (link: AnsweringLink) => step({ kind: 'link', link }),
@@ -400,7 +400,7 @@ test('10,000 addresses on four interfaces: all rounds are sent, within the budge
   const packetsPerSecond = 20_000
   const { put, link, until, sent } = run({ packetsPerSecond })
   const links = [2, 3, 4, 5].map((index) => ({ ...eth0, index, name: `eth${index}`, mac: index }))
-  for (const one of links) link(one)
+  for (const added of links) link(added)
   put(...many(10_000))
   until(20_000)
   assert.equal(sent.length, 10_000 * links.length * BURST.length)
@@ -457,7 +457,7 @@ test('an ARP announcement is a request and then a reply', () => {
   assert.deepEqual([operations, framesOf(send.entry)], [[1, 2], 2])
 })
 
-test('a question leads no neighbour to another machine', () => {
+test('a probe leads no neighbor to another machine', () => {
   const bytes = new Uint8Array(128)
   const arp = emptyArp()
   const v4 = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: undefined } as const
@@ -481,7 +481,7 @@ test('a question leads no neighbour to another machine', () => {
 for (const text of ['192.0.2.1', '2001:db8::1']) {
   test(`announcements and messages carry the rank, and a message goes to one machine: ${text}`, () => {
     const rank = Uint8Array.from({ length: RANK_BYTES }, (_, i) => i + 1)
-    const one = { entry: { ...entry(text), rank }, link: eth0 }
+    const onLink = { entry: { ...entry(text), rank }, link: eth0 }
     const bytes = new Uint8Array(128)
     const heard = new Uint8Array(RANK_BYTES)
     const readRank = text.includes(':') ? readNdpRank : readArpRank
@@ -489,12 +489,12 @@ for (const text of ['192.0.2.1', '2001:db8::1']) {
       assert.ok(readRank({ ...frameOf(bytes), length }, heard.fill(0)))
       assert.deepEqual(heard, rank)
     }
-    check(writeAnnouncement(bytes, 0, one, 0))
+    check(writeAnnouncement(bytes, 0, onLink, 0))
     for (const kind of ['probe', 'claim'] as const) {
-      check(writeMessage(bytes, 0, { ...one, kind, to: 0x02000000aa02 }))
+      check(writeMessage(bytes, 0, { ...onLink, kind, to: 0x02000000aa02 }))
       assert.equal(readMac(bytes, 0), 0x02000000aa02)
     }
-    const plain = writeAnnouncement(bytes, 0, { ...one, entry: entry(text) }, 0)
+    const plain = writeAnnouncement(bytes, 0, { ...onLink, entry: entry(text) }, 0)
     assert.equal(readRank({ ...frameOf(bytes), length: plain }, heard), false)
   })
 }

@@ -1,5 +1,5 @@
 // Joins the solicited-node multicast groups of the IPv6 addresses (RFC 4291 §2.7.1). The packet socket would
-// receive frames of any group, but switches that snoop MLD and filters of network cards pass only groups that
+// receive frames of any group, but switches that snoop MLD and filters of physical interfaces pass only groups that
 // a host has joined. The kernel searches all memberships for each new one, so this file joins them in slices.
 import { readU32 } from '../wire/bytes.ts'
 import { solicitedNodeGroup } from '../wire/ndp.ts'

@@ -1,5 +1,5 @@
-// Switches interfaces to promiscuous mode. Some Wi-Fi cards answer or drop ARP requests in their firmware, which knows
-// only the addresses of the kernel, unless the card is promiscuous. The kernel ends the mode when the socket closes.
+// Switches interfaces to promiscuous mode. Some Wi-Fi interfaces answer or drop ARP requests in their firmware, which knows
+// only the addresses of the kernel, unless they are promiscuous. The kernel ends the mode when the socket closes.
 import { existsSync } from 'node:fs'
 import type { AnsweringLink } from '../table.ts'
 import { closeSocket, SystemError } from './libc.ts'
@@ -47,5 +47,5 @@ export class PromiscuousLinks implements Disposable {
   }
 }
 
-/** The kernel has this file for every interface of a Wi-Fi card. */
+/** The kernel has this file for every Wi-Fi interface. */
 const isWireless = (name: string): boolean => existsSync(`/sys/class/net/${name}/phy80211`)

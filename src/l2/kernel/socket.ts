@@ -1,5 +1,5 @@
 // Opens the sockets of layer 2 with their options, filters and addresses. Separate from the files that use
-// the sockets, so that the constants of the kernel stand in one place.
+// the sockets, so that the constants of the kernel are in one place.
 import assert from 'node:assert/strict'
 import { type BpfInstruction, encodeFilter } from '../wire/packet-filter.ts'
 import {

@@ -7,7 +7,7 @@ const UP = 0x1_0043
 const WITHOUT_CARRIER = 0x1003
 const THREE_MINUTES = 180_000
 
-/** Two cards in one LAN, which hear each other whenever both can. */
+/** Two interfaces in one LAN, which hear each other whenever both can. */
 function open() {
   const table = new LinkTable(() => false)
   const links = new AnsweringLinks()
@@ -46,7 +46,7 @@ test('a link that did not change is the same object, so that nothing is announce
   assert.deepEqual([behind?.ahead, decide(2).links[1]], [[first], behind])
 })
 
-test('the second card takes over at once, and the first one is back when it has stood', () => {
+test('the second interface takes over at once, and the first one is back when it is steady', () => {
   const { put, decide, answering, links } = open()
   assert.equal(answering(0), 'eth2')
   put(2, WITHOUT_CARRIER)
@@ -58,7 +58,7 @@ test('the second card takes over at once, and the first one is back when it has 
   assert.equal(answering(links.nextAt()), 'eth2')
 })
 
-test('a loose cable changes the card that answers at most four times in three minutes', () => {
+test('a loose cable changes the interface that answers at most four times in three minutes', () => {
   for (const periodMs of [500, 4_000, 7_000, 30_000, 100_000, 200_000]) {
     const { put, answering } = open()
     const changes: number[] = []

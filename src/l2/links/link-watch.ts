@@ -1,5 +1,5 @@
 // Receives the kernel's reports about links and addresses through an rtnetlink socket, and asks for all of them
-// every 30 seconds in case a loss went unnoticed. link-news.ts decides what follows.
+// every 30 seconds in case a loss went unnoticed. link-sync.ts decides what follows.
 import {
   closeSocket,
   isSystemError,
@@ -10,7 +10,7 @@ import {
   watchSocket,
 } from '../kernel/libc.ts'
 import { openRouteSocket } from '../kernel/socket.ts'
-import { LinkNews, type LinkNewsEvent } from './link-news.ts'
+import { LinkSync, type LinkSyncEvent } from './link-sync.ts'
 import type { LinkTable } from './links.ts'
 
 const CHECK_EVERY_MS = 30_000
@@ -18,7 +18,7 @@ const CHECK_EVERY_MS = 30_000
 const RECEIVE_BYTES = 64 * 1024
 
 export class LinkWatch implements Disposable {
-  readonly #news: LinkNews
+  readonly #sync: LinkSync
   readonly #onChange: () => void
   readonly #fd = openRouteSocket()
   readonly #buffer = memoryOf(RECEIVE_BYTES)
@@ -27,7 +27,7 @@ export class LinkWatch implements Disposable {
 
   /** Calls `onChange` after each complete dump, and after changes outside of a dump. */
   constructor(table: LinkTable, onChange: () => void) {
-    this.#news = new LinkNews(table)
+    this.#sync = new LinkSync(table)
     this.#onChange = onChange
     this.#watch = watchSocket(this.#fd, () => this.#receive())
     this.#timer = setInterval(() => this.#step({ kind: 'check' }), CHECK_EVERY_MS)
@@ -46,10 +46,10 @@ export class LinkWatch implements Disposable {
       this.#step(event)
       if (event.kind === 'empty') break
     }
-    if (this.#news.takeChange()) this.#onChange()
+    if (this.#sync.takeChange()) this.#onChange()
   }
 
-  #receiveOne(): LinkNewsEvent {
+  #receiveOne(): LinkSyncEvent {
     try {
       const length = receiveBytes(this.#fd, this.#buffer)
       if (length === undefined) return { kind: 'empty' }
@@ -60,8 +60,8 @@ export class LinkWatch implements Disposable {
     }
   }
 
-  #step(event: LinkNewsEvent): void {
-    const request = this.#news.step(event)
+  #step(event: LinkSyncEvent): void {
+    const request = this.#sync.step(event)
     if (request) sendBytes(this.#fd, memoryWith(request))
   }
 }

@@ -87,7 +87,7 @@ for (const [name, change, address, expected] of [
     const { arp, ndp, why } = seen.find((link) => link.name === 'eth0')!
     const text = [arp ? 'arp' : '', ndp ? 'ndp' : '', why ?? ''].filter(Boolean).join(' ')
     assert.equal(text, expected)
-    const link = answering.find((one) => one.name === 'eth0')
+    const link = answering.find(({ name }) => name === 'eth0')
     assert.deepEqual([link?.arp ?? false, link?.linkLocal !== undefined], [arp, ndp])
   })
 }

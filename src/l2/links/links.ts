@@ -1,4 +1,4 @@
-// Pure. Decides which interfaces answer ARP and NDP, and gives the reason why one does not. link-news.ts feeds
+// Pure. Decides which interfaces answer ARP and NDP, and gives the reason why one does not. link-sync.ts feeds
 // it the messages of rtnetlink, and marks where a dump begins and ends, so that the table drops what it missed.
 
 import type { L2Link } from '../layer2.ts'

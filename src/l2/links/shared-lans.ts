@@ -45,7 +45,7 @@ export class SharedLans {
   readonly #pairs = new Map<string, Pair>()
   #present: ReadonlySet<number> = new Set()
 
-  /** An interface received a frame that another one sent. Returns true if this is news. */
+  /** An interface received a frame that another one sent. Returns true if this was not known. */
   hear(indexes: readonly [number, number], now: number): boolean {
     const [a, b] = indexes
     if (a === b || !this.#present.has(a) || !this.#present.has(b)) return false

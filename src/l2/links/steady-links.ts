@@ -5,7 +5,7 @@ import type { L2Link } from '../layer2.ts'
 
 export const STAND_MS = 5_000
 /**
- * An interface that returns again within this time has to stand this long. So it moves an address at most four
+ * An interface that returns again within this time has to stay up this long. So it moves an address at most four
  * times in three minutes: EVPN fabrics take the fifth move for an error, and may freeze the address (RFC 7432
  * §15.1).
  */

@@ -112,7 +112,7 @@ export function readArpRank({ bytes, at, length }: Frame, rank: Uint8Array): boo
 
 /**
  * Writes the index of the sending interface behind the rank. Where a VLAN and its parent have one hardware address,
- * only this tells another interface of this node which of them it hears.
+ * only this shows another interface of this node which of them it hears.
  */
 export function writeArpSender(bytes: Uint8Array, at: number, index: number): void {
   writeU16(bytes, at + SENDER_AT, index & 0xffff)

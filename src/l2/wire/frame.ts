@@ -76,13 +76,13 @@ export const OUTCOME = {
   'silent-interface': 9,
   /** A reply that does not concern an address of this node. */
   'not-a-question': 10,
-  /** A question for an address that this node does not announce. */
+  /** A request for an address that this node does not announce. */
   'not-ours': 11,
   /** This node announces the address, but not on this interface. */
   'other-interface': 12,
   /** Another machine claims an address that this node announces, and asks nothing. */
   claimed: 13,
-  /** A question for an address that another machine has, or may have, so that this node stays silent. */
+  /** A request for an address that another machine has, or may have, so that this node stays silent. */
   'silent-address': 14,
 } as const
 

@@ -24,7 +24,7 @@ export interface NdpPacket {
   readonly to: Uint8Array
   /** NEIGHBOR_SOLICITATION or NEIGHBOR_ADVERTISEMENT. */
   type: number
-  /** The flags R, S and O of an advertisement, as they stand in its first byte (RFC 4861 §4.4). */
+  /** The flags R, S and O of an advertisement, as they are in its first byte (RFC 4861 §4.4). */
   flags: number
   readonly target: Uint8Array
   /**
@@ -192,7 +192,7 @@ interface Speaking {
 }
 
 /**
- * Tells the whole link where the address is now. The flag O makes neighbors replace the entry that they have
+ * Announces to the whole link where the address is now. The flag O makes neighbors replace the entry that they have
  * (RFC 4861 §7.2.6).
  */
 export function writeUnsolicitedAdvertisement(
@@ -271,7 +271,7 @@ const linkLayerOptionOf = (type: number): number => (type === NEIGHBOR_SOLICITAT
 /** The checksum of RFC 4443 §2.3. Over a message that carries a right checksum the result is 0. */
 function checksum(bytes: Uint8Array, ip: number, icmpBytes: number): number {
   const icmp = ip + IPV6_BYTES
-  // The checksum covers both addresses, which stand right before the message, so one loop takes all of it.
+  // The checksum covers both addresses, which are right before the message, so one loop takes all of it.
   let sum = icmpBytes + NEXT_HEADER_ICMPV6
   const end = icmp + icmpBytes
   for (let at = ip + 8; at + 1 < end; at += 2) sum += readU16(bytes, at)

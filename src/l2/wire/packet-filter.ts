@@ -71,7 +71,7 @@ interface PacketFilter {
 }
 
 /**
- * A VLAN interface with `reorder_hdr off` hands over frames with their tag, so everything stands four bytes later.
+ * A VLAN interface with `reorder_hdr off` hands over frames with their tag, so everything is four bytes later.
  * Offsets from the network header (SKF_NET_OFF) would fit both, but they cannot read what a driver left in pages.
  */
 function assemble({ protocol, tests, acceptBytes }: PacketFilter): BpfInstruction[] {

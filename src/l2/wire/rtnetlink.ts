@@ -15,7 +15,7 @@ export interface LinkMessage {
   readonly master: number | undefined
   /** The kind of `master`: 'bridge', 'bond', 'vrf' or another word of the kernel. */
   readonly masterKind: string | undefined
-  /** The kind of the interface itself: 'macvlan', 'veth' or another word. Undefined for a network card. */
+  /** The kind of the interface itself: 'macvlan', 'veth' or another word. Undefined for a physical one. */
   readonly type: string | undefined
   /** Index of the interface whose frames it shares: the parent of a VLAN or macvlan. A veth has its other end. */
   readonly lower: number | undefined

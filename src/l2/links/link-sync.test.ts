@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { capturedDump, interruptedAt } from '../../../test/support/route-dumps.ts'
-import { LinkNews } from './link-news.ts'
+import { LinkSync } from './link-sync.ts'
 import { LinkTable } from './links.ts'
 
 /** The kernel's side: answers each request with the captured lists, changed by `change`. */
 function open() {
   const table = new LinkTable(() => false)
-  const news = new LinkNews(table)
+  const sync = new LinkSync(table)
   const names = () => table.read().seen.map(({ name }) => name)
   const requestOf = (bytes: Uint8Array | undefined) => {
     if (!bytes) return undefined
@@ -16,13 +16,13 @@ function open() {
     return { what, sequence: view.getUint32(8, true) } as const
   }
   type Request = ReturnType<typeof requestOf>
-  const step = (kind: 'lost' | 'empty' | 'check'): Request => requestOf(news.step({ kind }))
+  const step = (kind: 'lost' | 'empty' | 'check'): Request => requestOf(sync.step({ kind }))
   const answer = (request: Request, change = (bytes: Uint8Array) => bytes): Request => {
     assert.ok(request)
     const bytes = change(capturedDump(request.what, request.sequence))
-    return requestOf(news.step({ kind: 'datagram', bytes }))
+    return requestOf(sync.step({ kind: 'datagram', bytes }))
   }
-  return { table, news, names, step, answer }
+  return { table, sync, names, step, answer }
 }
 const ALL = ['lo', 'br0', 'eth1', 'eth0']
 /** Leaves out the link with index 3 (eth1), as a torn dump may. */
@@ -39,54 +39,54 @@ const withoutEth1 = (bytes: Uint8Array): Uint8Array => {
 }
 
 test('links and then addresses are listed, and reported as one change', () => {
-  const { news, names, step, answer } = open()
+  const { sync, names, step, answer } = open()
   const links = step('check')
   assert.equal(links?.what, 'links')
   const addresses = answer(links)
-  assert.deepEqual([addresses?.what, news.takeChange()], ['addresses', false])
+  assert.deepEqual([addresses?.what, sync.takeChange()], ['addresses', false])
   assert.equal(answer(addresses), undefined)
-  assert.deepEqual([news.takeChange(), news.takeChange(), names()], [true, false, ALL])
+  assert.deepEqual([sync.takeChange(), sync.takeChange(), names()], [true, false, ALL])
 })
 
 test('a torn list removes no interface, whichever of its messages says that it is torn', () => {
   for (const nth of [0, 1, 3]) {
-    const { news, names, step, answer } = open()
+    const { sync, names, step, answer } = open()
     answer(answer(step('check')))
-    news.takeChange()
+    sync.takeChange()
     const again = answer(step('check'), (bytes) => interruptedAt(withoutEth1(bytes), nth))
     assert.deepEqual([again?.what, names()], ['links', ALL], `message ${nth}`)
     answer(answer(again))
-    assert.deepEqual([news.takeChange(), names()], [true, ALL])
+    assert.deepEqual([sync.takeChange(), names()], [true, ALL])
   }
 })
 
 test('where no list is ever whole, the third one has to do, and removes nothing', () => {
-  const { news, names, step, answer } = open()
+  const { sync, names, step, answer } = open()
   answer(answer(step('check')))
   const torn = (bytes: Uint8Array) => interruptedAt(withoutEth1(bytes), 1)
   const addresses = answer(answer(answer(step('check'), torn), torn), torn)
   assert.equal(addresses?.what, 'addresses')
   answer(addresses)
-  assert.deepEqual([news.takeChange(), names()], [true, ALL])
+  assert.deepEqual([sync.takeChange(), names()], [true, ALL])
 })
 
 test('after a loss, everything is asked for once the queue is empty, not before', () => {
-  const { news, names, step, answer } = open()
+  const { sync, names, step, answer } = open()
   answer(answer(step('check')))
   assert.equal(step('empty'), undefined)
   assert.equal(step('lost'), undefined)
   assert.equal(step('lost'), undefined)
   answer(answer(step('empty')), undefined)
-  assert.deepEqual([step('empty'), news.takeChange(), names()], [undefined, true, ALL])
+  assert.deepEqual([step('empty'), sync.takeChange(), names()], [undefined, true, ALL])
 })
 
 test('a loss in the middle of a list brings a second list after it', () => {
-  const { news, step, answer } = open()
+  const { sync, step, answer } = open()
   const links = step('check')
   step('lost')
   assert.equal(step('empty'), undefined, 'the kernel works on one list at a time')
   const again = answer(answer(links))
-  assert.deepEqual([again?.what, news.takeChange()], ['links', false])
+  assert.deepEqual([again?.what, sync.takeChange()], ['links', false])
   answer(answer(again))
-  assert.equal(news.takeChange(), true)
+  assert.equal(sync.takeChange(), true)
 })

@@ -8,7 +8,7 @@ import type { LinkTable } from './links.ts'
 /** On a machine whose interfaces change all the time no dump is complete, so the last one has to do. */
 const TRIES_MAX = 3
 
-export type LinkNewsEvent =
+export type LinkSyncEvent =
   | { readonly kind: 'datagram'; readonly bytes: Uint8Array }
   /** The kernel had no room for a report. */
   | { readonly kind: 'lost' }
@@ -17,7 +17,7 @@ export type LinkNewsEvent =
   /** Ask for everything, in case a loss went unnoticed. */
   | { readonly kind: 'check' }
 
-export class LinkNews {
+export class LinkSync {
   readonly #table: LinkTable
   #dump: { what: RouteDump; sequence: number; tries: number; isInterrupted: boolean } | undefined
   #sequence = 0
@@ -31,7 +31,7 @@ export class LinkNews {
   }
 
   /** Returns a request that must be sent to the kernel now, if there is one. */
-  step(event: LinkNewsEvent): Uint8Array | undefined {
+  step(event: LinkSyncEvent): Uint8Array | undefined {
     switch (event.kind) {
       case 'datagram': {
         const requests = decodeRoute(event.bytes).map((message) => this.#handle(message))
