@@ -1,10 +1,10 @@
 // Measures how long one speaker takes to decide which node answers on layer 2, with 10,000 Services among 50 and
 // 1,000 nodes: at its start, after one Service changed, and after a speaker dies. The last is part of every failover.
+
 import assert from 'node:assert/strict'
 import type { Service } from '../src/api/core.ts'
-import { AnnouncementMemo } from '../src/reconciler/speaker/announcements.ts'
 import type { L2World } from '../src/reconciler/speaker/election/l2-world.ts'
-import { NOTHING_REJECTED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
+import { Layer2Planner } from '../src/reconciler/speaker/election/plan-layer2.ts'
 import { l2Ad, node, PLAN_FLAGS, pool, service, slice, world } from '../test/support/build.ts'
 import { POOL, serviceName } from '../test/support/many-services.ts'
 import { type Bench, measure, type Row } from './measure.ts'
@@ -26,9 +26,9 @@ export const bench: Bench = {
 function measureElections(nodes: readonly string[], services: number, rounds: number): Row[] {
   const given = worldOf(nodes, services)
   const everybody = new Set(nodes)
-  const memo = new AnnouncementMemo()
+  const planner = new Layer2Planner()
   const plan = (members: ReadonlySet<string>, list = given.services) => {
-    const { l2 } = planSpeaker({ ...given, members, services: list }, NOTHING_REJECTED, memo)
+    const { l2 } = planner.plan({ ...given, members, services: list })
     assert.ok(l2, 'the plan must have layer 2')
   }
   const first = measure(1, 0, () => plan(everybody))

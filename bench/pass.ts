@@ -16,8 +16,7 @@ import {
   planController,
   withAddressesGiven,
 } from '../src/reconciler/controller/plan.ts'
-import { AnnouncementMemo } from '../src/reconciler/speaker/announcements.ts'
-import { NOTHING_REJECTED, planSpeaker } from '../src/reconciler/speaker/plan.ts'
+import { BgpPlanner } from '../src/reconciler/speaker/plan-bgp.ts'
 import { numberClasses } from '../src/render/classes.ts'
 import { renderFrrConf } from '../src/render/templates.ts'
 import { PLAN_FLAGS } from '../test/support/build.ts'
@@ -140,7 +139,7 @@ export class ChangingCluster {
 /** The controller and the speaker of one node, without files, sockets and FRR. */
 class Cluster {
   readonly #cluster: ChangingCluster
-  readonly #speakerMemo = new AnnouncementMemo()
+  readonly #planner = new BgpPlanner()
   #running: ConfigTree = parseTree('')
   #numbers: ReadonlyMap<string, number> = new Map()
 
@@ -163,7 +162,7 @@ class Cluster {
     const controller = clock.lap()
     const given = this.#cluster.echo(world, plan)
     clock.lap()
-    const { frr } = planSpeaker(speakerWorld(given), NOTHING_REJECTED, this.#speakerMemo)
+    const { frr } = this.#planner.plan(speakerWorld(given))
     const speaker = clock.lap()
     this.#numbers = numberClasses(frr, this.#numbers)
     const text = renderFrrConf(frr, this.#numbers)

@@ -261,7 +261,6 @@ class ReplayedSpeaker implements AsyncDisposable {
       log,
       metrics,
     })
-    component.onChange(() => {})
     stack.defer(() => component.finish())
     await cluster.ready
     let isDirty = true

@@ -9,9 +9,10 @@ import type { CommandHelp } from '../program/help.ts'
 import { oneLine, print, printData } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
 import { ANNOUNCE_REASONS, explainReason } from '../reconciler/speaker/announce-reasons.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
-import { type PeerDecision, planSpeaker } from '../reconciler/speaker/plan.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
+import { planSpeaker } from '../reconciler/speaker/plan.ts'
+import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
 import { printPlan } from '../render/print.ts'
 
 const { nodeName } = nodeFlags

@@ -15,7 +15,6 @@ import type {
 import { partSessions } from './frr-parts.ts'
 import { compareText } from './problem.ts'
 import { neighborKey } from './session-differences.ts'
-import { hasSameItems } from './sorted-lists.ts'
 
 /** A session of a node. Without FRRConfigurations it is the BGPPeer itself. */
 export interface Session extends Peer {
@@ -156,22 +155,4 @@ export function withPrefixes(
     return { prefix: service.prefix, ads: [...service.ads, ...other.ads] }
   })
   return [...shared, ...more.values()].sort((a, b) => comparePrefixes(a.prefix, b.prefix))
-}
-
-/** Keeps the last result, because the renderer remembers routes by the identity of its input. */
-export class PartsMemo {
-  #last:
-    | { peers: readonly Peer[]; parts: readonly ResolvedFrrConfiguration[]; joined: JoinedSessions }
-    | undefined
-
-  of(peers: readonly Peer[], parts: readonly ResolvedFrrConfiguration[]): JoinedSessions {
-    if (parts.length === 0) return { sessions: peers, prefixes: [] }
-    const last = this.#last
-    if (last && hasSameItems(last.peers, peers) && hasSameItems(last.parts, parts)) {
-      return last.joined
-    }
-    const joined = joinParts(peers, parts)
-    this.#last = { peers, parts, joined }
-    return joined
-  }
 }

@@ -1,5 +1,6 @@
 // Pure. Compares two versions of a long sorted list whose unchanged items are the same objects. Takes microseconds for
 // 10,000 items of which few differ, so that the work of a pass follows the size of the change.
+import { compareText } from './problem.ts'
 
 export interface ListChange<T> {
   /** Only in the first list. */
@@ -127,4 +128,33 @@ export function placeOf<Key, T extends Key>(
     else high = middle
   }
   return low
+}
+
+export interface KeyedRow {
+  readonly key: string
+}
+
+export const byKey = (a: KeyedRow, b: KeyedRow): number => compareText(a.key, b.key)
+
+/** `rows` are sorted by key. */
+export function rowOf<Row extends KeyedRow>(rows: readonly Row[], key: string): Row | undefined {
+  const found = rows[placeOf({ key }, rows, byKey)]
+  return found?.key === key ? found : undefined
+}
+
+/** Builds the rows with these keys again; undefined removes one. Returns the same list if it gets the same rows. */
+export function withRows<Row extends KeyedRow>(
+  rows: readonly Row[],
+  keys: Iterable<string>,
+  build: (key: string, before: Row | undefined) => Row | undefined,
+): readonly Row[] {
+  const change = { gone: [] as Row[], fresh: [] as Row[] }
+  for (const key of [...keys].sort(compareText)) {
+    const before = rowOf(rows, key)
+    const now = build(key, before)
+    if (now === before) continue
+    if (before) change.gone.push(before)
+    if (now) change.fresh.push(now)
+  }
+  return change.gone.length + change.fresh.length > 0 ? withChange(rows, change, byKey) : rows
 }

@@ -1,6 +1,8 @@
 // Pure. An immutable map, sorted by key. Its entries lie in short leaves, and a copy shares all leaves without a change. So a
 // copy with a few changes takes microseconds, and so does the comparison with it. Copying a Map with 10,000 entries takes 1 ms.
+
 import { compareText } from './problem.ts'
+import { sameValue } from './same.ts'
 import { listChange, placeOf } from './sorted-lists.ts'
 
 const LEAF_MAX = 128
@@ -100,6 +102,18 @@ export class SortedMap<V> implements ReadonlyMap<string, V> {
     }
     return low
   }
+}
+
+/** The keys whose values differ. Only two sorted maps can answer without a look at every entry. */
+export function changedKeys<V>(
+  before: ReadonlyMap<string, V>,
+  now: ReadonlyMap<string, V>,
+): Set<string> {
+  if (before === now) return new Set()
+  if (before instanceof SortedMap && now instanceof SortedMap) return now.changedKeys(before)
+  const changed = new Set(before.keys().filter((key) => !now.has(key)))
+  for (const [key, value] of now) if (!sameValue(before.get(key), value)) changed.add(key)
+  return changed
 }
 
 const NO_ENTRIES: Leaf<never> = { keys: [], values: [] }

@@ -27,9 +27,9 @@ test('the states of the speakers say what FRR refuses', async () => {
     { reporter: 'controller', message: 'IPAddressPool ours/a: is wrong' },
     { reporter: 'controller', message: rejected },
     { reporter: 'speaker-n1', message: 'BGPPeer ours/r2 spec.myASN: is required' },
-    { reporter: 'speaker-n1', message: rejected },
+    { reporter: 'speaker-n1', message: byFrr },
   ])
-  assert.deepEqual(await list(), [`controller: ${rejected}`, `speaker-n1: ${rejected}`])
+  assert.deepEqual(await list(), [`controller: ${rejected}`, `speaker-n1: ${byFrr}`])
   server.intercept = (_asked, response) => {
     reject(response, 403, 'Forbidden', 'not yours')
     return true

@@ -19,7 +19,7 @@ export type HolderState = Extract<AddressState, { kind: 'holder' }>
 
 /** A Service that still needs an address, or a second one. */
 export interface WaitingService {
-  readonly one: ServiceCase
+  readonly serviceCase: ServiceCase
   /** Addresses that the Service keeps in any case. They are claimed already. */
   readonly kept: readonly Address[]
   readonly loss?: AddressLoss | undefined
@@ -38,15 +38,15 @@ export function settleHolders(
   const waiting: WaitingService[] = []
   for (const serviceCase of table.open) {
     const { state } = serviceCase
-    if (state.kind === 'seeker') waiting.push({ one: serviceCase, kept: [], loss: state.loss })
+    if (state.kind === 'seeker') waiting.push({ serviceCase, kept: [], loss: state.loss })
     else if (table.isContested(serviceCase)) disputes.push(serviceCase)
-    else waiting.push({ one: serviceCase, kept: keptBy(state as HolderState) })
+    else waiting.push({ serviceCase, kept: keptBy(state as HolderState) })
   }
   for (const dispute of inClaimOrder(disputes, previous)) {
     const lost = settleDispute(inventory, dispute, outcomes)
     if (lost) waiting.push(lost)
   }
-  return waiting.sort((a, b) => bySeniority(a.one, b.one))
+  return waiting.sort((a, b) => bySeniority(a.serviceCase, b.serviceCase))
 }
 
 /** A Service that needs addresses of both families may get two others. */
@@ -67,14 +67,14 @@ function settleDispute(
   if (conflict) {
     const addresses = textsOfAddresses(state.addresses)
     return {
-      one: serviceCase,
+      serviceCase,
       kept: [],
       loss: { ...addressInUse(conflict), subject: addresses.join(), addresses },
     }
   }
   const kept = keptBy(state)
   claim(inventory.ledger, state.pool, kept, serviceCase.request)
-  if (state.wants !== 'nothing') return { one: serviceCase, kept }
+  if (state.wants !== 'nothing') return { serviceCase, kept }
   outcomes.set(serviceCase, undisputed(serviceCase))
   return undefined
 }

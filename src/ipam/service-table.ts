@@ -1,8 +1,8 @@
 // Pure. Keeps from pass to pass what every Service holds, and the decisions that follow from it. So a pass costs time only
 // for Services that changed, and for those that it must decide about each time. A new table gives the same plan.
-import { compareText } from '../config/problem.ts'
-import { hasSameItems, listChange, placeOf, withChange } from '../config/sorted-lists.ts'
-import { SortedMap } from '../config/sorted-map.ts'
+import { hasSameFields } from '../config/memoize.ts'
+import { byKey, withRows } from '../config/sorted-lists.ts'
+import { changedKeys } from '../config/sorted-map.ts'
 import type { World } from '../config/world.ts'
 import type { AllocationContext } from './address-state.ts'
 import type { ServiceDecision } from './decision.ts'
@@ -33,11 +33,8 @@ export interface TableResult {
   readonly served: ReadonlyMap<string, number>
 }
 
-const byKey = (a: { readonly key: string }, b: { readonly key: string }): number =>
-  compareText(a.key, b.key)
-
 export class ServiceTable {
-  #inputs: readonly unknown[] = []
+  #context: AllocationContext | undefined
   #services: Services = new Map()
   #cases = new Map<string, ServiceCase>()
   /** Services by an address that they hold. */
@@ -71,11 +68,10 @@ export class ServiceTable {
 
   update(services: Services, context: AllocationContext): void {
     undoClaims(this.#ledger)
-    const inputs = [context.index, context.lbClass, [...context.rejectedPools].join()]
-    if (!hasSameItems(inputs, this.#inputs)) this.#forget()
-    this.#inputs = inputs
+    if (!hasSameFields(this.#context, context)) this.#forget()
+    this.#context = context
     const touched = new Set<ServiceCase>()
-    for (const key of this.#differingKeys(services)) {
+    for (const key of changedKeys(this.#services, services)) {
       this.#changed.add(key)
       const before = this.#cases.get(key)
       if (before) this.#remove(before, touched)
@@ -89,22 +85,14 @@ export class ServiceTable {
 
   /** `outcomes` are those of the `open` Services. */
   resultOf(outcomes: ReadonlyMap<ServiceCase, ServiceOutcome>): TableResult {
-    const keys = [...this.#changed].sort(compareText)
-    const before = keys.flatMap((key) => {
-      const found = this.#decisions[placeOf({ key }, this.#decisions, byKey)]
-      return found?.key === key ? [found] : []
-    })
-    const now = keys.flatMap((key) => {
+    this.#decisions = withRows(this.#decisions, this.#changed, (key, before) => {
       const serviceCase = this.#cases.get(key)
-      if (!serviceCase || serviceCase.state.kind === 'ignored') return []
-      return (outcomes.get(serviceCase) ?? undisputed(serviceCase)).decision
+      const isServed = serviceCase && serviceCase.state.kind !== 'ignored'
+      const outcome = isServed ? (outcomes.get(serviceCase) ?? undisputed(serviceCase)) : undefined
+      this.#count(before?.pool, -1)
+      this.#count(outcome?.decision.pool, 1)
+      return outcome?.decision
     })
-    const change = listChange(before, now)
-    if (change.gone.length + change.fresh.length > 0) {
-      this.#decisions = withChange(this.#decisions, change, byKey)
-    }
-    for (const { pool } of change.gone) this.#count(pool, -1)
-    for (const { pool } of change.fresh) this.#count(pool, 1)
     // The next pass decides about the open ones again.
     this.#changed = new Set([...this.#open].map(({ request }) => request.key))
     const all = [...[...this.#unwritten].map(undisputed), ...outcomes.values()]
@@ -125,17 +113,6 @@ export class ServiceTable {
     this.#open = new Set()
     this.#unwritten = new Set()
     this.#ledger = emptyLedger()
-  }
-
-  #differingKeys(services: Services): Iterable<string> {
-    const before = this.#services
-    const areSorted = services instanceof SortedMap && before instanceof SortedMap
-    if (areSorted) return services.changedKeys(before)
-    const gone = [...this.#cases.keys()].filter((key) => !services.has(key))
-    const fresh = [...services].filter(
-      ([key, service]) => this.#cases.get(key)?.service !== service,
-    )
-    return [...gone, ...fresh.map(([key]) => key)]
   }
 
   /** `touched` gets the Services whose addresses may now be contested, or no longer be. */

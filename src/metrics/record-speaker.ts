@@ -1,9 +1,8 @@
 // Metrics of a speaker: announcements, changes of FRR, layer 2 and gossip. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
-import type { AnnounceProtocol } from '../reconciler/speaker/announcements.ts'
+import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
 import type { FrrReload } from '../report/process-status.ts'
 import {
   FRR_METRICS,

@@ -29,7 +29,7 @@ test('a scrape shows the last plan of the controller', async () => {
   const given = world([pool('p', ['192.0.2.0/30', '2001:db8::/64']), web])
   metrics.recordController(planController(given))
   metrics.recordChanges(2)
-  metrics.recordPass(0.003, given.problems)
+  metrics.recordProblems(given.problems)
   assert.deepEqual(await series(metrics), [
     'metallb_k8s_client_updates_total 2',
     'metallb_k8s_client_update_errors_total 0',
@@ -75,7 +75,7 @@ test('a Service whose address the API server rejects counts as pending, and make
   const rejected = { kind: 'Service', namespace: 'default', name: 'web', path: '', message: 'no' }
   const problems = [{ ...rejected, code: STATUS_REFUSED }]
   metrics.recordController({ ...planController(world([])), problems })
-  metrics.recordPass(1, [{ ...problems[0]!, kind: 'IPAddressPool' }])
+  metrics.recordProblems([{ ...problems[0]!, kind: 'IPAddressPool' }])
   const lines = await series(metrics)
   assert.ok(lines.includes('ferrule_services_pending{reason="statusRejected"} 1'))
   assert.ok(lines.includes('metallb_k8s_client_config_stale_bool 0'), lines.join('\n'))
@@ -114,7 +114,7 @@ test('requests to the API server and events are counted by result', async () => 
 test('a problem of another node leaves the configuration of this one up to date', async () => {
   const metrics = new Metrics({ speaker: true })
   const problem = { kind: 'BGPPeer', namespace: '', name: '', path: '', code: '', message: '' }
-  metrics.recordPass(1, [problem], [])
+  metrics.recordProblems([problem], [])
   const lines = await series(metrics)
   assert.ok(lines.includes('ferrule_problems{kind="BGPPeer"} 1'))
   assert.ok(lines.includes('metallb_k8s_client_config_stale_bool 0'))
@@ -130,7 +130,8 @@ test('a speaker has series for announced addresses, rejected lines and problems'
   const speaker = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
   metrics.recordSpeaker(planSpeaker({ ...given, ...speaker }), { isRejected: true })
   const problem = { kind: 'BGPPeer', namespace: '', name: '', path: '', code: '', message: '' }
-  metrics.recordPass(1, [problem, problem])
+  metrics.recordProblems([problem, problem])
+  await metrics.timePass(async () => {})
   metrics.recordFailure()
   const lines = await series(metrics)
   for (const line of [

@@ -77,13 +77,18 @@ export class Metrics {
   }
 
   /** `concerning`: the problems that concern this process. The others are of other nodes. */
-  recordPass(seconds: number, problems: readonly Problem[], concerning = problems): void {
+  recordProblems(problems: readonly Problem[], concerning = problems): void {
     this.#isLoaded = true
     this.#problems = problems
     this.#isStale = concerning.some(
       ({ kind, code }) => kind !== 'Service' && code !== STATUS_REFUSED,
     )
-    this.#passDuration.observe(seconds)
+  }
+
+  /** Also counts a pass that fails. */
+  async timePass(pass: () => Promise<void>): Promise<void> {
+    const end = this.#passDuration.startTimer()
+    await pass().finally(() => end())
   }
 
   recordFailure(): void {

@@ -1,7 +1,9 @@
 // Runs controller and speaker: reads changes, calls the passes, and serves metrics and pages. Several components of one
 // process share all of this. They run one after the other, each on the latest world.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LogLevel } from '../api/metallb.ts'
+import { hasSameFields } from '../config/memoize.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
@@ -10,13 +12,12 @@ import type { ObjectSource } from '../kube/source.ts'
 import type { Metrics } from '../metrics/record.ts'
 import { describe } from '../net/describe.ts'
 import { version } from '../program/installed-file.ts'
-import { FailureLog, type RootLog } from '../program/log.ts'
+import type { RootLog } from '../program/log.ts'
 import { printPlan } from '../render/print.ts'
 import type { ComponentStatus, ProcessStatus } from '../report/process-status.ts'
 import { StatusFeed } from '../status/feed.ts'
 import { pageRoutes } from '../status/page-files.ts'
 import { together } from '../tasks/at-once.ts'
-import { Loop } from '../tasks/loop.ts'
 import type { AcceptedFile } from './accepted-file.ts'
 import { HeldDeletions } from './held-deletions.ts'
 import {
@@ -26,6 +27,7 @@ import {
   openListeners,
 } from './listening.ts'
 import { aborted, type SharedFlags } from './object-source.ts'
+import { PassLoop } from './pass-loop.ts'
 import { collectAll, QuietMemory } from './quiet-memory.ts'
 import { WorldSnapshot } from './snapshot.ts'
 
@@ -33,6 +35,8 @@ export interface ProcessComponent {
   readonly name: string
   /** Plans and makes the world match the plan. Throws when the loop has to try again. */
   pass(world: World): Promise<void>
+  /** A component with loops of its own. A running process gives them each world, and calls `pass` only with `--once`. */
+  readonly loops?: ComponentLoops
   /** The last plan, for `/plan.json`. */
   plan(): unknown
   /** The present state, for the status page. */
@@ -47,7 +51,22 @@ export interface ProcessComponent {
   finish?(): Promise<void>
 }
 
-export interface RunOptions {
+export interface ComponentLoops {
+  /** Returns at once. The loops repeat their failed passes themselves. */
+  follow(world: World): void
+  progress(): ComponentProgress
+  /** Calls back when `progress` or the status may have changed. */
+  onReport(listener: () => void): void
+}
+
+export interface ComponentProgress {
+  /** True when every loop has ended a pass. */
+  readonly hasPassed: boolean
+  /** One for each loop whose last pass failed. */
+  readonly failures: readonly string[]
+}
+
+export interface ProcessOptions {
   readonly source: ObjectSource
   readonly flags: SharedFlags
   readonly log: RootLog
@@ -79,9 +98,9 @@ export interface SideServer extends AsyncDisposable {
 }
 
 /** Returns the exit code. */
-export async function runComponents(running: RunOptions): Promise<number> {
+export async function runComponents(running: ProcessOptions): Promise<number> {
   const passes = new Passes(running, () => loop.markDirty())
-  const { flags, components, signal, log, source } = running
+  const { flags, components, signal, log, source, metrics } = running
   if (flags.once) {
     await Promise.race([source.ready, aborted(signal)])
     if (!signal.aborted) return await passes.once()
@@ -96,37 +115,42 @@ export async function runComponents(running: RunOptions): Promise<number> {
     ...(running.pages ?? []),
   ])
   await using _listeners = await openListeners({ flags, routes, log, cluster: running.cluster })
-  const failures = new FailureLog(log)
   using memory = new QuietMemory({ collect: collectAll() })
-  const loop = new Loop({
-    signal,
-    pass: async () => {
-      memory.busy()
-      await passes.run().finally(() => feed.look())
-      failures.success()
-    },
-    onFailure: (failure) => failures.failure(failure),
+  const onEnd = () => {
+    memory.busy()
+    feed.look()
+  }
+  const loop = new PassLoop({
+    pass: () => metrics.timePass(() => passes.run()),
+    log,
+    metrics,
+    onEnd,
   })
   source.onChange(loop.markDirty)
-  for (const component of components) component.onChange?.(loop.markDirty)
+  for (const component of components) {
+    component.onChange?.(loop.markDirty)
+    component.loops?.onReport(() => (passes.hasNewProgress() ? loop.markDirty() : onEnd()))
+  }
   log.info({ op: 'startup', roles: components.map(({ name }) => name).join() }, 'running')
   // A plan from half of the objects would withdraw everything that the other half needs.
   await Promise.race([source.ready, aborted(signal)])
-  await loop.run()
+  if (!signal.aborted) loop.start()
+  await aborted(signal)
+  await loop.stop()
   await finishInTime(running)
   log.info({ op: 'shutdown' }, 'stopped; FRR keeps its configuration')
   return 0
 }
 
 /** Finishes every component, also when one of them fails. */
-async function finishAll({ components, source }: RunOptions): Promise<void> {
+async function finishAll({ components, source }: ProcessOptions): Promise<void> {
   await together(components.map(async (component) => await component.finish?.())).finally(() =>
     source.settled?.(),
   )
 }
 
 /** Limits the wait: without the API server, statuses cannot be written, and the process still has to leave the gossip. */
-async function finishInTime(running: RunOptions): Promise<void> {
+async function finishInTime(running: ProcessOptions): Promise<void> {
   const { log, finishMs = FINISH_MS } = running
   const failed = (error: unknown) =>
     log.warn({ op: 'shutdown', error }, 'stopped before all statuses were written')
@@ -139,7 +163,7 @@ async function finishInTime(running: RunOptions): Promise<void> {
 }
 
 class Passes {
-  readonly #running: RunOptions
+  readonly #running: ProcessOptions
   readonly #snapshot: WorldSnapshot
   readonly #version = version()
   #isReady = false
@@ -148,6 +172,7 @@ class Passes {
   /** An object that is left out, and may have been in force before this process. */
   #lost: Problem | undefined
   #failure: string | undefined
+  #progress: ComponentProgress | undefined
   #logLevel: LogLevel
   #loggedProblems: ReadonlySet<string> = new Set()
   readonly #deletions = new HeldDeletions()
@@ -155,7 +180,7 @@ class Passes {
   /** Calls for a pass when a deletion is due. */
   #timer: NodeJS.Timeout | undefined
 
-  constructor(running: RunOptions, dirty: () => void) {
+  constructor(running: ProcessOptions, dirty: () => void) {
     this.#running = running
     this.#dirty = dirty
     this.#logLevel = running.flags.logLevel
@@ -165,33 +190,47 @@ class Passes {
   }
 
   async run(): Promise<void> {
-    const { components, metrics, accepted } = this.#running
-    const started = performance.now()
+    const { components, metrics, flags } = this.#running
     const errors: unknown[] = []
     let world = this.#look()
     for (const component of components) {
       // Looks again, so that the speaker sees what the controller has just written.
       if (component !== components[0]) world = this.#look()
-      await component.pass(world).catch((error: unknown) => errors.push(error))
+      if (component.loops && !flags.once) component.loops.follow(world)
+      else await component.pass(world).catch((error: unknown) => errors.push(error))
     }
     const { problems } = world
     const concerning = components.flatMap((component) => component.problemsIn?.(world) ?? problems)
-    metrics.recordPass((performance.now() - started) / 1000, problems, concerning)
+    metrics.recordProblems(problems, concerning)
     this.#logProblems(problems)
-    this.#failure = undefined
-    if (errors.length === 0) {
-      this.#isReady = true
-      const leftOut = accepted && !this.#isSettled ? concerning.find(isLeftOut) : undefined
-      this.#lost = leftOut && (await accepted?.mayLackObjects()) ? leftOut : undefined
-      if (this.#lost) return
-      this.#isSettled = true
-      accepted?.keep(this.#snapshot.accepted)
-      return
+    this.#progress = this.#progressOfLoops()
+    const failures = [...errors.map(describe), ...this.#progress.failures]
+    this.#failure = failures.length > 0 ? failures.join('; ') : undefined
+    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new AggregateError(errors)
+    if (this.#progress.hasPassed && failures.length === 0) await this.#succeed(concerning)
+  }
+
+  /** Readiness follows from the loops of the components, so the process needs a pass when their progress changes. */
+  hasNewProgress(): boolean {
+    return !hasSameFields(this.#progress, this.#progressOfLoops())
+  }
+
+  #progressOfLoops(): ComponentProgress {
+    const all = this.#running.components.flatMap(({ loops }) => loops?.progress() ?? [])
+    return {
+      hasPassed: all.every(({ hasPassed }) => hasPassed),
+      failures: all.flatMap(({ failures }) => failures),
     }
-    metrics.recordFailure()
-    const error = errors.length === 1 ? errors[0] : new AggregateError(errors)
-    this.#failure = describe(error)
-    throw error
+  }
+
+  async #succeed(concerning: readonly Problem[]): Promise<void> {
+    const { accepted } = this.#running
+    this.#isReady = true
+    const leftOut = accepted && !this.#isSettled ? concerning.find(isLeftOut) : undefined
+    this.#lost = leftOut && (await accepted?.mayLackObjects()) ? leftOut : undefined
+    if (this.#lost) return
+    this.#isSettled = true
+    accepted?.keep(this.#snapshot.accepted)
   }
 
   /** Logs when a problem appears and when it is solved. The speaker logs what FRR rejects. */
@@ -210,8 +249,8 @@ class Passes {
   async once(): Promise<number> {
     const { components, log } = this.#running
     try {
-      await this.run()
-      await finishAll(this.#running)
+      // Also after a failure, which the loops of a component would repeat.
+      await this.run().finally(() => finishAll(this.#running))
       return components.some((component) => (component.problems?.() ?? []).length > 0) ? 1 : 0
     } catch (error) {
       log.error({ op: 'pass', error }, 'the pass failed')

@@ -1,12 +1,14 @@
 // Pure. Builds the model of FRR's configuration from routes and configuration. Decides which neighbor gets which
 // route with which attributes, and groups equal routes into classes.
+
 import { crc32 } from 'node:zlib'
 import { type CommunityValue, compareCommunities } from '../api/community.ts'
 import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
 import { fitOnRoute } from '../config/communities.ts'
 import { type BgpAd, type Config, includesPeer, type Peer } from '../config/config.ts'
 import type { AdvertisedPrefix, Session } from '../config/join-parts.ts'
-import { hasSameItems, SortedResults } from '../config/sorted-lists.ts'
+import { hasSameFields, memoize } from '../config/memoize.ts'
+import { SortedResults } from '../config/sorted-lists.ts'
 import type { Address, Family } from '../net/address.ts'
 import { comparePrefixes } from '../net/prefix.ts'
 import { classKey, countsOf } from './classes.ts'
@@ -20,11 +22,10 @@ import type {
   RouteClass,
 } from './model.ts'
 
-export interface FrrInput {
+export interface FrrInput extends Unlearned {
   readonly config: Config
   /** Sessions of this node, sorted by name. */
   readonly peers: readonly Session[]
-  readonly unlearned: Unlearned
   readonly texts: FrrModel['texts']
   /** Sorted. */
   readonly prefixes: readonly AdvertisedPrefix[]
@@ -47,12 +48,7 @@ const FRR_LEVEL = new Map([
 ])
 
 /** Returns the same model for the same input. Then nothing is rendered or compared again. */
-export function buildFrrModel(input: FrrInput): FrrModel {
-  const { config, peers, prefixes, hostname, logLevel, unlearned, texts, memo } = input
-  const settings = [routerIdOf(input), hostname, logLevel, unlearned.blocked, unlearned.subnets]
-  const lines = texts.map(({ text }) => text)
-  return memo.modelFor([config, prefixes, ...settings, ...lines, ...peers], () => build(input))
-}
+export const buildFrrModel = (input: FrrInput): FrrModel => input.memo.modelFor(input)
 
 function build(input: FrrInput): FrrModel {
   const logLevel = FRR_LEVEL.get(input.logLevel) ?? 'informational'
@@ -86,7 +82,7 @@ function groupByVrf(peers: readonly Session[]): Session[][] {
 
 function buildRouter(input: FrrInput, peers: Session[]): BgpRouter {
   const neighbors = peers
-    .map((peer) => buildNeighbor(peer, input.unlearned))
+    .map((peer) => buildNeighbor(peer, input))
     .sort((a, b) => (a.id < b.id ? -1 : 1))
   const { myASN = 0, vrf = '' } = peers[0] ?? {}
   return {
@@ -94,7 +90,7 @@ function buildRouter(input: FrrInput, peers: Session[]): BgpRouter {
     vrf,
     routerId: peers.find((peer) => peer.routerID)?.routerID?.text ?? routerIdOf(input),
     neighbors,
-    networks: input.memo.of(vrf, [input.config.pools, ...peers]).build(neighbors, input.prefixes),
+    networks: input.memo.of(vrf)(input.config.pools, peers).build(neighbors, input.prefixes),
   }
 }
 
@@ -155,39 +151,31 @@ export function sessionFamilies(peer: Peer): Family[] {
 
 /** Keeps the last model, and the networks of each router for the next one. */
 export class NetworkMemo {
-  readonly #routers = new Map<string, RouterNetworks>()
-  #inputs: readonly unknown[] = []
-  #model: FrrModel | undefined
+  readonly #routers = new Map<string, typeof newRouterNetworks>()
+  #last: { readonly input: FrrInput; readonly model: FrrModel } | undefined
 
-  modelFor(inputs: readonly unknown[], build: () => FrrModel): FrrModel {
-    if (this.#model && hasSameItems(inputs, this.#inputs)) return this.#model
-    this.#inputs = inputs
-    this.#model = build()
-    return this.#model
+  modelFor(input: FrrInput): FrrModel {
+    if (!hasSameFields(this.#last?.input, input)) this.#last = { input, model: build(input) }
+    return this.#last!.model
   }
 
-  /** `inputs` decide about the networks, together with the prefixes. */
-  of(vrf: string, inputs: readonly unknown[]): RouterNetworks {
-    const known = this.#routers.get(vrf)
-    if (known && hasSameItems(known.inputs, inputs)) return known
-    const networks = new RouterNetworks(inputs)
-    this.#routers.set(vrf, networks)
-    return networks
+  of(vrf: string): typeof newRouterNetworks {
+    if (!this.#routers.has(vrf)) this.#routers.set(vrf, memoize(newRouterNetworks))
+    return this.#routers.get(vrf)!
   }
 }
 
+/** The classes follow from the advertisements of the pools and from the peers, so other ones need a new table. */
+const newRouterNetworks = (_pools: Config['pools'], _peers: readonly Session[]): RouterNetworks =>
+  new RouterNetworks()
+
 class RouterNetworks {
-  readonly inputs: readonly unknown[]
   readonly #networks = new SortedResults<AdvertisedPrefix, BgpNetwork>((a, b) =>
     comparePrefixes(a.prefix, b.prefix),
   )
   #last: readonly BgpNetwork[] = []
   readonly #idOf = new Map<BgpAd, number>()
   readonly #classes = new Map<string, RouteClass | undefined>()
-
-  constructor(inputs: readonly unknown[]) {
-    this.inputs = inputs
-  }
 
   build(neighbors: BgpNeighbor[], prefixes: readonly AdvertisedPrefix[]): readonly BgpNetwork[] {
     const networks = this.#networks.of(prefixes, ({ prefix, ads }) => {

@@ -1,10 +1,11 @@
 // Pure. Says to users which other machine has an address of this node, and what to do about it. The event of the
 // Service, the status of the speaker and `ferrule explain` have the same sentence.
+
 import { type Problem, problemAt } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { L2Conflict } from '../l2/layer2.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
+import type { Layer2Announcement } from '../reconciler/speaker/announcements.ts'
 import type { Explanation, Layer2OnNode, TakenAddress } from './explain.ts'
 
 export interface ServiceConflict {
@@ -15,7 +16,7 @@ export interface ServiceConflict {
 
 export interface ConflictWorld extends Pick<World, 'nodes'> {
   readonly node: string
-  readonly services: readonly ServiceAnnouncement[]
+  readonly services: readonly Layer2Announcement[]
 }
 
 const GOSSIP_BLOCKED =

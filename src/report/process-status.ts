@@ -14,8 +14,8 @@ export interface SpeakerStatus {
   /** Absent before the first pass. */
   readonly plan?: SpeakerPlan | undefined
   readonly sessions: readonly PeerSession[]
-  /** True until FRR has answered once; the states in `sessions` are not known yet. */
-  readonly isUnseen?: boolean | undefined
+  /** False until FRR has answered once; the states in `sessions` are not known yet. */
+  readonly hasPolled?: boolean | undefined
   /** Daemons of FRR that do not answer, each with the reason. */
   readonly silent: ReadonlyMap<string, string>
   /** `placeKey` of a session → why and when it went down last. */

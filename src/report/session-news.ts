@@ -11,7 +11,7 @@ import {
 import { RESOURCES } from '../kube/client/resources.ts'
 import type { InvolvedObject, ObjectEvent } from '../kube/write/event-book.ts'
 import type { Log } from '../program/log.ts'
-import type { PeerDecision } from '../reconciler/speaker/plan.ts'
+import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
 
 /** The sessions at one moment. */
 export interface SessionsSeen {

@@ -1,5 +1,6 @@
 // Pure. Reports what becomes of a Service on this node: log lines with MetalLB's event names, and Kubernetes
 // events with MetalLB's reasons. Each transition is reported once, however often a pass runs.
+
 import type { Service } from '../api/core.ts'
 import { listChange } from '../config/sorted-lists.ts'
 import type { World } from '../config/world.ts'
@@ -11,18 +12,21 @@ import {
   type AnnounceReason,
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
-import type { AnnounceProtocol } from '../reconciler/speaker/announcements.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
+import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { ServiceConflict } from './address-conflicts.ts'
 
 type Services = Pick<World, 'services'>
-type Plan = Pick<SpeakerPlan, 'node' | 'services'>
+/** With the decision of one protocol, or of both. */
+type Announcement = Pick<ServiceAnnouncement, 'key' | 'addresses'> & Partial<ServiceAnnouncement>
+
+interface Plan {
+  readonly services: readonly Announcement[]
+}
 
 export interface SpeakerNewsOptions {
   readonly node: string
   readonly log: Log
-  readonly record?: (told: ObjectEvent) => void
+  readonly record?: ((event: ObjectEvent) => void) | undefined
 }
 
 export interface BgpAssignmentOptions {
@@ -34,7 +38,7 @@ export interface BgpAssignmentOptions {
 
 /** The last reported announcements, with the Services of that time. */
 interface Reported extends Services {
-  readonly announcements: readonly ServiceAnnouncement[]
+  readonly announcements: readonly Announcement[]
 }
 
 const NOTHING_REPORTED: Reported = { announcements: [], services: new Map() }
@@ -50,8 +54,8 @@ export class SpeakerNews {
   }
 
   reportChanges(
-    before: readonly ServiceAnnouncement[],
-    after: readonly ServiceAnnouncement[],
+    before: readonly Announcement[],
+    after: readonly Announcement[],
     world: Services,
   ): void {
     for (const change of announcementChanges(before, after)) this.#reportChange(change, world)
@@ -67,8 +71,8 @@ export class SpeakerNews {
     world: Services,
     { announcedBefore, reportsEachService }: BgpAssignmentOptions,
   ): void {
-    const wasAnnounced = ({ bgp }: ServiceAnnouncement) =>
-      bgp.announce && bgp.routes.every(({ prefix }) => announcedBefore.has(prefix.text))
+    const wasAnnounced = ({ bgp }: Announcement) =>
+      bgp?.announce && bgp.routes.every(({ prefix }) => announcedBefore.has(prefix.text))
     const now = { announcements: plan.services, services: world.services }
     this.#announcedByBgp ??= { ...now, announcements: plan.services.filter(wasAnnounced) }
     if (reportsEachService) this.#reportAssigned('bgp', this.#announcedByBgp, now)
@@ -141,7 +145,7 @@ export class SpeakerNews {
 }
 
 function announcedIn(
-  announcements: readonly ServiceAnnouncement[],
+  announcements: readonly Announcement[],
   { services }: Services,
   protocol: AnnounceProtocol,
 ): Service[] {
@@ -168,8 +172,8 @@ export type AnnouncementChange = {
 
 /** Relies on an unchanged Service having the same object in both lists. */
 export function announcementChanges(
-  before: readonly ServiceAnnouncement[],
-  after: readonly ServiceAnnouncement[],
+  before: readonly Announcement[],
+  after: readonly Announcement[],
 ): AnnouncementChange[] {
   const { gone, fresh } = listChange(before, after)
   const known = new Map(gone.map((announcement) => [announcement.key, announcement]))
@@ -186,8 +190,8 @@ export function announcementChanges(
 
 function changesOf(
   key: string,
-  last: ServiceAnnouncement | undefined,
-  next: ServiceAnnouncement | undefined,
+  last: Announcement | undefined,
+  next: Announcement | undefined,
 ): AnnouncementChange[] {
   return [...changeOf(key, 'bgp', last, next), ...changeOf(key, 'layer2', last, next)]
 }
@@ -195,8 +199,8 @@ function changesOf(
 function changeOf(
   key: string,
   protocol: AnnounceProtocol,
-  last: ServiceAnnouncement | undefined,
-  next: ServiceAnnouncement | undefined,
+  last: Announcement | undefined,
+  next: Announcement | undefined,
 ): AnnouncementChange[] {
   const before = stateOf(last, protocol)
   const { addresses, pool, because, sentence, digest } = stateOf(next, protocol)
@@ -225,7 +229,7 @@ interface AnnouncementState {
 const NOT_ANNOUNCED: AnnouncementState = { addresses: [], digest: '' }
 
 function stateOf(
-  announcement: ServiceAnnouncement | undefined,
+  announcement: Announcement | undefined,
   protocol: AnnounceProtocol,
 ): AnnouncementState {
   const decision = protocol === 'bgp' ? announcement?.bgp : announcement?.l2

@@ -11,7 +11,7 @@ import {
 import { compareText, type Problem, printProblem } from '../config/problem.ts'
 import { sameValue } from '../config/same.ts'
 import { listChange, SortedResults } from '../config/sorted-lists.ts'
-import type { Layer2Plan } from '../reconciler/speaker/election/announce-l2.ts'
+import type { Layer2Plan } from '../reconciler/speaker/election/plan-layer2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
 
@@ -71,7 +71,7 @@ export class L2Statuses {
     )
   }
 
-  of({ node, l2 }: SpeakerPlan): readonly WrittenStatus<L2Status>[] {
+  of({ node, l2 }: Pick<SpeakerPlan, 'node' | 'l2'>): readonly WrittenStatus<L2Status>[] {
     return this.#statuses.of(node, l2?.statuses ?? [])
   }
 }

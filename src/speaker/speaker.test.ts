@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'node:test'
 import { parse } from 'yaml'
 import { bgpAd, node, peer, pool, service, slice, world } from '../../test/support/build.ts'
+import { eventually } from '../../test/support/eventually.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { startSpeaker } from '../../test/support/start-speaker.ts'
 import { printPlan } from '../render/print.ts'
@@ -34,11 +35,6 @@ test('a Service is announced and withdrawn, and each is logged once', async () =
 test('a change of endpoints or of another node that changes no announcement asks FRR for nothing', async () => {
   using files = temporaryFolder()
   const { component, texts, frr } = startSpeaker(files.dir)
-  let dirty = () => {}
-  frr.on = (_event: string, listener: () => void) => {
-    dirty = listener
-  }
-  component.onChange(() => {})
   const before = given(web(['192.0.2.1']))
   await component.pass(before)
   const { slices } = world([slice('web', [{ nodeName: 'n2', addresses: ['10.1.0.2'] }])])
@@ -48,10 +44,10 @@ test('a change of endpoints or of another node that changes no announcement asks
   await component.pass({ ...before, slices, nodes })
   const heartbeat = new Map([...nodes, ['n2', node('n2', {}, { conditions: [] })]])
   await component.pass({ ...before, slices, nodes: heartbeat })
-  assert.equal(texts.length, 2, 'the number of nodes counts, not the status of another one')
-  dirty()
+  assert.equal(texts.length, 1)
+  frr.emit('change')
   await component.pass({ ...before, slices, nodes })
-  assert.equal(texts.length, 3, 'FRR may run something else')
+  assert.equal(texts.length, 2, 'FRR may run something else')
   await component.pass({ ...before, slices: new Map() })
   assert.doesNotMatch(texts.at(-1)!, /network 192/)
   await component.finish()
@@ -90,6 +86,35 @@ test('without FRR a pass fails, but still makes the plan and writes the status o
   await component.finish()
   assert.match(printPlan(component.plan(), 0), /"announce":true/)
   assert.equal(readdirSync(files.path('.status/ServiceBGPStatus/m')).length, 1)
+})
+
+test('a failed pass is repeated without a new world, and then counts as passed', async () => {
+  using files = temporaryFolder()
+  const { component, frr, texts } = startSpeaker(files.dir)
+  frr.isAway = true
+  component.follow(given(web(['192.0.2.1'])))
+  await eventually(() =>
+    assert.deepEqual(component.progress(), { hasPassed: true, failures: ['no FRR'] }),
+  )
+  frr.isAway = false
+  await eventually(() => assert.deepEqual(component.progress().failures, []))
+  assert.match(texts[0]!, /network 192\.0\.2\.1\/32/)
+  await component.finish()
+})
+
+test('a speaker has not passed while FRR hangs, and then gives FRR only the latest world', async () => {
+  using files = temporaryFolder()
+  const { component, frr, texts } = startSpeaker(files.dir)
+  const release = Promise.withResolvers<void>()
+  frr.stuck = release.promise
+  component.follow(given(web(['192.0.2.1'])))
+  await eventually(() => assert.equal(frr.waiting, 1))
+  for (const ip of ['192.0.2.2', '192.0.2.3']) component.follow(given(web([ip])))
+  assert.equal(component.progress().hasPassed, false)
+  release.resolve()
+  const networks = () => texts.map((text) => /network (\S+)/.exec(text)?.[1])
+  await eventually(() => assert.deepEqual(networks(), ['192.0.2.1/32', '192.0.2.3/32']))
+  await component.finish()
 })
 
 const ASSIGNED = 'nodeAssigned web: announcing from node "n1" with protocol "bgp"'

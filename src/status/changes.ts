@@ -3,7 +3,7 @@
 import { type Problem, printRef } from '../config/problem.ts'
 import { hasSameItems, listChange } from '../config/sorted-lists.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/route-table.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
   type ProcessStatus,

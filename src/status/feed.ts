@@ -122,7 +122,7 @@ function isSameSpeaker(a: SpeakerStatus | undefined, b: SpeakerStatus | undefine
     isDeepStrictEqual(a.silent, b.silent) &&
     isDeepStrictEqual(a.resets, b.resets) &&
     a.applied === b.applied &&
-    a.isUnseen === b.isUnseen &&
+    a.hasPolled === b.hasPolled &&
     a.frrVersion === b.frrVersion &&
     a.speakers === b.speakers &&
     isDeepStrictEqual(a.plan.peers, b.plan.peers) &&

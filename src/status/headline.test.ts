@@ -36,7 +36,7 @@ for (const [status, expected] of [
     'bad: 2 of 3 sessions up: tor-b is down since 20 (Peer closed the session)',
   ],
   [{ speaker: silent }, "bad: FRR's bgpd does not answer: connection refused since 20"],
-  [{ speaker: { ...well, isUnseen: true } }, 'idle: FRR has not reported its sessions yet'],
+  [{ speaker: { ...well, hasPolled: false } }, 'idle: FRR has not reported its sessions yet'],
   [
     { speaker: well, outage: 'no route' },
     'warn: The API server does not answer, so Ferrule continues with the last known objects: no route since 20',

@@ -54,9 +54,9 @@ function ofSpeaker(
   { sessions: known }: StatusMemory,
   now: number,
 ): Headline {
-  const { plan, sessions, silent, isUnseen, speakers = [] } = speaker
+  const { plan, sessions, silent, hasPolled = true, speakers = [] } = speaker
   if (!plan) return { mood: 'idle', text: 'the first pass is not done yet' }
-  if (isUnseen && sessions.length > 0) {
+  if (!hasPolled && sessions.length > 0) {
     return { mood: 'idle', text: 'FRR has not reported its sessions yet' }
   }
   const up = sessions.filter(({ isUp }) => isUp).length

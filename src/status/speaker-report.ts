@@ -9,9 +9,11 @@ import {
   PEER_REASONS,
   unheardBecause,
 } from '../reconciler/speaker/announce-reasons.ts'
+import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
-import { addressesOfNode, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { ServiceAnnouncement, ServicePeers } from '../reconciler/speaker/route-table.ts'
+import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import { addressesOfNode } from '../reconciler/speaker/plan-bgp.ts'
+import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
 import { withoutTaken } from '../report/address-conflicts.ts'
 import type { SpeakerStatus } from '../report/process-status.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
@@ -175,6 +177,7 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   conflictingAdvertisements: 'fault',
   linkLocal: 'off',
   refusedByFrr: 'fault',
+  waitingForFrr: 'waiting',
   nodeNetworkUnavailable: 'fault',
   nodeLabeledExcludeBalancers: 'off',
   noLocalEndpoints: 'off',

@@ -30,20 +30,25 @@ import type { Candidacy } from '../../src/speaker/layer2/ring-view.ts'
 import { Speaker, type SpeakerEdges } from '../../src/speaker/speaker.ts'
 import { PLAN_FLAGS } from './build.ts'
 
-export class FakeFrr {
+export class FakeFrr extends EventEmitter {
   readonly texts: string[] = []
   isAway = false
   /** FRR does not finish applying a configuration until this promise resolves. */
   stuck: Promise<void> | undefined
+  /** The number of calls that wait for `stuck`. */
+  waiting = 0
   readonly #before: string
 
   constructor(before = '') {
+    super()
     this.#before = before
   }
 
   async apply(text: string): Promise<ApplyResult> {
     if (this.isAway) throw new Error('no FRR')
+    this.waiting++
     await this.stuck
+    this.waiting--
     const isSame = this.texts.at(-1) === text
     this.texts.push(text)
     return isSame ? { kind: 'unchanged' } : { kind: 'applied', commands: 1, resets: [], ms: 1 }
@@ -54,7 +59,6 @@ export class FakeFrr {
   startSession = async () => true
   routerIds = async () => new Map()
   storedExtras = async () => ''
-  on = (_event: string, _listener: () => void): void => {}
 }
 
 export class FakeObserver extends EventEmitter implements ObserverEdge {
@@ -135,7 +139,7 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
 export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdges['gossip']> {
   #alive: ReadonlySet<string> = new Set()
   readonly isEligible = true
-  /** The latest argument of `stand`. */
+  /** The latest argument of `joinElection`. */
   candidacy: Candidacy | undefined
   unableNodes: UnableNodes = ALL_ABLE
 

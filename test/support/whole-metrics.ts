@@ -60,7 +60,7 @@ function speakerMetrics(): Metrics {
 
 function recordShared(metrics: Metrics): void {
   metrics.recordChanges(3)
-  metrics.recordPass(0.001, [PROBLEM])
+  metrics.recordProblems([PROBLEM])
   metrics.recordFailure()
   metrics.observeApi({
     requests: new Map([['GET nodes 200', 1]]),

@@ -4,7 +4,7 @@
 
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
-import type { Pool } from '../../config/config.ts'
+import { memoize } from '../../config/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { AddressLoss, AllocationContext } from '../../ipam/address-state.ts'
@@ -64,16 +64,8 @@ export interface PreviousPass {
 /** Keeps results from pass to pass. */
 export class ControllerMemo {
   readonly table = new ServiceTable()
-  #pools: readonly Pool[] = []
-  #index = indexPools([])
-
-  indexOf(pools: readonly Pool[]): PoolIndex {
-    if (pools !== this.#pools) {
-      this.#pools = pools
-      this.#index = indexPools(pools)
-    }
-    return this.#index
-  }
+  readonly indexOf = memoize(indexPools)
+  readonly setOf = memoize((names: readonly string[]) => new Set(names))
 }
 
 export function planController(
@@ -82,7 +74,7 @@ export function planController(
 ): ControllerPlan {
   const { table } = memo
   const index = memo.indexOf(world.config.pools)
-  table.update(world.services, allocationContextOf(world, index))
+  table.update(world.services, allocationContextOf(world, index, memo))
   const inventory: AddressInventory = { index, ledger: table.ledger }
   const outcomes: ServiceOutcomes = new Map()
   const waiting = settleHolders(inventory, table, previous?.decisions ?? [], outcomes)
@@ -90,16 +82,22 @@ export function planController(
   // when there is no second one.
   const missingSecondFamily = waiting.filter((service) => needsBoth(service))
   const others = waiting.filter((service) => !needsBoth(service))
-  for (const half of missingSecondFamily) outcomes.set(half.one, serve(inventory, half))
-  // Before the others, which could get these addresses.
+  for (const half of missingSecondFamily) outcomes.set(half.serviceCase, serve(inventory, half))
+  // Return previous addresses first, or a new Service could take them.
   const back = new Set(others.filter((service) => serveAgain(inventory, service, last, outcomes)))
-  for (const other of others) if (!back.has(other)) outcomes.set(other.one, serve(inventory, other))
+  for (const other of others)
+    if (!back.has(other)) outcomes.set(other.serviceCase, serve(inventory, other))
   const { decisions, writes, served } = table.resultOf(outcomes)
   last?.note(decisions)
   return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
 }
 
-function allocationContextOf(world: World, index: PoolIndex): AllocationContext {
+/** `ServiceTable` starts again when a field is another object, so each must stay the same while its content does. */
+function allocationContextOf(
+  world: World,
+  index: PoolIndex,
+  memo: ControllerMemo,
+): AllocationContext {
   const rejected = world.problems.filter(
     ({ kind, namespace, name }) =>
       (kind === 'IPAddressPool' || kind === 'AddressPool') &&
@@ -109,17 +107,17 @@ function allocationContextOf(world: World, index: PoolIndex): AllocationContext 
   return {
     lbClass: world.lbClass,
     index,
-    rejectedPools: new Set(rejected.map((problem) => problem.name)),
+    rejectedPools: memo.setOf(rejected.map((problem) => problem.name)),
   }
 }
 
-const needsBoth = ({ one: serviceCase, loss }: WaitingService): boolean =>
+const needsBoth = ({ serviceCase, loss }: WaitingService): boolean =>
   !loss && serviceCase.state.kind === 'holder' && serviceCase.state.wants === 'both-families'
 
 /** Gives a Service the addresses that it had last. Returns false when it cannot have them. */
 function serveAgain(
   inventory: AddressInventory,
-  { one: serviceCase, kept, loss }: WaitingService,
+  { serviceCase, kept, loss }: WaitingService,
   last: LastAddresses | undefined,
   outcomes: ServiceOutcomes,
 ): boolean {
@@ -132,7 +130,7 @@ function serveAgain(
 
 /** Finds and claims addresses for a Service, or finds the reason why there are none. */
 function serve(inventory: AddressInventory, waiting: WaitingService): ServiceOutcome {
-  const { one: serviceCase, kept, loss } = waiting
+  const { serviceCase, kept, loss } = waiting
   if (kept.length > 0) return serveSecond(inventory, serviceCase, kept)
   const answer = needsBoth(waiting)
     ? completed(inventory, serviceCase)
@@ -201,9 +199,9 @@ function completed(inventory: AddressInventory, serviceCase: ServiceCase) {
   return both && isAllocation(both) ? both : allocate(inventory, serviceCase.request)
 }
 
-function halfLost({ state: standing }: ServiceCase): AddressLoss | undefined {
-  if (standing.kind !== 'holder') return undefined
-  const addresses = textsOfAddresses(standing.addresses)
+function halfLost({ state }: ServiceCase): AddressLoss | undefined {
+  if (state.kind !== 'holder') return undefined
+  const addresses = textsOfAddresses(state.addresses)
   return { because: 'otherFamily', detail: addresses.join(), addresses }
 }
 

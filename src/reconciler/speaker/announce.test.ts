@@ -13,7 +13,8 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
-import { decideBgp, type SpeakerWorld } from './announce.ts'
+import { indexPools } from '../../ipam/pool-index.ts'
+import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
 
 const HERE = { nodeName: 'pandora', addresses: ['10.244.0.5'] }
 const ELSEWHERE = { nodeName: 'iris', addresses: ['10.244.1.5'] }
@@ -41,16 +42,12 @@ interface Situation {
 function decide({ objects = NETWORK, spec = {}, meta = {}, endpoints, options }: Situation) {
   const web = service('web', spec, { ips: ['10.20.30.1'], ...meta })
   const slices = slice('web', endpoints ?? [ELSEWHERE])
-  const decided = decideBgp(
-    {
-      ...world([...objects, web, slices]),
-      node: 'pandora',
-      hostname: 'pandora',
-      ...PLAN_FLAGS,
-      ...options,
-    },
-    web,
-  )
+  const given = { ...world([...objects, web, slices]), node: 'pandora', ...PLAN_FLAGS, ...options }
+  const { config, nodes, lbClass } = given
+  const whyExcluded = whyNodeExcluded(given, nodes.get(given.node))
+  const context = { pools: indexPools(config.pools), lbClass, node: given.node, whyExcluded }
+  const key = 'default/web'
+  const decided = decideBgp(context, { key, service: web, slices: given.slices.get(key) ?? [] })
   if (!decided.announce) return decided.because
   return decided.routes.map(({ prefix, ad }) => `${prefix.text} ${ad.name}`).sort()
 }

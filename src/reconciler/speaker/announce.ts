@@ -1,5 +1,6 @@
 // Pure. Decides whether this node announces a Service over BGP, with which routes, or for which reason not. Each node
 // decides alone. Layer 2 shares the checks that are the same for both protocols.
+
 import { EXCLUDE_FROM_LB } from '../../api/annotations.ts'
 import {
   type EndpointSlice,
@@ -11,12 +12,13 @@ import {
 import { type Labels, matchesAny } from '../../api/selector.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
-import { hasServedClass, serviceKey, type World } from '../../config/world.ts'
-import { indexPools, type PoolIndex, poolHoldingAll } from '../../ipam/pool-index.ts'
+import { hasServedClass, type World } from '../../config/world.ts'
+import { type PoolIndex, poolHoldingAll } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
+import type { ServiceInput } from './decision-table.ts'
 
 export interface SpeakerWorld extends World, PlanFlags {
   /** The name of this node. */
@@ -45,17 +47,24 @@ export type BgpDecision =
 const no = (because: AnnounceReason, pool?: Pool): BgpDecision =>
   pool ? { announce: false, because, pool: pool.name } : { announce: false, because }
 
-/** `pools` is the index of the world's pools. A pass over many Services builds it only once. */
-export function decideBgp(
-  world: SpeakerWorld,
-  service: Service,
-  pools: PoolIndex = indexPools(world.config.pools),
-): BgpDecision {
-  const found = poolAndAddressesOf(world, service, pools)
+/** The inputs that both protocols share, and that are the same for every Service. */
+export interface AddressContext {
+  readonly pools: PoolIndex
+  readonly lbClass: string
+}
+
+export interface BgpContext extends AddressContext {
+  readonly node: string
+  readonly whyExcluded: ReturnType<typeof whyNodeExcluded>
+}
+
+export function decideBgp(context: BgpContext, { service, slices }: ServiceInput): BgpDecision {
+  const { node, whyExcluded } = context
+  const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return no(found)
   const { pool, addresses } = found
 
-  const here = pool.bgp.filter((ad) => includesNode(ad, world.node))
+  const here = pool.bgp.filter((ad) => includesNode(ad, node))
   const { labels } = service.metadata
   const ads = here.filter((ad) => matchesAny(ad.serviceSelectors, labels))
   if (ads.length === 0) {
@@ -65,9 +74,8 @@ export function decideBgp(
   }
   if (conflicts(pool, ads)) return no('conflictingAdvertisements', pool)
 
-  const excluded = whyNodeExcluded(world, world.nodes.get(world.node))
-  if (excluded) return no(excluded, pool)
-  const usable = usableEndpoints(world.slices.get(serviceKey(service)) ?? [], world.node)
+  if (whyExcluded) return no(whyExcluded, pool)
+  const usable = usableEndpoints(slices, node)
   if (isLocalOnly(service.spec) && !usable.onThisNode) {
     return no('noLocalEndpoints', pool)
   }
@@ -94,16 +102,15 @@ export interface PoolAndAddresses {
 
 /** The addresses to announce, for both protocols, or the reason why there are none. */
 export function poolAndAddressesOf(
-  world: SpeakerWorld,
+  context: AddressContext,
   service: Service,
-  pools: PoolIndex,
 ): PoolAndAddresses | AnnounceReason {
   if (service.spec.type !== 'LoadBalancer') return 'notLoadBalancer'
-  if (!hasServedClass(world, service)) return 'otherClass'
+  if (!hasServedClass(context, service)) return 'otherClass'
   const addresses = allocatedAddresses(service)
   if (addresses === undefined) return 'invalidIP'
   if (addresses.length === 0) return 'noIPAllocated'
-  const pool = poolHoldingAll(pools, addresses)
+  const pool = poolHoldingAll(context.pools, addresses)
   return pool ? { pool, addresses } : 'ipNotAllowed'
 }
 

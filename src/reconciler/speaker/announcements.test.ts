@@ -11,9 +11,11 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
-import { AnnouncementMemo, announcementsOf } from './announcements.ts'
-import { planLayer2 } from './election/announce-l2.ts'
+import { JoinedAnnouncements } from './announcements.ts'
 import type { L2World } from './election/l2-world.ts'
+import { Layer2Planner, planLayer2 } from './election/plan-layer2.ts'
+import { planSpeaker } from './plan.ts'
+import { BgpPlanner } from './plan-bgp.ts'
 
 const POOL = pool('p', ['192.0.2.0/24', 'fd00::/64'])
 const ALL = l2Ad('all')
@@ -33,13 +35,21 @@ const BASE = {
 }
 const withNodes = (...nodes: Given[]) => ({ ...BASE, nodes: worldOf(...nodes).nodes })
 
+/** Plans as a running speaker does, which keeps its caches. */
+function warmPlanner() {
+  const [bgp, layer2, joined] = [new BgpPlanner(), new Layer2Planner(), new JoinedAnnouncements()]
+  return (ofBgp: L2World, ofLayer2 = ofBgp) =>
+    joined.of(bgp.plan(ofBgp).services, layer2.plan(ofLayer2).services)
+}
+
 // These inputs of the layer 2 decision change, while the Service itself stays the same.
 for (const [name, next, isKept] of [
   ['the same world', BASE, true],
   ['the time passes', { ...BASE, now: BASE.now + 1 }, true],
   ['another node sends a heartbeat', withNodes(N1, node('n2')), true],
   ['another node is excluded', withNodes(N1, node('n2', EXCLUDED)), false],
-  ['this node is labelled', withNodes(node('n1', { a: 'b' }), N2), false],
+  ['this node is labelled', withNodes(node('n1', { a: 'b' }), N2), true],
+  ['this node is excluded', withNodes(node('n1', EXCLUDED), N2), false],
   ['a node is deleted while its speaker is alive', withNodes(N1), true],
   ['the same speakers are alive', { ...BASE, members: new Set(['n2', 'n1']) }, true],
   ['a speaker dies', { ...BASE, members: new Set(['n1']) }, false],
@@ -48,36 +58,59 @@ for (const [name, next, isKept] of [
   ['the endpoints change', { ...BASE, slices: new Map() }, false],
 ] as [string, L2World, boolean][]) {
   test(`a decision is ${isKept ? 'kept' : 'made again'}: ${name}`, () => {
-    const memo = new AnnouncementMemo()
-    const before = announcementsOf(BASE, memo)[0]
-    const after = announcementsOf(next, memo)[0]
-    assert.deepEqual(after, announcementsOf(next, new AnnouncementMemo())[0])
+    const plan = warmPlanner()
+    const before = plan(BASE)[0]
+    const after = plan(next)[0]
+    assert.deepEqual(after, planSpeaker(next).services[0])
     if (isKept) assert.equal(after, before)
     else assert.notEqual(after, before)
   })
 }
 
 test('a speaker that dies changes the layer 2 decision, not the BGP decision', () => {
-  const memo = new AnnouncementMemo()
-  const [before] = announcementsOf(BASE, memo)
-  const [after] = announcementsOf({ ...BASE, members: new Set(['n1']) }, memo)
+  const plan = warmPlanner()
+  const [before] = plan(BASE)
+  const [after] = plan({ ...BASE, members: new Set(['n1']) })
   assert.equal(after!.bgp, before!.bgp)
   assert.notEqual(after!.l2, before!.l2)
 })
 
 test('an announcement has a layer 2 decision only while an L2Advertisement exists', () => {
-  const memo = new AnnouncementMemo()
-  const [before] = announcementsOf(BASE, memo)
+  const plan = warmPlanner()
+  const [before] = plan(BASE)
   const without = { ...BASE, config: worldOf(POOL, bgpAd('a'), N1, N2).config }
-  assert.ok(!('l2' in announcementsOf(without, memo)[0]!))
-  assert.deepEqual(announcementsOf(BASE, memo)[0], before)
+  assert.ok(!('l2' in plan(without)[0]!))
+  assert.deepEqual(plan(BASE)[0], before)
 })
+
+const EMPTY = { ...BASE, services: new Map() }
+const MOVED = { ...BASE, services: worldOf(service('web', {}, { ips: ['192.0.2.2'] })).services }
+
+for (const [what, before, ofBgp, ofLayer2, expected] of [
+  ['layer 2 has a new Service first', EMPTY, EMPTY, BASE, '192.0.2.1 waitingForFrr l2'],
+  ['BGP has a new Service first', EMPTY, BASE, EMPTY, '192.0.2.1 bgp'],
+  ['layer 2 loses a Service first', BASE, BASE, EMPTY, '192.0.2.1 bgp'],
+  ['layer 2 has a new address first', BASE, BASE, MOVED, '192.0.2.2 bgp l2'],
+  ['BGP has a new address first', BASE, MOVED, BASE, '192.0.2.2 bgp l2'],
+  ['BGP loses a Service first', BASE, EMPTY, BASE, ''],
+] as const) {
+  test(`one protocol is ahead: ${what}`, () => {
+    const plan = warmPlanner()
+    plan(before)
+    const words = plan(ofBgp, ofLayer2).flatMap(({ addresses, bgp, l2 }) => [
+      ...addresses,
+      bgp.announce ? 'bgp' : bgp.because,
+      ...(l2 ? ['l2'] : []),
+    ])
+    assert.equal(words.join(' '), expected)
+    const after = ofBgp === before ? ofLayer2 : ofBgp
+    assert.deepEqual(plan(after), planSpeaker(after).services)
+  })
+}
 
 /** Returns the addresses and interfaces that n1 answers on when it is the only node. */
 function answered(...given: Given[]): string[] {
-  const { addresses } = planLayer2(
-    announcementsOf(worldOf(POOL, N1, ...given), new AnnouncementMemo()),
-  )
+  const { addresses } = planLayer2(planSpeaker(worldOf(POOL, N1, ...given)).services)
   return addresses.map(({ address, interfaces }) => [address.text, ...interfaces].join(' '))
 }
 

@@ -6,8 +6,8 @@ import { compareText } from '../../config/problem.ts'
 import { hasSameItems, listChange, SortedResults, withChange } from '../../config/sorted-lists.ts'
 import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import { sessionFamilies } from '../../render/build.ts'
-import type { AnnouncedRoute, BgpDecision } from './announce.ts'
-import type { L2Decision } from './election/announce-l2.ts'
+import type { AnnouncedRoute } from './announce.ts'
+import type { ServiceAnnouncement } from './announcements.ts'
 
 /** The names are sorted. */
 export interface ServicePeers {
@@ -115,12 +115,3 @@ export class RouteTable {
 
 const routesOf = ({ bgp }: ServiceAnnouncement): readonly AnnouncedRoute[] =>
   bgp.announce ? bgp.routes : []
-
-export interface ServiceAnnouncement {
-  /** `namespace/name` */
-  readonly key: string
-  readonly addresses: readonly string[]
-  readonly bgp: BgpDecision
-  /** Undefined in a configuration without an L2Advertisement. */
-  readonly l2?: L2Decision
-}

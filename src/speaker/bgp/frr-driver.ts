@@ -1,5 +1,6 @@
 // Makes FRR run what the speaker planned. When FRR rejects a line, the speaker plans again without the object that
 // the line comes from, so that everything else is served; see refused-config.ts.
+
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
 import type { RouterIdInUse } from '../../frr/apply/router-ids.ts'
@@ -12,9 +13,8 @@ import {
 import { type ConfigTree, parseTree } from '../../frr/syntax/tree.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { Log } from '../../program/log.ts'
-import { AnnouncementMemo } from '../../reconciler/speaker/announcements.ts'
-import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
-import { NOTHING_REJECTED, planSpeaker, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
+import { type BgpPlan, BgpPlanner, NOTHING_REJECTED } from '../../reconciler/speaker/plan-bgp.ts'
 import { numberClasses } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import { renderFrrConf } from '../../render/templates.ts'
@@ -46,12 +46,12 @@ export interface FrrDriverOptions {
   readonly frr: FrrEdge
   readonly log: Log
   readonly metrics: Metrics
-  readonly memo?: AnnouncementMemo
+  readonly planner?: BgpPlanner
 }
 
 export interface FrrOutcome {
   /** The last plan that FRR was given. It may lack objects that FRR rejects. */
-  readonly plan: SpeakerPlan
+  readonly plan: BgpPlan
   /** True when FRR runs this plan. */
   readonly isTaken: boolean
   /** The reason why another pass is needed: FRR is away, or frr.conf could not be written. */
@@ -70,8 +70,8 @@ export class FrrDriver {
   readonly #options: FrrDriverOptions
   readonly #rejected = new RejectedConfig()
   readonly #routerIds: StableRouterIds
-  /** For plans with other versions of advertisements, so that they do not displace the decisions of the plan with all. */
-  readonly #memoOfOthers = new AnnouncementMemo()
+  /** The fallback plan has its own cache, so that it does not evict the normal one. */
+  readonly #fallbackPlanner = new BgpPlanner()
   /** Numbers of the route classes that FRR runs. Unknown at the start and after FRR may have changed. */
   #numbers: ReadonlyMap<string, number> | undefined
   /** A whole frr.conf that FRR rejected, where no object could be left out. The same text is not sent again. */
@@ -127,7 +127,7 @@ export class FrrDriver {
   }
 
   /** Returns errors instead of throwing them: the caller needs the plan also while FRR is away. */
-  async apply(world: L2World, wanted: SpeakerPlan): Promise<FrrOutcome> {
+  async apply(world: SpeakerWorld, wanted: BgpPlan): Promise<FrrOutcome> {
     let plan = wanted
     try {
       for (;;) {
@@ -135,8 +135,8 @@ export class FrrDriver {
         const { config, without } = servable
         const isWhole = config === world.config && without === NOTHING_REJECTED
         const hasAllPools = config.pools === world.config.pools
-        const memo = hasAllPools ? this.#options.memo : this.#memoOfOthers
-        plan = isWhole ? wanted : planSpeaker({ ...world, config }, without, memo)
+        const planner = (hasAllPools && this.#options.planner) || this.#fallbackPlanner
+        plan = isWhole ? wanted : planner.plan({ ...world, config }, without)
         const rejected = await this.#send(plan.frr, world)
         if (!rejected) {
           this.#rejected.accept(servable)
@@ -167,7 +167,7 @@ export class FrrDriver {
     return this.#announcedBefore ?? new Set()
   }
 
-  #outcome(plan: SpeakerPlan, isTaken: boolean): FrrOutcome {
+  #outcome(plan: BgpPlan, isTaken: boolean): FrrOutcome {
     this.#planRetry()
     // FRR runs the plan, but would not after a restart, so the loop has to try again.
     const error = this.#fileError === '' ? undefined : new Error(this.#fileError)
@@ -201,7 +201,7 @@ export class FrrDriver {
     ).unref()
   }
 
-  async #send(planned: FrrModel, world: L2World): Promise<RejectedSending | undefined> {
+  async #send(planned: FrrModel, world: SpeakerWorld): Promise<RejectedSending | undefined> {
     this.#numbers ??= await this.#numbersFor(planned)
     if (!this.#numbers) return undefined
     const { frr } = this.#options
@@ -312,7 +312,7 @@ export class FrrDriver {
   }
 }
 
-const hasOtherNode = ({ nodes, node }: L2World, address: string): boolean =>
+const hasOtherNode = ({ nodes, node }: SpeakerWorld, address: string): boolean =>
   nodes
     .values()
     .some(

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { build, PLAN_FLAGS, world } from '../../../test/support/build.ts'
 import { prefix } from '../../net/prefix.ts'
-import { AnnouncementMemo } from '../../reconciler/speaker/announcements.ts'
-import { NOTHING_REJECTED, planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
 import { ownSubnets } from './own-subnets.ts'
 
 test('the subnets of a machine are those of its interfaces, without loopback and single addresses', () => {
@@ -24,10 +23,10 @@ test('a new subnet of the node changes the filter of learned routes at once', ()
   const neighbor = { address: '10.0.0.1', asn: 1, toReceive: { allowed: { mode: 'all' } } }
   const spec = { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } }
   const given = { ...world([build('FRRConfiguration', 'all', { spec })]), ...PLAN_FLAGS }
-  const memo = new AnnouncementMemo()
+  const planner = new BgpPlanner()
   const entriesWith = (...subnets: string[]) => {
     const own = { ...given, node: 'n1', hostname: 'n1', subnets: subnets.map(prefix) }
-    const { routers } = planSpeaker(own, NOTHING_REJECTED, memo).frr
+    const { routers } = planner.plan(own).frr
     return routers[0]?.neighbors[0]?.filters[0]?.entries.map(({ text }) => text)
   }
   assert.deepEqual(entriesWith(), ['deny 0.0.0.0/0 le 7', 'permit any'])

@@ -14,11 +14,8 @@ import { keepIdentity, sameValue } from '../../config/same.ts'
 import { labelsOfNode } from '../../config/world.ts'
 import type { ConfigTree } from '../../frr/syntax/tree.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
-import {
-  NOTHING_REJECTED,
-  type RejectedParts,
-  type SpeakerPlan,
-} from '../../reconciler/speaker/plan.ts'
+import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import { NOTHING_REJECTED, type RejectedParts } from '../../reconciler/speaker/plan-bgp.ts'
 import { textOfKept, withoutLine, withRunningSetting } from './conf-edits.ts'
 import { type LineOwner, ownerOfLine, partsBehind, type SentConfig } from './refusal-owner.ts'
 import { byName, RejectedVersions } from './refused-versions.ts'

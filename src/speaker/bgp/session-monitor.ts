@@ -103,6 +103,10 @@ export class SessionMonitor {
     return this.#observer?.hasPolled ?? false
   }
 
+  get frrVersion(): string | undefined {
+    return this.#observer?.observed.version
+  }
+
   async advertised(session: PeerSession): Promise<ReadonlySet<string> | undefined> {
     return await this.#observer?.advertised(session)
   }
@@ -121,7 +125,7 @@ export class SessionMonitor {
     return this.#resets.latest(this.sessions())
   }
 
-  /** Changes exactly when users must be told. Numbers that only count are left out. */
+  /** Changes exactly when users must be notified. Numbers that only count are left out. */
   #digest(): string {
     const sessions = this.sessions().map(digestOf)
     return JSON.stringify([this.#observer?.hasPolled, ...this.silent().keys(), ...sessions])

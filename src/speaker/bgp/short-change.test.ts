@@ -1,5 +1,6 @@
 // A speaker plans, renders and compares only what changed since its last pass. These random changes show that the result is that
 // of a speaker which begins anew.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -21,8 +22,8 @@ import { diffTrees } from '../../frr/diff/diff.ts'
 import { parseTree } from '../../frr/syntax/tree.ts'
 import type { ObjectChange } from '../../kube/source.ts'
 import { WorldSnapshot } from '../../process/snapshot.ts'
-import { AnnouncementMemo } from '../../reconciler/speaker/announcements.ts'
-import { NOTHING_REJECTED, planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
 import { numberClasses } from '../../render/classes.ts'
 import { printPlan } from '../../render/print.ts'
 import { renderFrrConf } from '../../render/templates.ts'
@@ -97,12 +98,12 @@ test('plans, frr.conf and commands after random changes equal those of a speaker
   fc.assert(
     fc.property(fc.array(round, { minLength: 1, maxLength: 12 }), (rounds) => {
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
-      const memo = new AnnouncementMemo()
+      const planner = new BgpPlanner()
       let before: RenderedModel | undefined
       for (const changes of [FIRST.map(change), ...rounds]) {
         snapshot.update(changes)
         const world = { ...snapshot.world(0), node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
-        const plan = planSpeaker(world, NOTHING_REJECTED, memo)
+        const plan = planner.plan(world)
         const anew = planSpeaker(world)
         assert.equal(printPlan(plan), printPlan(anew))
         const numbers = numberClasses(plan.frr, before?.numbers)

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import { address } from '../../net/address.ts'
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
-import { type L2Decision, planLayer2 } from '../../reconciler/speaker/election/announce-l2.ts'
-import type { ServiceAnnouncement } from '../../reconciler/speaker/route-table.ts'
-import { addLastOwners, Takeovers } from './takeovers.ts'
+import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
+import type { L2Decision } from '../../reconciler/speaker/election/announce-l2.ts'
+import { planLayer2 } from '../../reconciler/speaker/election/plan-layer2.ts'
+import { addLastOwners } from './last-owners.ts'
+import { Takeovers } from './takeovers.ts'
 
 type Plan = NonNullable<Parameters<Takeovers['note']>[1]>
 const SECOND = 1_000

@@ -40,10 +40,9 @@ const BASE = [node('n1'), pool('p', ['192.0.2.0/24']), bgpAd('a'), ...web]
 const given = (...more: Parameters<typeof world>[0]) => world([...BASE, ...more])
 
 /** Starts a speaker whose session was up before. */
-async function startWithSession(dir: string, { peer: other = tor(), dirty = () => {} } = {}) {
+async function startWithSession(dir: string, { peer: other = tor() } = {}) {
   const observer = new FakeObserver()
   const speaker = startSpeaker(dir, { observer })
-  speaker.component.onChange(dirty)
   await speaker.component.pass(given(other))
   observer.see({ sessions: [up] })
   await speaker.component.pass(given(other))
@@ -179,30 +178,19 @@ test('a ServiceBGPStatus is written after the first look at FRR, and names the p
   const observer = new FakeObserver()
   const { component } = startSpeaker(files.dir, { observer })
   await component.pass(given(tor()))
-  observer.see({ sessions: [up] })
   assert.deepEqual(bgpStatuses(files), [])
-  await component.pass(given(tor()))
+  observer.see({ sessions: [up] })
   await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:tor']))
   await component.finish()
 })
 
-test('when FRR keeps sending other prefixes, the speaker asks for them, and the answer causes a pass', async () => {
+test('when FRR keeps sending other prefixes, the speaker asks for them, and reports the answer', async () => {
   using files = temporaryFolder()
-  let isDirty = false
-  const { component, observer } = await startWithSession(files.dir, {
-    dirty: () => {
-      isDirty = true
-    },
-  })
+  const { component, observer } = await startWithSession(files.dir)
   await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:tor']))
   observer.sent.set('tor', new Set(['192.0.2.98/32', '192.0.2.99/32']))
   observer.see({ sessions: [{ ...up, sent: { 4: 2, 6: 0 } }] })
-  await eventually(async () => {
-    const isDue = isDirty
-    isDirty = false
-    if (isDue) await component.pass(given(tor()))
-    assert.deepEqual(bgpStatuses(files), ['tor:'])
-  })
+  await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:']))
   await component.finish()
 })
 

@@ -1,13 +1,11 @@
-// Reports the sessions of this node: news of each transition, one BGPSessionState for each session, and with each
-// pass the peers that received each Service. News and states do not wait for a pass, because a hanging FRR may
-// keep a pass waiting.
-
+// The report loop's part for the sessions of this node: news of each transition, one BGPSessionState for each session, and
+// the peers that received each Service.
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import { StatusWriter } from '../../process/status-writer.ts'
 import type { Log } from '../../program/log.ts'
-import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
 import { NO_SESSIONS_SEEN, SessionNews, sessionChanges } from '../../report/session-news.ts'
 import { SessionStates } from '../../report/session-states.ts'
 import { nodeLabel } from '../../report/status-objects.ts'
@@ -21,7 +19,7 @@ export interface SessionReportsOptions {
   readonly source: Pick<ObjectSource, 'writeStatusObjects'>
   readonly sessions: SessionMonitor
   readonly log: Log
-  readonly record?: ((told: ObjectEvent) => void) | undefined
+  readonly record?: ((event: ObjectEvent) => void) | undefined
 }
 
 /** Flapping sessions change often, and only their last state counts. */
@@ -36,14 +34,16 @@ export class SessionReports {
   #servicePeers = NO_SERVICE_PEERS
   /** FRR's answers since the last pass: the prefixes that it sends, by name of the peer. */
   readonly #answers = new Map<string, ReadonlySet<string>>()
-  #plan: SpeakerPlan | undefined
   #timer: NodeJS.Timeout | undefined
-  #isFinished = false
-  #dirty: () => void = () => {}
+  #isStopped = false
+  readonly #wake: () => void
 
-  constructor(options: SessionReportsOptions) {
+  /** Calls `wake` when there is something new to report. */
+  constructor(options: SessionReportsOptions, wake: () => void) {
     const { node, namespace, source, sessions, log, record } = options
     this.#options = options
+    this.#wake = wake
+    sessions.onChange(wake)
     const latestResets = () => sessions.latestResets()
     this.#news = new SessionNews({ node, namespace, log, record, latestResets })
     this.#states = new SessionStates(namespace)
@@ -54,31 +54,22 @@ export class SessionReports {
     })
   }
 
-  onChange(dirty: () => void): void {
-    this.#dirty = dirty
-    this.#options.sessions.onChange(() => {
-      if (this.#isFinished) return
-      if (this.#plan) this.#report(this.#plan)
-      dirty()
-    })
-  }
-
   /**
    * Returns the peers of each Service and those that received it; undefined while it is too early to say. Where FRR is
-   * not observed, the planned peers count. `isTaken` is true when FRR runs this plan. With `reportsEachService` false, nobody
-   * needs the peers of single Services.
+   * not observed, the planned peers count. `isTaken` is true when FRR runs this plan. With `reportsEachService` false, no
+   * status names the peers of a single Service.
    */
-  take(
-    plan: SpeakerPlan,
+  report(
+    plan: BgpPlan,
     {
       isTaken,
       reportsEachService,
     }: { readonly isTaken: boolean; readonly reportsEachService: boolean },
-  ): SpeakerPlan['bgpStatuses'] | undefined {
+  ): BgpPlan['bgpStatuses'] | undefined {
     const { sessions } = this.#options
-    sessions.follow(plan.frr)
-    this.#plan = plan
-    const statesAt = this.#report(plan)
+    if (this.#isStopped) return undefined
+    this.#reportChanges(plan)
+    const statesAt = sessions.hasPolled ? this.#writeStates(plan) : undefined
     const now = performance.now()
     if (!reportsEachService) {
       this.#servicePeers = NO_SERVICE_PEERS
@@ -96,23 +87,18 @@ export class SessionReports {
     return statuses
   }
 
-  /**
-   * Resolves when everything is reported and written. Reports nothing that happens later: when a Pod ends, its FRR ends
-   * too, and that is no failure of a session.
-   */
-  async finish(): Promise<void> {
-    this.#isFinished = true
+  /** Reports nothing from now on. */
+  stop(): void {
+    this.#isStopped = true
     clearTimeout(this.#timer)
-    await together([this.#news.finish(), this.#writer.finish()])
   }
 
-  /** Returns the time of the next report if nothing happens before. */
-  #report(plan: SpeakerPlan): number | undefined {
-    this.#reportChanges(plan)
-    return this.#options.sessions.hasPolled ? this.#writeStates(plan) : undefined
+  /** Resolves when everything is reported and written. */
+  finish(): Promise<void> {
+    return together([this.#news.finish(), this.#writer.finish()])
   }
 
-  #reportChanges(plan: SpeakerPlan): void {
+  #reportChanges(plan: BgpPlan): void {
     const { sessions } = this.#options
     const now = { sessions: sessions.sessions(), hasPolled: sessions.hasPolled }
     const changes = sessionChanges(this.#seen, now, plan.peers)
@@ -124,7 +110,8 @@ export class SessionReports {
     this.#news.report(changes, { uids, silence })
   }
 
-  #writeStates({ node }: SpeakerPlan): number | undefined {
+  /** Returns the time of the next report if nothing happens before. */
+  #writeStates({ node }: BgpPlan): number | undefined {
     const { sessions } = this.#options
     const { objects, nextAt } = this.#states.of({
       node,
@@ -140,7 +127,7 @@ export class SessionReports {
     const prefixes = await this.#options.sessions.advertised(session)
     if (!prefixes) return
     this.#answers.set(session.name, prefixes)
-    this.#dirty()
+    this.#wake()
   }
 
   #wakeAt(times: readonly (number | undefined)[], now: number): void {
@@ -148,6 +135,6 @@ export class SessionReports {
     const next = Math.min(...times.filter((time) => time !== undefined))
     if (!Number.isFinite(next)) return
     // A time may have passed while the reports were written.
-    this.#timer = setTimeout(() => this.#dirty(), Math.max(0, next - now) + 1).unref()
+    this.#timer = setTimeout(this.#wake, Math.max(0, next - now) + 1).unref()
   }
 }

@@ -11,7 +11,6 @@ import type { World } from '../../../src/config/world.ts'
 import type { ObjectEvent } from '../../../src/kube/write/event-book.ts'
 import { openLog } from '../../../src/program/log.ts'
 import type { Speaker } from '../../../src/speaker/speaker.ts'
-import { Loop } from '../../../src/tasks/loop.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import {
   type InterfaceSpec,
@@ -74,7 +73,7 @@ export class WatchedNode implements AsyncDisposable {
     const record = ({ reason, involved }: ObjectEvent) => events.push(`${reason} ${involved.name}`)
     const speaker = await openSpeakerOverFrr({ frr, dir, node: NODE, log, record })
     const { component, objectsDir } = stack.use(speaker)
-    stack.use(startPasses(component, world))
+    component.follow(world)
     return new WatchedNode({ component, frr, routers, logged, events, objectsDir }, stack.move())
   }
 
@@ -104,21 +103,6 @@ export class WatchedNode implements AsyncDisposable {
 
 interface Parts extends Pick<WatchedNode, 'component' | 'frr' | 'routers' | 'logged' | 'events'> {
   readonly objectsDir: string
-}
-
-/** Runs passes on this world as the speaker's process does, until it is disposed. */
-function startPasses(component: Speaker, world: World): AsyncDisposable {
-  const stop = new AbortController()
-  const { signal } = stop
-  const loop = new Loop({ signal, pass: () => component.pass(world), onFailure: () => {} })
-  component.onChange(loop.markDirty)
-  const running = loop.run()
-  return {
-    async [Symbol.asyncDispose]() {
-      stop.abort()
-      await running
-    },
-  }
 }
 
 type End = InterfaceSpec & { readonly netns: Netns }

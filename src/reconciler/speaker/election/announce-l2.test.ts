@@ -12,10 +12,11 @@ import {
   slice,
   world,
 } from '../../../../test/support/build.ts'
-import { decideL2, type L2Decision, rehearseElections } from './announce-l2.ts'
-import { candidatesOf } from './candidates.ts'
+import { l2DecisionOf } from '../../../../test/support/decisions.ts'
+import type { L2Decision } from './announce-l2.ts'
 import { Elections, headOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
+import { Layer2Planner } from './plan-layer2.ts'
 
 const ON1 = { nodeName: 'iris1', addresses: ['10.1.0.1'] }
 const ON2 = { nodeName: 'iris2', addresses: ['10.1.0.2'] }
@@ -47,7 +48,7 @@ function decide(situation: Situation): L2Decision[] {
   const base = world([POOL, ...config, ...nodes, web, slice('web', endpoints)])
   const shared = { ...PLAN_FLAGS, ...situation.options }
   return ['iris1', 'iris2'].map((name) =>
-    decideL2({ ...base, ...shared, node: name, hostname: name }, web),
+    l2DecisionOf({ ...base, ...shared, node: name, hostname: name }, web),
   )
 }
 
@@ -375,7 +376,7 @@ for (const [name, situation, views, winner] of [
   })
 }
 
-test('a rehearsal pauses between its digests, and the election among the living needs no more', () => {
+test('filling the election cache pauses between its digests, and the election among the living needs no more', () => {
   const names = Array.from({ length: 400 }, (_, at) => `n${at}`)
   const services = Array.from({ length: 100 }, (_, at) => [
     service(`web-${at}`, {}, { ips: [`10.20.30.${at}`] }),
@@ -388,13 +389,11 @@ test('a rehearsal pauses between its digests, and the election among the living 
     digests++
     return headOf(name, address)
   })
-  const pauses = rehearseElections({ ...given, members: new Set() }, elections).map(() => digests)
+  const planner = new Layer2Planner(elections)
+  const pauses = planner.fillElections({ ...given, members: new Set() }).map(() => digests)
   assert.deepEqual([...pauses, digests], [16_000, 32_000, 40_000])
 
   const living = { ...given, members: new Set(names.slice(0, 390)) }
-  const candidates = candidatesOf(living, undefined, elections)
-  for (const one of living.services.values()) {
-    assert.deepEqual(decideL2(living, one, undefined, candidates), decideL2(living, one))
-  }
+  assert.deepEqual(planner.plan(living), new Layer2Planner().plan(living))
   assert.equal(digests, 40_000)
 })

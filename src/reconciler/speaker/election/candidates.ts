@@ -1,13 +1,13 @@
 // Pure. Which nodes may answer for a Service on layer 2, before one of them is elected. Everything here is
 // the same on every node, so that all speakers elect the same owner.
+
 import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
 import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
-import { hasSameItems } from '../../../config/sorted-lists.ts'
-import { serviceKey } from '../../../config/world.ts'
-import type { PoolIndex } from '../../../ipam/pool-index.ts'
+import type { World } from '../../../config/world.ts'
 import type { Address, Family } from '../../../net/address.ts'
+import type { AddressContext } from '../announce.ts'
 import {
   hasUsableEndpoint,
   type PoolAndAddresses,
@@ -17,10 +17,11 @@ import {
   whyNodeExcluded,
 } from '../announce.ts'
 import type { AnnounceReason } from '../announce-reasons.ts'
-import { Elections, type PreferenceScores, withHighestScore } from './elect.ts'
+import type { ServiceInput } from '../decision-table.ts'
+import { type Elections, type PreferenceScores, withHighestScore } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { commonNodes, isAmong } from './node-lists.ts'
-import { ALL_ABLE, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
+import { canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
 
 /** A Service that layer 2 can announce, with its pool and addresses. */
 export interface ServiceOnL2 extends PoolAndAddresses {
@@ -36,12 +37,16 @@ export interface NotOnL2 {
   readonly pool?: Pool
 }
 
+export interface ServiceContext extends AddressContext {
+  /** All living speakers know what this node knows, see `unable` of `L2World`. Otherwise the rules are MetalLB's. */
+  readonly isFerruleOnly: boolean
+}
+
 export function serviceOnL2(
-  world: L2World,
-  service: Service,
-  pools: PoolIndex,
+  context: ServiceContext,
+  { service, slices }: Pick<ServiceInput, 'service' | 'slices'>,
 ): ServiceOnL2 | NotOnL2 {
-  const found = poolAndAddressesOf(world, service, pools)
+  const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return { because: found }
   const { pool } = found
   if (pool.l2.length === 0) return { because: 'notOwner', pool }
@@ -52,9 +57,8 @@ export function serviceOnL2(
   if (mayShareAddress(service) && ads.some((ad) => ad.serviceSelectors.length > 0)) {
     return { because: 'sharedIPWithServiceSelector', pool }
   }
-  const slices = world.slices.get(serviceKey(service)) ?? []
   if (!hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
-  const nodesWithPods = world.unable ? readyNodes : servingNodes
+  const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
   return {
     ...found,
     ads,
@@ -89,7 +93,6 @@ interface CandidateList {
  * The candidates for every Service. One object serves many passes, as long as the same nodes may announce.
  */
 export class Candidates {
-  readonly pools: Config['pools']
   /** The nodes that may announce anything, sorted. */
   readonly eligible: readonly string[]
   readonly unable: UnableNodes
@@ -99,11 +102,15 @@ export class Candidates {
   /** A faster way to the same lists: most pools have one list of advertisements for all Services. */
   readonly #byAds = new WeakMap<readonly L2Ad[], CandidateList>()
 
-  constructor(
-    { pools, eligible, unable }: Pick<Candidates, 'pools' | 'eligible' | 'unable'>,
-    elections: Elections = new Elections(),
-  ) {
-    this.pools = pools
+  /** The lists follow from the advertisements of `_pools`, so other pools need another object. */
+  static readonly of = (
+    _pools: Config['pools'],
+    eligible: readonly string[],
+    unable: UnableNodes,
+    elections: Elections,
+  ): Candidates => new Candidates(eligible, unable, elections)
+
+  private constructor(eligible: readonly string[], unable: UnableNodes, elections: Elections) {
     this.eligible = eligible
     this.unable = unable
     this.elections = elections
@@ -188,26 +195,18 @@ const bestOf = (
   scores: PreferenceScores,
 ): readonly string[] => withHighestScore(lists.find(({ length }) => length > 0) ?? [], scores)
 
-/** Returns `before` itself if the pools, the eligible nodes and their interfaces are the same. */
-export function candidatesOf(
-  world: L2World,
-  before?: Candidates,
-  elections = before?.elections,
-): Candidates {
-  const eligible = eligibleIn(world)
-  const { pools } = world.config
-  const { unable = ALL_ABLE } = world
-  const isSame = before?.pools === pools && before.unable === unable
-  if (isSame && hasSameItems(before.eligible, eligible)) return before
-  return new Candidates({ pools, eligible, unable }, elections)
-}
-
 /** A node counts if its speaker is alive, even while the node is not ready, cordoned or tainted. */
-function eligibleIn(world: L2World): string[] {
-  const { members, nodes, node } = world
+export function eligibleNodes(
+  members: L2World['members'],
+  nodes: World['nodes'],
+  node: string,
+  ignoreExcludeLb: boolean,
+): string[] {
   // A host without Node objects is the only node.
   const known = nodes.size === 0 ? [node] : nodes.keys()
-  return [...(members ?? known)].filter((name) => !whyNodeExcluded(world, nodes.get(name))).sort()
+  return [...(members ?? known)]
+    .filter((name) => !whyNodeExcluded({ ignoreExcludeLb }, nodes.get(name)))
+    .sort()
 }
 
 function scoresOf(ads: readonly L2Ad[]): PreferenceScores {

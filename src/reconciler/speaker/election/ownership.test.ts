@@ -11,9 +11,10 @@ import {
   slice,
   world,
 } from '../../../../test/support/build.ts'
-import { AnnouncementMemo, announcementsOf } from '../announcements.ts'
-import { decideL2, type L2Decision } from './announce-l2.ts'
+import { l2DecisionOf } from '../../../../test/support/decisions.ts'
+import type { L2Decision } from './announce-l2.ts'
 import type { Holders, L2World, Ownership } from './l2-world.ts'
+import { Layer2Planner } from './plan-layer2.ts'
 
 /** The hash elects n3 for this address, and without n3 it elects n2. */
 const IP = '192.0.2.4'
@@ -78,7 +79,7 @@ const textOf = (decision: L2Decision): string =>
 function decisionsOf(situation: Situation, name = 'web'): string[] {
   const base = worldIn(situation)
   const one = base.services.get(`default/${name}`)!
-  return NODES.map((node) => textOf(decideL2(on(base, node), one)))
+  return NODES.map((node) => textOf(l2DecisionOf(on(base, node), one)))
 }
 
 const preferring = (name: string) =>
@@ -167,7 +168,7 @@ const webs = (count: number, options: Web = {}): Given[] =>
 
 /** Service → its owner. Checks that all nodes name the same owner and that only this one answers. */
 function ownersIn(base: L2World): Map<string, string | undefined> {
-  const decided = NODES.map((name) => announcementsOf(on(base, name), new AnnouncementMemo()))
+  const decided = NODES.map((name) => new Layer2Planner().plan(on(base, name)).services)
   return new Map(
     [...base.services.values()].map((one, at) => {
       const owners = decided.map((by, index) => {
@@ -307,18 +308,18 @@ test('the order of members and holders does not matter', () => {
 test('a decision is kept until the holder of its address changes', () => {
   const services = [...web('a'), ...web('b', { ip: '192.0.2.2' })]
   const base = on(worldIn({ services, holding: { a: ['n1'] } }), 'n1')
-  const memo = new AnnouncementMemo()
-  const [a, b] = announcementsOf(base, memo)
+  const planner = new Layer2Planner()
+  const [a, b] = planner.plan(base).services
   const holding = { a: ['n1'], b: ['n2'] }
   const next = on(worldIn({ services, holding }), 'n1')
-  const after = announcementsOf({ ...base, ownership: next.ownership }, memo)
+  const after = planner.plan({ ...base, ownership: next.ownership }).services
   assert.equal(after[0], a)
   assert.deepEqual(
     [b!.l2, after[1]!.l2].map((one) => textOf(one!)),
     ['yes', 'otherHolder n2'],
   )
   const { ownership: _none, ...hash } = base
-  assert.deepEqual(announcementsOf(hash, memo), announcementsOf(hash, new AnnouncementMemo()))
+  assert.deepEqual(planner.plan(hash).services, new Layer2Planner().plan(hash).services)
 })
 
 test('of nodes that cannot hear each other and all answer, the elected one has the lowest rank', () => {
@@ -335,7 +336,7 @@ test('of nodes that cannot hear each other and all answer, the elected one has t
       const decide = (members: readonly string[], name: string) => {
         const base = on(worldIn({ services, config, holding, members }), name)
         const world = isHash ? { ...base, ownership: undefined } : base
-        return decideL2(world, world.services.get('default/web')!)
+        return l2DecisionOf(world, world.services.get('default/web')!)
       }
       const ranks = NODES.map((name) => {
         const alone = decide([name], name)

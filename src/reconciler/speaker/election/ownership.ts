@@ -2,13 +2,11 @@
 // --l2-ownership. With both, an address stays with the node that answers for it. With `spread`, an address
 // without an owner goes to a node that has less than its share. Every node computes the same from the same
 // world, and no address that has an owner moves for the sake of balance.
+
 import assert from 'node:assert/strict'
-import type { EndpointSlice, Service } from '../../../api/core.ts'
-import { serviceKey } from '../../../config/world.ts'
-import type { PoolIndex } from '../../../ipam/pool-index.ts'
 import { type Address, compareAddresses } from '../../../net/address.ts'
-import { type Candidates, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
-import type { Holders, L2World } from './l2-world.ts'
+import type { Candidates, NotOnL2, ServiceOnL2 } from './candidates.ts'
+import type { Holders, OwnershipMode } from './l2-world.ts'
 import { isAmong } from './node-lists.ts'
 
 /** The nodes that win an address before other candidates. */
@@ -18,26 +16,24 @@ export interface OwnerPriority {
   readonly isHeld: boolean
   /** Since when the nodes answer for the address, as in `Holders`. Infinity if they do not yet. */
   readonly heldSince: number
-  /** Equal for equal priorities, so that callers can compare them cheaply. */
-  readonly text: string
 }
 
 /** By `namespace/name` of the Service. Services that share an address share one object. */
 export type OwnerPriorities = ReadonlyMap<string, OwnerPriority>
 
-const NO_PRIORITIES: OwnerPriorities = new Map()
+interface FoundService {
+  readonly key: string
+  readonly found: ServiceOnL2 | NotOnL2
+}
 
-/** Pass the same `cache` in every pass, or each one looks at every Service again. */
 export function ownerPrioritiesOf(
-  world: L2World,
-  pools: PoolIndex,
+  services: readonly FoundService[],
   candidates: Candidates,
-  cache = new L2ServiceCache(),
+  mode: OwnershipMode,
+  holders: Holders,
 ): OwnerPriorities {
-  const { ownership } = world
-  if (!ownership) return NO_PRIORITIES
-  const owned = ownedAddressesIn(cache.list(world, pools), ownership.holders, candidates)
-  const assigned = ownership.mode === 'spread' ? spread(owned, candidates) : NOTHING_ASSIGNED
+  const owned = ownedAddressesIn(services, holders, candidates)
+  const assigned = mode === 'spread' ? spread(owned, candidates) : NOTHING_ASSIGNED
   const priorities = new Map<string, OwnerPriority>()
   for (const address of owned) {
     const priority = priorityFor(address, assigned.get(address))
@@ -60,12 +56,14 @@ interface OwnedAddress {
 }
 
 function ownedAddressesIn(
-  services: Iterable<readonly [string, ServiceOnL2]>,
+  services: readonly FoundService[],
   holders: Holders,
   candidates: Candidates,
 ): OwnedAddress[] {
   const byAddress = new Map<string, OwnedAddress>()
-  for (const [service, { ads, addresses, localNodes }] of services) {
+  for (const { key: service, found } of services) {
+    if ('because' in found) continue
+    const { ads, addresses, localNodes } = found
     const address = addresses[0]!
     let owned = byAddress.get(address.text)
     if (!owned) {
@@ -90,14 +88,10 @@ function priorityFor(
   { holders, heldSince }: OwnedAddress,
   assigned: string | undefined,
 ): OwnerPriority | undefined {
-  if (holders.size > 0) return priorityOf(holders, heldSince)
-  return assigned === undefined ? undefined : priorityOf(new Set([assigned]), Infinity)
-}
-
-function priorityOf(nodes: ReadonlySet<string>, heldSince: number): OwnerPriority {
-  const isHeld = heldSince !== Infinity
-  const text = [isHeld ? `held ${heldSince}` : 'assigned', ...[...nodes].sort()].join(' ')
-  return { nodes, isHeld, heldSince, text }
+  if (holders.size > 0) return { nodes: holders, isHeld: true, heldSince }
+  return assigned === undefined
+    ? undefined
+    : { nodes: new Set([assigned]), isHeld: false, heldSince }
 }
 
 /** An address without a holder → the node that gets it. */
@@ -151,42 +145,4 @@ function spreadGroup(
     count(node)
     return [owned, node]
   })
-}
-
-interface CachedService {
-  readonly pools: PoolIndex
-  readonly lbClass: string
-  /** See `unable` of `L2World`. */
-  readonly isShared: boolean
-  readonly slices: readonly EndpointSlice[] | undefined
-  readonly found: ServiceOnL2 | undefined
-}
-
-/** Remembers the result of `serviceOnL2` for each version of a Service and its endpoints. */
-export class L2ServiceCache {
-  readonly #cache = new WeakMap<Service, CachedService>()
-
-  /** The Services that layer 2 can announce, by key and in the order of `world.services`. */
-  list(world: L2World, pools: PoolIndex): (readonly [string, ServiceOnL2])[] {
-    const all: [string, ServiceOnL2][] = []
-    for (const [key, service] of world.services) {
-      if (service.spec.type !== 'LoadBalancer') continue
-      const found = this.#find(world, service, pools)
-      if (found) all.push([key, found])
-    }
-    return all
-  }
-
-  #find(world: L2World, service: Service, pools: PoolIndex): ServiceOnL2 | undefined {
-    const { lbClass } = world
-    const isShared = world.unable !== undefined
-    const slices = world.slices.get(serviceKey(service))
-    const cached = this.#cache.get(service)
-    const isSame = cached?.slices === slices && cached?.pools === pools
-    if (isSame && cached.lbClass === lbClass && cached.isShared === isShared) return cached.found
-    const result = serviceOnL2(world, service, pools)
-    const found = 'because' in result ? undefined : result
-    this.#cache.set(service, { pools, lbClass, isShared, slices, found })
-    return found
-  }
 }

@@ -11,8 +11,9 @@ import {
   slice,
   world,
 } from '../../../../test/support/build.ts'
+import { l2DecisionOf } from '../../../../test/support/decisions.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
-import { decideL2, type L2Decision } from './announce-l2.ts'
+import type { L2Decision } from './announce-l2.ts'
 import { isMute, parseUnableLinks, printUnableLinks, unableLinksOf } from './unable-links.ts'
 
 const NODES = ['n1', 'n2', 'n3']
@@ -102,7 +103,7 @@ function decide(
   const linkNames = new Set(['eth0', 'eth1'])
   const linkFaults = new Map([['eth1', 'it has no carrier']])
   return NODES.map((name) =>
-    decideL2({ ...shared, node: name, hostname: name, linkNames, linkFaults }, web),
+    l2DecisionOf({ ...shared, node: name, hostname: name, linkNames, linkFaults }, web),
   )
 }
 

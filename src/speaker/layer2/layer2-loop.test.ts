@@ -1,4 +1,4 @@
-// Proves what the running speaker does on layer 2. speaker-component.test.ts covers BGP.
+// Proves what the running speaker does on layer 2. speaker.test.ts covers BGP.
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'node:test'
@@ -13,10 +13,10 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
-import { eventually } from '../../test/support/eventually.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { FakeMembers, FakeOwnership, startSpeaker } from '../../test/support/start-speaker.ts'
+} from '../../../test/support/build.ts'
+import { eventually } from '../../../test/support/eventually.ts'
+import { temporaryFolder } from '../../../test/support/folder.ts'
+import { FakeMembers, FakeOwnership, startSpeaker } from '../../../test/support/start-speaker.ts'
 
 // The speaker under test runs on n1. The hash elects n2 for 192.0.2.1 and n1 for 192.0.2.2.
 const BASE = [pool('p', ['192.0.2.0/24']), node('n1'), node('n2')]
@@ -207,15 +207,12 @@ test('this node gives up the address of a new holder at once, even while FRR blo
   const members = new FakeMembers('n1', 'n2')
   const ownership = new FakeOwnership()
   const { component, l2, frr } = startSpeaker(files.dir, { members, ownership })
-  let passes = 0
-  component.onChange(() => passes++)
   const release = Promise.withResolvers<void>()
   frr.stuck = release.promise
   const pass = component.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1))
   await eventually(() => assert.deepEqual(l2.answered, ['192.0.2.2']))
   ownership.become(sticky({ ours: 'n2' }))
   await eventually(() => assert.deepEqual(l2.answered, []))
-  assert.equal(passes, 1)
   release.resolve()
   await pass
   await component.finish()
@@ -224,8 +221,7 @@ test('this node gives up the address of a new holder at once, even while FRR blo
 test('when a link returns, the gossip contacts the other nodes at once', () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1')
-  const { component, l2 } = startSpeaker(files.dir, { members })
-  component.onChange(() => {})
+  const { l2 } = startSpeaker(files.dir, { members })
   l2.emit('back')
   assert.equal(members.hurries, 1)
 })
@@ -234,7 +230,6 @@ test('a node that others declared dead announces its addresses again', async () 
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
   const { component, l2 } = startSpeaker(files.dir, { members })
-  component.onChange(() => {})
   await component.pass(given(ALL, ...ELECTED_N2, ...ELECTED_N1))
   members.become('n1')
   members.become('n1', 'n2')
@@ -299,11 +294,10 @@ test('BGP works while layer 2 cannot start, and the next pass starts layer 2', a
   await component.finish()
 })
 
-test('a speaker stands for election after its first pass, and not while layer 2 cannot start', async () => {
+test('a speaker joins the election after its first pass, and not while layer 2 cannot start', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
   const { component, l2 } = startSpeaker(files.dir, { members })
-  component.onChange(() => {})
   l2.emit('change')
   assert.equal(members.candidacy, undefined)
   l2.isAway = true
@@ -325,8 +319,6 @@ test('this node takes over the addresses of a dead node at once, even while FRR 
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
   const { component, l2, frr } = startSpeaker(files.dir, { members })
-  let passes = 0
-  component.onChange(() => passes++)
   const release = Promise.withResolvers<void>()
   frr.stuck = release.promise
   const pass = component.pass(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N2))
@@ -334,7 +326,6 @@ test('this node takes over the addresses of a dead node at once, even while FRR 
   assert.deepEqual(l2.answered, [])
   members.become('n1')
   await eventually(() => assert.deepEqual(l2.answered, ['192.0.2.1']))
-  assert.equal(passes, 1)
   release.resolve()
   await pass
   assert.deepEqual(l2.answered, ['192.0.2.1'])
@@ -369,14 +360,47 @@ test('an address whose interfaces this node lacks is not answered, and causes on
   await component.finish()
 })
 
-test('a change of links and an address conflict each cause a pass', async () => {
+test('a new interface is used although no object changes', async () => {
   using files = temporaryFolder()
   const { component, l2 } = startSpeaker(files.dir)
-  let passes = 0
-  component.onChange(() => passes++)
+  await component.pass(given(l2Ad('a', { interfaces: ['eth1'] }), ...ELECTED_N1))
+  l2.names = ['eth0', 'eth1']
   l2.emit('change')
-  l2.emit('conflict')
-  assert.equal(passes, 2)
+  await eventually(() => assert.deepEqual(l2.answered, ['192.0.2.2 on eth1']))
+  await component.finish()
+})
+
+test('while FRR hangs, layer 2 answers for a new Service and reports it', async () => {
+  using files = temporaryFolder()
+  const { component, l2, frr, newEvents } = startSpeaker(files.dir)
+  const both = [ALL, bgpAd('a'), peer('tor')]
+  await component.pass(given(...both))
+  const release = Promise.withResolvers<void>()
+  frr.stuck = release.promise
+  component.follow(given(...both, ...ELECTED_N2))
+  await eventually(() => assert.equal(frr.waiting, 1))
+  component.follow(given(...both, ...ELECTED_N2, ...ELECTED_N1))
+  await eventually(() => assert.equal(textsIn(files.path('.status/ServiceL2Status/m')).length, 1))
+  assert.deepEqual(l2.answered, ['192.0.2.2'])
+  assert.deepEqual(newEvents(), [
+    'nodeAssigned ours: announcing from node "n1" with protocol "layer2"',
+  ])
+  const bgp = () => component.plan()!.services.map(({ bgp }) => bgp.announce || bgp.because)
+  assert.deepEqual(bgp(), ['waitingForFrr', 'waitingForFrr'])
+  release.resolve()
+  await eventually(() => assert.deepEqual(bgp(), [true, true]))
+  await component.finish()
+})
+
+test('while layer 2 hangs, BGP announces a new Service and reports it', async () => {
+  using files = temporaryFolder()
+  const { component, l2, texts, serviceLog } = startSpeaker(files.dir)
+  const release = Promise.withResolvers<void>()
+  l2.start = () => release.promise
+  component.follow(given(ALL, bgpAd('a'), peer('tor'), ...ELECTED_N1))
+  await eventually(() => assert.deepEqual(serviceLog(), ['serviceAnnounced default/ours bgp']))
+  assert.match(texts[0]!, /network 192\.0\.2\.2\/32/)
+  release.resolve()
   await component.finish()
 })
 
@@ -395,6 +419,7 @@ test('an address conflict with another machine causes one event, until it ends',
   newEvents()
   // 192.0.2.1 is no conflict: the elected node answers for it.
   l2.openConflicts = [conflict('192.0.2.2'), conflict('192.0.2.1')]
+  l2.emit('conflict')
   await component.pass(all)
   const sentence =
     'addressConflict ours: another machine (02:00:00:00:00:09) answers for "192.0.2.2" on interface "eth0" of node "n1" with protocol "layer2"'
@@ -404,11 +429,14 @@ test('an address conflict with another machine causes one event, until it ends',
     [['address-conflict', 'ours']],
   )
   l2.openConflicts = [{ ...conflict('192.0.2.2'), at: 2 }]
+  l2.emit('conflict')
   await component.pass(all)
   assert.deepEqual(newEvents(), [])
   l2.openConflicts = []
+  l2.emit('conflict')
   await component.pass(all)
   l2.openConflicts = [conflict('192.0.2.2')]
+  l2.emit('conflict')
   await component.pass(all)
   assert.deepEqual(newEvents(), [sentence])
   await component.finish()

@@ -1,0 +1,87 @@
+// A loop of passes that users can watch: a failure goes to the log once and to the metrics each time, and the status
+// page shows it until a pass succeeds. The process has one such loop, and a speaker three more.
+import type { Metrics } from '../metrics/record.ts'
+import { describe } from '../net/describe.ts'
+import { FailureLog, type Log } from '../program/log.ts'
+import { Loop } from '../tasks/loop.ts'
+
+export interface PassLoopOptions {
+  /** When it throws, the loop runs it again after a delay. */
+  readonly pass: () => Promise<void> | void
+  readonly log: Log
+  readonly metrics: Pick<Metrics, 'recordFailure'>
+  /** Called after every pass. */
+  readonly onEnd?: () => void
+}
+
+export class PassLoop {
+  readonly #options: PassLoopOptions
+  readonly #stop = new AbortController()
+  readonly #loop: Loop
+  readonly #failures: FailureLog
+  #running: Promise<void> | undefined
+  #next: PromiseWithResolvers<void> | undefined
+  #failure: string | undefined
+
+  constructor(options: PassLoopOptions) {
+    this.#options = options
+    this.#failures = new FailureLog(options.log)
+    const { signal } = this.#stop
+    this.#loop = new Loop({
+      signal,
+      pass: () => this.#pass(),
+      onFailure: (failure) => {
+        // A process that ends closes its sockets under a pass that still waits.
+        if (signal.aborted) return
+        this.#failures.failure(failure)
+        options.metrics.recordFailure()
+      },
+    })
+  }
+
+  /** Why the last pass failed. */
+  get failure(): string | undefined {
+    return this.#failure
+  }
+
+  /** Runs the first pass. Until then `markDirty` has no effect. More calls only mark the loop dirty. */
+  start(): void {
+    this.markDirty()
+    // Never within this call, so that one caller can start several loops.
+    this.#running ??= Promise.resolve().then(() => this.#loop.run())
+  }
+
+  readonly markDirty = (): void => this.#loop.markDirty()
+
+  /** Starts a pass, and ends as that pass does. */
+  next(): Promise<void> {
+    if (this.#stop.signal.aborted) return Promise.resolve()
+    this.#next ??= Promise.withResolvers()
+    this.start()
+    return this.#next.promise
+  }
+
+  /** Resolves after the pass that is running. */
+  async stop(): Promise<void> {
+    this.#stop.abort()
+    await this.#running
+    this.#next?.resolve()
+  }
+
+  async #pass(): Promise<void> {
+    const awaited = this.#next
+    this.#next = undefined
+    try {
+      await this.#options.pass()
+      this.#failure = undefined
+      this.#failures.success()
+      awaited?.resolve()
+    } catch (error) {
+      this.#failure = describe(error)
+      awaited?.reject(error)
+      throw error
+    } finally {
+      this.#options.onEnd?.()
+    }
+  }
+}

@@ -1,0 +1,59 @@
+// Pure. Keeps one row for each Service of type LoadBalancer from pass to pass, so that a pass costs time only for changed
+// Services. The table starts again when any field of its context changes. A new table gives the same rows.
+import type { EndpointSlice, Service } from '../../api/core.ts'
+import { hasSameFields } from '../../config/memoize.ts'
+import { keepIdentity } from '../../config/same.ts'
+import { type KeyedRow, withRows } from '../../config/sorted-lists.ts'
+import { changedKeys } from '../../config/sorted-map.ts'
+import type { World } from '../../config/world.ts'
+
+/** Everything that a decision knows about its Service. All other inputs are in the context. */
+export interface ServiceInput<Extra = never> {
+  /** `namespace/name` */
+  readonly key: string
+  readonly service: Service
+  readonly slices: readonly EndpointSlice[]
+  readonly extra?: Extra | undefined
+}
+
+interface TableObjects<Extra> extends Pick<World, 'services' | 'slices'> {
+  readonly extras: ReadonlyMap<string, Extra>
+}
+
+const NONE: ReadonlyMap<string, never> = new Map<string, never>()
+
+export class DecisionTable<Context extends object, Row extends KeyedRow, Extra = never> {
+  readonly #decide: (context: Context, input: ServiceInput<Extra>) => Row
+  #context: Context | undefined
+  #objects: TableObjects<Extra> | undefined
+  #rows: readonly Row[] = []
+
+  constructor(decide: (context: Context, input: ServiceInput<Extra>) => Row) {
+    this.#decide = decide
+  }
+
+  /** Sorted by key. The same list while its rows are the same. `extras` has one more input for some Services, by key. */
+  of(
+    context: Context,
+    { services, slices }: Pick<World, 'services' | 'slices'>,
+    extras: ReadonlyMap<string, Extra> = NONE,
+  ): readonly Row[] {
+    const before = hasSameFields(this.#context, context) ? this.#objects : undefined
+    const keys = before
+      ? changedKeys(before.services, services)
+          .union(changedKeys(before.slices, slices))
+          .union(changedKeys(before.extras, extras))
+      : services.keys()
+    this.#rows = withRows(before ? this.#rows : [], keys, (key, last) => {
+      const service = services.get(key)
+      if (service?.spec.type !== 'LoadBalancer') return undefined
+      const input = { key, service, slices: slices.get(key) ?? [], extra: extras.get(key) }
+      const row = this.#decide(context, input)
+      // Most changes of endpoints change no decision. An edited Service gets a new row, because it may be another one.
+      return before?.services.get(key) === service ? keepIdentity(last, row) : row
+    })
+    this.#context = context
+    this.#objects = { services, slices, extras }
+    return this.#rows
+  }
+}

@@ -1,0 +1,165 @@
+// Pure. Plans what this node answers for on layer 2: a decision for each Service, and from them the addresses for the
+// responder.
+import { memoize } from '../../../config/memoize.ts'
+import type { World } from '../../../config/world.ts'
+import { indexPools } from '../../../ipam/pool-index.ts'
+import type { L2Address } from '../../../l2/layer2.ts'
+import { compareAddresses } from '../../../net/address.ts'
+import { whyNodeExcluded } from '../announce.ts'
+import { ingressOf, type Layer2Announcement } from '../announcements.ts'
+import { DecisionTable, type ServiceInput } from '../decision-table.ts'
+import { decideL2, type L2Context, type L2Decision } from './announce-l2.ts'
+import { Candidates, eligibleNodes, type ServiceContext, serviceOnL2 } from './candidates.ts'
+import { Elections } from './elect.ts'
+import type { L2World } from './l2-world.ts'
+import { type OwnerPriority, ownerPrioritiesOf } from './ownership.ts'
+import { ALL_ABLE } from './unable-links.ts'
+
+export interface Layer2Decisions {
+  /** Services of type LoadBalancer, sorted by key. Empty without `l2`. */
+  readonly services: readonly Layer2Announcement[]
+  /** Undefined in a configuration without an L2Advertisement. */
+  readonly l2?: Layer2Plan
+}
+
+export const NO_LAYER2_DECISIONS: Layer2Decisions = { services: [] }
+
+/** False in many clusters with BGP, which have no L2Advertisement and need no election. */
+export const usesLayer2 = ({ config }: Pick<World, 'config'>): boolean =>
+  config.pools.some(({ l2 }) => l2.length > 0)
+
+/** Some 20 ms. */
+const DIGESTS_AT_ONCE = 16_000
+
+/** Keeps decisions and elections from pass to pass. A new planner gives the same result. */
+export class Layer2Planner {
+  readonly #elections: Elections
+  readonly #indexOf = memoize(indexPools)
+  readonly #eligibleOf = memoize(eligibleNodes)
+  readonly #candidatesOf = memoize(Candidates.of)
+  readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
+    key: input.key,
+    found: serviceOnL2(context, input),
+  }))
+  readonly #prioritiesOf = memoize(ownerPrioritiesOf)
+  readonly #decisions = new DecisionTable(announce)
+  readonly #planOf = memoize((services: readonly Layer2Announcement[]) => ({
+    services,
+    l2: planLayer2(services),
+  }))
+
+  constructor(elections = new Elections()) {
+    this.#elections = elections
+  }
+
+  /** The same object while no decision changes. */
+  plan(world: L2World): Layer2Decisions {
+    if (!usesLayer2(world)) return NO_LAYER2_DECISIONS
+    const context = this.contextOf(world)
+    const { ownership } = world
+    const priorities =
+      ownership &&
+      this.#prioritiesOf(
+        this.#servicesOnL2.of(this.#serviceContextOf(world), world),
+        context.candidates,
+        ownership.mode,
+        ownership.holders,
+      )
+    return this.#planOf(this.#decisions.of(context, world, priorities))
+  }
+
+  contextOf(world: L2World): L2Context {
+    const { node, nodes, members, isCutOff, unable, linkNames, linkFaults } = world
+    const eligible = this.#eligibleOf(members, nodes, node, world.ignoreExcludeLb)
+    return {
+      ...this.#serviceContextOf(world),
+      candidates: this.#candidatesOf(
+        world.config.pools,
+        eligible,
+        unable ?? ALL_ABLE,
+        this.#elections,
+      ),
+      node,
+      whyNoCandidate: whyNoCandidate(world),
+      ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
+      hasOwnership: world.ownership !== undefined,
+      linkNames,
+      linkFaults,
+    }
+  }
+
+  /**
+   * Elects the owner of every address among all nodes, so that the result for any living ones is at hand. That takes
+   * seconds in a large cluster. So it yields now and then, and the caller can answer probes and the gossip.
+   */
+  *fillElections(world: L2World): Generator<void> {
+    const { config, nodes, node, ignoreExcludeLb } = world
+    const all = eligibleNodes(undefined, nodes, node, ignoreExcludeLb)
+    const candidates = Candidates.of(config.pools, all, ALL_ABLE, this.#elections)
+    const context = this.#serviceContextOf(world)
+    let digests = 0
+    for (const [key, service] of world.services) {
+      const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
+      if ('because' in found || found.localNodes) continue
+      candidates.owner(found, found.addresses[0]!)
+      digests += all.length
+      if (digests < DIGESTS_AT_ONCE) continue
+      digests = 0
+      yield
+    }
+  }
+
+  #serviceContextOf({ config, lbClass, unable }: L2World): ServiceContext {
+    return { pools: this.#indexOf(config.pools), lbClass, isFerruleOnly: unable !== undefined }
+  }
+}
+
+const announce = (context: L2Context, input: ServiceInput<OwnerPriority>): Layer2Announcement => ({
+  key: input.key,
+  addresses: ingressOf(input.service),
+  l2: decideL2(context, input),
+})
+
+function whyNoCandidate(world: L2World): L2Context['whyNoCandidate'] {
+  const { node, nodes, members } = world
+  if (members && !members.has(node)) return 'speakerNotAlive'
+  if (!members && nodes.size > 0 && !nodes.has(node)) return 'noSuchNode'
+  return whyNodeExcluded(world, nodes.get(node))
+}
+
+export interface Layer2Plan {
+  /** The addresses that the responder answers for, sorted. Services that share an address share its entry. */
+  readonly addresses: readonly L2Address[]
+  /** For the status of each announced Service: the interfaces that answer for it. Empty: all interfaces. */
+  readonly statuses: readonly { readonly service: string; readonly interfaces: readonly string[] }[]
+}
+
+/** `key` is `namespace/name` of the Service. */
+export function planLayer2(
+  services: readonly { readonly key: string; readonly l2?: L2Decision }[],
+): Layer2Plan {
+  const statuses: { service: string; interfaces: readonly string[] }[] = []
+  const answered = new Map<string, L2Address>()
+  for (const { key, l2 } of services) {
+    if (!l2?.announce) continue
+    const { interfaces, rank } = l2
+    statuses.push({ service: key, interfaces })
+    for (const address of l2.addresses) {
+      const other = answered.get(address.text)
+      const all = other ? unionOf(other.interfaces, interfaces) : interfaces
+      answered.set(address.text, { address, interfaces: all, rank: lowerOf(other?.rank, rank) })
+    }
+  }
+  const addresses = [...answered.values()]
+  return { addresses: addresses.sort((a, b) => compareAddresses(a.address, b.address)), statuses }
+}
+
+/** Services that share an address may have another first address each. */
+const lowerOf = (a: Uint8Array | undefined, b: Uint8Array): Uint8Array =>
+  a && Buffer.compare(a, b) < 0 ? a : b
+
+/** An empty list means all interfaces, and so does its union with any other list. */
+function unionOf(a: readonly string[], b: readonly string[]): readonly string[] {
+  if (a === b || a.length === 0) return a
+  return b.length === 0 ? b : [...new Set([...a, ...b])].sort()
+}

@@ -1,0 +1,211 @@
+// Pure. Plans what this node announces over BGP: the Services, each with the reason when it is not announced, the
+// configuration of FRR, and the peers that get each Service.
+
+import type { Node } from '../../api/core.ts'
+import type { Labels } from '../../api/selector.ts'
+import { matchesAny } from '../../api/selector.ts'
+import { COMMUNITY_LIMIT } from '../../config/communities.ts'
+import { problemsOfNode } from '../../config/concerned.ts'
+import { isBgpPeer, type Peer, type ResolvedFrrConfiguration } from '../../config/config.ts'
+import { joinParts, withPrefixes } from '../../config/join-parts.ts'
+import { hasSameFields, memoize } from '../../config/memoize.ts'
+import { type Problem, problemAt } from '../../config/problem.ts'
+import { keepIdentity } from '../../config/same.ts'
+import { labelsOfNode } from '../../config/world.ts'
+import { indexPools } from '../../ipam/pool-index.ts'
+import { type Address, parseAddress } from '../../net/address.ts'
+import type { Prefix } from '../../net/prefix.ts'
+import { buildFrrModel, NetworkMemo } from '../../render/build.ts'
+import { classesOf } from '../../render/classes.ts'
+import type { FrrModel } from '../../render/model.ts'
+import { type BgpContext, decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
+import type { PeerReason } from './announce-reasons.ts'
+import { ingressOf, type ServiceAnnouncement } from './announcements.ts'
+import { DecisionTable, type ServiceInput } from './decision-table.ts'
+import { RouteTable, type ServicePeers } from './route-table.ts'
+
+export interface PeerDecision {
+  readonly name: string
+  readonly session: boolean
+  readonly because?: Extract<PeerReason, 'nodeNotSelected' | 'refusedByFrr'>
+}
+
+export interface BgpPlan {
+  readonly node: string
+  /** Services of type LoadBalancer, sorted by key. */
+  readonly services: readonly ServiceAnnouncement[]
+  /** Every BGPPeer, with or without a session on this node, and the neighbors that only FRRConfigurations name. */
+  readonly peers: readonly PeerDecision[]
+  readonly frr: FrrModel
+  /** One for each Service that a peer is to get, sorted. */
+  readonly bgpStatuses: readonly ServicePeers[]
+  /** Those that concern this node. */
+  readonly problems: readonly Problem[]
+}
+
+/** What FRR rejects. The plan leaves it out, so that everything else is served. */
+export interface RejectedParts {
+  /** Names of BGPPeers. */
+  readonly peers: ReadonlySet<string>
+  /** Names of advertisements, as in `BgpAd`. */
+  readonly advertisements: ReadonlySet<string>
+  readonly prefixes: ReadonlySet<string>
+}
+
+export const NOTHING_REJECTED: RejectedParts = {
+  peers: new Set(),
+  advertisements: new Set(),
+  prefixes: new Set(),
+}
+
+/** Everything that a plan follows from. Each field stays the same object while the plan need not change. */
+export interface BgpInput
+  extends Pick<
+    SpeakerWorld,
+    'config' | 'namespace' | 'node' | 'hostname' | 'alwaysBlock' | 'problems'
+  > {
+  readonly services: readonly ServiceAnnouncement[]
+  readonly ownNode: { readonly labels: Labels; readonly addresses: readonly Address[] }
+  readonly subnets: readonly Prefix[]
+  readonly logLevel: string
+}
+
+/** Keeps decisions, routes and the model of FRR from pass to pass. A new planner gives the same plan. */
+export class BgpPlanner {
+  readonly #indexOf = memoize(indexPools)
+  readonly #decisions = new DecisionTable(announce)
+  readonly #joinedOf = memoize(joinParts)
+  readonly #textsOf = memoize(textsOf)
+  readonly #prefixesOf = memoize(withPrefixes)
+  readonly #routes = new RouteTable()
+  readonly #networks = new NetworkMemo()
+  #input: BgpInput | undefined
+
+  /** The same object after most changes of a large cluster: Pods that come and go, and Nodes that report their status. */
+  inputOf(world: SpeakerWorld): BgpInput {
+    const { config, namespace, node, nodes, hostname, lbClass, alwaysBlock } = world
+    const whyExcluded = whyNodeExcluded(world, nodes.get(node))
+    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded }
+    const ownNode = {
+      labels: labelsOfNode(nodes, node),
+      addresses: addressesOfNode(nodes.get(node)),
+    }
+    const input = {
+      config,
+      namespace,
+      node,
+      hostname,
+      alwaysBlock,
+      problems: problemsOfNode(world, node),
+      services: this.#decisions.of(context, world),
+      ownNode: keepIdentity(this.#input?.ownNode, ownNode),
+      subnets: world.subnets ?? NO_SUBNETS,
+      logLevel: world.installedLogLevel ?? world.logLevel,
+    }
+    if (!hasSameFields(this.#input, input)) this.#input = input
+    return this.#input!
+  }
+
+  plan(world: SpeakerWorld, without = NOTHING_REJECTED): BgpPlan {
+    return this.#planFor(this.inputOf(world), without)
+  }
+
+  #planFor(input: BgpInput, without: RejectedParts): BgpPlan {
+    const { config, node, ownNode, hostname, logLevel, alwaysBlock, subnets } = input
+    const peers = config.peers.map((peer) => decidePeer(peer, ownNode.labels, without.peers))
+    const ownPeers = config.peers.filter((_, at) => peers[at]!.session)
+    const parts = config.parts.filter(
+      ({ nodeSelectors, exceptOn }) =>
+        matchesAny(nodeSelectors, ownNode.labels) && !exceptOn.has(node),
+    )
+    const { sessions, prefixes } =
+      parts.length > 0 ? this.#joinedOf(ownPeers, parts) : { sessions: ownPeers, prefixes: [] }
+    const ofParts = prefixes.filter(({ prefix }) => !without.prefixes.has(prefix.text))
+    const services = withoutRejected(input.services, without)
+    const frr = buildFrrModel({
+      config,
+      peers: sessions,
+      prefixes: this.#prefixesOf(this.#routes.prefixesOf(services), ofParts),
+      blocked: alwaysBlock,
+      subnets,
+      texts: this.#textsOf(parts),
+      node,
+      nodeAddresses: ownNode.addresses,
+      hostname,
+      logLevel,
+      memo: this.#networks,
+    })
+    return {
+      node,
+      services,
+      peers: [...peers, ...sessions.filter((session) => !isBgpPeer(session)).map(openSession)],
+      frr,
+      bgpStatuses: this.#routes.peersOfServices(sessions.filter(isBgpPeer)),
+      problems: [...input.problems, ...surplusCommunities(frr, input.namespace)],
+    }
+  }
+}
+
+const announce = (context: BgpContext, input: ServiceInput): ServiceAnnouncement => ({
+  key: input.key,
+  addresses: ingressOf(input.service),
+  bgp: decideBgp(context, input),
+})
+
+const NO_SUBNETS: readonly Prefix[] = []
+
+const openSession = ({ name }: Peer): PeerDecision => ({ name, session: true })
+
+/** A text with a lower priority comes first. */
+const textsOf = (parts: readonly ResolvedFrrConfiguration[]): FrrModel['texts'] =>
+  parts
+    .filter(({ raw }) => raw.text.trim() !== '')
+    .sort((a, b) => a.raw.priority - b.raw.priority)
+    .map(({ name, raw }) => ({ part: name, text: raw.text.trimEnd() }))
+
+function withoutRejected(
+  services: readonly ServiceAnnouncement[],
+  { advertisements, prefixes }: RejectedParts,
+): readonly ServiceAnnouncement[] {
+  if (advertisements.size + prefixes.size === 0) return services
+  return services.map((service) => {
+    const { bgp } = service
+    if (!bgp.announce) return service
+    const routes = bgp.routes.filter(
+      ({ prefix, ad }) => !prefixes.has(prefix.text) && !advertisements.has(ad.name),
+    )
+    if (routes.length === bgp.routes.length) return service
+    const { pool } = bgp
+    return routes.length > 0
+      ? { ...service, bgp: { announce: true, pool, routes } }
+      : { ...service, bgp: { announce: false, because: 'refusedByFrr', pool } }
+  })
+}
+
+/** Only a route itself shows that it gets too many: several advertisements or Services may add communities to it. */
+function surplusCommunities(frr: FrrModel, namespace: string): Problem[] {
+  const names = new Set(classesOf(frr).flatMap(({ unmarked = [] }) => unmarked))
+  return [...names].sort().map((name) => {
+    const message = `some routes lack its communities, because they have those of other advertisements already: ${COMMUNITY_LIMIT}; remove some`
+    const ref = { kind: 'BGPAdvertisement', namespace, name }
+    const problem = problemAt(ref, 'spec.communities', 'too-many-communities', message)
+    return { ...problem, isPartlyInForce: true }
+  })
+}
+
+function decidePeer(peer: Peer, labels: Labels, without: ReadonlySet<string>): PeerDecision {
+  const { name } = peer
+  if (!matchesAny(peer.nodeSelectors, labels)) {
+    return { name, session: false, because: 'nodeNotSelected' }
+  }
+  if (without.has(name)) return { name, session: false, because: 'refusedByFrr' }
+  return { name, session: true }
+}
+
+/** Internal addresses first: all nodes have different ones. */
+export function addressesOfNode(node: Node | undefined): Address[] {
+  const own = node?.status.addresses ?? []
+  return ['InternalIP', 'ExternalIP'].flatMap((wanted) =>
+    own.filter(({ type }) => type === wanted).flatMap((entry) => parseAddress(entry.address) ?? []),
+  )
+}

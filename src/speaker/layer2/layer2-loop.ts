@@ -1,0 +1,207 @@
+// The speaker's loop for layer 2: elects the owner of each address, makes the responder answer for those of this node, and
+// publishes the result. Only this loop knows the gossip. The responder starts with the first L2Advertisement, because a
+// cluster that uses only BGP needs neither its thread nor its sockets.
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { hasSameFields } from '../../config/memoize.ts'
+import { keepIdentity } from '../../config/same.ts'
+import type { World } from '../../config/world.ts'
+import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
+import type { Metrics } from '../../metrics/record.ts'
+import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
+import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
+import {
+  type Layer2Decisions,
+  Layer2Planner,
+  usesLayer2,
+} from '../../reconciler/speaker/election/plan-layer2.ts'
+import { isMute, unableLinksOf } from '../../reconciler/speaker/election/unable-links.ts'
+import type { SpeakerContact } from '../../report/speaker-contacts.ts'
+import type { Gossip } from './gossip.ts'
+import { addLastOwners } from './last-owners.ts'
+import type { OwnershipEdge } from './layer2-ownership.ts'
+
+export interface Layer2State {
+  /** The Services that the plan decides about. */
+  readonly services: World['services']
+  readonly plan: Layer2Decisions
+  /** True when the responder answers as planned. */
+  readonly isTaken: boolean
+  readonly conflicts: readonly L2Conflict[]
+}
+
+/** The part of `Gossip` that the speaker uses. */
+export type GossipEdge = Pick<
+  Gossip,
+  | 'alive'
+  | 'hurry'
+  | 'isCutOff'
+  | 'isDead'
+  | 'isEligible'
+  | 'joinElection'
+  | 'on'
+  | 'setOwner'
+  | 'speakers'
+  | 'unable'
+>
+
+export interface Layer2LoopOptions {
+  readonly l2: Layer2
+  /** Undefined without gossip: then layer 2 takes every node for alive. */
+  readonly gossip?: GossipEdge | undefined
+  /** Undefined with `--l2-ownership=hash`. */
+  readonly ownership?: OwnershipEdge | undefined
+  readonly metrics: Metrics
+}
+
+const NO_MEMBERS: ReadonlySet<string> = new Set()
+
+export class Layer2Loop {
+  readonly #options: Layer2LoopOptions
+  readonly #planner = new Layer2Planner()
+  /** Undefined until the responder has started. */
+  #links: LinkFacts | undefined
+  /** The input of the last pass. Undefined after a failure, and after news from the responder or the gossip. */
+  #done: object | undefined
+  /** Undefined while this node is no candidate. */
+  #joined: Pick<L2World, 'config' | 'node'> | undefined
+  /** All Services at the last election that this node took part in. */
+  #elected: Layer2Decisions['services'] | undefined
+  #state: Layer2State | undefined
+
+  /** Calls `wake` when a pass is needed although no object changed. */
+  constructor(options: Layer2LoopOptions, wake: () => void) {
+    this.#options = options
+    const { l2, gossip, ownership } = options
+    const applyAgain = () => {
+      this.#done = undefined
+      wake()
+    }
+    l2.on('change', () => {
+      // The other speakers take over at once, while this one may have thousands of Services to decide about.
+      if (this.#joined) this.#joinElection(this.#joined)
+      applyAgain()
+    })
+    l2.on('conflict', applyAgain)
+    gossip?.on('change', applyAgain)
+    ownership?.on('change', applyAgain)
+    // The network is back, so the gossip can reach the other speakers again.
+    l2.on('back', () => gossip?.hurry())
+    // Another speaker believes that it owns an address of this node: the gossip has lost it.
+    l2.on('split', () => gossip?.hurry())
+    // Other speakers took this node for dead, and may have claimed its addresses.
+    gossip?.on('revived', () => l2.announceAgain())
+  }
+
+  /** Undefined before the first pass. */
+  get state(): Layer2State | undefined {
+    return this.#state
+  }
+
+  /** Undefined without gossip. The same list until it changes. */
+  get speakers(): readonly SpeakerContact[] | undefined {
+    const { gossip } = this.#options
+    return gossip?.isEligible ? gossip.speakers() : undefined
+  }
+
+  /** A node that cannot answer leaves the elections, and the pass fails so that it tries again. */
+  async pass(given: SpeakerWorld): Promise<void> {
+    const { gossip, metrics } = this.#options
+    const startFailure = usesLayer2(given) ? await this.#start() : undefined
+    const world = { ...given, ...this.#links, unable: gossip?.unable(), ...this.#electorate() }
+    const plan = this.#planner.plan(world)
+    const options = plan.l2 ? applyOptionsIn(world) : {}
+    const input = { plan, pools: world.config.pools, startFailure, ...options }
+    if (hasSameFields(this.#done, input)) return
+    this.#done = input
+    try {
+      if (startFailure && gossip?.isEligible) throw startFailure
+      await metrics.timePass(() => this.#answer(world, plan, options))
+    } catch (error) {
+      this.#done = undefined
+      this.#joined = undefined
+      gossip?.joinElection(undefined)
+      this.#publish(world, plan, false)
+      throw error
+    }
+    if (!this.#joined) await this.#fillElections(world)
+    this.#joinElection(world)
+    this.#publish(world, plan, true)
+  }
+
+  /** The plan depends on the interfaces. Returns the reason if layer 2 cannot work. */
+  async #start(): Promise<Error | undefined> {
+    const { l2 } = this.#options
+    try {
+      await l2.start()
+    } catch (error) {
+      return error as Error
+    }
+    this.#links = linkFactsOf(l2.links(), this.#links)
+    return undefined
+  }
+
+  /** The nodes that may answer, and the rule by which one of them is chosen. */
+  #electorate(): Pick<L2World, 'members' | 'isCutOff' | 'ownership'> {
+    const { gossip, ownership } = this.#options
+    const ruling = ownership?.ruling() ?? 'hash'
+    // The owners of addresses are not known yet. This node must not take an address from another one.
+    if (ruling === 'unknown') return { members: NO_MEMBERS }
+    const ring = { members: gossip?.alive(), isCutOff: gossip?.isCutOff() }
+    return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
+  }
+
+  async #answer(world: L2World, plan: Layer2Decisions, options: L2ApplyOptions): Promise<void> {
+    const { l2, gossip } = this.#options
+    const { node, members } = world
+    const hasOthers = options.hasOtherCandidates ?? false
+    const isDead = (name: string) => gossip?.isDead(name) ?? false
+    const last = { before: this.#elected, hasOthers, isDead }
+    const addresses = plan.l2 ? addLastOwners(plan.l2, plan.services, last) : []
+    if (!members || members.has(node)) this.#elected = plan.services
+    await l2.apply(addresses, options)
+    gossip?.setOwner(addresses.length > 0)
+  }
+
+  /** Fills the election cache before joining: a pause of one second looks like a crash. */
+  async #fillElections(world: L2World): Promise<void> {
+    const { gossip, ownership } = this.#options
+    // With `--l2-ownership`, most addresses have a holder and need no election.
+    if (!gossip?.isEligible || ownership || !usesLayer2(world)) return
+    for (const _ of this.#planner.fillElections(world)) await nextTurn()
+  }
+
+  /** Tells the other speakers that this node can answer, and on which interfaces it cannot. */
+  #joinElection({ config, node }: Pick<L2World, 'config' | 'node'>): void {
+    const { l2, gossip } = this.#options
+    const links = l2.links()
+    this.#joined = { config, node }
+    gossip?.joinElection({
+      unable: unableLinksOf(config.pools, node, links),
+      isMute: isMute(config.pools, node, links),
+    })
+  }
+
+  #publish(world: World, plan: Layer2Decisions, isTaken: boolean): void {
+    // A state may last for months, and must not keep the objects of its time in memory without need.
+    const services = plan.l2 ? world.services : new Map()
+    this.#state = { services, plan, isTaken, conflicts: this.#options.l2.conflicts() }
+  }
+}
+
+type LinkFacts = Pick<L2World, 'linkNames' | 'linkFaults'>
+
+/** Each stays the same object until it changes, or all Services would be decided again. */
+function linkFactsOf(links: readonly L2Link[], before: LinkFacts | undefined): LinkFacts {
+  const faults = links.flatMap(({ name, why }) => (why ? [[name, why] as const] : []))
+  return {
+    linkNames: keepIdentity(before?.linkNames, new Set(links.map(({ name }) => name))),
+    linkFaults: keepIdentity(before?.linkFaults, new Map(faults)),
+  }
+}
+
+/** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
+function applyOptionsIn({ nodes, members }: L2World): L2ApplyOptions {
+  if (!members) return { allNodesAlive: true, hasOtherCandidates: false }
+  const allNodesAlive = nodes.size > 0 && nodes.keys().every((name) => members.has(name))
+  return { allNodesAlive, hasOtherCandidates: members.size > 1 }
+}

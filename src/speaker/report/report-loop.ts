@@ -1,0 +1,192 @@
+// The speaker's loop for reports: turns the states of the BGP loop and the layer 2 loop, and the sessions of FRR, into log
+// lines, events, status objects and metrics. It publishes their joined plan for the pages, and waits for neither loop.
+
+import type { Problem } from '../../config/problem.ts'
+import type { World } from '../../config/world.ts'
+import type { ObjectSource } from '../../kube/source.ts'
+import type { ObjectEvent } from '../../kube/write/event-book.ts'
+import type { L2Conflict } from '../../l2/layer2.ts'
+import type { Metrics } from '../../metrics/record.ts'
+import { StatusWriter } from '../../process/status-writer.ts'
+import type { Log } from '../../program/log.ts'
+import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
+import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
+import { joinPlans, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import type { ServiceConflict } from '../../report/address-conflicts.ts'
+import { conflictProblem, serviceConflicts } from '../../report/address-conflicts.ts'
+import { SpeakerNews } from '../../report/speaker-news.ts'
+import {
+  BgpStatuses,
+  type ConfigurationState,
+  configurationState,
+  L2Statuses,
+  nodeLabel,
+  reporterLabels,
+} from '../../report/status-objects.ts'
+import { together } from '../../tasks/at-once.ts'
+import type { BgpState } from '../bgp/bgp-loop.ts'
+import type { FrrEdge } from '../bgp/frr-driver.ts'
+import type { SessionMonitor } from '../bgp/session-monitor.ts'
+import type { Layer2State } from '../layer2/layer2-loop.ts'
+import { Takeovers } from '../layer2/takeovers.ts'
+import { BgpStatusLimit } from './bgp-status-limit.ts'
+import { NodeStates } from './node-states.ts'
+import { SessionReports } from './session-reports.ts'
+
+export interface ReportLoopOptions {
+  readonly node: string
+  readonly namespace: string
+  /** `--service-bgp-status-max` */
+  readonly serviceBgpStatusMax: number
+  /** True with `--l2-ownership=sticky` and `spread`, where speakers choose owners by their statuses. */
+  readonly areDecisive: boolean
+  readonly source: ObjectSource
+  readonly frr: Pick<FrrEdge, 'running'>
+  readonly sessions: SessionMonitor
+  readonly log: Log
+  readonly metrics: Metrics
+  /** Sends a Kubernetes event to the users of an object. */
+  readonly record?: ((event: ObjectEvent) => void) | undefined
+}
+
+/** A state is undefined until its loop has ended a pass. */
+export interface LoopStates {
+  readonly bgp?: BgpState | undefined
+  readonly layer2?: Layer2State | undefined
+}
+
+export class ReportLoop {
+  readonly #options: ReportLoopOptions
+  readonly #news: SpeakerNews
+  readonly #sessions: SessionReports
+  readonly #nodeStates: NodeStates
+  readonly #takeovers: Takeovers
+  readonly #statuses: StatusWriter
+  readonly #bgpStatuses: BgpStatuses
+  readonly #bgpStatusLimit: BgpStatusLimit
+  readonly #l2Statuses: L2Statuses
+  readonly #joined = new JoinedAnnouncements()
+  #reported: LoopStates = {}
+  #plan: SpeakerPlan | undefined
+  #configurationState: ConfigurationState | undefined
+
+  /** Calls `wake` when a pass is needed although no state changed. */
+  constructor(options: ReportLoopOptions, wake: () => void) {
+    const { namespace, source, log } = options
+    this.#options = options
+    this.#news = new SpeakerNews(options)
+    this.#sessions = new SessionReports(options, wake)
+    this.#nodeStates = new NodeStates(options)
+    this.#takeovers = new Takeovers(options)
+    this.#bgpStatuses = new BgpStatuses(namespace)
+    this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax, log)
+    this.#l2Statuses = new L2Statuses(namespace)
+    this.#statuses = new StatusWriter({
+      write: async ({ kind, labels, objects }) => {
+        await source.writeStatusObjects(kind, labels, objects)
+        if (kind !== 'ServiceL2Status') return
+        await this.#takeovers.settle(kind, () => this.#reported.layer2?.plan)
+      },
+      log,
+    })
+  }
+
+  /** Undefined until the BGP loop has a state. */
+  get plan(): SpeakerPlan | undefined {
+    return this.#plan
+  }
+
+  /** `world` is the latest one. The states may be behind it. */
+  pass(world: World, states: LoopStates): void {
+    const before = this.#reported
+    this.#reported = states
+    const { bgp, layer2 } = states
+    if (layer2 && layer2 !== before.layer2) this.#reportLayer2(world, layer2, before.layer2)
+    if (!bgp) return
+    const counted = { services: bgp.plan.bgpStatuses.length, nodes: world.nodes.size }
+    const reportsEachService = this.#bgpStatusLimit.allows(counted)
+    if (bgp !== before.bgp) this.#reportBgp(bgp, before.bgp, reportsEachService)
+    const { isTaken, rejected, applied: change, bytes } = bgp
+    // While FRR is away, it is unknown what it will reject.
+    if (isTaken || rejected.length > 0) this.#nodeStates.report(world, { rejected, change, bytes })
+    this.#reportSessions(bgp, reportsEachService)
+    if (bgp !== before.bgp || layer2 !== before.layer2) this.#reportPlan(world, bgp, layer2)
+  }
+
+  /** Reports no later change of a session: when a Pod ends, its FRR ends too, and that is no failure. */
+  stopFollowingSessions(): void {
+    this.#sessions.stop()
+  }
+
+  /** Resolves when everything is reported and written. */
+  finish(): Promise<void> {
+    const writers = [this.#sessions, this.#statuses, this.#nodeStates]
+    return together(writers.map((writer) => writer.finish()))
+  }
+
+  #reportBgp(state: BgpState, before: BgpState | undefined, reportsEachService: boolean): void {
+    const { plan, isTaken, announcedBefore } = state
+    this.#news.reportChanges(before?.plan.services ?? [], plan.services, state)
+    if (isTaken)
+      this.#news.reportBgpAssignments(plan, state, { announcedBefore, reportsEachService })
+  }
+
+  #reportSessions({ plan, isTaken }: BgpState, reportsEachService: boolean): void {
+    const bgpStatuses = this.#sessions.report(plan, { isTaken, reportsEachService })
+    if (!bgpStatuses) return
+    const { node } = this.#options
+    const objects = this.#bgpStatuses.of({ node, bgpStatuses })
+    this.#statuses.wish({ kind: 'ServiceBGPStatus', labels: nodeLabel(node), objects })
+  }
+
+  #reportLayer2(world: World, state: Layer2State, before: Layer2State | undefined): void {
+    const { node } = this.#options
+    const { plan, isTaken, conflicts } = state
+    if (isTaken) {
+      this.#takeovers.note(plan, before?.plan)
+      this.#news.reportLayer2Assignments(plan, state)
+    }
+    this.#news.reportChanges(before?.plan.services ?? [], plan.services, state)
+    const known = new Set(before?.conflicts.map(identityOf))
+    const fresh = conflicts.filter((conflict) => !known.has(identityOf(conflict)))
+    this.#news.reportConflicts(this.#conflictsOfServices(world, state, fresh), state)
+    // A cluster that never used layer 2 has no ServiceL2Status to watch or remove.
+    if (!plan.l2 && !before?.plan.l2) return
+    const objects = this.#l2Statuses.of({ node, ...plan })
+    this.#statuses.wish({ kind: 'ServiceL2Status', labels: nodeLabel(node), objects })
+  }
+
+  #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
+    const { node, namespace, metrics } = this.#options
+    const plan = joinPlans(bgp.plan, layer2?.plan ?? NO_LAYER2_DECISIONS, this.#joined)
+    const conflicts = layer2 ? this.#conflictsOfServices(world, layer2, layer2.conflicts) : []
+    const problems: Problem[] = [
+      ...plan.problems,
+      ...bgp.rejected,
+      ...conflicts.map(conflictProblem),
+    ]
+    this.#plan = { ...plan, problems }
+    metrics.recordSpeaker(plan, { isRejected: bgp.rejected.length > 0 })
+    const reporter = { namespace, node }
+    this.#configurationState = configurationState(
+      reporter,
+      problems,
+      world.now,
+      this.#configurationState,
+    )
+    const objects = [this.#configurationState]
+    this.#statuses.wish({ kind: 'ConfigurationState', labels: reporterLabels(reporter), objects })
+  }
+
+  #conflictsOfServices(
+    world: World,
+    { plan }: Layer2State,
+    conflicts: readonly L2Conflict[],
+  ): ServiceConflict[] {
+    const { node } = this.#options
+    return serviceConflicts(conflicts, { node, nodes: world.nodes, services: plan.services })
+  }
+}
+
+const identityOf = ({ address, interface: link, mac }: L2Conflict): string =>
+  [address, link, mac].join(' ')
