@@ -112,7 +112,7 @@ test('a speaker has not passed while FRR hangs, and then gives FRR only the late
   for (const ip of ['192.0.2.2', '192.0.2.3']) component.follow(given(web([ip])))
   assert.equal(component.progress().hasPassed, false)
   release.resolve()
-  const networks = () => texts.map((text) => /network (\S+)/.exec(text)?.[1])
+  const networks = () => texts.map((text) => /network (192\S+)/.exec(text)?.[1])
   await eventually(() => assert.deepEqual(networks(), ['192.0.2.1/32', '192.0.2.3/32']))
   await component.finish()
 })

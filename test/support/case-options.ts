@@ -45,8 +45,11 @@ function optionsOf(dir: string): z.output<typeof Options> {
 
 export const rejectedIn = (dir: string): readonly string[] => optionsOf(dir).refused
 
+/** The case's node and its flags. */
+export const nodeOfCase = (dir: string) => optionsOf(dir).own
+
 /** The world of the case's node. `more` are folders with further objects. */
 export const worldOfCase = (dir: string, ...more: readonly string[]) => ({
   ...worldOfFiles(dir, ...more),
-  ...optionsOf(dir).own,
+  ...nodeOfCase(dir),
 })

@@ -12,8 +12,11 @@ import { type Given, NAMESPACE, world } from './build.ts'
  * `peers.yaml` (routes that its routers must receive).
  */
 export function worldOfFiles(...dirs: string[]): World {
-  return world(dirs.flatMap((dir) => yamlFilesIn(dir)).flatMap(givenInFile))
+  return world(givenInFolders(...dirs))
 }
+
+export const givenInFolders = (...dirs: string[]): Given[] =>
+  dirs.flatMap(yamlFilesIn).flatMap(givenInFile)
 
 function yamlFilesIn(dir: string): string[] {
   return readdirSync(dir)

@@ -11,11 +11,10 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
-import { JoinedAnnouncements } from './announcements.ts'
+import { warmPlanner } from '../../../test/support/warm-planner.ts'
 import type { L2World } from './election/l2-world.ts'
-import { Layer2Planner, planLayer2 } from './election/plan-layer2.ts'
+import { planLayer2 } from './election/plan-layer2.ts'
 import { planSpeaker } from './plan.ts'
-import { BgpPlanner } from './plan-bgp.ts'
 
 const POOL = pool('p', ['192.0.2.0/24', 'fd00::/64'])
 const ALL = l2Ad('all')
@@ -35,11 +34,9 @@ const BASE = {
 }
 const withNodes = (...nodes: Given[]) => ({ ...BASE, nodes: worldOf(...nodes).nodes })
 
-/** Plans as a running speaker does, which keeps its caches. */
-function warmPlanner() {
-  const [bgp, layer2, joined] = [new BgpPlanner(), new Layer2Planner(), new JoinedAnnouncements()]
-  return (ofBgp: L2World, ofLayer2 = ofBgp) =>
-    joined.of(bgp.plan(ofBgp).services, layer2.plan(ofLayer2).services)
+function warmServices() {
+  const plan = warmPlanner()
+  return (...worlds: Parameters<typeof plan>) => plan(...worlds).services
 }
 
 // These inputs of the layer 2 decision change, while the Service itself stays the same.
@@ -58,7 +55,7 @@ for (const [name, next, isKept] of [
   ['the endpoints change', { ...BASE, slices: new Map() }, false],
 ] as [string, L2World, boolean][]) {
   test(`a decision is ${isKept ? 'kept' : 'made again'}: ${name}`, () => {
-    const plan = warmPlanner()
+    const plan = warmServices()
     const before = plan(BASE)[0]
     const after = plan(next)[0]
     assert.deepEqual(after, planSpeaker(next).services[0])
@@ -68,7 +65,7 @@ for (const [name, next, isKept] of [
 }
 
 test('a speaker that dies changes the layer 2 decision, not the BGP decision', () => {
-  const plan = warmPlanner()
+  const plan = warmServices()
   const [before] = plan(BASE)
   const [after] = plan({ ...BASE, members: new Set(['n1']) })
   assert.equal(after!.bgp, before!.bgp)
@@ -76,7 +73,7 @@ test('a speaker that dies changes the layer 2 decision, not the BGP decision', (
 })
 
 test('an announcement has a layer 2 decision only while an L2Advertisement exists', () => {
-  const plan = warmPlanner()
+  const plan = warmServices()
   const [before] = plan(BASE)
   const without = { ...BASE, config: worldOf(POOL, bgpAd('a'), N1, N2).config }
   assert.ok(!('l2' in plan(without)[0]!))
@@ -95,7 +92,7 @@ for (const [what, before, ofBgp, ofLayer2, expected] of [
   ['BGP loses a Service first', BASE, EMPTY, BASE, ''],
 ] as const) {
   test(`one protocol is ahead: ${what}`, () => {
-    const plan = warmPlanner()
+    const plan = warmServices()
     plan(before)
     const words = plan(ofBgp, ofLayer2).flatMap(({ addresses, bgp, l2 }) => [
       ...addresses,

@@ -16,6 +16,7 @@ import {
   service,
   slice,
 } from '../../../test/support/build.ts'
+import { warmPlanner } from '../../../test/support/warm-planner.ts'
 import type { AnyObject } from '../../api/kinds.ts'
 import { refOf } from '../../config/parse.ts'
 import { diffTrees } from '../../frr/diff/diff.ts'
@@ -23,7 +24,6 @@ import { parseTree } from '../../frr/syntax/tree.ts'
 import type { ObjectChange } from '../../kube/source.ts'
 import { WorldSnapshot } from '../../process/snapshot.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
-import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
 import { numberClasses } from '../../render/classes.ts'
 import { printPlan } from '../../render/print.ts'
 import { renderFrrConf } from '../../render/templates.ts'
@@ -98,12 +98,12 @@ test('plans, frr.conf and commands after random changes equal those of a speaker
   fc.assert(
     fc.property(fc.array(round, { minLength: 1, maxLength: 12 }), (rounds) => {
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
-      const planner = new BgpPlanner()
+      const planWarm = warmPlanner()
       let before: RenderedModel | undefined
       for (const changes of [FIRST.map(change), ...rounds]) {
         snapshot.update(changes)
         const world = { ...snapshot.world(0), node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
-        const plan = planner.plan(world)
+        const plan = planWarm(world)
         const anew = planSpeaker(world)
         assert.equal(printPlan(plan), printPlan(anew))
         const numbers = numberClasses(plan.frr, before?.numbers)
