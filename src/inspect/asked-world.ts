@@ -116,7 +116,8 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
     ...asked,
     ...places,
     client,
-    kinds: kindsOf(component),
+    // A command that explains a speaker also plans for the controller.
+    kinds: kindsOf('controller', component),
   })
   const read = {
     changes: [...changes, ...placeholdersFor(unread, changes, node)],

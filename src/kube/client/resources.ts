@@ -64,9 +64,11 @@ export function resourceOf(path: string): string {
   return subresource === undefined ? plural : `${plural}/${subresource}`
 }
 
-/** The kinds that a component reads, without the status kinds that it writes. */
-export function kindsOf(component: 'controller' | 'speaker'): ServedKind[] {
-  const read = KINDS.filter(({ role, readers }) => role !== 'status' && readers.includes(component))
+/** The kinds that any of these components reads, without the status kinds. */
+export function kindsOf(...components: ('controller' | 'speaker')[]): ServedKind[] {
+  const read = KINDS.filter(
+    ({ role, readers }) => role !== 'status' && components.some((name) => readers.includes(name)),
+  )
   return read.map(({ kind }) => kind)
 }
 
