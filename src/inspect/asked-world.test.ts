@@ -221,6 +221,20 @@ test('the cluster comes from the flag, the variable, the usual file or the Pod, 
   await assert.rejects(accessTo(flagsOf([]), '/nowhere'), /say where the objects are/)
 })
 
+test('a command waits for the login of a plugin before its first request, which has a time limit', async () => {
+  const script = `touch "$(dirname "$0")/logged-in"; echo '{"status":{"token":"t"}}'`
+  using files = temporaryFolder({ login: script })
+  const config = {
+    'current-context': 'c',
+    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+    clusters: [{ name: 'c', cluster: { server: 'https://k8s.example' } }],
+    users: [{ name: 'u', user: { exec: { command: 'sh', args: [files.path('login')] } } }],
+  }
+  files.write('config', JSON.stringify(config))
+  await accessTo(flagsOf(['--kubeconfig', files.path('config')]))
+  assert.ok(existsSync(files.path('logged-in')), 'the plugin has not run')
+})
+
 test('a command without the flag --objects does not advise it', async () => {
   const { objects: _, ...flags } = flagsOf([])
   await assert.rejects(accessTo(flags, '/nowhere'), /this command needs a cluster: --kubeconfig/)

@@ -42,7 +42,12 @@ export async function accessTo(flags: AccessFlags, home = homedir()): Promise<Ac
   const { kubeconfigAccess, podAccess } = await import('../kube/client/access.ts')
   const { kubernetesHost, kubernetesPort, context } = flags
   const file = kubeconfigOf(flags, home)
-  if (file !== '') return announceCluster(await kubeconfigAccess(file, context), flags, file)
+  if (file !== '') {
+    const access = announceCluster(await kubeconfigAccess(file, context), flags, file)
+    // A plugin may ask a person to log in, which can take longer than a request may.
+    await access.credentials()
+    return access
+  }
   if (context !== '') throw new UsageError('--context needs a kubeconfig: --kubeconfig FILE')
   if (kubernetesHost === '') {
     const advice =
