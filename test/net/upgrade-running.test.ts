@@ -1,0 +1,58 @@
+// Drill: migration. Release 0.2.0 itself announces a thousand routes. This version takes over its FRR and its files, and
+// hands them back, without an update to the router. The release comes from the history of this repository.
+import assert from 'node:assert/strict'
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { execa } from 'execa'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { eventually } from '../support/eventually.ts'
+import { temporaryFolder } from '../support/folder.ts'
+import { advertisementText, serviceName, serviceText } from '../support/many-services.ts'
+import { ROOT } from '../support/source.ts'
+import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { unnoticed } from './support/unnoticed.ts'
+import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+
+const RELEASE = 'c990f48'
+const ROUTES = 1000
+const version = await imageFrr()
+
+test(`an upgrade from 0.2.0 with ${ROUTES} routes, and its rollback, send the router nothing`, {
+  skip: skipOf(version),
+}, async () => {
+  assertThere(version)
+  using files = temporaryFolder()
+  const released = await unpackRelease(files.path('release'))
+  await using net = await openNet(uniquePrefix('release'))
+  await using node = await WholeNode.open({ net, name: 'n1', dir: files.dir, root: version.root })
+  const names = Array.from({ length: ROUTES }, (_, at) => serviceName('web', at))
+  await node.write('web.yaml', names.map((name) => serviceText(name, NEIGHBOR.node)).join(''))
+  await node.start(released)
+  await node.hearing.counts(ROUTES)
+  const conf = await eventually(async () => {
+    const text = await node.confText()
+    assert.equal(text.match(/^ +network /gm)?.length, ROUTES)
+    return text
+  })
+
+  for (const entry of [undefined, released]) {
+    await unnoticed(node, async () => {
+      await node.speaker.kill('SIGTERM')
+      await node.controller.kill('SIGTERM')
+      // Only the file of accepted objects has the last valid version now.
+      await node.write('advertisement.yaml', advertisementText('no-such-community'))
+      await node.start(entry)
+    })
+    await eventually(async () => assert.equal(await node.confText(), conf))
+  }
+})
+
+/** Returns its entry point. It uses the packages of this checkout. */
+async function unpackRelease(dir: string): Promise<string> {
+  mkdirSync(dir)
+  const archive = ['-C', ROOT, 'archive', RELEASE, 'package.json', 'src', 'templates']
+  await execa('git', archive, { buffer: { stdout: false } }).pipe('tar', ['-x', '-C', dir])
+  symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
+  return join(dir, 'src/main.ts')
+}
