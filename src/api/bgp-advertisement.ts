@@ -1,7 +1,7 @@
 // Pure. BGPAdvertisement: announces the addresses of some pools to BGP neighbors.
 import * as z from 'zod'
 import { nameList, selectors, shortNameList } from './fields.ts'
-import { aggregationLength, aggregationLengthV6, routeAttributes } from './route-fields.ts'
+import { aggregationLength, aggregationLengthV6, attributeSchemas } from './route-fields.ts'
 import { addIssue } from './rules.ts'
 
 const AGGREGATION_AND_SELECTORS =
@@ -11,7 +11,7 @@ export const BgpAdvertisementSpec = z
   .strictObject({
     aggregationLength,
     aggregationLengthV6,
-    ...routeAttributes,
+    ...attributeSchemas,
     communities: shortNameList.default([]).meta({
       description:
         'Communities of the routes: `A:B`, `large:A:B:C`, a well-known name, the name of an alias of a Community object, or of a Community object itself (all its values).',

@@ -39,22 +39,66 @@ export const localPref = withRules(z.int(), [atLeast(0), atMost(4294967295)])
     description: 'LOCAL_PREF (RFC 4271 §5.1.5), for neighbours of the same AS. 0 means "not set".',
   })
 
+/** A field of BGPAdvertisement that gives routes one value. Two advertisements with different values contradict each other. */
+interface AttributeRules<Schema extends z.ZodType, Value = NonNullable<z.output<Schema>>> {
+  readonly schema: Schema
+  /** This value means the same as an absent field. */
+  readonly unset?: Value
+  /** The value for an address that two Services with different values share. Must not depend on the order. */
+  merge(a: Value, b: Value): Value
+}
+
+const attribute = <Schema extends z.ZodType>(rules: AttributeRules<Schema>) => rules
+
 /**
- * Attributes of routes with one number each; 0 means "not set". A new attribute needs a field here and a line with the
- * same name in `templates/partials/policy.hbs`, nothing else. Contradicting advertisements are then rejected, route
- * classes distinguish the values, and `explain` has a column.
+ * An attribute needs an entry here and a line with the same name in `templates/partials/policy.hbs`. Add it at the end: the
+ * order is part of the names of route classes.
  */
-export const routeAttributes = {
-  localPref,
-  asPathPrepend: z.int().min(0).max(10).optional().meta({
-    description:
-      'How often the node repeats its AS number in the AS_PATH, so that routers prefer other paths. Does not apply to neighbours of the same AS, because they would refuse the route as a loop.',
+const ATTRIBUTES = {
+  localPref: attribute({ schema: localPref, unset: 0, merge: Math.max }),
+  asPathPrepend: attribute({
+    schema: z.int().min(0).max(10).optional().meta({
+      description:
+        'How often the node repeats its AS number in the AS_PATH, so that routers prefer other paths. Does not apply to neighbours of the same AS, because they would refuse the route as a loop.',
+    }),
+    unset: 0,
+    merge: Math.max,
   }),
-  med: z.int().min(0).max(4294967295).optional().meta({
-    format: 'int64',
-    description:
-      'MULTI_EXIT_DISC (RFC 4271 §5.1.4). Of several paths into the AS of the nodes, routers prefer the one with the lowest value.',
+  med: attribute({
+    schema: z.int().min(0).max(4294967295).optional().meta({
+      format: 'int64',
+      description:
+        'MULTI_EXIT_DISC (RFC 4271 §5.1.4). Of several paths into the AS of the nodes, routers prefer the one with the lowest value.',
+    }),
+    unset: 0,
+    merge: Math.max,
   }),
 }
-export type RouteAttribute = keyof typeof routeAttributes
-export const ROUTE_ATTRIBUTES = Object.keys(routeAttributes) as RouteAttribute[]
+
+export type RouteAttribute = keyof typeof ATTRIBUTES
+export const ROUTE_ATTRIBUTES = Object.keys(ATTRIBUTES) as RouteAttribute[]
+
+type AttributeSchemas = { [Name in RouteAttribute]: (typeof ATTRIBUTES)[Name]['schema'] }
+export type RouteAttributes = {
+  readonly [Name in RouteAttribute]?: z.output<AttributeSchemas[Name]> | undefined
+}
+
+export const attributeSchemas = Object.fromEntries(
+  ROUTE_ATTRIBUTES.map((name) => [name, ATTRIBUTES[name].schema]),
+) as AttributeSchemas
+
+const rulesOf = (name: RouteAttribute): AttributeRules<z.ZodType, unknown> => ATTRIBUTES[name]
+
+/** An absent field has the value that means the same, if there is one. */
+export const attributeOf = (ad: RouteAttributes, name: RouteAttribute): unknown =>
+  ad[name] ?? rulesOf(name).unset
+
+/** The attributes of a route that all these advertisements announce. Unset ones are absent. */
+export function mergeAttributes(ads: readonly RouteAttributes[]): RouteAttributes {
+  const merged = ROUTE_ATTRIBUTES.flatMap((name) => {
+    const { unset, merge } = rulesOf(name)
+    const values: unknown[] = ads.map((ad) => ad[name] ?? unset).filter((value) => value !== unset)
+    return values.length > 0 ? [[name, values.reduce((a, b) => merge(a, b))]] : []
+  })
+  return Object.fromEntries(merged)
+}

@@ -1,7 +1,7 @@
 // Pure. The objects served so far while `resolve.ts` admits them one by one, and the conflicts of a further
 // object with them. Changed in place, because copying it for each of a thousand objects would be slow.
 import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
-import type { RouteAttribute } from '../api/route-fields.ts'
+import { attributeOf, type RouteAttribute } from '../api/route-fields.ts'
 import { matchesAny } from '../api/selector.ts'
 import { type AdDraft, announcesSameRoutes, contradictions, shareNode } from './advertisements.ts'
 import { COMMUNITY_LIMIT, fitOnRoute } from './communities.ts'
@@ -286,7 +286,8 @@ const contradictionCode = (name: RouteAttribute) =>
   `${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}-conflict`
 
 function contradictionText(pool: PoolDraft, name: RouteAttribute, a: BgpAd, b: BgpAd): string {
-  return `${name} ${a[name] ?? 0} of "${a.name}" and ${b[name] ?? 0} of "${b.name}" contradict each other for pool "${pool.name}"; make them equal, or choose other peers, nodes or aggregation lengths`
+  const valueIn = (ad: BgpAd) => `${attributeOf(ad, name) ?? '(not set)'} of "${ad.name}"`
+  return `${name} ${valueIn(a)} and ${valueIn(b)} contradict each other for pool "${pool.name}"; make them equal, or choose other peers, nodes or aggregation lengths`
 }
 
 function echoConflicts(

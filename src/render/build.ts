@@ -3,7 +3,7 @@
 
 import { crc32 } from 'node:zlib'
 import { type CommunityValue, compareCommunities } from '../api/community.ts'
-import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
+import { mergeAttributes } from '../api/route-fields.ts'
 import { fitOnRoute } from '../config/communities.ts'
 import { type BgpAd, type Config, includesPeer, type Peer } from '../config/config.ts'
 import type { AdvertisedPrefix, Session } from '../config/join-parts.ts'
@@ -207,7 +207,7 @@ function classOf(neighbors: BgpNeighbor[], family: Family, ads: readonly BgpAd[]
     if (!families.includes(family)) continue
     const heard = ads.filter((ad) => includesPeer(ad, peer))
     if (heard.length === 0) continue
-    const { attributes, tooMany } = mergeAttributes(heard)
+    const { attributes, tooMany } = mergeAds(heard)
     members.set(id, attributes)
     for (const name of tooMany) unmarked.add(name)
     for (const ad of heard) from.add(ad.name)
@@ -223,16 +223,13 @@ function classOf(neighbors: BgpNeighbor[], family: Family, ads: readonly BgpAd[]
 
 /**
  * Merges the advertisements of one prefix. The route gets all their communities, as far as it can carry them. Other
- * attributes are equal, unless two Services with different advertisements share an address; then the highest value counts.
+ * attributes are equal, unless two Services with different advertisements share an address.
  */
-function mergeAttributes(ads: readonly BgpAd[]) {
+function mergeAds(ads: readonly BgpAd[]) {
   const { communities, tooMany } = joinCommunities(ads)
   const sorted = [...communities.values()].sort(compareCommunities)
-  const highest = ROUTE_ATTRIBUTES.map(
-    (name) => [name, Math.max(...ads.map((ad) => ad[name] ?? 0))] as const,
-  )
   const attributes: HeardAttributes = {
-    ...Object.fromEntries(highest.filter(([, value]) => value > 0)),
+    ...mergeAttributes(ads),
     communities: sorted
       .filter((communityValue) => communityValue.kind === 'standard')
       .map((communityValue) => communityValue.text),

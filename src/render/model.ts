@@ -1,5 +1,5 @@
 // Pure. The model of FRR's configuration: the data for the templates, sorted as in frr.conf.
-import type { RouteAttribute } from '../api/route-fields.ts'
+import type { RouteAttributes } from '../api/route-fields.ts'
 import type { BfdProfile } from '../config/config.ts'
 import type { Session } from '../config/join-parts.ts'
 import type { Family } from '../net/address.ts'
@@ -61,7 +61,7 @@ export interface BgpNeighbor {
 }
 
 /** The attributes with which one neighbor gets a route. Unset ones are absent. */
-export interface HeardAttributes extends Readonly<Partial<Record<RouteAttribute, number>>> {
+export interface HeardAttributes extends RouteAttributes {
   /** Such as `A:B`; sorted. */
   readonly communities: readonly string[]
   /** Such as `A:B:C`; sorted. */

@@ -2,20 +2,22 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { installedFile } from '../program/installed-file.ts'
-import { compileFrrConf, type RenderConfFrame } from './frr-conf.ts'
+import { type ConfRenderer, compileFrrConf, wholeText } from './frr-conf.ts'
 import type { FrrModel } from './model.ts'
 
-let compiled: RenderConfFrame | undefined
+let compiled: ConfRenderer | undefined
 
-export const renderConfFrame: RenderConfFrame = (model, numbers) => {
-  compiled ??= compileFrrConf(readTemplates())
-  return compiled(model, numbers)
-}
+const renderer = (): ConfRenderer => (compiled ??= compileFrrConf(readTemplates()))
+
+export const renderConfFrame: ConfRenderer['frame'] = (model, numbers) =>
+  renderer().frame(model, numbers)
 
 export const renderFrrConf = (model: FrrModel, numbers: ReadonlyMap<string, number>): string =>
-  renderConfFrame(model, numbers)
-    .partsWith(model.routers.map(({ networks }) => networks))
-    .join('')
+  wholeText(renderConfFrame(model, numbers), model)
+
+/** The origins of the lines of `renderFrrConf`. */
+export const renderOrigins: ConfRenderer['origins'] = (model, numbers) =>
+  renderer().origins(model, numbers)
 
 function readTemplates() {
   const dir = installedFile('templates')

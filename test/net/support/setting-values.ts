@@ -4,8 +4,8 @@ import fc from 'fast-check'
 import { BFD_PROFILE_FIELDS } from '../../../src/api/bfd-profile.ts'
 import { BGP_PEER_FIELDS } from '../../../src/api/bgp-peer.ts'
 import { WELL_KNOWN } from '../../../src/api/community.ts'
-import { ROUTE_ATTRIBUTES } from '../../../src/api/route-fields.ts'
 import { parseObject } from '../../../src/config/parse.ts'
+import { ATTRIBUTE_VALUES } from '../../support/attribute-values.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -92,12 +92,6 @@ const PROFILE_VALUES: Values = {
   minimumTtl: [1, 254, 100],
 }
 
-const ATTRIBUTE_VALUES: Values = {
-  localPref: [0, 1, 100, 4294967295],
-  asPathPrepend: [0, 1, 10],
-  med: [0, 1, 4294967295],
-}
-
 const COMMUNITIES: readonly (readonly string[])[] = [
   ['0:0'],
   ['0:0', '65535:65535', '1:0', '0:1'],
@@ -111,7 +105,6 @@ const COMMUNITIES: readonly (readonly string[])[] = [
 export const missingFields = (): string[] => [
   ...BGP_PEER_FIELDS.filter((one) => !PLACING_FIELDS.includes(one) && !PEER_VALUES[one]),
   ...BFD_PROFILE_FIELDS.filter((one) => !PROFILE_VALUES[one]),
-  ...ROUTE_ATTRIBUTES.filter((one) => !ATTRIBUTE_VALUES[one]),
 ]
 
 export interface SettingsOptions {
