@@ -48,7 +48,7 @@ export type AcceptedObjects = {
   readonly [Kind in OwnKind]: Map<string, AcceptedObject<Kind>>
 }
 
-/** The caller keeps this for the next call of `resolveConfig`, and looks at nothing inside. */
+/** The version of each object that is in force. The caller keeps this for the next call of `resolveConfig`. */
 export interface Accepted {
   readonly objects: AcceptedObjects
   readonly config: Config
@@ -226,6 +226,31 @@ function candidateOf<Kind extends OwnKind>(
     accepted.set(ref.name, object)
   }
 }
+
+/** By `refKey`: the versions that may replace an object in force, the preferred one first. */
+export type Replacements = ReadonlyMap<string, readonly AcceptedObject<OwnKind>[]>
+
+/** The objects of `round.previous` stay as they are. A replacement comes after all of them, and must fit beside them. */
+export const readmissionCandidates =
+  (replacements: Replacements): typeof admissionCandidates =>
+  <Kind extends OwnKind>(round: Round, kind: Kind, rules: KindRules<Kind>) => {
+    type Objects = Map<string, AcceptedObject<Kind>>
+    const accepted = round.accepted[kind] as Objects
+    return [...(round.previous[kind] as Objects)].map(([name, inForce]): Candidate => {
+      const ref = { kind, namespace: homeNamespaceOf(kind, round.objects), name }
+      const others = replacements.get(refKey(ref)) as AcceptedObject<Kind>[] | undefined
+      const versions = (others ?? [inForce]).map((version) => ({
+        isCurrent: false,
+        conflicts: () => (others ? rules.conflicts(version.draft, ref) : []),
+        accept() {
+          rules.serve(version.draft)
+          accepted.set(name, version)
+        },
+      }))
+      const created = inForce.object.metadata.creationTimestamp ?? ''
+      return { ref, history: others ? 'edited' : 'unchanged', created, problems: [], versions }
+    })
+  }
 
 function hasSameText(now: ObjectsByKind[OwnKind], before: ObjectsByKind[OwnKind]): boolean {
   return (

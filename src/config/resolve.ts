@@ -7,7 +7,9 @@ import {
   admissionCandidates,
   admitInOrder,
   noAcceptedObjects,
+  type Replacements,
   type Round,
+  readmissionCandidates,
 } from './acceptance.ts'
 import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
@@ -40,6 +42,7 @@ import {
   poolConflicts,
   type ServedObjects,
 } from './served-objects.ts'
+import { labelsOfNode, type World } from './world.ts'
 
 export type { Accepted } from './acceptance.ts'
 export type { ConfigKind, ConfigObjects } from './objects.ts'
@@ -79,6 +82,32 @@ export function acceptAll(objects: ConfigObjects): Accepted {
 }
 
 /**
+ * Admits the objects in force once more for one node, some of them in another version. An object that the world rejected takes no
+ * part, because it must not take the place of a replacement.
+ */
+export function readmit(
+  { accepted: inForce, namespace, frrk8sNamespace, nodes, node }: World & { readonly node: string },
+  replacements: Replacements,
+  extras: string,
+): Accepted {
+  const [previous, accepted] = [inForce.objects, noAcceptedObjects()]
+  const FRRConfiguration = [...previous.FRRConfiguration.values()].map(({ object }) => object)
+  const objects = { namespace, frrk8sNamespace, FRRConfiguration }
+  const round = runRound(
+    { objects, previous, setAside: new Map(), accepted },
+    readmissionCandidates(replacements),
+    [{ name: node, labels: labelsOfNode(nodes, node) }],
+  )
+  const config = assemble(round, extras, inForce.config)
+  // The peers of a profile that is left out must not bring it back.
+  const isServed = ({ name }: BfdProfile) =>
+    accepted.BFDProfile.has(name) ||
+    !replacements.has(refKey({ kind: 'BFDProfile', namespace, name }))
+  const bfdProfiles = config.bfdProfiles.filter(isServed)
+  return { objects: accepted, config: { ...config, bfdProfiles } }
+}
+
+/**
  * Repeats the round while an edit takes an object out of service, each time without the edits found so far. Ends
  * at the latest when all edits are set aside, because then nothing has changed.
  */
@@ -102,11 +131,15 @@ interface RoundResult {
 }
 
 /** Admits BFD profiles and communities first, because the other kinds refer to them by name. */
-function runRound(round: Round): RoundResult {
+function runRound(
+  round: Round,
+  candidatesOf = admissionCandidates,
+  nodes = sortedByName((round.objects.Node ?? []).map(labelled)),
+): RoundResult {
   const { objects } = round
   const profiles = new Map<string, BfdProfile>()
   const profileAdmission = admitInOrder(
-    admissionCandidates(round, 'BFDProfile', {
+    candidatesOf(round, 'BFDProfile', {
       resolve: ({ metadata, spec }) => ({ value: { ...spec, name: metadata.name }, problems: [] }),
       conflicts: () => [],
       serve: (profile) => profiles.set(profile.name, profile),
@@ -114,47 +147,46 @@ function runRound(round: Round): RoundResult {
   )
   const names = noCommunityNames()
   const communityAdmission = admitInOrder(
-    admissionCandidates(round, 'Community', {
+    candidatesOf(round, 'Community', {
       resolve: ({ metadata, spec }) => ({ value: { ...spec, name: metadata.name }, problems: [] }),
       conflicts: (spec, ref) => aliasConflicts(names, ref, spec),
       serve: (spec) => addCommunity(names, spec),
     }),
   )
-  const nodes = sortedByName((objects.Node ?? []).map(labelled))
   const namespaces = sortedByName((objects.Namespace ?? []).map(labelled))
   const { namespace } = objects
   const references = { secrets: secretsFor('BGPPeer', objects), profiles, namespace }
   const ofParts = { ...references, secrets: secretsFor('FRRConfiguration', objects) }
   const served = noServedObjects(nodes, objects.BGPPeer ?? [], objects.FRRConfiguration ?? [])
   const mainAdmission = admitInOrder([
-    ...admissionCandidates(round, 'IPAddressPool', {
+    ...candidatesOf(round, 'IPAddressPool', {
       resolve: (object) => resolvePool(object, namespaces),
       conflicts: (pool, ref) => poolConflicts(served, pool, ref),
       serve: (pool) => addPool(served, pool),
     }),
-    ...admissionCandidates(round, 'AddressPool', {
+    ...candidatesOf(round, 'AddressPool', {
       resolve: (object, last) => resolveLegacyPool(object, names, last),
       conflicts: (pool, ref) => poolConflicts(served, pool, ref),
       serve: (pool) => addPool(served, pool),
     }),
-    ...admissionCandidates(round, 'BGPPeer', {
+    ...candidatesOf(round, 'BGPPeer', {
       resolve: (object, last) => resolvePeer(object, references, last),
       conflicts: (peer, ref) => peerConflicts(served, peer, ref),
       serve: (peer) => addPeer(served, peer),
       hasNewMeaning: (now, last) =>
         now.peer.bfd?.echoMode === true && last.peer.bfd?.echoMode !== true,
     }),
-    ...admissionCandidates(round, 'BGPAdvertisement', {
+    ...candidatesOf(round, 'BGPAdvertisement', {
       resolve: (object, last) => resolveBgpAd(object, nodes, names, last),
       conflicts: (draft, ref) => bgpAdConflicts(served, draft, ref),
       serve: (draft) => addAd(served.bgp, draft),
     }),
-    ...admissionCandidates(round, 'L2Advertisement', {
+    ...candidatesOf(round, 'L2Advertisement', {
       resolve: (object) => resolveL2Ad(object, nodes),
       conflicts: () => [],
       serve: (draft) => addAd(served.l2, draft),
     }),
-    ...admissionCandidates(round, 'FRRConfiguration', {
+    ...candidatesOf(round, 'FRRConfiguration', {
       resolve: (object, last) => resolveFrrConfiguration(object, ofParts, last),
       conflicts: (part, ref) => partConflicts(served, part, ref),
       withoutConflicts: (part, ref) => partWithoutConflicts(served, part, ref),

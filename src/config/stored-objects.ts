@@ -12,6 +12,7 @@ import { parseObject, refOf, writtenSpec } from './parse.ts'
 import type { PeerDraft } from './peers.ts'
 import { type ObjectRef, refKey } from './problem.ts'
 import { acceptAll } from './resolve.ts'
+import { sameValue } from './same.ts'
 
 /** The objects contain passwords. */
 export function storedObjectsOf({ objects, config }: Accepted, namespace: string): RawObject[] {
@@ -24,10 +25,11 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
     store({ apiVersion, kind, metadata: { name, namespace }, ...content })
   const names = noCommunityNames()
   for (const { draft } of objects.Community.values()) addCommunity(names, draft)
-  /** If a name has vanished, a Community of its own keeps the values that the routes carry. */
+  /** If a name has vanished, or FRR rejects its new values, a Community of its own keeps the values that the routes carry. */
   const lasting = (name: string, written: readonly string[], inUse: readonly CommunityValue[]) => {
     const at = { ref: { kind: 'Community', namespace, name }, path: '' }
-    if (resolveCommunities(names, at, written).problems.length === 0) return written
+    const { values, problems } = resolveCommunities(names, at, written)
+    if (problems.length === 0 && sameValue(values, inUse)) return written
     const communities = inUse.map(({ kind, text }, index) => ({
       name: `${name}/${index}`,
       value: kind === 'large' ? `large:${text}` : text,
@@ -43,10 +45,18 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
   }
   for (const { object, draft } of objects.AddressPool.values()) {
     const bgpAdvertisements = object.spec.bgpAdvertisements.map((ad, index) => {
-      const { name, communities } = draft.bgp[index]!
-      return { ...ad, communities: lasting(`of ${name}`, ad.communities, communities) }
+      // The draft lacks an advertisement that FRR rejects.
+      const inUse = draft.bgp.find(({ name }) => name === `${draft.name}[${index}]`)
+      if (!inUse) return ad
+      return { ...ad, communities: lasting(`of ${inUse.name}`, ad.communities, inUse.communities) }
     })
     store(rawOf(object, { bgpAdvertisements }))
+  }
+  for (const { object, draft } of objects.FRRConfiguration.values()) {
+    const { priority, text: rawConfig } = draft.raw
+    // FRR may run an earlier raw text beside the present sessions.
+    if (rawConfig !== object.spec.raw.rawConfig)
+      store(rawOf(object, { raw: { priority, rawConfig } }))
   }
   for (const kind of OWN_KINDS) {
     for (const { object } of objects[kind].values()) store(rawOf(object))
@@ -92,10 +102,10 @@ export function parseStored(stored: readonly RawObject[], namespace: string): Co
 
 /** The last process had accepted these. Selectors refer to the nodes and namespaces of now. */
 export function acceptedBefore(
-  stored: ConfigObjects | undefined,
+  stored: ConfigObjects,
   { Node = [], Namespace = [], frrk8sNamespace }: ConfigObjects,
-): Accepted | undefined {
-  return stored && acceptAll({ ...stored, Node, Namespace, frrk8sNamespace })
+): Accepted {
+  return acceptAll({ ...stored, Node, Namespace, frrk8sNamespace })
 }
 
 /** Adds the stored objects that the source cannot read at the moment. Returns the same `found` when there is none. */

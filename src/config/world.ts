@@ -7,6 +7,7 @@ import { FRR_K8S_CONFIGURATION_NAME } from '../api/frr-k8s-configuration.ts'
 import type { AnyObject, ObjectsByKind } from '../api/kinds.ts'
 import { type LogLevel, METALLB_NAME } from '../api/metallb.ts'
 import type { Labels } from '../api/selector.ts'
+import type { Accepted } from './acceptance.ts'
 import type { Config } from './config.ts'
 import { type HomeNamespaces, homeNamespaceOf } from './objects.ts'
 import { keyInKind, type Problem } from './problem.ts'
@@ -19,6 +20,10 @@ export interface World extends HomeNamespaces {
   /** The log level that an object asks for. Undefined when none does; then the flag decides. */
   readonly installedLogLevel?: LogLevel | undefined
   readonly config: Config
+  /** The versions of the objects behind `config`. */
+  readonly accepted: Accepted
+  /** The versions that the last process stored. Computed on request, because only a rejection by FRR needs them. */
+  readonly acceptedBefore?: (() => Accepted) | undefined
   /** Sorted by object. */
   readonly problems: readonly Problem[]
   /** Warnings and notes, see `config/remarks.ts`. Computed on request, because speakers do not need it. */

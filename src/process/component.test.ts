@@ -22,6 +22,7 @@ class Probe implements ProcessComponent {
   failure: string | undefined
   left: string[] = []
   finished = 0
+  #world: World | undefined
   /** Runs in `finish`. */
   ending: () => Promise<void> = async () => {}
 
@@ -31,8 +32,10 @@ class Probe implements ProcessComponent {
   async pass(world: World): Promise<void> {
     this.seen.push([...world.services.keys()])
     this.problemsSeen = world.problems
+    this.#world = world
     if (this.failure !== undefined) throw new Error(this.failure)
   }
+  accepted = () => this.#world?.accepted
   plan(): unknown {
     return { passes: this.seen.length }
   }

@@ -3,6 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LogLevel } from '../api/metallb.ts'
+import type { Accepted } from '../config/acceptance.ts'
 import { hasSameFields } from '../config/memoize.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
@@ -43,6 +44,8 @@ export interface ProcessComponent {
   status?(): ComponentStatus | undefined
   /** Problems that only this component can find: configuration that FRR rejects. */
   problems?(): readonly Problem[]
+  /** The versions of the objects for the next start. None of them is one that FRR rejects. */
+  accepted?(): Accepted | undefined
   /** The problems of the world that concern this component. */
   problemsIn?(world: World): readonly Problem[]
   /** Calls back when the component needs a pass although no object changed. */
@@ -129,7 +132,11 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
   source.onChange(loop.markDirty)
   for (const component of components) {
     component.onChange?.(loop.markDirty)
-    component.loops?.onReport(() => (passes.hasNewProgress() ? loop.markDirty() : onEnd()))
+    component.loops?.onReport(() => {
+      passes.keepAccepted()
+      if (passes.hasNewProgress()) loop.markDirty()
+      else onEnd()
+    })
   }
   log.info({ op: 'startup', roles: components.map(({ name }) => name).join() }, 'running')
   // A plan from half of the objects would withdraw everything that the other half needs.
@@ -230,7 +237,17 @@ class Passes {
     this.#lost = leftOut && (await accepted?.mayLackObjects()) ? leftOut : undefined
     if (this.#lost) return
     this.#isSettled = true
-    accepted?.keep(this.#snapshot.accepted)
+    this.keepAccepted()
+  }
+
+  /** Not while an object of the last process may be lost: the next process would take the file for complete. */
+  keepAccepted(): void {
+    const { components, accepted: file } = this.#running
+    if (!this.#isSettled) return
+    for (const component of components) {
+      const accepted = component.accepted?.()
+      if (accepted) file?.keep(accepted)
+    }
   }
 
   /** Logs when a problem appears and when it is solved. The speaker logs what FRR rejects. */

@@ -48,6 +48,7 @@ export class WorldSnapshot {
   readonly #isUnread: (ref: ObjectRef) => boolean
   /** Undefined once every object has been read. From then on the source keeps those that it cannot read. */
   #stored: ConfigObjects | undefined
+  readonly #acceptedBefore: World['acceptedBefore']
   /** Every object by kind, then by `namespace/name`. */
   readonly #objects = new Map<string, SortedMap<AnyObject>>()
   readonly #rejected = new Map<string, readonly Problem[]>()
@@ -69,6 +70,8 @@ export class WorldSnapshot {
     this.#options = { namespace, frrk8sNamespace, lbClass }
     this.#isUnread = isUnread
     this.#stored = stored && parseStored(stored, namespace)
+    this.#acceptedBefore =
+      stored && (() => acceptedBefore(parseStored(stored, namespace), this.#configObjects()))
   }
 
   /** `sourceProblems` are all current problems of the source, see `Source.problems`. */
@@ -107,6 +110,8 @@ export class WorldSnapshot {
       // A rejected object is not among them; its last accepted version is.
       installedLogLevel: installedLogLevelIn((kind) => this.#all(kind).values(), this.#options),
       config,
+      accepted,
+      acceptedBefore: this.#acceptedBefore,
       problems: this.#problems,
       remarks: () => [...ofSource, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
       services: this.#all('Service') as ReadonlyMap<string, Service>,
@@ -133,11 +138,6 @@ export class WorldSnapshot {
   isInForce({ kind, name }: ObjectRef): boolean {
     const own = OWN_KINDS.find((ownKind) => ownKind === kind)
     return own === undefined || (this.#resolution?.accepted.objects[own].has(name) ?? true)
-  }
-
-  /** The configuration objects that are in force. */
-  get accepted(): Accepted {
-    return this.#resolve().accepted
   }
 
   /** The configuration that a new object has to fit, for the admission webhook. `exists` is false for deleted objects. */
@@ -170,7 +170,7 @@ export class WorldSnapshot {
     const objects = stored ? withUnread(found, stored, this.#isUnread) : found
     this.#resolution = resolveConfig(
       objects,
-      this.#resolution?.accepted ?? acceptedBefore(stored, found),
+      this.#resolution?.accepted ?? (stored && acceptedBefore(stored, found)),
     )
     if (objects === found) this.#stored = undefined
     this.#isStale = false

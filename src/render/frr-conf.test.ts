@@ -17,7 +17,7 @@ import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { numberClasses } from './classes.ts'
 import { compileFrrConf } from './frr-conf.ts'
 import type { FrrModel } from './model.ts'
-import { renderOrigins } from './templates.ts'
+import { traceFrrConf } from './templates.ts'
 
 function modelWith(advertisement: Record<string, unknown>): FrrModel {
   const given = world([
@@ -80,7 +80,7 @@ for (const [field, values] of Object.entries({ ...ATTRIBUTE_VALUES, communities:
   test(`the attribute ${field} has a line in frr.conf`, () => {
     const model = modelWith({ [field]: values.at(-1) })
     assert.ok(
-      renderOrigins(model, numberClasses(model)).some((origin) => origin?.field === field),
+      traceFrrConf(model, numberClasses(model)).origins.some((origin) => origin?.field === field),
       `templates/partials/policy.hbs needs a line that ends with {{from owner '${field}'}}`,
     )
   })

@@ -26,6 +26,11 @@ export interface LineOrigin extends LineOwner {
 /** By the number of the line, from 0. Undefined for a line of Ferrule's own, which FRR can do without. */
 export type LineOrigins = readonly (LineOrigin | undefined)[]
 
+export interface TracedConf {
+  readonly text: string
+  readonly origins: LineOrigins
+}
+
 const partsOf = (sessions: readonly Session[]): string[] =>
   sessions.flatMap(({ parts = [] }) => parts)
 

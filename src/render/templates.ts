@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { installedFile } from '../program/installed-file.ts'
 import { type ConfRenderer, compileFrrConf, wholeText } from './frr-conf.ts'
 import type { FrrModel } from './model.ts'
+import type { TracedConf } from './origins.ts'
 
 let compiled: ConfRenderer | undefined
 
@@ -15,9 +16,13 @@ export const renderConfFrame: ConfRenderer['frame'] = (model, numbers) =>
 export const renderFrrConf = (model: FrrModel, numbers: ReadonlyMap<string, number>): string =>
   wholeText(renderConfFrame(model, numbers), model)
 
-/** The origins of the lines of `renderFrrConf`. */
-export const renderOrigins: ConfRenderer['origins'] = (model, numbers) =>
-  renderer().origins(model, numbers)
+export const traceFrrConf = (
+  model: FrrModel,
+  numbers: ReadonlyMap<string, number>,
+): TracedConf => ({
+  text: renderFrrConf(model, numbers),
+  origins: renderer().origins(model, numbers),
+})
 
 function readTemplates() {
   const dir = installedFile('templates')

@@ -4,6 +4,7 @@
 //             ┌─► BGP loop      plan → FRR        ─► BgpState    ─┐
 //   world ────┤                                                   ├─► report loop ─► statuses, events, log, metrics
 //             └─► layer 2 loop  elect → responder ─► Layer2State ─┘
+import type { Accepted } from '../config/acceptance.ts'
 import { problemsOfNode } from '../config/concerned.ts'
 import { hasSameFields } from '../config/memoize.ts'
 import type { Problem } from '../config/problem.ts'
@@ -147,6 +148,10 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   problems(): readonly Problem[] {
     return this.#published.bgp?.rejected ?? []
+  }
+
+  accepted(): Accepted | undefined {
+    return this.#published.bgp?.accepted
   }
 
   problemsIn(world: World): readonly Problem[] {

@@ -2,8 +2,7 @@
 // stay at the neighbor, and each problem names its object, the field, and what FRR said. FRR rejects little by itself,
 // so a proxy turns some lines into commands that it does not know.
 import assert from 'node:assert/strict'
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
-import { createConnection, createServer, type Socket } from 'node:net'
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -12,7 +11,6 @@ import type { Problem } from '../../src/config/problem.ts'
 import { FileSet } from '../../src/folder/file-set.ts'
 import { readYamlFile } from '../../src/folder/yaml-file.ts'
 import { openFrr } from '../../src/frr/apply/apply.ts'
-import { socketOf } from '../../src/frr/daemons/daemons.ts'
 import { Metrics } from '../../src/metrics/record.ts'
 import { openLog } from '../../src/program/log.ts'
 import { planController, withAddressesGiven } from '../../src/reconciler/controller/plan.ts'
@@ -35,6 +33,7 @@ import {
 } from '../support/build.ts'
 import { openFrrPair } from './support/frr-node.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { openRejectingProxy } from './support/rejecting-proxy.ts'
 
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at + 1)
 
@@ -178,40 +177,11 @@ const FULL: readonly Given[] = [
   slice('full', [{ nodeName: 'n1', addresses: ['fd00:244::1'] }]),
 ]
 
-/** Passes everything on to a daemon, and puts a word before a rejected line that makes it an unknown command. */
-async function openProxy(path: string, daemon: string): Promise<AsyncDisposable> {
-  const sockets = new Set<Socket>()
-  const isRejected = (line: string) => REJECTED.some(([, rejected]) => rejected?.test(line))
-  const server = createServer((client) => {
-    const frr = createConnection(daemon)
-    let rest = ''
-    client.on('data', (chunk) => {
-      const lines = (rest + chunk.toString()).split('\0')
-      rest = lines.pop()!
-      frr.write(lines.map((line) => `${isRejected(line) ? 'unknown ' : ''}${line}\0`).join(''))
-    })
-    frr.on('data', (chunk) => client.write(chunk))
-    for (const [from, to] of [
-      [client, frr],
-      [frr, client],
-    ] as const) {
-      sockets.add(from)
-      from.on('error', () => {}).on('close', () => to.destroy())
-    }
-  })
-  await new Promise<void>((resolve) => server.listen(path, resolve))
-  const dispose = async () => {
-    for (const socket of sockets) socket.destroy()
-    await new Promise((resolve) => server.close(resolve))
-  }
-  return { [Symbol.asyncDispose]: dispose }
-}
-
 const printed = ({ kind, namespace, name, path, code }: Problem) =>
   `${kind} ${namespace}/${name} ${path || '-'} ${code}`
 
 for (const version of await frrVersions()) {
-  test(`refused objects cost no other route on ${version.name}`, {
+  test(`rejected objects cost no other route on ${version.name}`, {
     skip: skipOf(version),
   }, async () => {
     assertThere(version)
@@ -223,10 +193,8 @@ for (const version of await frrVersions()) {
     const pair = { net, name: 'refusals', dir, neighbor, root: version.root }
     const { frr, hearing } = stack.use(await openFrrPair(pair))
     const runDir = join(dir, 'proxy')
-    await mkdir(runDir)
-    for (const daemon of ['bgpd', 'bfdd'] as const) {
-      stack.use(await openProxy(socketOf(runDir, daemon), socketOf(frr.runDir, daemon)))
-    }
+    const isRejected = (line: string) => REJECTED.some(([, rejected]) => rejected?.test(line))
+    stack.use(await openRejectingProxy({ runDir, frrRunDir: frr.runDir, isRejected }))
     const log = openLog('none', { write: () => {} })
     const edge = stack.use(await openFrr({ runDir, configDir: frr.configDir, log }))
     const component = new FrrDriver({ frr: edge, log, metrics: new Metrics({ speaker: true }) })
@@ -235,7 +203,7 @@ for (const version of await frrVersions()) {
       const after = withAddressesGiven(own, planController(own))
       const outcome = await component.apply(after, planSpeaker(after))
       assert.deepEqual([outcome.isTaken, outcome.error], [true, undefined])
-      return [...own.problems, ...component.problems(NAMESPACE)]
+      return [...own.problems, ...component.problems()]
     }
 
     const services = numbers(20).flatMap((at) => web(`s${at}`, `192.0.2.${at}`))

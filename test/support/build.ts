@@ -162,7 +162,7 @@ export interface WorldGiven {
 
 /** A world with these objects and the configuration that results from them. */
 export function world(given: readonly Given[], options: WorldGiven = {}): World {
-  const { config, problems } = resolveConfig(configObjects(given), options.previous)
+  const { config, problems, accepted } = resolveConfig(configObjects(given), options.previous)
   const of = <K extends KindName>(kind: K) =>
     given.filter((one): one is ObjectsByKind[K] => !('code' in one) && one.kind === kind)
   return {
@@ -171,6 +171,7 @@ export function world(given: readonly Given[], options: WorldGiven = {}): World 
     lbClass: options.lbClass ?? '',
     installedLogLevel: installedLogLevelIn(of, { namespace: NAMESPACE }),
     config,
+    accepted,
     problems,
     services: new Map(
       of('Service')

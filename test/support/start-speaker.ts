@@ -29,10 +29,13 @@ import type { OwnershipEdge, OwnershipRuling } from '../../src/speaker/layer2/la
 import type { Candidacy } from '../../src/speaker/layer2/ring-view.ts'
 import { Speaker, type SpeakerEdges } from '../../src/speaker/speaker.ts'
 import { PLAN_FLAGS } from './build.ts'
+import { rejectionOf } from './frr/rejection.ts'
 
 export class FakeFrr extends EventEmitter {
   readonly texts: string[] = []
   isAway = false
+  /** FRR rejects a configuration with a line that matches. */
+  rejected: RegExp | undefined
   /** FRR does not finish applying a configuration until this promise resolves. */
   stuck: Promise<void> | undefined
   /** The number of calls that wait for `stuck`. */
@@ -49,6 +52,8 @@ export class FakeFrr extends EventEmitter {
     this.waiting++
     await this.stuck
     this.waiting--
+    const rejection = this.rejected && rejectionOf(text, this.rejected)
+    if (rejection) return rejection
     const isSame = this.texts.at(-1) === text
     this.texts.push(text)
     return isSame ? { kind: 'unchanged' } : { kind: 'applied', commands: 1, resets: [], ms: 1 }
@@ -58,7 +63,6 @@ export class FakeFrr extends EventEmitter {
   stored = async () => parseTree('')
   startSession = async () => true
   routerIds = async () => new Map()
-  storedExtras = async () => ''
 }
 
 export class FakeObserver extends EventEmitter implements ObserverEdge {

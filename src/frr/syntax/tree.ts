@@ -36,14 +36,26 @@ const NOISE = new Set(['Building configuration...', 'Current configuration:'])
 export function parseTree(text: string): ConfigTree {
   const file = draftOf({ kind: 'file', line: '' })
   let stack = [file]
-  for (const raw of text.split('\n')) {
-    const line = raw.trim()
-    if (line === '' || line[0] === '!' || line[0] === '#' || NOISE.has(line)) continue
-    stack = addLine(stack, line.split(/\s+/))
-  }
+  for (const line of text.split('\n')) stack = readLine(stack, line)
   dropEmptyFrames(file)
   for (const context of file.contexts.values()) dropSharedFlag(context)
   return file
+}
+
+/** The number of the first line, from 0, after which the tree passes the test. -1 when it never does. */
+export function firstLineWhere(text: string, test: (tree: ConfigTree) => boolean): number {
+  const file = draftOf({ kind: 'file', line: '' })
+  let stack = [file]
+  return text.split('\n').findIndex((line) => {
+    stack = readLine(stack, line)
+    return test(file)
+  })
+}
+
+function readLine(stack: Draft[], written: string): Draft[] {
+  const line = written.trim()
+  if (line === '' || line[0] === '!' || line[0] === '#' || NOISE.has(line)) return stack
+  return addLine(stack, line.split(/\s+/))
 }
 
 /**

@@ -43,21 +43,6 @@ export interface BgpPlan {
   readonly problems: readonly Problem[]
 }
 
-/** What FRR rejects. The plan leaves it out, so that everything else is served. */
-export interface RejectedParts {
-  /** Names of BGPPeers. */
-  readonly peers: ReadonlySet<string>
-  /** Names of advertisements, as in `BgpAd`. */
-  readonly advertisements: ReadonlySet<string>
-  readonly prefixes: ReadonlySet<string>
-}
-
-export const NOTHING_REJECTED: RejectedParts = {
-  peers: new Set(),
-  advertisements: new Set(),
-  prefixes: new Set(),
-}
-
 /** Everything that a plan follows from. Each field stays the same object while the plan need not change. */
 export interface BgpInput
   extends Pick<
@@ -106,13 +91,14 @@ export class BgpPlanner {
     return this.#input!
   }
 
-  plan(world: SpeakerWorld, without = NOTHING_REJECTED): BgpPlan {
+  /** `without` are the prefixes that FRR rejects. */
+  plan(world: SpeakerWorld, without: ReadonlySet<string> = new Set()): BgpPlan {
     return this.#planFor(this.inputOf(world), without)
   }
 
-  #planFor(input: BgpInput, without: RejectedParts): BgpPlan {
+  #planFor(input: BgpInput, without: ReadonlySet<string>): BgpPlan {
     const { config, node, ownNode, hostname, logLevel, alwaysBlock, subnets } = input
-    const peers = config.peers.map((peer) => decidePeer(peer, ownNode.labels, without.peers))
+    const peers = config.peers.map((peer) => decidePeer(peer, ownNode.labels))
     const ownPeers = config.peers.filter((_, at) => peers[at]!.session)
     const parts = config.parts.filter(
       ({ nodeSelectors, exceptOn }) =>
@@ -120,8 +106,8 @@ export class BgpPlanner {
     )
     const { sessions, prefixes } =
       parts.length > 0 ? this.#joinedOf(ownPeers, parts) : { sessions: ownPeers, prefixes: [] }
-    const ofParts = prefixes.filter(({ prefix }) => !without.prefixes.has(prefix.text))
-    const services = withoutRejected(input.services, without)
+    const ofParts = prefixes.filter(({ prefix }) => !without.has(prefix.text))
+    const services = withoutPrefixes(input.services, without)
     const frr = buildFrrModel({
       config,
       peers: sessions,
@@ -163,23 +149,43 @@ const textsOf = (parts: readonly ResolvedFrrConfiguration[]): FrrModel['texts'] 
     .sort((a, b) => a.raw.priority - b.raw.priority)
     .map(({ name, raw }) => ({ part: name, text: raw.text.trimEnd() }))
 
-function withoutRejected(
+function withoutPrefixes(
   services: readonly ServiceAnnouncement[],
-  { advertisements, prefixes }: RejectedParts,
+  prefixes: ReadonlySet<string>,
 ): readonly ServiceAnnouncement[] {
-  if (advertisements.size + prefixes.size === 0) return services
+  if (prefixes.size === 0) return services
   return services.map((service) => {
     const { bgp } = service
     if (!bgp.announce) return service
-    const routes = bgp.routes.filter(
-      ({ prefix, ad }) => !prefixes.has(prefix.text) && !advertisements.has(ad.name),
-    )
+    const routes = bgp.routes.filter(({ prefix }) => !prefixes.has(prefix.text))
     if (routes.length === bgp.routes.length) return service
-    const { pool } = bgp
     return routes.length > 0
-      ? { ...service, bgp: { announce: true, pool, routes } }
-      : { ...service, bgp: { announce: false, because: 'refusedByFrr', pool } }
+      ? { ...service, bgp: { ...bgp, routes } }
+      : asRejected(service, bgp.pool)
   })
+}
+
+const asRejected = (service: ServiceAnnouncement, pool: string): ServiceAnnouncement => ({
+  ...service,
+  bgp: { announce: false, because: 'refusedByFrr', pool },
+})
+
+/** `plan` lacks the objects that FRR rejects. Gives this reason to each peer and each Service that only `wanted` serves. */
+export function withRejections(plan: BgpPlan, wanted: BgpPlan): BgpPlan {
+  const peers = wanted.peers.filter(isBgpPeer).map((peer): PeerDecision => {
+    const served = plan.peers.find(({ name }) => name === peer.name)
+    if (served?.session || !peer.session) return served ?? peer
+    return { name: peer.name, session: false, because: 'refusedByFrr' }
+  })
+  const withReason = (service: ServiceAnnouncement, at: number): ServiceAnnouncement => {
+    const { bgp } = wanted.services[at]!
+    return bgp.announce && !service.bgp.announce ? asRejected(service, bgp.pool) : service
+  }
+  return {
+    ...plan,
+    peers: [...peers, ...plan.peers.filter((peer) => !isBgpPeer(peer))],
+    services: plan.services === wanted.services ? plan.services : plan.services.map(withReason),
+  }
 }
 
 /** Only a route itself shows that it gets too many: several advertisements or Services may add communities to it. */
@@ -193,12 +199,11 @@ function surplusCommunities(frr: FrrModel, namespace: string): Problem[] {
   })
 }
 
-function decidePeer(peer: Peer, labels: Labels, without: ReadonlySet<string>): PeerDecision {
+function decidePeer(peer: Peer, labels: Labels): PeerDecision {
   const { name } = peer
   if (!matchesAny(peer.nodeSelectors, labels)) {
     return { name, session: false, because: 'nodeNotSelected' }
   }
-  if (without.has(name)) return { name, session: false, because: 'refusedByFrr' }
   return { name, session: true }
 }
 

@@ -1,5 +1,7 @@
 // The speaker's loop for BGP: plans the routes of this node, makes FRR run them, and publishes the result. No other loop
 // waits for FRR.
+import type { Accepted } from '../../config/acceptance.ts'
+import { hasSameFields } from '../../config/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { Metrics } from '../../metrics/record.ts'
@@ -7,7 +9,8 @@ import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import { type BgpInput, type BgpPlan, BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
 import type { FrrReload } from '../../report/process-status.ts'
-import { FrrDriver, type FrrEdge } from './frr-driver.ts'
+import type { FrrEdge } from './conf-sender.ts'
+import { FrrDriver } from './frr-driver.ts'
 import { SubnetWatch } from './own-subnets.ts'
 import type { SessionMonitor } from './session-monitor.ts'
 
@@ -20,6 +23,8 @@ export interface BgpState {
   readonly isTaken: boolean
   /** Everything that FRR rejects. */
   readonly rejected: readonly Problem[]
+  /** The versions of the objects that FRR took last. */
+  readonly accepted: Accepted | undefined
   /** The last change that FRR took. The same object until the next one. */
   readonly applied: FrrReload | undefined
   /** The size of FRR's configuration. */
@@ -41,7 +46,7 @@ export class BgpLoop {
   readonly #driver: FrrDriver
   readonly #subnets = new SubnetWatch()
   /** The input that FRR is known to run. Undefined after a failure, and when FRR may have changed. */
-  #done: BgpInput | undefined
+  #done: { readonly input: BgpInput; readonly accepted: Accepted } | undefined
   #state: BgpState | undefined
 
   /** Calls `wake` when a pass is needed although no object changed. */
@@ -65,10 +70,11 @@ export class BgpLoop {
   async pass(given: SpeakerWorld): Promise<void> {
     const subnets = this.#subnets.of({ isNeeded: given.config.parts.length > 0 })
     const world = { ...given, subnets }
-    const input = this.#planner.inputOf(world)
-    if (input === this.#done) return
+    // An edit that changes no route must reach the file of accepted objects, too.
+    const now = { input: this.#planner.inputOf(world), accepted: world.accepted }
+    if (hasSameFields(this.#done, now)) return
     // A change of FRR during this pass clears it again.
-    this.#done = input
+    this.#done = now
     try {
       await this.#options.metrics.timePass(() => this.#apply(world))
     } catch (error) {
@@ -85,13 +91,13 @@ export class BgpLoop {
   async #apply(world: SpeakerWorld): Promise<void> {
     const { sessions } = this.#options
     const { plan, isTaken, error } = await this.#driver.apply(world, this.#planner.plan(world))
-    const { applied, bytes, announcedBefore } = this.#driver
+    const { accepted, applied, bytes, announcedBefore } = this.#driver
     if (applied?.late && applied !== this.#state?.applied) sessions.addLate(applied.late)
     sessions.follow(plan.frr)
-    const rejected = this.#driver.problems(world.namespace)
+    const rejected = this.#driver.problems()
     // Users need the plan and its reasons also while FRR is away.
     const { services } = world
-    this.#state = { services, plan, isTaken, rejected, applied, bytes, announcedBefore }
+    this.#state = { services, plan, isTaken, rejected, accepted, applied, bytes, announcedBefore }
     if (error !== undefined) throw error
   }
 }

@@ -1,7 +1,7 @@
 // Pure. Changes single lines of a rendered frr.conf, where FRR rejects a line that no object owns. Separate from
-// refused-config.ts, because this is about text and not about objects.
-import { declaredNeighbors, linesOfNeighbor, neighborOf } from '../../frr/diff/neighbor.ts'
-import { removalOf, slotOf } from '../../frr/syntax/slot.ts'
+// rejections.ts, because this is about text and not about objects.
+import { linesOfNeighbor, neighborOf } from '../../frr/diff/neighbor.ts'
+import { removalOf } from '../../frr/syntax/slot.ts'
 import { type ConfigContext, type ConfigTree, renderTree } from '../../frr/syntax/tree.ts'
 import { withoutSecrets } from '../../render/print.ts'
 
@@ -25,28 +25,6 @@ export function withoutLine(text: string, { context, line }: ReportedLine): stri
     .split('\n')
     .filter((written) => !isRejected(written))
     .join('\n')
-}
-
-/**
- * A change of the text that leaves a setting of a neighbor as FRR runs it. Undefined when FRR does not have the neighbor, or
- * runs the rejected line itself.
- */
-export function withRunningSetting(
-  running: ConfigTree,
-  rejected: ReportedLine,
-): ((text: string) => string) | undefined {
-  const router = placeOf(running, rejected.context)
-  const name = neighborOf(rejected.line)
-  if (router?.kind !== 'router' || name === undefined) return undefined
-  if (!declaredNeighbors(router).has(name)) return undefined
-  const before = router.lines.get(slotOf('router', rejected.line.split(' ')))
-  if (before === rejected.line) return undefined
-  const kept = before === undefined ? '' : wrapped(rejected.context, before)
-  return (text) => {
-    const rest = withoutLine(text, rejected)
-    // The neighbor may have left this node since.
-    return rest === text ? text : rest + kept
-  }
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   bgpAd,
   build,
   extras,
+  legacyPool,
   node,
   PLAN_FLAGS,
   peer,
@@ -13,14 +14,15 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
+import { rejectionOf } from '../../../test/support/frr/rejection.ts'
 import type { World } from '../../config/world.ts'
 import type { ApplyResult } from '../../frr/apply/apply.ts'
-import { type ConfigTree, parseTree } from '../../frr/syntax/tree.ts'
+import { parseTree } from '../../frr/syntax/tree.ts'
 import { Metrics } from '../../metrics/record.ts'
 import { openLog } from '../../program/log.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
-import { withoutSecrets } from '../../render/print.ts'
-import { FrrDriver, type FrrEdge } from './frr-driver.ts'
+import type { FrrEdge } from './conf-sender.ts'
+import { FrrDriver } from './frr-driver.ts'
 
 interface ConfLine {
   readonly context: string[]
@@ -40,11 +42,8 @@ class PickyFrr implements FrrEdge {
   async apply(text: string): Promise<ApplyResult> {
     this.#reach()
     this.applied++
-    const found = linesIn(parseTree(text), []).find(({ line }) => this.rejected.test(line))
-    if (found) {
-      const line = withoutSecrets(found.line)
-      return { kind: 'rejected', ...found, line, text: '% no', restored: true, daemon: 'bgpd' }
-    }
+    const rejection = rejectionOf(text, this.rejected)
+    if (rejection) return rejection
     const removal = this.rejectedRemoval
     if (removal && !text.includes(removal.line.slice(3))) {
       return { kind: 'rejected', ...removal, text: '', restored: true, daemon: 'bgpd' }
@@ -62,7 +61,6 @@ class PickyFrr implements FrrEdge {
   stored = async () => parseTree('')
   startSession = async () => true
   routerIds = async () => new Map()
-  storedExtras = async () => ''
 
   on(_event: 'change', listener: () => void): void {
     this.#listeners.push(listener)
@@ -77,18 +75,11 @@ class PickyFrr implements FrrEdge {
   }
 }
 
-/** All lines, each with the openers around it. */
-function linesIn({ lines, contexts }: ConfigTree, context: string[]): ConfLine[] {
-  const inner = [...contexts.values()].flatMap((one) => [
-    { context, line: one.opener },
-    ...linesIn(one, [...context, one.opener]),
-  ])
-  return [...[...lines.values()].map((line) => ({ context, line })), ...inner]
-}
-
 const SPEAKER = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
 
-function start() {
+/** `before` is the driver of the last process. */
+function start(before?: FrrDriver) {
+  const stored = before?.accepted
   const lines: string[] = []
   const log = openLog('info', { write: (line) => lines.push(line) })
   const frr = new PickyFrr()
@@ -96,7 +87,7 @@ function start() {
   const component = new FrrDriver({ frr, log, metrics })
   /** The plan that FRR runs, or the error that makes the speaker try again. */
   const apply = async (given: World) => {
-    const own = { ...given, ...SPEAKER }
+    const own = { ...given, ...SPEAKER, acceptedBefore: stored && (() => stored) }
     const outcome = await component.apply(own, planSpeaker(own))
     if (outcome.error) throw outcome.error
     return outcome
@@ -114,7 +105,7 @@ const bad = peer('bad', { peerAddress: '10.0.0.2', holdTime: '33s' })
 const NEIGHBOR_LINE = /neighbor 10\.0\.0\.2 timers/
 const NEIGHBOR_LINE_OF_33 = /neighbor 10\.0\.0\.2 timers \d+ 33/
 
-test('a new peer that FRR refuses is left out and logged once, and the other peers are served', async () => {
+test('a new peer that FRR rejects is left out and logged once, and the other peers are served', async () => {
   const { frr, component, apply, lines } = start()
   frr.rejected = NEIGHBOR_LINE
   const given = world(objects(good, bad))
@@ -122,40 +113,40 @@ test('a new peer that FRR refuses is left out and logged once, and the other pee
   assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
   assert.doesNotMatch(frr.text, /10\.0\.0\.2/)
   assert.equal(plan.peers.find(({ name }) => name === 'bad')?.because, 'refusedByFrr')
-  assert.match(component.problems('ns')[0]!.message, NEIGHBOR_LINE)
+  assert.match(component.problems()[0]!.message, NEIGHBOR_LINE)
   const tries = frr.applied
   await apply(given)
-  assert.equal(frr.applied, tries + 1, 'the refused line is not sent again')
+  assert.equal(frr.applied, tries + 1, 'the rejected line is not sent again')
   assert.equal(lines.filter((line) => line.includes('FRR refused')).length, 1)
 })
 
-test('when FRR refuses a change of a peer, the peer keeps its old settings', async () => {
+test('when FRR rejects a change of a peer, the peer keeps its old settings', async () => {
   const { frr, component, apply } = start()
   const before = peer('bad', { peerAddress: '10.0.0.2', holdTime: '90s' })
   await apply(world(objects(good, before)))
   frr.rejected = /neighbor 10\.0\.0\.2 timers \d+ 33/
   await apply(world(objects(good, bad)))
   assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 90/)
-  assert.equal(component.problems('ns').length, 1)
+  assert.equal(component.problems().length, 1)
 })
 
-test('the speaker tries a refused peer again when the peer changes or FRR restarts', async () => {
+test('the speaker tries a rejected peer again when the peer changes or FRR restarts', async () => {
   const { frr, component, apply } = start()
   frr.rejected = /neighbor 10\.0\.0\.2 timers \d+ 33/
   const given = world(objects(good, bad))
   await apply(given)
   await apply(world(objects(good, peer('bad', { peerAddress: '10.0.0.2', holdTime: '90s' }))))
   assert.match(frr.text, /neighbor 10\.0\.0\.2 timers/)
-  assert.deepEqual(component.problems('ns'), [])
+  assert.deepEqual(component.problems(), [])
   await apply(given)
   frr.rejected = /^\b$/
   frr.restart()
   await apply(given)
   assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 33/)
-  assert.deepEqual(component.problems('ns'), [])
+  assert.deepEqual(component.problems(), [])
 })
 
-test('refused lines are tried again after growing pauses, and logged once', async (t) => {
+test('rejected lines are tried again after growing pauses, and logged once', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const { frr, component, apply, lines } = start()
   const given = world(objects(good, bad))
@@ -169,26 +160,27 @@ test('refused lines are tried again after growing pauses, and logged once', asyn
     t.mock.timers.tick(1)
     assert.equal(retries, at + 1)
     await apply(given)
-    assert.equal(component.problems('ns').length, 1)
+    assert.equal(component.problems().length, 1)
   }
   assert.equal(lines.filter((line) => line.includes('FRR refused')).length, 1)
   frr.rejected = /^\b$/
   t.mock.timers.tick(8 * 60_000)
   await apply(given)
-  assert.deepEqual([retries, component.problems('ns')], [4, []])
+  assert.deepEqual([retries, component.problems()], [4, []])
   t.mock.timers.tick(3_600_000)
   assert.equal(retries, 4)
 })
 
-test('a restarted speaker keeps the extra text that FRR accepted, when the new one is refused', async () => {
-  const { frr, apply } = start()
-  frr.storedExtras = async () => 'route-map x permit 5'
+test('a restarted speaker keeps the extra text that FRR accepted, when the new one is rejected', async () => {
+  const first = start()
+  await first.apply(world([...objects(good), extras('route-map x permit 5')]))
+  const { frr, apply } = start(first.component)
   frr.rejected = /no such line/
   await apply(world([...objects(good), extras('no such line')]))
   assert.match(frr.text, /route-map x permit 5/)
 })
 
-test('a peer is left out when FRR refuses its old settings too', async () => {
+test('a peer is left out when FRR rejects its old settings too', async () => {
   const { frr, apply } = start()
   const given = world(objects(good, bad))
   await apply(given)
@@ -199,7 +191,7 @@ test('a peer is left out when FRR refuses its old settings too', async () => {
   assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
 })
 
-test('when FRR refuses new extra text, the old text stays, and all other changes are applied', async () => {
+test('when FRR rejects new extra text, the old text stays, and all other changes are applied', async () => {
   const { frr, component, apply } = start()
   await apply(world([...objects(good), extras('route-map x permit 5')]))
   frr.rejected = /no +such line/
@@ -207,29 +199,27 @@ test('when FRR refuses new extra text, the old text stays, and all other changes
   assert.match(frr.text, /route-map x permit 5/)
   assert.match(frr.text, /neighbor 10\.0\.0\.2 timers/)
   assert.deepEqual(
-    component
-      .problems('ns')
-      .map(({ kind, name, path, code }) => [kind, name, path, code].join(' ')),
+    component.problems().map(({ kind, name, path, code }) => [kind, name, path, code].join(' ')),
     ['ConfigMap bgpextras data.extras refused-by-frr'],
   )
   await apply(world([...objects(good, bad), extras('route-map y permit 5')]))
   assert.match(frr.text, /route-map y permit 5/)
-  assert.deepEqual(component.problems('ns'), [])
+  assert.deepEqual(component.problems(), [])
 })
 
-test('a refused line of extra text about a neighbour is a problem of the text, not of the peer', async () => {
+test('a rejected line of extra text about a neighbour is a problem of the text, not of the peer', async () => {
   const { frr, component, apply } = start()
   frr.rejected = /neighbor 10\.0\.0\.1 nonsense/
   const text = 'router bgp 64500\n neighbor 10.0.0.1 nonsense'
   await apply(world([...objects(good), extras(text)]))
   assert.match(frr.text, /neighbor 10\.0\.0\.1 remote-as/)
   assert.deepEqual(
-    component.problems('ns').map(({ kind }) => kind),
+    component.problems().map(({ kind }) => kind),
     ['ConfigMap'],
   )
 })
 
-test('when FRR refuses the raw text of a FRRConfiguration, its sessions and all other objects count', async () => {
+test('when FRR rejects the raw text of a FRRConfiguration, its sessions and all other objects count', async () => {
   const { frr, component, apply } = start()
   const part = (name: string, address: string, rawConfig = '') => {
     const bgp = { routers: [{ asn: 64500, neighbors: [{ address, asn: 64501 }] }] }
@@ -244,10 +234,88 @@ test('when FRR refuses the raw text of a FRRConfiguration, its sessions and all 
   }
   assert.match(frr.text, /route-map x permit 5/, 'the text that FRR took before')
   assert.deepEqual(
-    component.problems('ns').map(({ kind, name, path }) => [kind, name, path].join(' ')),
+    component.problems().map(({ kind, name, path }) => [kind, name, path].join(' ')),
     ['FRRConfiguration a spec.raw.rawConfig'],
   )
-  assert.match(component.problems('ns')[0]!.message, /no such line/)
+  assert.match(component.problems()[0]!.message, /no such line/)
+})
+
+const withText = (name: string, rawConfig: string) =>
+  build('FRRConfiguration', name, { spec: { raw: { rawConfig } } })
+const ownersOf = (driver: FrrDriver) =>
+  driver.problems().map(({ kind, name, path }) => [kind, name, path].join(' '))
+
+for (const [name, text, rejected] of [
+  ['a password', 'router bgp 64500\n neighbor 10.0.0.9 password hush', /password hush/],
+  ['the password of a peer', 'router bgp 64500\n neighbor 10.0.0.1 password no', /password no/],
+  ['two spaces', 'router bgp 64500\n neighbor 10.0.0.9  description x', /10\.0\.0\.9/],
+  ['an abbreviation', 'router bgp 64500\n nei 10.0.0.9 description x', /10\.0\.0\.9/],
+  ['unsorted communities', 'route-map x permit 5\n set community 1:2 1:1', /1:1 1:2/],
+] as const) {
+  test(`a rejected line with ${name} is a problem of the raw text that has it`, async () => {
+    const tor = peer('good', { peerAddress: '10.0.0.1', password: 'yes' })
+    const [innocent, other] = ['route-map innocent permit 5', 'route-map other permit 5']
+    for (const [texts, owner] of [
+      [[extras(innocent), withText('a', text)], 'FRRConfiguration a spec.raw.rawConfig'],
+      [[extras(text), withText('a', innocent)], 'ConfigMap bgpextras data.extras'],
+    ] as const) {
+      const { frr, component, apply } = start()
+      frr.rejected = rejected
+      await apply(world([...objects(tor), ...texts, withText('b', other)]))
+      assert.deepEqual(ownersOf(component), [owner])
+      for (const line of [innocent, other, 'password yes', 'network 192.0.2.1/32']) {
+        assert.ok(frr.text.includes(line), line)
+      }
+    }
+  })
+}
+
+test('when a rejected line has no origin, the node goes without any raw text', async () => {
+  const { frr, component, apply } = start()
+  const accept = frr.apply.bind(frr)
+  const unknown = { daemon: 'bgpd', context: [], line: 'in other words', text: '% no' } as const
+  frr.apply = async (text) =>
+    text.includes('route-map y') ? { kind: 'rejected', ...unknown, restored: true } : accept(text)
+  const given = (text: string) =>
+    world([...objects(good), extras('route-map x permit 5'), withText('a', text)])
+  await apply(given('route-map y permit 5'))
+  assert.match(frr.text, /network 192\.0\.2\.1/)
+  assert.doesNotMatch(frr.text, /route-map [xy]/)
+  assert.deepEqual(ownersOf(component), [
+    'ConfigMap bgpextras data.extras',
+    'FRRConfiguration a spec.raw.rawConfig',
+  ])
+  assert.match(component.problems()[0]!.message, /cannot tell which raw text/)
+  await apply(given('route-map z permit 5'))
+  assert.match(frr.text, /route-map x.*route-map z/s)
+  assert.deepEqual(ownersOf(component), [])
+  await apply(given('route-map y permit 5'))
+  assert.match(frr.text, /route-map x.*route-map z/s, 'the texts that FRR took before')
+  assert.deepEqual(ownersOf(component), ['FRRConfiguration a spec.raw.rawConfig'])
+})
+
+test('raw texts are not blamed for a line that FRR also rejects without them', async () => {
+  const { frr, component, apply } = start()
+  const given = world([...objects(good), extras('route-map x permit 5')])
+  frr.rejectedRemoval = { context: [], line: 'no such line' }
+  await apply(given)
+  await apply(given)
+  assert.deepEqual(ownersOf(component), ['FRR bgpd '])
+  const { applied } = frr
+  await apply(given)
+  assert.equal(frr.applied, applied)
+  frr.rejectedRemoval = undefined
+  await apply(world([...objects(good, bad), extras('route-map x permit 5')]))
+  assert.match(frr.text, /route-map x permit 5/)
+})
+
+test('a peer that the configuration rejects does not take the place of one that FRR rejects', async () => {
+  const { frr, apply } = start()
+  const twin = peer('twin', { peerAddress: '10.0.0.2' })
+  await apply(world(objects(peer('bad', { peerAddress: '10.0.0.2', holdTime: '90s' }), twin)))
+  frr.rejected = NEIGHBOR_LINE_OF_33
+  await apply(world(objects(bad, twin)))
+  assert.match(frr.text, /neighbor 10\.0\.0\.2 description bad/)
 })
 
 const second = pool('second', ['198.51.100.0/24'])
@@ -293,9 +361,23 @@ for (const [name, rejected, given, problem, absent] of [
     'BGPPeer metallb-system/third spec.bfdProfile',
     /neighbor 10\.0\.0\.3 bfd/,
   ],
+  [
+    'an advertisement of a legacy pool',
+    /local-preference 666|network 198\.51\.100\.0/,
+    [
+      ...[node('n1'), good, ...api],
+      legacyPool('old', {
+        protocol: 'bgp',
+        addresses: ['198.51.100.0/24'],
+        bgpAdvertisements: [{}, { aggregationLength: 24, localPref: 666 }],
+      }),
+    ],
+    'AddressPool metallb-system/old spec.bgpAdvertisements[1].localPref',
+    /198\.51\.100\.0/,
+  ],
   ['a line of the template', /coalesce-time/, shop, 'FRR /bgpd ', /coalesce-time/],
 ] as const) {
-  test(`when FRR refuses ${name}, everything else is applied`, async () => {
+  test(`when FRR rejects ${name}, everything else is applied`, async () => {
     const { frr, component, apply } = start()
     await apply(world([...given]))
     const whole = frr.text.split('\n')
@@ -309,16 +391,16 @@ for (const [name, rejected, given, problem, absent] of [
     const kept = new Set(text.split('\n').map(withoutClass))
     const missing = lost.filter((line) => !kept.has(withoutClass(line)) && !rejected.test(line))
     assert.deepEqual(missing, [])
-    const found = fresh.component.problems('metallb-system')
+    const found = fresh.component.problems()
     assert.deepEqual(
       found.map((one) => `${one.kind} ${one.namespace}/${one.name} ${one.path}`),
       [problem],
     )
-    assert.deepEqual(component.problems('metallb-system'), [])
+    assert.deepEqual(component.problems(), [])
   })
 }
 
-test('a Service whose route FRR refuses is not announced, and says why', async () => {
+test('a Service whose route FRR rejects is not announced, and says why', async () => {
   const { frr, apply } = start()
   frr.rejected = /network 192\.0\.2\.1/
   const { plan } = await apply(world(shop))
@@ -335,7 +417,15 @@ test('a Service whose route FRR refuses is not announced, and says why', async (
   )
 })
 
-test('when FRR refuses the new communities of an advertisement, its routes keep the old ones', async () => {
+test('a Service whose only advertisement FRR rejects is not announced, and says why', async () => {
+  const { frr, apply } = start()
+  frr.rejected = /set metric/
+  const others = objects(good).filter(({ kind }) => kind !== 'BGPAdvertisement')
+  const { plan } = await apply(world([...others, bgpAd('a', { med: 5 })]))
+  assert.deepEqual(plan.services[0]?.bgp, { announce: false, because: 'refusedByFrr', pool: 'p' })
+})
+
+test('when FRR rejects the new communities of an advertisement, its routes keep the old ones', async () => {
   const { frr, apply } = start()
   const marked = (community: string) => [
     ...objects(good).filter((one) => one.kind !== 'BGPAdvertisement'),
@@ -363,7 +453,7 @@ test('a peer is left out when its last accepted version contradicts the other pe
   assert.doesNotMatch(frr.text, /neighbor 10\.0\.0\.2 /)
 })
 
-test('what FRR refuses to remove stays, and everything else is applied', async () => {
+test('what FRR rejects to remove stays, and everything else is applied', async () => {
   const { frr, component, apply } = start()
   await apply(world(objects(good, bad)))
   frr.rejectedRemoval = { context: ['router bgp 64500'], line: 'no neighbor 10.0.0.2' }
@@ -371,12 +461,12 @@ test('what FRR refuses to remove stays, and everything else is applied', async (
   assert.match(frr.text, /neighbor 10\.0\.0\.2 remote-as/)
   assert.match(frr.text, /network 198\.51\.100\.1/)
   assert.deepEqual(
-    component.problems('ns').map((one) => one.kind),
+    component.problems().map((one) => one.kind),
     ['FRR'],
   )
 })
 
-test('a refusal that concerns nothing in the configuration is sent once until FRR restarts', async () => {
+test('a rejection that concerns nothing in the configuration is sent once until FRR restarts', async () => {
   const { frr, component, apply } = start()
   await apply(world(objects(good)))
   const { text, applied } = frr
@@ -386,18 +476,18 @@ test('a refusal that concerns nothing in the configuration is sent once until FR
   await apply(given)
   assert.equal(frr.text, text)
   assert.equal(frr.applied, applied + 1)
-  assert.equal(component.problems('ns').length, 1)
+  assert.equal(component.problems().length, 1)
   frr.rejectedRemoval = undefined
   frr.restart()
   await apply(given)
-  assert.deepEqual(component.problems('ns'), [])
+  assert.deepEqual(component.problems(), [])
 })
 
-test('after a restart of the speaker, a session keeps the setting that FRR runs when it refuses the new one', async () => {
+test('after a restart of the speaker, a session keeps the setting that FRR runs when it rejects the new one', async () => {
   const first = start()
   const secret = { peerAddress: '10.0.0.2', password: 'old' }
   await first.apply(world(objects(good, peer('bad', { ...secret, holdTime: '90s' }))))
-  const { frr, component, apply } = start()
+  const { frr, component, apply } = start(first.component)
   frr.text = first.frr.text
   frr.rejected = /neighbor 10\.0\.0\.2 (timers \d+ 33|password new|port)/
   const edited = { ...secret, holdTime: '33s', password: 'new', peerPort: 1179 }
@@ -406,17 +496,11 @@ test('after a restart of the speaker, a session keeps the setting that FRR runs 
   assert.match(text, /neighbor 10\.0\.0\.2 timers \d+ 90/)
   assert.match(text, /neighbor 10\.0\.0\.2 password old/)
   assert.doesNotMatch(text, / 33$|password new|port 1179/m)
-  assert.deepEqual(
-    component
-      .problems('ns')
-      .map(({ name, path }) => `${name} ${path}`)
-      .sort(),
-    ['bad spec.holdTime', 'bad spec.password', 'bad spec.peerPort'],
-  )
+  assert.deepEqual(ownersOf(component), ['BGPPeer bad spec.password'], 'the first rejected line')
   await apply(world(objects(good, peer('bad', { ...secret, holdTime: '60s' }))))
   assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 60/)
   assert.doesNotMatch(frr.text, /timers \d+ 90/)
-  assert.deepEqual(component.problems('ns'), [])
+  assert.deepEqual(component.problems(), [])
 })
 
 test('after a restart of the speaker, route classes keep the numbers that FRR runs', async () => {
@@ -427,6 +511,19 @@ test('after a restart of the speaker, route classes keep the numbers that FRR ru
   second.frr.text = renumbered
   await second.apply(world(objects(good)))
   assert.match(second.frr.text, /set tag 7/)
+})
+
+test('route classes keep the numbers that FRR runs when it changes while the speaker asks it', async () => {
+  const first = start()
+  await first.apply(world(objects(good)))
+  const { frr, apply } = start()
+  frr.text = first.frr.text.replaceAll('tag 1', 'tag 7')
+  frr.routerIds = async () => {
+    frr.restart()
+    return new Map()
+  }
+  await apply(world(objects(good)))
+  assert.match(frr.text, /set tag 7/)
 })
 
 test('a missing FRR is logged once, and is no error until the node needs FRR', async () => {

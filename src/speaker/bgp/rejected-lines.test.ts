@@ -22,6 +22,7 @@ import {
 } from '../../../test/support/build.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import type { Accepted } from '../../config/acceptance.ts'
 import { openFrr } from '../../frr/apply/apply.ts'
 import { socketOf } from '../../frr/daemons/daemons.ts'
 import { Metrics } from '../../metrics/record.ts'
@@ -116,11 +117,12 @@ class Lab implements AsyncDisposable {
   readonly sent = new Set<Place>()
   readonly rejected = new Set<Place>()
   component: FrrDriver
+  #stored: Accepted | undefined
   readonly #startRole: () => FrrDriver
   readonly #stack: AsyncDisposableStack
 
   static async open(): Promise<Lab> {
-    const dir = await mkdtemp(join(tmpdir(), 'refused-'))
+    const dir = await mkdtemp(join(tmpdir(), 'rejected-'))
     const stack = new AsyncDisposableStack()
     stack.defer(() => rm(dir, { recursive: true }))
     const simulated = new SimulatedFrr()
@@ -158,13 +160,19 @@ class Lab implements AsyncDisposable {
 
   async apply(given: Site): Promise<void> {
     const own = { ...world(objectsOf(given)), ...PLAN_FLAGS, node: 'n1', hostname: 'n1' }
-    const { isTaken, error } = await this.component.apply(own, planSpeaker(own))
+    const stored = this.#stored
+    const acceptedBefore = stored && (() => stored)
+    const { isTaken, error } = await this.component.apply(
+      { ...own, acceptedBefore },
+      planSpeaker(own),
+    )
     if (error) throw error
-    assert.ok(isTaken, `stuck: ${JSON.stringify(this.component.problems('m'))}`)
+    assert.ok(isTaken, `stuck: ${JSON.stringify(this.component.problems())}`)
   }
 
-  /** A restarted speaker does not know which versions FRR took. */
-  restartSpeaker(): void {
+  /** Without the file of accepted objects, the new speaker does not know which versions FRR took. */
+  restartSpeaker(hasFile: boolean): void {
+    this.#stored = hasFile ? this.component.accepted : undefined
     this.component = this.#startRole()
   }
 
@@ -222,8 +230,13 @@ function unfilteredIn({ routers }: SimulatedFrr): string[] {
   )
 }
 
+interface Edit {
+  readonly before: Site | null
+  readonly after: Site
+}
+
 /** The facts that may be lost with this line: those of its unit. */
-function unitOf(place: Place, given: Site, whole: SimulatedFrr): (fact: string) => boolean {
+function unitOf(place: Place, given: Edit, whole: SimulatedFrr): (fact: string) => boolean {
   const path = place.split(' > ')
   const line = path.at(-1)!
   const [top = ''] = path
@@ -254,8 +267,12 @@ function unitOf(place: Place, given: Site, whole: SimulatedFrr): (fact: string) 
     fact.includes(` neighbor${vrf} `)
 }
 
-/** All routes of all advertisements that the class joins. */
-function ofClass(opener: string, { ads }: Site, whole: SimulatedFrr): (fact: string) => boolean {
+/** All routes of all advertisements that the class joins. The last accepted version of one may have other pools. */
+function ofClass(
+  opener: string,
+  { before, after: { ads } }: Edit,
+  whole: SimulatedFrr,
+): (fact: string) => boolean {
   const [, map = '', , sequence = ''] = opener.split(' ')
   const entry = whole.entries.get(`${map} ${sequence}`)
   const tag = (entry?.lines.get('set tag') ?? entry?.lines.get('match tag'))?.split(' ')[2]
@@ -270,16 +287,17 @@ function ofClass(opener: string, { ads }: Site, whole: SimulatedFrr): (fact: str
   const poolOf = (prefix: string) => `p${/^(?:198\.18\.|fd00:)(\d)?/.exec(prefix)?.[1] ?? 0}`
   const poolsOf = (ad: Site['ads'][number]) => (ad.pools.length > 0 ? ad.pools : ['p0'])
   const joined = ads.filter((ad) => prefixes.some((prefix) => poolsOf(ad).includes(poolOf(prefix))))
-  const pools = new Set(joined.flatMap(poolsOf))
+  const earlier = joined.flatMap((ad) => before?.ads[ads.indexOf(ad)] ?? [])
+  const pools = new Set([...joined, ...earlier].flatMap(poolsOf))
   return (fact) => fact.startsWith('route ') && pools.has(poolOf(fact.split(' ')[1]!))
 }
 
 for (const count of [1, 2, 3]) {
-  test(`FRR refuses ${count} of the lines that it gets: all others arrive`, async () => {
+  test(`FRR rejects ${count} of the lines that it gets: all others arrive`, async () => {
     const picks = fc.array(fc.nat(), { minLength: count, maxLength: count })
     const property = fc.asyncProperty(
       fc.option(site),
-      fc.boolean(),
+      fc.constantFrom('no', 'with file', 'without file'),
       site,
       picks,
       async (before, restarts, after, at) => {
@@ -293,11 +311,11 @@ for (const count of [1, 2, 3]) {
 
         await using lab = await Lab.open()
         if (before) await lab.apply(before)
-        if (restarts) lab.restartSpeaker()
+        if (restarts !== 'no') lab.restartSpeaker(restarts === 'with file')
         lab.sent.clear()
         for (const place of rejected) lab.rejected.add(place)
         await lab.apply(after)
-        const isOfUnit = [...rejected].map((place) => unitOf(place, after, whole.frr))
+        const isOfUnit = [...rejected].map((place) => unitOf(place, { before, after }, whole.frr))
         const lost = factsOf(whole.frr).difference(factsOf(lab.frr))
         // A router without neighbors is not configured at all.
         const isOfGone = (fact: string) =>
@@ -307,11 +325,11 @@ for (const count of [1, 2, 3]) {
         const others = [...lost].filter(
           (fact) => !isOfGone(fact) && !isOfUnit.some((isOf) => isOf(fact)),
         )
-        assert.deepEqual(others, [], `refused: ${[...rejected].join('; ')}`)
-        assert.deepEqual(unfilteredIn(lab.frr), [], `refused: ${[...rejected].join('; ')}`)
+        assert.deepEqual(others, [], `rejected: ${[...rejected].join('; ')}`)
+        assert.deepEqual(unfilteredIn(lab.frr), [], `rejected: ${[...rejected].join('; ')}`)
         // A restarted speaker may reach the same state with other lines.
         if (rejected.isDisjointFrom(lab.sent)) return
-        assert.notEqual(lab.component.problems('m').length, 0)
+        assert.notEqual(lab.component.problems().length, 0)
       },
     )
     await fc.assert(property, { numRuns: RUNS })

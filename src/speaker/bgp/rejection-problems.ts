@@ -1,16 +1,19 @@
 // Pure. The problems that users read when FRR rejected a line.
-import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
+import type { Accepted } from '../../config/acceptance.ts'
+import { draftIn, type RejectedVersion } from '../../config/frr-rejections.ts'
+import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult } from '../../frr/apply/apply.ts'
+import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
 
 export type FrrRejection = Extract<ApplyResult, { kind: 'rejected' }>
 
-export interface RejectedField {
+export interface BlamedVersion extends RejectedVersion {
   readonly rejection: FrrRejection
-  /** The field of the spec; empty when the line concerns the whole object. */
-  readonly field: string
+  /** The line has no known origin, and this raw text may have caused it. */
+  readonly isSuspect: boolean
 }
 
-export const REFUSED_BY_FRR = 'refused-by-frr'
+const REFUSED_BY_FRR = 'refused-by-frr'
 
 /** On one line. Long lines and answers are cut: FRR repeats the line that it does not know. */
 const SHOWN_MAX = 300
@@ -34,5 +37,31 @@ export const problemOfFrr = (rejection: FrrRejection): Problem =>
     sentenceOf(rejection),
   )
 
-export const problemOfField = (ref: ObjectRef, { rejection, field }: RejectedField): Problem =>
-  problemAt(ref, field === '' ? 'spec' : `spec.${field}`, REFUSED_BY_FRR, sentenceOf(rejection))
+/** `served` are the objects that FRR gets instead. */
+export function problemOfVersion(
+  { ref, field, rejection, isSuspect }: BlamedVersion,
+  served: Accepted | undefined,
+): Problem {
+  const inSpec = field === '' ? 'spec' : `spec.${field}`
+  const doubt = isSuspect ? '; Ferrule cannot tell which raw text causes this line' : ''
+  const path = ref.kind === 'ConfigMap' ? 'data.extras' : inSpec
+  const problem = problemAt(ref, path, REFUSED_BY_FRR, sentenceOf(rejection) + doubt)
+  return draftIn(served, ref) ? { ...problem, isInForce: true } : problem
+}
+
+/** A route belongs to its Service, or to the pool when several Services share it. */
+export function problemOfRoute(
+  [first, ...others]: readonly ServiceAnnouncement[],
+  poolNamespace: string,
+  rejection: FrrRejection,
+): Problem {
+  if (!first) return problemOfFrr(rejection)
+  const sentence = sentenceOf(rejection)
+  if (others.length > 0) {
+    const ref = { kind: 'IPAddressPool', namespace: poolNamespace, name: first.bgp.pool ?? '' }
+    return problemAt(ref, 'spec.addresses', REFUSED_BY_FRR, sentence)
+  }
+  const [namespace = '', name = ''] = first.key.split('/')
+  const ref = { kind: 'Service', namespace, name }
+  return problemAt(ref, 'status.loadBalancer.ingress', REFUSED_BY_FRR, sentence)
+}

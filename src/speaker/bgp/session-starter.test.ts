@@ -3,7 +3,7 @@ import test, { type TestContext } from 'node:test'
 import { FakeObserver } from '../../../test/support/start-speaker.ts'
 import type { PeerSession, SessionPlace } from '../../frr/sessions/sessions.ts'
 import { openLog } from '../../program/log.ts'
-import type { FrrEdge } from './frr-driver.ts'
+import type { FrrEdge } from './conf-sender.ts'
 import {
   GONE_MS,
   planSessionStarts,

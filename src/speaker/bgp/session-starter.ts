@@ -4,7 +4,7 @@
 
 import { endpointOf, type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
-import type { FrrEdge } from './frr-driver.ts'
+import type { FrrEdge } from './conf-sender.ts'
 import type { ObserverEdge } from './session-monitor.ts'
 
 /**

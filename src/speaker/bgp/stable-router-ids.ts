@@ -38,11 +38,10 @@ export class StableRouterIds {
   /** Returns the same object for the same model, because much is remembered by it. */
   async giveTo(model: FrrModel, sources: RouterIdSources): Promise<FrrModel> {
     if (this.#last?.model === model) return this.#last.result
-    const open = model.routers.filter(
-      (router) => !isChosenByUser(router) && !this.#isDecided(router),
-    )
-    const inUse = open.length > 0 ? await sources.inUse() : undefined
-    for (const { vrf, routerId: planned } of open) {
+    const isOpen = (router: BgpRouter) => !isChosenByUser(router) && !this.#isDecided(router)
+    // `forget` may open more routers during the wait.
+    const inUse = model.routers.some(isOpen) ? await sources.inUse() : undefined
+    for (const { vrf, routerId: planned } of model.routers.filter(isOpen)) {
       const used = inUse?.get(vrf)
       const isFree = used && used.id !== this.#chosenByUser.get(vrf) && !sources.isTaken(used.id)
       this.#decided.set(vrf, { planned, id: this.#decide(planned, used, isFree === true) })

@@ -14,7 +14,7 @@ import { StatusWriter } from '../../process/status-writer.ts'
 import type { Log } from '../../program/log.ts'
 import { withoutSecrets } from '../../render/print.ts'
 import { nodeLabel, printProblems } from '../../report/status-objects.ts'
-import type { FrrEdge } from '../bgp/frr-driver.ts'
+import type { FrrEdge } from '../bgp/conf-sender.ts'
 
 export interface NodeStatesOptions {
   readonly node: string

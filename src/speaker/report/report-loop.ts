@@ -25,7 +25,7 @@ import {
 } from '../../report/status-objects.ts'
 import { together } from '../../tasks/at-once.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
-import type { FrrEdge } from '../bgp/frr-driver.ts'
+import type { FrrEdge } from '../bgp/conf-sender.ts'
 import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'

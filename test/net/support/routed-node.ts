@@ -7,6 +7,7 @@ import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { Component } from './component-process.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
+import { openRejectingProxy } from './rejecting-proxy.ts'
 
 const NODE = 'n1'
 
@@ -33,8 +34,15 @@ export class RoutedNode implements AsyncDisposable {
   readonly speaker: Component
   readonly #parts: Parts
 
-  /** `session` are more lines of the router about each neighbor, such as `password one`. */
-  static async open(version: FrrVersion, session: readonly string[] = []): Promise<RoutedNode> {
+  /**
+   * `session` are more lines of the router about each neighbor, such as `password one`. The node's FRR rejects the lines that
+   * match `rejected`.
+   */
+  static async open(
+    version: FrrVersion,
+    session: readonly string[] = [],
+    rejected?: RegExp,
+  ): Promise<RoutedNode> {
     assertThere(version)
     await using stack = new AsyncDisposableStack()
     const dir = await mkdtemp(join(tmpdir(), 'ferrule-routed-'))
@@ -56,7 +64,12 @@ export class RoutedNode implements AsyncDisposable {
     const place = { netns: far, dir: join(dir, 'router'), config, listen: true, ...root }
     const router = stack.use(await startFrr(place))
     const frr = stack.use(await startFrr({ netns, dir: join(dir, 'node'), ...root }))
-    const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
+    const runDir = rejected ? join(dir, 'proxy') : frr.runDir
+    if (rejected) {
+      const isRejected = (line: string) => rejected.test(line)
+      stack.use(await openRejectingProxy({ runDir, frrRunDir: frr.runDir, isRejected }))
+    }
+    const paths = ['--frr-run-dir', runDir, '--frr-config-dir', frr.configDir]
     const component = (name: string, ...flags: string[]) => {
       const started = new Component({
         netns,

@@ -3,6 +3,7 @@ import test from 'node:test'
 import {
   bfdProfile,
   bgpAd,
+  build,
   extras,
   node,
   PLAN_FLAGS,
@@ -14,8 +15,9 @@ import {
 } from '../../../test/support/build.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { numberClasses } from '../../render/classes.ts'
-import { renderFrrConf } from '../../render/templates.ts'
-import { type LineOwner, ownerOfLine, type SentConfig } from './refusal-owner.ts'
+import type { LineOwner } from '../../render/origins.ts'
+import { renderFrrConf, traceFrrConf } from '../../render/templates.ts'
+import { originOf } from './blame.ts'
 
 const LONG = 'a-profile-with-a-name-of-more-than-sixty-three-characters-is-renamed'
 const BLUE = { vrf: 'blue', routerID: '10.0.0.9' }
@@ -38,27 +40,22 @@ const given = world([
 ])
 const { frr: model } = planSpeaker({ ...given, node: 'n1', hostname: 'n1', ...PLAN_FLAGS })
 const numbers = numberClasses(model)
-const sent: SentConfig = {
-  model,
-  numbers,
-  text: renderFrrConf(model, numbers),
-  textWithoutExtras: renderFrrConf({ ...model, extras: '' }, numbers),
-}
 
 const ROUTER = 'router bgp 64500'
 const V4 = 'address-family ipv4 unicast'
 const { key } = model.routers[0]!.networks[0]!.class
 const MAP = `svc-${key}`
 const CLAUSE = `route-map 10.0.0.1-out permit ${numbers.get(key)! * 10}`
-const [PROFILE = ''] = /a-profile-\S+/.exec(sent.text) ?? []
+const [PROFILE = ''] = /a-profile-\S+/.exec(renderFrrConf(model, numbers)) ?? []
 
-const peers = (field: string, ...names: string[]): LineOwner => ({ kind: 'BGPPeer', names, field })
-const profiles = (field: string, ...names: string[]): LineOwner => ({
-  kind: 'BFDProfile',
-  names,
-  field,
-})
-const ads = (field: string): LineOwner => ({ kind: 'BGPAdvertisement', names: ['a'], field })
+type Origin = ReturnType<typeof originOf>
+const originsOf =
+  (kind: LineOwner['kind']) =>
+  (field: string, ...names: string[]): Origin => ({ kind, names, parts: [], field })
+const peers = originsOf('BGPPeer')
+const profiles = originsOf('BFDProfile')
+const ads = (field: string) => originsOf('BGPAdvertisement')(field, 'a')
+const EXTRAS = originsOf('ConfigMap')('', 'bgpextras')
 
 for (const [name, context, line, expected] of [
   ['a line of a neighbour', [ROUTER], 'neighbor 10.0.0.1 timers 10 30', peers('holdTime', 'tor')],
@@ -85,7 +82,7 @@ for (const [name, context, line, expected] of [
     'a network',
     [ROUTER, V4],
     `network 192.0.2.1/32 route-map ${MAP}`,
-    { kind: 'route', prefix: '192.0.2.1/32' },
+    originsOf('route')('', '192.0.2.1/32'),
   ],
   [
     'a line of a BFD profile',
@@ -108,12 +105,38 @@ for (const [name, context, line, expected] of [
     'no bgp default ipv4-unicast',
     peers('', 'blue-1', 'blue-2'),
   ],
-  ['a line that FRR can do without', [ROUTER], 'coalesce-time 10', { kind: 'template' }],
-  ['a line of the file', [], 'bgp route-map delay-timer 0', { kind: 'template' }],
-  ['extra text', [ROUTER, V4], 'neighbor 10.0.0.1 maximum-prefix 5', { kind: 'extras' }],
-  ['a password in extra text', [ROUTER], 'neighbor 10.0.0.11 password ***', { kind: 'extras' }],
-  ['a removal', [ROUTER], 'no neighbor 10.0.0.7', { kind: 'removal' }],
-] as [string, string[], string, LineOwner][]) {
-  test(`finds the owner of a refused line: ${name}`, () =>
-    assert.deepEqual(ownerOfLine({ context, line }, sent), expected))
+  ['a line that FRR can do without', [ROUTER], 'coalesce-time 10', 'template'],
+  ['a line of the file', [], 'bgp route-map delay-timer 0', 'template'],
+  ['extra text', [ROUTER, V4], 'neighbor 10.0.0.1 maximum-prefix 5', EXTRAS],
+  ['a password in extra text', [ROUTER], 'neighbor 10.0.0.11 password ***', EXTRAS],
+  ['a removal', [ROUTER], 'no neighbor 10.0.0.7', 'absent'],
+] as [string, string[], string, Origin][]) {
+  test(`finds the origin of a rejected line: ${name}`, () =>
+    assert.deepEqual(originOf({ context, line }, traceFrrConf(model, numbers)), expected))
 }
+
+test('a line that only a FRRConfiguration asks for has that object as its origin', () => {
+  const neighbor = {
+    address: '10.0.0.1',
+    asn: 64501,
+    toReceive: { allowed: { mode: 'all' } },
+    toAdvertise: { nextHop: { ipv4: '10.0.0.7' } },
+  }
+  const bgp = { routers: [{ asn: 64500, neighbors: [neighbor] }] }
+  const joined = world([
+    ...[node('n1'), peer('tor'), pool('p', ['192.0.2.0/24']), bgpAd('a')],
+    service('web', {}, { ips: ['192.0.2.1'] }),
+    slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+    build('FRRConfiguration', 'f', { spec: { bgp } }),
+  ])
+  const { frr: model } = planSpeaker({ ...joined, node: 'n1', hostname: 'n1', ...PLAN_FLAGS })
+  const numbers = numberClasses(model)
+  const [filter = ''] = /^ip prefix-list .* deny .*$/m.exec(renderFrrConf(model, numbers)) ?? []
+  for (const reported of [
+    { context: [], line: filter },
+    { context: ['route-map 10.0.0.1-out permit 10'], line: 'set ip next-hop 10.0.0.7' },
+  ]) {
+    const expected = { kind: 'BGPPeer', names: ['tor'], parts: ['f'], field: '' }
+    assert.deepEqual(originOf(reported, traceFrrConf(model, numbers)), expected, reported.line)
+  }
+})

@@ -1,0 +1,99 @@
+// Pure. FRR's rejections as one more input of the admission: the configuration that a speaker serves over BGP when FRR rejects
+// some of the objects in force. Layer 2 and the controller keep the configuration of the world.
+import type { Accepted, AcceptedObject } from './acceptance.ts'
+import type { Peer } from './config.ts'
+import type { OwnKind } from './objects.ts'
+import { type ObjectRef, refKey } from './problem.ts'
+import { readmit } from './resolve.ts'
+import { sameValue } from './same.ts'
+import type { World } from './world.ts'
+
+/** FRR rejected a line of this version of an object. */
+export interface RejectedVersion {
+  readonly ref: ObjectRef
+  /** The field of the spec; empty when the line concerns the whole object. */
+  readonly field: string
+  /** The objects that FRR got, with that version among them. */
+  readonly sent: Accepted
+}
+
+export const RAW_CONFIG = 'raw.rawConfig'
+
+/**
+ * Replaces each rejected object by the version that FRR took last. Without such a version, the object loses the rejected field
+ * if it is useful without, and is left out otherwise.
+ */
+export function resolveWithRejections(
+  world: World & { readonly node: string },
+  taken: Accepted | undefined,
+  rejections: readonly RejectedVersion[],
+): Accepted {
+  const byObject = Map.groupBy(rejections, ({ ref }) => refKey(ref))
+  const replacements = new Map<string, readonly AnyAccepted[]>()
+  let { extras } = world.accepted.config
+  for (const [key, own] of byObject) {
+    const last = own.at(-1)!
+    const isUntried = (version: unknown) =>
+      !own.some(({ ref, sent }) => sameValue(draftIn(sent, ref), version))
+    if (last.ref.kind === 'ConfigMap') extras = [taken?.config.extras].find(isUntried) ?? ''
+    else {
+      const untried = replacementsOf(last, taken).filter(({ draft }) => isUntried(draft))
+      replacements.set(key, untried)
+    }
+  }
+  return readmit(world, replacements, extras)
+}
+
+/** The value that the object has in this configuration, with its references resolved. Undefined when it is left out. */
+export const draftIn = (accepted: Accepted | undefined, ref: ObjectRef): unknown =>
+  ref.kind === 'ConfigMap' ? accepted?.config.extras : entryIn(accepted, ref)?.draft
+
+type AnyAccepted = AcceptedObject<OwnKind>
+
+const entryIn = (accepted: Accepted | undefined, { kind, name }: ObjectRef) =>
+  accepted?.objects[kind as OwnKind].get(name)
+
+/** The preferred one first. */
+function replacementsOf(rejection: RejectedVersion, taken: Accepted | undefined): AnyAccepted[] {
+  const { ref, field, sent } = rejection
+  if (field === RAW_CONFIG) {
+    // The sessions and routes of the object stay as they are now.
+    const { object, draft } = sent.objects.FRRConfiguration.get(ref.name)!
+    const before = taken?.objects.FRRConfiguration.get(ref.name)?.draft.raw
+    const texts = [before ?? [], { priority: 0, text: '' }].flat()
+    return texts.map((raw) => ({ object, draft: { ...draft, raw } }))
+  }
+  const draft = withoutField(rejection)
+  const reduced = draft && { object: entryIn(sent, ref)!.object, draft }
+  return [entryIn(taken, ref), reduced].filter((version) => version !== undefined)
+}
+
+/** A session is useful without BFD, and with the router ID that FRR chooses. Other fields decide whom it connects, and how. */
+const OPTIONAL_IN_PEER: Readonly<Record<string, keyof Peer>> = {
+  bfdProfile: 'bfd',
+  routerID: 'routerID',
+}
+
+/** An advertisement never loses a field: a route without its communities could reach places that they keep it from. */
+function withoutField({ ref, field, sent }: RejectedVersion): AnyAccepted['draft'] | undefined {
+  const { BGPPeer, BFDProfile, AddressPool } = sent.objects
+  switch (ref.kind) {
+    case 'BGPPeer': {
+      const { draft } = BGPPeer.get(ref.name)!
+      const key = OPTIONAL_IN_PEER[field]
+      return key && { ...draft, peer: { ...draft.peer, [key]: undefined } }
+    }
+    case 'BFDProfile': {
+      // Peers may still use a profile that was deleted.
+      const draft = BFDProfile.get(ref.name)?.draft
+      return draft && { ...draft, [field]: undefined }
+    }
+    case 'AddressPool': {
+      const { draft } = AddressPool.get(ref.name)!
+      const ad = `${ref.name}${/\[\d+\]/.exec(field)}`
+      return { ...draft, bgp: draft.bgp.filter(({ name }) => name !== ad) }
+    }
+    default:
+      return undefined
+  }
+}

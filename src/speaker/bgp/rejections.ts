@@ -1,0 +1,188 @@
+// Pure. The lines that FRR rejects at present, and what the speaker sets aside for each: a version of an object, a route, or a
+// single line. Without this, one bad object would keep FRR from taking the configuration of all others.
+import type { Accepted } from '../../config/acceptance.ts'
+import {
+  draftIn,
+  type RejectedVersion,
+  resolveWithRejections,
+} from '../../config/frr-rejections.ts'
+import { type Problem, refKey } from '../../config/problem.ts'
+import { sameValue } from '../../config/same.ts'
+import type { ConfigTree } from '../../frr/syntax/tree.ts'
+import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
+import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
+import type { TracedConf } from '../../render/origins.ts'
+import { type BlameContext, originOf, rawTextsOf, versionsBehind } from './blame.ts'
+import { textOfKept, withoutLine } from './conf-edits.ts'
+import {
+  type BlamedVersion,
+  type FrrRejection,
+  problemOfFrr,
+  problemOfRoute,
+  problemOfVersion,
+} from './rejection-problems.ts'
+
+export interface RejectedAttempt {
+  readonly rejection: FrrRejection
+  readonly world: SpeakerWorld
+  /** The objects that FRR rejected, with their plan and their text before any edit. */
+  readonly sent: Accepted
+  readonly plan: BgpPlan
+  readonly conf: TracedConf
+  /** The configuration that FRR runs now. */
+  readonly running: ConfigTree
+}
+
+interface SetAsideVersion extends BlamedVersion {
+  /** The version of the world at that time. An edit deserves another try. */
+  readonly inForce: unknown
+}
+
+/** A change of the text of frr.conf, where no other version of an object can help. */
+interface LineEdit {
+  readonly rejection: FrrRejection
+  edit(text: string): string
+}
+
+export class Rejections {
+  #taken: Accepted | undefined
+  #versions: readonly SetAsideVersion[] = []
+  /** The last result of `served`. It stays the same object, because decisions about Services are remembered by it. */
+  #resolved: { inForce: Accepted; versions: unknown; served: Accepted } | undefined
+  /** By prefix. */
+  readonly #routes = new Map<string, Problem>()
+  #edits: readonly LineEdit[] = []
+  /** FRR rejects this line whatever the speaker sets aside. */
+  #unavoidable: FrrRejection | undefined
+
+  /** The objects that FRR took last from this process. */
+  get taken(): Accepted | undefined {
+    return this.#taken
+  }
+
+  get prefixes(): ReadonlySet<string> {
+    return new Set(this.#routes.keys())
+  }
+
+  get edits(): readonly LineEdit['edit'][] {
+    return this.#edits.map(({ edit }) => edit)
+  }
+
+  /** Forgets the rejections of objects that were edited since, and of routes that `wanted` lacks. */
+  forgetOutdated({ accepted }: SpeakerWorld, wanted: BgpPlan): void {
+    const edited = this.#versions.filter(
+      ({ ref, inForce }) => !sameValue(draftIn(accepted, ref), inForce),
+    )
+    // One of the suspects has the line, so all of them get another try.
+    const isSuspectEdited = edited.some(({ isSuspect }) => isSuspect)
+    if (edited.length > 0) {
+      this.#versions = this.#versions.filter(
+        (version) => !edited.includes(version) && !(version.isSuspect && isSuspectEdited),
+      )
+    }
+    for (const prefix of this.#routes.keys()) {
+      if (servicesWith(prefix, wanted).length === 0) this.#routes.delete(prefix)
+    }
+  }
+
+  /** The objects to send. Those of the world while FRR rejects none of them. */
+  served(world: SpeakerWorld): Accepted {
+    const [inForce, versions] = [world.accepted, this.#versions]
+    if (versions.length === 0) return inForce
+    if (this.#resolved?.inForce !== inForce || this.#resolved.versions !== versions) {
+      const served = resolveWithRejections(world, this.#takenIn(world), versions)
+      this.#resolved = { inForce, versions, served }
+    }
+    return this.#resolved.served
+  }
+
+  /** FRR runs these objects now. */
+  accept(served: Accepted): void {
+    this.#taken = served
+    this.#unavoidable = undefined
+  }
+
+  /** Sets aside the origin of the rejected line for the next attempt. False when nothing more can be set aside. */
+  setAside(attempt: RejectedAttempt): boolean {
+    const { world, sent, rejection, plan } = attempt
+    const context = { namespaces: world, sent, taken: this.#takenIn(world) }
+    if (this.#setAsideOrigin(attempt, context)) return true
+    // The last resort: Ferrule knows only a part of FRR's language, so a raw text may have effects that it cannot trace.
+    const isKnown = this.#unavoidable && isSameLine(this.#unavoidable, rejection)
+    if (!isKnown && this.#addVersions(rawTextsOf(plan.frr, context), attempt, true)) return true
+    this.#versions = this.#versions.filter(({ isSuspect }) => !isSuspect)
+    this.#unavoidable = rejection
+    return false
+  }
+
+  /** Allows another try of everything. */
+  clear(): void {
+    this.#versions = []
+    this.#routes.clear()
+    this.#edits = []
+    this.#unavoidable = undefined
+  }
+
+  problems(): Problem[] {
+    const ofLines = [...this.#edits.map(({ rejection }) => rejection), this.#unavoidable ?? []]
+    return [
+      ...this.#versions.map((version) => problemOfVersion(version, this.#resolved?.served)),
+      ...this.#routes.values(),
+      ...ofLines.flat().map(problemOfFrr),
+    ]
+  }
+
+  /** Until FRR takes something from this process, the versions of the last process count. */
+  #takenIn(world: SpeakerWorld): Accepted | undefined {
+    return this.#taken ?? world.acceptedBefore?.()
+  }
+
+  #setAsideOrigin(attempt: RejectedAttempt, context: BlameContext): boolean {
+    const { rejection, running, world, plan, conf } = attempt
+    const origin = originOf(rejection, conf)
+    if (origin === 'template') {
+      return this.#addEdit({ rejection, edit: (text) => withoutLine(text, rejection) })
+    }
+    if (origin === 'absent') {
+      const kept = textOfKept(running, rejection)
+      return kept !== undefined && this.#addEdit({ rejection, edit: (text) => text + kept })
+    }
+    if (this.#addVersions(versionsBehind(origin, context), attempt, false)) return true
+    const [prefix = ''] = origin.names
+    if (origin.kind !== 'route' || this.#routes.has(prefix)) return false
+    const services = servicesWith(prefix, plan)
+    this.#routes.set(prefix, problemOfRoute(services, world.namespace, rejection))
+    return true
+  }
+
+  #addVersions(
+    blamed: readonly RejectedVersion[],
+    { world, rejection }: RejectedAttempt,
+    isSuspect: boolean,
+  ): boolean {
+    const fresh = blamed
+      .filter((version) => !this.#versions.some((known) => isSameVersion(known, version)))
+      .map((version) => {
+        return { ...version, rejection, isSuspect, inForce: draftIn(world.accepted, version.ref) }
+      })
+    if (fresh.length > 0) this.#versions = [...this.#versions, ...fresh]
+    return fresh.length > 0
+  }
+
+  #addEdit(edit: LineEdit): boolean {
+    if (this.#edits.some(({ rejection }) => isSameLine(rejection, edit.rejection))) return false
+    this.#edits = [...this.#edits, edit]
+    return true
+  }
+}
+
+const servicesWith = (prefix: string, { services }: BgpPlan) =>
+  services.filter(
+    ({ bgp }) => bgp.announce && bgp.routes.some((route) => route.prefix.text === prefix),
+  )
+
+const isSameVersion = (a: RejectedVersion, b: RejectedVersion): boolean =>
+  refKey(a.ref) === refKey(b.ref) && sameValue(draftIn(a.sent, a.ref), draftIn(b.sent, b.ref))
+
+const isSameLine = (a: FrrRejection, b: FrrRejection): boolean =>
+  a.line === b.line && sameValue(a.context, b.context)
