@@ -1,15 +1,14 @@
 // `ferrule check`: finds every problem in a folder before the objects are applied, or in a cluster afterwards, and what is
 // allowed but probably not meant. Webhook, status and this command use the same words.
-import { EventEmitter, on } from 'node:events'
+
 import { existsSync, readdirSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
+import { join } from 'node:path'
 import { compareProblems, type Problem, printRef, problemAt } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
-import { isHidden, isObjectFile } from '../folder/read-tree.ts'
-import { TreeWatch } from '../folder/watch-tree.ts'
+import { isObjectFile } from '../folder/read-tree.ts'
 import { checkSyntax } from '../frr/daemons/vtysh.ts'
 import { readObjects } from '../inspect/asked-world.ts'
+import { folderChanges } from '../inspect/folder-changes.ts'
 import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
 import { remarksOnServices } from '../inspect/service-remarks.ts'
 import { describe } from '../net/describe.ts'
@@ -72,43 +71,22 @@ const otherNamespace = ({ kind, namespace }: Problem): string =>
     ? `If controller and speakers have --frrk8s-namespace=${namespace}, check with that flag.`
     : `If Ferrule runs in the namespace ${namespace}, check with --namespace ${namespace}.`
 
-/** An editor saves a file in several steps, which should cause one check. */
-const SAVE_MS = 50
-
 /** Checks now, and after each change. Returns the exit code of the last check. */
 async function again(
   check: () => Promise<number>,
   { dir, signal }: { dir: string; signal: AbortSignal },
 ): Promise<number> {
-  const root = resolve(dir)
-  const events = new EventEmitter()
-  const changes = on(events, 'change', { signal })
-  let isCheckDue = true
-  const onPath = (path: string): void => {
-    // The kubelet updates a mounted ConfigMap by replacing the link `..data`.
-    const isRead = path === root || !isHidden(basename(path)) || basename(path) === '..data'
-    if (isCheckDue || !isRead) return
-    isCheckDue = true
-    events.emit('change')
-  }
-  // After an error or the signal, `changes` has ended and listens no more.
-  const onError = (error: Error) => events.listenerCount('error') > 0 && events.emit('error', error)
-  using watch = new TreeWatch({ root, skips: isHidden, onPath, onError })
-  await watch.ready
-  isCheckDue = false
-  let last = await check()
+  let last: number | undefined
   try {
-    for await (const _ of changes) {
-      watch.resync()
-      await setTimeout(SAVE_MS, undefined, { signal })
-      isCheckDue = false
-      print(`\n${new Date().toLocaleTimeString()}`)
+    for await (const _ of folderChanges(dir, signal)) {
+      if (last !== undefined) print(`\n${new Date().toLocaleTimeString()}`)
       last = await check()
     }
   } catch (error) {
     if (!signal.aborted) throw error
   }
-  return last
+  // Without a check, the folder may have problems.
+  return last ?? 1
 }
 
 async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
