@@ -252,7 +252,10 @@ class ReplayedSpeaker implements AsyncDisposable {
       serviceBgpStatusMax: 0,
       ...PLAN_FLAGS,
     }
-    const source = { writeStatusObjects: async () => {} } as unknown as ObjectSource
+    const source = {
+      setStatusObjects: () => {},
+      settled: async () => {},
+    } as unknown as ObjectSource
     const metrics = new Metrics({ speaker: true })
     const component = new Speaker(options, {
       source,

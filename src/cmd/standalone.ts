@@ -32,7 +32,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const node = flags.nodeName || hostname()
   await using accepted = await AcceptedFile.open({ ...flags, log })
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
-  const components = [new Controller({ source, log, metrics }), speaker.component]
+  const components = [new Controller({ source, log, metrics, hasSpeaker: true }), speaker.component]
   const { livez } = speaker
   return await runComponents({ source, flags, log, metrics, components, signal, livez, accepted })
 }

@@ -1,4 +1,4 @@
-// The controller's pass: plans the addresses of all Services, writes them to the Services, and reports what changed.
+// The controller's pass: plans the addresses of all Services, hands them to the source, and reports what changed.
 import { problemsOfController } from '../config/concerned.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
@@ -7,12 +7,10 @@ import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
 import type { Metrics } from '../metrics/record.ts'
 import type { ProcessComponent } from '../process/component.ts'
-import { StatusWriter } from '../process/status-writer.ts'
 import type { Log } from '../program/log.ts'
 import {
   ControllerMemo,
   type ControllerPlan,
-  type PoolStatus,
   planController,
 } from '../reconciler/controller/plan.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
@@ -22,14 +20,15 @@ import {
   configurationState,
   reporterLabels,
 } from '../report/status-objects.ts'
-import { together } from '../tasks/at-once.ts'
 
 export interface ControllerEdges {
   readonly source: ObjectSource
   readonly log: Log
   readonly metrics: Metrics
   /** Sends a Kubernetes event to the users of a Service. */
-  readonly record?: (told: ObjectEvent) => void
+  readonly record?: (event: ObjectEvent) => void
+  /** A speaker plans next in this process. Its first plan needs the addresses, or it would withdraw their routes. */
+  readonly hasSpeaker?: boolean
 }
 
 export class Controller implements ProcessComponent {
@@ -37,29 +36,14 @@ export class Controller implements ProcessComponent {
   readonly #edges: ControllerEdges
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
-  readonly #statuses: StatusWriter
   #plan: ControllerPlan | undefined
   #warnings: readonly Problem[] = []
-  readonly #pools: StatusWriter<PoolWish>
-  /** The last pool statuses. An unchanged one stays the same object, so that it is not written again. */
-  #counted: readonly CountedPool[] = []
   #state: ConfigurationState | undefined
   /** Services whose status the API server rejects. */
   #rejected: readonly Problem[] = []
 
   constructor(edges: ControllerEdges) {
     this.#edges = edges
-    const { source, log } = edges
-    this.#statuses = new StatusWriter({
-      write: ({ kind, labels, objects }) => source.writeStatusObjects(kind, labels, objects),
-      log,
-    })
-    this.#pools = new StatusWriter<PoolWish>({
-      write: ({ objects }) =>
-        together(objects.map(({ name, status }) => source.writePoolStatus(name, status))),
-      log,
-      everyMs: POOLS_EVERY_MS,
-    })
   }
 
   plan(): ControllerPlan | undefined {
@@ -79,7 +63,7 @@ export class Controller implements ProcessComponent {
   }
 
   async pass(world: World): Promise<void> {
-    const { source, metrics } = this.#edges
+    const { source, metrics, hasSpeaker } = this.#edges
     const plan = planController(world, {
       previous: this.#plan,
       memo: this.#memo,
@@ -88,20 +72,19 @@ export class Controller implements ProcessComponent {
     const previous = this.#plan
     this.#plan = plan
     metrics.recordController(plan)
-    this.#tell(world, previous, plan)
-    this.#tellRejected(world)
+    this.#recordEvents(world, previous, plan)
+    this.#recordRejections(world)
     this.#warn(world)
     this.#report(world)
-    this.#count(plan)
-    const pools = new Set(plan.pools.keys())
-    await together([source.writeServiceStatuses(plan.writes), source.removeOrphans(pools)])
+    source.setPoolStatuses(plan.pools)
+    source.setServiceStatuses(plan.writes)
+    if (hasSpeaker && !previous) await source.settled()
+    // The queue repeats the write. The failed pass puts it into the log, the metrics and the status page.
+    const failure = source.writeFailure()
+    if (failure) throw failure
   }
 
-  finish(): Promise<void> {
-    return together([this.#statuses.finish(), this.#pools.finish()])
-  }
-
-  #tell(world: World, previous: ControllerPlan | undefined, plan: ControllerPlan): void {
+  #recordEvents(world: World, previous: ControllerPlan | undefined, plan: ControllerPlan): void {
     for (const { key, type, reason, message } of serviceEvents(previous, plan)) {
       const service = world.services.get(key)
       if (service) this.#edges.record?.({ involved: involvedOf(service), type, reason, message })
@@ -111,7 +94,7 @@ export class Controller implements ProcessComponent {
   }
 
   /** The log and the status page have these problems like all others. */
-  #tellRejected({ problems, services }: World): void {
+  #recordRejections({ problems, services }: World): void {
     const known = new Set(this.#rejected.map(printProblem))
     this.#rejected = problems.filter(({ code }) => code === STATUS_REFUSED)
     for (const problem of this.#rejected) {
@@ -137,31 +120,6 @@ export class Controller implements ProcessComponent {
     const findings = [...this.problemsIn(world), ...this.#warnings]
     this.#state = configurationState(reporter, findings, world.now, this.#state)
     const labels = reporterLabels(reporter)
-    this.#statuses.wish({ kind: 'ConfigurationState', labels, objects: [this.#state] })
-  }
-
-  #count({ pools }: ControllerPlan): void {
-    const known = new Map(this.#counted.map((pool) => [pool.name, pool]))
-    this.#counted = [...pools].map(([name, status]) => {
-      const before = known.get(name)
-      return before && countersOf(before.status) === countersOf(status) ? before : { name, status }
-    })
-    this.#pools.wish({ kind: 'IPAddressPool', objects: this.#counted })
+    this.#edges.source.setStatusObjects('ConfigurationState', labels, [this.#state])
   }
 }
-
-interface CountedPool {
-  readonly name: string
-  readonly status: PoolStatus
-}
-
-interface PoolWish {
-  readonly kind: 'IPAddressPool'
-  readonly objects: readonly CountedPool[]
-}
-
-/** A thousand new Services change the counters of a pool a thousand times. Users need only the last values. */
-const POOLS_EVERY_MS = 1_000
-
-const countersOf = (pool: PoolStatus): string =>
-  [pool.assignedIPv4, pool.assignedIPv6, pool.availableIPv4, pool.availableIPv6].join()

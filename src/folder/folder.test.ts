@@ -13,6 +13,7 @@ import test from 'node:test'
 import { parse } from 'yaml'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
+import { writeObjects, writeServices } from '../../test/support/settled-writes.ts'
 import type { Service } from '../api/core.ts'
 import { type Folder, openFolder } from './folder.ts'
 
@@ -229,7 +230,7 @@ test('keeps the objects when an empty directory takes the place of the folder, a
 const service = (folder: Folder) => folder.takeChanges()[0]?.object as Service | undefined
 const ingressOf = (folder: Folder) => service(folder)?.status.loadBalancer.ingress[0]?.ip
 const write = (folder: Folder, ip: string, pool: string | null = 'p') =>
-  folder.writeServiceStatuses([{ key: 'default/a', ingress: [{ ip }], annotation: pool }])
+  writeServices(folder, [{ key: 'default/a', ingress: [{ ip }], annotation: pool }])
 
 test('writes whole statuses, which other processes read, and does not report them as changes', async () => {
   using files = temporaryFolder({ 'a.yaml': serviceYaml('a') })
@@ -275,17 +276,21 @@ test('removes the status of a deleted object, but not of one that cannot be read
   const path = files.path('.status/Service/default/a.yaml')
   {
     await using folder = open(files)
+    service(folder)
     await write(folder, '10.0.0.1')
+    assert.ok(existsSync(path))
   }
   files.write('a.yaml', 'kind: [\n')
   {
     await using folder = open(files)
-    await folder.removeOrphans(new Set())
+    folder.setPoolStatuses(new Map())
+    await folder.settled()
     assert.ok(existsSync(path))
   }
   files.write('a.yaml', '# nothing\n')
   await using folder = open(files)
-  await folder.removeOrphans(new Set())
+  folder.setPoolStatuses(new Map())
+  await folder.settled()
   assert.ok(!existsSync(path))
 })
 
@@ -297,7 +302,7 @@ test('a Service keeps its address when the file of its status is deleted, and th
   service(folder)
   files.remove('.status')
   await eventually(() => assert.equal(ingressOf(folder), '10.0.0.1'))
-  await folder.writeServiceStatuses([])
+  await writeServices(folder, [])
   assert.match(readFileSync(files.path('.status/Service/default/a.yaml'), 'utf8'), /10\.0\.0\.1/)
   // A new Service of the same name does not inherit the address.
   files.remove('a.yaml')
@@ -318,7 +323,8 @@ test('makes the status objects with a label exactly the wanted ones, and keeps o
   })
   const path = (name: string) => files.path(`.status/ServiceBGPStatus/m/${name}.yaml`)
   const set = (node: string, ...names: string[]) =>
-    folder.writeStatusObjects(
+    writeObjects(
+      folder,
       'ServiceBGPStatus',
       { 'metallb.io/node': node },
       names.map((name) => status(node, name)),
@@ -335,6 +341,7 @@ test('makes the status objects with a label exactly the wanted ones, and keeps o
 test('the error about a status that cannot be written names the file', async () => {
   using files = temporaryFolder({ 'a.yaml': serviceYaml('a'), '.status': 'a file' })
   await using folder = open(files)
+  service(folder)
   await assert.rejects(
     write(folder, '10.0.0.1'),
     /cannot write .*\.status\/Service\/default\/a\.yaml/,

@@ -1,8 +1,8 @@
-// A folder of YAML files as an `ObjectSource`, with the statuses under `.status/`. Handles the events and the
-// writes. `folder-files.ts` reads the user's files, `status-folder.ts` the statuses.
+// A folder of YAML files as an `ObjectSource`, with the statuses under `.status/`. Handles the events.
+// `folder-files.ts` reads the user's files, `status-folder.ts` the statuses, and `folder-writes.ts` writes them.
 import { statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
+import type { Labels } from '../api/selector.ts'
 import { parseObject } from '../config/parse.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
 import type {
@@ -11,15 +11,15 @@ import type {
   PoolCounters,
   ServiceWrite,
   StatusObject,
+  Takeover,
 } from '../kube/source.ts'
-import { isRival, type Takeover } from '../kube/source.ts'
 import type { FileObject } from './file-objects.ts'
 import type { FileSet } from './file-set.ts'
 import { FolderFiles } from './folder-files.ts'
+import { FolderWrites } from './folder-writes.ts'
 import { isHidden, ReadTree } from './read-tree.ts'
-import { StatusFolder, type WholeObject } from './status-folder.ts'
+import { StatusFolder } from './status-folder.ts'
 import { TreeWatch } from './watch-tree.ts'
-import { forEachFile } from './write-file.ts'
 
 export interface FolderOptions {
   readonly dir: string
@@ -27,6 +27,8 @@ export interface FolderOptions {
   readonly namespace: string
   /** A file or directory cannot be watched or read. Objects that were read before stay in force. */
   readonly onError: (error: Error) => void
+  /** A status object cannot be written. Called once until all can. */
+  readonly onWriteError?: (error: Error) => void
   /** False: read the folder once. */
   readonly watch?: boolean
   /** True: never write into the folder. */
@@ -56,16 +58,13 @@ export class Folder implements ObjectSource {
   readonly #status: StatusFolder
   readonly #statusDir: string
   readonly #dirtyStatus = new Set<string>()
-  /** Kinds of status objects whose files have been read. */
-  readonly #readKinds = new Set<string>()
+  readonly #writes: FolderWrites
   readonly #touched = new Set<string>()
   readonly #watches: TreeWatch[] = []
   readonly #rescan: NodeJS.Timeout | undefined
   #reading: NodeJS.Immediate | undefined
   #return: NodeJS.Timeout | undefined
   #dirty: () => void = () => {}
-  /** Set when an object is deleted. Looking at every status is slow in a large folder. */
-  #mayHaveOrphans = true
 
   constructor(options: FolderOptions) {
     const { dir, namespace, onError, isReadOnly = false } = options
@@ -84,6 +83,13 @@ export class Folder implements ObjectSource {
     using _held = this.#tree.hold()
     this.#user = new FolderFiles({ tree: this.#tree, namespace, onStill, onError, isReadOnly })
     this.#status = new StatusFolder(this.#statusDir, this.#tree)
+    this.#writes = new FolderWrites({
+      ...options,
+      user: this.#user,
+      status: this.#status,
+      dirtyStatus: this.#dirtyStatus,
+      onChange: () => this.#dirty(),
+    })
   }
 
   onChange(dirty: () => void): void {
@@ -98,13 +104,19 @@ export class Folder implements ObjectSource {
     this.#dirtyStatus.clear()
     // An object with a mistake stays at the version before it.
     const earlier = this.#user.takeEarlier().map((entry) => this.#changeTo(entry))
-    return [...earlier, ...[...keys].map((key) => this.#changeOf(key))]
+    const changes = [...earlier, ...[...keys].map((key) => this.#changeOf(key))]
+    for (const change of changes) this.#writes.noteTaken(change)
+    return changes
   }
 
   problems(): readonly Problem[] {
     const file = { kind: 'File', namespace: '', name: this.#options.dir, path: '' }
     const { files } = this.#user
-    const found = [...files.problems(), ...this.#status.problems()]
+    const found = [
+      ...files.problems(),
+      ...this.#status.problems(),
+      ...this.#writes.controller.problems(),
+    ]
     const remarks = found.length > 0 ? [] : remarksOnFiles(files)
     const inFolder = [...found, ...remarks.map((remark) => ({ ...file, ...remark }))]
     if (!this.#user.isGone) return inFolder
@@ -116,75 +128,28 @@ export class Folder implements ObjectSource {
     return this.#user.mayHold(name)
   }
 
-  async writeServiceStatuses(writes: readonly ServiceWrite[]): Promise<void> {
-    const missing = this.#status.missing
-    if (writes.length + missing.length > 0) this.#assertPresent()
-    await forEachFile(missing, async (key) => {
-      const entry = this.#user.files.entry(key)
-      if (entry) await this.#status.write(key, this.#status.complete(key, entry.raw))
-    })
-    await forEachFile(writes, async (write) => {
-      const key = `Service/${write.key}`
-      const entry = this.#user.files.entry(key)
-      // The Service was deleted after the plan was made.
-      if (!entry) return
-      const whole = withService(this.#status.complete(key, entry.raw), entry.ref, write)
-      if (!(await this.#status.write(key, whole))) return
-      this.#dirtyStatus.add(key)
-      this.#dirty()
-    })
+  setServiceStatuses(writes: readonly ServiceWrite[]): void {
+    this.#writes.setServices(writes)
   }
 
-  async writePoolStatus(name: string, counters: PoolCounters): Promise<void> {
-    const key = `IPAddressPool/${this.#options.namespace}/${name}`
-    this.#assertPresent()
-    const entry = this.#user.files.entry(key)
-    const { assignedIPv4, assignedIPv6, availableIPv4, availableIPv6 } = counters
-    const status = { assignedIPv4, assignedIPv6, availableIPv4, availableIPv6 }
-    if (entry) await this.#status.write(key, { ...entry.raw, status } as WholeObject)
+  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void {
+    this.#writes.setPools(pools)
   }
 
-  async writeStatusObjects(
-    kind: string,
-    labels: Readonly<Record<string, string>>,
-    wanted: readonly StatusObject[],
-  ): Promise<void> {
-    this.#assertPresent()
-    if (!this.#readKinds.has(kind)) this.#status.readKind(kind)
-    this.#readKinds.add(kind)
-    const keep = new Set(wanted.map(keyOfStatus))
-    const hasLabels = (key: string) =>
-      Object.entries(labels).every(([name, value]) => this.#status.labels(key)[name] === value)
-    const stale = this.#status.keys(kind).filter((key) => hasLabels(key) && !keep.has(key))
-    await this.#status.remove(stale)
-    await forEachFile(wanted, async (object) => {
-      await this.#status.write(keyOfStatus(object), object)
-    })
+  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void {
+    this.#writes.setObjects(kind, labels, desired)
   }
 
-  async removeRivals(kind: string, taken: Takeover): Promise<void> {
-    this.#assertPresent()
-    // Other processes may write into this folder too. Read their latest statuses first.
-    this.#status.readKind(kind)
-    const all = this.#status.keys(kind)
-    await this.#status.remove(all.filter((key) => isRival(this.#status.labels(key), taken)))
+  writeFailure(): Error | undefined {
+    return this.#writes.controller.failure()
   }
 
-  async removeOrphans(pools: ReadonlySet<string>): Promise<void> {
-    // An object that cannot be read at the moment must not lose its address.
-    if (!this.#mayHaveOrphans || !this.#user.isComplete) return
-    this.#mayHaveOrphans = false
-    const saved = ['Service', 'IPAddressPool'].flatMap((kind) => this.#status.keys(kind))
-    const orphans = new Set(saved.filter((key) => !this.#user.files.entry(key)))
-    const inForce = [...pools].map((name) => `IPAddressPool/${this.#options.namespace}/${name}`)
-    const spared = orphans.intersection(new Set(inForce))
-    if (spared.size > 0) this.#mayHaveOrphans = true
-    try {
-      await this.#status.remove(orphans.difference(spared))
-    } catch (error) {
-      this.#mayHaveOrphans = true
-      throw error
-    }
+  settled(kind?: string): Promise<void> {
+    return this.#writes.flush(kind)
+  }
+
+  removeRivals(kind: string, takeover: Takeover): Promise<void> {
+    return this.#writes.removeRivals(kind, takeover)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -193,21 +158,13 @@ export class Folder implements ObjectSource {
     clearTimeout(this.#return)
     clearImmediate(this.#reading)
     this.#dirty = () => {}
+    await this.#writes.stop()
     await this.#user[Symbol.asyncDispose]()
-  }
-
-  /** Throws when the folder is missing. A status would go into whatever directory is in its place. */
-  #assertPresent(): void {
-    if (this.#user.isGone) throw new Error(`${this.#options.dir} is gone; no status is written`)
   }
 
   #changeOf(key: string): ObjectChange {
     const entry = this.#user.files.entry(key)
-    if (!entry) {
-      this.#mayHaveOrphans = true
-      return { ref: refOfKey(key) }
-    }
-    return this.#changeTo(entry)
+    return entry ? this.#changeTo(entry) : { ref: refOfKey(key) }
   }
 
   #changeTo({ key, ref, raw }: FileObject): ObjectChange {
@@ -295,25 +252,7 @@ function remarksOnFiles(files: FileSet): Pick<Problem, 'code' | 'message' | 'sev
   return [{ code: 'other-file', message, severity: 'note' }]
 }
 
-/** No namespace can have this name. */
-const NO_NAMESPACE = '_cluster'
-
-const keyOfStatus = ({ kind, metadata }: StatusObject): string =>
-  `${kind}/${metadata.namespace ?? NO_NAMESPACE}/${metadata.name}`
-
 function refOfKey(key: string): ObjectRef {
   const [kind = '', namespace = '', name = ''] = key.split('/')
   return { kind, namespace, name }
-}
-
-function withService(whole: WholeObject, ref: ObjectRef, write: ServiceWrite): WholeObject {
-  const changed = { ...whole.metadata.annotations, [ALLOCATED_FROM_POOL]: write.annotation }
-  const annotations = Object.fromEntries(
-    Object.entries(changed).filter((entry): entry is [string, string] => entry[1] !== null),
-  )
-  return {
-    ...whole,
-    metadata: { ...whole.metadata, namespace: ref.namespace, annotations },
-    status: { ...(whole.status as object | undefined), loadBalancer: { ingress: write.ingress } },
-  }
 }

@@ -9,7 +9,7 @@ import type { RawObject } from '../api/kinds.ts'
 import type { Problem } from '../config/problem.ts'
 import type { ServiceReport } from '../kube/cluster/service-reports.ts'
 import { isHidden, ReadTree } from './read-tree.ts'
-import { forEachFile, writeWhole } from './write-file.ts'
+import { writeWhole } from './write-file.ts'
 
 /** Annotations that only Ferrule sets. Their values in the user's file do not count. */
 const OWNED = [ALLOCATED_FROM_POOL]
@@ -37,8 +37,6 @@ export class StatusFolder {
   readonly #saved = new Map<string, Saved>()
   /** Services whose file has been deleted. Their last status stays in force as long as the Service exists. */
   readonly #missing = new Set<string>()
-  /** The last written object, to recognise the same one without printing it. */
-  readonly #written = new Map<string, WholeObject>()
   readonly #unreadable = new Map<string, string>()
 
   constructor(root: string, tree: ReadTree) {
@@ -75,13 +73,11 @@ export class StatusFolder {
     }
     this.#unreadable.delete(key)
     this.#saved.set(key, savedFrom(object, text))
-    this.#written.delete(key)
     return true
   }
 
   #readGone(key: string): boolean {
     this.#unreadable.delete(key)
-    this.#written.delete(key)
     if (!key.startsWith('Service/')) return this.#saved.delete(key)
     if (!this.#saved.has(key) || this.#missing.has(key)) return false
     this.#missing.add(key)
@@ -96,7 +92,6 @@ export class StatusFolder {
   forget(key: string): void {
     this.#missing.delete(key)
     this.#saved.delete(key)
-    this.#written.delete(key)
   }
 
   /** Reads the file or directory that an event is about. Returns the keys of the changed objects. */
@@ -137,7 +132,6 @@ export class StatusFolder {
 
   /** Writes the file if its content differs. Returns whether it did. */
   async write(key: string, object: WholeObject): Promise<boolean> {
-    if (this.#written.get(key) === object) return false
     // Without line breaks inside values, the text is half as long and printed twice as fast.
     const text = stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })
     const saved = savedFrom(object, text)
@@ -145,15 +139,12 @@ export class StatusFolder {
     if (isNew) await writeWhole(this.pathOf(key), text, dirname(this.root))
     this.#missing.delete(key)
     this.#saved.set(key, saved)
-    this.#written.set(key, object)
     return isNew
   }
 
-  async remove(keys: Iterable<string>): Promise<void> {
-    await forEachFile(keys, async (key) => {
-      await rm(this.pathOf(key), { force: true })
-      this.forget(key)
-    })
+  async remove(key: string): Promise<void> {
+    if (this.#saved.has(key)) await rm(this.pathOf(key), { force: true })
+    this.forget(key)
   }
 
   /** Reads the statuses of a kind that is not watched. Other components may have written them. */

@@ -39,13 +39,25 @@ export const STATUS_REFUSED = 'status-refused'
 /** The words of such a problem, by which `ferrule explain` finds it in a ConfigurationState. */
 export const API_REJECTS = 'the API server rejects the write of'
 
-/** The status of an IPAddressPool. An IPv6 pool can have more addresses than a JavaScript number can count. */
-export interface PoolCounters {
-  readonly assignedIPv4: bigint
-  readonly assignedIPv6: bigint
-  readonly availableIPv4: bigint
-  readonly availableIPv6: bigint
+export const keepsChanging = (rival: string): string =>
+  `${rival} keeps changing its status, which Ferrule writes; exclude this kind from what that program manages`
+
+/** The time between two writes of one object, for kinds that change often. Users need only the last value. */
+export const WRITE_EVERY_MS: Readonly<Record<string, number>> = {
+  // A thousand new Services change the counters of a pool a thousand times.
+  IPAddressPool: 1_000,
+  BGPSessionState: 500,
 }
+
+export const POOL_COUNTERS = [
+  'assignedIPv4',
+  'assignedIPv6',
+  'availableIPv4',
+  'availableIPv6',
+] as const
+
+/** The status of an IPAddressPool. An IPv6 pool can have more addresses than a JavaScript number can count. */
+export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>>
 
 export interface ObjectSource extends AsyncDisposable {
   /** Resolves when every object has been read once. Call `takeChanges` only after that. */
@@ -54,8 +66,8 @@ export interface ObjectSource extends AsyncDisposable {
   onChange(dirty: () => void): void
   /**
    * Returns the objects that differ from the last call, each once in its latest state; the first call
-   * returns every object. Ferrule's own writes are included as soon as their promise has resolved.
-   * Otherwise the next pass would plan on a world without the writes of the last one.
+   * returns every object. Ferrule's own writes are included as soon as they have succeeded, without
+   * waiting for a watch.
    */
   takeChanges(): ObjectChange[]
   /**
@@ -74,28 +86,26 @@ export interface ObjectSource extends AsyncDisposable {
    */
   outage?(kind?: string): string | undefined
   /**
-   * Like every write here, this one sends nothing when the current state is already right. It does not fail for a
-   * Service whose status is rejected: that is one of the `problems`.
+   * Replaces the desired statuses of Services. Like the two methods below, it returns at once. A queue writes what differs,
+   * and repeats what fails. A status that the API server rejects becomes one of the `problems`.
    */
-  writeServiceStatuses(writes: readonly ServiceWrite[]): Promise<void>
-  /** The writes do not wait for an answer that is late. This resolves when all of them have ended. */
-  settled?(): Promise<void>
-  writePoolStatus(name: string, counters: PoolCounters): Promise<void>
+  setServiceStatuses(writes: readonly ServiceWrite[]): void
+  /** Takes the counters of all pools in force, by name. */
+  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void
   /**
-   * Makes the status objects of this kind with these labels exactly the wanted ones: creates, corrects and
+   * Makes the status objects of this kind with these labels exactly the desired ones: creates, corrects and
    * removes. Pass an unchanged status as the same object; that costs no comparison.
    */
-  writeStatusObjects(kind: string, labels: Labels, wanted: readonly StatusObject[]): Promise<void>
+  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void
+  /** Why the status of a Service or a pool cannot be written at the moment, other than by a rejection of that object. */
+  writeFailure(): Error | undefined
+  /** Waits for all writes, or for those of one kind of status objects. Throws when one has failed, other than by a rejection. */
+  settled(kind?: string): Promise<void>
   /**
    * Removes, once, the status objects of this kind by which other nodes claim Services that this node has
    * taken over. If the other node is dead, it cannot remove them itself.
    */
   removeRivals(kind: string, takeover: Takeover): Promise<void>
-  /**
-   * Removes statuses that Ferrule wrote for objects that no longer exist. `pools` names the pools in force: one that was
-   * deleted a moment ago keeps its status, because it may come back.
-   */
-  removeOrphans(pools: ReadonlySet<string>): Promise<void>
 }
 
 export interface Takeover {

@@ -29,7 +29,7 @@ export interface OpenedSource extends AsyncDisposable {
   readonly source: ObjectSource
   readonly leadership: Leadership
   /** Sends a Kubernetes event. Does nothing for a folder, where users read the log instead. */
-  readonly record: (told: ObjectEvent) => void
+  readonly record: (event: ObjectEvent) => void
   /** Undefined for a folder. */
   readonly client?: Client
   readonly traffic?: ApiView
@@ -61,6 +61,7 @@ export async function openSource(options: OpenSourceOptions): Promise<OpenedSour
     dir: flags.objects,
     namespace: flags.namespace,
     onError,
+    onWriteError: logWriteError(log),
     watch: !flags.once,
     rescanMs: flags.rescanMs,
   })
@@ -71,6 +72,10 @@ export async function openSource(options: OpenSourceOptions): Promise<OpenedSour
     [Symbol.asyncDispose]: () => source[Symbol.asyncDispose](),
   }
 }
+
+/** For the first of a row of failed writes. */
+export const logWriteError = (log: Log) => (error: Error) =>
+  log.error({ op: 'status', error }, 'cannot write statuses; trying again')
 
 async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> {
   const { flags, log, component, host, leads = component === 'controller' } = options
@@ -91,8 +96,6 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
       frrk8sNamespace,
       podName,
       ...(lease ? { fence: lease.fence } : {}),
-      // There is no later pass for what a late answer has held up.
-      ...(flags.once ? { lateMs: 60_000 } : {}),
       onError: (error) => log.error({ op: 'kube', error }, 'a request to the API server failed'),
       onRecovered: (sentence) => log.info({ op: 'kube' }, sentence),
       onNote: (sentence) => log.debug({ op: 'kube' }, sentence),
@@ -112,7 +115,7 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
     source,
     client,
     leadership: lease?.leadership ?? ALWAYS,
-    record: (told) => events.record(told),
+    record: (event) => events.record(event),
     traffic: { requests: client.requests, events: () => events.counts },
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   }

@@ -18,6 +18,7 @@ import { openEvents } from '../../src/kube/write/events.ts'
 import { NAMESPACE } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { writeObjects, writeServices } from '../support/settled-writes.ts'
 import { poolOf, Reader, sourceContract, webService } from '../support/source-contract.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { Gate } from './support/gate.ts'
@@ -183,7 +184,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     const { cluster } = opened
     await cluster.ready
     const reader = new Reader(cluster)
-    await cluster.writeStatusObjects('ServiceBGPStatus', NODE_LABELS, [bgpStatus])
+    await writeObjects(cluster, 'ServiceBGPStatus', NODE_LABELS, [bgpStatus])
     // Versions must count further than the API server itself counts at its start.
     for (let port = 1; port <= 100; port++) await put(webService('our-b', port))
     await put(webService('our-later'))
@@ -218,13 +219,13 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     const write = { key: 'default/our-web', ingress: [{ ip: '192.0.2.1' }], annotation: null }
     // The plan is older than this change, even if the source has not received the change yet.
     await put(webService('our-web', 81))
-    await cluster.writeServiceStatuses([write])
+    await writeServices(cluster, [write])
     assert.deepEqual((await read('Service', 'our-web'))?.status, { loadBalancer: {} })
     await eventually(() => {
       reader.take()
       assert.equal(reader.service('our-web')?.spec.ports[0]?.port, 81)
     })
-    await cluster.writeServiceStatuses([write])
+    await writeServices(cluster, [write])
     assert.match(printExact((await read('Service', 'our-web'))?.status), /192\.0\.2\.1/)
   })
 
@@ -236,7 +237,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     await cluster.ready
     const reader = new Reader(cluster)
     reader.take()
-    await cluster.writeServiceStatuses([
+    await writeServices(cluster, [
       { key: 'default/our-web', ingress: [{ ip: '192.0.2.1' }], annotation: null },
     ])
     reader.take()
@@ -246,7 +247,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     const written = () => client.requests.get('PATCH services/status 200')
     const before = written()
     assert.ok(before)
-    await cluster.writeServiceStatuses([{ key: 'default/our-web', ingress, annotation: null }])
+    await writeServices(cluster, [{ key: 'default/our-web', ingress, annotation: null }])
     assert.equal(written(), before)
   })
 
@@ -258,7 +259,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
     await cluster.ready
     cluster.takeChanges()
     const write = { key: 'default/our-web', ingress: [{ ip: 'nowhere' }], annotation: null }
-    await cluster.writeServiceStatuses([write])
+    await writeServices(cluster, [write])
     const problems = cluster.problems().map(printProblem).join()
     assert.match(problems, /^Service default\/our-web: the API server rejects .*nowhere/)
   })
@@ -266,7 +267,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
   test('status objects that a user deletes or edits are restored', async () => {
     await clean()
     await using opened = await open({ component: 'speaker' })
-    await opened.cluster.writeStatusObjects('ServiceBGPStatus', NODE_LABELS, [bgpStatus])
+    await writeObjects(opened.cluster, 'ServiceBGPStatus', NODE_LABELS, [bgpStatus])
     const isRestored = async () =>
       assert.deepEqual((await read('ServiceBGPStatus', 'our-web'))?.status, bgpStatus.status)
     await isRestored()
@@ -310,7 +311,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
 
       await using opened = await open({ component })
       const write = (state: typeof old) =>
-        opened.cluster.writeStatusObjects('ConfigurationState', labels, [state])
+        writeObjects(opened.cluster, 'ConfigurationState', labels, [state])
       for (const state of [old, stateOf('worse'), stateOf('')]) {
         await write(state)
         assert.deepEqual((await read('ConfigurationState', name))?.status, state.status)

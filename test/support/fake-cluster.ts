@@ -53,8 +53,6 @@ export async function fakeCluster(
     component: 'controller',
     namespace: NAMESPACE,
     onError: ({ message }) => errors.push(message),
-    // A busy machine must not make an answer late.
-    lateMs: 600_000,
     ...options,
   })
   return {

@@ -8,6 +8,7 @@ import type { RawObject } from '../../src/api/kinds.ts'
 import type { ObjectChange, ObjectSource, StatusObject } from '../../src/kube/source.ts'
 import { NAMESPACE } from './build.ts'
 import { eventually } from './eventually.ts'
+import { writeCounters, writeObjects, writeServices } from './settled-writes.ts'
 
 export interface SourceUnderTest extends AsyncDisposable {
   readonly source: ObjectSource
@@ -131,7 +132,7 @@ export function sourceContract(what: string, open: OpenSource): void {
     await source.ready
     const reader = new Reader(source)
     reader.take()
-    await source.writeServiceStatuses([address('our-web', '192.0.2.1')])
+    await writeServices(source, [address('our-web', '192.0.2.1')])
     reader.take()
     assert.deepEqual(reader.addresses('our-web'), ['192.0.2.1'])
     assert.equal(reader.service('our-web')?.metadata.annotations[ALLOCATED_FROM_POOL], 'a')
@@ -139,14 +140,14 @@ export function sourceContract(what: string, open: OpenSource): void {
     assert.match(stored ?? '', /192\.0\.2\.1/)
 
     const { ingress } = reader.service('our-web')!.status.loadBalancer
-    await source.writeServiceStatuses([{ ...address('our-web', '192.0.2.1'), ingress }])
+    await writeServices(source, [{ ...address('our-web', '192.0.2.1'), ingress }])
     // Changes arrive in order. A change that an echo or a second write caused would arrive before
     // this one.
     await it.put(webService('our-last'))
     await reader.knows('our-last', 'our-web')
     assert.equal(await it.status('Service', 'our-web'), stored)
 
-    await source.writeServiceStatuses([address('our-web')])
+    await writeServices(source, [address('our-web')])
     reader.take()
     assert.deepEqual(reader.addresses('our-web'), [])
     assert.equal(reader.service('our-web')?.metadata.annotations[ALLOCATED_FROM_POOL], undefined)
@@ -157,7 +158,7 @@ export function sourceContract(what: string, open: OpenSource): void {
     await it.source.ready
     const reader = new Reader(it.source)
     reader.take()
-    await it.source.writeServiceStatuses([address('our-web', '192.0.2.1')])
+    await writeServices(it.source, [address('our-web', '192.0.2.1')])
     await it.put(webService('our-web', 81))
     await eventually(() => {
       reader.take()
@@ -172,8 +173,8 @@ export function sourceContract(what: string, open: OpenSource): void {
     const reader = new Reader(it.source)
     await reader.knows('our-web')
     await it.remove('Service', 'our-web')
-    await it.source.writeServiceStatuses([address('our-web', '192.0.2.1'), address('our-none')])
-    await it.source.writePoolStatus('our-none', countersOf(1n))
+    await writeServices(it.source, [address('our-web', '192.0.2.1'), address('our-none')])
+    await writeCounters(it.source, 'our-none', countersOf(1n))
     await reader.knows()
   })
 
@@ -182,7 +183,7 @@ export function sourceContract(what: string, open: OpenSource): void {
     await it.source.ready
     it.source.takeChanges()
     const large = 2n ** 63n - 1n
-    await it.source.writePoolStatus('our-pool', countersOf(large))
+    await writeCounters(it.source, 'our-pool', countersOf(large))
     assert.match((await it.status('IPAddressPool', 'our-pool')) ?? '', new RegExp(`${large}\\b`))
     assert.deepEqual(new Reader(it.source).take(), [], 'a new status must cause no change')
   })
@@ -191,9 +192,9 @@ export function sourceContract(what: string, open: OpenSource): void {
     await using it = await open([])
     const { source } = it
     const write = (...wanted: StatusObject[]) =>
-      source.writeStatusObjects('ServiceBGPStatus', LABELS, wanted)
+      writeObjects(source, 'ServiceBGPStatus', LABELS, wanted)
     const other = { 'metallb.io/node': 'n2' }
-    await source.writeStatusObjects('ServiceBGPStatus', other, [bgpStatus('our-n2', [], other)])
+    await writeObjects(source, 'ServiceBGPStatus', other, [bgpStatus('our-n2', [], other)])
     const [a, b] = [bgpStatus('our-a', ['r1']), bgpStatus('our-b', ['r1'])]
     await write(a, b)
     assert.match((await it.status('ServiceBGPStatus', 'our-a')) ?? '', /r1/)

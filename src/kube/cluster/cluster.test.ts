@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { NAMESPACE } from '../../../test/support/build.ts'
 import { eventually } from '../../../test/support/eventually.ts'
-import { type Intercept, reject } from '../../../test/support/fake-api-server.ts'
+import { type Intercept, reject, reply } from '../../../test/support/fake-api-server.ts'
 import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
+import { writeCounters, writeObjects, writeServices } from '../../../test/support/settled-writes.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { printProblem } from '../../config/problem.ts'
@@ -53,6 +54,18 @@ const failing =
     reject(response, code, reason, message)
     return true
   }
+
+class FakeFence {
+  #term = new AbortController()
+  get signal(): AbortSignal {
+    return this.#term.signal
+  }
+  leftMs = (): number => (this.signal.aborted ? 0 : 60_000)
+  lose = (): void => this.#term.abort()
+  lead(): void {
+    this.#term = new AbortController()
+  }
+}
 
 // The tests mostly wait for the next attempt of a request, so they run side by side.
 suite('a cluster as a source', { concurrency: true }, () => {
@@ -166,16 +179,16 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    await writeServices(cluster, [write('192.0.2.1')])
     const [change] = cluster.takeChanges()
     const service = change?.object as Service
     assert.deepEqual(service.status.loadBalancer.ingress, [{ ip: '192.0.2.1' }])
     assert.equal(service.metadata.annotations[ALLOCATED_FROM_POOL], 'a')
-    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    await writeServices(cluster, [write('192.0.2.1')])
     // The watch delivers Ferrule's own write before this change, and it must not appear.
     fake.put('IPAddressPool', 'a', POOL)
     await next(fake, 'IPAddressPool/a')
-    await cluster.writeServiceStatuses([write('', null)])
+    await writeServices(cluster, [write('', null)])
     assert.deepEqual(server.get(fake.path('Service', 'web'))?.metadata.annotations, {
       other: 'kept',
     })
@@ -191,7 +204,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const known = new Promise<void>((resolve) => cluster.onChange(resolve))
     fake.put('Service', 'web', LB, { labels: { new: 'yes' } })
     await known
-    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    await writeServices(cluster, [write('192.0.2.1')])
     assert.deepEqual(fake.writes(), {})
     // The cluster copy does not have this change yet. The server rejects the write by its version.
     cluster.takeChanges()
@@ -199,7 +212,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
       if (method === 'PATCH') fake.put('Service', 'web', LB, { labels: { new: 'again' } })
       return false
     }
-    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    await writeServices(cluster, [write('192.0.2.1')])
     assert.equal(server.get(fake.path('Service', 'web'))?.status, undefined)
     await next(fake, 'Service/web')
   })
@@ -216,13 +229,13 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const writes = ['bad', 'gone', 'good'].map((one) => write('192.0.2.1', 'a', `default/${one}`))
     let dirty = 0
     cluster.onChange(() => dirty++)
-    await cluster.writeServiceStatuses(writes)
+    await writeServices(cluster, writes)
     assert.ok(server.get(fake.path('Service', 'good'))?.status)
     assert.ok(dirty > 0, 'the next pass reports the problem')
     const problem =
       'Service default/bad: the API server rejects the write of its address: a policy says no'
     assert.deepEqual(cluster.problems().map(printProblem), [problem])
-    await cluster.writeServiceStatuses([])
+    await writeServices(cluster, [])
     assert.deepEqual(cluster.problems(), [], 'the Service needs no address any more')
   })
 
@@ -238,11 +251,11 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await cluster.ready
     cluster.takeChanges()
     const writes = [write('192.0.2.1', 'a', 'default/new'), write('', null, 'default/old')]
-    await cluster.writeServiceStatuses(writes)
+    await writeServices(cluster, writes)
     assert.equal(server.get(fake.path('Service', 'new'))?.status, undefined)
     server.intercept = () => false
     now = 1_000
-    await cluster.writeServiceStatuses(writes)
+    await writeServices(cluster, writes)
     const ingresses = ['old', 'new'].map((name) => {
       const { status } = server.get(fake.path('Service', name)) as unknown as Service
       return status.loadBalancer.ingress
@@ -250,9 +263,34 @@ suite('a cluster as a source', { concurrency: true }, () => {
     assert.deepEqual(ingresses, [[], ingress])
   })
 
-  test('a pass does not wait for a late answer, and nobody else gets that address meanwhile', async () => {
+  test('no other Service gets an address that is under way, also not after the answer', async () => {
     const asked = Promise.withResolvers<() => void>()
-    await using fake = await fakeCluster({ lateMs: 1 }, ({ put, server }) => {
+    await using fake = await fakeCluster({}, ({ put, server }) => {
+      for (const name of ['late', 'other', 'third']) put('Service', name, LB)
+      server.intercept = ({ method, path, body }, response) => {
+        if (method !== 'PATCH' || !path.includes('/late/')) return false
+        const { status } = body as Service
+        asked.resolve(() => reply(response, 200, put('Service', 'late', { ...LB, status })))
+        return true
+      }
+    })
+    const { cluster, server } = fake
+    await cluster.ready
+    cluster.takeChanges()
+    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/late')])
+    const answer = await asked.promise
+    const third = write('192.0.2.3', 'a', 'default/third')
+    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/other'), third])
+    await eventually(() => assert.ok(server.get(fake.path('Service', 'third'))?.status))
+    answer()
+    await cluster.settled()
+    assert.equal(server.get(fake.path('Service', 'other'))?.status, undefined)
+    assert.deepEqual(taken(fake), ['Service/late', 'Service/third'])
+  })
+
+  test('a write that waits for an address gets a pass when the write under way has failed', async () => {
+    const asked = Promise.withResolvers<() => void>()
+    await using fake = await fakeCluster({}, ({ put, server }) => {
       for (const name of ['late', 'other']) put('Service', name, LB)
       server.intercept = ({ method, path }, response) => {
         if (method !== 'PATCH' || !path.includes('/late/')) return false
@@ -263,16 +301,54 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    await cluster.writeServiceStatuses([write('192.0.2.1', 'a', 'default/late')])
+    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/late')])
     const answer = await asked.promise
-    const give = () => cluster.writeServiceStatuses([write('192.0.2.1', 'a', 'default/other')])
-    await give()
+    const pass = () => cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/other')])
+    pass()
+    cluster.onChange(pass)
     assert.deepEqual(fake.writes(), { 'PATCH services/status': 1 })
     answer()
-    await cluster.settled()
-    await give()
-    await cluster.settled()
-    assert.ok(server.get(fake.path('Service', 'other'))?.status)
+    await eventually(() => assert.ok(server.get(fake.path('Service', 'other'))?.status))
+  })
+
+  test('the writes of many Services cause no pass before the last one is sent', async () => {
+    const names = Array.from({ length: 200 }, (_, at) => `web-${at}`)
+    await using fake = await fakeCluster({}, ({ put }) => {
+      for (const name of names) put('Service', name, LB)
+    })
+    const { cluster } = fake
+    await cluster.ready
+    cluster.takeChanges()
+    const firstPass = Promise.withResolvers<number>()
+    cluster.onChange(() => firstPass.resolve(fake.writes()['PATCH services/status'] ?? 0))
+    cluster.setServiceStatuses(
+      names.map((name, at) => write(`192.0.2.${at}`, 'a', `default/${name}`)),
+    )
+    assert.ok((await firstPass.promise) > 200 - 64, 'only the writes under way are missing')
+  })
+
+  test('a controller that leads again sends no write that it planned before', async () => {
+    let now = 0
+    const fence = new FakeFence()
+    await using fake = await fakeCluster({ fence, clock: () => now }, ({ put, server }) => {
+      put('Service', 'web', LB)
+      put('IPAddressPool', 'a', POOL)
+      server.intercept = rejecting('/status', 403, 'a policy says no')
+    })
+    const { cluster, server } = fake
+    await cluster.ready
+    cluster.takeChanges()
+    await writeServices(cluster, [write('192.0.2.1')])
+    await writeCounters(cluster, 'a', counters(1n))
+    const before = fake.writes()
+    fence.lose()
+    fence.lead()
+    server.intercept = () => false
+    now = 600_000
+    await assert.rejects(cluster.settled(), /another controller leads/)
+    assert.deepEqual([fake.writes(), cluster.problems()], [before, []])
+    await writeServices(cluster, [write('192.0.2.2')])
+    assert.ok(server.get(fake.path('Service', 'web'))?.status)
   })
 
   test('other changes do not repeat a refused write, and a change of its Service does after a second', async () => {
@@ -284,7 +360,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    const pass = () => cluster.writeServiceStatuses([write('192.0.2.1')])
+    const pass = () => writeServices(cluster, [write('192.0.2.1')])
     for (let change = 0; change < 10; change++) await pass()
     assert.deepEqual(fake.writes(), { 'PATCH services/status': 1 })
     now = 1_000
@@ -313,7 +389,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await cluster.ready
     cluster.takeChanges()
     const pass = (name: string) =>
-      assert.rejects(cluster.writeServiceStatuses([write('192.0.2.1', 'a', `default/${name}`)]))
+      assert.rejects(writeServices(cluster, [write('192.0.2.1', 'a', `default/${name}`)]))
     for (const name of ['a', 'a', 'b', 'b']) await pass(name)
     assert.deepEqual(fake.writes(), { 'PATCH services/status': 1 })
     assert.deepEqual(cluster.problems(), [])
@@ -335,7 +411,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await eventually(() => assert.equal(fake.client.requests.get('GET bgppeers 429'), 1))
     fake.put('Node', 'n1', {})
     await next(fake, 'Node/n1')
-    await cluster.writeServiceStatuses([write('192.0.2.1')])
+    await writeServices(cluster, [write('192.0.2.1')])
     assert.ok(server.get(fake.path('Service', 'web'))?.status)
   })
 
@@ -346,7 +422,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     })
     const { cluster, server } = fake
     await cluster.ready
-    await cluster.writePoolStatus('a', counters(1n))
+    await writeCounters(cluster, 'a', counters(1n))
     const problem =
       'IPAddressPool metallb-system/a: the API server rejects the write of its status: no'
     assert.deepEqual(cluster.problems().map(printProblem), [problem])
@@ -363,8 +439,8 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster } = fake
     await cluster.ready
     cluster.takeChanges()
-    await assert.rejects(cluster.writeServiceStatuses([write('192.0.2.1')]), /status of Service/)
-    await assert.rejects(cluster.writePoolStatus('a', counters(1n)), /status of IPAddressPool/)
+    await assert.rejects(writeServices(cluster, [write('192.0.2.1')]), /another controller leads/)
+    await assert.rejects(writeCounters(cluster, 'a', counters(1n)), /another controller leads/)
     assert.deepEqual(fake.writes(), {})
   })
 
@@ -383,10 +459,10 @@ suite('a cluster as a source', { concurrency: true }, () => {
     })
     const { cluster, server } = fake
     await cluster.ready
-    await cluster.writePoolStatus('same', all)
-    await cluster.writePoolStatus('none', all)
+    await writeCounters(cluster, 'same', all)
+    await writeCounters(cluster, 'none', all)
     assert.deepEqual(fake.writes(), {})
-    await cluster.writePoolStatus('a', all)
+    await writeCounters(cluster, 'a', all)
     const { status } = server.get(fake.path('IPAddressPool', 'a')) as { status?: object }
     assert.deepEqual(status, {
       ...counters(1n),
@@ -401,7 +477,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await using fake = await fakeCluster({}, ({ put }) => put('IPAddressPool', 'a', POOL))
     const { cluster, server } = fake
     await cluster.ready
-    await cluster.writePoolStatus('a', counters(1n))
+    await writeCounters(cluster, 'a', counters(1n))
     fake.put('IPAddressPool', 'a', { ...POOL, status: { assignedIPv4: 77 } })
     await eventually(() => {
       const { status } = server.get(fake.path('IPAddressPool', 'a')) as { status?: object }
@@ -424,7 +500,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     }
     for (; now < 60_000; now += 500) {
       cluster.takeChanges()
-      await cluster.writeServiceStatuses([write('192.0.2.1')])
+      await writeServices(cluster, [write('192.0.2.1')])
       if (addressNow() !== '192.0.2.1') continue
       written.push(now)
       const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } }
@@ -454,8 +530,8 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await using fake = await fakeCluster({}, ({ put }) => put('IPAddressPool', 'a', POOL))
     const { cluster, server } = fake
     await cluster.ready
-    await cluster.writePoolStatus('a', counters(1n))
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [bgpStatus('b', ['r1'])])
+    await writeCounters(cluster, 'a', counters(1n))
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('b', ['r1'])])
     const outsider = {
       IPAddressPool: () =>
         fake.put('IPAddressPool', 'a', { ...POOL, status: {} }, { managedFields }),
@@ -480,7 +556,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    await cluster.writePoolStatus('a', counters(1n))
+    await writeCounters(cluster, 'a', counters(1n))
     server.remove(fake.path('IPAddressPool', 'a'))
     fake.put('IPAddressPool', 'a', POOL)
     await eventually(() => {
@@ -502,8 +578,8 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     const stored = (name: string) => server.get(fake.path('ServiceBGPStatus', name))
     const wanted = [bgpStatus('a', ['r1']), bgpStatus('b', ['r1', 'r2'])]
-    const wish = () => cluster.writeStatusObjects('ServiceBGPStatus', OURS, wanted)
-    await wish()
+    const writeAll = () => writeObjects(cluster, 'ServiceBGPStatus', OURS, wanted)
+    await writeAll()
     assert.deepEqual(
       server.paths().map((path) => path.slice(path.lastIndexOf('/') + 1)),
       ['a', 'another-node', 'b'],
@@ -511,7 +587,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     assert.deepEqual(stored('b')?.status, wanted[1]!.status)
     assert.deepEqual(stored('b')?.metadata.labels, OURS)
     const before = fake.writes()
-    await wish()
+    await writeAll()
     assert.deepEqual(fake.writes(), before)
 
     server.remove(fake.path('ServiceBGPStatus', 'a'))
@@ -537,36 +613,27 @@ suite('a cluster as a source', { concurrency: true }, () => {
     })
     const { cluster, server } = fake
     const wanted = ['bad', 'good'].map((name) => bgpStatus(name, ['r1']))
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, wanted)
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, wanted)
     assert.ok(server.get(fake.path('ServiceBGPStatus', 'good'))?.status)
     server.intercept = () => false
     await eventually(() => assert.ok(server.get(fake.path('ServiceBGPStatus', 'bad'))?.status))
   })
 
   test('leaves the status objects of the next leader alone', async () => {
-    let leftMs = 10_000
-    let asked = 0
-    const fence = {
-      leftMs: () => {
-        asked++
-        return leftMs
-      },
-    }
+    const fence = new FakeFence()
     await using fake = await fakeCluster({ fence })
     const { cluster } = fake
-    const wanted = bgpStatus('a', ['r1'])
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [wanted])
-    leftMs = 0
-    const [before, askedBefore] = [fake.writes(), asked]
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('a', ['r1'])])
+    fence.lose()
+    const before = fake.writes()
     const status = { node: 'n1', peers: ['theirs'] }
     fake.put('ServiceBGPStatus', 'a', { status }, { labels: OURS })
-    await eventually(() =>
-      assert.ok(asked > askedBefore, 'the mirror saw the change and asked the fence'),
-    )
     await assert.rejects(
-      cluster.writeStatusObjects('ServiceBGPStatus', OURS, [bgpStatus('b', [])]),
-      ({ cause }: Error) => /another controller leads/.test(String(cause)),
+      writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('b', [])]),
+      /another controller leads/,
     )
+    fence.lead()
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('a', ['theirs'])])
     assert.deepEqual(fake.writes(), before)
     assert.deepEqual(fake.errors, [])
   })
@@ -583,9 +650,9 @@ suite('a cluster as a source', { concurrency: true }, () => {
       put('ConfigurationState', 'controller', state('then'), { labels })
     })
     const { cluster } = fake
-    await cluster.writeStatusObjects('ConfigurationState', labels, [state('now')])
+    await writeObjects(cluster, 'ConfigurationState', labels, [state('now')])
     assert.deepEqual(fake.writes(), {})
-    await cluster.writeStatusObjects('ConfigurationState', labels, [state('now', 'False')])
+    await writeObjects(cluster, 'ConfigurationState', labels, [state('now', 'False')])
     assert.deepEqual(fake.writes(), { 'PATCH configurationstates/status': 1 })
   })
 
@@ -602,7 +669,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
       },
     )
     const { cluster, server } = fake
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [bgpStatus('a', [])])
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('a', [])])
     assert.deepEqual(server.get(fake.path('ServiceBGPStatus', 'a'))?.metadata.ownerReferences, [
       { apiVersion: 'v1', kind: 'Pod', name: 'speaker-1', uid: 'u-1' },
     ])
@@ -625,9 +692,9 @@ suite('a cluster as a source', { concurrency: true }, () => {
       },
     )
     const { cluster, server } = fake
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, wanted)
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, wanted)
     assert.deepEqual(fake.writes(), {})
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [...wanted, bgpStatus('b', [])])
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [...wanted, bgpStatus('b', [])])
     const owners = server.get(fake.path('ServiceBGPStatus', 'b'))?.metadata.ownerReferences
     assert.deepEqual(owners, [speakers])
   })
@@ -731,7 +798,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
         metadata: { name: 'n1-a', namespace: NAMESPACE, labels },
         status: { bgpStatus: 'Established' },
       }
-      await fake.cluster.writeStatusObjects('BGPSessionState', labels, [state])
+      await writeObjects(fake.cluster, 'BGPSessionState', labels, [state])
       now = LASTING_MS
       await eventually(() => assert.equal(fake.errors.length, 1))
       assert.match(fake.errors.join(), /bgpsessionstates/)
@@ -823,17 +890,17 @@ suite('a cluster as a source', { concurrency: true }, () => {
     await cluster.ready
     const path = fake.path('FRRNodeState', 'n1')
     assert.equal(path, '/apis/frrk8s.metallb.io/v1beta1/frrnodestates/n1')
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [nodeState('success')])
     const { status, metadata } = server.get(path)!
     assert.deepEqual(status, { lastConversionResult: 'success' })
     const [owner] = metadata.ownerReferences as object[]
     assert.deepEqual(owner, { apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'of-n1' })
     const before = fake.writes()
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [nodeState('success')])
     assert.deepEqual(fake.writes(), before, 'an equal state is not written')
     server.remove(path)
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('failed: a')])
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('failed: b')])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [nodeState('failed: a')])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [nodeState('failed: b')])
     assert.equal(fake.writes()['POST frrnodestates'], 1)
     assert.equal(server.get(path), undefined)
     assert.deepEqual([cluster.problems(), fake.errors], [[], []])
@@ -847,7 +914,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
       }
     })
     await fake.cluster.ready
-    await fake.cluster.writeStatusObjects('FRRNodeState', OURS, [nodeState('success')])
+    await writeObjects(fake.cluster, 'FRRNodeState', OURS, [nodeState('success')])
     assert.deepEqual([fake.cluster.problems(), fake.errors], [[], []])
   })
 
@@ -856,10 +923,10 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     const asked = () => server.asked.filter(({ path }) => path.includes('frrnodestates')).length
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [])
     assert.equal(asked(), 1)
     fake.put('FRRNodeState', 'n1', { status: {} }, { labels: OURS })
-    await cluster.writeStatusObjects('FRRNodeState', OURS, [])
+    await writeObjects(cluster, 'FRRNodeState', OURS, [])
     assert.equal(server.get(fake.path('FRRNodeState', 'n1')), undefined)
   })
 
@@ -908,11 +975,11 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster, server } = fake
     await cluster.ready
     const wanted = bgpStatus('a', ['r1'])
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [wanted])
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [wanted])
     isRejected = true
     server.remove(fake.path('ServiceBGPStatus', 'a'))
     await eventually(() => assert.equal(fake.errors.length, 1))
-    assert.match(fake.errors[0]!, /cannot correct a ServiceBGPStatus: POST .*403 Forbidden/)
+    assert.match(fake.errors[0]!, /cannot write a ServiceBGPStatus: POST .*403 Forbidden/)
     assert.equal(cluster.problems()[0]?.name, 'servicebgpstatuses/status')
     isRejected = false
     await eventually(() =>
@@ -929,7 +996,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     )
     const { cluster, server } = fake
     await cluster.ready
-    await cluster.writeStatusObjects('ServiceBGPStatus', OURS, [])
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [])
     cluster.takeChanges()
     await server.stop()
     await eventually(() => assert.equal(fake.errors.length, 1))

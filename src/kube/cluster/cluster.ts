@@ -1,12 +1,10 @@
-// The objects of a Kubernetes cluster as an `ObjectSource`: one watch for each kind that the component reads, and
-// the writes of statuses. During an outage of the API server, known objects stay in force.
+// The objects of a Kubernetes cluster as an `ObjectSource`: one watch for each kind that the component reads.
+// `cluster-writes.ts` writes the statuses. During an outage of the API server, known objects stay in force.
 import assert from 'node:assert/strict'
-import type { Node, Service } from '../../api/core.ts'
-import type { AnyObject } from '../../api/kinds.ts'
+import type { Node } from '../../api/core.ts'
 import type { Labels } from '../../api/selector.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
-import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
-import { forEachAtOnce } from '../../tasks/at-once.ts'
+import type { ObjectRef, Problem } from '../../config/problem.ts'
 import type { Client } from '../client/client.ts'
 import {
   isOptionalKind,
@@ -19,34 +17,24 @@ import {
   selectionOf,
   type VersionedObject,
 } from '../client/resources.ts'
-import {
-  API_REJECTS,
-  type ObjectChange,
-  type ObjectSource,
-  type PoolCounters,
-  type ServiceWrite,
-  STATUS_REFUSED,
-  type StatusObject,
-  type Takeover,
+import type {
+  ObjectChange,
+  ObjectSource,
+  PoolCounters,
+  ServiceWrite,
+  StatusObject,
+  Takeover,
 } from '../source.ts'
 import { Outages } from '../watch/outages.ts'
 import { type Sink, watch } from '../watch/watch.ts'
-import { hasWritten } from '../write/corrections.ts'
-import { HeldWrites } from '../write/held-writes.ts'
-import { type Fence, NO_FENCE, writePool, writeService } from '../write/write.ts'
-import {
-  addressesToFree,
-  addressesUnderWay,
-  hasAddressIn,
-  type IngressOf,
-  waitsForAddress,
-} from './freed-addresses.ts'
+import { type Fence, NO_FENCE } from '../write/write.ts'
+import { ClusterWrites } from './cluster-writes.ts'
 import { type ChangeFilter, isServiceNeeded, KindCopy } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { OwnParts } from './own-parts.ts'
 import { SliceIndex } from './slice-index.ts'
 import type { TroubleReporter } from './status-mirror.ts'
-import { OPTIONAL_STATUSES, StatusMirrors } from './status-mirrors.ts'
+import { OPTIONAL_STATUSES } from './status-mirrors.ts'
 
 /** Ferrule writes its statuses in `namespace`. */
 export interface ClusterOptions extends HomeNamespaces {
@@ -66,12 +54,7 @@ export interface ClusterOptions extends HomeNamespaces {
   readonly onNote?: (sentence: string) => void
   /** Milliseconds of a monotonic clock. */
   readonly clock?: () => number
-  /** A pass waits no longer for the answer to one write. */
-  readonly lateMs?: number
 }
-
-/** Simultaneous writes to Services. The API server allows more, but has other clients too. */
-const AT_ONCE = 32
 
 export function openCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
@@ -87,17 +70,11 @@ export class Cluster implements ObjectSource {
   readonly #forbidden = new Set<KindCopy>()
   readonly #slices: SliceIndex
   readonly #outages: Outages
-  readonly #statuses: StatusMirrors
-  readonly #services: HeldWrites
-  readonly #pools: HeldWrites
-  /** The writes to Services that have no answer yet, by key. */
-  readonly #sent = new Map<string, ServiceWrite>()
+  readonly #writes: ClusterWrites
   readonly #stop = new AbortController()
   readonly #watches: readonly Promise<void>[]
   /** Absent: all FRRConfigurations are kept. */
   readonly #ownParts: OwnParts | undefined
-  /** The status that this process last wrote to each pool. */
-  readonly #counters = new Map<string, PoolCounters>()
   #isReady = false
   #dirty: () => void = () => {}
 
@@ -105,26 +82,13 @@ export class Cluster implements ObjectSource {
     this.#options = options
     this.#slices = new SliceIndex(options.node)
     this.#outages = new Outages(options)
-    this.#services = new HeldWrites({
+    this.#writes = new ClusterWrites({
       ...options,
-      onDue: () => this.#reportDirty(),
-      isRival: hasWritten('f:loadBalancer'),
-    })
-    const restorePools = () => {
-      for (const name of this.#counters.keys()) this.#restorePool(name)
-      // The pass reports who keeps changing a status.
-      this.#reportDirty()
-    }
-    this.#pools = new HeldWrites({
-      ...options,
-      onDue: restorePools,
-      isRival: hasWritten('f:status'),
-    })
-    this.#statuses = new StatusMirrors({
-      ...options,
+      ...this.#writing,
+      copyOf: (kind) => this.#copy(kind),
       nodeNamed: (name) => this.#nodeNamed(name),
       trouble: this.#trouble,
-      onContested: () => this.#reportDirty(),
+      onChange: () => this.#reportDirty(),
     })
     const { node } = options
     if (node !== undefined) this.#ownParts = new OwnParts(() => this.#labelsOfNode(node))
@@ -151,26 +115,8 @@ export class Cluster implements ObjectSource {
   }
 
   problems(): readonly Problem[] {
-    const { namespace } = this.#options
-    const services = [...this.#services.rejections()].map(([key, { detail }]) => {
-      const [namespace = '', name = ''] = key.split('/')
-      return rejectedStatus({ kind: 'Service', namespace, name }, 'its address', detail)
-    })
-    const rivals = [
-      ...[...this.#services.rivals()].map(([key, rival]) => {
-        const [namespace = '', name = ''] = key.split('/')
-        return contestedStatus({ kind: 'Service', namespace, name }, `${rival} ${REPLACES}`)
-      }),
-      ...[...this.#pools.rivals()].map(([name, rival]) =>
-        contestedStatus({ kind: 'IPAddressPool', namespace, name }, keepsChanging(rival)),
-      ),
-      ...this.#statuses.rivals().map(([ref, rival]) => contestedStatus(ref, keepsChanging(rival))),
-    ]
-    const pools = [...this.#pools.rejections()].map(([name, { detail }]) =>
-      rejectedStatus({ kind: 'IPAddressPool', namespace, name }, 'its status', detail),
-    )
     const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL_STATUSES.has(name))
-    return [...ofServer, ...services, ...pools, ...rivals]
+    return [...ofServer, ...this.#writes.problems()]
   }
 
   outage(kind?: string): string | undefined {
@@ -179,78 +125,24 @@ export class Cluster implements ObjectSource {
     return this.#outages.outage(copies.map((copy) => this.#nameOf(copy)))
   }
 
-  async writeServiceStatuses(writes: readonly ServiceWrite[]): Promise<void> {
-    const copy = this.#copy('Service')
-    const rejectedBefore = printRejections(this.#services)
-    const wanted = new Set(writes.map(({ key }) => key))
-    this.#services.keep((key) => wanted.has(key))
-    const ingressOf: IngressOf = (key) =>
-      (copy.object(key) as Service | undefined)?.status.loadBalancer.ingress ?? []
-    const free = (some: readonly ServiceWrite[]) => {
-      const busy = addressesToFree(writes, ingressOf)
-      const underWay = addressesUnderWay(this.#sent.values(), writes)
-      return some.filter(
-        (write) => !waitsForAddress(write, busy, ingressOf) && !hasAddressIn(write, underWay),
-      )
-    }
-    try {
-      const first = new Set(free(writes))
-      await this.#writeServices([...first])
-      await this.#writeServices(free(writes.filter((write) => !first.has(write))))
-    } finally {
-      // The next pass reports what has changed in `problems`.
-      if (printRejections(this.#services) !== rejectedBefore) this.#dirty()
-    }
+  setServiceStatuses(writes: readonly ServiceWrite[]): void {
+    this.#writes.setServices(writes)
   }
 
-  async #writeServices(writes: readonly ServiceWrite[]): Promise<void> {
-    const copy = this.#copy('Service')
-    await forEachAtOnce(writes, AT_ONCE, async (write) => {
-      const service = copy.object(write.key) as Service | undefined
-      // A Service that has changed since the plan is left to the next pass, which is due already.
-      if (!service || !copy.isTaken(write.key)) return
-      const content = JSON.stringify(write)
-      const subject = `${service.metadata.resourceVersion} ${content}`
-      const send = async () => {
-        this.#sent.set(write.key, write)
-        try {
-          const written = await writeService(this.#writing, service, write)
-          if (written && copy.wrote(written)) this.#dirty()
-          return written
-        } finally {
-          this.#sent.delete(write.key)
-        }
-      }
-      await this.#services.send(write.key, subject, send, content)
-    })
+  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void {
+    this.#writes.setPools(pools)
   }
 
-  #now(): number {
-    return (this.#options.clock ?? performance.now.bind(performance))()
+  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void {
+    this.#writes.setObjects(kind as StatusKind, labels, desired)
   }
 
-  async writePoolStatus(name: string, counters: PoolCounters): Promise<void> {
-    const { namespace } = this.#options
-    const copy = this.#copy('IPAddressPool')
-    const pool = copy.object(`${namespace}/${name}`) as WithStatus | undefined
-    if (!pool) return
-    // Remember the counters before the request: the watch may deliver the new status before the answer
-    // arrives, and `#restorePool` must not take it for a change by another writer.
-    this.#counters.set(name, counters)
-    const current = { namespace, name, status: pool.status }
-    await this.#pools.send(name, counters, async () => {
-      const written = await writePool(this.#writing, current, counters)
-      if (written) copy.wrote(written)
-      return written
-    })
+  writeFailure(): Error | undefined {
+    return this.#writes.controller.failure()
   }
 
-  async writeStatusObjects(
-    kind: string,
-    labels: Labels,
-    wanted: readonly StatusObject[],
-  ): Promise<void> {
-    await this.#statuses.write(kind as StatusKind, labels, wanted)
+  settled(kind?: string): Promise<void> {
+    return this.#writes.flush(kind)
   }
 
   async removeRivals(kind: string, takeover: Takeover): Promise<void> {
@@ -259,26 +151,14 @@ export class Cluster implements ObjectSource {
     await removeRivalsOf(this.#writing, { resource, namespace }, takeover)
   }
 
-  /** Kubernetes itself removes a status with its object. A pool that is created again needs its status again. */
-  async removeOrphans(pools: ReadonlySet<string>): Promise<void> {
-    for (const name of this.#counters.keys()) if (!pools.has(name)) this.#counters.delete(name)
-    this.#pools.keep((name) => this.#counters.has(name))
-  }
-
-  async settled(): Promise<void> {
-    await Promise.all(
-      [this.#services, this.#pools, this.#statuses].map((writer) => writer.settled()),
-    )
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort()
     this.#dirty = () => {}
-    // Another controller leads afterwards.
-    await this.#services.settled()
-    this.#services[Symbol.dispose]()
-    this.#pools[Symbol.dispose]()
-    await Promise.all([...this.#watches, this.#statuses[Symbol.asyncDispose]()])
+    await Promise.all([...this.#watches, this.#writes[Symbol.asyncDispose]()])
+  }
+
+  #now(): number {
+    return this.#options.clock?.() ?? performance.now()
   }
 
   get #writing() {
@@ -348,7 +228,9 @@ export class Cluster implements ObjectSource {
         synced()
       },
       flush: () => {
-        if (copy.hasPending) this.#reportDirty()
+        if (!copy.hasPending) return
+        if (kind === 'Service') this.#writes.controller.noteServices()
+        else this.#reportDirty()
       },
       failed: (failure) => {
         // Users give this permission themselves. Everything else is served without it.
@@ -383,18 +265,19 @@ export class Cluster implements ObjectSource {
   #put(kind: ServedKind, copy: KindCopy, object: VersionedObject): void {
     if (kind === 'FRRConfiguration' && this.#ownParts?.isOfOtherNodes(copy, object)) return
     const change = copy.put(object)
+    const { services, pools } = this.#writes.controller
     if (kind === 'Node' && object.metadata.name === this.#options.node)
       this.#ownParts?.noteOwnNode()
     if (kind === 'IPAddressPool') {
-      this.#pools.see(object.metadata.name, object.metadata)
-      this.#restorePool(object.metadata.name)
+      pools.see(object.metadata.name, object.metadata)
+      pools.mark(object.metadata.name)
     }
     if (kind === 'L2Advertisement' || kind === 'AddressPool') {
       this.#reportSlices(this.#slices.noteLayer2())
     }
     if (change && kind === 'EndpointSlice') this.#slices.noteSlice(change)
     if (change && kind === 'Service') {
-      this.#services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
+      services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
       this.#reportSlices(this.#slices.noteService(change))
     }
   }
@@ -411,15 +294,8 @@ export class Cluster implements ObjectSource {
   #forget(kind: ServedKind, last: ObjectChange): void {
     if (kind === 'EndpointSlice') this.#slices.forgetSlice(last)
     if (kind !== 'Service') return
-    this.#services.forget(`${last.ref.namespace}/${last.ref.name}`)
+    this.#writes.controller.services.forget(`${last.ref.namespace}/${last.ref.name}`)
     this.#slices.noteService({ ref: last.ref })
-  }
-
-  /** Writes a pool's status again when another writer has changed it. */
-  #restorePool(name: string): void {
-    const counters = this.#counters.get(name)
-    if (!counters || this.#writing.fence.leftMs() <= 0) return
-    this.writePoolStatus(name, counters).catch(this.#options.onError)
   }
 
   #reportSlices(keys: Iterable<string>): void {
@@ -427,20 +303,3 @@ export class Cluster implements ObjectSource {
     for (const key of keys) slices?.report(key)
   }
 }
-
-const rejectedStatus = (ref: ObjectRef, what: string, detail: string): Problem =>
-  problemAt(ref, '', STATUS_REFUSED, `${API_REJECTS} ${what}: ${detail}`)
-
-const contestedStatus = (ref: ObjectRef, sentence: string): Problem =>
-  problemAt(ref, '', STATUS_REFUSED, sentence)
-
-const REPLACES =
-  'keeps replacing the address in its status; turn off the other load balancer, or give the Service a loadBalancerClass that only one of them serves'
-
-const keepsChanging = (rival: string): string =>
-  `${rival} keeps changing its status, which Ferrule writes; exclude this kind from what that program manages`
-
-const printRejections = (writes: HeldWrites): string =>
-  [...writes.rejections()].map(([key, { detail }]) => `${key} ${detail}`).join('\n')
-
-type WithStatus = AnyObject & { readonly status?: unknown }

@@ -65,10 +65,10 @@ test('corrects a status that another writer edits during the write', async () =>
     labels: LABELS,
     owner: async () => undefined,
     trouble: { failed: assert.fail, recovered: () => {}, expired: assert.fail },
-    onContested: assert.fail,
+    onChange: assert.fail,
   })
   const { resourceVersion: _none, ...metadata } = object('', {}).metadata
-  await mirror.write([{ ...object('', {}), metadata, status }])
+  mirror.set([{ ...object('', {}), metadata, status }])
   await eventually(() => assert.deepEqual(client.written, [status, status]))
 })
 
@@ -85,13 +85,14 @@ test('creates an object that was deleted again when its time has come', async ()
     createEveryMs: 300,
     owner: async () => undefined,
     trouble: { failed: assert.fail, recovered: () => {}, expired: assert.fail },
-    onContested: assert.fail,
+    onChange: assert.fail,
   })
   const { apiVersion, kind } = resource
   const status = { lastReloadResult: 'success' }
   // Taken before the write: on a busy machine its answer may come long after the object was created.
   const startedAt = performance.now()
-  await mirror.write([{ apiVersion, kind, metadata: { name: 'n1', labels: LABELS }, status }])
+  mirror.set([{ apiVersion, kind, metadata: { name: 'n1', labels: LABELS }, status }])
+  await mirror.flush()
   server.remove(path)
   await eventually(() => assert.deepEqual(server.get(path)?.status, status))
   assert.ok(performance.now() - startedAt >= 300, 'not at once')

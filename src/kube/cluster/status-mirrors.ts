@@ -1,28 +1,25 @@
 // All status objects that this process writes: one mirror for each kind and labels, and the object with which Kubernetes
 // deletes them.
 import type { Node } from '../../api/core.ts'
-import { CLUSTER_SCOPED, GROUP, type RawObject } from '../../api/kinds.ts'
+import { GROUP, type RawObject } from '../../api/kinds.ts'
 import type { Labels } from '../../api/selector.ts'
-import type { ObjectRef } from '../../config/problem.ts'
+import { type Problem, problemAt } from '../../config/problem.ts'
+import { together } from '../../tasks/at-once.ts'
 import { isStatus } from '../client/api-error.ts'
-import type { Client } from '../client/client.ts'
 import { pathOf, RESOURCES, type StatusKind } from '../client/resources.ts'
-import type { StatusObject } from '../source.ts'
-import { type Fence, NO_FENCE } from '../write/write.ts'
+import { keepsChanging, STATUS_REFUSED, type StatusObject } from '../source.ts'
+import type { Writing } from '../write/write.ts'
+import { WriteQueue } from '../write/write-queue.ts'
 import { type OwnerReference, StatusMirror, type TroubleReporter } from './status-mirror.ts'
 
-export interface StatusMirrorsOptions {
-  readonly client: Client
-  /** Absent: this process may always write. */
-  readonly fence?: Fence
+export interface StatusMirrorsOptions extends Writing {
   readonly namespace: string
   /** The Pod of this process. Kubernetes deletes the statuses that it wrote together with it. */
   readonly podName?: string
   readonly nodeNamed: (name: string) => Node | undefined
   readonly trouble: TroubleReporter
-  /** Another program keeps changing an object: `rivals` says which. */
-  readonly onContested: () => void
-  readonly lateMs?: number
+  /** Called when `problems` has changed. */
+  readonly onChange: () => void
 }
 
 /** Kinds that an older installation may lack. That is logged, but it is no problem to report. */
@@ -33,75 +30,95 @@ export const OPTIONAL_STATUSES: ReadonlySet<string> = new Set([
 
 /** frr-k8s deletes every FRRNodeState of a node without an frr-k8s Pod, as soon as it appears. */
 const NODE_STATE_EVERY_MS = 10 * 60_000
+/** The writes of a burst share one request for the Pod. */
+const POD_FRESH_MS = 1_000
 
 export class StatusMirrors implements AsyncDisposable {
   readonly #options: StatusMirrorsOptions
   readonly #mirrors = new Map<string, StatusMirror>()
+  /** The labels of FRRNodeStates that an earlier process may have left, by node. */
+  readonly #leftovers = new WriteQueue<Labels>({
+    write: (node, labels = {}) => this.#adoptNodeState(node, labels),
+  })
+  #pod: { readonly answer: Promise<OwnPod | undefined>; staleAt: number } | undefined
   #ownPod: OwnerReference | undefined
+  #isDisposed = false
 
   constructor(options: StatusMirrorsOptions) {
     this.#options = options
   }
 
-  async write(kind: StatusKind, labels: Labels, wanted: readonly StatusObject[]): Promise<void> {
-    // Most clusters have no FRRNodeState, and a speaker for each node. Do not watch what nobody writes.
-    if (kind === 'FRRNodeState' && wanted.length === 0 && !(await this.#hasNodeState(labels)))
-      return
-    await this.#mirror(kind, labels).write(wanted)
+  set(kind: StatusKind, labels: Labels, desired: readonly StatusObject[]): void {
+    // Most clusters have no FRRNodeState, and a speaker for each node. Do not watch a kind that stays empty.
+    const isUnused =
+      kind === 'FRRNodeState' && desired.length === 0 && !this.#mirrors.has(mirrorKey(kind, labels))
+    if (isUnused) this.#leftovers.set(nodeIn(labels), { ...labels })
+    else this.#mirror(kind, labels).set(desired)
   }
 
-  /** Objects that another program keeps changing, each with the name of that program. */
-  rivals(): [ref: ObjectRef, rival: string][] {
-    const { namespace } = this.#options
-    return [...this.#mirrors.values()].flatMap((mirror) =>
-      [...mirror.rivals()].map(([name, rival]): [ObjectRef, string] => [
-        { kind: mirror.kind, namespace: CLUSTER_SCOPED.has(mirror.kind) ? '' : namespace, name },
-        rival,
-      ]),
-    )
+  /** Objects that another program keeps changing. */
+  problems(): Problem[] {
+    return [...this.#mirrors.values()].flatMap((mirror) => {
+      const { resource, namespace = '' } = mirror.options
+      return [...mirror.problems()].flatMap(({ key: name, rival }) => {
+        const ref = { kind: resource.kind, namespace, name }
+        return rival ? problemAt(ref, '', STATUS_REFUSED, keepsChanging(rival)) : []
+      })
+    })
   }
 
-  async settled(): Promise<void> {
-    await Promise.all([...this.#mirrors.values()].map((mirror) => mirror.settled()))
+  async flush(kind?: string): Promise<void> {
+    const flushMirrors = () => {
+      const all = [...this.#mirrors.values()]
+      const mirrors = all.filter(({ options }) => !kind || options.resource.kind === kind)
+      return together(mirrors.map((mirror) => mirror.flush()))
+    }
+    await (kind ? flushMirrors() : this.#leftovers.flush().finally(flushMirrors))
+  }
+
+  /** Forgets all desired objects, and leaves the existing ones as they are. */
+  async drop(): Promise<void> {
+    const mirrors = [...this.#mirrors.values()]
+    this.#mirrors.clear()
+    await Promise.all(mirrors.map((mirror) => mirror[Symbol.asyncDispose]()))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#mirrors.values()].map((mirror) => mirror[Symbol.asyncDispose]()))
+    void this.#leftovers.stop()
+    this.#isDisposed = true
+    await this.drop()
   }
 
   #mirror(kind: StatusKind, labels: Labels): StatusMirror {
     const key = mirrorKey(kind, labels)
     const existing = this.#mirrors.get(key)
     if (existing) return existing
-    const { client, fence = NO_FENCE, namespace, trouble, onContested, lateMs } = this.#options
+    const { namespace, ...options } = this.#options
     const resource = RESOURCES[kind]
     const mirror = new StatusMirror({
-      client,
-      fence,
+      ...options,
       resource,
       labels,
       ...(kind === 'FRRNodeState'
         ? { createEveryMs: NODE_STATE_EVERY_MS, owner: async () => this.#ownNode(labels) }
         : { namespace, owner: () => this.#ownerOf(kind) }),
-      trouble,
       isOptional: OPTIONAL_STATUSES.has(resource.plural),
-      onContested,
-      lateMs,
     })
     this.#mirrors.set(key, mirror)
+    // A late call must not start a watch that keeps the process alive.
+    if (this.#isDisposed) void this.drop()
     return mirror
   }
 
-  async #hasNodeState(labels: Labels): Promise<boolean> {
-    if (this.#mirrors.has(mirrorKey('FRRNodeState', labels))) return true
-    const path = pathOf(RESOURCES.FRRNodeState, { name: nodeIn(labels) })
+  /** A mirror without desired objects removes the FRRNodeState. */
+  async #adoptNodeState(name: string, labels: Labels): Promise<false> {
     try {
-      await this.#options.client.request({ path })
-      return true
+      await this.#options.client.request({ path: pathOf(RESOURCES.FRRNodeState, { name }) })
+      this.#mirror('FRRNodeState', labels)
     } catch (error) {
-      if (isStatus(error, 403, 404)) return false
-      throw error
+      if (!isStatus(error, 403, 404)) throw error
     }
+    return false
   }
 
   /** A Pod cannot own an object without a namespace. */
@@ -117,8 +134,8 @@ export class StatusMirrors implements AsyncDisposable {
    */
   async #ownerOf(kind: StatusKind): Promise<OwnerReference | undefined> {
     if (kind !== 'ServiceBGPStatus') return await this.#readOwnPod()
-    // Asked each time: a DaemonSet that is replaced without its Pods has another uid.
-    const pod = await this.#readPod()
+    // Asked again and again: a DaemonSet that is replaced without its Pods has another uid.
+    const pod = await this.#recentPod()
     const owner = pod?.metadata.ownerReferences?.find((reference) => reference.kind === 'DaemonSet')
     if (!owner) return await this.#readOwnPod()
     const { apiVersion, kind: ownerKind, name, uid } = owner
@@ -127,11 +144,21 @@ export class StatusMirrors implements AsyncDisposable {
 
   async #readOwnPod(): Promise<OwnerReference | undefined> {
     if (this.#ownPod) return this.#ownPod
-    const pod = await this.#readPod()
+    const pod = await this.#recentPod()
     if (!pod) return undefined
     const { name, uid } = pod.metadata
     this.#ownPod = { apiVersion: 'v1', kind: 'Pod', name, uid }
     return this.#ownPod
+  }
+
+  #recentPod(): Promise<OwnPod | undefined> {
+    if (this.#pod && performance.now() < this.#pod.staleAt) return this.#pod.answer
+    const answer = this.#readPod().finally(() => {
+      pod.staleAt = performance.now() + POD_FRESH_MS
+    })
+    const pod = { answer, staleAt: Number.POSITIVE_INFINITY }
+    this.#pod = pod
+    return answer
   }
 
   async #readPod(): Promise<OwnPod | undefined> {

@@ -84,7 +84,7 @@ export function sinkInto<T>(
     /** Called for each object that changes. */
     readonly onKey?: (key: string) => void
     /** Called once for all changes that arrive together. */
-    readonly onChange: () => void
+    readonly onChange?: () => void
   },
 ): Pick<Sink, 'begin' | 'put' | 'remove' | 'sweep' | 'flush'> {
   const { keyOf, keep, onKey, onChange } = options
@@ -112,7 +112,7 @@ export function sinkInto<T>(
     flush: () => {
       if (!isChanged) return
       isChanged = false
-      onChange()
+      onChange?.()
     },
   }
 }

@@ -11,7 +11,7 @@ interface LastWrite {
   readonly corrections: number
   readonly writer?: string | undefined
   /** `newRival` has named the other program. */
-  readonly isTold: boolean
+  readonly isNamed: boolean
 }
 
 /** An entry of `managedFields`: the fields that one program has written. */
@@ -47,26 +47,35 @@ export class Corrections {
     this.#isRival = isRival
   }
 
-  /** How long this write has to wait; 0: not at all. `content` is compared by identity. */
-  waitMs(key: string, content: unknown, now: number): number {
+  /**
+   * How long this write has to wait; 0: not at all. `content` is compared by identity. Another content waits until `everyMs`
+   * after the last write.
+   */
+  waitMs(key: string, content: unknown, now: number, everyMs = 0): number {
     const last = this.#writes.get(key)
-    if (!last || last.content !== content || last.corrections < AT_ONCE) return 0
+    if (!last) return 0
+    if (last.content !== content) return Math.max(0, last.at + everyMs - now)
+    if (last.corrections < AT_ONCE) return 0
     return Math.max(0, last.at + backoffMs(BACKOFF, last.corrections - AT_ONCE + 1) - now)
   }
 
-  /** Call this after each write. The same content again corrects what another program has written. */
-  wrote(key: string, content: unknown, now: number): void {
+  /**
+   * Call this after each write. The same content again corrects what another program has written. Returns whether the
+   * object is among the `rivals`.
+   */
+  wrote(key: string, content: unknown, now: number): boolean {
     const last = this.#writes.get(key)
     const isCorrection = last !== undefined && last.content === content && isRecent(last, now)
     const corrections = isCorrection ? last.corrections + 1 : 0
     this.#writes.delete(key)
-    const isTold = isCorrection && last.isTold
-    this.#writes.set(key, { content, at: now, corrections, writer: last?.writer, isTold })
+    const isNamed = isCorrection && last.isNamed
+    this.#writes.set(key, { content, at: now, corrections, writer: last?.writer, isNamed })
     if (corrections >= AT_ONCE) this.#contested.add(key)
     for (const [old, write] of this.#writes) {
       if (isRecent(write, now)) break
       this.forget(old)
     }
+    return corrections >= AT_ONCE
   }
 
   /** Takes an object as the API server sent it, and looks for the name of the other program. */
@@ -94,8 +103,8 @@ export class Corrections {
   /** The other program of one object, once: it is named again only after a calm time. */
   newRival(key: string, now: number): string | undefined {
     const last = this.#writes.get(key)
-    if (!last || last.isTold || !isContested(last, now)) return undefined
-    this.#writes.set(key, { ...last, isTold: true })
+    if (!last || last.isNamed || !isContested(last, now)) return undefined
+    this.#writes.set(key, { ...last, isNamed: true })
     return rivalOf(last)
   }
 }

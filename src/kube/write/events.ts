@@ -63,9 +63,7 @@ export class Events implements AsyncDisposable {
       this.#queue.shift()
       this.#counts.lost++
     }
-    this.#sending ??= this.#sendAll().finally(() => {
-      this.#sending = undefined
-    })
+    this.#sending ??= this.#sendAll()
   }
 
   /** Sends the rest of the queue for a short time. */
@@ -82,6 +80,8 @@ export class Events implements AsyncDisposable {
       if (this.#stop.signal.aborted) this.#counts.lost++
       else await this.#send(event)
     }
+    // In the same turn as the last look at the queue, or an event of the time between would stay in it.
+    this.#sending = undefined
   }
 
   async #send(event: ObjectEvent): Promise<void> {

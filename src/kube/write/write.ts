@@ -8,7 +8,7 @@ import { abortWith } from '../../tasks/time-limit.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { ApiRequest, Client } from '../client/client.ts'
 import { pathOf, RESOURCES, type Resource, type VersionedObject } from '../client/resources.ts'
-import type { PoolCounters, ServiceWrite } from '../source.ts'
+import { POOL_COUNTERS, type PoolCounters, type ServiceWrite } from '../source.ts'
 
 export interface Fence {
   /** How long this process may still write; 0: not at all. Until then the time is usually extended. */
@@ -119,8 +119,6 @@ export async function writeService(
   }
 }
 
-const COUNTERS = ['assignedIPv4', 'assignedIPv6', 'availableIPv4', 'availableIPv6'] as const
-
 /** Resolves with undefined when the pool needs no write, or is deleted. */
 export async function writePool(
   writing: Writing,
@@ -128,8 +126,9 @@ export async function writePool(
   counters: PoolCounters,
 ): Promise<RawObject | undefined> {
   const current = (pool.status ?? {}) as Readonly<Record<string, number | bigint>>
-  if (COUNTERS.every((counter) => isCount(current[counter], counters[counter]))) return undefined
-  const status = Object.fromEntries(COUNTERS.map((counter) => [counter, counters[counter]]))
+  if (POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])))
+    return undefined
+  const status = Object.fromEntries(POOL_COUNTERS.map((counter) => [counter, counters[counter]]))
   const { namespace, name } = pool
   try {
     return await sendWrite<RawObject>(writing, {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { eventually } from '../../../test/support/eventually.ts'
 import { address } from '../../net/address.ts'
+import { openLog } from '../../program/log.ts'
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
 import type { L2Decision } from '../../reconciler/speaker/election/announce-l2.ts'
@@ -24,41 +26,57 @@ const plan = (...services: string[]): Plan => {
   }
 }
 
-function takeovers(areDecisive = false) {
+/** The statuses of the node itself take `lateMs` to write. */
+function takeovers(latest: Plan, areDecisive = false, lateMs = 0) {
   const steps: string[] = []
   let now = 0
   const source = {
+    settled: async () => {
+      now += lateMs
+    },
     removeRivals: async (_kind: string, { services }: { services: ReadonlySet<string> }) => {
       steps.push([...services].join())
     },
   }
   const delay = async (ms: number) => steps.push(`waits ${ms / SECOND} s`)
-  const all = new Takeovers({ node: 'n1', source, areDecisive, delay, clock: () => now })
-  return { all, steps, later: (ms: number) => (now += ms) }
+  const options = { node: 'n1', source, areDecisive, delay, log: openLog('none'), clock: () => now }
+  return { all: new Takeovers(options, () => latest), steps, source }
 }
 
 test('after the start, the statuses of other nodes are removed for every Service that this node answers for', async () => {
-  const { all, steps } = takeovers()
   const first = plan('a', 'b:n2')
+  const { all, steps } = takeovers(first)
   all.note(first, undefined)
-  await all.settle('ServiceL2Status', () => first)
+  await all.finish()
   assert.deepEqual(steps, ['a'])
 })
 
 test('the statuses of other nodes are removed once for each Service that this node takes over later', async () => {
-  const { all, steps } = takeovers()
   const [before, after] = [plan('a', 'b:n2', 'c:n3'), plan('a', 'b', 'c:n3')]
+  const { all, steps } = takeovers(after)
   all.note(after, before)
-  await all.settle('ServiceL2Status', () => after)
-  await all.settle('ServiceL2Status', () => after)
+  await all.finish()
+  all.note(after, after)
+  await all.finish()
   assert.deepEqual(steps, ['b'])
 })
 
 test('nothing is removed for a Service that went back to the other node meanwhile', async () => {
-  const { all, steps } = takeovers()
+  const { all, steps } = takeovers(plan('b:n2'))
   all.note(plan('b'), plan('b:n2'))
-  await all.settle('ServiceL2Status', () => plan('b:n2'))
+  await all.finish()
   assert.deepEqual(steps, [])
+})
+
+test('nothing is removed until the statuses of this node are written', async () => {
+  const { all, steps, source } = takeovers(plan('b'))
+  const { settled } = source
+  source.settled = () => Promise.reject(new Error('no answer'))
+  all.note(plan('b'), plan('b:n2'))
+  await assert.rejects(all.finish(), /no answer/)
+  assert.equal(steps.length, 0)
+  source.settled = settled
+  await eventually(() => assert.deepEqual(steps, ['b']))
 })
 
 for (const [what, areDecisive, lateMs, expected] of [
@@ -67,15 +85,14 @@ for (const [what, areDecisive, lateMs, expected] of [
   ['the statuses decide nothing, and were written late', false, 60 * SECOND, ['b']],
 ] as const) {
   test(`${what}: ${expected.join(', ')}`, async () => {
-    const { all, steps, later } = takeovers(areDecisive)
+    const { all, steps } = takeovers(plan('b'), areDecisive, lateMs)
     all.note(plan('b'), plan('b:n2'))
-    later(lateMs)
-    await all.settle('ServiceL2Status', () => plan('b'))
+    await all.finish()
     assert.deepEqual(steps, expected)
   })
 }
 
-const told = (key: string, l2: L2Decision): ServiceAnnouncement => ({
+const announcement = (key: string, l2: L2Decision): ServiceAnnouncement => ({
   key,
   addresses: [],
   bgp: { announce: false, because: 'notOwner' },
@@ -95,16 +112,21 @@ const no = (because: AnnounceReason, owner?: string): L2Decision => ({
 })
 
 for (const [name, before, hasOthers, expected] of [
-  ['another node answered for it', [told('d/web', no('otherOwner', 'n2'))], true, 'living'],
-  ['another node answered for it and died', [told('d/web', no('otherOwner', 'n9'))], true, 'dead'],
-  ['no node answered for it', [told('d/web', no('noEndpoints'))], true, 'none'],
-  ['this node lacked an interface', [told('d/web', no('noInterface', 'n1'))], true, 'none'],
+  ['another node answered for it', [announcement('d/web', no('otherOwner', 'n2'))], true, 'living'],
+  [
+    'another node answered for it and died',
+    [announcement('d/web', no('otherOwner', 'n9'))],
+    true,
+    'dead',
+  ],
+  ['no node answered for it', [announcement('d/web', no('noEndpoints'))], true, 'none'],
+  ['this node lacked an interface', [announcement('d/web', no('noInterface', 'n1'))], true, 'none'],
   ['the Service is new', [], true, 'none'],
   ['the speaker has just started, and there are others', undefined, true, 'living'],
   ['the speaker has just started, alone', undefined, false, 'none'],
 ] as [string, ServiceAnnouncement[] | undefined, boolean, string][]) {
   test(`the last owner of an address: ${name}`, () => {
-    const services = [told('d/web', OWN)]
+    const services = [announcement('d/web', OWN)]
     const isDead = (node: string) => node === 'n9'
     const last = { before, hasOthers, isDead }
     const [marked] = addLastOwners(planLayer2(services), services, last)

@@ -3,17 +3,22 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ObjectSource } from '../../kube/source.ts'
+import { WriteQueue } from '../../kube/write/write-queue.ts'
+import { logWriteError } from '../../process/object-source.ts'
+import type { Log } from '../../program/log.ts'
 import type { Layer2Decisions } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { takeoversIn } from './last-owners.ts'
 
+const KIND = 'ServiceL2Status'
 /** A reachable API server answers within this time. */
 const PROMPT_MS = 1_000
-/** After this time, the gossip has told this node who is alive. */
+/** After this time, the gossip knows which nodes are alive. */
 const REUNION_MS = 2_000
 
 export interface TakeoversOptions {
   readonly node: string
-  readonly source: Pick<ObjectSource, 'removeRivals'>
+  readonly source: Pick<ObjectSource, 'settled' | 'removeRivals'>
+  readonly log: Log
   /** True with `--l2-ownership=sticky` and `spread`, where speakers choose owners by these statuses. */
   readonly areDecisive: boolean
   readonly delay?: (ms: number) => Promise<unknown>
@@ -22,36 +27,45 @@ export interface TakeoversOptions {
 
 export class Takeovers {
   readonly #options: TakeoversOptions
-  /** Services that may still have a status of another node. */
-  readonly #taken = new Set<string>()
-  /** The time of the first takeover that is not written yet. */
-  #since: number | undefined
+  readonly #latestPlan: () => Layer2Decisions | undefined
+  /** Services that may still have a status of another node, each with the time of its takeover. The oldest is first. */
+  readonly #taken = new Map<string, number>()
+  readonly #queue: WriteQueue<never>
 
-  constructor(options: TakeoversOptions) {
+  constructor(options: TakeoversOptions, latestPlan: () => Layer2Decisions | undefined) {
     this.#options = options
+    this.#latestPlan = latestPlan
+    const onError = logWriteError(options.log)
+    this.#queue = new WriteQueue({ write: () => this.#removeRivals(), onError })
   }
 
-  /** Call this when layer 2 answers for `plan`, instead of `before`. */
+  /** Call this when layer 2 answers for `plan`, instead of `before`. Set the node's own statuses in the same turn. */
   note(plan: Layer2Decisions, before: Layer2Decisions | undefined): void {
     for (const key of takenOverIn(plan, before)) {
-      this.#taken.add(key)
-      this.#since ??= this.#now()
+      this.#taken.delete(key)
+      this.#taken.set(key, this.#now())
+      this.#queue.mark(KIND)
     }
   }
 
-  /** Call this when the statuses of this node are written. `plan` returns the latest plan, because this may wait. */
-  async settle(kind: string, plan: () => Layer2Decisions | undefined): Promise<void> {
+  finish(): Promise<void> {
+    return this.#queue.flush()
+  }
+
+  async #removeRivals(): Promise<false> {
     const { areDecisive, delay = pause, source, node } = this.#options
-    const lateMs = this.#now() - (this.#since ?? Number.POSITIVE_INFINITY)
-    this.#since = undefined
+    const taken = new Map(this.#taken)
+    const [since = this.#now()] = taken.values()
+    await source.settled(KIND)
     // A late write means that this node may have been cut off, and that the others are alive. The gossip gets time to
     // find out, before this node removes statuses that decide about owners.
-    if (areDecisive && lateMs > PROMPT_MS) await delay(REUNION_MS)
-    const taken = [...this.#taken]
-    const own = new Set(plan()?.l2?.statuses.map(({ service }) => service))
-    const services = new Set(taken.filter((key) => own.has(key)))
-    if (services.size > 0) await source.removeRivals(kind, { node, services })
-    for (const key of taken) this.#taken.delete(key)
+    if (areDecisive && this.#now() - since > PROMPT_MS) await delay(REUNION_MS)
+    const own = new Set(this.#latestPlan()?.l2?.statuses.map(({ service }) => service))
+    const services = own.intersection(taken)
+    if (services.size > 0) await source.removeRivals(KIND, { node, services })
+    for (const [key, at] of taken) if (this.#taken.get(key) === at) this.#taken.delete(key)
+    // The queue would take the next takeover for a correction of this one.
+    return false
   }
 
   #now(): number {

@@ -26,8 +26,7 @@ function reporting(conf = `${CONF}hidden\n`) {
   const states = new NodeStates({
     node: 'n1',
     source: {
-      writeStatusObjects: async (_kind, _labels, objects) =>
-        void written.push(objects as FrrNodeState[]),
+      setStatusObjects: (_kind, _labels, objects) => void written.push(objects as FrrNodeState[]),
     },
     frr: {
       running: async () => {
@@ -105,4 +104,15 @@ test('the text is read again after a change of FRR, and not without one', async 
   assert.equal(read(), 1)
   await states.finish()
   assert.equal(written.length, 2)
+})
+
+test('where many nodes write, the first state waits, too', async () => {
+  const { states, written } = reporting()
+  const given = world([N1, part('a')])
+  const nodes = Object.defineProperty(new Map(given.nodes), 'size', { value: 1e9 })
+  states.report({ ...given, nodes }, { ...QUIET, bytes: 500 })
+  await new Promise(setImmediate)
+  assert.equal(written.length, 0)
+  await states.finish()
+  assert.equal(written.length, 1)
 })

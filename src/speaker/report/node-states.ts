@@ -7,10 +7,11 @@ import { FRR_K8S_GROUP, type FrrNodeStateStatus } from '../../api/status-kinds.t
 import { problemsOfNode } from '../../config/concerned.ts'
 import { homeNamespaceOf } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
+import { hasSameItems } from '../../config/sorted-lists.ts'
 import { labelsOfNode, type World } from '../../config/world.ts'
 import { renderTree } from '../../frr/syntax/tree.ts'
 import type { ObjectSource, StatusObject } from '../../kube/source.ts'
-import { StatusWriter } from '../../process/status-writer.ts'
+import { WriteQueue } from '../../kube/write/write-queue.ts'
 import type { Log } from '../../program/log.ts'
 import { withoutSecrets } from '../../render/print.ts'
 import { nodeLabel, printProblems } from '../../report/status-objects.ts'
@@ -18,7 +19,7 @@ import type { FrrEdge } from '../bgp/conf-sender.ts'
 
 export interface NodeStatesOptions {
   readonly node: string
-  readonly source: Pick<ObjectSource, 'writeStatusObjects'>
+  readonly source: Pick<ObjectSource, 'setStatusObjects'>
   readonly frr: Pick<FrrEdge, 'running'>
   readonly log: Log
 }
@@ -36,6 +37,9 @@ export interface FrrNodeState extends StatusObject {
   readonly status: FrrNodeStateStatus
 }
 
+/** Empty for a node without FRRConfigurations. */
+type NodeResults = readonly [conversion?: string, reload?: string, change?: unknown]
+
 const EVERY_MS = 30_000
 /** All nodes together. etcd keeps every version for 5 to 10 minutes, and its usual limit is 2 GB. */
 const BYTES_PER_MS = 500
@@ -43,22 +47,20 @@ const TEXT_BYTES_MAX = 256 * 1024
 
 export class NodeStates {
   readonly #options: NodeStatesOptions
-  readonly #writer: StatusWriter
-  #told: readonly unknown[] = []
-  #objects: readonly FrrNodeState[] = []
+  /** Paces the reads of FRR's text, which only a write needs. Its one key is the node. */
+  readonly #queue: WriteQueue<NodeResults>
+  /** The nodes of a cluster wait different times, so that they do not all write together. */
   #spreadMs = 0
+  #dueAt: number | undefined
   #text = ''
 
   constructor(options: NodeStatesOptions) {
     this.#options = options
-    this.#writer = new StatusWriter({
-      write: async ({ kind, labels, objects }) => {
-        const whole = objects.length > 0 ? await this.#withText(objects as FrrNodeState[]) : []
-        await options.source.writeStatusObjects(kind, labels, whole)
-      },
-      log: options.log,
+    this.#queue = new WriteQueue<NodeResults>({
+      write: (_node, results) => this.#write(results),
       everyMs: EVERY_MS,
-      spreadMs: () => this.#spreadMs,
+      waitMs: () => this.#spreadLeftMs(),
+      isSame: hasSameItems,
     })
   }
 
@@ -66,28 +68,38 @@ export class NodeStates {
   report(world: World, { rejected, change, bytes }: FrrRun): void {
     const { node } = this.#options
     const problems = problemsOfParts(world, node)
-    const told = problems ? [resultOf(problems), resultOf(rejected), change] : []
     this.#spreadMs = (world.nodes.size * Math.min(bytes, TEXT_BYTES_MAX)) / BYTES_PER_MS
-    if (told.length !== this.#told.length || told.some((item, at) => item !== this.#told[at])) {
-      this.#objects = problems ? [stateOf(node, resultOf(problems), resultOf(rejected))] : []
-    }
-    this.#told = told
-    this.#writer.wish({ kind: 'FRRNodeState', labels: nodeLabel(node), objects: this.#objects })
+    this.#queue.set(node, problems ? [resultOf(problems), resultOf(rejected), change] : [])
   }
 
   finish(): Promise<void> {
-    return this.#writer.finish()
+    this.#spreadMs = 0
+    this.#dueAt = undefined
+    return this.#queue.flush()
   }
 
-  async #withText(states: readonly FrrNodeState[]): Promise<FrrNodeState[]> {
+  #spreadLeftMs(): number {
+    this.#dueAt ??= performance.now() + this.#spreadMs * Math.random()
+    return this.#dueAt - performance.now()
+  }
+
+  async #write([conversion, reload]: NodeResults = []): Promise<true> {
+    const { node, source } = this.#options
+    this.#dueAt = undefined
+    const states =
+      conversion && reload ? [stateOf(node, conversion, reload, await this.#readText())] : []
+    source.setStatusObjects('FRRNodeState', nodeLabel(node), states)
+    return true
+  }
+
+  async #readText(): Promise<string> {
     const { frr, log } = this.#options
     try {
       this.#text = shortened(withoutSecrets(renderTree(await frr.running())))
     } catch (error) {
       log.debug({ op: 'status', error }, 'FRR does not answer; FRRNodeState keeps the last text')
     }
-    const runningConfig = this.#text
-    return states.map((state) => ({ ...state, status: { ...state.status, runningConfig } }))
+    return this.#text
   }
 }
 
@@ -117,11 +129,12 @@ const stateOf = (
   node: string,
   lastConversionResult: string,
   lastReloadResult: string,
+  runningConfig: string,
 ): FrrNodeState => ({
   apiVersion: `${FRR_K8S_GROUP}/v1beta1`,
   kind: 'FRRNodeState',
   metadata: { name: node, labels: nodeLabel(node) },
-  status: { lastConversionResult, lastReloadResult },
+  status: { lastConversionResult, lastReloadResult, runningConfig },
 })
 
 /** The API server rejects objects above 1.5 MB, and etcd keeps every version for some minutes. */

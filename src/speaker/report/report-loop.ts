@@ -7,7 +7,6 @@ import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
-import { StatusWriter } from '../../process/status-writer.ts'
 import type { Log } from '../../program/log.ts'
 import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
@@ -61,7 +60,6 @@ export class ReportLoop {
   readonly #sessions: SessionReports
   readonly #nodeStates: NodeStates
   readonly #takeovers: Takeovers
-  readonly #statuses: StatusWriter
   readonly #bgpStatuses: BgpStatuses
   readonly #bgpStatusLimit: BgpStatusLimit
   readonly #l2Statuses: L2Statuses
@@ -72,23 +70,15 @@ export class ReportLoop {
 
   /** Calls `wake` when a pass is needed although no state changed. */
   constructor(options: ReportLoopOptions, wake: () => void) {
-    const { namespace, source, log } = options
+    const { namespace, log } = options
     this.#options = options
     this.#news = new SpeakerNews(options)
     this.#sessions = new SessionReports(options, wake)
     this.#nodeStates = new NodeStates(options)
-    this.#takeovers = new Takeovers(options)
+    this.#takeovers = new Takeovers(options, () => this.#reported.layer2?.plan)
     this.#bgpStatuses = new BgpStatuses(namespace)
     this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax, log)
     this.#l2Statuses = new L2Statuses(namespace)
-    this.#statuses = new StatusWriter({
-      write: async ({ kind, labels, objects }) => {
-        await source.writeStatusObjects(kind, labels, objects)
-        if (kind !== 'ServiceL2Status') return
-        await this.#takeovers.settle(kind, () => this.#reported.layer2?.plan)
-      },
-      log,
-    })
   }
 
   /** Undefined until the BGP loop has a state. */
@@ -120,8 +110,10 @@ export class ReportLoop {
 
   /** Resolves when everything is reported and written. */
   finish(): Promise<void> {
-    const writers = [this.#sessions, this.#statuses, this.#nodeStates]
-    return together(writers.map((writer) => writer.finish()))
+    const writers = [this.#sessions, this.#takeovers, this.#nodeStates]
+    return together(writers.map((writer) => writer.finish())).finally(() =>
+      this.#options.source.settled(),
+    )
   }
 
   #reportBgp(state: BgpState, before: BgpState | undefined, reportsEachService: boolean): void {
@@ -134,13 +126,13 @@ export class ReportLoop {
   #reportSessions({ plan, isTaken }: BgpState, reportsEachService: boolean): void {
     const bgpStatuses = this.#sessions.report(plan, { isTaken, reportsEachService })
     if (!bgpStatuses) return
-    const { node } = this.#options
+    const { node, source } = this.#options
     const objects = this.#bgpStatuses.of({ node, bgpStatuses })
-    this.#statuses.wish({ kind: 'ServiceBGPStatus', labels: nodeLabel(node), objects })
+    source.setStatusObjects('ServiceBGPStatus', nodeLabel(node), objects)
   }
 
   #reportLayer2(world: World, state: Layer2State, before: Layer2State | undefined): void {
-    const { node } = this.#options
+    const { node, source } = this.#options
     const { plan, isTaken, conflicts } = state
     if (isTaken) {
       this.#takeovers.note(plan, before?.plan)
@@ -153,11 +145,11 @@ export class ReportLoop {
     // A cluster that never used layer 2 has no ServiceL2Status to watch or remove.
     if (!plan.l2 && !before?.plan.l2) return
     const objects = this.#l2Statuses.of({ node, ...plan })
-    this.#statuses.wish({ kind: 'ServiceL2Status', labels: nodeLabel(node), objects })
+    source.setStatusObjects('ServiceL2Status', nodeLabel(node), objects)
   }
 
   #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
-    const { node, namespace, metrics } = this.#options
+    const { node, namespace, metrics, source } = this.#options
     const plan = joinPlans(bgp.plan, layer2?.plan ?? NO_LAYER2_DECISIONS, this.#joined)
     const conflicts = layer2 ? this.#conflictsOfServices(world, layer2, layer2.conflicts) : []
     const problems: Problem[] = [
@@ -175,7 +167,7 @@ export class ReportLoop {
       this.#configurationState,
     )
     const objects = [this.#configurationState]
-    this.#statuses.wish({ kind: 'ConfigurationState', labels: reporterLabels(reporter), objects })
+    source.setStatusObjects('ConfigurationState', reporterLabels(reporter), objects)
   }
 
   #conflictsOfServices(

@@ -3,33 +3,27 @@
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
-import { StatusWriter } from '../../process/status-writer.ts'
 import type { Log } from '../../program/log.ts'
 import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
 import { NO_SESSIONS_SEEN, SessionNews, sessionChanges } from '../../report/session-news.ts'
 import { SessionStates } from '../../report/session-states.ts'
 import { nodeLabel } from '../../report/status-objects.ts'
-import { together } from '../../tasks/at-once.ts'
 import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import { NO_SERVICE_PEERS, stepServicePeers } from './service-peers.ts'
 
 export interface SessionReportsOptions {
   readonly node: string
   readonly namespace: string
-  readonly source: Pick<ObjectSource, 'writeStatusObjects'>
+  readonly source: Pick<ObjectSource, 'setStatusObjects'>
   readonly sessions: SessionMonitor
   readonly log: Log
   readonly record?: ((event: ObjectEvent) => void) | undefined
 }
 
-/** Flapping sessions change often, and only their last state counts. */
-const STATES_EVERY_MS = 500
-
 export class SessionReports {
   readonly #options: SessionReportsOptions
   readonly #news: SessionNews
   readonly #states: SessionStates
-  readonly #writer: StatusWriter
   #seen = NO_SESSIONS_SEEN
   #servicePeers = NO_SERVICE_PEERS
   /** FRR's answers since the last pass: the prefixes that it sends, by name of the peer. */
@@ -40,18 +34,13 @@ export class SessionReports {
 
   /** Calls `wake` when there is something new to report. */
   constructor(options: SessionReportsOptions, wake: () => void) {
-    const { node, namespace, source, sessions, log, record } = options
+    const { node, namespace, sessions, log, record } = options
     this.#options = options
     this.#wake = wake
     sessions.onChange(wake)
     const latestResets = () => sessions.latestResets()
     this.#news = new SessionNews({ node, namespace, log, record, latestResets })
     this.#states = new SessionStates(namespace)
-    this.#writer = new StatusWriter({
-      write: ({ kind, labels, objects }) => source.writeStatusObjects(kind, labels, objects),
-      log,
-      everyMs: STATES_EVERY_MS,
-    })
   }
 
   /**
@@ -93,9 +82,9 @@ export class SessionReports {
     clearTimeout(this.#timer)
   }
 
-  /** Resolves when everything is reported and written. */
+  /** Resolves when everything is reported. */
   finish(): Promise<void> {
-    return together([this.#news.finish(), this.#writer.finish()])
+    return this.#news.finish()
   }
 
   #reportChanges(plan: BgpPlan): void {
@@ -112,14 +101,14 @@ export class SessionReports {
 
   /** Returns the time of the next report if nothing happens before. */
   #writeStates({ node }: BgpPlan): number | undefined {
-    const { sessions } = this.#options
+    const { sessions, source } = this.#options
     const { objects, nextAt } = this.#states.of({
       node,
       sessions: sessions.sessions(),
       resets: sessions.resets(),
       now: performance.now(),
     })
-    this.#writer.wish({ kind: 'BGPSessionState', labels: nodeLabel(node), objects })
+    source.setStatusObjects('BGPSessionState', nodeLabel(node), objects)
     return nextAt
   }
 

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { test } from 'node:test'
+import { NAMESPACE } from '../../test/support/build.ts'
+import { eventually } from '../../test/support/eventually.ts'
+import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
+import { openFolder } from '../folder/folder.ts'
+import { Metrics } from '../metrics/record.ts'
+import { WorldSnapshot } from '../process/snapshot.ts'
+import { openLog } from '../program/log.ts'
+import { Controller } from './controller.ts'
+
+const FILES = {
+  'a.yaml': serviceYaml('a'),
+  'pool.yaml':
+    '{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: p}, spec: {addresses: [192.0.2.0/24]}}',
+}
+const STATUS = '.status/Service/default/a.yaml'
+
+function startController(dir: string, hasSpeaker = false) {
+  const source = openFolder({ dir, namespace: NAMESPACE, onError: assert.fail, watch: false })
+  const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
+  const metrics = new Metrics({ controller: true })
+  const controller = new Controller({ source, log: openLog('none'), metrics, hasSpeaker })
+  const pass = () => {
+    snapshot.update(source.takeChanges())
+    return controller.pass(snapshot.world(0))
+  }
+  return { source, pass, [Symbol.asyncDispose]: () => source[Symbol.asyncDispose]() }
+}
+
+test('a pass waits for no write, and fails as long as a write fails', async () => {
+  using files = temporaryFolder({ ...FILES, '.status': 'a file' })
+  await using started = startController(files.dir)
+  const { source, pass } = started
+  const passDue = new Promise<void>((resolve) => source.onChange(resolve))
+  await pass()
+  await passDue
+  await assert.rejects(pass(), /cannot write .*\.status/)
+  await assert.rejects(source.settled())
+  files.remove('.status')
+  await eventually(() => assert.ok(existsSync(files.path(STATUS))))
+  await eventually(pass)
+})
+
+test('beside a speaker, the first pass waits for the addresses', async () => {
+  using files = temporaryFolder(FILES)
+  await using started = startController(files.dir, true)
+  await started.pass()
+  assert.ok(existsSync(files.path(STATUS)))
+})

@@ -1,0 +1,177 @@
+// The statuses that the controller writes to objects of users: the addresses of Services, and the counters of pools. A
+// cluster and a folder each supply the single writes.
+import { isDeepStrictEqual } from 'node:util'
+import type { Service } from '../../api/core.ts'
+import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
+import { together } from '../../tasks/at-once.ts'
+import {
+  API_REJECTS,
+  keepsChanging,
+  POOL_COUNTERS,
+  type PoolCounters,
+  type ServiceWrite,
+  STATUS_REFUSED,
+  WRITE_EVERY_MS,
+} from '../source.ts'
+import { hasWritten } from './corrections.ts'
+import { type IngressOf, safeWrites } from './freed-addresses.ts'
+import { type WriteProblem, WriteQueue } from './write-queue.ts'
+
+/** Each write resolves with whether it changed something. Undefined stands for an object that needs no write any more. */
+export interface ControllerWritesOptions {
+  /** The namespace of the pools. */
+  readonly namespace: string
+  /** The Service as the passes know it. Undefined when it is deleted, or has changed since. */
+  readonly takenService: (key: string) => Service | undefined
+  readonly ingressOf: IngressOf
+  readonly writeService: (key: string, planned: PlannedWrite | undefined) => Promise<boolean>
+  readonly writePool: (name: string, counters: PoolCounters | undefined) => Promise<boolean>
+  /** Calls for a pass. */
+  readonly onChange: () => void
+  readonly clock?: (() => number) | undefined
+}
+
+/** A write counts only for the version of the Service that it was planned for. */
+export interface PlannedWrite {
+  readonly write: ServiceWrite
+  readonly service: Service
+}
+
+/** The API server allows more, but has other clients too. Fewer would let a few hanging writes stop all others. */
+const SERVICES_AT_ONCE = 64
+const POOLS_AT_ONCE = 8
+
+export class ControllerWrites {
+  readonly services: WriteQueue<PlannedWrite>
+  readonly pools: WriteQueue<readonly [name: string, counters: PoolCounters]>
+  readonly #options: ControllerWritesOptions
+  /** The writes whose result no plan knows yet, by key. */
+  readonly #sent = new Map<string, ServiceWrite>()
+  /** Keys of `#sent` without an answer. */
+  readonly #underWay = new Set<string>()
+  /** The writes of the last plan. */
+  #writes: readonly ServiceWrite[] = []
+  /** The number of `#writes` that wait for another write. */
+  #heldBack = 0
+  #isPassDue = false
+
+  constructor(options: ControllerWritesOptions) {
+    const { writePool, onChange, clock } = options
+    this.#options = options
+    this.services = new WriteQueue<PlannedWrite>({
+      write: (key, planned) => this.#writeService(key, planned),
+      atOnce: SERVICES_AT_ONCE,
+      contentOf: ({ write }) => JSON.stringify(write),
+      isSame: (a, b) => a.service === b.service && isDeepStrictEqual(a.write, b.write),
+      isRival: hasWritten('f:loadBalancer'),
+      onDrained: (hasNews) => {
+        if (hasNews || this.#isPassDue) this.noteServices()
+      },
+      clock,
+    })
+    this.pools = new WriteQueue({
+      write: (name, pool) => writePool(name, pool?.[1]),
+      atOnce: POOLS_AT_ONCE,
+      everyMs: WRITE_EVERY_MS.IPAddressPool,
+      contentOf: ([, counters]) => POOL_COUNTERS.map((name) => counters[name]).join(),
+      isRival: hasWritten('f:status'),
+      onDrained: (hasNews) => {
+        if (hasNews) onChange()
+      },
+      clock,
+    })
+  }
+
+  /** Replaces the writes of the last plan. */
+  setServices(writes: readonly ServiceWrite[]): void {
+    const { takenService, ingressOf } = this.#options
+    for (const key of this.#sent.keys()) {
+      const isKnown = takenService(key) !== undefined || ingressOf(key).length === 0
+      if (isKnown && !this.#underWay.has(key)) this.#sent.delete(key)
+    }
+    const safe = new Set(safeWrites(writes, [...this.#sent.values()], ingressOf))
+    this.#writes = writes
+    this.#heldBack = writes.length - safe.size
+    const planned = [...safe].flatMap((write) => {
+      const service = takenService(write.key)
+      return service ? { write, service } : []
+    })
+    this.services.setAll(planned, ({ write }) => write.key)
+  }
+
+  setPools(pools: ReadonlyMap<string, PoolCounters>): void {
+    this.pools.setAll([...pools], ([name]) => name)
+  }
+
+  /**
+   * Call this when a Service has changed. The pass waits until each write of the last one has a worker: it plans again
+   * for every Service without an address, and would do so after each of thousands of writes.
+   */
+  noteServices(): void {
+    this.#isPassDue = this.services.hasBacklog
+    if (!this.#isPassDue) this.#options.onChange()
+  }
+
+  problems(): Problem[] {
+    const ofServices = this.services.problems().flatMap((problem) => {
+      const [namespace = '', name = ''] = problem.key.split('/')
+      return statusProblems({ kind: 'Service', namespace, name }, problem)
+    })
+    const { namespace } = this.#options
+    const ofPools = this.pools
+      .problems()
+      .flatMap((problem) =>
+        statusProblems({ kind: 'IPAddressPool', namespace, name: problem.key }, problem),
+      )
+    return [...ofServices, ...ofPools]
+  }
+
+  failure(): Error | undefined {
+    return this.services.failure() ?? this.pools.failure()
+  }
+
+  async flush(): Promise<void> {
+    await together([this.#flushServices(), this.pools.flush()])
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.services.stop(), this.pools.stop()])
+  }
+
+  /** Also sends the writes that had to wait for others, because no pass may follow. */
+  async #flushServices(): Promise<void> {
+    await this.services.flush()
+    while (this.#heldBack > 0) {
+      const heldBack = this.#heldBack
+      this.setServices(this.#writes)
+      await this.services.flush()
+      if (this.#heldBack >= heldBack) return
+    }
+  }
+
+  async #writeService(key: string, planned: PlannedWrite | undefined): Promise<boolean> {
+    const { takenService, writeService } = this.#options
+    // The pass that takes the change plans again.
+    if (planned && takenService(key) !== planned.service) return false
+    if (planned) {
+      this.#sent.set(key, planned.write)
+      this.#underWay.add(key)
+    }
+    const hasWritten = await writeService(key, planned).finally(() => {
+      if (this.#underWay.delete(key) && this.#heldBack > 0) this.#isPassDue = true
+    })
+    this.#isPassDue ||= hasWritten
+    return hasWritten
+  }
+}
+
+const REPLACES =
+  'keeps replacing the address in its status; turn off the other load balancer, or give the Service a loadBalancerClass that only one of them serves'
+
+function statusProblems(ref: ObjectRef, { rejection, rival }: WriteProblem): Problem[] {
+  const problem = (message: string) => [problemAt(ref, '', STATUS_REFUSED, message)]
+  const isService = ref.kind === 'Service'
+  if (rival) return problem(isService ? `${rival} ${REPLACES}` : keepsChanging(rival))
+  if (!rejection) return []
+  return problem(`${API_REJECTS} ${isService ? 'its address' : 'its status'}: ${rejection}`)
+}
