@@ -51,6 +51,15 @@ test('texts about to be written replace files, and errors name the file', () => 
   assert.throws(() => at(''), /^Error: webhook\/service\.yaml is empty/)
 })
 
+test('a kustomization may list a file that is about to be written', () => {
+  const path = 'crds/new.yaml'
+  const fresh = new Map([
+    ['kustomization.yaml', `resources: [${path}]`],
+    [path, 'kind: CustomResourceDefinition'],
+  ])
+  assert.equal(readBaseFiles(fresh)[0]?.path, path)
+})
+
 test('a missing folder is an error', () => {
   assert.throws(() => readBaseFiles(new Map(), '/nowhere'), /ENOENT/)
 })

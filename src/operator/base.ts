@@ -93,7 +93,9 @@ function pathsIn(dir: string, folder: string, read: (path: string) => string): s
   const { resources = [] } = parse(read(join(folder, 'kustomization.yaml'))) as Kustomization
   return resources.flatMap((name) => {
     const path = join(folder, name)
-    return statSync(join(dir, path)).isDirectory() ? pathsIn(dir, path, read) : [path]
+    // The CRD of a new kind is not on disk yet.
+    const isFolder = statSync(join(dir, path), { throwIfNoEntry: false })?.isDirectory()
+    return isFolder ? pathsIn(dir, path, read) : [path]
   })
 }
 

@@ -5,7 +5,6 @@ import { mkdir, readdir, readFile, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { parse, stringify } from 'yaml'
 import { DEFINITIONS } from '../../src/api/definitions.ts'
-import { GROUP } from '../../src/api/kinds.ts'
 import { readBaseFiles, readOperatorFiles } from '../../src/operator/base.ts'
 import { booleanFlag, onlyFlags } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
@@ -90,7 +89,7 @@ export async function generatedFiles(): Promise<GeneratedFile[]> {
 
 function customResourceDefinitions(): GeneratedFile[] {
   return DEFINITIONS.map((definition) => ({
-    path: `manifests/crds/${definition.group ?? GROUP}_${definition.plural}.yaml`,
+    path: `manifests/crds/${definition.group}_${definition.plural}.yaml`,
     content: `# ${MARK}\n${stringify(buildCrd(definition), YAML)}`,
   }))
 }
