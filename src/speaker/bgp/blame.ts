@@ -48,7 +48,7 @@ function testFor(
 
 export interface BlameContext {
   readonly namespaces: HomeNamespaces
-  /** The objects that FRR rejected. */
+  /** The objects of the configuration that FRR rejected. */
   readonly sent: Accepted
   /** The objects that FRR took last. */
   readonly taken: Accepted | undefined

@@ -75,14 +75,8 @@ export class FrrDriver {
         const { rejection, model, numbers } = result
         this.#noteRejection(rejection)
         const running = await this.#options.frr.running()
-        const attempt = {
-          rejection,
-          world,
-          sent,
-          plan,
-          conf: traceFrrConf(model, numbers),
-          running,
-        }
+        const conf = traceFrrConf(model, numbers)
+        const attempt = { rejection, world, sent, plan, conf, running }
         if (!this.#rejections.setAside(attempt)) return this.#outcome(plan, false)
       }
     } catch (error) {

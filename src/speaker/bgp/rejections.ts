@@ -48,18 +48,21 @@ export class Rejections {
   #taken: Accepted | undefined
   #versions: readonly SetAsideVersion[] = []
   /** The last result of `served`. It stays the same object, because decisions about Services are remembered by it. */
-  #resolved: { inForce: Accepted; versions: unknown; served: Accepted } | undefined
+  #resolved:
+    | { inForce: Accepted; versions: readonly SetAsideVersion[]; served: Accepted }
+    | undefined
   /** By prefix. */
   readonly #routes = new Map<string, Problem>()
   #edits: readonly LineEdit[] = []
   /** FRR rejects this line whatever the speaker sets aside. */
   #unavoidable: FrrRejection | undefined
 
-  /** The objects that FRR took last from this process. */
+  /** The objects that FRR took last. */
   get taken(): Accepted | undefined {
     return this.#taken
   }
 
+  /** The routes that FRR rejects. */
   get prefixes(): ReadonlySet<string> {
     return new Set(this.#routes.keys())
   }
@@ -134,7 +137,8 @@ export class Rejections {
 
   /** Until FRR takes something from this process, the versions of the last process count. */
   #takenIn(world: SpeakerWorld): Accepted | undefined {
-    return this.#taken ?? world.acceptedBefore?.()
+    this.#taken ??= world.acceptedBefore?.()
+    return this.#taken
   }
 
   #setAsideOrigin(attempt: RejectedAttempt, context: BlameContext): boolean {
