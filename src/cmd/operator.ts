@@ -108,7 +108,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     log,
     base: readBaseWithoutCrds(),
     writing: { client, fence: lease },
-    record: (told) => events.record(told),
+    record: (event) => events.record(event),
     later: (ms) => void setTimeout(changes.tell, ms).unref(),
   })
   const failures = new FailureLog(log)

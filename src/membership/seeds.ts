@@ -56,7 +56,7 @@ export class Seeds {
     }
   }
 
-  /** Joins all addresses anew, as after a start: this member left, and has forgotten all others. */
+  /** Joins all addresses again, as after a start: this member left, and has forgotten all others. */
   restart(now: number): void {
     this.#hasJoined = false
     for (const seed of this.#seeds.values()) seed.wasMember = false

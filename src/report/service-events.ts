@@ -33,9 +33,9 @@ export function serviceEvents(
     const { key, identity } = decision
     const last = before.get(identity)
     const isFirstWrite = writes.has(identity) && !writing.has(identity)
-    const told = eventsOf(decision).filter((event) => !last || !wasSent(last, event))
+    const fresh = eventsOf(decision).filter((event) => !last || !wasSent(last, event))
     const old = isFirstWrite ? deprecationEvents(decision) : []
-    return [...told, ...old].map(({ cause: _cause, ...event }) => ({ key, identity, ...event }))
+    return [...fresh, ...old].map(({ cause: _cause, ...event }) => ({ key, identity, ...event }))
   })
 }
 
@@ -92,10 +92,10 @@ function causeEvents(decision: ServiceDecision): EventWithCause[] {
   const sentence = wholeSentence(decision)
   if (because === 'notEnoughClusterIPs') return [warning('not enough clusterips', sentence)]
   const cause = because === 'noPoolFits' ? sentence : causeOf(decision)
-  const told = [`"${key}": ${sentence}`, cause] as const
-  if (addresses.length === 0) return [warning('AllocationFailed', ...told)]
+  const content = [`"${key}": ${sentence}`, cause] as const
+  if (addresses.length === 0) return [warning('AllocationFailed', ...content)]
   const reason = EVENT_BESIDE_ADDRESS[because]
-  return [reason ? warning(reason, ...told) : normal('AdditionalAssignFailed', ...told)]
+  return [reason ? warning(reason, ...content) : normal('AdditionalAssignFailed', ...content)]
 }
 
 function deprecationEvents({ deprecated }: ServiceDecision): EventWithCause[] {

@@ -84,7 +84,7 @@ export interface SessionNewsOptions {
   /** The namespace of the BGPPeers. */
   readonly namespace: string
   readonly log: Log
-  readonly record?: ((told: ObjectEvent) => void) | undefined
+  readonly record?: ((event: ObjectEvent) => void) | undefined
   /** Asks FRR why sessions went down; by place. */
   readonly latestResets: () => Promise<ReadonlyMap<string, SessionFall>>
 }

@@ -13,7 +13,7 @@ export interface SpeakerContact {
 /** A speaker that starts or restarts becomes a member within this time. */
 const JOINS_WITHIN_MS = 15_000
 
-/** True if somebody should look why this speaker does not hear that one. */
+/** True if an operator should find out why this speaker does not hear that one. */
 export const isMissing = ({ isHeard, since }: SpeakerContact, now: number): boolean =>
   !isHeard && now - since > JOINS_WITHIN_MS
 

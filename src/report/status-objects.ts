@@ -197,15 +197,15 @@ export function printProblems(problems: readonly Problem[], max: number): string
   })
   const whole = lines.join('\n')
   if (whole.length <= max) return whole
-  const told: string[] = []
+  const fitting: string[] = []
   // Leaves room for the last line, whatever number it has.
   let left = max - more(lines.length).length
   for (const line of lines) {
     left -= line.length + 1
     if (left < 0) break
-    told.push(line)
+    fitting.push(line)
   }
-  return [...told, more(lines.length - told.length)].join('\n')
+  return [...fitting, more(lines.length - fitting.length)].join('\n')
 }
 
 const more = (count: number): string =>

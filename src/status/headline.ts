@@ -19,11 +19,11 @@ export function headlineOf(memory: StatusMemory, now: number): Headline {
   const { unready, speaker, controller } = status
   const [trouble] = troubles
   if (unready !== undefined && !trouble) return { mood: 'idle', text: `Starting: ${unready}` }
-  const roles = [
+  const components = [
     ...(speaker ? [ofSpeaker(speaker, memory, now)] : []),
     ...(controller ? [ofController(controller)] : []),
   ]
-  const [worst] = roles.toSorted((a, b) => MOODS.indexOf(a.mood) - MOODS.indexOf(b.mood))
+  const [worst] = components.toSorted((a, b) => MOODS.indexOf(a.mood) - MOODS.indexOf(b.mood))
   if (worst?.mood === 'bad') return worst
   if (trouble) {
     const text = `${trouble.subject} ${trouble.text}`
@@ -33,21 +33,23 @@ export function headlineOf(memory: StatusMemory, now: number): Headline {
   const [problem] = statusProblems(status).values()
   if (problem) {
     const what = problems.size === 1 ? '1 problem' : `${problems.size} problems, the first`
-    const text = `${joinTexts(roles)}, but ${what}: ${printRef(problem)}`
+    const text = `${joinTexts(components)}, but ${what}: ${printRef(problem)}`
     return { mood: 'warn', text, because: problem.message }
   }
   if (!worst) return { mood: 'idle', text: 'This process only serves webhooks' }
-  if (roles.every(({ mood }) => mood === 'idle')) return { mood: 'idle', text: joinTexts(roles) }
+  if (components.every(({ mood }) => mood === 'idle'))
+    return { mood: 'idle', text: joinTexts(components) }
   if (speaker?.speakers && isListening(speaker.speakers, now)) {
-    return { mood: 'idle', text: `${joinTexts(roles)}, ${STILL_LISTENING}` }
+    return { mood: 'idle', text: `${joinTexts(components)}, ${STILL_LISTENING}` }
   }
-  return { mood: 'well', text: `All is well: ${joinTexts(roles)}` }
+  return { mood: 'well', text: `All is well: ${joinTexts(components)}` }
 }
 
 /** The worst first. */
 const MOODS: readonly Mood[] = ['bad', 'warn', 'well', 'idle']
 
-const joinTexts = (roles: readonly Headline[]): string => roles.map(({ text }) => text).join(', ')
+const joinTexts = (components: readonly Headline[]): string =>
+  components.map(({ text }) => text).join(', ')
 
 function ofSpeaker(
   speaker: SpeakerStatus,

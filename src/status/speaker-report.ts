@@ -165,7 +165,7 @@ const STATE_ORDER: readonly AnnouncedState[] = [
   'off',
 ]
 
-/** The state that a reason means. Only `fault` needs somebody to act. */
+/** The state that a reason means. Only `fault` needs an operator to act. */
 export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> = {
   notLoadBalancer: 'off',
   otherClass: 'off',

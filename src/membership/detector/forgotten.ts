@@ -1,5 +1,5 @@
 // Pure. The memory of nodes whose names are free again. A member that was cut off when a node died still takes that
-// node for alive when it returns, and so do all members that believe it: for seconds, nobody would answer for the
+// node for alive when it returns, and so do all members that believe it: for seconds, no node would answer for the
 // addresses of the dead node. So this member asks the node itself before it believes old news of it.
 
 import {

@@ -123,14 +123,14 @@ export interface Gossip
   on(event: 'change' | 'regained' | 'revived', listener: () => void): unknown
 }
 
-const NOBODY: ReadonlySet<string> = new Set()
+const NO_MEMBERS: ReadonlySet<string> = new Set()
 
 /** For a node that cannot answer on layer 2. It takes no node for alive, so it never answers. */
 const NO_MEMBER: Gossip = {
   isEligible: false,
   joinElection: () => {},
   unable: () => undefined,
-  alive: () => NOBODY,
+  alive: () => NO_MEMBERS,
   speakers: () => [],
   list: () => [],
   counters: () => NO_COUNTERS,
@@ -163,7 +163,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     return undefined
   }
   if (options.whyNoLayer2 !== undefined) {
-    // The other speakers would elect this node if it were a member, and nobody would answer.
+    // The other speakers would elect this node if it were a member, and no node would answer.
     const sentence = 'not joining the gossip, so that other nodes are elected on layer 2'
     log.warn({ why: options.whyNoLayer2 }, sentence)
     return NO_MEMBER

@@ -38,7 +38,7 @@ export interface Candidacy {
   readonly isMute: boolean
 }
 
-const NOBODY: ReadonlySet<string> = new Set()
+const NO_MEMBERS: ReadonlySet<string> = new Set()
 
 /** The time to meet the other speakers after joining. A speaker that is not met by then is dead. */
 const MEET_MS = 3_000
@@ -111,7 +111,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   /** Empty until the other speakers are met, so that this node answers for nothing before. */
   alive(): ReadonlySet<string> {
     if (this.#final) return this.#final.alive
-    return this.#hasMet ? this.#ring.alive() : NOBODY
+    return this.#hasMet ? this.#ring.alive() : NO_MEMBERS
   }
 
   /** True when all living speakers decide in the same way as this one. */

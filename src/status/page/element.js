@@ -57,9 +57,9 @@ export const age = (since, now) =>
 
 /** @param {ParentNode} root @param {number} now time of the server, whose clock may differ */
 export function tick(root, now) {
-  for (const one of root.querySelectorAll('[data-since]')) {
-    const text = duration(now - Number(one.getAttribute('data-since')))
-    if (one.textContent !== text) one.textContent = text
+  for (const element of root.querySelectorAll('[data-since]')) {
+    const text = duration(now - Number(element.getAttribute('data-since')))
+    if (element.textContent !== text) element.textContent = text
   }
 }
 

@@ -74,17 +74,19 @@ function showReport(report) {
   at('who').textContent = who
   at('facts').textContent = factsIn(report).join(' · ')
   showHeadline(report.headline)
-  const shown = sections.filter((one) => belongsTo(report, one.id) && one.isShown(report))
-  for (const one of shown) one.update(report)
+  const shown = sections.filter(
+    (section) => belongsTo(report, section.id) && section.isShown(report),
+  )
+  for (const section of shown) section.update(report)
   place(
     at('report'),
     shown.map(({ element }) => element),
   )
-  const counts = sections.flatMap((one) => {
-    const count = one.count(report)
+  const counts = sections.flatMap((section) => {
+    const count = section.count(report)
     if (!count) return []
     const { word, number, mood } = count
-    const href = shown.includes(one) ? `#${one.id}` : undefined
+    const href = shown.includes(section) ? `#${section.id}` : undefined
     return [h('a', { href, class: mood }, icon(mood), h('b', {}, number), ` ${word}`)]
   })
   showCounts(counts)
@@ -104,7 +106,7 @@ function factsIn({ version, speaker }) {
 /** @param {readonly HTMLElement[]} counts */
 function showCounts(counts) {
   const nav = at('counts')
-  const now = counts.map((one) => one.outerHTML).join('')
+  const now = counts.map((count) => count.outerHTML).join('')
   if (nav.innerHTML !== now) nav.replaceChildren(...counts)
 }
 

@@ -173,13 +173,13 @@ export const ANNOUNCED_COLUMNS = [
 
 /**
  * Whether the first protocol explains the state of the Service, so that the other one may be short.
- * @param {BgpAnnounced | Layer2Announced | NotAnnounced} one
+ * @param {BgpAnnounced | Layer2Announced | NotAnnounced} first
  * @param {NotAnnounced} other
  */
-const saysMore = (one, other) =>
-  one.announced ||
-  one.owner !== undefined ||
-  (other.because === NOT_ASKED && one.because !== NOT_ASKED)
+const saysMore = (first, other) =>
+  first.announced ||
+  first.owner !== undefined ||
+  (other.because === NOT_ASKED && first.because !== NOT_ASKED)
 
 /** @param {BgpAnnounced} bgp @param {readonly string[]} addresses @returns {Child[]} */
 function heardBy({ peers, peersTotal, prefixes: routes, sentence }, addresses) {
@@ -190,7 +190,7 @@ function heardBy({ peers, peersTotal, prefixes: routes, sentence }, addresses) {
     isUp ? name : h('span', { class: 'down' }, icon('bad'), `${name} (down)`),
   )
   const more = peersTotal - peers.length
-  const hosts = new Set(addresses.flatMap((one) => [`${one}/32`, `${one}/128`]))
+  const hosts = new Set(addresses.flatMap((address) => [`${address}/32`, `${address}/128`]))
   const wider = routes.filter((route) => !hosts.has(route))
   return [
     ...joined(more > 0 ? [...names, `${amount(more)} more`] : names),

@@ -104,7 +104,7 @@ function announcedSection() {
       const buttons = present.map(([word, number]) =>
         stateButton(/** @type {AnnouncedState} */ (word), number),
       )
-      if (states.textContent !== buttons.map((one) => one.textContent).join('')) {
+      if (states.textContent !== buttons.map((button) => button.textContent).join('')) {
         states.replaceChildren(...buttons)
       }
     },

@@ -95,7 +95,7 @@ export function interfacesOf(ads: readonly L2Ad[], node: string): string[] {
 }
 
 /**
- * Metadata has at most 512 bytes, and other words need some of them. Interfaces beyond this length are not told, so
+ * Metadata has at most 512 bytes, and other words need some of them. Interfaces beyond this length are left out, so
  * their node stays in the election, as beside speakers of MetalLB.
  */
 const TEXT_MAX = 400
