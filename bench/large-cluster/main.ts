@@ -8,7 +8,7 @@
 // exist only as objects, so there is no gossip. Each rate takes `--minutes` at each size. 5,000 nodes get 15,000 Services
 // and 150,000 endpoints, the most that Kubernetes documents. With `--layer2`, the speaker also elects among all nodes. At
 // the end, all connections to the API server break, and then the server of the components restarts, while the other one goes on:
-// neither must cause a list. When all servers have restarted, each rejects to continue an older watch. With `--profile`, the
+// neither must cause a list. When all servers have restarted, each refuses to continue an older watch. With `--profile`, the
 // components write CPU profiles into DIR when they end, and heap snapshots at SIGUSR2.
 import { loadavg } from 'node:os'
 import { resolve } from 'node:path'

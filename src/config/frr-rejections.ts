@@ -15,6 +15,8 @@ export interface RejectedVersion {
   readonly field: string
   /** The objects that FRR got, with that version among them. */
   readonly sent: Accepted
+  /** The text of `bgpextras` in frr.conf. After an upgrade only this file may have a text that FRR takes. */
+  readonly storedExtras?: string
 }
 
 export const RAW_CONFIG = 'raw.rawConfig'
@@ -35,8 +37,12 @@ export function resolveWithRejections(
     const last = own.at(-1)!
     const isUntried = (version: unknown) =>
       !own.some(({ ref, sent }) => sameValue(draftIn(sent, ref), version))
-    if (last.ref.kind === 'ConfigMap') extras = [taken?.config.extras].find(isUntried) ?? ''
-    else {
+    if (last.ref.kind === 'ConfigMap') {
+      extras =
+        [taken?.config.extras, last.storedExtras].find(
+          (text) => text !== undefined && isUntried(text),
+        ) ?? ''
+    } else {
       const untried = replacementsOf(last, taken).filter(({ draft }) => isUntried(draft))
       replacements.set(key, untried)
     }

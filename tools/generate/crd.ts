@@ -96,7 +96,7 @@ function schemaOf(
 }
 
 // Without `caBundle`: the controller writes it after it has made its certificate. With an empty or invalid bundle the
-// API server would reject the CRD, or later reject to delete it. Until then the storage version works, because only
+// API server would reject the CRD, or later refuse to delete it. Until then the storage version works, because only
 // other versions need the webhook. Review version v1beta2 does not exist, but MetalLB's CRDs name it too.
 function conversion() {
   return {

@@ -160,6 +160,11 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return parseTree((await readConf(this.#options.configDir)) ?? '')
   }
 
+  /** The users' lines that FRR accepted last. */
+  async storedExtras(): Promise<string> {
+    return extrasIn((await readConf(this.#options.configDir)) ?? '')
+  }
+
   /** The BGP identifiers by VRF, as frr.conf has them, or else as FRR chose them. */
   async routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>> {
     // Without bgpd the other daemons get their part all the same. When it starts, the caller asks again.
@@ -239,8 +244,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       } catch (error) {
         const hasEnded = [...vtys.values()].some((vty) => !vty.isOpen)
         // Lines that FRR accepted before are not the cause: somebody ended it.
-        const stored = extrasIn((await readConf(this.#options.configDir)) ?? '')
-        const news = subtractTree(fresh, parseTree(stored))
+        const news = subtractTree(fresh, parseTree(await this.storedExtras()))
         if (hasEnded && !isEmptyTree(news)) await this.#fatalLines.add(news, this.#version)
         throw error
       }

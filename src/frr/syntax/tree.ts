@@ -215,7 +215,7 @@ function set(stack: Draft[], words: readonly string[]): Draft[] {
   const slot = slotOf(kind, shown)
   if (kind === 'router') addImpliedBfd(lines, slot)
   if (kind === 'family' && shown[2] === 'addpath-tx-bestpath-per-AS') {
-    // FRR needs this setting for it, turns it on, and rejects to turn it off.
+    // FRR needs this setting for it, turns it on, and refuses to turn it off.
     climb(stack, 'router').at(-1)!.lines.set(DETERMINISTIC_MED, DETERMINISTIC_MED)
   }
   if (setsDefault(kind, shown)) lines.delete(slot)

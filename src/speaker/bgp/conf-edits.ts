@@ -1,7 +1,7 @@
-// Pure. Changes single lines of a rendered frr.conf, where FRR rejects a line that no object owns. Separate from
+// Pure. Changes single lines of a rendered frr.conf, where no other version of an object can help. Separate from
 // rejections.ts, because this is about text and not about objects.
-import { linesOfNeighbor, neighborOf } from '../../frr/diff/neighbor.ts'
-import { removalOf } from '../../frr/syntax/slot.ts'
+import { declaredNeighbors, linesOfNeighbor, neighborOf } from '../../frr/diff/neighbor.ts'
+import { removalOf, slotOf } from '../../frr/syntax/slot.ts'
 import { type ConfigContext, type ConfigTree, renderTree } from '../../frr/syntax/tree.ts'
 import { withoutSecrets } from '../../render/print.ts'
 
@@ -28,14 +28,36 @@ export function withoutLine(text: string, { context, line }: ReportedLine): stri
 }
 
 /**
- * The text that keeps what FRR rejects to remove; undefined when FRR does not run it. `rejected` is the command that removes
+ * An edit that leaves a setting of a neighbor as FRR runs it. Undefined when FRR does not have the neighbor, or runs the
+ * rejected line itself.
+ */
+export function withRunningSetting(
+  running: ConfigTree,
+  rejected: ReportedLine,
+): ((text: string) => string) | undefined {
+  const router = placeOf(running, rejected.context)
+  const name = neighborOf(rejected.line)
+  if (router?.kind !== 'router' || name === undefined) return undefined
+  if (!declaredNeighbors(router).has(name)) return undefined
+  const before = router.lines.get(slotOf('router', rejected.line.split(' ')))
+  if (before === rejected.line) return undefined
+  const kept = before === undefined ? '' : wrapped(rejected.context, before)
+  return (text) => {
+    const rest = withoutLine(text, rejected)
+    // The neighbor may have left this node since.
+    return rest === text ? text : rest + kept
+  }
+}
+
+/**
+ * The text that keeps what FRR refuses to remove; undefined when FRR does not run it. `rejected` is the command that removes
  * it. A neighbor keeps all lines of its address family, because an active family without its route-map announces every route.
  */
 export function textOfKept(running: ConfigTree, rejected: ReportedLine): string | undefined {
   const place = placeOf(running, rejected.context)
   if (!place) return undefined
   const { context, line } = rejected
-  // FRR may also reject to enter a context in which something else is removed.
+  // FRR may also refuse to enter a context in which something else is removed.
   const opened = [...place.contexts].filter(([, { opener }]) => line.replace(/^no /, '') === opener)
   if (opened.length > 0) {
     const text = renderTree({ ...place, lines: new Map(), contexts: new Map(opened) })

@@ -27,6 +27,8 @@ export interface FrrEdge {
   running(): Promise<ConfigTree>
   /** The configuration that FRR loads when it starts. */
   stored(): Promise<ConfigTree>
+  /** The lines of ConfigMap bgpextras in that configuration. */
+  storedExtras(): Promise<string>
   /** The BGP identifiers that FRR uses now, by VRF. */
   routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */

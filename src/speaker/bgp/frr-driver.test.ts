@@ -60,6 +60,7 @@ class PickyFrr implements FrrEdge {
 
   stored = async () => parseTree('')
   startSession = async () => true
+  storedExtras = async () => ''
   routerIds = async () => new Map()
 
   on(_event: 'change', listener: () => void): void {
@@ -453,7 +454,7 @@ test('a peer is left out when its last accepted version contradicts the other pe
   assert.doesNotMatch(frr.text, /neighbor 10\.0\.0\.2 /)
 })
 
-test('what FRR rejects to remove stays, and everything else is applied', async () => {
+test('what FRR refuses to remove stays, and everything else is applied', async () => {
   const { frr, component, apply } = start()
   await apply(world(objects(good, bad)))
   frr.rejectedRemoval = { context: ['router bgp 64500'], line: 'no neighbor 10.0.0.2' }
@@ -502,6 +503,35 @@ test('after a restart of the speaker, a session keeps the setting that FRR runs 
   assert.doesNotMatch(frr.text, /timers \d+ 90/)
   assert.deepEqual(component.problems(), [])
 })
+
+for (const release of ['0.1.0', '0.2.0']) {
+  test(`after an upgrade from ${release}, a session and the extra text stay as FRR runs them when it rejects the objects`, async () => {
+    const secret = { peerAddress: '10.0.0.2', password: 'old', holdTime: '90s' }
+    const given = (fields: object, text: string) =>
+      world([...objects(good, peer('bad', { ...secret, ...fields })), extras(text)])
+    const edited = given({ holdTime: '33s', password: 'new', peerPort: 1179 }, 'no such line')
+    const [old, storing] = [start(), start()]
+    await old.apply(given({}, 'route-map x permit 5'))
+    // 0.1.0 stored nothing, and 0.2.0 the versions that FRR rejects.
+    await storing.apply(edited)
+    const { frr, component, apply } = start(release === '0.2.0' ? storing.component : undefined)
+    frr.text = old.frr.text
+    frr.storedExtras = async () => 'route-map x permit 5'
+    frr.rejected = /neighbor 10\.0\.0\.2 (timers \d+ 33|password new|port)|no such line/
+    await apply(edited)
+    assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 90/)
+    assert.match(frr.text, /neighbor 10\.0\.0\.2 password old/)
+    assert.match(frr.text, /route-map x permit 5/)
+    assert.doesNotMatch(frr.text, / 33$|password new|port 1179/m)
+    assert.deepEqual(ownersOf(component).sort(), [
+      ...['holdTime', 'password', 'peerPort'].map((field) => `BGPPeer bad spec.${field}`),
+      'ConfigMap bgpextras data.extras',
+    ])
+    await apply(given({ holdTime: '60s' }, ''))
+    assert.match(frr.text, /neighbor 10\.0\.0\.2 timers \d+ 60/)
+    assert.deepEqual(component.problems(), [])
+  })
+}
 
 test('after a restart of the speaker, route classes keep the numbers that FRR runs', async () => {
   const first = start()

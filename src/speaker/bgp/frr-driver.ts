@@ -74,9 +74,10 @@ export class FrrDriver {
         }
         const { rejection, model, numbers } = result
         this.#noteRejection(rejection)
-        const running = await this.#options.frr.running()
+        const { frr } = this.#options
+        const [running, storedExtras] = await Promise.all([frr.running(), frr.storedExtras()])
         const conf = traceFrrConf(model, numbers)
-        const attempt = { rejection, world, sent, plan, conf, running }
+        const attempt = { rejection, world, sent, plan, conf, running, storedExtras }
         if (!this.#rejections.setAside(attempt)) return this.#outcome(plan, false)
       }
     } catch (error) {

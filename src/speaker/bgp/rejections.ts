@@ -13,7 +13,7 @@ import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
 import type { TracedConf } from '../../render/origins.ts'
 import { type BlameContext, originOf, rawTextsOf, versionsBehind } from './blame.ts'
-import { textOfKept, withoutLine } from './conf-edits.ts'
+import { textOfKept, withoutLine, withRunningSetting } from './conf-edits.ts'
 import {
   type BlamedVersion,
   type FrrRejection,
@@ -31,6 +31,8 @@ export interface RejectedAttempt {
   readonly conf: TracedConf
   /** The configuration that FRR runs now. */
   readonly running: ConfigTree
+  /** The text of `bgpextras` in frr.conf. */
+  readonly storedExtras: string
 }
 
 interface SetAsideVersion extends BlamedVersion {
@@ -41,6 +43,8 @@ interface SetAsideVersion extends BlamedVersion {
 /** A change of the text of frr.conf, where no other version of an object can help. */
 interface LineEdit {
   readonly rejection: FrrRejection
+  /** The object that the line comes from. Absent: a line of Ferrule's own. */
+  readonly version?: SetAsideVersion
   edit(text: string): string
 }
 
@@ -73,9 +77,10 @@ export class Rejections {
 
   /** Forgets the rejections of objects that were edited since, and of routes that `wanted` lacks. */
   forgetOutdated({ accepted }: SpeakerWorld, wanted: BgpPlan): void {
-    const edited = this.#versions.filter(
-      ({ ref, inForce }) => !sameValue(draftIn(accepted, ref), inForce),
-    )
+    const isEdited = ({ ref, inForce }: SetAsideVersion) =>
+      !sameValue(draftIn(accepted, ref), inForce)
+    this.#edits = this.#edits.filter(({ version }) => !version || !isEdited(version))
+    const edited = this.#versions.filter(isEdited)
     // One of the suspects has the line, so all of them get another try.
     const isSuspectEdited = edited.some(({ isSuspect }) => isSuspect)
     if (edited.length > 0) {
@@ -127,11 +132,13 @@ export class Rejections {
   }
 
   problems(): Problem[] {
-    const ofLines = [...this.#edits.map(({ rejection }) => rejection), this.#unavoidable ?? []]
     return [
       ...this.#versions.map((version) => problemOfVersion(version, this.#resolved?.served)),
       ...this.#routes.values(),
-      ...ofLines.flat().map(problemOfFrr),
+      ...this.#edits.map(({ rejection, version }) =>
+        version ? problemOfVersion(version, version.sent) : problemOfFrr(rejection),
+      ),
+      ...(this.#unavoidable ? [problemOfFrr(this.#unavoidable)] : []),
     ]
   }
 
@@ -151,7 +158,9 @@ export class Rejections {
       const kept = textOfKept(running, rejection)
       return kept !== undefined && this.#addEdit({ rejection, edit: (text) => text + kept })
     }
-    if (this.#addVersions(versionsBehind(origin, context), attempt, false)) return true
+    const blamed = versionsBehind(origin, context)
+    if (this.#keepRunningSession(blamed, attempt, context)) return true
+    if (this.#addVersions(blamed, attempt, false)) return true
     const [prefix = ''] = origin.names
     if (origin.kind !== 'route' || this.#routes.has(prefix)) return false
     const services = servicesWith(prefix, plan)
@@ -159,16 +168,32 @@ export class Rejections {
     return true
   }
 
+  /**
+   * An upgrade must not end a session. Release 0.1.0 stored no versions, and 0.2.0 stored those that FRR rejects. Then only
+   * FRR knows the setting that it took.
+   */
+  #keepRunningSession(
+    [peer, ...others]: readonly RejectedVersion[],
+    attempt: RejectedAttempt,
+    { sent, taken }: BlameContext,
+  ): boolean {
+    if (peer?.ref.kind !== 'BGPPeer' || others.length > 0) return false
+    const before = draftIn(taken, peer.ref)
+    if (before && !sameValue(before, draftIn(sent, peer.ref))) return false
+    const { running, rejection } = attempt
+    const edit = withRunningSetting(running, rejection)
+    const version = setAsideVersion(peer, attempt, false)
+    return edit !== undefined && this.#addEdit({ rejection, version, edit })
+  }
+
   #addVersions(
     blamed: readonly RejectedVersion[],
-    { world, rejection }: RejectedAttempt,
+    attempt: RejectedAttempt,
     isSuspect: boolean,
   ): boolean {
     const fresh = blamed
       .filter((version) => !this.#versions.some((known) => isSameVersion(known, version)))
-      .map((version) => {
-        return { ...version, rejection, isSuspect, inForce: draftIn(world.accepted, version.ref) }
-      })
+      .map((version) => setAsideVersion(version, attempt, isSuspect))
     if (fresh.length > 0) this.#versions = [...this.#versions, ...fresh]
     return fresh.length > 0
   }
@@ -179,6 +204,18 @@ export class Rejections {
     return true
   }
 }
+
+const setAsideVersion = (
+  version: RejectedVersion,
+  { world, rejection, storedExtras }: RejectedAttempt,
+  isSuspect: boolean,
+): SetAsideVersion => ({
+  ...version,
+  rejection,
+  isSuspect,
+  storedExtras,
+  inForce: draftIn(world.accepted, version.ref),
+})
 
 const servicesWith = (prefix: string, { services }: BgpPlan) =>
   services.filter(

@@ -1,5 +1,5 @@
 // Simulates how bgpd and bfdd run the configuration lines that Ferrule sends. Does not use tree.ts or
-// slot.ts, so that a mistake there cannot hide here. Stricter than FRR: it rejects to remove an absent line,
+// slot.ts, so that a mistake there cannot hide here. Stricter than FRR: it refuses to remove an absent line,
 // because diff.ts has no reason to send such a command.
 
 type Lines = Map<string, string>
