@@ -54,16 +54,8 @@ export interface Accepted {
   readonly config: Config
 }
 
-export const noAcceptedObjects = (): AcceptedObjects => ({
-  BFDProfile: new Map(),
-  Community: new Map(),
-  IPAddressPool: new Map(),
-  AddressPool: new Map(),
-  BGPPeer: new Map(),
-  BGPAdvertisement: new Map(),
-  L2Advertisement: new Map(),
-  FRRConfiguration: new Map(),
-})
+export const noAcceptedObjects = (): AcceptedObjects =>
+  Object.fromEntries(OWN_KINDS.map((kind) => [kind, new Map()])) as AcceptedObjects
 
 /** Only a running component knows this, so `ferrule check` and the webhook do not say it. */
 export const IN_FORCE = '; the version accepted last stays in force'

@@ -1,18 +1,37 @@
 // Pure. Decides whom a problem concerns: the nodes that its object selects, the controller, or both. A node without the
 // peer of a problem is not affected, so its speaker does not report it.
+
 import type { FrrNeighbor } from '../api/frr-configuration.ts'
 import { matchesAny, type Selector } from '../api/selector.ts'
 import type { AcceptedObjects } from './acceptance.ts'
-import { type ConfigObjects, homeNamespaceOf, nodeSelectorsOf, refOfKind } from './objects.ts'
+import {
+  type ConfigObjects,
+  homeNamespaceOf,
+  nodeSelectorsOf,
+  OWN_KINDS,
+  type OwnKind,
+  refOfKind,
+} from './objects.ts'
 import { type ObjectRef, type Problem, refKey } from './problem.ts'
 import { labelsOfNode, type World } from './world.ts'
 
-const KINDS_WITH_NODES = [
-  'BGPPeer',
-  'BGPAdvertisement',
-  'L2Advertisement',
-  'FRRConfiguration',
-] as const
+/** `nodes`: the object selects nodes, and only their speakers use it. `speakers`: the controller does not use it. */
+const CONCERNS = {
+  IPAddressPool: 'all',
+  AddressPool: 'all',
+  Community: 'all',
+  BFDProfile: 'speakers',
+  BGPPeer: 'nodes',
+  BGPAdvertisement: 'nodes',
+  L2Advertisement: 'nodes',
+  FRRConfiguration: 'nodes',
+} as const satisfies Record<OwnKind, 'all' | 'speakers' | 'nodes'>
+
+type KindWithNodes = {
+  [Kind in OwnKind]: (typeof CONCERNS)[Kind] extends 'nodes' ? Kind : never
+}[OwnKind]
+
+const selectsNodes = (kind: string): kind is KindWithNodes => CONCERNS[kind as OwnKind] === 'nodes'
 
 /** Adds the selectors of the nodes that each problem concerns. */
 export function withNodeSelectors(
@@ -41,8 +60,8 @@ function ownSelectors(
   objects: ConfigObjects,
   accepted: AcceptedObjects,
 ): (readonly Selector[])[] {
-  const kind = KINDS_WITH_NODES.find((node) => node === problem.kind)
-  if (!kind) return []
+  const { kind } = problem
+  if (!selectsNodes(kind)) return []
   const current = (objects[kind] ?? []).filter(
     (object) => refKey(refOfKind(object, kind)) === refKey(problem),
   )
@@ -87,8 +106,7 @@ export function problemsOfNode({ problems, nodes }: ProblemsOnNodes, node: strin
 }
 
 const ONLY_FOR_SPEAKERS: ReadonlySet<string> = new Set([
-  ...KINDS_WITH_NODES,
-  'BFDProfile',
+  ...OWN_KINDS.filter((kind) => CONCERNS[kind] !== 'all'),
   'Secret',
   'ConfigMap',
   'EndpointSlice',

@@ -1,6 +1,8 @@
 // Writes the authority of the webhook's certificate into every object that makes the API server call the webhook (its
 // `caBundle`). Watches these objects, so that a caBundle that somebody empties is restored at once.
 
+import { parseApiVersion } from '../api/kind-descriptor.ts'
+import { CUSTOM_KINDS } from '../api/kinds.ts'
 import type { Client } from '../kube/client/client.ts'
 import { pathOf, type VersionedObject } from '../kube/client/resources.ts'
 import { type OneObject, watchOne } from '../kube/watch/collection.ts'
@@ -24,11 +26,16 @@ const CONFIGURATIONS = {
   plural: 'validatingwebhookconfigurations',
 }
 
-/** The permissions in manifests/controller/cluster-component.yaml name the same objects. */
+/** The permissions in manifests/controller/cluster-role.yaml name the same objects. */
 const CALLING_OBJECTS: readonly (readonly [OneObject, CaBundleAccess])[] = [
   [{ resource: CONFIGURATIONS, name: 'metallb-webhook-configuration' }, configurationBundles],
-  [{ resource: DEFINITIONS, name: 'bgppeers.metallb.io' }, definitionBundles],
-  [{ resource: DEFINITIONS, name: 'addresspools.metallb.io' }, definitionBundles],
+  ...CUSTOM_KINDS.filter((kind) => 'olderVersions' in kind).map(
+    ({ plural, apiVersion }) =>
+      [
+        { resource: DEFINITIONS, name: `${plural}.${parseApiVersion(apiVersion).group}` },
+        definitionBundles,
+      ] as const,
+  ),
 ]
 
 export interface WebhookTrustOptions {

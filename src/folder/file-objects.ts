@@ -1,6 +1,6 @@
 // Pure. Finds the objects in one parsed document of a file: an object, a list, or something else, which is a mistake.
 import { USER_ANNOTATIONS, unknownAnnotations } from '../api/annotations.ts'
-import { GROUP, type RawObject } from '../api/kinds.ts'
+import { GROUP, KINDS, type RawObject } from '../api/kinds.ts'
 import type { Labels } from '../api/selector.ts'
 import { isFormerConfig } from '../config/former-config.ts'
 import { didYouMean, nearest } from '../config/nearest.ts'
@@ -27,7 +27,9 @@ interface Found {
 }
 
 // Ferrule writes these kinds. Copies of them among the user's objects mean nothing.
-const STATUS_KINDS = new Set(['ServiceL2Status', 'ServiceBGPStatus', 'ConfigurationState'])
+const STATUS_KINDS: ReadonlySet<string> = new Set(
+  KINDS.filter(({ role }) => role === 'status').map(({ kind }) => kind),
+)
 
 export function objectsIn(value: unknown, defaultNamespace: string): Found {
   if (value === null || value === undefined) return { entries: [], problems: [] }
