@@ -6,9 +6,10 @@ import * as z from 'zod'
 import type { RawObject } from '../api/kinds.ts'
 import type { Accepted } from '../config/resolve.ts'
 import { storedObjectsOf } from '../config/stored-objects.ts'
+import { WriteQueue } from '../kube/write/write-queue.ts'
 import type { Log } from '../program/log.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
-import { StatusWriter } from './status-writer.ts'
+import { logWriteError } from './object-source.ts'
 
 /** All later versions read this format. Another format gets another number. */
 const Stored = z.object({
@@ -36,16 +37,11 @@ export interface AcceptedFileOptions {
   readonly hadSpeaker?: (() => Promise<boolean>) | undefined
 }
 
-interface AcceptedWish {
-  readonly kind: 'accepted objects'
-  readonly objects: readonly [Accepted]
-}
-
 export class AcceptedFile implements AsyncDisposable {
   /** The objects that the last process had accepted. Undefined when they are unknown. */
   readonly objects: readonly RawObject[] | undefined
   readonly #options: AcceptedFileOptions
-  readonly #writer: StatusWriter<AcceptedWish>
+  readonly #queue: WriteQueue<Accepted>
   #text: string | undefined
 
   static async open(options: AcceptedFileOptions): Promise<AcceptedFile> {
@@ -66,10 +62,10 @@ export class AcceptedFile implements AsyncDisposable {
     }
     this.#options = options
     this.#text = text
-    this.#writer = new StatusWriter<AcceptedWish>({
-      write: ({ objects: [accepted] }) => this.#write(accepted),
-      log: options.log,
+    this.#queue = new WriteQueue<Accepted>({
+      write: async (_path, accepted) => accepted !== undefined && this.#write(accepted),
       everyMs: EVERY_MS,
+      onError: logWriteError(options.log),
     })
   }
 
@@ -80,18 +76,19 @@ export class AcceptedFile implements AsyncDisposable {
 
   /** Returns at once, and writes in the background. */
   keep(accepted: Accepted): void {
-    this.#writer.wish({ kind: 'accepted objects', objects: [accepted] })
+    this.#queue.set(pathOf(this.#options), accepted)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const { log } = this.#options
-    await this.#writer.finish().catch((error: unknown) => log.warn({ op: 'config', error }, LOST))
+    await this.#queue.flush().catch((error: unknown) => log.warn({ op: 'config', error }, LOST))
+    await this.#queue.stop()
   }
 
-  async #write(accepted: Accepted): Promise<void> {
+  async #write(accepted: Accepted): Promise<boolean> {
     const objects = storedObjectsOf(accepted, this.#options.namespace)
     const text = `${JSON.stringify({ format: 1, objects })}\n`
-    if (text === this.#text) return
+    if (text === this.#text) return false
     try {
       await replaceFile(pathOf(this.#options), text, { mode: 0o600, isSynced: true })
     } catch (cause) {
@@ -99,6 +96,7 @@ export class AcceptedFile implements AsyncDisposable {
       if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw new Error(LOST, { cause })
     }
     this.#text = text
+    return true
   }
 }
 
