@@ -1,7 +1,7 @@
 // Commands of the documentation that can cost an outage or data if they do more, or less, than the page says.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DEFINITIONS } from '../src/api/definitions.ts'
+import { DEFINITIONS } from '../tools/generate/definitions.ts'
 import { PACKAGES } from '../tools/setup/packages.ts'
 import { pages } from './support/docs/page.ts'
 import { commandsIn } from './support/docs/shell.ts'

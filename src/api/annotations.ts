@@ -1,6 +1,6 @@
 // Pure. The keys of all annotations and labels that Ferrule reads or writes.
 import { hash } from 'node:crypto'
-import type { Labels } from './selector.ts'
+import type { Labels } from './fields/selector.ts'
 
 const PREFIX = 'metallb.io/'
 const DEPRECATED_PREFIX = 'metallb.universe.tf/'

@@ -3,8 +3,8 @@
 // another field, add it to its schema here; nothing else has to change.
 import * as z from 'zod'
 import { SERVICE_NAME_LABEL, shortText } from './annotations.ts'
-import { type Metadata, metadata, orDefaults } from './fields.ts'
-import { Secret } from './secret.ts'
+import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
+import { Secret } from './fields/secret.ts'
 
 const typeFields = { apiVersion: z.string(), kind: z.string() }
 

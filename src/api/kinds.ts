@@ -1,13 +1,7 @@
 // Pure. The table of all kinds that Ferrule reads or writes. Parser, watches, webhook, CRDs and `must-gather` derive their
 // lists from it, and test/manifests-kinds.test.ts compares the manifests with it.
 import * as z from 'zod'
-import { AddressPoolSpec } from './address-pool.ts'
 import { SERVICE_NAME_LABEL } from './annotations.ts'
-import { BfdProfileSpec } from './bfd-profile.ts'
-import { BgpAdvertisementSpec } from './bgp-advertisement.ts'
-import { BgpPeerSpec } from './bgp-peer.ts'
-import { BgpPeerV1Beta1Spec } from './bgp-peer-v1beta1.ts'
-import { CommunitySpec } from './community.ts'
 import {
   configMapSchema,
   endpointSliceSchema,
@@ -16,13 +10,22 @@ import {
   secretSchema,
   serviceSchema,
 } from './core.ts'
-import type { ApiObject } from './fields.ts'
-import { FrrConfigurationSpec } from './frr-configuration.ts'
-import { FRR_K8S_CONFIGURATION_NAME, FrrK8sConfigurationSpec } from './frr-k8s-configuration.ts'
-import { IpAddressPoolSpec } from './ip-address-pool.ts'
+import type { ApiObject } from './fields/fields.ts'
 import type { KindDescriptor } from './kind-descriptor.ts'
-import { L2AdvertisementSpec } from './l2-advertisement.ts'
-import { checkMetalLbName, METALLB_NAME, MetalLbSpec } from './metallb.ts'
+import { AddressPoolSpec } from './specs/address-pool.ts'
+import { BfdProfileSpec } from './specs/bfd-profile.ts'
+import { BgpAdvertisementSpec } from './specs/bgp-advertisement.ts'
+import { BgpPeerSpec } from './specs/bgp-peer.ts'
+import { BgpPeerV1Beta1Spec } from './specs/bgp-peer-v1beta1.ts'
+import { CommunitySpec } from './specs/community.ts'
+import { FrrConfigurationSpec } from './specs/frr-configuration.ts'
+import {
+  FRR_K8S_CONFIGURATION_NAME,
+  FrrK8sConfigurationSpec,
+} from './specs/frr-k8s-configuration.ts'
+import { IpAddressPoolSpec } from './specs/ip-address-pool.ts'
+import { L2AdvertisementSpec } from './specs/l2-advertisement.ts'
+import { checkMetalLbName, METALLB_NAME, MetalLbSpec } from './specs/metallb.ts'
 import { FRR_K8S_GROUP } from './status-kinds.ts'
 
 export const GROUP = 'metallb.io'

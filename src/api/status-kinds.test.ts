@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Condition } from './condition.ts'
-import { IpAddressPoolStatus } from './ip-address-pool.ts'
+import { Condition } from './fields/condition.ts'
+import { IpAddressPoolStatus } from './specs/ip-address-pool.ts'
 import {
   ConfigurationStateStatus,
   ServiceBgpStatusStatus,

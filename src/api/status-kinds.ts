@@ -1,7 +1,7 @@
 // Pure. The kinds in which controller and speakers report: ConfigurationState, ServiceL2Status, ServiceBGPStatus,
 // BGPSessionState and FRRNodeState. Ferrule writes them, users and their tools read them, and they have no spec.
 import * as z from 'zod'
-import { Condition } from './condition.ts'
+import { Condition } from './fields/condition.ts'
 
 /** The type of the condition that the controller reports. */
 export const CONTROLLER_CONDITION = 'poolReconcilerValid'

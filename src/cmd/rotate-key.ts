@@ -1,6 +1,6 @@
 // `ferrule rotate-key`: gives the gossip of the speakers a new key while they run. Uses the caller's own permissions, and
 // prints no key.
-import { parseDuration } from '../api/duration.ts'
+import { parseDuration } from '../api/fields/duration.ts'
 import { accessTo, objectsFlags } from '../inspect/objects-flags.ts'
 import { type Flag, onlyFlags, textFlag } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'

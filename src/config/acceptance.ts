@@ -5,6 +5,7 @@ import type { ObjectsByKind } from '../api/kinds.ts'
 import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
 import type { BfdProfile, BgpAd, Config, L2Ad, ResolvedFrrConfiguration } from './config.ts'
+import { sameValue } from './incremental/same.ts'
 import {
   type ConfigObjects,
   type HomeNamespaces,
@@ -24,7 +25,6 @@ import {
   type ResolvedDraft,
   refKey,
 } from './problem.ts'
-import { sameValue } from './same.ts'
 
 /** The values that objects become when their references are resolved. */
 export interface Drafts {

@@ -11,7 +11,7 @@ import {
   peer,
   pool,
 } from '../../test/support/build.ts'
-import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
+import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { includesNode } from './config.ts'
 import { resolveConfig } from './resolve.ts'
 

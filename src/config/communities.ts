@@ -7,7 +7,7 @@ import {
   compareCommunities,
   isCommunity,
   parseCommunity,
-} from '../api/community.ts'
+} from '../api/specs/community.ts'
 import { didYouMean } from './nearest.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 

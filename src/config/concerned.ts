@@ -1,8 +1,8 @@
 // Pure. Decides whom a problem concerns: the nodes that its object selects, the controller, or both. A node without the
 // peer of a problem is not affected, so its speaker does not report it.
 
-import type { FrrNeighbor } from '../api/frr-configuration.ts'
-import { matchesAny, type Selector } from '../api/selector.ts'
+import { matchesAny, type Selector } from '../api/fields/selector.ts'
+import type { FrrNeighbor } from '../api/specs/frr-configuration.ts'
 import type { AcceptedObjects } from './acceptance.ts'
 import {
   type ConfigObjects,

@@ -2,10 +2,10 @@
 // some of the objects in force. Layer 2 and the controller keep the configuration of the world.
 import type { Accepted, AcceptedObject } from './acceptance.ts'
 import type { Peer } from './config.ts'
+import { sameValue } from './incremental/same.ts'
 import type { OwnKind } from './objects.ts'
 import { type ObjectRef, refKey } from './problem.ts'
 import { readmit } from './resolve.ts'
-import { sameValue } from './same.ts'
 import type { World } from './world.ts'
 
 /** FRR rejected a line of this version of an object. */

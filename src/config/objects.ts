@@ -1,8 +1,8 @@
 // Pure. The input of `resolve.ts`: parsed objects by kind, with helpers to find and select them. API server, folder
 // and webhook all fill this form.
 import type { SecretObject, ShortMetadata } from '../api/core.ts'
+import { type Labels, matchesAny, type Selector } from '../api/fields/selector.ts'
 import { CONFIGURATION_KINDS, KINDS, type KindWithRole, type ObjectsByKind } from '../api/kinds.ts'
-import { type Labels, matchesAny, type Selector } from '../api/selector.ts'
 import { FRR_K8S_GROUP } from '../api/status-kinds.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 

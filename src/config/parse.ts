@@ -1,7 +1,7 @@
 // Pure. Parses an object from YAML or JSON into typed values, or returns all its problems. Every object enters
 // Ferrule here, so the rest of the code never parses text of users.
 import * as z from 'zod'
-import { type Metadata, metadata, orDefaults, selectors } from '../api/fields.ts'
+import { type Metadata, metadata, orDefaults, selectors } from '../api/fields/fields.ts'
 import { type KindDescriptor, parseApiVersion, versionsOf } from '../api/kind-descriptor.ts'
 import { type AnyObject, CLUSTER_SCOPED, GROUP, KINDS, type RawObject } from '../api/kinds.ts'
 import { FRR_K8S_GROUP } from '../api/status-kinds.ts'

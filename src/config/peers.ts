@@ -1,10 +1,10 @@
 // Pure. Resolves BGPPeers with their passwords and BFD profiles, and finds peers that cannot share a node: all
 // peers of a VRF on one node are neighbors of one FRR router, which has one AS number and one router ID.
 import type { SecretObject } from '../api/core.ts'
-import { printableWord } from '../api/fields.ts'
+import { printableWord } from '../api/fields/fields.ts'
+import { Secret } from '../api/fields/secret.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
-import { Secret } from '../api/secret.ts'
-import type { Labels } from '../api/selector.ts'
 import type { BfdProfile, Peer } from './config.ts'
 import { didYouMean } from './nearest.ts'
 import { type Labelled, namesMatching, nodeSelectorsOf, refOfKind } from './objects.ts'

@@ -1,7 +1,7 @@
 // Pure. A problem with an object: the object, the field, the rule, and a sentence for its user. Webhook, status, events,
 // log and `ferrule check` all show the same sentence.
 import type * as z from 'zod'
-import type { Selector } from '../api/selector.ts'
+import type { Selector } from '../api/fields/selector.ts'
 import { fieldsAt, unknownField, withoutMiddle } from './issue.ts'
 
 export interface ObjectRef {

@@ -1,9 +1,10 @@
 // Pure. Finds what is allowed and probably not meant: names and selectors of configuration objects that match nothing.
 // `resolve.ts` finds the problems. A remark never takes an object out of service.
+
+import { type Labels, matches, matchesAny, type Selector } from '../api/fields/selector.ts'
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
-import { type Labels, matches, matchesAny, type Selector } from '../api/selector.ts'
 import { overlaps, type Prefix } from '../net/prefix.ts'
-import { isOfMetalLB, unservedFields } from './frr-parts.ts'
+import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
 import { didYouMean, nearest } from './nearest.ts'
 import {
   type ConfigObjects,

@@ -38,7 +38,13 @@ const after = (first: readonly Given[], then: readonly Given[]) => run(then, run
 
 test('an empty configuration is valid', () => {
   const { config, problems } = run([])
-  assert.deepEqual(config, { pools: [], parts: [], peers: [], bfdProfiles: [], extras: '' })
+  assert.deepEqual(config, {
+    pools: [],
+    frrConfigurations: [],
+    peers: [],
+    bfdProfiles: [],
+    extras: '',
+  })
   assert.deepEqual(problems, [])
 })
 

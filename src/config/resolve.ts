@@ -15,7 +15,8 @@ import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
-import { resolveFrrConfiguration, withoutPartsOfMetalLB } from './frr-parts.ts'
+import { resolveFrrConfiguration, withoutObjectsOfMetalLB } from './frr-configurations/resolve.ts'
+import { keepIdentity } from './incremental/same.ts'
 import {
   type ConfigObjects,
   extrasOf,
@@ -27,7 +28,6 @@ import {
 import { resolvePeer } from './peers.ts'
 import { type PoolDraft, resolveLegacyPool, resolvePool } from './pools.ts'
 import { compareProblems, compareText, type Problem, problemAt, refKey } from './problem.ts'
-import { keepIdentity } from './same.ts'
 import {
   addAd,
   addPart,
@@ -60,7 +60,7 @@ export interface Resolution {
  * change are the same objects as before.
  */
 export function resolveConfig(written: ConfigObjects, previous?: Accepted): Resolution {
-  const objects = withoutPartsOfMetalLB(written)
+  const objects = withoutObjectsOfMetalLB(written)
   const first = admitAll(objects, previous?.objects ?? noAcceptedObjects())
   // A rejected object was compared only with the objects admitted before it. Compare it with all objects in
   // service too, so that its problems are complete and the next call reports the same.
@@ -243,7 +243,7 @@ function assemble({ served, profiles }: RoundResult, extras: string, before?: Co
   const config: Config = {
     pools: keepList(before?.pools, pools),
     peers: keepList(before?.peers, peers),
-    parts: keepList(before?.parts, [...served.parts.values()]),
+    frrConfigurations: keepList(before?.frrConfigurations, [...served.parts.values()]),
     bfdProfiles: keepList(before?.bfdProfiles, bfdProfiles),
     extras,
   }

@@ -1,8 +1,9 @@
 // Pure. The objects served so far while `resolve.ts` admits them one by one, and the conflicts of a further
 // object with them. Changed in place, because copying it for each of a thousand objects would be slow.
+
+import { attributeOf, type RouteAttribute } from '../api/fields/route-fields.ts'
+import { matchesAny } from '../api/fields/selector.ts'
 import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
-import { attributeOf, type RouteAttribute } from '../api/route-fields.ts'
-import { matchesAny } from '../api/selector.ts'
 import { type AdDraft, announcesSameRoutes, contradictions, shareNode } from './advertisements.ts'
 import { COMMUNITY_LIMIT, fitOnRoute } from './communities.ts'
 import {
@@ -13,7 +14,6 @@ import {
   type Pool,
   type ResolvedFrrConfiguration,
 } from './config.ts'
-import { type Labelled, namesMatching } from './objects.ts'
 import {
   addPartToNodes,
   addPeerToParts,
@@ -24,7 +24,8 @@ import {
   conflictsWithParts,
   emptyPartsByNode,
   type PartsByNode,
-} from './part-conflicts.ts'
+} from './frr-configurations/conflicts.ts'
+import { type Labelled, namesMatching } from './objects.ts'
 import {
   addToNodes,
   emptyPeersByNode,

@@ -1,18 +1,19 @@
 // Pure. The last accepted version of every configuration object, in the API's own form, so that a speaker can serve it
 // again after a restart. Every later version of Ferrule reads that form, too. The Secret, BFDProfile or Community that an object
 // names may be deleted, so the values in use are stored as such an object.
-import type { CommunityValue } from '../api/community.ts'
-import type { ApiObject } from '../api/fields.ts'
+
+import type { ApiObject } from '../api/fields/fields.ts'
 import { type AnyObject, GROUP, type RawObject } from '../api/kinds.ts'
+import type { CommunityValue } from '../api/specs/community.ts'
 import type { Accepted } from './acceptance.ts'
 import { addCommunity, noCommunityNames, resolveCommunities } from './communities.ts'
-import { partSessions } from './frr-parts.ts'
+import { sessionsOfFrrConfiguration } from './frr-configurations/resolve.ts'
+import { sameValue } from './incremental/same.ts'
 import { type ConfigObjects, OWN_KINDS, refOfKind } from './objects.ts'
 import { parseObject, refOf, writtenSpec } from './parse.ts'
 import type { PeerDraft } from './peers.ts'
 import { type ObjectRef, refKey } from './problem.ts'
 import { acceptAll } from './resolve.ts'
-import { sameValue } from './same.ts'
 
 /** The objects contain passwords. */
 export function storedObjectsOf({ objects, config }: Accepted, namespace: string): RawObject[] {
@@ -84,7 +85,7 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
   }
   for (const { object, draft } of objects.BGPPeer.values()) storeReferences(draft, object)
   for (const { object, draft } of objects.FRRConfiguration.values()) {
-    for (const session of partSessions(draft)) storeReferences(session, object)
+    for (const session of sessionsOfFrrConfiguration(draft)) storeReferences(session, object)
   }
   const { extras } = config
   if (extras !== '') make('v1', 'ConfigMap', 'bgpextras', { data: { extras } })

@@ -3,10 +3,10 @@
 
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
-import { FRR_K8S_CONFIGURATION_NAME } from '../api/frr-k8s-configuration.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import type { AnyObject, ObjectsByKind } from '../api/kinds.ts'
-import { type LogLevel, METALLB_NAME } from '../api/metallb.ts'
-import type { Labels } from '../api/selector.ts'
+import { FRR_K8S_CONFIGURATION_NAME } from '../api/specs/frr-k8s-configuration.ts'
+import { type LogLevel, METALLB_NAME } from '../api/specs/metallb.ts'
 import type { Accepted } from './acceptance.ts'
 import type { Config } from './config.ts'
 import { type HomeNamespaces, homeNamespaceOf } from './objects.ts'

@@ -1,7 +1,7 @@
 // Creates the Secret with the memberlist key where it is missing, as MetalLB's controller does.
 // The controller never overwrites an existing key: speakers with different keys do not see each other, and
 // then two nodes answer for one address.
-import { Secret } from '../api/secret.ts'
+import { Secret } from '../api/fields/secret.ts'
 import { isStatus } from '../kube/client/api-error.ts'
 import type { ApiRequest } from '../kube/client/client.ts'
 import { pathOf, RESOURCES, type VersionedObject } from '../kube/client/resources.ts'

@@ -1,8 +1,8 @@
 // Pure. Changes an object from a file as the API server changes one before it stores it. Users write what `kubectl apply`
 // accepts, and their selectors name labels that Kubernetes sets by itself.
 import { LOAD_BALANCER_IPS, userAnnotation } from '../api/annotations.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import type { RawObject } from '../api/kinds.ts'
-import type { Labels } from '../api/selector.ts'
 import { isConfiguration } from '../config/parse.ts'
 import { parseAddress } from '../net/address.ts'
 import { type StoredObject, storedSecret } from './written-secret.ts'

@@ -1,7 +1,7 @@
 // Pure. Finds the objects in one parsed document of a file: an object, a list, or something else, which is a mistake.
 import { USER_ANNOTATIONS, unknownAnnotations } from '../api/annotations.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import { GROUP, KINDS, type RawObject } from '../api/kinds.ts'
-import type { Labels } from '../api/selector.ts'
 import { isFormerConfig } from '../config/former-config.ts'
 import { didYouMean, nearest } from '../config/nearest.ts'
 import { isNearlyRead, isReadKind, refOf } from '../config/parse.ts'

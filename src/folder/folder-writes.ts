@@ -2,7 +2,7 @@
 import { basename } from 'node:path'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress, Service } from '../api/core.ts'
-import type { Labels } from '../api/selector.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import type { ObjectRef } from '../config/problem.ts'
 import {
   isRival,

@@ -2,7 +2,7 @@
 // `folder-files.ts` reads the user's files, `status-folder.ts` the statuses, and `folder-writes.ts` writes them.
 import { statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import type { Labels } from '../api/selector.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import { parseObject } from '../config/parse.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
 import type {

@@ -182,7 +182,7 @@ test('FRRConfigurations count in the namespace that a flag names, and are a warn
   const answer = async (frrk8sNamespace: string) => {
     const { world } = await readWorld({ ...cluster.flags, frrk8sNamespace }, { signal })
     const warnings = world.remarks!().filter(({ code }) => code === 'wrong-namespace')
-    return [world.config.parts.length, warnings.length]
+    return [world.config.frrConfigurations.length, warnings.length]
   }
   assert.deepEqual(await answer(''), [0, 1])
   assert.deepEqual(await answer('frr-k8s-system'), [1, 0])

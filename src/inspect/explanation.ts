@@ -1,6 +1,6 @@
 // Prints an explanation for a terminal with 100 columns. Nodes with the same answer share one paragraph, and rows that do
 // not fit into a table become lists.
-import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
+import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
 import { HOLD_MS } from '../process/held-deletions.ts'

@@ -1,7 +1,7 @@
 // Finds FRRConfigurations in namespaces that Ferrule does not read. Watching them would need a permission for every namespace,
 // so only commands search for them, with the permissions of their user.
 import type { FrrConfiguration, RawObject } from '../api/kinds.ts'
-import { isOfMetalLB } from '../config/frr-parts.ts'
+import { isOfMetalLB } from '../config/frr-configurations/resolve.ts'
 import { type HomeNamespaces, homeNamespaceOf } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'
 import { type Problem, problemAt } from '../config/problem.ts'

@@ -61,7 +61,10 @@ test('without the Secrets of one namespace, passwords of the other one stay', ()
   const { config, problems } = snapshot.world(0)
   assert.deepEqual(problems, [])
   assert.equal(config.peers[0]?.password?.reveal(), 'right')
-  assert.equal(config.parts[0]?.routers[0]?.sessions[0]?.peer.password?.reveal(), NOT_READABLE)
+  assert.equal(
+    config.frrConfigurations[0]?.routers[0]?.sessions[0]?.peer.password?.reveal(),
+    NOT_READABLE,
+  )
 })
 
 test('a Service whose endpoints may not be read gets one on every node, also on the one asked about', () => {

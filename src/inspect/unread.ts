@@ -1,9 +1,9 @@
 // Pure. The answer of a command when the user may not read some kinds of a cluster: a sentence about what is
 // unknown, and placeholders for the missing objects, so that the rest of the answer is still right.
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
-import type { FrrNeighbor } from '../api/frr-configuration.ts'
+import { Secret } from '../api/fields/secret.ts'
 import type { AnyObject, BgpPeer, FrrConfiguration } from '../api/kinds.ts'
-import { Secret } from '../api/secret.ts'
+import type { FrrNeighbor } from '../api/specs/frr-configuration.ts'
 import { refOf } from '../config/parse.ts'
 import type { Problem } from '../config/problem.ts'
 import { RESOURCES, type ServedKind } from '../kube/client/resources.ts'

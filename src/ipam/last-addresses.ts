@@ -1,7 +1,8 @@
 // Pure. Remembers the addresses that Services had last. A Service that comes back within the life of the controller gets
 // them again if they are free: its pool was away, its type was changed for a moment, or it was deleted and created again.
+
+import { listChange, placeOf } from '../config/incremental/sorted-lists.ts'
 import { compareText } from '../config/problem.ts'
-import { listChange, placeOf } from '../config/sorted-lists.ts'
 import type { ServiceDecision } from './decision.ts'
 
 /** More Services than this lose their addresses only when everything is deleted. */

@@ -1,6 +1,6 @@
 // Pure. Records which Services use which address. A search continues where the last one stopped, as long as no address is
 // released: 10,000 allocations from a /8 take 10,000 steps.
-import type { AddressBlock } from '../api/address-block.ts'
+import type { AddressBlock } from '../api/fields/address-block.ts'
 import type { Pool } from '../config/config.ts'
 import { compareText } from '../config/problem.ts'
 import { type Address, addressOf, type Family } from '../net/address.ts'

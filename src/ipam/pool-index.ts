@@ -1,6 +1,6 @@
 // Pure. Finds pools by name, by address and by priority, and counts their addresses. Built once for a list
 // of pools, because every Service of a pass asks.
-import { matchesAny } from '../api/selector.ts'
+import { matchesAny } from '../api/fields/selector.ts'
 import type { Pool, PoolPinning } from '../config/config.ts'
 import { type Address, type Family, widthOf } from '../net/address.ts'
 import { lastBits, type Prefix } from '../net/prefix.ts'

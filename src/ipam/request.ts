@@ -2,7 +2,7 @@
 // The other files of this folder use this request and never parse the Service's text themselves.
 import { ADDRESS_POOL, LOAD_BALANCER_IPS, userAnnotation } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
-import type { Labels } from '../api/selector.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import { type Address, compareAddresses, type Family, parseAddress } from '../net/address.ts'
 import type { AddressCause } from './reasons.ts'
 import { type SharingTerms, sharingTermsOf } from './sharing.ts'

@@ -1,8 +1,8 @@
 // Pure. Keeps from pass to pass what every Service holds, and the decisions that follow from it. So a pass costs time only
 // for Services that changed, and for those that it must decide about each time. A new table gives the same plan.
-import { hasSameFields } from '../config/memoize.ts'
-import { byKey, withRows } from '../config/sorted-lists.ts'
-import { changedKeys } from '../config/sorted-map.ts'
+import { hasSameFields } from '../config/incremental/memoize.ts'
+import { byKey, withRows } from '../config/incremental/sorted-lists.ts'
+import { changedKeys } from '../config/incremental/sorted-map.ts'
 import type { World } from '../config/world.ts'
 import type { AllocationContext } from './address-state.ts'
 import type { ServiceDecision } from './decision.ts'

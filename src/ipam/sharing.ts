@@ -2,7 +2,7 @@
 // common, and the same way of choosing nodes for their traffic.
 import { ALLOW_SHARED_IP, userAnnotation } from '../api/annotations.ts'
 import { isLocalOnly, type Service } from '../api/core.ts'
-import { selectorOfLabels } from '../api/selector.ts'
+import { selectorOfLabels } from '../api/fields/selector.ts'
 
 export interface SharingTerms {
   /** The value of the annotation `allow-shared-ip`; empty: the Service shares with no other. */

@@ -1,7 +1,8 @@
 // Pure. The interface between the components and the place where objects come from and statuses go: the Kubernetes
 // API (`cluster.ts`) or a folder of YAML files (`src/folder`). The components do not know which of the two it is.
+
+import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
-import type { Labels } from '../api/selector.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
 import type { StatusWrite } from '../ipam/service-case.ts'
 

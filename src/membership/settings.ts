@@ -3,7 +3,7 @@
 // field name.
 import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { parseDuration } from '../api/duration.ts'
+import { parseDuration } from '../api/fields/duration.ts'
 import { nearest } from '../config/nearest.ts'
 import type { GossipKeys } from './keys.ts'
 import { type GossipTiming, LAN_TIMING, WAN_TIMING } from './swim/timing.ts'

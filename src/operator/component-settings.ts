@@ -1,6 +1,6 @@
 // Pure. Settings that controller and speaker both have: placement, resources, labels, account and probes.
 import * as z from 'zod'
-import { Affinity, ResourceRequirements, Toleration } from '../api/pod-placement.ts'
+import { Affinity, ResourceRequirements, Toleration } from '../api/fields/pod-placement.ts'
 import {
   appendAt,
   CONTAINER,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { Condition } from '../api/condition.ts'
+import { Condition } from '../api/fields/condition.ts'
 import { conditionsOf, type InstallResult, resultOf, transitionOf } from './conditions.ts'
 import type { Rollout } from './rollout.ts'
 

@@ -1,6 +1,6 @@
 // Pure. Reports the state of an installation as the four conditions that MetalLB's operator writes, in its
 // order.
-import { type Condition, MESSAGE_MAX } from '../api/condition.ts'
+import { type Condition, MESSAGE_MAX } from '../api/fields/condition.ts'
 import type { Rollout } from './rollout.ts'
 
 export type InstallResult =

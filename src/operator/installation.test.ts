@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as z from 'zod'
 import { INSTALLATION_FIELDS, valueAt } from '../../test/support/installation-fields.ts'
 import { read } from '../../test/support/source.ts'
-import { MetalLbSpec } from '../api/metallb.ts'
+import { MetalLbSpec } from '../api/specs/metallb.ts'
 import { readBase } from './base.ts'
 import {
   fieldsWithoutEffect,

@@ -1,6 +1,6 @@
 // Pure. Turns the MetalLB object and the operator's own flags into settings of an installation, and lists
 // the fields of the object that Ferrule does not serve or that have no effect.
-import type { Component, MetalLbSpec } from '../api/metallb.ts'
+import type { Component, MetalLbSpec } from '../api/specs/metallb.ts'
 import { type ImageReference, parseImage } from './image.ts'
 import type { InstallSettings } from './settings.ts'
 

@@ -1,8 +1,8 @@
 // One pass of the operator: reads the MetalLB object, makes the installation match it, and writes the
 // result into the status of the object.
-import type { Condition } from '../api/condition.ts'
+import type { Condition } from '../api/fields/condition.ts'
 import type { MetalLb, RawObject } from '../api/kinds.ts'
-import { METALLB_NAME } from '../api/metallb.ts'
+import { METALLB_NAME } from '../api/specs/metallb.ts'
 import { parseObject } from '../config/parse.ts'
 import { printProblem } from '../config/problem.ts'
 import { ApiError, isStatus } from '../kube/client/api-error.ts'

@@ -1,6 +1,6 @@
 // Pure. Settings that only the speaker has: gossip, excluded interfaces and FRR.
 import * as z from 'zod'
-import { ResourceRequirements } from '../api/pod-placement.ts'
+import { ResourceRequirements } from '../api/fields/pod-placement.ts'
 import {
   CONTAINER,
   CP_FRR_FILES,

@@ -81,7 +81,7 @@ async function start(
   return { end, running, messages, metrics, source, log }
 }
 
-test('a change causes a pass of every role, and a stop finishes every role', async () => {
+test('a change causes a pass of every component, and a stop finishes every component', async () => {
   using files = temporaryFolder({ 'a.yaml': serviceYaml('a') })
   const components = [new Probe('one'), new Probe('two')]
   const { end } = await start(files.dir, [], components)
@@ -105,7 +105,7 @@ for (const [what, ending, reason] of [
   ['fails', () => Promise.reject(new Error('no disk')), 'no disk'],
   ['hangs', () => new Promise<void>(() => {}), 'not finished within 0.05 s'],
 ] as const) {
-  test(`when the finish of one role ${what}, the other roles are finished, and the process ends`, async () => {
+  test(`when the finish of one component ${what}, the other components are finished, and the process ends`, async () => {
     using files = temporaryFolder()
     const components = [new Probe('one'), new Probe('two')]
     components[0]!.ending = ending
@@ -161,7 +161,7 @@ test('a MetalLB object with another name or namespace has no effect', async () =
   await end()
 })
 
-test('a role that fails does not block the next role, and its error is logged once', async () => {
+test('a component that fails does not block the next component, and its error is logged once', async () => {
   using files = temporaryFolder()
   const [bad, good] = [new Probe('bad'), new Probe('good')]
   bad.failure = 'no disk'

@@ -2,9 +2,9 @@
 // process share all of this. They run one after the other, each on the latest world.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import type { LogLevel } from '../api/metallb.ts'
+import type { LogLevel } from '../api/specs/metallb.ts'
 import type { Accepted } from '../config/acceptance.ts'
-import { hasSameFields } from '../config/memoize.ts'
+import { hasSameFields } from '../config/incremental/memoize.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'

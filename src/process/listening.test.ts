@@ -76,7 +76,7 @@ async function secured(port: number, token?: string): Promise<number[]> {
   return statuses
 }
 
-test('a role with a folder serves all pages on one port, without TLS', async () => {
+test('a component with a folder serves all pages on one port, without TLS', async () => {
   await using component = await open('of a folder')
   assert.deepEqual(await plain(component.ports.https), [200, 200, 200])
   assert.deepEqual(await plain(component.ports.plain), [0, 0, 0])
@@ -154,7 +154,7 @@ test('each page has its text and its content type', async () => {
   assert.deepEqual(await get('/readyz'), { text: 'ok\n' })
 })
 
-test('/readyz says why the role is not ready, while /healthz still succeeds', async () => {
+test('/readyz says why the component is not ready, while /healthz still succeeds', async () => {
   const pages = { unready: () => 'no pass yet', plan: () => undefined }
   assert.deepEqual(await get('/readyz', pages), { status: 503, text: 'no pass yet\n' })
   assert.deepEqual(await get('/plan.json', pages), { status: 503, text: 'there is no plan yet\n' })

@@ -3,6 +3,7 @@
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
 import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../api/kinds.ts'
 import { withForce } from '../config/acceptance.ts'
+import { SortedMap } from '../config/incremental/sorted-map.ts'
 import {
   type ConfigKind,
   type ConfigObjects,
@@ -19,7 +20,6 @@ import {
 } from '../config/problem.ts'
 import { remarksOn } from '../config/remarks.ts'
 import { type Accepted, type Resolution, resolveConfig } from '../config/resolve.ts'
-import { SortedMap } from '../config/sorted-map.ts'
 import { acceptedBefore, parseStored, withUnread } from '../config/stored-objects.ts'
 import { installedLogLevelIn, serviceKeyOfSlice, type World } from '../config/world.ts'
 import type { ObjectChange } from '../kube/source.ts'

@@ -1,7 +1,7 @@
 // The flags that long-running commands share. Flags of MetalLB keep their names. Flags of MetalLB that have no meaning
 // for Ferrule are accepted, so that a manifest needs no edit, and their help text says so.
 
-import type { LogLevel } from '../api/metallb.ts'
+import type { LogLevel } from '../api/specs/metallb.ts'
 import {
   booleanFlag,
   choiceFlag,

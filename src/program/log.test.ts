@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import type { LogLevel } from '../api/metallb.ts'
+import type { LogLevel } from '../api/specs/metallb.ts'
 import { openLog } from './log.ts'
 
 function logged(level: LogLevel, write: (log: ReturnType<typeof openLog>) => void) {

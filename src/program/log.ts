@@ -1,7 +1,7 @@
 // The log: one JSON object per line on stdout. Keys and level names are MetalLB's, because users have queries for
 // them. A command opens the log and passes it on.
 import pino, { type DestinationStream, type Logger } from 'pino'
-import type { LogLevel } from '../api/metallb.ts'
+import type { LogLevel } from '../api/specs/metallb.ts'
 import { describe } from '../net/describe.ts'
 
 export type Log = Pick<Logger, 'debug' | 'info' | 'warn' | 'error'> & { child: Logger['child'] }

@@ -2,13 +2,13 @@
 // route with which attributes, and groups equal routes into classes.
 
 import { crc32 } from 'node:zlib'
-import { type CommunityValue, compareCommunities } from '../api/community.ts'
-import { mergeAttributes } from '../api/route-fields.ts'
+import { mergeAttributes } from '../api/fields/route-fields.ts'
+import { type CommunityValue, compareCommunities } from '../api/specs/community.ts'
 import { fitOnRoute } from '../config/communities.ts'
 import { type BgpAd, type Config, includesPeer, type Peer } from '../config/config.ts'
-import type { AdvertisedPrefix, Session } from '../config/join-parts.ts'
-import { hasSameFields, memoize } from '../config/memoize.ts'
-import { SortedResults } from '../config/sorted-lists.ts'
+import type { AdvertisedPrefix, Session } from '../config/frr-configurations/joined-sessions.ts'
+import { hasSameFields, memoize } from '../config/incremental/memoize.ts'
+import { SortedResults } from '../config/incremental/sorted-lists.ts'
 import type { Address, Family } from '../net/address.ts'
 import { comparePrefixes } from '../net/prefix.ts'
 import { classKey, countsOf } from './classes.ts'

@@ -11,8 +11,8 @@ import {
   slice,
   world,
 } from '../../test/support/build.ts'
-import { BgpAdvertisementSpec } from '../api/bgp-advertisement.ts'
-import { ROUTE_ATTRIBUTES } from '../api/route-fields.ts'
+import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
+import { BgpAdvertisementSpec } from '../api/specs/bgp-advertisement.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { numberClasses } from './classes.ts'
 import { compileFrrConf } from './frr-conf.ts'
@@ -72,7 +72,8 @@ const SELECTORS = [
 test('every field of BGPAdvertisement is an attribute or a selector', () => {
   const known = [...ROUTE_ATTRIBUTES, 'communities', ...SELECTORS]
   const others = Object.keys(BgpAdvertisementSpec.shape).filter((field) => !known.includes(field))
-  const remedy = 'move it to ATTRIBUTES in src/api/route-fields.ts, or list it as a selector here'
+  const remedy =
+    'move it to ATTRIBUTES in src/api/fields/route-fields.ts, or list it as a selector here'
   assert.deepEqual(others, [], `${others} would never reach frr.conf: ${remedy}`)
 })
 

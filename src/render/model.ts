@@ -1,7 +1,7 @@
 // Pure. The model of FRR's configuration: the data for the templates, sorted as in frr.conf.
-import type { RouteAttributes } from '../api/route-fields.ts'
+import type { RouteAttributes } from '../api/fields/route-fields.ts'
 import type { BfdProfile } from '../config/config.ts'
-import type { Session } from '../config/join-parts.ts'
+import type { Session } from '../config/frr-configurations/joined-sessions.ts'
 import type { Family } from '../net/address.ts'
 import type { RouteFilter } from './learned-routes.ts'
 

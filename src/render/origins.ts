@@ -1,7 +1,7 @@
 // Pure. The origin of each line of frr.conf: the objects that it was written for, and their field. The templates state it with
 // the helper `from`. Only a rejected line raises the question, so the marks appear in a second rendering, never in the file.
 import { isBgpPeer } from '../config/config.ts'
-import { partOfAd, type Session } from '../config/join-parts.ts'
+import { partOfAd, type Session } from '../config/frr-configurations/joined-sessions.ts'
 import type { BgpNetwork, RouteClass } from './model.ts'
 
 export interface LineOwner {

@@ -1,7 +1,7 @@
 // Pure. The controller's events on Services, with MetalLB's reasons. An event is sent when its cause appears or
 // changes, however often a pass runs.
 
-import { listChange } from '../config/sorted-lists.ts'
+import { listChange } from '../config/incremental/sorted-lists.ts'
 import { type ExplainedReason, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
 import type { ControllerReason } from '../ipam/reasons.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'

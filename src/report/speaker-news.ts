@@ -2,7 +2,7 @@
 // events with MetalLB's reasons. Each transition is reported once, however often a pass runs.
 
 import type { Service } from '../api/core.ts'
-import { listChange } from '../config/sorted-lists.ts'
+import { listChange } from '../config/incremental/sorted-lists.ts'
 import type { World } from '../config/world.ts'
 import { identityOf } from '../ipam/decision.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { MESSAGE_MAX } from '../api/condition.ts'
+import { MESSAGE_MAX } from '../api/fields/condition.ts'
 import type { Problem } from '../config/problem.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { BgpStatuses, configurationState, L2Statuses, printProblems } from './status-objects.ts'

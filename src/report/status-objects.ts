@@ -1,16 +1,16 @@
 // Pure. Builds the status objects of controller and speaker: ServiceBGPStatus, ServiceL2Status and ConfigurationState.
 // An unchanged status stays the same object, so that it is not written again.
 import { hash } from 'node:crypto'
-import { MESSAGE_MAX } from '../api/condition.ts'
+import { MESSAGE_MAX } from '../api/fields/condition.ts'
 import { GROUP } from '../api/kinds.ts'
 import {
   CONTROLLER_CONDITION,
   type ConfigurationStateStatus,
   SPEAKER_CONDITION,
 } from '../api/status-kinds.ts'
+import { sameValue } from '../config/incremental/same.ts'
+import { listChange, SortedResults } from '../config/incremental/sorted-lists.ts'
 import { compareText, type Problem, printProblem } from '../config/problem.ts'
-import { sameValue } from '../config/same.ts'
-import { listChange, SortedResults } from '../config/sorted-lists.ts'
 import type { Layer2Plan } from '../reconciler/speaker/election/plan-layer2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'

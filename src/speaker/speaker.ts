@@ -6,7 +6,7 @@
 //             └─► layer 2 loop  elect → responder ─► Layer2State ─┘
 import type { Accepted } from '../config/acceptance.ts'
 import { problemsOfNode } from '../config/concerned.ts'
-import { hasSameFields } from '../config/memoize.ts'
+import { hasSameFields } from '../config/incremental/memoize.ts'
 import type { Problem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { PeerSession } from '../frr/sessions/sessions.ts'

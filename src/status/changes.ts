@@ -1,7 +1,8 @@
 // Pure. Compares two states of a process and describes the differences as sentences for "Last changes" on
 // the status page. No other code has to report changes.
+
+import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
-import { hasSameItems, listChange } from '../config/sorted-lists.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {

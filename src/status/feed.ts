@@ -2,7 +2,7 @@
 // a short summary; a page fetches the report itself. So a slow connection gets fewer reports, not older
 // ones.
 import { isDeepStrictEqual } from 'node:util'
-import { hasSameItems } from '../config/sorted-lists.ts'
+import { hasSameItems } from '../config/incremental/sorted-lists.ts'
 import type { EventListener, HttpRoute } from '../http/routes.ts'
 import type { ControllerStatus, ProcessStatus, SpeakerStatus } from '../report/process-status.ts'
 import { remember, type StatusMemory, startMemory } from './memory.ts'

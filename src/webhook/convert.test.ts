@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { BROKEN_RULES } from '../../test/support/broken-rules.ts'
-import { V1BETA1_FIELDS } from '../api/bgp-peer-v1beta1.ts'
+import { V1BETA1_FIELDS } from '../api/specs/bgp-peer-v1beta1.ts'
 import { type ConversionReview, convert } from './convert.ts'
 
 type Fields = Record<string, unknown>

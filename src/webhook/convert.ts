@@ -3,8 +3,12 @@
 // server unable to list any object of its kind.
 import * as z from 'zod'
 import { CONVERTED_FIELDS } from '../api/annotations.ts'
-import { BGP_PEER_FIELDS } from '../api/bgp-peer.ts'
-import { toV1Beta2, V1BETA1_FIELDS, type WrittenBgpPeerV1Beta1 } from '../api/bgp-peer-v1beta1.ts'
+import { BGP_PEER_FIELDS } from '../api/specs/bgp-peer.ts'
+import {
+  toV1Beta2,
+  V1BETA1_FIELDS,
+  type WrittenBgpPeerV1Beta1,
+} from '../api/specs/bgp-peer-v1beta1.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
 
 const Versioned = z.looseObject({

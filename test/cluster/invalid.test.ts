@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { MESSAGE_MAX } from '../../src/api/condition.ts'
+import { MESSAGE_MAX } from '../../src/api/fields/condition.ts'
 import type { RawObject } from '../../src/api/kinds.ts'
 import { IN_FORCE } from '../../src/config/acceptance.ts'
 import { parseObject } from '../../src/config/parse.ts'

@@ -1,5 +1,5 @@
 // The values of each attribute of routes that tests render, and give to a real FRR. The last one must not mean "not set".
-import type { RouteAttribute } from '../../src/api/route-fields.ts'
+import type { RouteAttribute } from '../../src/api/fields/route-fields.ts'
 
 export const ATTRIBUTE_VALUES: Readonly<Record<RouteAttribute, readonly unknown[]>> = {
   localPref: [0, 1, 100, 4294967295],

@@ -1,5 +1,5 @@
 // Sets desired statuses in a source, and waits until it has written them.
-import type { Labels } from '../../src/api/selector.ts'
+import type { Labels } from '../../src/api/fields/selector.ts'
 import type {
   ObjectSource,
   PoolCounters,

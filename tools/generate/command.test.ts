@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { DEFINITIONS } from '../../src/api/definitions.ts'
 import { generatedFiles, staleFiles, writeChanges } from './command.ts'
+import { DEFINITIONS } from './definitions.ts'
 
 const never = new AbortController().signal
 const crd = { path: 'manifests/crds/a.yaml', content: 'a: 1\n' }

@@ -2,9 +2,9 @@
 // notice no difference except for the descriptions.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DEFINITIONS } from '../../src/api/definitions.ts'
-import type { JsonSchema } from '../../src/api/json-schema.ts'
+import type { JsonSchema } from '../../src/api/fields/json-schema.ts'
 import { buildCrd, type CustomResourceDefinition } from './crd.ts'
+import { DEFINITIONS } from './definitions.ts'
 
 const CRDS = DEFINITIONS.map(buildCrd)
 

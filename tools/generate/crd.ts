@@ -1,13 +1,13 @@
 // Pure. Builds the CustomResourceDefinition of a kind. The CRD contains the same schemas that parse the objects at run
 // time, so the two always agree.
 import type * as z from 'zod'
-import type {
-  CrdDefinition,
-  CrdVersionDefinition,
-  PrinterColumn,
-} from '../../src/api/definitions.ts'
-import { type JsonSchema, jsonSchemaOf, structuralSchemaOf } from '../../src/api/json-schema.ts'
-import { celRuleOf } from '../../src/api/rules.ts'
+import {
+  type JsonSchema,
+  jsonSchemaOf,
+  structuralSchemaOf,
+} from '../../src/api/fields/json-schema.ts'
+import { celRuleOf } from '../../src/api/fields/rules.ts'
+import type { CrdDefinition, CrdVersionDefinition, PrinterColumn } from './definitions.ts'
 
 /** The place of the webhook in a default installation. */
 const WEBHOOK_NAMESPACE = 'metallb-system'

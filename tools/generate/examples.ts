@@ -1,6 +1,6 @@
 // Pure. One short example of each kind, for the reference pages. A test parses each with its schema. AS numbers and
 // addresses come from the ranges reserved for documentation (RFC 5398, RFC 5737, RFC 3849).
-import type { CustomKind } from '../../src/api/definitions.ts'
+import type { CustomKind } from './definitions.ts'
 
 export const EXAMPLES: { readonly [Kind in CustomKind]: string } = {
   IPAddressPool: `\

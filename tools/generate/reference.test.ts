@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from 'yaml'
 import * as z from 'zod'
-import { type CrdDefinition, DEFINITIONS } from '../../src/api/definitions.ts'
+import { type CrdDefinition, DEFINITIONS } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
 import { renderReference, renderReferenceIndex } from './reference.ts'
 

@@ -1,9 +1,9 @@
 // Pure. Renders the reference page of a kind for `docs/reference`: every field with type, default, validation and
 // description. Uses the same schemas as parser and CRD, so a new field appears on its page by itself.
 import { USER_ANNOTATIONS } from '../../src/api/annotations.ts'
-import type { CrdDefinition, CrdVersionDefinition } from '../../src/api/definitions.ts'
-import { type JsonSchema, jsonSchemaOf } from '../../src/api/json-schema.ts'
+import { type JsonSchema, jsonSchemaOf } from '../../src/api/fields/json-schema.ts'
 import { GROUP } from '../../src/api/kinds.ts'
+import type { CrdDefinition, CrdVersionDefinition } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
 
 export function renderReference(definition: CrdDefinition): string {

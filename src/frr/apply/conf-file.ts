@@ -2,7 +2,7 @@
 // keep a change from the running daemons.
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { hasSameItems } from '../../config/sorted-lists.ts'
+import { hasSameItems } from '../../config/incremental/sorted-lists.ts'
 import { replaceFile } from '../../tasks/replace-file.ts'
 
 export interface ConfPerms {

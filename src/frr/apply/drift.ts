@@ -1,7 +1,7 @@
 // Pure. Reads frr.conf for `ferrule status`: the sessions it asks for, and the lines that FRR does not run
 // that way. The speaker keeps file and daemons equal, so a difference means that a person changed FRR by
 // hand, or that the speaker has stopped working.
-import type { SessionTimers } from '../../api/bgp-peer-rules.ts'
+import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import type { SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'

@@ -1,5 +1,5 @@
-// Pure. The types of BGP and BFD sessions, and the match of FRR's view with the planned peers. `frr/observer.ts`
-// asks FRR, and `frr/sessions.ts` parses the answers.
+// Pure. The types of BGP and BFD sessions, and the match of FRR's view with the planned peers. `observer.ts`
+// asks FRR, and `parse.ts` parses the answers.
 import type { Peer } from '../../config/config.ts'
 import type { Family } from '../../net/address.ts'
 import { countsOf } from '../../render/classes.ts'

@@ -1,6 +1,6 @@
 // Pure. Compares what a running session uses with what is configured. FRR keeps some settings for the next session:
 // an edited hold time has no effect until the session restarts (`ferrule clear`).
-import type { SessionTimers } from '../../api/bgp-peer-rules.ts'
+import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import type { LateSetting } from '../diff/resets.ts'
 
 /** The settings with which a session came up. They stay until it ends, whatever the configuration says since. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PLAN_FLAGS } from '../../../test/support/build.ts'
 import { worldOfFiles } from '../../../test/support/world-of-files.ts'
-import type { LogLevel } from '../../api/metallb.ts'
+import type { LogLevel } from '../../api/specs/metallb.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { renderFrrConf } from '../../render/templates.ts'
 import {

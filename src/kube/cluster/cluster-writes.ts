@@ -1,8 +1,8 @@
 // Writes the statuses of a cluster in the background. The desired statuses count only for the term in which they were
 // planned: when a controller leads again, another one may have given their addresses away.
 import type { Service } from '../../api/core.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import type { AnyObject } from '../../api/kinds.ts'
-import type { Labels } from '../../api/selector.ts'
 import type { Problem } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
 import type { StatusKind } from '../client/resources.ts'

@@ -2,7 +2,7 @@
 // `cluster-writes.ts` writes the statuses. During an outage of the API server, known objects stay in force.
 import assert from 'node:assert/strict'
 import type { Node } from '../../api/core.ts'
-import type { Labels } from '../../api/selector.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { ObjectRef, Problem } from '../../config/problem.ts'
 import type { Client } from '../client/client.ts'
@@ -31,7 +31,7 @@ import { type Fence, NO_FENCE } from '../write/write.ts'
 import { ClusterWrites } from './cluster-writes.ts'
 import { type ChangeFilter, isServiceNeeded, KindCopy } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
-import { OwnParts } from './own-parts.ts'
+import { OwnFrrConfigurations } from './own-frr-configurations.ts'
 import { SliceIndex } from './slice-index.ts'
 import type { TroubleReporter } from './status-mirror.ts'
 import { OPTIONAL_STATUSES } from './status-mirrors.ts'
@@ -74,7 +74,7 @@ export class Cluster implements ObjectSource {
   readonly #stop = new AbortController()
   readonly #watches: readonly Promise<void>[]
   /** Absent: all FRRConfigurations are kept. */
-  readonly #ownParts: OwnParts | undefined
+  readonly #ownFrrConfigurations: OwnFrrConfigurations | undefined
   #isReady = false
   #dirty: () => void = () => {}
 
@@ -91,7 +91,8 @@ export class Cluster implements ObjectSource {
       onChange: () => this.#reportDirty(),
     })
     const { node } = options
-    if (node !== undefined) this.#ownParts = new OwnParts(() => this.#labelsOfNode(node))
+    if (node !== undefined)
+      this.#ownFrrConfigurations = new OwnFrrConfigurations(() => this.#labelsOfNode(node))
     const started = placesOf(kindsOf(options.component), options).map((place) => this.#start(place))
     this.#watches = started.map(({ watching }) => watching)
     this.ready = Promise.all(started.map(({ synced }) => synced)).then(() => {
@@ -184,8 +185,8 @@ export class Cluster implements ObjectSource {
     const sink = this.#sinkOf(kind, copy, synced.resolve)
     const { signal } = this.#stop
     const watching =
-      kind === 'FRRConfiguration' && this.#ownParts
-        ? this.#ownParts.follow((both) => this.#watch(place, sink, both), signal)
+      kind === 'FRRConfiguration' && this.#ownFrrConfigurations
+        ? this.#ownFrrConfigurations.follow((both) => this.#watch(place, sink, both), signal)
         : this.#watch(place, sink, signal)
     return { watching, synced: synced.promise }
   }
@@ -223,7 +224,7 @@ export class Cluster implements ObjectSource {
       },
       synced: () => {
         this.#read.add(kind)
-        if (kind === 'Node') this.#ownParts?.noteNodes()
+        if (kind === 'Node') this.#ownFrrConfigurations?.noteNodes()
         if (this.#forbidden.delete(copy)) this.#reportDirty()
         synced()
       },
@@ -263,11 +264,12 @@ export class Cluster implements ObjectSource {
   }
 
   #put(kind: ServedKind, copy: KindCopy, object: VersionedObject): void {
-    if (kind === 'FRRConfiguration' && this.#ownParts?.isOfOtherNodes(copy, object)) return
+    if (kind === 'FRRConfiguration' && this.#ownFrrConfigurations?.isOfOtherNodes(copy, object))
+      return
     const change = copy.put(object)
     const { services, pools } = this.#writes.controller
     if (kind === 'Node' && object.metadata.name === this.#options.node)
-      this.#ownParts?.noteOwnNode()
+      this.#ownFrrConfigurations?.noteOwnNode()
     if (kind === 'IPAddressPool') {
       pools.see(object.metadata.name, object.metadata)
       pools.mark(object.metadata.name)

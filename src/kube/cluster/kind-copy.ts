@@ -3,11 +3,16 @@
 // a Service that gets no address, or of its EndpointSlices.
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import {
+  type Labels,
+  matches,
+  parseSelector,
+  type WrittenSelector,
+} from '../../api/fields/selector.ts'
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
-import { type Labels, matches, parseSelector, type WrittenSelector } from '../../api/selector.ts'
+import { sameValue } from '../../config/incremental/same.ts'
 import { parseObject, refOf } from '../../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../../config/problem.ts'
-import { sameValue } from '../../config/same.ts'
 import type { Resource, VersionedObject } from '../client/resources.ts'
 import type { ObjectChange } from '../source.ts'
 import { Store } from '../watch/store.ts'

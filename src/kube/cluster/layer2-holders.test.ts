@@ -7,7 +7,7 @@ import {
   startFakeApiServer,
 } from '../../../test/support/fake-api-server.ts'
 import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
-import type { Labels } from '../../api/selector.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
 import { isRival } from '../source.ts'

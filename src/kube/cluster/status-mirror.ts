@@ -1,6 +1,6 @@
 // Keeps the status objects of one kind with certain labels exactly as desired. A watch marks each object that changes, so
 // the queue also corrects what another writer has done.
-import type { Labels } from '../../api/selector.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import { describe } from '../../net/describe.ts'
 import { apiErrorIn, isStatus } from '../client/api-error.ts'
 import type { ApiRequest } from '../client/client.ts'

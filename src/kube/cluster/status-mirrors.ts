@@ -1,8 +1,8 @@
 // All status objects that this process writes: one mirror for each kind and labels, and the object with which Kubernetes
 // deletes them.
 import type { Node } from '../../api/core.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import { GROUP, type RawObject } from '../../api/kinds.ts'
-import type { Labels } from '../../api/selector.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
 import { isStatus } from '../client/api-error.ts'

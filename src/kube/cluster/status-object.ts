@@ -1,7 +1,7 @@
 // Makes one status object as desired. Sends a request only for a part that differs.
 import { isDeepStrictEqual } from 'node:util'
+import type { Labels } from '../../api/fields/selector.ts'
 import type { RawObject } from '../../api/kinds.ts'
-import type { Labels } from '../../api/selector.ts'
 import { CONDITION_MANAGERS } from '../../api/status-kinds.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { ApiRequest } from '../client/client.ts'

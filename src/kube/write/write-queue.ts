@@ -1,7 +1,7 @@
 // Makes the objects of one kind as desired, in the background, like the workqueue of client-go. A new value or a watch
 // event marks a key, and a worker compares and writes. A failure, or a write that another program undid, delays that
 // key alone. docs/adr/0016-one-write-queue.md has the reasons.
-import { listChange } from '../../config/sorted-lists.ts'
+import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { type Backoff, backoffMs } from '../../tasks/backoff.ts'
 import { apiErrorIn, isRejection } from '../client/api-error.ts'
 import { Corrections, type FieldsOfWriter } from './corrections.ts'

@@ -1,6 +1,6 @@
 // Pure. Notices that this member has lost the others: most of those that it watches are silent at once. Then it must
 // not accuse them (detector.ts). If it answers for addresses, other nodes take these over, and it must yield to them on
-// the LAN (`rankOf` in l2/election) long before memberlist's probes remove the others from its table.
+// the LAN (`rankOf` in announce-l2.ts) long before memberlist's probes remove the others from its table.
 import type { FastDetector, GossipRing, WatchedMember } from '../swim/ring.ts'
 import { fastPingMs, NETWORK_MARGIN } from './signs-of-life.ts'
 

@@ -4,7 +4,7 @@
 
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
-import { memoize } from '../../config/memoize.ts'
+import { memoize } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { AddressLoss, AllocationContext } from '../../ipam/address-state.ts'

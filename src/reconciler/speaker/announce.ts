@@ -9,7 +9,7 @@ import {
   type Service,
   type ServiceEndpoint,
 } from '../../api/core.ts'
-import { type Labels, matchesAny } from '../../api/selector.ts'
+import { type Labels, matchesAny } from '../../api/fields/selector.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
 import { hasServedClass, type World } from '../../config/world.ts'

@@ -1,6 +1,6 @@
 // Pure. The decisions of this node about one Service. BGP and layer 2 decide on their own, and reports show both together.
 import type { Service } from '../../api/core.ts'
-import { listChange, rowOf, withRows } from '../../config/sorted-lists.ts'
+import { listChange, rowOf, withRows } from '../../config/incremental/sorted-lists.ts'
 import type { BgpDecision } from './announce.ts'
 import type { L2Decision } from './election/announce-l2.ts'
 

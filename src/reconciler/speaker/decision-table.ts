@@ -1,10 +1,10 @@
 // Pure. Keeps one row for each Service of type LoadBalancer from pass to pass, so that a pass costs time only for changed
 // Services. The table starts again when any field of its context changes. A new table gives the same rows.
 import type { EndpointSlice, Service } from '../../api/core.ts'
-import { hasSameFields } from '../../config/memoize.ts'
-import { keepIdentity } from '../../config/same.ts'
-import { type KeyedRow, withRows } from '../../config/sorted-lists.ts'
-import { changedKeys } from '../../config/sorted-map.ts'
+import { hasSameFields } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
+import { type KeyedRow, withRows } from '../../config/incremental/sorted-lists.ts'
+import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import type { World } from '../../config/world.ts'
 
 /** Everything that a decision knows about its Service. All other inputs are in the context. */

@@ -2,15 +2,15 @@
 // configuration of FRR, and the peers that get each Service.
 
 import type { Node } from '../../api/core.ts'
-import type { Labels } from '../../api/selector.ts'
-import { matchesAny } from '../../api/selector.ts'
+import type { Labels } from '../../api/fields/selector.ts'
+import { matchesAny } from '../../api/fields/selector.ts'
 import { COMMUNITY_LIMIT } from '../../config/communities.ts'
 import { problemsOfNode } from '../../config/concerned.ts'
 import { isBgpPeer, type Peer, type ResolvedFrrConfiguration } from '../../config/config.ts'
-import { joinParts, withPrefixes } from '../../config/join-parts.ts'
-import { hasSameFields, memoize } from '../../config/memoize.ts'
+import { joinSessions, withPrefixes } from '../../config/frr-configurations/joined-sessions.ts'
+import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
-import { keepIdentity } from '../../config/same.ts'
 import { labelsOfNode } from '../../config/world.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
@@ -59,7 +59,7 @@ export interface BgpInput
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
   readonly #decisions = new DecisionTable(announce)
-  readonly #joinedOf = memoize(joinParts)
+  readonly #joinedOf = memoize(joinSessions)
   readonly #textsOf = memoize(textsOf)
   readonly #prefixesOf = memoize(withPrefixes)
   readonly #routes = new RouteTable()
@@ -100,7 +100,7 @@ export class BgpPlanner {
     const { config, node, ownNode, hostname, logLevel, alwaysBlock, subnets } = input
     const peers = config.peers.map((peer) => decidePeer(peer, ownNode.labels))
     const ownPeers = config.peers.filter((_, at) => peers[at]!.session)
-    const parts = config.parts.filter(
+    const parts = config.frrConfigurations.filter(
       ({ nodeSelectors, exceptOn }) =>
         matchesAny(nodeSelectors, ownNode.labels) && !exceptOn.has(node),
     )

@@ -1,9 +1,14 @@
 // Pure. The routes of a node: each prefix with its advertisements, and the peers of each Service. Keeps what the last plan
 // had, so that a new Service among thousands costs only its own routes. A new table gives the same result.
 import { type BgpAd, includesPeer, type Peer } from '../../config/config.ts'
-import type { AdvertisedPrefix } from '../../config/join-parts.ts'
+import type { AdvertisedPrefix } from '../../config/frr-configurations/joined-sessions.ts'
+import {
+  hasSameItems,
+  listChange,
+  SortedResults,
+  withChange,
+} from '../../config/incremental/sorted-lists.ts'
 import { compareText } from '../../config/problem.ts'
-import { hasSameItems, listChange, SortedResults, withChange } from '../../config/sorted-lists.ts'
 import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import { sessionFamilies } from '../../render/build.ts'
 import type { AnnouncedRoute } from './announce.ts'

@@ -1,7 +1,7 @@
 // The speaker's loop for BGP: plans the routes of this node, makes FRR run them, and publishes the result. No other loop
 // waits for FRR.
 import type { Accepted } from '../../config/acceptance.ts'
-import { hasSameFields } from '../../config/memoize.ts'
+import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { Metrics } from '../../metrics/record.ts'
@@ -68,7 +68,7 @@ export class BgpLoop {
   }
 
   async pass(given: SpeakerWorld): Promise<void> {
-    const subnets = this.#subnets.of({ isNeeded: given.config.parts.length > 0 })
+    const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
     const world = { ...given, subnets }
     // An edit that changes no route must reach the file of accepted objects, too.
     const now = { input: this.#planner.inputOf(world), accepted: world.accepted }

@@ -1,6 +1,6 @@
 // The subnets of this node's interfaces. A route that a neighbor announces must not take their traffic away.
 import { networkInterfaces } from 'node:os'
-import { keepIdentity } from '../../config/same.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import { widthOf } from '../../net/address.ts'
 import { type MachineInterfaces, watchInterfaces } from '../../net/interfaces.ts'
 import { type Prefix, parseCidr } from '../../net/prefix.ts'

@@ -6,8 +6,8 @@ import {
   type RejectedVersion,
   resolveWithRejections,
 } from '../../config/frr-rejections.ts'
+import { sameValue } from '../../config/incremental/same.ts'
 import { type Problem, refKey } from '../../config/problem.ts'
-import { sameValue } from '../../config/same.ts'
 import type { ConfigTree } from '../../frr/syntax/tree.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'

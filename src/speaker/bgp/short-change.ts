@@ -1,6 +1,6 @@
 // The difference between two versions of frr.conf without the routes that both have. Exact, because FRR's commands for a
 // route depend only on the lines about this route, as long as everything else is the same.
-import { listChange } from '../../config/sorted-lists.ts'
+import { listChange } from '../../config/incremental/sorted-lists.ts'
 import type { ShortChange } from '../../frr/apply/apply.ts'
 import type { ConfFrame } from '../../render/frr-conf.ts'
 import type { FrrModel } from '../../render/model.ts'

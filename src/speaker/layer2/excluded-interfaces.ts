@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import * as z from 'zod'
-import { hasSameItems } from '../../config/sorted-lists.ts'
+import { hasSameItems } from '../../config/incremental/sorted-lists.ts'
 import type { Layer2 } from '../../l2/layer2.ts'
 import { parseExclusion } from '../../l2/links/exclusion.ts'
 import { describe } from '../../net/describe.ts'

@@ -1,7 +1,7 @@
 // Pure. Finds who answered for an address before this node. The responder treats a living, a dead and no last owner
 // differently.
 
-import { listChange } from '../../config/sorted-lists.ts'
+import { listChange } from '../../config/incremental/sorted-lists.ts'
 import type { L2Address, LastOwner } from '../../l2/layer2.ts'
 import type { Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import type { Layer2Plan } from '../../reconciler/speaker/election/plan-layer2.ts'

@@ -2,8 +2,8 @@
 // publishes the result. Only this loop knows the gossip. The responder starts with the first L2Advertisement, because a
 // cluster that uses only BGP needs neither its thread nor its sockets.
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { hasSameFields } from '../../config/memoize.ts'
-import { keepIdentity } from '../../config/same.ts'
+import { hasSameFields } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'

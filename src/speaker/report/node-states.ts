@@ -1,13 +1,13 @@
 // Reports in a FRRNodeState what FRR runs on this node, and whether all FRRConfigurations for the node are in use. A node
 // without such objects has no FRRNodeState: its text changes with each Service, and every node of the cluster would write
 // it. ConfigurationState reports the mistakes in all other objects.
-import { MESSAGE_MAX } from '../../api/condition.ts'
-import { matchesAny } from '../../api/selector.ts'
+import { MESSAGE_MAX } from '../../api/fields/condition.ts'
+import { matchesAny } from '../../api/fields/selector.ts'
 import { FRR_K8S_GROUP, type FrrNodeStateStatus } from '../../api/status-kinds.ts'
 import { problemsOfNode } from '../../config/concerned.ts'
+import { hasSameItems } from '../../config/incremental/sorted-lists.ts'
 import { homeNamespaceOf } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
-import { hasSameItems } from '../../config/sorted-lists.ts'
 import { labelsOfNode, type World } from '../../config/world.ts'
 import { renderTree } from '../../frr/syntax/tree.ts'
 import type { ObjectSource, StatusObject } from '../../kube/source.ts'
@@ -106,7 +106,9 @@ export class NodeStates {
 /** The worst first. Undefined when no FRRConfiguration selects the node. */
 function problemsOfParts(world: World, node: string): readonly Problem[] | undefined {
   const labels = labelsOfNode(world.nodes, node)
-  const selecting = world.config.parts.filter((part) => matchesAny(part.nodeSelectors, labels))
+  const selecting = world.config.frrConfigurations.filter((part) =>
+    matchesAny(part.nodeSelectors, labels),
+  )
   const namespace = homeNamespaceOf('FRRConfiguration', world)
   const problems = problemsOfNode(world, node).filter(
     (problem) => problem.kind === 'FRRConfiguration' && problem.namespace === namespace,

@@ -7,7 +7,7 @@
 //             |                | answers                  | then nothing
 //
 // A new Service waits for its peers before it gets a status, because otherwise the status would be written twice.
-import { listChange } from '../../config/sorted-lists.ts'
+import { listChange } from '../../config/incremental/sorted-lists.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { AnnouncedRoute } from '../../reconciler/speaker/announce.ts'
 import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'

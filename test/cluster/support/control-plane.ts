@@ -12,7 +12,7 @@ import { until } from '../../../tools/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
 import { skipWithoutKube } from '../../kube/support/programs.ts'
-import { Component, type RoleOptions } from '../../net/support/component-process.ts'
+import { Component, type ComponentOptions } from '../../net/support/component-process.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { NAMESPACE, type NodeName, namespaceText, SHOP } from './objects.ts'
 
@@ -49,7 +49,7 @@ export interface ClusterOptions {
   readonly controllerArgs?: readonly string[]
 }
 
-type Start = Pick<RoleOptions, 'args' | 'program'>
+type Start = Pick<ComponentOptions, 'args' | 'program'>
 
 /** The network and the folder to which a cluster adds its nodes. */
 export interface Site {

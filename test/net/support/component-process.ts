@@ -9,7 +9,7 @@ import { endProcess, isRunning, kill, startDetached } from '../../../tools/lab/p
 import { until } from '../../../tools/lab/until.ts'
 import { MAIN } from '../../support/program.ts'
 
-export interface RoleOptions {
+export interface ComponentOptions {
   readonly netns: Netns
   readonly dir: string
   readonly name: string
@@ -31,11 +31,11 @@ async function nodeAsShipped(): Promise<string[]> {
 }
 
 export class Component {
-  readonly #options: RoleOptions
+  readonly #options: ComponentOptions
   #flags: readonly string[] = []
   #pid = 0
 
-  constructor(options: RoleOptions) {
+  constructor(options: ComponentOptions) {
     this.#options = options
   }
 

@@ -1,5 +1,5 @@
 // The two ways in which tests build a node with a real FRR: with a receiver as its neighbor, which records
-// every update, or with the speaker's role in the test's own process.
+// every update, or with the speaker in the test's own process.
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'

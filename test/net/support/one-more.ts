@@ -1,7 +1,7 @@
 // The second half of a case: the plan without the case's routes, and with one new Service, which a neighbor of a
 // FRRConfiguration hears from there. BGP delivers in order, so when its route has arrived, every earlier update has, too.
 import { join } from 'node:path'
-import type { PartSession } from '../../../src/config/config.ts'
+import type { ResolvedSession } from '../../../src/config/config.ts'
 import type { Family } from '../../../src/net/address.ts'
 import { prefix } from '../../../src/net/prefix.ts'
 import type { SpeakerPlan } from '../../../src/reconciler/speaker/plan.ts'
@@ -24,17 +24,17 @@ export const oneMoreOn = (families: readonly Family[]): string[] =>
 export function planAfterwards({ dirs: [dir, ...more] }: Case): SpeakerPlan {
   const world = worldOfCase(dir, ...more, DIR)
   const services = new Map([...world.services].filter(([key]) => key === KEY))
-  const parts = world.config.parts.map((part) => ({
+  const parts = world.config.frrConfigurations.map((part) => ({
     ...part,
     routers: part.routers.map((router) => ({
       ...router,
       sessions: router.sessions.map(withOneMore),
     })),
   }))
-  return planOf({ ...world, services, config: { ...world.config, parts } })
+  return planOf({ ...world, services, config: { ...world.config, frrConfigurations: parts } })
 }
 
-const withOneMore = (session: PartSession): PartSession => ({
+const withOneMore = (session: ResolvedSession): ResolvedSession => ({
   ...session,
   routes: oneMoreOn(sessionFamilies(session.peer)).map((text) => ({
     prefix: prefix(text),

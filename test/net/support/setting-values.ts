@@ -1,9 +1,9 @@
 // Objects with every value of a field that is worth a try in FRR's configuration: the smallest and the largest, the
 // default written out, and unusual spellings. Combinations that Ferrule rejects are left out.
 import fc from 'fast-check'
-import { BFD_PROFILE_FIELDS } from '../../../src/api/bfd-profile.ts'
-import { BGP_PEER_FIELDS } from '../../../src/api/bgp-peer.ts'
-import { WELL_KNOWN } from '../../../src/api/community.ts'
+import { BFD_PROFILE_FIELDS } from '../../../src/api/specs/bfd-profile.ts'
+import { BGP_PEER_FIELDS } from '../../../src/api/specs/bgp-peer.ts'
+import { WELL_KNOWN } from '../../../src/api/specs/community.ts'
 import { parseObject } from '../../../src/config/parse.ts'
 import { ATTRIBUTE_VALUES } from '../../support/attribute-values.ts'
 import {

@@ -40,7 +40,7 @@ export class WholeNode implements AsyncDisposable {
   readonly speaker: Component
   readonly #pair: FrrPair
 
-  /** Starts everything except the two roles, so that a test can fill the folder first. */
+  /** Starts everything except controller and speaker, so that a test can fill the folder first. */
   static async open(options: WholeNodeOptions): Promise<WholeNode> {
     const pair = await openFrrPair({ ...options, neighbor: NEIGHBOR })
     const objectsDir = join(options.dir, `${options.name}-objects`)
@@ -74,7 +74,7 @@ export class WholeNode implements AsyncDisposable {
   }
 
   /**
-   * Starts both roles, and waits for the session with the neighbor. `entry` is a bundle to run instead of
+   * Starts controller and speaker, and waits for the session with the neighbor. `entry` is a bundle to run instead of
    * the source.
    */
   async start(entry?: string): Promise<void> {

@@ -3,7 +3,7 @@
 
 import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
 import { isLocalOnly, type Service } from '../../../api/core.ts'
-import { matchesAny } from '../../../api/selector.ts'
+import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
 import type { World } from '../../../config/world.ts'
 import type { Address, Family } from '../../../net/address.ts'

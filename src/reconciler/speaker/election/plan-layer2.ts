@@ -1,6 +1,6 @@
 // Pure. Plans what this node answers for on layer 2: a decision for each Service, and from them the addresses for the
 // responder.
-import { memoize } from '../../../config/memoize.ts'
+import { memoize } from '../../../config/incremental/memoize.ts'
 import type { World } from '../../../config/world.ts'
 import { indexPools } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'

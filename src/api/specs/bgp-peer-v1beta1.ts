@@ -1,10 +1,10 @@
 // Pure. BGPPeer v1beta1, the old version. Parses to the same values as v1beta2, so no other code has to know it.
 import * as z from 'zod'
+import { parseDuration } from '../fields/duration.ts'
+import { asn, duration } from '../fields/fields.ts'
+import { celRuleOf } from '../fields/rules.ts'
 import { BgpPeerSpec } from './bgp-peer.ts'
 import { SHARED_PEER_RULES } from './bgp-peer-rules.ts'
-import { parseDuration } from './duration.ts'
-import { asn, duration } from './fields.ts'
-import { celRuleOf } from './rules.ts'
 
 const LegacySelector = z.strictObject({
   matchLabels: z

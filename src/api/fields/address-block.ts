@@ -1,8 +1,8 @@
 // Pure. An entry in the addresses of a pool: a CIDR prefix or a range. Separate from the other fields, because it has
 // a grammar of its own, written once for Ferrule's parser and once in CEL.
 import * as z from 'zod'
-import { parseAddress } from '../net/address.ts'
-import { countPrefixesOfRange, type Prefix, parseCidr, prefixesOfRange } from '../net/prefix.ts'
+import { parseAddress } from '../../net/address.ts'
+import { countPrefixesOfRange, type Prefix, parseCidr, prefixesOfRange } from '../../net/prefix.ts'
 import {
   addressInCelByFamily,
   areOneFamilyInCel,

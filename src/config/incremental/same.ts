@@ -1,6 +1,6 @@
 // Pure. Compares parsed values. Not with node:util's deep equality, because that cannot look into a `Secret` and
 // would find any two passwords equal.
-import { Secret } from '../api/secret.ts'
+import { Secret } from '../../api/fields/secret.ts'
 
 export function sameValue(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true

@@ -1,19 +1,19 @@
 // Pure. Adds to each kind of `kinds.ts` the parts that only its CRD and its reference page need, such as the columns of
 // `kubectl get`. Only `tools/generate` and tests load this file.
 import * as z from 'zod'
-import { FRR_K8S_CONFIGURATION_NAME } from './frr-k8s-configuration.ts'
-import { IpAddressPoolStatus } from './ip-address-pool.ts'
-import { parseApiVersion, versionsOf } from './kind-descriptor.ts'
-import { DESCRIPTORS, type KindWithRole } from './kinds.ts'
-import { MetalLbStatus, ONLY_ONE } from './metallb.ts'
-import type { ServerRule } from './rules.ts'
+import type { ServerRule } from '../../src/api/fields/rules.ts'
+import { parseApiVersion, versionsOf } from '../../src/api/kind-descriptor.ts'
+import { DESCRIPTORS, type KindWithRole } from '../../src/api/kinds.ts'
+import { FRR_K8S_CONFIGURATION_NAME } from '../../src/api/specs/frr-k8s-configuration.ts'
+import { IpAddressPoolStatus } from '../../src/api/specs/ip-address-pool.ts'
+import { MetalLbStatus, ONLY_ONE } from '../../src/api/specs/metallb.ts'
 import {
   BgpSessionStateStatus,
   ConfigurationStateStatus,
   FrrNodeStateStatus,
   ServiceBgpStatusStatus,
   ServiceL2StatusStatus,
-} from './status-kinds.ts'
+} from '../../src/api/status-kinds.ts'
 
 export type CustomKind = KindWithRole<'configuration' | 'settings' | 'status'>
 

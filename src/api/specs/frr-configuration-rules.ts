@@ -1,6 +1,6 @@
 // Pure. Rules within one FRRConfiguration. frr-k8s checks most of them only on the node, so the API server has none.
-import { type Address, parseAddress } from '../net/address.ts'
-import type { Prefix } from '../net/prefix.ts'
+import { type Address, parseAddress } from '../../net/address.ts'
+import type { Prefix } from '../../net/prefix.ts'
 
 export interface Mistake {
   readonly code: string

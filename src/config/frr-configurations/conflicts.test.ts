@@ -2,11 +2,11 @@
 // node until somebody corrects it. Ferrule serves the older object and everything else, and says what is wrong.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { build, type Given, node, PLAN_FLAGS, peer, world } from '../../test/support/build.ts'
-import { planSpeaker } from '../reconciler/speaker/plan.ts'
-import { numberClasses } from '../render/classes.ts'
-import { renderFrrConf } from '../render/templates.ts'
-import { printProblem } from './problem.ts'
+import { build, type Given, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import { planSpeaker } from '../../reconciler/speaker/plan.ts'
+import { numberClasses } from '../../render/classes.ts'
+import { renderFrrConf } from '../../render/templates.ts'
+import { printProblem } from '../problem.ts'
 
 type Fields = Record<string, unknown>
 

@@ -1,7 +1,7 @@
 // Pure. Compares what two objects say of the same neighbor.
-import { DEFAULT_PORT } from '../api/bgp-peer.ts'
-import type { PartSession, Peer } from './config.ts'
-import { sameValue } from './same.ts'
+import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
+import type { Peer, ResolvedSession } from '../config.ts'
+import { sameValue } from '../incremental/same.ts'
 
 /** By VRF, and by address or interface. */
 export const neighborKey = ({ vrf = '', peerAddress, interface: link }: Peer): string =>
@@ -14,7 +14,7 @@ interface Difference {
 }
 
 /** One phrase for each setting on which both have an opinion, and not the same. It ends before `of OBJECT`. */
-export function* differences(a: PartSession, b: PartSession): Generator<string> {
+export function* differences(a: ResolvedSession, b: ResolvedSession): Generator<string> {
   const neighbor = a.peer.peerAddress?.text ?? a.peer.interface
   for (const { field, own, others } of settingsThatDiffer(a, b)) {
     const values = own === undefined ? 'is not the same as that' : `${own} differs from ${others}`
@@ -22,10 +22,10 @@ export function* differences(a: PartSession, b: PartSession): Generator<string> 
   }
 }
 
-function* settingsThatDiffer(a: PartSession, b: PartSession): Generator<Difference> {
+function* settingsThatDiffer(a: ResolvedSession, b: ResolvedSession): Generator<Difference> {
   yield* asnDifference(a.peer, b.peer)
   const values = (
-    session: PartSession,
+    session: ResolvedSession,
   ): readonly (readonly [string, string | number | undefined])[] => [
     ['localASN', session.peer.localASN],
     ['source address', session.peer.sourceAddress?.text ?? session.sourceInterface],
@@ -63,7 +63,7 @@ function* asnDifference(a: Peer, b: Peer): Generator<Difference> {
   if (!isMode || kinds[0] !== kinds[1]) yield { field: 'AS number', own, others }
 }
 
-function* preferenceDifferences(a: PartSession, b: PartSession): Generator<Difference> {
+function* preferenceDifferences(a: ResolvedSession, b: ResolvedSession): Generator<Difference> {
   const known = new Map(b.routes.map(({ prefix, localPref }) => [prefix.text, localPref]))
   for (const { prefix, localPref } of a.routes) {
     const other = known.get(prefix.text) ?? 0

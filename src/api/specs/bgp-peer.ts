@@ -1,8 +1,7 @@
 // Pure. BGPPeer v1beta2: a BGP neighbor of the selected nodes, and the settings of the session with it.
 import * as z from 'zod'
-import type { Address } from '../net/address.ts'
-import { PEER_RULES, SHARED_PEER_RULES, timersOf } from './bgp-peer-rules.ts'
-import { parseDuration } from './duration.ts'
+import type { Address } from '../../net/address.ts'
+import { parseDuration } from '../fields/duration.ts'
 import {
   asn,
   duration,
@@ -10,9 +9,10 @@ import {
   parseOptionalAddress,
   printableWord,
   selectors,
-} from './fields.ts'
-import { withRules } from './rules.ts'
-import { Secret } from './secret.ts'
+} from '../fields/fields.ts'
+import { withRules } from '../fields/rules.ts'
+import { Secret } from '../fields/secret.ts'
+import { PEER_RULES, SHARED_PEER_RULES, timersOf } from './bgp-peer-rules.ts'
 
 /** Of BGP, RFC 4271. */
 export const DEFAULT_PORT = 179

@@ -1,6 +1,6 @@
 // Pure. Compares two versions of a long sorted list whose unchanged items are the same objects. Takes microseconds for
 // 10,000 items of which few differ, so that the work of a pass follows the size of the change.
-import { compareText } from './problem.ts'
+import { compareText } from '../problem.ts'
 
 export interface ListChange<T> {
   /** Only in the first list. */

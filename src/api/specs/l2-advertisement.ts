@@ -1,6 +1,6 @@
 // Pure. L2Advertisement: the nodes and interfaces that may answer ARP and NDP for the addresses of some pools.
 import * as z from 'zod'
-import { nameList, printableWord, selector, selectors } from './fields.ts'
+import { nameList, printableWord, selector, selectors } from '../fields/fields.ts'
 
 export const L2AdvertisementSpec = z.strictObject({
   ipAddressPools: nameList.default([]).meta({ description: 'Pools by name.' }),

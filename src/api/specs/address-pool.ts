@@ -1,9 +1,9 @@
 // Pure. AddressPool, MetalLB's legacy kind: addresses and their advertisements in one object.
 import * as z from 'zod'
-import { addressBlocks } from './address-block.ts'
-import { nameList } from './fields.ts'
-import { aggregationLength, aggregationLengthV6, localPref } from './route-fields.ts'
-import { withRules } from './rules.ts'
+import { addressBlocks } from '../fields/address-block.ts'
+import { nameList } from '../fields/fields.ts'
+import { aggregationLength, aggregationLengthV6, localPref } from '../fields/route-fields.ts'
+import { withRules } from '../fields/rules.ts'
 
 const LegacyAdvertisement = z.strictObject({
   aggregationLength,

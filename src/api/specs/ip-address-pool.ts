@@ -1,7 +1,7 @@
 // Pure. IPAddressPool: addresses for Services, and the Services that may use them.
 import * as z from 'zod'
-import { addressBlocks } from './address-block.ts'
-import { nameList, selectors } from './fields.ts'
+import { addressBlocks } from '../fields/address-block.ts'
+import { nameList, selectors } from '../fields/fields.ts'
 
 const ServiceAllocation = z.strictObject({
   priority: z.int().default(0).meta({

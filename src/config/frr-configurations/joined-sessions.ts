@@ -1,19 +1,19 @@
 // Pure. Joins the BGPPeers of a node with the FRRConfigurations that select it. A neighbor that several objects name is
 // one session. An object that leaves a setting out has no opinion on it. Two opinions that differ are a conflict, and
-// `part-conflicts.ts` has left out one of the two.
-import { DEFAULT_PORT } from '../api/bgp-peer.ts'
-import { comparePrefixes, type Prefix } from '../net/prefix.ts'
+// `conflicts.ts` has left out one of the two.
+import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
+import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import type {
   BgpAd,
   FixedNextHops,
   Learned,
-  PartRoute,
-  PartSession,
   Peer,
   ResolvedFrrConfiguration,
-} from './config.ts'
-import { partSessions } from './frr-parts.ts'
-import { compareText } from './problem.ts'
+  ResolvedRoute,
+  ResolvedSession,
+} from '../config.ts'
+import { compareText } from '../problem.ts'
+import { sessionsOfFrrConfiguration } from './resolve.ts'
 import { neighborKey } from './session-differences.ts'
 
 /** A session of a node. Without FRRConfigurations it is the BGPPeer itself. */
@@ -40,7 +40,7 @@ export interface JoinedSessions {
 }
 
 /** `peers` and `parts` are those of one node, sorted by name. The order of the parts makes no difference to routers. */
-export function joinParts(
+export function joinSessions(
   peers: readonly Peer[],
   parts: readonly ResolvedFrrConfiguration[],
 ): JoinedSessions {
@@ -50,7 +50,7 @@ export function joinParts(
     for (const { vrf, routerID } of part.routers) {
       if (routerID) routerIds.set(vrf, routerID)
     }
-    for (const session of partSessions(part)) {
+    for (const session of sessionsOfFrrConfiguration(part)) {
       const place = neighborKey(session.peer)
       const before = joined.get(place)
       joined.set(place, before ? withPart(before, session, part.name) : alone(session, part.name))
@@ -66,7 +66,7 @@ export function joinParts(
   }
 }
 
-const alone = (session: PartSession, part: string): Session => ({
+const alone = (session: ResolvedSession, part: string): Session => ({
   ...session.peer,
   sourceInterface: session.sourceInterface,
   learns: session.learns,
@@ -74,7 +74,7 @@ const alone = (session: PartSession, part: string): Session => ({
   parts: [part],
 })
 
-function withPart(session: Session, more: PartSession, part: string): Session {
+function withPart(session: Session, more: ResolvedSession, part: string): Session {
   const { peer } = more
   return {
     ...session,
@@ -112,7 +112,7 @@ function prefixesOf(
   const found = new Map<string, { prefix: Prefix; ads: BgpAd[] }>()
   for (const part of parts) {
     const ads = new Map<string, BgpAd>()
-    for (const { peer, routes } of partSessions(part)) {
+    for (const { peer, routes } of sessionsOfFrrConfiguration(part)) {
       const { name } = sessions.get(neighborKey(peer))!
       for (const { prefix, communities, localPref } of routes) {
         // Few routes differ in their attributes, and equal ones share an advertisement.
@@ -131,7 +131,7 @@ function prefixesOf(
 const adOf = (
   part: string,
   peer: string,
-  attributes: Pick<PartRoute, 'communities' | 'localPref'>,
+  attributes: Pick<ResolvedRoute, 'communities' | 'localPref'>,
 ): BgpAd => ({
   ...attributes,
   name: adNameOf(part),

@@ -1,10 +1,10 @@
 // Pure. MetalLB: the object from which the operator installs and upgrades Ferrule.
 import * as z from 'zod'
-import { parseCidr } from '../net/prefix.ts'
-import { isPrefixInCel } from './address-in-cel.ts'
-import { Condition } from './condition.ts'
-import { Affinity, ResourceRequirements, Toleration } from './pod-placement.ts'
-import { addIssue, celText, type ObjectRule, type ServerRule, withRules } from './rules.ts'
+import { parseCidr } from '../../net/prefix.ts'
+import { isPrefixInCel } from '../fields/address-in-cel.ts'
+import { Condition } from '../fields/condition.ts'
+import { Affinity, ResourceRequirements, Toleration } from '../fields/pod-placement.ts'
+import { addIssue, celText, type ObjectRule, type ServerRule, withRules } from '../fields/rules.ts'
 
 /** The operator acts on the object with this name only. */
 export const METALLB_NAME = 'metallb'

@@ -1,8 +1,8 @@
 // Pure. Community: names for BGP communities, for use in BGPAdvertisements. Also parses community values (RFC 1997,
 // RFC 8092), for both kinds.
 import * as z from 'zod'
-import { duplicates } from './fields.ts'
-import { addIssue, celRuleOf, celText, type ServerRule } from './rules.ts'
+import { duplicates } from '../fields/fields.ts'
+import { addIssue, celRuleOf, celText, type ServerRule } from '../fields/rules.ts'
 
 export interface CommunityValue {
   readonly kind: 'standard' | 'large'

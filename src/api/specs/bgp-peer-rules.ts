@@ -1,10 +1,10 @@
 // Pure. The rules between the fields of one BGPPeer. Separate from the fields, because v1beta1 and v1beta2 share
 // some of the rules.
-import { parseAddress } from '../net/address.ts'
-import { areOneFamilyInCel, isAddressInCel, isIpv4InCel } from './address-in-cel.ts'
-import { parseDuration } from './duration.ts'
-import { isDurationInCel } from './fields.ts'
-import { isGivenInCel, type ObjectRule, type ShownValue } from './rules.ts'
+import { parseAddress } from '../../net/address.ts'
+import { areOneFamilyInCel, isAddressInCel, isIpv4InCel } from '../fields/address-in-cel.ts'
+import { parseDuration } from '../fields/duration.ts'
+import { isDurationInCel } from '../fields/fields.ts'
+import { isGivenInCel, type ObjectRule, type ShownValue } from '../fields/rules.ts'
 
 /** The fields that have rules, as the user wrote them. */
 export interface PeerFields {

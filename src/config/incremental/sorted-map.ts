@@ -1,7 +1,7 @@
 // Pure. An immutable map, sorted by key. Its entries lie in short leaves, and a copy shares all leaves without a change. So a
 // copy with a few changes takes microseconds, and so does the comparison with it. Copying a Map with 10,000 entries takes 1 ms.
 
-import { compareText } from './problem.ts'
+import { compareText } from '../problem.ts'
 import { sameValue } from './same.ts'
 import { listChange, placeOf } from './sorted-lists.ts'
 

@@ -1,11 +1,11 @@
 // The FRRConfigurations that a speaker keeps: those for its node. There may be several for each node of a large cluster, and
 // those of other nodes would cost memory, and time in each pass.
 import { isDeepStrictEqual } from 'node:util'
-import type { Labels } from '../../api/selector.ts'
+import type { Labels } from '../../api/fields/selector.ts'
 import type { VersionedObject } from '../client/resources.ts'
 import { type KindCopy, selectsLabels } from './kind-copy.ts'
 
-export class OwnParts {
+export class OwnFrrConfigurations {
   readonly #labelsOfNode: () => Labels
   readonly #nodesRead = Promise.withResolvers<void>()
   /** The labels that the kept objects select. */

@@ -1,24 +1,25 @@
 // Pure. Resolves a FRRConfiguration: its passwords, BFD profiles, and what each neighbor hears. Every neighbor takes the
 // form of a BGPPeer, so that both kinds can be joined on a node.
-import { DEFAULT_PORT } from '../api/bgp-peer.ts'
-import { timersOf } from '../api/bgp-peer-rules.ts'
-import { compareCommunities } from '../api/community.ts'
-import type { FrrNeighbor, FrrRouter } from '../api/frr-configuration.ts'
-import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
-import type { Selector } from '../api/selector.ts'
-import { parseAddress, widthOf } from '../net/address.ts'
-import type { Prefix } from '../net/prefix.ts'
+
+import type { Selector } from '../../api/fields/selector.ts'
+import type { BgpPeer, FrrConfiguration } from '../../api/kinds.ts'
+import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
+import { timersOf } from '../../api/specs/bgp-peer-rules.ts'
+import { compareCommunities } from '../../api/specs/community.ts'
+import type { FrrNeighbor, FrrRouter } from '../../api/specs/frr-configuration.ts'
+import { parseAddress, widthOf } from '../../net/address.ts'
+import type { Prefix } from '../../net/prefix.ts'
 import type {
-  PartRoute,
-  PartRouter,
-  PartSession,
   PrefixRange,
   ResolvedFrrConfiguration,
+  ResolvedRoute,
+  ResolvedRouter,
+  ResolvedSession,
   UnservedField,
-} from './config.ts'
-import { type ConfigObjects, refOfKind } from './objects.ts'
-import { type PeerDraft, type PeerReferences, resolvePeer } from './peers.ts'
-import { type Problem, problemAt, type ResolvedDraft } from './problem.ts'
+} from '../config.ts'
+import { type ConfigObjects, refOfKind } from '../objects.ts'
+import { type PeerDraft, type PeerReferences, resolvePeer } from '../peers.ts'
+import { type Problem, problemAt, type ResolvedDraft } from '../problem.ts'
 import { differences, neighborKey } from './session-differences.ts'
 
 /** frr-k8s leaves the timers to FRR, whose defaults these are. */
@@ -29,7 +30,7 @@ const NO_SECRETS: PeerReferences['secrets'] = new Map()
  * MetalLB's speaker writes one object for its node, with the BGPPeers and the addresses of Services. On a node of Ferrule
  * these come from the objects themselves, and what MetalLB left behind may be wrong by now.
  */
-export function withoutPartsOfMetalLB(objects: ConfigObjects): ConfigObjects {
+export function withoutObjectsOfMetalLB(objects: ConfigObjects): ConfigObjects {
   const { FRRConfiguration: parts = [] } = objects
   if (!parts.some(isOfMetalLB)) return objects
   return { ...objects, FRRConfiguration: parts.filter((part) => !isOfMetalLB(part)) }
@@ -52,9 +53,11 @@ export function resolveFrrConfiguration(
 ): ResolvedDraft<ResolvedFrrConfiguration> {
   const { metadata, spec } = object
   const ref = refOfKind(object, 'FRRConfiguration')
-  const before = new Map(partSessions(last).map((session) => [session.peer.name, session]))
+  const before = new Map(
+    sessionsOfFrrConfiguration(last).map((session) => [session.peer.name, session]),
+  )
   const problems: Problem[] = []
-  const routers = spec.bgp.routers.map((router, at): PartRouter => {
+  const routers = spec.bgp.routers.map((router, at): ResolvedRouter => {
     const prefixes = spec.bgp.routers
       .filter((otherRouter) => otherRouter.vrf === router.vrf)
       .flatMap(prefixesOf)
@@ -117,9 +120,9 @@ export const unservedFields = ({ spec }: FrrConfiguration): UnservedField[] =>
     ]
   })
 
-function* ownContradictions(routers: readonly PartRouter[]) {
-  const known = new Map<string, PartSession>()
-  for (const session of partSessions({ routers })) {
+function* ownContradictions(routers: readonly ResolvedRouter[]) {
+  const known = new Map<string, ResolvedSession>()
+  for (const session of sessionsOfFrrConfiguration({ routers })) {
     const key = neighborKey(session.peer)
     const before = known.get(key)
     known.set(key, before ?? session)
@@ -132,11 +135,11 @@ function* ownContradictions(routers: readonly PartRouter[]) {
 
 const prefixesOf = (router: FrrRouter): readonly Prefix[] => router.prefixes
 
-export const partSessions = (
+export const sessionsOfFrrConfiguration = (
   part: Pick<ResolvedFrrConfiguration, 'routers'> | undefined,
-): readonly PartSession[] => part?.routers.flatMap((router) => router.sessions) ?? []
+): readonly ResolvedSession[] => part?.routers.flatMap((router) => router.sessions) ?? []
 
-const draftOf = (session: PartSession | undefined): PeerDraft | undefined =>
+const draftOf = (session: ResolvedSession | undefined): PeerDraft | undefined =>
   session && {
     peer: session.peer,
     ...(session.passwordFrom === undefined ? {} : { passwordFrom: session.passwordFrom }),
@@ -198,7 +201,7 @@ function sessionOf(
   neighbor: FrrNeighbor,
   prefixes: readonly Prefix[],
   { peer, passwordFrom }: PeerDraft,
-): Omit<PartSession, 'path'> {
+): Omit<ResolvedSession, 'path'> {
   const { holdTime, sourceaddress, toAdvertise, toReceive } = neighbor
   const { ipv4, ipv6 } = toAdvertise.nextHop
   return {
@@ -225,7 +228,7 @@ function rangeOf({
   return [{ prefix, lengths: [ge ?? prefix.length, le ?? widthOf(prefix.family)] }]
 }
 
-function routesFor({ toAdvertise }: FrrNeighbor, prefixes: readonly Prefix[]): PartRoute[] {
+function routesFor({ toAdvertise }: FrrNeighbor, prefixes: readonly Prefix[]): ResolvedRoute[] {
   const { allowed, withCommunity, withLocalPref } = toAdvertise
   const heard = new Map(
     (allowed.mode === 'all' ? prefixes : allowed.prefixes).map((prefix) => [prefix.text, prefix]),

@@ -1,15 +1,15 @@
 // Pure. FRRConfiguration of frr-k8s: sessions, prefixes and filters that a node's FRR gets beside what BGPPeers and
-// Services say. All objects that select a node count together there; `config/join-parts.ts` joins them.
+// Services say. All objects that select a node count together there; `config/frr-configurations` joins them.
 import * as z from 'zod'
-import { parseAddress } from '../net/address.ts'
-import { type Prefix, parseCidr } from '../net/prefix.ts'
+import { parseAddress } from '../../net/address.ts'
+import { type Prefix, parseCidr } from '../../net/prefix.ts'
+import { parseDuration } from '../fields/duration.ts'
+import { asn, duration, ipAddressField, printableWord, selector } from '../fields/fields.ts'
+import { addIssue } from '../fields/rules.ts'
+import { Secret } from '../fields/secret.ts'
 import { BfdProfileSpec } from './bfd-profile.ts'
 import { type CommunityValue, isCommunity, parseCommunity } from './community.ts'
-import { parseDuration } from './duration.ts'
-import { asn, duration, ipAddressField, printableWord, selector } from './fields.ts'
 import { neighborMistakes, prefixMistakes, routerMistakes } from './frr-configuration-rules.ts'
-import { addIssue } from './rules.ts'
-import { Secret } from './secret.ts'
 
 /**
  * The API server gets none of the rules: it has to accept every object that frr-k8s accepted, and rules for lists without a

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseObject } from '../config/parse.ts'
+import { parseObject } from '../../config/parse.ts'
 import { MetalLbSpec } from './metallb.ts'
 
 const node = (weight: number) => ({

@@ -1,9 +1,9 @@
 // Pure. The schemas of fields that several kinds share. Most turn the user's text into a value, such as a selector, so
 // that no other code has to parse it.
 import * as z from 'zod'
-import { type Address, parseAddress } from '../net/address.ts'
+import { type Address, parseAddress } from '../../net/address.ts'
+import { keptAnnotations } from '../annotations.ts'
 import { isAddressInCel } from './address-in-cel.ts'
-import { keptAnnotations } from './annotations.ts'
 import { DURATION, DURATION_CHARACTERS_MAX, parseDuration } from './duration.ts'
 import { addIssue, celRuleOf, withRules } from './rules.ts'
 import { parseSelector, type Selector } from './selector.ts'

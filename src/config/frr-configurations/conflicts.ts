@@ -1,19 +1,20 @@
 // Pure. Finds where a FRRConfiguration contradicts an object that a node already serves: a BGPPeer or another
 // FRRConfiguration with the same neighbor. The later object has no effect on these nodes, and counts everywhere else.
-import { timersOf } from '../api/bgp-peer-rules.ts'
-import { type Selector, selectorOfLabels } from '../api/selector.ts'
-import type { PartSession, Peer, ResolvedFrrConfiguration } from './config.ts'
-import { partSessions } from './frr-parts.ts'
-import { type Labelled, namesMatching } from './objects.ts'
-import { type ObjectRef, type Problem, problemAt } from './problem.ts'
-import { sameValue } from './same.ts'
+
+import { type Selector, selectorOfLabels } from '../../api/fields/selector.ts'
+import { timersOf } from '../../api/specs/bgp-peer-rules.ts'
+import type { Peer, ResolvedFrrConfiguration, ResolvedSession } from '../config.ts'
+import { sameValue } from '../incremental/same.ts'
+import { type Labelled, namesMatching } from '../objects.ts'
+import { type ObjectRef, type Problem, problemAt } from '../problem.ts'
+import { sessionsOfFrrConfiguration } from './resolve.ts'
 import { differences, neighborKey } from './session-differences.ts'
 
 /** An object has an opinion on the settings that it names. */
 interface Opinion {
   /** Such as `BGPPeer "r1"`. */
   readonly owner: string
-  readonly session: PartSession
+  readonly session: ResolvedSession
 }
 
 interface RouterOpinion {
@@ -39,7 +40,7 @@ export function addPartToNodes(
   const owner = `FRRConfiguration "${part.name}"`
   for (const node of namesMatching(part.nodeSelectors, nodes)) {
     if (part.exceptOn.has(node)) continue
-    for (const session of partSessions(part)) {
+    for (const session of sessionsOfFrrConfiguration(part)) {
       add(places.sessions, `${node} ${neighborKey(session.peer)}`, { owner, session })
     }
     for (const { vrf, asn, routerID } of part.routers) {
@@ -59,7 +60,7 @@ export function addPeerToParts(places: PartsByNode, peer: Peer, nodes: readonly 
 }
 
 /** The default of a field is no opinion: the API server writes some defaults into every BGPPeer. */
-const opinionOf = (peer: Peer): PartSession => ({
+const opinionOf = (peer: Peer): ResolvedSession => ({
   peer,
   path: 'spec',
   hasTimers: !sameValue(peer.timers, timersOf()),
@@ -77,7 +78,7 @@ function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
 /** Statements of one object that no other may contradict. */
 export interface Claims {
   readonly nodeSelectors: readonly Selector[]
-  readonly sessions: readonly PartSession[]
+  readonly sessions: readonly ResolvedSession[]
   readonly routers: readonly {
     readonly vrf: string
     readonly asn: number
@@ -89,7 +90,7 @@ export interface Claims {
 
 export const claimsOfPart = (part: ResolvedFrrConfiguration): Claims => ({
   nodeSelectors: part.nodeSelectors,
-  sessions: partSessions(part),
+  sessions: sessionsOfFrrConfiguration(part),
   routers: part.routers.map(({ vrf, asn, routerID, path }) => ({
     vrf,
     asn,

@@ -1,8 +1,8 @@
 // Pure. BGPAdvertisement: announces the addresses of some pools to BGP neighbors.
 import * as z from 'zod'
-import { nameList, selectors, shortNameList } from './fields.ts'
-import { aggregationLength, aggregationLengthV6, attributeSchemas } from './route-fields.ts'
-import { addIssue } from './rules.ts'
+import { nameList, selectors, shortNameList } from '../fields/fields.ts'
+import { aggregationLength, aggregationLengthV6, attributeSchemas } from '../fields/route-fields.ts'
+import { addIssue } from '../fields/rules.ts'
 
 const AGGREGATION_AND_SELECTORS =
   'serviceSelectors and aggregationLength are mutually exclusive, can only be used together with default aggregationLength (32) and aggregationLengthV6 (128)'

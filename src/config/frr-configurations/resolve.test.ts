@@ -9,11 +9,11 @@ import {
   NAMESPACE,
   node,
   peer,
-} from '../../test/support/build.ts'
-import { joinParts } from './join-parts.ts'
-import { printProblem } from './problem.ts'
-import { type Accepted, resolveConfig } from './resolve.ts'
-import { acceptedBefore, parseStored, storedObjectsOf } from './stored-objects.ts'
+} from '../../../test/support/build.ts'
+import { printProblem } from '../problem.ts'
+import { type Accepted, resolveConfig } from '../resolve.ts'
+import { acceptedBefore, parseStored, storedObjectsOf } from '../stored-objects.ts'
+import { joinSessions } from './joined-sessions.ts'
 
 const ROUTER = { asn: 64501, address: '10.0.0.1' }
 const part = (name: string, neighbor: object, more: object = {}, created = 1) =>
@@ -36,7 +36,7 @@ function run(given: readonly Given[], previous?: Accepted) {
 }
 
 const sessionsIn = ({ config }: ReturnType<typeof run>) =>
-  joinParts(config.peers, config.parts).sessions
+  joinSessions(config.peers, config.frrConfigurations).sessions
 
 test('settings that only one object names count', () => {
   const given = [peer('r1', { holdTime: '90s' }), part('a', { connectTime: '7s' }), part('b', {})]
@@ -88,7 +88,7 @@ test('two objects that meet on one node only are both served elsewhere', () => {
   const both = [part('old', {}, rack('a'), 1), part('new', { asn: 64502 }, row, 2)]
   const { config, problems } = run([...nodes, ...both])
   assert.deepEqual(
-    config.parts.map(({ name, exceptOn }) => [name, [...exceptOn]]),
+    config.frrConfigurations.map(({ name, exceptOn }) => [name, [...exceptOn]]),
     [
       ['new', ['n1']],
       ['old', []],
@@ -110,7 +110,7 @@ test('a new node with the labels of two objects that contradict each other gets 
   for (const previous of [before.accepted, undefined]) {
     const { config, problems } = run(all, previous)
     assert.deepEqual(
-      config.parts.map(({ name, exceptOn }) => [name, [...exceptOn]]),
+      config.frrConfigurations.map(({ name, exceptOn }) => [name, [...exceptOn]]),
       [
         ['new', ['n3']],
         ['old', []],
@@ -153,8 +153,8 @@ test('the order of the objects changes nothing that a router notices', () => {
     }),
   ]
   const { config } = run([peer('r1'), ...parts])
-  const [one] = joinParts(config.peers, config.parts).sessions
-  const [other] = joinParts(config.peers, config.parts.toReversed()).sessions
+  const [one] = joinSessions(config.peers, config.frrConfigurations).sessions
+  const [other] = joinSessions(config.peers, config.frrConfigurations.toReversed()).sessions
   assert.deepEqual({ ...other, parts: other?.parts?.toSorted() }, one)
   assert.deepEqual(
     [one?.ebgpMultiHop, one?.enableGracefulRestart, one?.learns?.all],
@@ -180,8 +180,8 @@ test('with a namespace of their own, objects and Secrets of the other one do not
     ...place,
   }
   const { config, problems, accepted } = resolveConfig(objects)
-  const passwordIn = ({ parts }: typeof config) =>
-    joinParts([], parts).sessions[0]?.password?.reveal()
+  const passwordIn = ({ frrConfigurations: parts }: typeof config) =>
+    joinSessions([], parts).sessions[0]?.password?.reveal()
   assert.equal(passwordIn(config), 'right')
   assert.deepEqual(problems.map(printProblem), [
     'FRRConfiguration frr-k8s-system/a spec.bgp.routers[0].neighbors[1].bfdProfile: BFDProfile "fast" does not exist in namespace metallb-system; create it',
