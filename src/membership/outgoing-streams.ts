@@ -97,7 +97,7 @@ export class OutgoingStreams implements AsyncDisposable {
       this.join(now())
     }
     const onFailure = (error: Error) => {
-      if (seed !== undefined) this.#seeds.failed(seed, now(), isRejection(error))
+      if (seed !== undefined) this.#seeds.failed(seed, now(), isConnectionRefused(error))
       log.trouble('notExchanged', now(), error)
       this.join(now())
     }
@@ -114,7 +114,7 @@ export class OutgoingStreams implements AsyncDisposable {
       // Other failures need no event: whoever asks has a deadline.
       (error) => {
         log.count('streamPingsFailed')
-        if (isRejection(error)) dispatch({ kind: 'streamRefused', seqNo })
+        if (isConnectionRefused(error)) dispatch({ kind: 'streamRefused', seqNo })
       },
     )
   }
@@ -157,7 +157,7 @@ export interface StreamRequest extends GossipCodec {
 }
 
 /** No process listens on the port, or a packet filter says so. */
-const isRejection = ({ cause }: Error): boolean =>
+const isConnectionRefused = ({ cause }: Error): boolean =>
   (cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
 
 /** Resolves to the other member's table as it was before it merged this one. */

@@ -21,15 +21,15 @@ export async function askLoopback(asked: LoopbackRequest): Promise<string> {
   try {
     return await askOn(port, asked)
   } catch (error) {
-    if (!isRejected(error) || elsePort === undefined) throw error
+    if (!isConnectionRefused(error) || elsePort === undefined) throw error
     return await askOn(elsePort, asked).catch((second: unknown) => {
       // Nothing listens on either port. The user knows the first one.
-      throw isRejected(second) ? error : second
+      throw isConnectionRefused(second) ? error : second
     })
   }
 }
 
-const isRejected = (error: unknown): boolean =>
+const isConnectionRefused = (error: unknown): boolean =>
   ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
 
 async function askOn(port: number, { path, bytesMax }: LoopbackRequest): Promise<string> {

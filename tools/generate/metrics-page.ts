@@ -8,7 +8,8 @@ const GROUPS: Readonly<Record<MetricGroupName, Readonly<Record<string, catalogue
 export const ALL_METRICS = Object.values(GROUPS).flatMap((group) => Object.values(group))
 
 const BOTH = 'Controller and speaker.'
-const PASS = 'In a pass, the process reads all objects, plans, and carries the plan out. A speaker has separate passes for BGP and for layer 2.'
+const PASS =
+  'In a pass, the process reads all objects, plans, and carries the plan out. A speaker has separate passes for BGP and for layer 2.'
 const SPEAKER = 'Speaker.'
 const COUNTED_BY_FRR = `${SPEAKER} FRR starts to count when it first knows the session. A session that FRR does not know has no series.`
 

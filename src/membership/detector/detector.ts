@@ -8,7 +8,7 @@
 //                              which opens a TCP connection
 //   4.75                       dead{incarnation, node} to all members, who act at once on one member's word
 //
-// The kernel's answer tells three deaths apart. It rejects: the process is gone, so the member is accused at
+// The kernel's answer tells three deaths apart. It refuses the connection: the process is gone, so the member is accused at
 // once. It accepts, and nothing follows: the process hangs or gets no CPU, while the machine still forwards
 // packets, so there is time to wait. Silence: the machine or its link is dead.
 //
@@ -17,6 +17,9 @@
 // a death (false-death.ts); and any node while more than half of the watched ones are silent, because then this
 // member itself is cut off. A single peer is the exception: there is nothing to compare it with, and each of two
 // nodes must be able to go on without the other.
+//
+// The other files of this folder look like patches, and must stay. To move an address in 0.3 s beside the speakers of
+// MetalLB, one member must be able to declare a death alone. These files prevent and repair its mistakes.
 
 import type { SwimEvent } from '../swim/event.ts'
 import { sendToMembers } from '../swim/gossip.ts'
@@ -190,7 +193,7 @@ export function hearKernel(
     return
   }
   const entry = ring.table.get(watched.name)
-  // A firewall may reject as well, so a rejection means something only after an earlier connection.
+  // A firewall may refuse as well, so a refusal means something only after an earlier connection.
   if (inquiry && hasAccepted && entry && isMember(entry)) accuse(ring, detector, entry, now)
 }
 
