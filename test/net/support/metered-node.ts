@@ -110,8 +110,8 @@ export class MeteredNode implements AsyncDisposable {
     const { component, metrics } = stack.use(
       await openSpeakerOverFrr({ frr, dir, node: 'n1', log }),
     )
-    const objects = world(OBJECTS)
-    const pass = () => component.pass(objects)
+    // A new world each time: for the same one, the speaker asks FRR only when its check is due.
+    const pass = () => component.pass(world(OBJECTS))
     // The observer sees changes of sessions without further passes.
     await pass()
     return new MeteredNode({ frr, metrics, pass, cable: { lan, router } }, stack.move())
