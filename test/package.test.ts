@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import { temporaryFolder } from './support/folder.ts'
 import { ROOT } from './support/source.ts'
 
-test('the package renders a configuration with the pinned Node and with the Node of the machine', async () => {
+test('the package renders a configuration with the pinned Node and with the Node of the machine, and has the tools', async () => {
   using folder = temporaryFolder()
   // `npm pack` builds dist/ anew. In a run of many tests it is built already, and others run from it.
   const isBuilt = process.env.FERRULE_TEST_MAIN !== undefined
@@ -16,7 +16,7 @@ test('the package renders a configuration with the pinned Node and with the Node
   const [{ filename, files }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [
     { filename: string; files: { path: string }[] },
   ]
-  const stray = files.filter(({ path }) => /^(?:src|test|node_modules)\/|\.map$/.test(path))
+  const stray = files.filter(({ path }) => /^(?:src|tools|test|node_modules)\/|\.map$/.test(path))
   assert.deepEqual(stray, [])
   await execa('tar', ['-xzf', filename], { cwd: folder.dir })
   symlinkSync(`${ROOT}/node_modules`, folder.path('node_modules'))
@@ -28,4 +28,10 @@ test('the package renders a configuration with the pinned Node and with the Node
     const run = await execa(folder.path('package/bin/ferrule.js'), argv, { env: { PATH } })
     assert.match(run.stdout, /^router bgp 64513$/m)
   }
+  const ferrule = (...args: string[]) =>
+    execa(folder.path('package/bin/ferrule.js'), args, { reject: false })
+  for (const tool of ['lab', 'images', 'setup', 'generate']) {
+    assert.match((await ferrule(tool, '--help')).stdout, new RegExp(`^Usage: ferrule ${tool}`))
+  }
+  assert.equal((await ferrule('images', '--no-such-flag')).exitCode, 2)
 })

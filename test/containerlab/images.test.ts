@@ -28,6 +28,11 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
     assert.match(said, /^ferrule \d+\.\d+\.\d+ \(commit [0-9a-f]{12}\)$/)
   })
 
+  test('the image leaves out the tools, and says where they are', async () => {
+    const run = docker.run(['run', '--rm', '--network=none', images.ferrule, 'setup', '--help'])
+    await assert.rejects(run, /the container image has no command "setup"/)
+  })
+
   for (const which of ['ferrule', 'frr'] as const) {
     test(`${which}: no setuid file, no world-writable file, no package manager`, async () => {
       const files = await filesOf(docker, images[which])
