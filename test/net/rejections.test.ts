@@ -214,6 +214,7 @@ for (const version of await frrVersions()) {
     const full = hearing.table.get('2001:db8::1/128')?.route
     assert.deepEqual([full?.communities.length, full?.largeCommunities.length], [200, 250])
     const mark = hearing.mark()
+    const established = new Set(hearing.table.keys())
 
     const wrong = await malformed()
     const rejected = REJECTED.flatMap(([objects]) => objects)
@@ -225,11 +226,13 @@ for (const version of await frrVersions()) {
     ])
 
     await hearing.hears('192.0.2.99/32')
-    const told = hearing.told(mark)
+    // A new route may come and go with an attempt that the speaker rolls back, if bgpd sends its updates in between.
     assert.deepEqual(
-      told.filter((one) => !one.startsWith('+')),
+      hearing
+        .told(mark)
+        .filter((update) => update.startsWith('-') && established.has(update.slice(1))),
       [],
-      'the neighbour loses nothing',
+      'the neighbor loses nothing',
     )
     assert.equal(hearing.sessions, 1)
     const found = new Set(problems.map(printed))
