@@ -18,6 +18,7 @@ const linesOf = (before: ProcessStatus, after: ProcessStatus) =>
 const base = worldOf()
 const well = speakerIn({ world: base })
 const down = { ...well, sessions: speakerIn({ down: { 'tor-b': '' } }).sessions }
+const flapped = { ...well.sessions[0]!, dropped: well.sessions[0]!.dropped + 1 }
 const applied = { commands: 12, resets: 0, ms: 8.4, isDrift: false }
 const bad = speakerIn({ world: worldOf(BAD_POOL) })
 const silent = new Map([['bgpd', 'refused']])
@@ -27,6 +28,18 @@ for (const [name, before, after, expected] of [
   ['nothing', { speaker: well }, { speaker: well }, []],
   ['a session goes down', { speaker: well }, { speaker: down }, ['bad: tor-b down']],
   ['a session comes up', { speaker: down }, { speaker: well }, ['good: tor-b up']],
+  [
+    'a session goes down and comes up between two looks',
+    { speaker: well },
+    { speaker: { ...well, sessions: well.sessions.with(0, flapped) } },
+    ['bad: tor-a down', 'good: tor-a up'],
+  ],
+  [
+    "FRR's first answer shows a session that was up before the speaker started",
+    { speaker: { ...down, hasPolled: false } },
+    { speaker: well },
+    [],
+  ],
   [
     'a session is removed',
     { speaker: well },

@@ -3,7 +3,6 @@
 
 import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
-import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
@@ -13,6 +12,7 @@ import {
   statusTroubles,
 } from '../report/process-status.ts'
 import { serviceEvents } from '../report/service-events.ts'
+import { type SessionChange, type SessionsSeen, sessionChanges } from '../report/session-news.ts'
 import { announcementChanges } from '../report/speaker-news.ts'
 import { countedNoun } from './report-list.ts'
 import type { StatusChange } from './status-report.ts'
@@ -23,7 +23,7 @@ export type UntimedChange = Omit<StatusChange, 'at'>
 export function statusChanges(before: ProcessStatus, after: ProcessStatus): UntimedChange[] {
   return [
     ...troubleChanges(before, after),
-    ...sessionChanges(before.speaker, after.speaker),
+    ...peerChanges(before.speaker, after.speaker),
     ...configChanges(before.speaker, after.speaker),
     ...problemChanges(before, after),
     ...leaderChanges(before.controller, after.controller),
@@ -68,37 +68,34 @@ function problemChange(
 const onlyIn = <T>(first: ReadonlyMap<string, T>, other: ReadonlyMap<string, T>): T[] =>
   [...first].flatMap(([key, value]) => (other.has(key) ? [] : [value]))
 
-function sessionChanges(
+function peerChanges(
   before: SpeakerStatus | undefined,
   after: SpeakerStatus | undefined,
 ): UntimedChange[] {
   // The first look after a start finds old sessions, which are no changes.
   if (!before?.plan || !after) return []
-  const [old, now] = [before, after].map(
-    ({ sessions }) => new Map(sessions.map((session) => [placeKey(session), session])),
+  const changes = sessionChanges(sessionsSeen(before), sessionsSeen(after), after.plan?.peers ?? [])
+  return groupAlike(
+    changes.flatMap(({ kind, session }) => {
+      const words = SESSION_WORDS[kind]
+      return words ? [{ topic: 'session', subject: session.name, ...words } as const] : []
+    }),
   )
-  const flips = [...now!].flatMap(([key, session]) => sessionChange(old!.get(key), session))
-  const removed = onlyIn(old!, now!).map(({ name }) => ofSession(name, 'plain', 'removed'))
-  return groupAlike([...flips, ...removed])
 }
 
-function sessionChange(
-  before: PeerSession | undefined,
-  { name, isUp }: PeerSession,
-): UntimedChange[] {
-  if (!before) return [ofSession(name, isUp ? 'good' : 'plain', isUp ? 'new and up' : 'new')]
-  if (before.isUp === isUp) return []
-  return [ofSession(name, isUp ? 'good' : 'bad', isUp ? 'up' : SESSION_DOWN)]
-}
+const sessionsSeen = ({ sessions, hasPolled = true }: SpeakerStatus): SessionsSeen => ({
+  sessions,
+  hasPolled,
+})
 
 export const SESSION_DOWN = 'down'
 
-const ofSession = (subject: string, tone: StatusChange['tone'], text: string): UntimedChange => ({
-  topic: 'session',
-  tone,
-  subject,
-  text,
-})
+const SESSION_WORDS: Partial<Record<SessionChange['kind'], Pick<StatusChange, 'tone' | 'text'>>> = {
+  peerAdded: { tone: 'plain', text: 'new' },
+  peerRemoved: { tone: 'plain', text: 'removed' },
+  sessionUp: { tone: 'good', text: 'up' },
+  sessionDown: { tone: 'bad', text: SESSION_DOWN },
+}
 
 function configChanges(
   before: SpeakerStatus | undefined,
