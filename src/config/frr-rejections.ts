@@ -5,8 +5,7 @@ import type { Peer } from './config.ts'
 import { sameValue } from './incremental/same.ts'
 import type { OwnKind } from './objects.ts'
 import { type ObjectRef, refKey } from './problem.ts'
-import { readmit } from './resolve.ts'
-import type { World } from './world.ts'
+import { type NodeAdmission, readmit } from './resolve.ts'
 
 /** FRR rejected a line of this version of an object. */
 export interface RejectedVersion {
@@ -15,6 +14,8 @@ export interface RejectedVersion {
   readonly field: string
   /** The objects that FRR got, with that version among them. */
   readonly sent: Accepted
+  /** The objects that FRR took last before this rejection. */
+  readonly taken?: Accepted | undefined
   /** The text of `bgpextras` in frr.conf. After an upgrade only this file may have a text that FRR takes. */
   readonly storedExtras?: string
 }
@@ -26,8 +27,7 @@ export const RAW_CONFIG = 'raw.rawConfig'
  * if it is useful without, and is left out otherwise.
  */
 export function resolveWithRejections(
-  world: World & { readonly node: string },
-  taken: Accepted | undefined,
+  world: NodeAdmission,
   rejections: readonly RejectedVersion[],
 ): Accepted {
   const byObject = Map.groupBy(rejections, ({ ref }) => refKey(ref))
@@ -39,11 +39,11 @@ export function resolveWithRejections(
       !own.some(({ ref, sent }) => sameValue(draftIn(sent, ref), version))
     if (last.ref.kind === 'ConfigMap') {
       extras =
-        [taken?.config.extras, last.storedExtras].find(
+        [last.taken?.config.extras, last.storedExtras].find(
           (text) => text !== undefined && isUntried(text),
         ) ?? ''
     } else {
-      const untried = replacementsOf(last, taken).filter(({ draft }) => isUntried(draft))
+      const untried = replacementsOf(last).filter(({ draft }) => isUntried(draft))
       replacements.set(key, untried)
     }
   }
@@ -60,8 +60,8 @@ const entryIn = (accepted: Accepted | undefined, { kind, name }: ObjectRef) =>
   accepted?.objects[kind as OwnKind].get(name)
 
 /** The preferred one first. */
-function replacementsOf(rejection: RejectedVersion, taken: Accepted | undefined): AnyAccepted[] {
-  const { ref, field, sent } = rejection
+function replacementsOf(rejection: RejectedVersion): AnyAccepted[] {
+  const { ref, field, sent, taken } = rejection
   if (field === RAW_CONFIG) {
     // The sessions and routes of the object stay as they are now.
     const { object, draft } = sent.objects.FRRConfiguration.get(ref.name)!

@@ -81,12 +81,17 @@ export function acceptAll(objects: ConfigObjects): Accepted {
   return { objects: accepted, config: assemble(round, extrasOf(objects)) }
 }
 
+export interface NodeAdmission
+  extends Pick<World, 'accepted' | 'namespace' | 'frrk8sNamespace' | 'nodes'> {
+  readonly node: string
+}
+
 /**
  * Admits the objects in force once more for one node, some of them in another version. An object that the world rejected takes no
  * part, because it must not take the place of a replacement.
  */
 export function readmit(
-  { accepted: inForce, namespace, frrk8sNamespace, nodes, node }: World & { readonly node: string },
+  { accepted: inForce, namespace, frrk8sNamespace, nodes, node }: NodeAdmission,
   replacements: Replacements,
   extras: string,
 ): Accepted {

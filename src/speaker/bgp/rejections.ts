@@ -6,6 +6,7 @@ import {
   type RejectedVersion,
   resolveWithRejections,
 } from '../../config/frr-rejections.ts'
+import { memoize } from '../../config/incremental/memoize.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { type Problem, refKey } from '../../config/problem.ts'
 import type { ConfigTree } from '../../frr/syntax/tree.ts'
@@ -51,10 +52,9 @@ interface LineEdit {
 export class Rejections {
   #taken: Accepted | undefined
   #versions: readonly SetAsideVersion[] = []
-  /** The last result of `served`. It stays the same object, because decisions about Services are remembered by it. */
-  #resolved:
-    | { inForce: Accepted; versions: readonly SetAsideVersion[]; served: Accepted }
-    | undefined
+  /** The result stays the same object, because decisions about Services are remembered by it. */
+  readonly #resolve = memoize(resolveOnNode)
+  #served: Accepted | undefined
   /** By prefix. */
   readonly #routes = new Map<string, Problem>()
   #edits: readonly LineEdit[] = []
@@ -94,14 +94,12 @@ export class Rejections {
   }
 
   /** The objects to send. Those of the world while FRR rejects none of them. */
-  served(world: SpeakerWorld): Accepted {
-    const [inForce, versions] = [world.accepted, this.#versions]
-    if (versions.length === 0) return inForce
-    if (this.#resolved?.inForce !== inForce || this.#resolved.versions !== versions) {
-      const served = resolveWithRejections(world, this.#takenIn(world), versions)
-      this.#resolved = { inForce, versions, served }
-    }
-    return this.#resolved.served
+  served({ accepted, nodes, node, namespace, frrk8sNamespace }: SpeakerWorld): Accepted {
+    this.#served =
+      this.#versions.length === 0
+        ? accepted
+        : this.#resolve(this.#versions, accepted, nodes, node, namespace, frrk8sNamespace)
+    return this.#served
   }
 
   /** FRR runs these objects now. */
@@ -133,7 +131,7 @@ export class Rejections {
 
   problems(): Problem[] {
     return [
-      ...this.#versions.map((version) => problemOfVersion(version, this.#resolved?.served)),
+      ...this.#versions.map((version) => problemOfVersion(version, this.#served)),
       ...this.#routes.values(),
       ...this.#edits.map(({ rejection, version }) =>
         version ? problemOfVersion(version, version.sent) : problemOfFrr(rejection),
@@ -193,7 +191,7 @@ export class Rejections {
   ): boolean {
     const fresh = blamed
       .filter((version) => !this.#versions.some((known) => isSameVersion(known, version)))
-      .map((version) => setAsideVersion(version, attempt, isSuspect))
+      .map((version) => ({ ...setAsideVersion(version, attempt, isSuspect), taken: this.#taken }))
     if (fresh.length > 0) this.#versions = [...this.#versions, ...fresh]
     return fresh.length > 0
   }
@@ -204,6 +202,16 @@ export class Rejections {
     return true
   }
 }
+
+const resolveOnNode = (
+  versions: readonly RejectedVersion[],
+  accepted: Accepted,
+  nodes: SpeakerWorld['nodes'],
+  node: string,
+  namespace: string,
+  frrk8sNamespace: string | undefined,
+): Accepted =>
+  resolveWithRejections({ accepted, nodes, node, namespace, frrk8sNamespace }, versions)
 
 const setAsideVersion = (
   version: RejectedVersion,
