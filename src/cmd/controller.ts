@@ -4,9 +4,9 @@ import { Controller } from '../controller/controller.ts'
 import { ledBy } from '../controller/led-by.ts'
 import { WebhookRunner } from '../controller/webhook-runner.ts'
 import { Metrics } from '../metrics/record.ts'
-import { runComponents } from '../process/component.ts'
 import { tlsOf } from '../process/listening.ts'
 import { type OpenedSource, openSource } from '../process/object-source.ts'
+import { runComponents } from '../process/run.ts'
 import {
   gossipKeyFlags,
   listeningFlags,

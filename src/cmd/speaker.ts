@@ -3,9 +3,9 @@
 
 import { Metrics } from '../metrics/record.ts'
 import { AcceptedFile } from '../process/accepted-file.ts'
-import { runComponents } from '../process/component.ts'
 import { tlsOf } from '../process/listening.ts'
 import { openSource } from '../process/object-source.ts'
+import { runComponents } from '../process/run.ts'
 import { listeningFlags, sharedFlags, unusedSpeakerFlags } from '../program/component-flags.ts'
 import { onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'

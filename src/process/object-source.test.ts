@@ -9,8 +9,9 @@ import { Metrics } from '../metrics/record.ts'
 import { sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags } from '../program/flags.ts'
 import { openLog } from '../program/log.ts'
-import { type ProcessComponent, runComponents } from './component.ts'
+import type { ProcessComponent } from './component.ts'
 import { openSource } from './object-source.ts'
+import { runComponents } from './run.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/metallb-system/leases'
 const HELD = {

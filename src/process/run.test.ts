@@ -11,8 +11,9 @@ import { onlyFlags } from '../program/flags.ts'
 import { openLog } from '../program/log.ts'
 import type { StatusReport } from '../status/status-report.ts'
 import { AcceptedFile } from './accepted-file.ts'
-import { type ProcessComponent, runComponents } from './component.ts'
+import type { ProcessComponent } from './component.ts'
 import { openSource, type SharedFlags } from './object-source.ts'
+import { runComponents } from './run.ts'
 
 /** A component that records its passes, and fails when `failure` is set. */
 class Probe implements ProcessComponent {

@@ -1,0 +1,208 @@
+import type { LogLevel } from '../api/specs/metallb.ts'
+import { hasSameFields } from '../config/incremental/memoize.ts'
+import { OWN_KINDS } from '../config/objects.ts'
+import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
+import type { World } from '../config/world.ts'
+import type { AnswerRoute, HttpRoutes } from '../http/routes.ts'
+import type { ObjectSource } from '../kube/source.ts'
+import type { Metrics } from '../metrics/record.ts'
+import { describe } from '../net/describe.ts'
+import { version } from '../program/installed-file.ts'
+import type { RootLog } from '../program/log.ts'
+import { printPlan } from '../render/print.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
+import type { AcceptedFile } from './accepted-file.ts'
+import type { ComponentProgress, ProcessComponent } from './component.ts'
+import { HeldDeletions } from './held-deletions.ts'
+import { type ComponentPages, componentRoutes } from './listening.ts'
+import type { SharedFlags } from './object-source.ts'
+import { WorldSnapshot } from './snapshot.ts'
+
+export interface PassesOptions {
+  readonly source: ObjectSource
+  readonly flags: SharedFlags
+  readonly log: RootLog
+  readonly metrics: Metrics
+  readonly components: readonly ProcessComponent[]
+  /** Keeps the accepted version of every object for the next start. */
+  readonly accepted?: AcceptedFile
+  /** For `/livez`: the state of FRR's daemons. */
+  readonly livez?: AnswerRoute
+}
+
+export interface SideServer extends AsyncDisposable {
+  unready(): string | undefined
+}
+
+/** The API server's words (apiextensions-apiserver, webhook_converter.go) when it cannot convert stored objects. */
+const CONVERSION_FAILED = 'conversion webhook for'
+
+export class Passes {
+  readonly #running: PassesOptions
+  readonly #snapshot: WorldSnapshot
+  readonly #version = version()
+  #isReady = false
+  /** Whether it is known which objects were in force before this process. */
+  #isSettled = false
+  /** An object that is left out, and may have been in force before this process. */
+  #lost: Problem | undefined
+  #failure: string | undefined
+  #progress: ComponentProgress | undefined
+  #logLevel: LogLevel
+  #loggedProblems: ReadonlySet<string> = new Set()
+  readonly #deletions = new HeldDeletions()
+  readonly #dirty: () => void
+  /** Calls for a pass when a deletion is due. */
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(running: PassesOptions, dirty: () => void) {
+    this.#running = running
+    this.#dirty = dirty
+    this.#logLevel = running.flags.logLevel
+    const { flags, source, accepted } = running
+    const isUnread = (ref: ObjectRef) => source.isUnread?.(ref) ?? false
+    this.#snapshot = new WorldSnapshot({ ...flags, stored: accepted?.objects, isUnread })
+  }
+
+  async run(): Promise<void> {
+    const { components, metrics, flags } = this.#running
+    const errors: unknown[] = []
+    let world = this.#look()
+    for (const component of components) {
+      // Looks again, so that the speaker sees what the controller has just written.
+      if (component !== components[0]) world = this.#look()
+      if (component.loops && !flags.once) component.loops.follow(world)
+      else await component.pass(world).catch((error: unknown) => errors.push(error))
+    }
+    const { problems } = world
+    const concerning = components.flatMap((component) => component.problemsIn?.(world) ?? problems)
+    metrics.recordProblems(problems, concerning)
+    this.#logProblems(problems)
+    this.#progress = this.#progressOfLoops()
+    const failures = [...errors.map(describe), ...this.#progress.failures]
+    this.#failure = failures.length > 0 ? failures.join('; ') : undefined
+    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new AggregateError(errors)
+    if (this.#progress.hasPassed && failures.length === 0) await this.#succeed(concerning)
+  }
+
+  /** Readiness follows from the loops of the components, so the process needs a pass when their progress changes. */
+  hasNewProgress(): boolean {
+    return !hasSameFields(this.#progress, this.#progressOfLoops())
+  }
+
+  #progressOfLoops(): ComponentProgress {
+    const all = this.#running.components.flatMap(({ loops }) => loops?.progress() ?? [])
+    return {
+      hasPassed: all.every(({ hasPassed }) => hasPassed),
+      failures: all.flatMap(({ failures }) => failures),
+    }
+  }
+
+  async #succeed(concerning: readonly Problem[]): Promise<void> {
+    const { accepted } = this.#running
+    this.#isReady = true
+    const leftOut = accepted && !this.#isSettled ? concerning.find(isLeftOut) : undefined
+    this.#lost = leftOut && (await accepted?.mayLackObjects()) ? leftOut : undefined
+    if (this.#lost) return
+    this.#isSettled = true
+    this.keepAccepted()
+  }
+
+  /** Not while an object of the last process may be lost: the next process would take the file for complete. */
+  keepAccepted(): void {
+    const { components, accepted: file } = this.#running
+    if (!this.#isSettled) return
+    for (const component of components) {
+      const accepted = component.accepted?.()
+      if (accepted) file?.keep(accepted)
+    }
+  }
+
+  /** Logs when a problem appears and when it is solved. The speaker logs what FRR rejects. */
+  #logProblems(problems: readonly Problem[]): void {
+    const { log } = this.#running
+    const now = new Set(problems.map(printProblem))
+    for (const text of now.difference(this.#loggedProblems)) {
+      log.warn({ op: 'config', event: 'problem' }, text)
+    }
+    for (const text of this.#loggedProblems.difference(now)) {
+      log.info({ op: 'config', event: 'problemSolved' }, text)
+    }
+    this.#loggedProblems = now
+  }
+
+  /** The configuration at the last look. An admission request must not wait for a pass. */
+  admissionContext() {
+    return this.#snapshot.admissionContext((ref) => !this.#deletions.has(ref))
+  }
+
+  #unready(serving?: SideServer): string | undefined {
+    const { source } = this.#running
+    // Kubernetes sends conversions only to a process that is ready, and some objects cannot be read without them.
+    const isAwaited =
+      serving !== undefined && source.outage?.()?.includes(CONVERSION_FAILED) === true
+    if (!this.#isReady && !isAwaited) return 'no pass has succeeded yet'
+    // An update of the speakers stops here, before every node has lost the object.
+    if (this.#lost)
+      return `an object that may have been in force is left out: ${printProblem(this.#lost)}`
+    return serving?.unready()
+  }
+
+  status(serving?: SideServer): ProcessStatus {
+    const { components, source } = this.#running
+    const statuses = components.flatMap((component) => component.status?.() ?? [])
+    return {
+      version: this.#version,
+      speaker: statuses.find((status) => status.kind === 'speaker'),
+      controller: statuses.find((status) => status.kind === 'controller'),
+      unready: this.#unready(serving),
+      failure: this.#failure,
+      outage: source.outage?.(),
+    }
+  }
+
+  routes(serving: SideServer | undefined, status: ComponentPages['status'] = []): HttpRoutes {
+    const { metrics, components, livez } = this.#running
+    return componentRoutes({
+      metrics,
+      livez,
+      status,
+      unready: () => this.#unready(serving),
+      plan: () => {
+        const plans = components.map((component) => [component.name, component.plan()])
+        return this.#isReady ? printPlan(Object.fromEntries(plans)) : undefined
+      },
+    })
+  }
+
+  #look(): World {
+    const { source, metrics } = this.#running
+    const taken = source.takeChanges()
+    metrics.recordChanges(taken.length)
+    const now = performance.now()
+    const changes = this.#deletions.take(taken, now, {
+      isInForce: (ref) => this.#snapshot.isInForce(ref),
+      hasOutage: (kind) => source.outage?.(kind) !== undefined,
+    })
+    const { dueAt } = this.#deletions
+    clearTimeout(this.#timer)
+    // A timer may end a moment early.
+    if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - now + 1).unref()
+    this.#snapshot.update(changes, source.problems())
+    const world = this.#snapshot.world(Date.now())
+    this.#followLogLevel(world)
+    return world
+  }
+
+  #followLogLevel({ installedLogLevel }: World): void {
+    const { log, flags } = this.#running
+    const level = installedLogLevel ?? flags.logLevel
+    if (level === this.#logLevel) return
+    log.info({ op: 'config', logLevel: level }, 'changing the log level')
+    log.setLevel(level)
+    this.#logLevel = level
+  }
+}
+
+const isLeftOut = ({ kind, isInForce }: Problem): boolean =>
+  !isInForce && OWN_KINDS.some((ownKind) => ownKind === kind)
