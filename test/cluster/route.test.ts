@@ -267,7 +267,8 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     const file = join(cluster.server.dir, 'replaced.json')
     await writeFile(file, await cluster.server.kubectl('get', kinds, '-n', NAMESPACE, '-o', 'json'))
     await unnoticed(cluster, async () => {
-      await cluster.server.kubectl('replace', '--force', '-f', file)
+      // To validate, kubectl loads the OpenAPI schema after it has deleted. On a busy machine that can outlast the held deletions.
+      await cluster.server.kubectl('replace', '--force', '--validate=false', '-f', file)
     })
     assert.equal(await cluster.addressOf('stays'), address)
     await cluster.remove('Service', 'stays')
