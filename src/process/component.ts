@@ -1,3 +1,4 @@
+// The interface between a process and its components, the controller and the speaker.
 import type { Accepted } from '../config/acceptance.ts'
 import type { Problem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'

@@ -1,3 +1,5 @@
+// One pass of a process: takes the changes into the world, and gives the world to each component, one after the other.
+// The readiness of the process follows from the passes.
 import type { LogLevel } from '../api/specs/metallb.ts'
 import { hasSameFields } from '../config/incremental/memoize.ts'
 import { OWN_KINDS } from '../config/objects.ts'
