@@ -24,6 +24,8 @@ export interface World extends HomeNamespaces {
   readonly accepted: Accepted
   /** The versions that the last process stored. Computed on request, because only a rejection by FRR needs them. */
   readonly acceptedBefore?: (() => Accepted) | undefined
+  /** Names of the pools in `config` that are deleted and in their grace period. They keep their Services and give no new address. */
+  readonly deletedPools?: ReadonlySet<string> | undefined
   /** Sorted by object. */
   readonly problems: readonly Problem[]
   /** Warnings and notes, see `config/remarks.ts`. Computed on request, because speakers do not need it. */

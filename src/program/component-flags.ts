@@ -38,6 +38,11 @@ export const sharedFlags = {
     'How often to read all files in the folder. The kernel usually reports changes at once; use a lower value if it does not, for example on NFS.',
     30_000,
   ),
+  gracePeriodMs: millisecondsFlag(
+    'How long to wait for the next write of one change. Meanwhile a deleted object still counts, and a Service keeps an address that no longer fits. A deleted advertisement counts for at most 3 s. With 0, every write takes effect at once.',
+    10_000,
+    0,
+  ),
   kubeconfig: textFlag('Kubeconfig file for the API server. A Pod does not need one.', '', {
     env: 'KUBECONFIG',
     value: 'FILE',
@@ -64,6 +69,9 @@ export const sharedFlags = {
   ),
   namespace: namespaceFlag,
   frrk8sNamespace: frrk8sNamespaceFlag,
+  ignoreFrrConfigurations: booleanFlag(
+    'Ignore FRRConfigurations and the FRRK8sConfiguration, for example because frr-k8s serves them.',
+  ),
   logLevel: choiceFlag('Lowest level to log.', LEVELS, 'info'),
   lbClass: textFlag(
     'Serve only Services with this loadBalancerClass. Without this flag, serve only Services without a class.',

@@ -130,10 +130,12 @@ export function portFlag(about: string, fallback: number, extra: FlagExtras = {}
   return { ...common(about, extra, 'PORT'), fallback, parse }
 }
 
-export function millisecondsFlag(about: string, fallback: number): Flag<number> {
+export function millisecondsFlag(about: string, fallback: number, least = 10): Flag<number> {
   const parse = (written: string) => {
     const value = /^\d{1,7}$/.test(written) ? Number(written) : Number.NaN
-    return value >= 10 ? { value } : { rejection: 'is not a number of milliseconds, 10 or more' }
+    return value >= least
+      ? { value }
+      : { rejection: `is not a number of milliseconds, ${least} or more` }
   }
   return { ...common(about, {}, 'MS'), fallback, parse }
 }
