@@ -49,7 +49,7 @@ class Layer2Worker implements Disposable {
     readonly silence: Silence
   }
   readonly #linkTable: LinkTable
-  readonly #links = new AnsweringLinks()
+  readonly #links: AnsweringLinks
   #linkTimer: NodeJS.Timeout | undefined
   readonly #announcer: Announcer
   readonly #disputes: DisputeWatch
@@ -69,6 +69,7 @@ class Layer2Worker implements Disposable {
     const silence = new Silence()
     this.#state = { table: this.#table, links: new Map(), ownMacs: new Set(), silence }
     this.#linkTable = new LinkTable(parseExclusion(settings.excluded))
+    this.#links = new AnsweringLinks(settings.refreshEveryMs)
     const { arp, ndp } = this.#openSockets(counters, stack)
     const { refreshEveryMs, packetsPerSecond } = settings
     this.#announcer = stack.use(

@@ -22,7 +22,7 @@ import {
   type Message,
 } from './link-queue.ts'
 
-const REFRESH_EVERY_MS = 60_000
+export const REFRESH_EVERY_MS = 60_000
 const PACKETS_PER_SECOND = 20_000
 /** Frames in one step. Between two steps the responder answers requests. */
 export const SLICE_FRAMES = 256

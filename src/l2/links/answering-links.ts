@@ -23,8 +23,12 @@ export interface LinkDecision {
 export class AnsweringLinks {
   readonly admission = new LinkAdmission()
   readonly #steady = new SteadyLinks()
-  readonly #lans = new SharedLans()
+  readonly #lans: SharedLans
   #links: readonly AnsweringLink[] = []
+
+  constructor(refreshEveryMs?: number) {
+    this.#lans = new SharedLans(refreshEveryMs)
+  }
 
   /** An interface received a frame that another one sent. Returns true if that changes who answers. */
   hear(indexes: readonly [number, number], now: number): boolean {

@@ -17,10 +17,11 @@ const seenOf = (link: AnsweringLink): L2Link => ({ ...link, mac: '', ndp: false 
 interface Options {
   readonly addressless?: readonly number[]
   readonly others?: readonly number[]
+  readonly refreshEveryMs?: number
 }
 /** `addressless` are interfaces without addresses, `others` exist and cannot answer. */
-function open({ addressless = [], others = [] }: Options = {}) {
-  const lans = new SharedLans()
+function open({ addressless = [], others = [], refreshEveryMs }: Options = {}) {
+  const lans = new SharedLans(refreshEveryMs)
   const arrange = (now: number, ...members: readonly LanMember[]) => {
     const seen = [...members, ...others.map((index) => member(index))].map(({ link }) =>
       seenOf(link),
@@ -127,4 +128,11 @@ test('without a frame for minutes, or without the interface, the finding is forg
   lans.hear([2, 3], 9 * MINUTE)
   first(9 * MINUTE, member(2))
   assert.deepEqual(first(9 * MINUTE, ...both), [2, 3], 'eth3 was deleted')
+})
+
+test('the finding lasts from one refresh to the next, also if they are rare', () => {
+  const { lans, first } = open({ refreshEveryMs: 10 * MINUTE })
+  first(0, member(2), member(3))
+  lans.hear([2, 3], 0)
+  assert.deepEqual(first(11 * MINUTE, member(2), member(3)), [2])
 })

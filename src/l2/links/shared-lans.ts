@@ -1,11 +1,12 @@
 // Pure. Finds interfaces of this node that lead to one LAN, and puts them in order: each answers only for addresses
 // that none before it can answer for. If all answered, clients would hear two hardware addresses in turn, and
 // switches would see the addresses move every minute.
+import { REFRESH_EVERY_MS } from '../announce/gratuitous.ts'
 import type { L2Link } from '../layer2.ts'
 import type { AnsweringLink } from '../table.ts'
 
-/** Each interface that answers announces at least one address a minute, so silence means that a cable was moved. */
-const HEARD_MS = 300_000
+/** Each interface that answers refreshes an address in every period, so silence means that a cable was moved. */
+const SILENT_PERIODS = 5
 /** An interface that is back may be in another LAN now, so it has to hear the others again. */
 export const CONFIRM_MS = 3_000
 
@@ -43,7 +44,12 @@ interface Pair {
 
 export class SharedLans {
   readonly #pairs = new Map<string, Pair>()
+  readonly #heardMs: number
   #present: ReadonlySet<number> = new Set()
+
+  constructor(refreshEveryMs = REFRESH_EVERY_MS) {
+    this.#heardMs = SILENT_PERIODS * Math.max(refreshEveryMs, REFRESH_EVERY_MS)
+  }
 
   /** An interface received a frame that another one sent. Returns true if this was not known. */
   hear(indexes: readonly [number, number], now: number): boolean {
@@ -51,7 +57,7 @@ export class SharedLans {
     if (a === b || !this.#present.has(a) || !this.#present.has(b)) return false
     const key = `${Math.min(a, b)} ${Math.max(a, b)}`
     const isNew = !this.#pairs.has(key)
-    this.#pairs.set(key, { indexes, until: now + HEARD_MS })
+    this.#pairs.set(key, { indexes, until: now + this.#heardMs })
     return isNew
   }
 

@@ -1,7 +1,19 @@
 // The flags of the part that answers ARP and NDP. Which interfaces it ignores stands in excluded-interfaces.ts.
-import { choiceFlag, countFlag } from '../../program/flags.ts'
+import type { L2Options } from '../../l2/responder.ts'
+import { choiceFlag, countFlag, type FlagValues } from '../../program/flags.ts'
+
+/** A day. Timers of Node.js fire at once if their delay is several weeks. */
+const INTERVAL_MAX_SECONDS = 86_400
 
 export const layer2Flags = {
+  gratuitousArpInterval: {
+    ...countFlag(
+      'Seconds after which the speaker announces each address again with ARP or NDP. 0: a minute. More than a day counts as a day. An interface repeats at most 8 addresses per second, so many addresses take longer.',
+      0,
+      0,
+    ),
+    value: 'SECONDS',
+  },
   l2AnnouncementsPerSecond: countFlag(
     'Highest number of ARP and NDP frames per second that announce addresses on an interface. Answers to requests are not limited. Use a lower number if a switch disables the port of a node that takes over many addresses. ARP inspection of Cisco allows 15, so use 10 there. A new IPv4 address takes 2 frames at once and 8 more within 5 seconds.',
     20_000,
@@ -11,4 +23,14 @@ export const layer2Flags = {
     ['wireless', 'all', 'none'],
     'wireless',
   ),
+}
+
+export function l2OptionsOf(flags: FlagValues<typeof layer2Flags>): Omit<L2Options, 'log'> {
+  const seconds = Math.min(flags.gratuitousArpInterval, INTERVAL_MAX_SECONDS)
+  return {
+    packetsPerSecond: flags.l2AnnouncementsPerSecond,
+    promiscuous: flags.l2Promiscuous,
+    // 0 is MetalLB's default, so values that were copied from there must not turn the repeats off.
+    ...(seconds > 0 && { refreshEveryMs: seconds * 1000 }),
+  }
 }
