@@ -51,7 +51,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const metrics = new Metrics({ controller: true })
   metrics.observeLeadership(() => leads && leadership.isLeading)
   if (opened.traffic) metrics.observeApi(opened.traffic)
-  const controller = ledBy(leadership, new Controller({ source, log, metrics, record }))
+  const controller = ledBy(leadership, new Controller({ source, log, metrics, record, leadership }))
   const components = leads ? [controller] : []
   await using _key = leads ? await openGossipKey(flags, opened, log) : undefined
   await using _departed = leads ? await openDepartedSpeakers(flags, opened, log, signal) : undefined

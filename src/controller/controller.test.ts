@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { test } from 'node:test'
-import { NAMESPACE } from '../../test/support/build.ts'
+import { NAMESPACE, pool, service, world } from '../../test/support/build.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { openFolder } from '../folder/folder.ts'
@@ -48,4 +48,33 @@ test('beside a speaker, the first pass waits for the addresses', async () => {
   await using started = startController(files.dir, true)
   await started.pass()
   assert.ok(existsSync(files.path(STATUS)))
+})
+
+test('a controller that leads again does not prefer the holders of its earlier term', async () => {
+  using files = temporaryFolder({})
+  await using source = openFolder({
+    dir: files.dir,
+    namespace: NAMESPACE,
+    onError: assert.fail,
+    watch: false,
+  })
+  let endTerm = () => {}
+  const controller = new Controller({
+    source,
+    log: openLog('none'),
+    metrics: new Metrics({ controller: true }),
+    leadership: {
+      onChange: (listener) => {
+        endTerm = listener
+      },
+    },
+  })
+  const pools = [pool('p', ['192.0.2.0/24'])]
+  const holder = (name: string, created: number) =>
+    service(name, {}, { created, ips: ['192.0.2.7'] })
+  await controller.pass(world([...pools, holder('earlier', 2)]))
+  endTerm()
+  await controller.pass(world([...pools, holder('earlier', 2), holder('meanwhile', 1)]))
+  const losers = controller.plan()?.decisions.flatMap(({ key, lost }) => (lost ? key : []))
+  assert.deepEqual(losers, ['default/earlier'])
 })

@@ -7,10 +7,12 @@ import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
 import type { Metrics } from '../metrics/record.ts'
 import type { ProcessComponent } from '../process/component.ts'
+import type { Leadership } from '../process/object-source.ts'
 import type { Log } from '../program/log.ts'
 import {
   ControllerMemo,
   type ControllerPlan,
+  type PreviousPass,
   planController,
 } from '../reconciler/controller/plan.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
@@ -29,6 +31,7 @@ export interface ControllerEdges {
   readonly record?: (event: ObjectEvent) => void
   /** A speaker plans next in this process. Its first plan needs the addresses, or it would withdraw their routes. */
   readonly hasSpeaker?: boolean
+  readonly leadership?: Pick<Leadership, 'onChange'>
 }
 
 export class Controller implements ProcessComponent {
@@ -37,6 +40,8 @@ export class Controller implements ProcessComponent {
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
   #plan: ControllerPlan | undefined
+  /** The decisions of `#plan` that the next plan may rely on. */
+  #previous: PreviousPass['previous']
   #warnings: readonly Problem[] = []
   #state: ConfigurationState | undefined
   /** Services whose status the API server rejects. */
@@ -44,6 +49,15 @@ export class Controller implements ProcessComponent {
 
   constructor(edges: ControllerEdges) {
     this.#edges = edges
+    edges.leadership?.onChange(() => this.#endTerm())
+  }
+
+  /** Another leader may move any address. Only the writes that were under way still count: they lose every dispute. */
+  #endTerm(): void {
+    this.#previous = {
+      decisions: this.#plan?.decisions.filter(({ fresh }) => fresh.length > 0) ?? [],
+    }
+    this.#last.forgetTimes()
   }
 
   plan(): ControllerPlan | undefined {
@@ -65,12 +79,13 @@ export class Controller implements ProcessComponent {
   async pass(world: World): Promise<void> {
     const { source, metrics, hasSpeaker } = this.#edges
     const plan = planController(world, {
-      previous: this.#plan,
+      previous: this.#previous,
       memo: this.#memo,
       last: this.#last,
     })
     const previous = this.#plan
     this.#plan = plan
+    this.#previous = plan
     metrics.recordController(plan)
     this.#recordEvents(world, previous, plan)
     this.#recordRejections(world)

@@ -5,6 +5,7 @@ import type { Address } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
 import { type AddressInventory, addressInUse } from './allocate.ts'
 import { identityOf, type ServiceDecision } from './decision.ts'
+import type { LastAddresses } from './last-addresses.ts'
 import { claim, findConflict } from './ledger.ts'
 import {
   type ServiceCase,
@@ -27,11 +28,21 @@ export interface WaitingService {
 
 export type ServiceOutcomes = Map<ServiceCase, ServiceOutcome>
 
+/** The memory of earlier plans. */
+export interface ClaimHistory {
+  /** The decisions of the last plan. */
+  readonly previous: readonly ServiceDecision[]
+  readonly last: LastAddresses | undefined
+  readonly now: number
+}
+
+type Table = Pick<ServiceTable, 'open' | 'contested'>
+
 /** Settles who keeps an address that several Services hold. Returns the Services that still need one, the oldest first. */
 export function settleHolders(
   inventory: AddressInventory,
-  table: Pick<ServiceTable, 'open' | 'isContested'>,
-  previous: readonly ServiceDecision[],
+  table: Table,
+  history: ClaimHistory,
   outcomes: ServiceOutcomes,
 ): WaitingService[] {
   const disputes: ServiceCase[] = []
@@ -39,10 +50,10 @@ export function settleHolders(
   for (const serviceCase of table.open) {
     const { state } = serviceCase
     if (state.kind === 'seeker') waiting.push({ serviceCase, kept: [], loss: state.loss })
-    else if (table.isContested(serviceCase)) disputes.push(serviceCase)
+    else if (table.contested(serviceCase).length > 0) disputes.push(serviceCase)
     else waiting.push({ serviceCase, kept: keptBy(state as HolderState) })
   }
-  for (const dispute of inClaimOrder(disputes, previous)) {
+  for (const dispute of inClaimOrder(disputes, table, history)) {
     const lost = settleDispute(inventory, dispute, outcomes)
     if (lost) waiting.push(lost)
   }
@@ -79,21 +90,30 @@ function settleDispute(
   return undefined
 }
 
-/** Services whose addresses and sharing terms are unchanged since the last plan, then the others; by age. */
+/** The Service that has had its address for the longest time comes first; of equals, the oldest. */
 function inClaimOrder(
   disputes: readonly ServiceCase[],
-  previous: readonly ServiceDecision[],
+  table: Table,
+  { previous, last, now }: ClaimHistory,
 ): readonly ServiceCase[] {
   if (disputes.length === 0) return disputes
-  const before = new Map(previous.map((decision) => [decision.identity, decision]))
-  const isNew = (serviceCase: ServiceCase): number => {
-    const last = before.get(identityOf(serviceCase.service))
-    const held = (serviceCase.state as HolderState).addresses
-    const same = held.every((at) => last?.addresses.includes(at.text))
-    return same && last?.terms === printSharingTerms(serviceCase.request.terms) ? 0 : 1
+  const decisions = new Map(previous.map((decision) => [decision.identity, decision]))
+  const claimedAt = (serviceCase: ServiceCase): number => {
+    const { service, request } = serviceCase
+    const before = decisions.get(identityOf(service))
+    const held = table.contested(serviceCase)
+    if (!before || !held.every((address) => before.addresses.includes(address))) {
+      // An earlier leader may have served it unseen, unless the last plan knew its status. Timestamps are rounded down.
+      const createdAt = Date.parse(service.metadata.creationTimestamp ?? '') + 1000
+      return before?.fresh.length === 0 || !(createdAt < now) ? now + 1 : createdAt
+    }
+    if (before.terms !== printSharingTerms(request.terms)) return now + 1
+    // The last plan did not see its address in the status yet.
+    const isUnseen = before.fresh.some((address) => held.includes(address))
+    return last?.givenAt(request.key, held, now) ?? (isUnseen ? now + 2 : Number.MIN_SAFE_INTEGER)
   }
-  const ranked = disputes.map((dispute) => ({ dispute, isNew: isNew(dispute) }))
-  ranked.sort((a, b) => a.isNew - b.isNew || bySeniority(a.dispute, b.dispute))
+  const ranked = disputes.map((dispute) => ({ dispute, at: claimedAt(dispute) }))
+  ranked.sort((a, b) => a.at - b.at || bySeniority(a.dispute, b.dispute))
   return ranked.map(({ dispute }) => dispute)
 }
 

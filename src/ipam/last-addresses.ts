@@ -1,5 +1,6 @@
 // Pure. Remembers the addresses that Services had last. A Service that comes back within the life of the controller gets
 // them again if they are free: its pool was away, its type was changed for a moment, or it was deleted and created again.
+// Also remembers when the controller gave them, in case another Service turns out to have had them before.
 
 import { listChange, placeOf } from '../config/incremental/sorted-lists.ts'
 import { compareText } from '../config/problem.ts'
@@ -7,6 +8,9 @@ import type { ServiceDecision } from './decision.ts'
 
 /** More Services than this lose their addresses only when everything is deleted. */
 const GONE_MAX = 10_000
+
+/** A watch is never this late: the controller loses the lead first. */
+const GIVEN_MS = 60_000
 
 type Decisions = readonly ServiceDecision[]
 
@@ -17,6 +21,8 @@ export class LastAddresses {
   #decisions: Decisions = []
   /** Services that have no address now, by key. The one that lost its addresses last comes last. */
   readonly #gone = new Map<string, readonly string[]>()
+  /** The addresses that the plans gave lately, by key. The latest come last. */
+  readonly #given = new Map<string, { readonly fresh: readonly string[]; readonly at: number }>()
 
   of(key: string): readonly string[] {
     const last = this.#decisions[placeOf({ key }, this.#decisions, byKey)]
@@ -24,14 +30,33 @@ export class LastAddresses {
     return addresses.length > 0 ? addresses : (this.#gone.get(key) ?? [])
   }
 
+  /** When the controller gave the Service one of these addresses. Undefined if that is long ago. */
+  givenAt(key: string, addresses: readonly string[], now: number): number | undefined {
+    const given = this.#given.get(key)
+    const isMeant = given?.fresh.some((address) => addresses.includes(address))
+    return given && isMeant && now - given.at < GIVEN_MS ? given.at : undefined
+  }
+
+  forgetTimes(): void {
+    this.#given.clear()
+  }
+
   /** Takes the decisions of a new plan, which are sorted by key. */
-  note(decisions: Decisions): void {
+  note(decisions: Decisions, now: number): void {
     const { gone, fresh } = listChange(this.#decisions, decisions)
     const served = new Set(
       fresh.flatMap((decision) => (decision.addresses.length > 0 ? decision.key : [])),
     )
     for (const before of gone) {
       if (before.addresses.length > 0 && !served.has(before.key)) this.#remember(before)
+    }
+    for (const { key, fresh: given } of fresh.filter((decision) => decision.fresh.length > 0)) {
+      this.#given.delete(key)
+      this.#given.set(key, { fresh: given, at: now })
+    }
+    for (const [key, { at }] of this.#given) {
+      if (now - at < GIVEN_MS) break
+      this.#given.delete(key)
     }
     this.#decisions = decisions
   }

@@ -61,9 +61,10 @@ export class ServiceTable {
     return [...this.#open].sort((a, b) => byKey(a.request, b.request))
   }
 
-  isContested({ state }: ServiceCase): boolean {
-    if (state.kind !== 'holder') return false
-    return state.addresses.some(({ text }) => this.#holders.get(text)!.length > 1)
+  /** The addresses of a Service that other Services hold, too. */
+  contested({ state }: ServiceCase): string[] {
+    if (state.kind !== 'holder') return []
+    return state.addresses.flatMap(({ text }) => (this.#holders.get(text)!.length > 1 ? text : []))
   }
 
   update(services: Services, context: AllocationContext): void {
@@ -147,7 +148,7 @@ export class ServiceTable {
     const claiming: ServiceCase[] = []
     for (const serviceCase of touched) {
       const { state, request } = serviceCase
-      const isContested = this.isContested(serviceCase)
+      const isContested = this.contested(serviceCase).length > 0
       const keeps = state.kind === 'holder' && !isContested && state.wants !== 'both-families'
       if (keeps && !this.#claimed.has(serviceCase)) claiming.push(serviceCase)
       // Another Service has the address now, too.

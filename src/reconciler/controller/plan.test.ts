@@ -561,3 +561,42 @@ test('a last address that another Service has is no longer the first choice', ()
   const taken = service('other', {}, { ips: ['1.1.1.0'] })
   assert.deepEqual(outcome(plan([...given, taken], { last })), { other: '1.1.1.0', web: '1.1.1.1' })
 })
+
+const using = (name: string, created: number, ip = '1.2.3.0') =>
+  service(name, {}, { created, ips: [ip], annotations: from('pool1') })
+
+/** Plans one world after the other, as a running controller does. */
+function running() {
+  const memory = { memo: new ControllerMemo(), last: new LastAddresses() }
+  let previous: ControllerPlan | undefined
+  return (seconds: number, given: readonly Given[]) => {
+    previous = plan(given, { ...memory, previous }, { now: Date.UTC(2026, 0, 1, 0, 0, seconds) })
+    return previous
+  }
+}
+
+// The controller gives 1.2.3.0 to `given` in second 100. `other` appears later, with the same address in its status.
+for (const [title, { created, seenAt, appearsAt }, keeper] of [
+  ['existed before', { created: 50, seenAt: 101, appearsAt: 104 }, 'other'],
+  ['appears with the write', { created: 50, seenAt: undefined, appearsAt: 104 }, 'other'],
+  ['appears after a long pause', { created: 150, seenAt: undefined, appearsAt: 400 }, 'other'],
+  ['was created in the same second', { created: 100, seenAt: 100, appearsAt: 101 }, 'given'],
+  ['was created afterwards', { created: 102, seenAt: undefined, appearsAt: 104 }, 'given'],
+  ['is restored from an old file', { created: 5, seenAt: 101, appearsAt: 400 }, 'given'],
+] as const) {
+  test(`the controller has given out the address of a Service that ${title}: "${keeper}" keeps it`, () => {
+    const pass = running()
+    pass(100, [...POOLS, service('given', {}, { created: 10 })])
+    if (seenAt) pass(seenAt, [...POOLS, using('given', 10)])
+    const result = pass(appearsAt, [...POOLS, using('given', 10), using('other', created)])
+    assert.equal(outcome(result)[keeper], '1.2.3.0')
+    assert.equal(new Set(Object.values(outcome(result))).size, 2)
+  })
+}
+
+test('an older Service cannot take a new address by copying it into its status', () => {
+  const pass = running()
+  pass(100, [...POOLS, service('given', {}, { created: 10 }), using('other', 5, '1.2.3.1')])
+  const result = pass(101, [...POOLS, using('given', 10), using('other', 5)])
+  assert.deepEqual(outcome(result), { given: '1.2.3.0', other: '1.2.3.1' })
+})

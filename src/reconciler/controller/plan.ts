@@ -55,7 +55,7 @@ export interface ControllerPlan {
 /** Results of earlier passes. The plan is right without them, but may take longer. */
 export interface PreviousPass {
   /** Shows which Service changed: when two can no longer share an address, that one loses it. */
-  readonly previous?: ControllerPlan | undefined
+  readonly previous?: Pick<ControllerPlan, 'decisions'> | undefined
   readonly memo?: ControllerMemo
   /** The first choice of a Service without an address. */
   readonly last?: LastAddresses
@@ -77,7 +77,8 @@ export function planController(
   table.update(world.services, allocationContextOf(world, index, memo))
   const inventory: AddressInventory = { index, ledger: table.ledger }
   const outcomes: ServiceOutcomes = new Map()
-  const waiting = settleHolders(inventory, table, previous?.decisions ?? [], outcomes)
+  const history = { previous: previous?.decisions ?? [], last, now: world.now }
+  const waiting = settleHolders(inventory, table, history, outcomes)
   // A Service with one address that needs two goes first. Its address is not claimed yet, so that others can get it
   // when there is no second one.
   const missingSecondFamily = waiting.filter((service) => needsBoth(service))
@@ -88,7 +89,7 @@ export function planController(
   for (const other of others)
     if (!back.has(other)) outcomes.set(other.serviceCase, serve(inventory, other))
   const { decisions, writes, served } = table.resultOf(outcomes)
-  last?.note(decisions)
+  last?.note(decisions, world.now)
   return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
 }
 
