@@ -3,6 +3,7 @@
 import { once } from 'node:events'
 import { Writable } from 'node:stream'
 import type { KubeConfig } from '@kubernetes/client-node'
+import { tlsOptionsOf } from '../kube/client/connection.ts'
 import type { Access } from '../kube/client/credentials.ts'
 
 export interface PodProgram {
@@ -74,7 +75,11 @@ function configOf(access: Access, handshakeTimeout: number): KubeConfig {
     }),
     applyToHTTPSOptions: async (options: object) => {
       const { headers, tls, agent } = await access.credentials()
-      Object.assign(options, { ...tls, headers, handshakeTimeout, ...(agent ? { agent } : {}) })
+      Object.assign(options, tlsOptionsOf(tls), {
+        headers,
+        handshakeTimeout,
+        ...(agent ? { agent } : {}),
+      })
     },
   }
   return config as unknown as KubeConfig

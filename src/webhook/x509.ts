@@ -28,11 +28,12 @@ export interface MadeAuthority extends CertificatePair {
   readonly authority: Authority
 }
 
-/** A new key, and a certificate for it signed by itself. */
+/** A new key, and a certificate for it signed by `issuer`, or else by itself. */
 export function makeCa(
   name: SubjectName,
   dnsName: string,
   validity: CertificateValidity,
+  issuer?: Authority,
 ): MadeAuthority {
   const { privateKey, publicKey } = newKeys()
   const authority = { name, key: privateKey, publicKey }
@@ -41,7 +42,10 @@ export function makeCa(
     extension('2.5.29.15', flags(KeyUsage.digitalSignature, KeyUsage.keyCertSign), 'critical'),
     alternativeNames(dnsName),
   ]
-  const certificate = makeCertificate({ name, publicKey, validity, extensions }, authority)
+  const certificate = makeCertificate(
+    { name, publicKey, validity, extensions },
+    issuer ?? authority,
+  )
   return { certificate, key: printKey(privateKey), authority }
 }
 

@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { createServer as createHttpServer } from 'node:http'
+import { createSecureServer } from 'node:http2'
 import { createServer } from 'node:https'
-import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from 'node:net'
+import {
+  type AddressInfo,
+  connect,
+  createServer as createTcpServer,
+  type Server,
+  type Socket,
+} from 'node:net'
 import { pipeline } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import test from 'node:test'
+import test, { type TestContext } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { eventually } from '../../../test/support/eventually.ts'
 import {
@@ -14,7 +21,10 @@ import {
   startFakeApiServer,
 } from '../../../test/support/fake-api-server.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
-import { kubeconfigAccess, openAccess } from './access.ts'
+import { execInPod } from '../../gather/pod-exec.ts'
+import { describe } from '../../net/describe.ts'
+import { makeCa, makeServer } from '../../webhook/x509.ts'
+import { kubeconfigAccess, openAccess, podAccess } from './access.ts'
 import { openClient } from './client.ts'
 import { Connection } from './connection.ts'
 
@@ -108,9 +118,7 @@ test('replaces a connection on which the server no longer answers', async (t) =>
     for (const socket of [near, far]) socket.on('error', () => socket.destroy())
     near.pipe(far).pipe(near)
   })
-  t.after(() => relay.close())
-  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
-  const { port } = relay.address() as AddressInfo
+  const port = await listening(t, relay)
   using client = openClient({ ...server.access, server: new URL(`https://localhost:${port}`) })
   await client.request(NODES)
   for (const socket of sockets) socket.unpipe().pause()
@@ -158,28 +166,69 @@ test('needs no kubeconfig after an outage of the same server', async () => {
   await client.request(NODES)
 })
 
-test('speaks HTTP/2 through the proxy of a kubeconfig', async (t) => {
-  await using server = await startFakeApiServer({ isModern: true })
+async function listening(t: TestContext, server: Server): Promise<number> {
+  t.after(() => server.close())
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  return (server.address() as AddressInfo).port
+}
+
+/** A proxy that leads every client to this port. */
+async function startProxy(t: TestContext, port: number) {
   const asked: (string | undefined)[] = []
-  const proxy = createHttpServer()
-  proxy.on('connect', ({ url }, near: Socket) => {
+  const proxy = createHttpServer().on('connect', ({ url }, near: Socket) => {
     asked.push(url)
-    const far = connect(Number(new URL(server.url).port), '127.0.0.1')
+    const far = connect(port, '127.0.0.1')
     near.write('HTTP/1.1 200 OK\r\n\r\n')
     pipeline(near, far, near, () => far.destroy())
   })
-  t.after(() => proxy.close())
-  await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+  return { asked, field: { 'proxy-url': `http://127.0.0.1:${await listening(t, proxy)}` } }
+}
+
+test('speaks HTTP/2 through the proxy of a kubeconfig', async (t) => {
+  await using server = await startFakeApiServer({ isModern: true })
+  const { asked, field } = await startProxy(t, Number(new URL(server.url).port))
   const { tls } = await server.access.credentials()
-  const config = kubeconfigFor(server.url, tls.ca, {
-    'proxy-url': `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
-  })
-  using files = temporaryFolder({ config })
+  using files = temporaryFolder({ config: kubeconfigFor(server.url, tls.ca, field) })
   using client = openClient(await kubeconfigAccess(files.path('config')))
   await Promise.all([client.request(NODES), client.request(NODES)])
   assert.deepEqual(asked, [new URL(server.url).host])
   assert.equal(server.connections, 1)
 })
+
+for (const [protocol, serve] of [
+  ['HTTP/2', createSecureServer],
+  ['HTTP/1.1', createServer],
+] as const) {
+  for (const way of ['Pod', 'kubeconfig', 'proxy'] as const) {
+    test(`trusts an intermediate authority without its root, and no other: ${protocol}, ${way}`, async (t) => {
+      const validity = { notBefore: 0, notAfter: Date.now() + 3_600_000 }
+      const root = makeCa({ commonName: 'root' }, 'root', validity).authority
+      const own = makeCa({ commonName: 'cluster' }, 'cluster', validity, root)
+      const other = makeCa({ commonName: 'other' }, 'other', validity, root)
+      const { certificate: cert, key } = makeServer('localhost', validity, own.authority)
+      const options = { cert, key, allowHTTP1: true }
+      const server = (serve as typeof createServer)(options, (_, response) => response.end('{}'))
+      server.on('upgrade', (_, socket) => socket.end('HTTP/1.1 403 No\r\n\r\n'))
+      const port = await listening(t, server)
+      const more = way === 'proxy' ? (await startProxy(t, port)).field : {}
+      const ask = async (ca: string) => {
+        const config = kubeconfigFor(`https://localhost:${port}`, ca, more)
+        using files = temporaryFolder({ config, 'ca.crt': ca, token: 't' })
+        const access =
+          way === 'Pod'
+            ? podAccess({ host: 'localhost', port: String(port), dir: files.dir })
+            : await kubeconfigAccess(files.path('config'))
+        using client = openClient(access)
+        const program = { namespace: 'n', pod: 'p', container: 'c', argv: ['true'] }
+        const exec = execInPod(access, program, { timeoutMs: 30_000, bytesMax: 1 })
+        const answers = [client.request(NODES).then(() => 'answered'), exec]
+        return await Promise.all(answers.map((answer) => answer.catch(describe)))
+      }
+      assert.match((await ask(own.certificate)).join(), /^answered,no permission/)
+      for (const failure of await ask(other.certificate)) assert.match(failure, /certificate/)
+    })
+  }
+}
 
 test('speaks HTTP/1.1 with a server that speaks nothing else', async (t) => {
   const { ca, cert, key } = certificates()
@@ -188,9 +237,7 @@ test('speaks HTTP/1.1 with a server that speaks nothing else', async (t) => {
     versions.push(request.httpVersion)
     response.end('{}')
   })
-  t.after(() => server.close())
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
+  const port = await listening(t, server)
   const access = openAccess(`https://localhost:${port}`)
   using client = openClient({ ...access, credentials: async () => ({ headers: {}, tls: { ca } }) })
   for (let times = 0; times < 2; times++) await client.request(NODES)

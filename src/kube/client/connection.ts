@@ -7,7 +7,7 @@ import { Agent as HttpsAgent, request as requestHttps } from 'node:https'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { type ConnectionOptions, createSecureContext, type TLSSocket } from 'node:tls'
-import type { Credentials } from './credentials.ts'
+import type { ClientTls, Credentials } from './credentials.ts'
 import { type Answer, Http2Session, type OutgoingRequest } from './http2-session.ts'
 
 /** What `send` rejects with when no answer arrives. */
@@ -18,6 +18,15 @@ export interface ConnectionError extends NodeJS.ErrnoException {
 
 /** The kernel reports a dead connection after this time and ten probes, one second apart. */
 const KEEP_ALIVE_MS = 15_000
+
+/**
+ * For every connection to the API server. They share one context, so the certificates are parsed and kept once. Go's clients
+ * trust each certificate in the CA file. OpenSSL by default also wants the root above an intermediate one.
+ */
+export const tlsOptionsOf = (tls: ClientTls): ConnectionOptions => ({
+  ...tls,
+  secureContext: createSecureContext({ ...tls, allowPartialTrustChain: true }),
+})
 
 export class Connection implements Disposable {
   readonly #server: URL
@@ -33,11 +42,9 @@ export class Connection implements Disposable {
   constructor(server: URL, { tls, agent }: Credentials) {
     this.#server = server
     const isTls = server.protocol === 'https:'
-    // One context for all connections. Otherwise each connection parses and keeps the certificates.
-    this.#tls = isTls ? { ...tls, secureContext: createSecureContext(tls) } : {}
+    this.#tls = isTls ? tlsOptionsOf(tls) : {}
     const options = { keepAlive: true, maxFreeSockets: 4, scheduling: 'lifo' as const }
-    this.#agent =
-      agent ?? (isTls ? new HttpsAgent({ ...options, ...this.#tls }) : new HttpAgent(options))
+    this.#agent = agent ?? (isTls ? new HttpsAgent(options) : new HttpAgent(options))
     // The agent for SOCKS opens connections only for its own requests. The variable is that of Go's clients.
     this.#isOld = !isTls || 'connect' in this.#agent || Boolean(process.env.DISABLE_HTTP2)
   }
@@ -130,6 +137,7 @@ export class Connection implements Disposable {
     const send = this.#server.protocol === 'https:' ? requestHttps : requestHttp
     return new Promise((resolve, reject) => {
       const outgoing = send(url, {
+        ...this.#tls,
         method,
         headers,
         agent: this.#agent,
