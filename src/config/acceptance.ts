@@ -1,6 +1,6 @@
 // Pure. Decides which version of each object is served: the text as it is now, or the text that was accepted
 // last. Objects go one after the other, and each must fit beside those before it. Objects in service go first,
-// so a mistake in one object never takes another one out of service.
+// so a mistake in one object never takes another one out of service. A deleted object gives way to later writes.
 import type { ObjectsByKind } from '../api/kinds.ts'
 import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
@@ -8,6 +8,7 @@ import type { BfdProfile, BgpAd, Config, L2Ad, ResolvedFrrConfiguration } from '
 import { sameValue } from './incremental/same.ts'
 import {
   type ConfigObjects,
+  type GracePeriod,
   type HomeNamespaces,
   homeNamespaceOf,
   isInNamespace,
@@ -114,6 +115,8 @@ export interface Round {
 export interface Candidate {
   readonly ref: ObjectRef
   readonly history: 'unchanged' | 'edited' | 'new'
+  /** Such an object comes after all others. */
+  readonly late?: keyof GracePeriod
   /** Empty when unknown; then the object counts as the youngest. */
   readonly created: string
   /** Problems of the current text, apart from conflicts with other objects. */
@@ -134,7 +137,7 @@ export function admissionCandidates<Kind extends OwnKind>(
   kind: Kind,
   rules: KindRules<Kind>,
 ): Candidate[] {
-  const { rejected = [] } = round.objects
+  const { rejected = [], gracePeriod } = round.objects
   const namespace = homeNamespaceOf(kind, round.objects)
   const { current, duplicates } = byName(round.objects, kind)
   const previous = round.previous[kind] as Map<string, AcceptedObject<Kind>>
@@ -145,11 +148,21 @@ export function admissionCandidates<Kind extends OwnKind>(
         problem.kind === kind && problem.namespace === namespace && previous.has(problem.name),
     )
     .map((problem) => problem.name)
-  const candidates = [...new Set([...current.keys(), ...unreadable])].map((name) => {
+  const candidates = [...new Set([...current.keys(), ...unreadable])].map((name): Candidate => {
     const ref = { kind, namespace, name }
-    const now = current.get(name)
     const last = previous.get(name)
-    return candidateOf(round, rules, { ref, now, last })
+    if (gracePeriod?.deleted.has(refKey(ref))) {
+      // Without an age the kind decides, so a deleted advertisement never takes the place of a deleted pool or peer.
+      return {
+        ...candidateOf(round, rules, { ref, now: undefined, last }),
+        late: 'deleted',
+        created: '',
+      }
+    }
+    const candidate = candidateOf(round, rules, { ref, now: current.get(name), last })
+    const isServed = candidate.history === 'unchanged' && last && !isPartly(last.draft)
+    const waits = !isServed && gracePeriod?.rejectedBefore.has(refKey(ref))
+    return waits ? { ...candidate, late: 'rejectedBefore' } : candidate
   })
   return [...candidates, ...duplicates.map(duplicateCandidate)]
 }
@@ -244,7 +257,7 @@ export const readmissionCandidates =
     })
   }
 
-function hasSameText(now: ObjectsByKind[OwnKind], before: ObjectsByKind[OwnKind]): boolean {
+export function hasSameText(now: ObjectsByKind[OwnKind], before: ObjectsByKind[OwnKind]): boolean {
   return (
     now === before ||
     (sameValue(now.spec, before.spec) && sameValue(now.metadata.labels, before.metadata.labels))
@@ -312,9 +325,11 @@ function admit({ versions }: Candidate): { isAccepted: boolean; conflicts: reado
 }
 
 const HISTORIES = ['unchanged', 'edited', 'new']
+const TURNS = [undefined, 'deleted', 'rejectedBefore']
 
 function bySeniority(a: Candidate, b: Candidate): number {
   return (
+    TURNS.indexOf(a.late) - TURNS.indexOf(b.late) ||
     HISTORIES.indexOf(a.history) - HISTORIES.indexOf(b.history) ||
     compareText(a.created || '~', b.created || '~') ||
     OWN_KINDS.indexOf(a.ref.kind as OwnKind) - OWN_KINDS.indexOf(b.ref.kind as OwnKind) ||

@@ -39,9 +39,19 @@ export function homeNamespacesOf(kind: string, namespaces: HomeNamespaces): read
   return [...new Set(users.map((user) => homeNamespaceOf(user, namespaces)))]
 }
 
+/** Objects by `refKey`. */
+export interface GracePeriod {
+  /** They are still in the lists, and count until another object conflicts with them. */
+  readonly deleted: ReadonlySet<string>
+  /** Their present text had a problem before. They must not take the place of an object that may come back. */
+  readonly rejectedBefore: ReadonlySet<string>
+}
+
 export type ConfigObjects = HomeNamespaces & {
   /** Problems that the schemas found. Their objects are missing in the lists below. */
   readonly rejected?: readonly Problem[]
+  /** Absent while no deletion is held back. */
+  readonly gracePeriod?: GracePeriod | undefined
 } & { readonly [Kind in ConfigKind]?: readonly ObjectsByKind[Kind][] }
 
 /** A Node, a Namespace or a pool: everything a label selector needs. */

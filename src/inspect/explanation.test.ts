@@ -358,7 +358,7 @@ test('says that speakers wait after a deletion, unless a mistake explains why th
   const silent = { node: 'n1', answers: false, interfaces: [], ...gone }
   const layer2 = { isAssumed: true, answering: ['n1'], nodes: [silent] }
   const sentence =
-    'If you have just deleted an object: speakers act on that only after 10 s, because it may come back.'
+    'If you have just deleted an object: speakers act on that only after --grace-period-ms, because it may come back.'
   const endOf = (lines: readonly string[]) =>
     lines
       .slice(-2)

@@ -3,7 +3,6 @@
 import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
-import { HOLD_MS } from '../process/held-deletions.ts'
 import { wrapText } from '../program/help.ts'
 import { oneLine } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
@@ -139,7 +138,8 @@ function mayFollowDeletion({ nodes, layer2 }: Pick<Explanation, 'nodes' | 'layer
   return [...still, ...others].some(({ because }) => OF_DELETED.has(because))
 }
 
-const AFTER_DELETION = `If you have just deleted an object: speakers act on that only after ${HOLD_MS / 1000} s, because it may come back.`
+const AFTER_DELETION =
+  'If you have just deleted an object: speakers act on that only after --grace-period-ms, because it may come back.'
 
 const usesBgp = ({ routes, stillAnnouncedTo }: NodeExplanation): boolean =>
   routes.length > 0 || stillAnnouncedTo !== undefined

@@ -52,7 +52,7 @@ export class Passes {
   #progress: ComponentProgress | undefined
   #logLevel: LogLevel
   #loggedProblems: ReadonlySet<string> = new Set()
-  readonly #deletions = new HeldDeletions()
+  readonly #deletions: HeldDeletions
   readonly #dirty: () => void
   /** Calls for a pass when a deletion is due. */
   #timer: NodeJS.Timeout | undefined
@@ -62,6 +62,7 @@ export class Passes {
     this.#dirty = dirty
     this.#logLevel = running.flags.logLevel
     const { flags, source, accepted } = running
+    this.#deletions = new HeldDeletions(flags.gracePeriodMs)
     const isUnread = (ref: ObjectRef) => source.isUnread?.(ref) ?? false
     this.#snapshot = new WorldSnapshot({ ...flags, stored: accepted?.objects, isUnread })
   }
@@ -135,7 +136,7 @@ export class Passes {
 
   /** The configuration at the last look. An admission request must not wait for a pass. */
   admissionContext() {
-    return this.#snapshot.admissionContext((ref) => !this.#deletions.has(ref))
+    return this.#snapshot.admissionContext()
   }
 
   #unready(serving?: SideServer): string | undefined {
@@ -186,11 +187,11 @@ export class Passes {
       isInForce: (ref) => this.#snapshot.isInForce(ref),
       hasOutage: (kind) => source.outage?.(kind) !== undefined,
     })
-    const { dueAt } = this.#deletions
+    const { dueAt, keys: deleted } = this.#deletions
     clearTimeout(this.#timer)
     // A timer may end a moment early.
     if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - now + 1).unref()
-    this.#snapshot.update(changes, source.problems())
+    this.#snapshot.update(changes, source.problems(), deleted)
     const world = this.#snapshot.world(Date.now())
     this.#followLogLevel(world)
     return world

@@ -23,7 +23,7 @@ class Probe implements ProcessComponent {
   failure: string | undefined
   left: string[] = []
   finished = 0
-  #world: World | undefined
+  world: World | undefined
   /** Runs in `finish`. */
   ending: () => Promise<void> = async () => {}
 
@@ -33,10 +33,10 @@ class Probe implements ProcessComponent {
   async pass(world: World): Promise<void> {
     this.seen.push([...world.services.keys()])
     this.problemsSeen = world.problems
-    this.#world = world
+    this.world = world
     if (this.failure !== undefined) throw new Error(this.failure)
   }
-  accepted = () => this.#world?.accepted
+  accepted = () => this.world?.accepted
   plan(): unknown {
     return { passes: this.seen.length }
   }
@@ -117,13 +117,26 @@ for (const [what, ending, reason] of [
   })
 }
 
+const pool = (range: string) =>
+  `{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: p}, spec: {addresses: [${range}]}}`
+
+test('the world names a deleted pool during the grace period', async () => {
+  using files = temporaryFolder({ 'pool.yaml': pool('192.0.2.0/24') })
+  const probe = new Probe('probe')
+  const { end } = await start(files.dir, ['--grace-period-ms=600000'], [probe])
+  await eventually(() => assert.equal(probe.world?.config.pools.length, 1))
+  files.remove('pool.yaml')
+  await eventually(() => assert.deepEqual(probe.world?.deletedPools, new Set(['p'])))
+  await end()
+})
+
 const metalLb = (logLevel: string) =>
   `{apiVersion: metallb.io/v1beta1, kind: MetalLB, metadata: {name: metallb}, spec: {logLevel: ${logLevel}}}`
 
 test('the log level follows the MetalLB object, and the flag when there is no object', async () => {
   using files = temporaryFolder()
   const component = new Probe('one')
-  const { end, messages, log } = await start(files.dir, [], [component])
+  const { end, messages, log } = await start(files.dir, ['--grace-period-ms=0'], [component])
   await eventually(() => assert.match(messages().join('\n'), /running/))
   const isLogged = (level: 'debug' | 'warn') => {
     const before = messages().length
@@ -213,8 +226,6 @@ test('the status page shows a pass that fails, and its later success', async () 
 })
 
 test('a speaker is not ready while it leaves out an object that the last one may have served', async () => {
-  const pool = (range: string) =>
-    `{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: p}, spec: {addresses: [${range}]}}`
   using files = temporaryFolder({ 'pool.yaml': pool('nonsense') })
   using state = temporaryFolder()
   const port = await freePort()

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import type { RawObject } from '../api/kinds.ts'
+import * as build from '../../test/support/build.ts'
+import type { AnyObject, RawObject } from '../api/kinds.ts'
+import { OWN_KINDS, refOfKind } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'
+import { refKey } from '../config/problem.ts'
 import type { ObjectChange } from '../kube/source.ts'
 import { WorldSnapshot } from './snapshot.ts'
 
@@ -149,3 +152,86 @@ test('problems stay the same objects while other objects change', () => {
   assert.equal(problemsAfter(service('b')).length, 2)
   assert.equal(problemsAfter(service('c', 0)).length, 3)
 })
+
+const written = (object: AnyObject): ObjectChange => ({
+  ref: refOfKind(object, object.kind),
+  object,
+})
+const [LOW, HIGH] = ['192.0.2.0/25', '192.0.2.128/25']
+const oldPool = build.pool('old', [LOW])
+const oldPeer = build.peer('old')
+const oldAd = build.bgpAd('old', { localPref: 1 }, { created: 0 })
+const otherAs = { bgp: { routers: [{ asn: 65000 }] } }
+const oldPart = build.build('FRRConfiguration', 'old', { spec: otherAs })
+
+for (const [title, deleted, later, inForce] of [
+  ['a pool beside a new one', [oldPool], build.pool('new', [HIGH]), ['new', 'old']],
+  ['a pool that is renamed', [oldPool], build.pool('new', [LOW]), ['new']],
+  ['a pool whose addresses another one takes', [oldPool], build.pool('stays', [LOW]), []],
+  [
+    'a peer beside a new one',
+    [oldPeer],
+    build.peer('new', { peerAddress: '10.0.0.2' }),
+    ['new', 'old'],
+  ],
+  ['a peer that is renamed', [oldPeer], build.peer('new'), ['new']],
+  ['a FRRConfiguration that contradicts a new peer', [oldPart], build.peer('new'), ['new']],
+  [
+    'a Community that is renamed',
+    [build.community('old', { a: '1:1' })],
+    build.community('new', { a: '1:2' }),
+    ['new'],
+  ],
+  [
+    'a pool whose advertisement is replaced',
+    [oldPool, oldAd],
+    build.bgpAd('new', { localPref: 2, ipAddressPools: ['old'] }),
+    ['new', 'old'],
+  ],
+] as const) {
+  test(`a deleted object counts until it conflicts with another one: ${title}`, () => {
+    const snapshot = open()
+    const changes = deleted.map(written)
+    snapshot.update([pool('stays', '10.0.0.0/24'), node('n', 'x'), ...changes])
+    snapshot.world(0)
+    snapshot.update([written(later)], [], new Set(changes.map(({ ref }) => refKey(ref))))
+    const { accepted, config, problems, deletedPools } = snapshot.world(0)
+    const names = OWN_KINDS.flatMap((kind) => [...accepted.objects[kind].keys()])
+    assert.deepEqual(names.sort(), [...inForce, 'stays'])
+    assert.deepEqual(problems, [])
+    const hasOldPool = config.pools.some(({ name }) => name === 'old')
+    assert.equal(hasOldPool, deleted[0] === oldPool && inForce.length === 2)
+    assert.deepEqual([...deletedPools!], hasOldPool ? ['old'] : [])
+  })
+}
+
+test('the deleted pools of a world stay the same set until one of them is back', () => {
+  const snapshot = open()
+  const deleted = () => new Set([refKey(written(oldPool).ref)])
+  snapshot.update([written(oldPool)])
+  const { config } = snapshot.world(0)
+  snapshot.update([], [], deleted())
+  const world = snapshot.world(0)
+  assert.equal(world.config, config)
+  assert.deepEqual(world.deletedPools, new Set(['old']))
+  assert.deepEqual(snapshot.admissionContext().objects.IPAddressPool, [])
+  snapshot.update([written(oldPeer)], [], deleted())
+  assert.equal(snapshot.world(0).deletedPools, world.deletedPools)
+  snapshot.update([written(oldPool)])
+  assert.deepEqual(snapshot.world(0).deletedPools, new Set())
+})
+
+for (const name of ['twice', 'stays']) {
+  test(`a pool that was rejected before takes no address of a deleted one: ${name}`, () => {
+    const snapshot = open()
+    const deleted = new Set([refKey(written(oldPool).ref)])
+    const blocksAfter = (changes: ObjectChange[], keys?: Set<string>) => {
+      snapshot.update(changes, [], keys)
+      return snapshot.world(0).config.pools.map(({ name, blocks }) => `${name} ${blocks[0]?.text}`)
+    }
+    const before = blocksAfter([written(oldPool), pool('stays', HIGH)])
+    assert.deepEqual(blocksAfter([pool(name, LOW)]), before)
+    assert.deepEqual(blocksAfter([pool(name, LOW)], deleted), before)
+    assert.ok(blocksAfter([pool(name, '192.0.2.0/26')], deleted).includes(`${name} 192.0.2.0/26`))
+  })
+}

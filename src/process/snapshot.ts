@@ -2,13 +2,15 @@
 // each, and the resolved configuration, so that a pass costs time for each change and not for each object.
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
 import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../api/kinds.ts'
-import { withForce } from '../config/acceptance.ts'
+import { hasSameText, withForce } from '../config/acceptance.ts'
+import { keepIdentity, sameValue } from '../config/incremental/same.ts'
 import { SortedMap } from '../config/incremental/sorted-map.ts'
 import {
   type ConfigKind,
   type ConfigObjects,
   type HomeNamespaces,
   OWN_KINDS,
+  type OwnKind,
   refOfKind,
 } from '../config/objects.ts'
 import {
@@ -54,6 +56,9 @@ export class WorldSnapshot {
   readonly #rejected = new Map<string, readonly Problem[]>()
   #slices = new SortedMap<readonly EndpointSlice[]>()
   #sourceProblems: readonly Problem[] = []
+  #deleted: ReadonlySet<string> = new Set()
+  #rejectedBefore = new Set<string>()
+  #deletedPools: ReadonlySet<string> | undefined
   #resolution: Resolution | undefined
   #isStale = true
   /** The same list until one of them changes, because a speaker plans again for each new one. */
@@ -74,8 +79,17 @@ export class WorldSnapshot {
       stored && (() => acceptedBefore(parseStored(stored, namespace), this.#configObjects()))
   }
 
-  /** `sourceProblems` are all current problems of the source, see `Source.problems`. */
-  update(changes: readonly ObjectChange[], sourceProblems: readonly Problem[] = []): void {
+  /**
+   * `sourceProblems` are all current problems of the source, see `Source.problems`. `deleted` has the `refKey` of each
+   * object whose deletion is held back.
+   */
+  update(
+    changes: readonly ObjectChange[],
+    sourceProblems: readonly Problem[] = [],
+    deleted: ReadonlySet<string> = new Set(),
+  ): void {
+    if (!sameValue(deleted, this.#deleted)) this.#isStale = true
+    this.#deleted = deleted
     const edits = new Map<string, [string, AnyObject | undefined][]>()
     for (const change of changes) {
       const { kind } = change.ref
@@ -112,6 +126,7 @@ export class WorldSnapshot {
       config,
       accepted,
       acceptedBefore: this.#acceptedBefore,
+      deletedPools: this.#deletedPools,
       problems: this.#problems,
       remarks: () => [...ofSource, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
       services: this.#all('Service') as ReadonlyMap<string, Service>,
@@ -122,16 +137,23 @@ export class WorldSnapshot {
   }
 
   /** Remembers the problems of a rejected object. Returns true when the configuration must be resolved again. */
-  #note({ ref, object, problems }: ObjectChange): boolean {
+  #note(change: ObjectChange): boolean {
+    const { ref, object, problems } = change
     const key = refKey(ref)
     if (problems || this.#rejected.has(key)) this.#problems = undefined
     if (problems) this.#rejected.set(key, problems)
     else this.#rejected.delete(key)
     if (!CONFIG_KINDS.has(ref.kind)) return false
+    if (this.#rejectedBefore.has(key) && this.#isEdit(change)) this.#rejectedBefore.delete(key)
     if (ref.kind !== 'Node' && ref.kind !== 'Namespace') return true
     // Kubernetes writes Nodes all the time, but the configuration depends only on their labels.
     const before = this.#all(ref.kind).get(ref.name)
     return !before || !object || labelsOf(before) !== labelsOf(object)
+  }
+
+  #isEdit({ ref, object }: ObjectChange): boolean {
+    const before = this.#all(ref.kind as OwnKind).get(keyInKind(ref))
+    return !before || !object || !hasSameText(object as typeof before, before)
   }
 
   /** False for a configuration object with a mistake that was never accepted. */
@@ -140,13 +162,13 @@ export class WorldSnapshot {
     return own === undefined || (this.#resolution?.accepted.objects[own].has(name) ?? true)
   }
 
-  /** The configuration that a new object has to fit, for the admission webhook. `exists` is false for deleted objects. */
-  admissionContext(exists?: (ref: ObjectRef) => boolean): {
+  /** The configuration that a new object has to fit, for the admission webhook. It lacks deleted objects. */
+  admissionContext(): {
     readonly objects: ConfigObjects
     readonly accepted: Accepted
   } {
     const { accepted } = this.#resolve()
-    return { objects: this.#configObjects(exists), accepted }
+    return { objects: this.#configObjects((ref) => !this.#deleted.has(refKey(ref))), accepted }
   }
 
   #configObjects(exists: (ref: ObjectRef) => boolean = () => true): ConfigObjects {
@@ -168,10 +190,19 @@ export class WorldSnapshot {
     const found = this.#configObjects()
     const stored = this.#stored
     const objects = stored ? withUnread(found, stored, this.#isUnread) : found
+    const deleted = this.#deleted
+    const gracePeriod =
+      deleted.size > 0 ? { deleted, rejectedBefore: this.#rejectedBefore } : undefined
     this.#resolution = resolveConfig(
-      objects,
+      { ...objects, gracePeriod },
       this.#resolution?.accepted ?? (stored && acceptedBefore(stored, found)),
     )
+    this.#rejectedBefore = new Set(this.#resolution.problems.map(refKey))
+    const { namespace } = this.#options
+    const deletedPools = this.#resolution.config.pools
+      .filter(({ kind, name }) => deleted.has(refKey({ kind, namespace, name })))
+      .map(({ name }) => name)
+    this.#deletedPools = keepIdentity(this.#deletedPools, new Set(deletedPools))
     if (objects === found) this.#stored = undefined
     this.#isStale = false
     this.#problems = undefined

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { HOLD_MS } from '../../process/held-deletions.ts'
+import { sharedFlags } from '../../program/component-flags.ts'
 import { type ErrorResponse, parseErrorEvent } from '../client/api-error.ts'
 import {
   initialWatch,
@@ -283,7 +283,11 @@ test('a kind whose CRD was deleted is asked for every second until its objects c
     return state.wait!.until
   }
   const listed = [part(['a'], '5')]
-  for (let failures = 1, waitedMs = 0; waitedMs < 2 * HOLD_MS; failures++) {
+  for (
+    let failures = 1, waitedMs = 0;
+    waitedMs < 2 * sharedFlags.gracePeriodMs.fallback;
+    failures++
+  ) {
     assert.ok(delayAfter(failures, listed) < 1000, `after ${waitedMs} ms`)
     waitedMs += delayAfter(failures, listed)
   }

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { HOLD_MS } from '../../../src/process/held-deletions.ts'
+import { holdMsOf } from '../../../src/process/held-deletions.ts'
+import { sharedFlags } from '../../../src/program/component-flags.ts'
 import { kill } from '../../../tools/lab/process.ts'
 import type { Component } from '../../net/support/component-process.ts'
 import { type Random, seededRandom } from '../../sim/random.ts'
@@ -16,6 +17,7 @@ import { DrillUsers, PATIENCE_MS, prefixOf } from './drill-users.ts'
 import { endpointsText, NAMES, type NodeName } from './objects.ts'
 import { restoredAfter, whileUnreachable } from './outage.ts'
 
+const GRACE_PERIOD_MS = sharedFlags.gracePeriodMs.fallback
 const SERVICES = 8
 const SERVICES_MAX = 12
 /** A role asks once a second for a kind whose CRD was deleted, and a busy API server takes as long to answer. */
@@ -44,8 +46,8 @@ interface Step {
   readonly cuts?: readonly NodeName[]
   /** These routes may change at every node. */
   readonly moves?: readonly string[]
-  /** The step deletes objects and creates them again. After `HOLD_MS` the deletion counts. */
-  readonly isReplacement?: boolean
+  /** The step deletes objects of this kind and creates them again. After `holdMsOf` the deletion counts. */
+  readonly replaces?: string
   readonly run: () => Promise<unknown>
 }
 
@@ -82,7 +84,7 @@ export class Drill implements AsyncDisposable {
   /** Throws when something is not as it should be. The error names the step. */
   async step(): Promise<StepReport> {
     const step = this.#random.oneOf(this.#steps())
-    const { kind, detail = '', cuts = [], moves = [], isReplacement = false, run } = step
+    const { kind, detail = '', cuts = [], moves = [], replaces, run } = step
     const mark = this.#cluster.nodes[0]!.hearing.mark()
     const before = this.#users.wanted()
     const { mistake } = this.#users
@@ -101,7 +103,8 @@ export class Drill implements AsyncDisposable {
         const standing = old.intersection(now).difference(new Set(moves))
         return absencesOf(events, hearing.peer, standing).map((one) => ({ ...one, node }))
       })
-      const isLate = isReplacement && ended - began >= HOLD_MS - NOTICE_MS
+      const isLate =
+        replaces !== undefined && ended - began >= holdMsOf(replaces, GRACE_PERIOD_MS) - NOTICE_MS
       const wrong = absences.filter(({ node }) => !isLate && !cuts.includes(node))
       assert.deepEqual(wrong, [], 'routes that should stand were missing')
       return { kind, detail, routesMs, settledMs, absences }
@@ -208,7 +211,7 @@ export class Drill implements AsyncDisposable {
       {
         kind: 'a Node is replaced',
         detail: name,
-        isReplacement: true,
+        replaces: 'Node',
         run: async () => {
           await cluster.server.kubectl('delete', 'node', name)
           await cluster.addNode(node)
@@ -289,13 +292,13 @@ export class Drill implements AsyncDisposable {
       {
         kind: 'an object is replaced',
         detail: object.kind,
-        isReplacement: true,
+        replaces: object.kind,
         run: () => users.replace(object),
       },
       {
         kind: 'a CRD is replaced, with its objects',
         detail: object.kind,
-        isReplacement: true,
+        replaces: object.kind,
         run: async () => {
           await this.#cluster.replaceCrd(object.kind)
           await users.apply(object.text)
