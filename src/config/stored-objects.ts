@@ -3,17 +3,33 @@
 // names may be deleted, so the values in use are stored as such an object.
 
 import type { ApiObject } from '../api/fields/fields.ts'
+import { type Labels, matchesAny } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP, type RawObject } from '../api/kinds.ts'
 import type { CommunityValue } from '../api/specs/community.ts'
 import type { Accepted } from './acceptance.ts'
 import { addCommunity, noCommunityNames, resolveCommunities } from './communities.ts'
 import { sessionsOfFrrConfiguration } from './frr-configurations/resolve.ts'
 import { sameValue } from './incremental/same.ts'
-import { type ConfigObjects, OWN_KINDS, refOfKind } from './objects.ts'
+import { type ConfigObjects, nodeSelectorsOf, OWN_KINDS, refOfKind } from './objects.ts'
 import { parseObject, refOf, writtenSpec } from './parse.ts'
 import type { PeerDraft } from './peers.ts'
 import { type ObjectRef, refKey } from './problem.ts'
 import { acceptAll } from './resolve.ts'
+
+/** Leaves out the objects that only other nodes use, if they may have a password. A raw text may have one anywhere. */
+export function objectsOfNode({ objects, config }: Accepted, labels: Labels): Accepted {
+  const isOwn = (object: Parameters<typeof nodeSelectorsOf>[0]) =>
+    matchesAny(nodeSelectorsOf(object), labels)
+  // The other peers stay, so that a conflict with one of them has the same winner after a restart.
+  const peers = [...objects.BGPPeer].filter(
+    ([, { object, draft }]) => isOwn(object) || !draft.peer.password,
+  )
+  const parts = [...objects.FRRConfiguration].filter(([, { object }]) => isOwn(object))
+  return {
+    objects: { ...objects, BGPPeer: new Map(peers), FRRConfiguration: new Map(parts) },
+    config,
+  }
+}
 
 /** The objects contain passwords. */
 export function storedObjectsOf({ objects, config }: Accepted, namespace: string): RawObject[] {
@@ -99,6 +115,24 @@ export function parseStored(stored: readonly RawObject[], namespace: string): Co
     return 'object' in parsed ? [parsed.object] : []
   })
   return { ...Object.groupBy(objects, ({ kind }) => kind), namespace } as ConfigObjects
+}
+
+/**
+ * True when the Namespace has another uid, or when no object has a stored uid. The objects also tell when the uid of the Namespace
+ * was not stored, and when Ferrule was installed again in the same Namespace. Objects of a folder rarely have uids, and then tell nothing.
+ */
+export function isOfOtherCluster(
+  stored: readonly RawObject[],
+  storedNamespaceUid: string | undefined,
+  found: ConfigObjects,
+): boolean {
+  const home = found.Namespace?.find(({ metadata }) => metadata.name === found.namespace)
+  const namespaceUid = home?.metadata.uid
+  if (namespaceUid && storedNamespaceUid && namespaceUid !== storedNamespaceUid) return true
+  const storedUids = new Set(stored.map(({ metadata }) => (metadata as { uid?: string }).uid))
+  const uids = OWN_KINDS.flatMap((kind) => (found[kind] ?? []).map(({ metadata }) => metadata.uid))
+  const isUnknown = (uid?: string) => uid !== undefined && !storedUids.has(uid)
+  return stored.length > 0 && uids.length > 0 && uids.every(isUnknown)
 }
 
 /** The last process had accepted these. Selectors refer to the nodes and namespaces of now. */

@@ -1,9 +1,19 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import test from 'node:test'
-import { configObjects, NAMESPACE, peer, pool, rejection } from '../../test/support/build.ts'
+import {
+  basicAuth,
+  build,
+  NAMESPACE,
+  node,
+  peer,
+  pool,
+  rejection,
+  world,
+} from '../../test/support/build.ts'
+import { eventually } from '../../test/support/eventually.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
-import { resolveConfig } from '../config/resolve.ts'
+import { refOfKind } from '../config/objects.ts'
 import { openLog } from '../program/log.ts'
 import { AcceptedFile } from './accepted-file.ts'
 import { WorldSnapshot } from './snapshot.ts'
@@ -13,7 +23,7 @@ const FILE = `accepted-objects.${NAMESPACE}.json`
 function open(dir: string) {
   const lines: string[] = []
   const log = openLog('info', { write: (line) => lines.push(line) })
-  const flags = { stateDir: '', frrConfigDir: dir, namespace: NAMESPACE, log }
+  const flags = { stateDir: '', frrConfigDir: dir, namespace: NAMESPACE, nodeName: 'n1', log }
   return { lines, opened: AcceptedFile.open(flags) }
 }
 
@@ -31,14 +41,20 @@ const STORED = `{"format":1,"objects":[
 test('a speaker serves what the last one stored when the objects have mistakes by now', async () => {
   using folder = temporaryFolder({ [FILE]: STORED })
   await using file = await open(folder.dir).opened
-  const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '', stored: file.objects })
-  const given = [pool('a', ['192.0.2.0/24']), ...rejection('BGPPeer', 'tor', { myASN: 0 })]
+  const snapshot = new WorldSnapshot({
+    namespace: NAMESPACE,
+    lbClass: '',
+    stored: file.objects,
+    isOfOtherCluster: (found) => file.isOfOtherCluster(found),
+  })
+  const home = build('Namespace', NAMESPACE, {}, { uid: 'n' })
+  const given = [home, pool('a', ['192.0.2.0/24']), ...rejection('BGPPeer', 'tor', { myASN: 0 })]
   const wrongAd = rejection('BGPAdvertisement', 'all', { aggregationLength: 33 })
   snapshot.update(
     [...given, ...wrongAd].map((one) =>
       'code' in one
         ? { ref: one, problems: [one] }
-        : { ref: { kind: one.kind, namespace: NAMESPACE, name: 'a' }, object: one },
+        : { ref: refOfKind(one, one.kind), object: one },
     ),
   )
   const { peers, pools } = snapshot.world(0).config
@@ -54,18 +70,69 @@ test('a speaker serves what the last one stored when the objects have mistakes b
 
 test('the file has the last accepted objects when the speaker ends', async () => {
   using folder = temporaryFolder()
-  const accept = (name: string) => resolveConfig(configObjects([peer(name)])).accepted
   {
     await using file = await open(folder.dir).opened
     assert.equal(file.objects, undefined)
-    file.keep(accept('one'))
-    file.keep(accept('two'))
+    for (const one of [world([peer('one')]), world([peer('two')])]) file.keep(one.accepted, one)
   }
   await using file = await open(folder.dir).opened
   assert.deepEqual(
     file.objects?.map(({ metadata }) => metadata.name),
     ['two'],
   )
+})
+
+test('the file has the passwords of this node only, also after its labels have changed', async () => {
+  using folder = temporaryFolder()
+  const ofRack = (rack: string, host: number) => {
+    const nodeSelector = { matchLabels: { rack } }
+    const peerWith = (name: string, net: number, fields: object) =>
+      peer(`${name}-${rack}`, {
+        peerAddress: `10.0.${net}.${host}`,
+        nodeSelectors: [nodeSelector],
+        ...fields,
+      })
+    const neighbors = [
+      { address: `10.1.0.${host}`, asn: 64501, password: `hush-${rack}-4` },
+      { address: `10.1.1.${host}`, asn: 64501, passwordSecret: { name: `third-${rack}` } },
+    ]
+    const raw = { rawConfig: `password hush-${rack}-6` }
+    const spec = { nodeSelector, raw, bgp: { routers: [{ asn: 64500, neighbors }] } }
+    return [
+      peerWith('open', 0, {}),
+      peerWith('inline', 1, { password: `hush-${rack}-1` }),
+      peerWith('named', 2, { password: `first-${rack}` }),
+      peerWith('secret', 3, { passwordSecret: { name: `second-${rack}` } }),
+      basicAuth(`first-${rack}`, `hush-${rack}-2`),
+      basicAuth(`second-${rack}`, `hush-${rack}-3`),
+      basicAuth(`third-${rack}`, `hush-${rack}-5`),
+      build('FRRConfiguration', rack, { spec }),
+    ]
+  }
+  const objects = [...ofRack('a', 1), ...ofRack('b', 2)]
+  const { accepted } = world(objects)
+  await using file = await open(folder.dir).opened
+  for (const rack of ['a', 'b']) {
+    file.keep(accepted, world([node('n1', { rack })]))
+    await eventually(() => {
+      const text = readFileSync(folder.path(FILE), 'utf8')
+      const expected = [1, 2, 3, 4, 5, 6].map((number) => `hush-${rack}-${number}`)
+      assert.deepEqual(text.match(/hush-\w-\d/g)?.sort(), expected)
+      assert.match(text, /open-a.*open-b/)
+    })
+  }
+})
+
+test('release 0.2.0 can read the file after a rollback', async () => {
+  using folder = temporaryFolder()
+  {
+    await using file = await open(folder.dir).opened
+    const now = world([build('Namespace', NAMESPACE, {}, { uid: 'n' }), peer('tor')])
+    file.keep(now.accepted, now)
+  }
+  // That release needs these two fields, and ignores others.
+  const { format, objects } = JSON.parse(readFileSync(folder.path(FILE), 'utf8'))
+  assert.deepEqual([format, objects[0].kind, objects[0].metadata.name], [1, 'BGPPeer', 'tor'])
 })
 
 for (const text of ['hush', '{"format":2}']) {

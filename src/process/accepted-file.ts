@@ -1,19 +1,26 @@
 // The file in which a speaker keeps the last accepted version of every object. After a restart it serves as before an object
 // that has a mistake by now. Only the speaker's user can read the file, because it contains passwords.
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { hostname } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod'
+import type { Labels } from '../api/fields/selector.ts'
 import type { RawObject } from '../api/kinds.ts'
-import type { Accepted } from '../config/resolve.ts'
-import { storedObjectsOf } from '../config/stored-objects.ts'
+import { sameValue } from '../config/incremental/same.ts'
+import type { Accepted, ConfigObjects } from '../config/resolve.ts'
+import { isOfOtherCluster, objectsOfNode, storedObjectsOf } from '../config/stored-objects.ts'
+import { labelsOfNode, type World } from '../config/world.ts'
 import { WriteQueue } from '../kube/write/write-queue.ts'
 import type { Log } from '../program/log.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
 import { logWriteError } from './object-source.ts'
 
-/** All later versions read this format. Another format gets another number. */
+/** All later versions read this format. A new field is optional, and earlier versions ignore it. */
 const Stored = z.object({
   format: z.literal(1),
+  /** Of Ferrule's Namespace. Absent in files of release 0.2.0, and without Kubernetes. */
+  namespaceUid: z.string().optional(),
   objects: z.array(
     z.looseObject({
       apiVersion: z.string(),
@@ -22,6 +29,13 @@ const Stored = z.object({
     }),
   ),
 })
+type Stored = z.output<typeof Stored>
+
+interface FileContent {
+  readonly accepted: Accepted
+  readonly nodeLabels: Labels
+  readonly namespaceUid: string | undefined
+}
 
 /** Many objects may change one after the other. */
 const EVERY_MS = 1_000
@@ -32,16 +46,21 @@ export interface AcceptedFileOptions {
   readonly frrConfigDir: string
   /** Part of the file's name, because two installations may share a node. */
   readonly namespace: string
+  /** `--node-name`; empty: the name of the machine. */
+  readonly nodeName?: string
   readonly log: Log
-  /** Whether another speaker may have served before this one. Default: no. */
-  readonly hadSpeaker?: (() => Promise<boolean>) | undefined
+  /** Unused. */
+  readonly hadSpeaker?: unknown
 }
 
 export class AcceptedFile implements AsyncDisposable {
   /** The objects that the last process had accepted. Undefined when they are unknown. */
   readonly objects: readonly RawObject[] | undefined
+  /** The path of a file that exists and cannot be read. An object that was in force may then be unknown. */
+  readonly unreadable: string | undefined
+  readonly #namespaceUid: string | undefined
   readonly #options: AcceptedFileOptions
-  readonly #queue: WriteQueue<Accepted>
+  readonly #queue: WriteQueue<FileContent>
   #text: string | undefined
 
   static async open(options: AcceptedFileOptions): Promise<AcceptedFile> {
@@ -56,27 +75,36 @@ export class AcceptedFile implements AsyncDisposable {
   }
 
   private constructor(options: AcceptedFileOptions, text?: string) {
-    this.objects = text === undefined ? undefined : parse(text)
-    if (text !== undefined && !this.objects) {
-      options.log.warn({ op: 'config', path: pathOf(options) }, UNKNOWN)
-    }
+    const path = pathOf(options)
+    const stored = text === undefined ? undefined : parse(text)
+    if (text !== undefined && !stored) options.log.warn({ op: 'config', path }, UNKNOWN)
+    this.objects = stored?.objects
+    this.unreadable = !stored && existsSync(path) ? path : undefined
+    this.#namespaceUid = stored?.namespaceUid
     this.#options = options
     this.#text = text
-    this.#queue = new WriteQueue<Accepted>({
-      write: async (_path, accepted) => accepted !== undefined && this.#write(accepted),
+    this.#queue = new WriteQueue<FileContent>({
+      write: async (_path, content) => content !== undefined && this.#write(content),
+      isSame: (a, b) => a.accepted === b.accepted && sameValue(a, b),
       everyMs: EVERY_MS,
       onError: logWriteError(options.log),
     })
   }
 
-  /** Whether an object may have been in force that this process does not know. */
-  async mayLackObjects(): Promise<boolean> {
-    return this.objects === undefined && ((await this.#options.hadSpeaker?.()) ?? false)
+  /** Kubernetes never removes the folder, so the file may outlive its cluster. Logs when it has. */
+  isOfOtherCluster(found: ConfigObjects): boolean {
+    const isOther = isOfOtherCluster(this.objects ?? [], this.#namespaceUid, found)
+    if (isOther)
+      this.#options.log.info({ op: 'config', path: pathOf(this.#options) }, OTHER_CLUSTER)
+    return isOther
   }
 
   /** Returns at once, and writes in the background. */
-  keep(accepted: Accepted): void {
-    this.#queue.set(pathOf(this.#options), accepted)
+  keep(accepted: Accepted, { nodes, namespaces }: Pick<World, 'nodes' | 'namespaces'>): void {
+    const { nodeName, namespace } = this.#options
+    const nodeLabels = labelsOfNode(nodes, nodeName || hostname())
+    const namespaceUid = namespaces.get(namespace)?.metadata.uid
+    this.#queue.set(pathOf(this.#options), { accepted, nodeLabels, namespaceUid })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -85,9 +113,9 @@ export class AcceptedFile implements AsyncDisposable {
     await this.#queue.stop()
   }
 
-  async #write(accepted: Accepted): Promise<boolean> {
-    const objects = storedObjectsOf(accepted, this.#options.namespace)
-    const text = `${JSON.stringify({ format: 1, objects })}\n`
+  async #write({ accepted, nodeLabels, namespaceUid }: FileContent): Promise<boolean> {
+    const objects = storedObjectsOf(objectsOfNode(accepted, nodeLabels), this.#options.namespace)
+    const text = `${JSON.stringify({ format: 1, namespaceUid, objects })}\n`
     if (text === this.#text) return false
     try {
       await replaceFile(pathOf(this.#options), text, { mode: 0o600, isSynced: true })
@@ -101,9 +129,9 @@ export class AcceptedFile implements AsyncDisposable {
 }
 
 /** Never quotes the text, as an error of `JSON.parse` would. */
-function parse(text: string): readonly RawObject[] | undefined {
+function parse(text: string): Stored | undefined {
   try {
-    return Stored.safeParse(JSON.parse(text)).data?.objects
+    return Stored.safeParse(JSON.parse(text)).data
   } catch {
     return undefined
   }
@@ -111,6 +139,7 @@ function parse(text: string): readonly RawObject[] | undefined {
 
 const UNKNOWN =
   'cannot read which versions of the objects were accepted before; an object with a mistake is left out'
+const OTHER_CLUSTER = 'ignoring the accepted objects of another cluster or an earlier installation'
 const LOST = 'cannot keep the accepted versions of the objects for the next start'
 
 const pathOf = ({ stateDir, frrConfigDir, namespace }: AcceptedFileOptions): string =>

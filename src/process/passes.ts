@@ -2,7 +2,7 @@
 // The readiness of the process follows from the passes.
 import type { LogLevel } from '../api/specs/metallb.ts'
 import { hasSameFields } from '../config/incremental/memoize.ts'
-import { OWN_KINDS } from '../config/objects.ts'
+import { type ConfigObjects, OWN_KINDS } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { AnswerRoute, HttpRoutes } from '../http/routes.ts'
@@ -46,8 +46,9 @@ export class Passes {
   #isReady = false
   /** Whether it is known which objects were in force before this process. */
   #isSettled = false
-  /** An object that is left out, and may have been in force before this process. */
+  /** An object that is left out, and may be in the file of accepted objects that cannot be read. */
   #lost: Problem | undefined
+  #world: World | undefined
   #failure: string | undefined
   #progress: ComponentProgress | undefined
   #logLevel: LogLevel
@@ -64,7 +65,11 @@ export class Passes {
     const { flags, source, accepted } = running
     this.#deletions = new HeldDeletions(flags.gracePeriodMs)
     const isUnread = (ref: ObjectRef) => source.isUnread?.(ref) ?? false
-    this.#snapshot = new WorldSnapshot({ ...flags, stored: accepted?.objects, isUnread })
+    const stored = accepted && {
+      stored: accepted.objects,
+      isOfOtherCluster: (found: ConfigObjects) => accepted.isOfOtherCluster(found),
+    }
+    this.#snapshot = new WorldSnapshot({ ...flags, ...stored, isUnread })
   }
 
   async run(): Promise<void> {
@@ -85,7 +90,7 @@ export class Passes {
     const failures = [...errors.map(describe), ...this.#progress.failures]
     this.#failure = failures.length > 0 ? failures.join('; ') : undefined
     if (errors.length > 0) throw errors.length === 1 ? errors[0] : new AggregateError(errors)
-    if (this.#progress.hasPassed && failures.length === 0) await this.#succeed(concerning)
+    if (this.#progress.hasPassed && failures.length === 0) this.#succeed(concerning)
   }
 
   /** Readiness follows from the loops of the components, so the process needs a pass when their progress changes. */
@@ -101,11 +106,10 @@ export class Passes {
     }
   }
 
-  async #succeed(concerning: readonly Problem[]): Promise<void> {
+  #succeed(concerning: readonly Problem[]): void {
     const { accepted } = this.#running
     this.#isReady = true
-    const leftOut = accepted && !this.#isSettled ? concerning.find(isLeftOut) : undefined
-    this.#lost = leftOut && (await accepted?.mayLackObjects()) ? leftOut : undefined
+    this.#lost = accepted?.unreadable && !this.#isSettled ? concerning.find(isLeftOut) : undefined
     if (this.#lost) return
     this.#isSettled = true
     this.keepAccepted()
@@ -114,10 +118,10 @@ export class Passes {
   /** Not while an object of the last process may be lost: the next process would take the file for complete. */
   keepAccepted(): void {
     const { components, accepted: file } = this.#running
-    if (!this.#isSettled) return
+    if (!this.#isSettled || !this.#world) return
     for (const component of components) {
       const accepted = component.accepted?.()
-      if (accepted) file?.keep(accepted)
+      if (accepted) file?.keep(accepted, this.#world)
     }
   }
 
@@ -140,14 +144,14 @@ export class Passes {
   }
 
   #unready(serving?: SideServer): string | undefined {
-    const { source } = this.#running
+    const { source, accepted } = this.#running
     // Kubernetes sends conversions only to a process that is ready, and some objects cannot be read without them.
     const isAwaited =
       serving !== undefined && source.outage?.()?.includes(CONVERSION_FAILED) === true
     if (!this.#isReady && !isAwaited) return 'no pass has succeeded yet'
     // An update of the speakers stops here, before every node has lost the object.
     if (this.#lost)
-      return `an object that may have been in force is left out: ${printProblem(this.#lost)}`
+      return `${accepted?.unreadable} cannot be read, and an object that may have been in force is left out: ${printProblem(this.#lost)}`
     return serving?.unready()
   }
 
@@ -193,6 +197,7 @@ export class Passes {
     if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - now + 1).unref()
     this.#snapshot.update(changes, source.problems(), deleted)
     const world = this.#snapshot.world(Date.now())
+    this.#world = world
     this.#followLogLevel(world)
     return world
   }

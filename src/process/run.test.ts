@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import test from 'node:test'
+import { raw } from '../../test/support/build.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { freePort } from '../../test/support/free-port.ts'
@@ -225,35 +227,81 @@ test('the status page shows a pass that fails, and its later success', async () 
   await end()
 })
 
-test('a speaker is not ready while it leaves out an object that the last one may have served', async () => {
-  using files = temporaryFolder({ 'pool.yaml': pool('nonsense') })
-  using state = temporaryFolder()
-  const port = await freePort()
-  const ready = async () => await (await fetch(`http://127.0.0.1:${port}/readyz`)).text()
+const ACCEPTED = 'accepted-objects.metallb-system.json'
+
+async function startWithFile(dir: string, stateDir: string, args: string[]) {
   const log = openLog('none')
-  const options = { stateDir: state.dir, frrConfigDir: '', namespace: 'metallb-system', log }
-  const run = async (isUpdate: boolean) => {
-    const accepted = await AcceptedFile.open({ ...options, hadSpeaker: async () => isUpdate })
-    const { end } = await start(files.dir, [`--port=${port}`], [new Probe('probe')], accepted)
-    return async () => {
-      await end()
-      await accepted[Symbol.asyncDispose]()
-    }
+  const options = { stateDir, frrConfigDir: '', namespace: 'metallb-system', nodeName: 'n1', log }
+  const accepted = await AcceptedFile.open(options)
+  const probe = new Probe('probe')
+  const { end } = await start(dir, args, [probe], accepted)
+  await eventually(() => assert.ok(probe.world))
+  const close = async () => {
+    await end()
+    await accepted[Symbol.asyncDispose]()
   }
-  const endFirst = await run(true)
-  await eventually(async () => assert.match(await ready(), /left out: IPAddressPool .*\/p spec/))
-  files.write('pool.yaml', pool('192.0.2.0/24'))
-  await eventually(async () => assert.match(await ready(), /^ok/))
-  await endFirst()
+  return { probe, [Symbol.asyncDispose]: close }
+}
+
+test('an object that is left out keeps a speaker from being ready only when its file cannot be read', async () => {
+  using files = temporaryFolder({ 'pool.yaml': pool('nonsense') })
+  using state = temporaryFolder({ [ACCEPTED]: 'damaged' })
+  const port = await freePort()
+  const answers = (text: RegExp) =>
+    eventually(async () =>
+      assert.match(await (await fetch(`http://127.0.0.1:${port}/readyz`)).text(), text),
+    )
+  const run = () => startWithFile(files.dir, state.dir, [`--port=${port}`])
+  {
+    await using _damaged = await run()
+    await answers(/accepted-objects.* cannot be read.* left out: IPAddressPool .*\/p spec/)
+    assert.equal(readFileSync(state.path(ACCEPTED), 'utf8'), 'damaged')
+    files.write('pool.yaml', pool('192.0.2.0/24'))
+    await answers(/^ok/)
+  }
   files.write('pool.yaml', pool('nonsense'))
-  const endSecond = await run(true)
-  await eventually(async () => assert.match(await ready(), /^ok/))
-  await endSecond()
-  state.remove('accepted-objects.metallb-system.json')
-  const endNew = await run(false)
-  await eventually(async () => assert.match(await ready(), /^ok/))
-  await endNew()
+  {
+    await using _stored = await run()
+    await answers(/^ok/)
+  }
+  state.remove(ACCEPTED)
+  await using _missing = await run()
+  await answers(/^ok/)
 })
+
+/** The uids of the Namespace and of a pool. The peer has another uid at each start. */
+type Uids = readonly [namespace: string, pool: string]
+
+for (const [title, before, now, isServed] of [
+  ['the same cluster', ['n', 'p'], ['n', 'p'], true],
+  ['another cluster', ['n', 'p'], ['other', 'p'], false],
+  ['an earlier installation in the same Namespace', ['n', 'p'], ['n', 'other'], false],
+  ['the same cluster, without the uid of its Namespace', ['', 'p'], ['n', 'p'], true],
+  ['another cluster, without the uid of its Namespace', ['', 'p'], ['n', 'other'], false],
+] as const) {
+  test(`the stored version of a peer ${isServed ? 'counts' : 'does not count'}: ${title}`, async () => {
+    using files = temporaryFolder()
+    using state = temporaryFolder()
+    const run = async ([namespace, pool]: Uids, peer: string, fields: object) => {
+      const spec = { myASN: 64500, peerASN: 64501, peerAddress: '10.0.0.1', ...fields }
+      const objects = [
+        raw('Namespace', 'metallb-system', {}, namespace ? { uid: namespace } : {}),
+        raw('IPAddressPool', 'p', { spec: { addresses: ['192.0.2.0/24'] } }, { uid: pool }),
+        raw('BGPPeer', 'router', { spec }, { uid: peer }),
+      ]
+      files.write('all.yaml', objects.map((object) => JSON.stringify(object)).join('\n---\n'))
+      await using running = await startWithFile(files.dir, state.dir, [])
+      const { config, acceptedBefore } = running.probe.world!
+      return [config.peers.length, acceptedBefore?.().config.peers.length ?? 0]
+    }
+    await run(before, 'first', { password: 'hush' })
+    const peers = await run(now, 'second', { passwordSecret: { name: 'comes-later' } })
+    assert.deepEqual(peers, isServed ? [1, 1] : [0, 0])
+    const text = readFileSync(state.path(ACCEPTED), 'utf8')
+    assert.equal(text.includes('hush'), isServed)
+    assert.equal(JSON.parse(text).namespaceUid, now[0])
+  })
+}
 
 test('without a folder or a cluster, the error names the missing flag', async () => {
   const flags = onlyFlags(sharedFlags, [], {})

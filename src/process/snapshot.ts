@@ -41,6 +41,8 @@ export interface SnapshotOptions extends HomeNamespaces {
   readonly lbClass: string
   /** The objects that the last process accepted, from `storedObjectsOf`. They stay in force like those of this one. */
   readonly stored?: readonly RawObject[] | undefined
+  /** Asked once, with the first objects. If true, `stored` does not count. */
+  readonly isOfOtherCluster?: ((found: ConfigObjects) => boolean) | undefined
   /** Whether the object may exist although the source reports none. */
   readonly isUnread?: ((ref: ObjectRef) => boolean) | undefined
 }
@@ -50,7 +52,8 @@ export class WorldSnapshot {
   readonly #isUnread: (ref: ObjectRef) => boolean
   /** Undefined once every object has been read. From then on the source keeps those that it cannot read. */
   #stored: ConfigObjects | undefined
-  readonly #acceptedBefore: World['acceptedBefore']
+  readonly #isOfOtherCluster: SnapshotOptions['isOfOtherCluster']
+  #acceptedBefore: World['acceptedBefore']
   /** Every object by kind, then by `namespace/name`. */
   readonly #objects = new Map<string, SortedMap<AnyObject>>()
   readonly #rejected = new Map<string, readonly Problem[]>()
@@ -70,10 +73,12 @@ export class WorldSnapshot {
     frrk8sNamespace,
     lbClass,
     stored,
+    isOfOtherCluster,
     isUnread = () => false,
   }: SnapshotOptions) {
     this.#options = { namespace, frrk8sNamespace, lbClass }
     this.#isUnread = isUnread
+    this.#isOfOtherCluster = isOfOtherCluster
     this.#stored = stored && parseStored(stored, namespace)
     this.#acceptedBefore =
       stored && (() => acceptedBefore(parseStored(stored, namespace), this.#configObjects()))
@@ -188,6 +193,10 @@ export class WorldSnapshot {
   #resolve(): Resolution {
     if (this.#resolution && !this.#isStale) return this.#resolution
     const found = this.#configObjects()
+    if (!this.#resolution && this.#isOfOtherCluster?.(found)) {
+      this.#stored = undefined
+      this.#acceptedBefore = undefined
+    }
     const stored = this.#stored
     const objects = stored ? withUnread(found, stored, this.#isUnread) : found
     const deleted = this.#deleted
