@@ -1,8 +1,9 @@
 // Writes files to install from, with the images of a registry in them. The files are copies, so that the checkout
 // stays as it is and can be updated.
+import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { stringify } from 'yaml'
+import { parseDocument } from 'yaml'
 import type { PushedImage, PushedImages } from './push.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -12,6 +13,7 @@ export async function writeInstallation(
   images: PushedImages,
   dir: string,
 ): Promise<{ readonly install: string; readonly operator: string; readonly values: string }> {
+  const values = await valuesAt(join(dir, 'values.yaml'), images)
   await mkdir(dir, { recursive: true })
   const write = async (name: string, text: string): Promise<string> => {
     await writeFile(join(dir, name), text)
@@ -22,7 +24,7 @@ export async function writeInstallation(
   return {
     install: await copy('install.yaml'),
     operator: await copy('operator.yaml'),
-    values: await write('values.yaml', valuesFor(images)),
+    values: await write('values.yaml', values),
   }
 }
 
@@ -32,20 +34,47 @@ const referenceTo = ({ name, digest }: PushedImage): string => `${name}@${digest
 /** Replaces the images everywhere: in containers, in variables of the operator and in the comment above. */
 function named(text: string, { ferrule, frr }: PushedImages): string {
   return text
+    .replace(
+      /^.*/,
+      '# `ferrule images --push` replaces this file. Put your changes into a kustomization that names it.',
+    )
     .replace(/\. Replace them with your registry and version(.*\n# )*.*/, '.')
     .replace(/\bferrule(-frr)?:dev\b/g, (_, isFrr) => referenceTo(isFrr ? frr : ferrule))
 }
 
-function valuesFor({ ferrule, frr }: PushedImages): string {
-  const image = ({ name, digest }: PushedImage) => ({
-    repository: name.slice(0, name.lastIndexOf(':')),
-    tag: name.slice(name.lastIndexOf(':') + 1),
-    digest,
-  })
-  const values = {
-    controller: { image: image(ferrule) },
-    speaker: { image: image(ferrule), frr: { image: image(frr) } },
+const NEW_VALUES =
+  '# Values for charts/ferrule. Add your own: `ferrule images --push` changes only the images.\n'
+
+/** Sets the three images, and keeps the user's other values and comments. */
+function withImages(text: string, { ferrule, frr }: PushedImages): string {
+  const values = parseDocument(text)
+  const [error] = values.errors
+  if (error) throw error
+  for (const [owner, { name, digest }] of [
+    [['controller'], ferrule],
+    [['speaker'], ferrule],
+    [['speaker', 'frr'], frr],
+  ] as const) {
+    const path = [...owner, 'image']
+    // A key without a value takes no fields.
+    for (const length of [1, 2, 3]) {
+      const above = path.slice(0, length)
+      if (values.getIn(above) === null) values.deleteIn(above)
+    }
+    const colon = name.lastIndexOf(':')
+    const image = { repository: name.slice(0, colon), tag: name.slice(colon + 1), digest }
+    for (const [field, value] of Object.entries(image)) values.setIn([...path, field], value)
   }
-  const options = { aliasDuplicateObjects: false, lineWidth: 0 }
-  return `# The images for charts/ferrule. Add your own values, or give both files to Helm.\n${stringify(values, options)}`
+  return values.toString({ lineWidth: 0 })
+}
+
+async function valuesAt(path: string, images: PushedImages): Promise<string> {
+  try {
+    return withImages(existsSync(path) ? await readFile(path, 'utf8') : NEW_VALUES, images)
+  } catch (cause) {
+    throw new Error(
+      `${path} cannot take the images; correct it, or choose another --installation`,
+      { cause },
+    )
+  }
 }

@@ -1,5 +1,6 @@
 // Pushes the images of all architectures to a registry, each as one image from which every node takes its own part.
 // The Docker client does it, so its credentials count.
+import dns from 'node:dns/promises'
 import { BlockList, isIP } from 'node:net'
 import { ExecaError } from 'execa'
 import type { Architecture } from './architecture.ts'
@@ -81,21 +82,24 @@ interface RegistryConfig {
   readonly IndexConfigs?: Readonly<Record<string, { readonly Secure: boolean }>>
 }
 
-/** True when the engine is configured so. */
+/** True when the engine lists the registry, or a range with one of its addresses. */
 async function isInsecure(docker: Docker, host: string): Promise<boolean> {
   const config = JSON.parse(
     await docker.run(['info', '--format', '{{json .RegistryConfig}}']),
   ) as RegistryConfig
   if (config.IndexConfigs?.[host]?.Secure === false) return true
-  const address = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
-  if (address === 'localhost') return true
-  const family = isIP(address) === 6 ? 'ipv6' : 'ipv4'
+  const name = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
+  if (name === 'localhost') return true
   const allowed = new BlockList()
   for (const cidr of config.InsecureRegistryCIDRs ?? []) {
     const [net = '', length] = cidr.split('/')
     allowed.addSubnet(net, Number(length), isIP(net) === 6 ? 'ipv6' : 'ipv4')
   }
-  return isIP(address) !== 0 && allowed.check(address, family)
+  // Only a proxy may know the name. The engine then takes the registry for a secure one, too.
+  const addresses = await dns.lookup(name, { all: true }).catch(() => [])
+  return addresses.some(({ address, family }) =>
+    allowed.check(address, family === 6 ? 'ipv6' : 'ipv4'),
+  )
 }
 
 async function explained<T>({ host }: Registry, work: Promise<T>): Promise<T> {
