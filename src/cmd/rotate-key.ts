@@ -1,11 +1,10 @@
 // `ferrule rotate-key`: gives the gossip of the speakers a new key while they run. Uses the caller's own permissions, and
 // prints no key.
 import { parseDuration } from '../api/fields/duration.ts'
-import { accessTo, objectsFlags } from '../inspect/objects-flags.ts'
-import { type Flag, onlyFlags, textFlag } from '../program/flags.ts'
+import { accessFlags, accessTo } from '../inspect/objects-flags.ts'
+import { booleanFlag, type Flag, onlyFlags, textFlag } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 
-const { objects: _folder, frrk8sNamespace: _namespace, ...cluster } = objectsFlags
 const LEAST_SECONDS = 300
 
 const previousFor: Flag<string> = {
@@ -22,11 +21,14 @@ const previousFor: Flag<string> = {
 const flags = {
   secret: textFlag('Secret with the memberlist key.', 'memberlist', { value: 'NAME' }),
   previousFor,
-  ...cluster,
+  force: booleanFlag(
+    'Change the key although the last change is not over, because a key has leaked. Speakers stop accepting the oldest key. A speaker that has only that key loses contact with the others until Kubernetes updates its Secret, and may answer for their addresses meanwhile.',
+  ),
+  ...accessFlags,
 }
 
 export const help: CommandHelp = {
-  usage: 'rotate-key [--previous-for DURATION] [--kubeconfig FILE]',
+  usage: 'rotate-key [--previous-for DURATION] [--force] [--kubeconfig FILE]',
   about:
     'Gives the speakers a new random memberlist key. Nothing restarts, and no address moves: the Secret keeps the previous key for a while, and speakers accept both. Needs the permissions get and patch for this one Secret. Prints no key. Speakers of MetalLB read the key only when they start, and so do older speakers of Ferrule: replace them first.',
   flags,
@@ -42,7 +44,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     client,
     namespace: given.namespace,
     name: given.secret,
-    now: Date.now(),
+    isForced: given.force,
     previousForMs: parseDuration(given.previousFor)! * 1_000,
   })
   process.stdout.write(

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { clusterStatus, layoutClusterStatus } from '../inspect/cluster-status.ts'
 import { isNode, nodeStatus } from '../inspect/node-status.ts'
-import { accessTo, kubeconfigOf, objectsFlags } from '../inspect/objects-flags.ts'
+import { accessFlags, accessTo, kubeconfigOf } from '../inspect/objects-flags.ts'
 import { NodeObserver, nodeObserverFlags } from '../inspect/observe-node.ts'
 import { layoutStatus } from '../inspect/status-layout.ts'
 import { paint, Screen, type TerminalLine } from '../inspect/terminal.ts'
@@ -11,8 +11,6 @@ import { booleanFlag, type Flag, type FlagValues, onlyFlags, UsageError } from '
 import type { CommandHelp } from '../program/help.ts'
 import { printData } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
-
-const { objects: _, frrk8sNamespace: __, ...clusterFlags } = objectsFlags
 
 /** As https://no-color.org asks, any value of NO_COLOR turns colors off, except for an explicit false. */
 const noColor: Flag<boolean> = {
@@ -37,7 +35,7 @@ const flags = {
     'Show all nodes, as they report to the API server: the BGP sessions that are down, invalid objects, and addresses that another machine has. With a kubeconfig, this is the default on a machine without a speaker.',
   ),
   ...nodeObserverFlags,
-  ...clusterFlags,
+  ...accessFlags,
   width,
   noColor,
 }

@@ -8,14 +8,10 @@ import { frrk8sNamespaceFlag, namespaceFlag, sharedFlags } from '../program/comp
 import { type FlagValues, textFlag, UsageError } from '../program/flags.ts'
 import { warn } from '../program/print.ts'
 
-const { kubernetesHost, kubernetesPort } = sharedFlags
+const { kubernetesHost, kubernetesPort, ignoreFrrConfigurations } = sharedFlags
 
-export const objectsFlags = {
-  objects: textFlag(
-    'Folder with the objects as YAML or JSON files, to use instead of a cluster. Subfolders are read, too.',
-    '',
-    { value: 'DIR' },
-  ),
+/** Of every command that reaches a cluster. */
+export const accessFlags = {
   kubeconfig: textFlag(
     'Kubeconfig file of a cluster. Without this flag, the same as for kubectl: ~/.kube/config, or the service account of the Pod.',
     '',
@@ -27,13 +23,23 @@ export const objectsFlags = {
   kubernetesHost,
   kubernetesPort,
   namespace: namespaceFlag,
+}
+
+export const objectsFlags = {
+  objects: textFlag(
+    'Folder with the objects as YAML or JSON files, to use instead of a cluster. Subfolders are read, too.',
+    '',
+    { value: 'DIR' },
+  ),
+  ...accessFlags,
   frrk8sNamespace: frrk8sNamespaceFlag,
+  ignoreFrrConfigurations,
 }
 
 export type ObjectsFlags = FlagValues<typeof objectsFlags>
 
 /** `objects` is absent for a command that cannot read a folder. */
-type AccessFlags = Omit<ObjectsFlags, 'frrk8sNamespace' | 'objects'> & { readonly objects?: string }
+type AccessFlags = FlagValues<typeof accessFlags> & { readonly objects?: string }
 
 /** For the usage line of a command. */
 export const OBJECTS_USAGE = '[--objects DIR | --kubeconfig FILE]'

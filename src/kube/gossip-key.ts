@@ -21,7 +21,8 @@ export interface GossipKeyChange {
   readonly namespace: string
   /** The name of the Secret. */
   readonly name: string
-  readonly now: number
+  /** Ends a change that is under way. Its previous key is dropped. */
+  readonly isForced: boolean
   /** Speakers accept the previous key for so long. */
   readonly previousForMs: number
 }
@@ -31,19 +32,24 @@ interface SecretObject {
   readonly data?: Readonly<Record<string, string>>
 }
 
-/** Returns the time at which speakers forget the previous key. Throws, and changes nothing, during another change. */
+/** Returns the time at which speakers forget the previous key. Throws, and changes nothing, during another change, unless forced. */
 export async function changeGossipKey(change: GossipKeyChange): Promise<string> {
-  const { client, namespace, name, now, previousForMs } = change
+  const { client, namespace, name, isForced, previousForMs } = change
   const path = pathOf(RESOURCES.Secret, { namespace, name })
-  const { metadata, data = {} } = await client.request<SecretObject>({ path })
+  // The clocks of the nodes judge the time, and they are closer to the API server's than to the caller's.
+  let now = Date.now()
+  const onServerTime = (ms: number) => {
+    now = ms
+  }
+  const { metadata, data = {} } = await client.request<SecretObject>({ path, onServerTime })
   const current = data[KEY_FILES.current]
   if (!current) throw new Error(`Secret ${name} has no ${KEY_FILES.current}`)
   const running =
     data[KEY_FILES.previous] && Buffer.from(data[KEY_FILES.previousUntil] ?? '', 'base64')
-  if (running && !(Date.parse(running.toString()) <= now)) {
+  if (running && !isForced && !(Date.parse(running.toString()) <= now)) {
     const end = running.length > 0 ? `until ${running}` : `until ${KEY_FILES.previous} is removed`
     throw new Error(
-      `the key is being changed already: speakers accept the previous one ${end}, and a third key would divide them`,
+      `the key is being changed already: speakers accept the previous one ${end}, and a third key would divide them until all have the present one. If a key has leaked, add --force`,
     )
   }
   const until = `${new Date(now + previousForMs).toISOString().slice(0, 19)}Z`

@@ -25,6 +25,8 @@ export interface ApiRequest {
   readonly signal?: AbortSignal
   /** Called when the request leaves, which may be long after the call. When it throws, nothing is sent. */
   readonly beforeSending?: () => void
+  /** Gets the time by the server's clock, if the answer has it. */
+  readonly onServerTime?: (ms: number) => void
   /** A POST that creates nothing. The client may repeat it after a broken connection. */
   readonly isQuestion?: true
   /** Whole numbers beyond 2^53 arrive as bigint. */
@@ -212,6 +214,7 @@ class KubeClient implements Client {
     this.#answeredAt = performance.now()
     if (status >= 200 && status < 300) {
       this.#answered()
+      if (headers.date) request.onServerTime?.(Date.parse(headers.date))
       return body
     }
     if (status === 401) this.#access.forget('rejected')
