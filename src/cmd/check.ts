@@ -3,7 +3,9 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { compareProblems, type Problem, printRef, problemAt } from '../config/problem.ts'
+import type { FrrConfiguration } from '../api/kinds.ts'
+import { isOfMetalLB } from '../config/frr-configurations/resolve.ts'
+import { compareProblems, type Problem, printRef, problemAt, refKey } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
 import { checkSyntax } from '../frr/daemons/vtysh.ts'
@@ -11,6 +13,7 @@ import { readObjects } from '../inspect/asked-world.ts'
 import { folderChanges } from '../inspect/folder-changes.ts'
 import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
 import { remarksOnServices } from '../inspect/service-remarks.ts'
+import type { ObjectChange } from '../kube/source.ts'
 import { describe } from '../net/describe.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { booleanFlag, onlyFlags, UsageError } from '../program/flags.ts'
@@ -48,9 +51,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     if (remarks.length > 0) warn(`${printGroups(remarks)}\n`)
     if (flags.json) printData(printJson(flags.strict ? [...problems, ...warnings] : problems))
     else print(printText(problems, count))
-    if (!flags.json && problems.length > 0 && hasSpeakers(flags)) print(IN_FORCE)
+    if (!flags.json && problems.length > 0 && hasSpeakers(flags)) warn(IN_FORCE)
     const elsewhere = problems.find(({ code }) => code === 'wrong-namespace')
-    if (!flags.json && elsewhere) print(otherNamespace(elsewhere))
+    if (!flags.json && elsewhere) warn(otherNamespace(elsewhere))
     // The last line, because a reader would believe "no problems" there.
     if (remarks.length > 0) warn(countRemarks(remarks))
     return problems.length > 0 || (flags.strict && warnings.length > 0) ? 1 : 0
@@ -99,10 +102,20 @@ async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
     ...world.problems,
     ...(await problemsOfExtras(world.config.extras, namespace)),
     ...(world.remarks?.() ?? []),
+    ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),
     ...remarksOnServices(world, planController(world).decisions),
     ...(flags.objects === '' ? [] : [...misnamedFiles(flags.objects), ...withoutEndpoints(world)]),
   ]
   return { findings: findings.sort(compareProblems), count: read.count }
+}
+
+/** An object that frr-k8s left behind opens sessions, and may let the node learn routes. */
+function noteOnFrrConfiguration({ ref, object }: ObjectChange, { problems }: World): Problem[] {
+  if (object?.kind !== 'FRRConfiguration' || isOfMetalLB(object as FrrConfiguration)) return []
+  if (problems.some((problem) => refKey(problem) === refKey(ref))) return []
+  const message =
+    'speakers add this object to the configuration of FRR. If it is only left from frr-k8s, delete it, or give controller, speakers and this command --ignore-frr-configurations'
+  return [{ ...problemAt(ref, '', 'frr-configuration', message), severity: 'note' }]
 }
 
 /** In a cluster Kubernetes writes the EndpointSlices, so a folder for `kubectl apply` has none. */

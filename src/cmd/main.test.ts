@@ -2,14 +2,19 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { after, before } from 'node:test'
 import { execa } from 'execa'
+import { parse } from 'yaml'
 import { eventually } from '../../test/support/eventually.ts'
+import { startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { freePort } from '../../test/support/free-port.ts'
 import { buildBundle } from '../../tools/images/build.ts'
+import { DESCRIPTORS } from '../api/kinds.ts'
+import type { Problem } from '../config/problem.ts'
+import { pathOf, type ServedKind } from '../kube/client/resources.ts'
 import { versionAndCommit } from '../program/commit.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -187,12 +192,131 @@ test('check says how to check objects for an installation in another namespace',
   using files = temporaryFolder({
     'a.yaml': POOL.replace('name: pool', 'name: pool, namespace: kube-system'),
   })
-  const { exitCode, stdout } = await ferrule(['check', '--objects', files.dir])
+  mkdirSync(files.path('.status'))
+  const { exitCode, stdout, stderr } = await ferrule(['check', '--objects', files.dir])
   assert.equal(exitCode, 1)
+  assert.match(stdout, /\n1 problem in 1 object; 1 object read$/)
+  assert.match(stderr, /^Speakers that accepted an earlier version /m)
   assert.match(
-    stdout,
+    stderr,
     /\nIf Ferrule runs in the namespace kube-system, check with --namespace kube-system\.$/,
   )
+})
+
+test('a folder that 0.1.0 accepted, and no API server would, has warnings and keeps its peers', async () => {
+  const own = (apiVersion: string, kind: string, name: string, rest = '') =>
+    `---\n{apiVersion: ${apiVersion}, kind: ${kind}, metadata: {name: ${name}, namespace: metallb-system}, ${rest}}\n`
+  const secret = (name: string, data: string) =>
+    own('v1', 'Secret', name, `type: kubernetes.io/basic-auth, ${data}`)
+  const sealed = (name: string) => own('bitnami.com/v1alpha1', 'SealedSecret', name)
+  const peers = ['unpadded', 'here', 'there'].map((name, at) =>
+    PEER.replace('tor', name).replace('.1}', `.${at + 1}, passwordSecret: {name: ${name}}}`),
+  )
+  using files = temporaryFolder({
+    'a.yaml': [
+      ...peers,
+      secret('unpadded', 'data: {password: czNjcmV0IQ}'),
+      sealed('here'),
+      secret('here', 'stringData: {password: of-this-file}'),
+      own('external-secrets.io/v1', 'ExternalSecret', 'here'),
+      sealed('there'),
+      own('v1', 'Service', 'web', 'spec: {ports: [{port: 80, protocol: tcp}]}'),
+      own('v1', 'ConfigMap', 'config', "data: {config: 'address-pools: []'}"),
+      own('discovery.k8s.io/v1beta1', 'EndpointSlice', 'web'),
+    ].join(''),
+    'b.yaml': secret('there', 'stringData: {password: of-another-file}'),
+  })
+  const { exitCode, stderr } = await ferrule(['check', '--objects', files.dir])
+  assert.equal(exitCode, 0)
+  assert.match(stderr, /\n4 warnings in 1 object$/)
+  const { stdout } = await ferrule(['render', '--objects', files.dir, '--node=n1'])
+  assert.deepEqual(stdout.match(/(?<= password )\S+/g), [
+    's3cret!',
+    'of-this-file',
+    'of-another-file',
+  ])
+})
+
+/** For each object with fields in a schema: a value that has one more field there, and the path of that field. */
+function* withNewField(schema: CrdSchema, path: string): Generator<[unknown, string]> {
+  if (schema.items) {
+    for (const [item, at] of withNewField(schema.items, `${path}[0]`)) yield [[item], at]
+  }
+  if (schema.properties) yield [{ future: 1 }, `${path}.future`]
+  for (const [name, field] of Object.entries(schema.properties ?? {})) {
+    for (const [value, at] of withNewField(field, `${path}.${name}`)) yield [{ [name]: value }, at]
+  }
+}
+interface CrdSchema {
+  readonly items?: CrdSchema
+  readonly properties?: Readonly<Record<string, CrdSchema>>
+}
+
+test('check names every field in a cluster that Ferrule’s CRDs would drop', async () => {
+  await using server = await startFakeApiServer()
+  const expected: string[] = []
+  for (const file of globSync(join(ROOT, 'manifests/crds/*.io_*.yaml'))) {
+    const { spec: crd } = parse(readFileSync(file, 'utf8'))
+    const { kind, apiVersion, plural, role, onlyName } = DESCRIPTORS[crd.names.kind as ServedKind]
+    if (role === 'status') continue
+    const { schema } = crd.versions.find(({ name }: { name: string }) => apiVersion.endsWith(name))
+    for (const [spec, path] of withNewField(schema.openAPIV3Schema.properties.spec, 'spec')) {
+      const metadata = { name: onlyName ?? `n${expected.length}`, namespace: 'metallb-system' }
+      const list = pathOf({ apiVersion, plural }, { namespace: metadata.namespace })
+      if (server.get(`${list}/${metadata.name}`)) continue
+      server.put(list, { apiVersion, kind, metadata, spec })
+      expected.push(`${kind} ${path}`)
+    }
+  }
+  using files = temporaryFolder({
+    config: `{current-context: c, contexts: [{name: c, context: {cluster: c}}], clusters: [{name: c, cluster: {server: '${server.url}'}}]}`,
+  })
+  const { stdout } = await ferrule(['check', '--json', '--kubeconfig', files.path('config')])
+  const named = (JSON.parse(stdout) as Problem[])
+    .filter(({ code }) => code === 'unknown-field')
+    .map(({ kind, path }) => `${kind} ${path}`)
+  assert.ok(expected.length > 40)
+  assert.deepEqual(named.sort(), expected.sort())
+})
+
+test('check names each FRRConfiguration in a note', async () => {
+  const left = (name: string) =>
+    `---\n{apiVersion: frrk8s.metallb.io/v1beta1, kind: FRRConfiguration, metadata: {name: ${name}}}\n`
+  using files = temporaryFolder({ 'a.yaml': left('a') + left('b') })
+  const { exitCode, stderr } = await ferrule(['check', '--strict', '--objects', files.dir])
+  assert.equal(exitCode, 0)
+  assert.match(
+    stderr,
+    /^FRRConfiguration metallb-system\/a\n {2}note: .*--ignore-frr-configurations/,
+  )
+  assert.match(stderr, /\n2 notes in 2 objects$/)
+  const ignored = await ferrule(['check', '--ignore-frr-configurations', '--objects', files.dir])
+  assert.deepEqual([ignored.stdout, ignored.stderr], ['no problems; 0 objects read', ''])
+})
+
+test('a Service with one family keeps its stored address when it gets the second one', async () => {
+  const spec = 'type: LoadBalancer, ports: [{port: 80}], ipFamilies: [IPv6]'
+  const service = (more: string) =>
+    `---\n{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {${spec}, ${more}}}\n`
+  using files = temporaryFolder({ 'pool.yaml': POOL.replace('/24', '/24, 2001:db8::/120') })
+  const addressesWith = async (more: string) => {
+    files.write('web.yaml', service(more))
+    await ferrule([
+      'controller',
+      '--once',
+      '--objects',
+      files.dir,
+      '--port=0',
+      '--health-probe-port=0',
+    ])
+    const stored = readFileSync(files.path('.status/Service/default/web.yaml'), 'utf8')
+    return stored.match(/(?<=ip: )\S+/g)?.sort()
+  }
+  assert.deepEqual(await addressesWith('loadBalancerIP: 2001:db8::7'), ['2001:db8::7'])
+  assert.deepEqual(await addressesWith('ipFamilyPolicy: PreferDualStack'), [
+    '192.0.2.0',
+    '2001:db8::7',
+  ])
 })
 
 test('check warns about a folder without objects', async () => {

@@ -96,6 +96,16 @@ for (const [name, written, families] of [
   ],
   ['with an IPv6 address', service({}, annotated), ['IPv6']],
   ['as written', service({ ipFamilies: ['IPv6'], loadBalancerIP: '192.0.2.1' }), ['IPv6']],
+  [
+    'with PreferDualStack, as a cluster of one family stored it',
+    service({
+      ipFamilyPolicy: 'PreferDualStack',
+      ipFamilies: ['IPv4'],
+      clusterIP: '10.0.0.1',
+      clusterIPs: ['10.0.0.1'],
+    }),
+    ['IPv4'],
+  ],
 ] as const) {
   test(`the families of a Service ${name}`, () => {
     const { spec } = asStored(written).raw as { spec?: { ipFamilies?: unknown } }

@@ -123,33 +123,41 @@ function withServiceWords(service: RawObject): { service: RawObject; remarks: st
 }
 
 /**
- * Adds the address families that the API server would add. Users do not write cluster addresses by hand, and without
- * those or this field a Service has no family. No file says which families the cluster has, so they are those of the
- * address that the Service asks for; else IPv4, or both where the policy names two.
+ * Adds the address families that the API server would add. The first is the one that the Service names, by a cluster address,
+ * `ipFamilies` or the address that it asks for; else IPv4. No file says which families the cluster has, so a policy for two gets
+ * both, unless it only prefers them and the Service asks for one address.
  */
 function withFamilies(service: RawObject): RawObject {
   const spec = specOf(service)
   if (spec?.type !== 'LoadBalancer') return service
-  const isKnown = [spec.clusterIP, spec.clusterIPs, spec.ipFamilies].some(hasContent)
-  if (isKnown) return service
+  const { clusterIP, clusterIPs = [], ipFamilies = [], ...others } = spec
+  if (!Array.isArray(clusterIPs) || !Array.isArray(ipFamilies)) return service
+  // An API server writes all three fields, and it knew the families of its cluster.
+  if (clusterIP && clusterIPs.length > 0 && ipFamilies.length > 0) return service
+  const written = clusterIPs.length > 0 ? clusterIPs : [clusterIP].filter(Boolean)
+  const own = familiesOf(written)
+  if (written.length > 1 || own.length < written.length) return service
   const asked = familiesAskedFor(service, spec)
-  const isDual = spec.ipFamilyPolicy === 'PreferDualStack' && asked.length !== 1
-  const ipFamilies =
-    isDual || spec.ipFamilyPolicy === 'RequireDualStack'
-      ? ['IPv4', 'IPv6']
-      : asked.length === 1
-        ? asked
-        : ['IPv4']
-  return { ...service, spec: { ...spec, ipFamilies } } as RawObject
+  const named = own.length > 0 ? own : ipFamilies
+  if (named.length > 1) return service
+  const [first = asked.length === 1 ? asked[0] : 'IPv4'] = named
+  const isDual =
+    spec.ipFamilyPolicy === 'RequireDualStack' ||
+    (spec.ipFamilyPolicy === 'PreferDualStack' && asked.length !== 1)
+  // The controller counts cluster addresses before families, and nothing here gives the second one.
+  const read = isDual
+    ? { ...others, ipFamilies: [first, first === 'IPv4' ? 'IPv6' : 'IPv4'] }
+    : { ...spec, ipFamilies: [first] }
+  return { ...service, spec: read } as RawObject
 }
-
-const hasContent = (value: unknown): boolean =>
-  Array.isArray(value) ? value.length > 0 : Boolean(value)
 
 function familiesAskedFor({ metadata }: RawObject, { loadBalancerIP }: WrittenSpec): string[] {
   const { annotations } = metadata as { readonly annotations?: Labels }
   const written = userAnnotation(annotations ?? {}, LOAD_BALANCER_IPS) ?? loadBalancerIP
-  const addresses = typeof written === 'string' ? written.split(',') : []
-  const families = addresses.flatMap((text) => parseAddress(text.trim())?.family ?? [])
+  return familiesOf(typeof written === 'string' ? written.split(',') : [])
+}
+
+function familiesOf(addresses: readonly unknown[]): string[] {
+  const families = addresses.flatMap((text) => parseAddress(String(text).trim())?.family ?? [])
   return [...new Set(families)].map((family) => `IPv${family}`)
 }

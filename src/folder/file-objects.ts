@@ -13,6 +13,8 @@ export interface FileObject {
   readonly key: string
   readonly ref: ObjectRef
   readonly raw: RawObject
+  /** A Secret that only the cluster will have. It counts while no file has the Secret itself. */
+  readonly isPlaceholder?: true
 }
 
 export interface ObjectMistake {
@@ -62,7 +64,14 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
   if (kind !== 'List' && /^lists?$/i.test(kind))
     return reject('unknown-kind', `no kind "${kind}"; did you mean "List"?`)
   const generated = secretFrom(value as RawObject, defaultNamespace)
-  if (generated) return objectsIn(generated, defaultNamespace)
+  if (generated) {
+    const { entries, problems } = objectsIn(generated, defaultNamespace)
+    return { entries: entries.map((entry) => ({ ...entry, isPlaceholder: true })), problems }
+  }
+  if (kind === 'EndpointSlice' && apiVersion === 'discovery.k8s.io/v1beta1') {
+    const message = `an EndpointSlice of ${apiVersion} has no effect; write discovery.k8s.io/v1`
+    return { entries: [], problems: [warning('unknown-kind', message)] }
+  }
   if (!isRelevant(apiVersion, kind)) return { entries: [], problems: [] }
   const { name, namespace } = (metadata ?? {}) as Record<string, unknown>
   if (name === undefined || name === null) return reject('no-name', `${kind} without a name`)
@@ -81,11 +90,17 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
   const ref = refOf(raw, defaultNamespace)
   const place = `${kind} ${ref.namespace}/${name}`
   const problems = [
-    ...remarks.map((remark) => ({ code: 'invalid-word', message: `${place}: ${remark}` })),
+    ...remarks.map((remark) => warning('invalid-word', `${place}: ${remark}`)),
     ...(kind === 'Service' ? remarksOnAnnotations(raw, place) : []),
   ]
   return { entries: [{ key: refKey(ref), ref, raw }], problems }
 }
+
+const warning = (code: string, message: string): ObjectMistake => ({
+  code,
+  message,
+  severity: 'warning',
+})
 
 /** Helm's values and kustomizations have none of these fields. */
 const isFieldOfObjects = (key: string): boolean =>
@@ -99,7 +114,7 @@ function remarksOnAnnotations({ metadata }: RawObject, place: string): ObjectMis
     .map((key) => {
       const written = key.replace('metallb.universe.tf/', 'metallb.io/')
       const message = `${place}: unknown annotation "${key}"${didYouMean(written, Object.keys(USER_ANNOTATIONS))}`
-      return { code: 'unknown-annotation', message, severity: 'warning' }
+      return warning('unknown-annotation', message)
     })
 }
 

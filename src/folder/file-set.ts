@@ -18,7 +18,7 @@ export class FileSet {
   }
 
   entry(key: string): YamlObject | undefined {
-    const path = this.#definers.get(key)?.[0]
+    const path = this.#writtenIn(key)[0] ?? this.#definers.get(key)?.[0]
     return path === undefined ? undefined : this.#files.get(path)?.entries.get(key)
   }
 
@@ -61,6 +61,8 @@ export class FileSet {
     )
     const twice = [...this.#definers]
       .filter(([, paths]) => paths.length > 1)
+      .map(([key]) => [key, this.#writtenIn(key)] as const)
+      .filter(([, paths]) => paths.length > 1)
       .map(([key, paths]) => {
         const message = `defined in ${paths.join(' and in ')}; the one in ${paths[0]} counts`
         return { ...this.entry(key)!.ref, path: '', code: 'defined-twice', message }
@@ -75,6 +77,12 @@ export class FileSet {
     return [...this.#files]
       .filter(([, { entries, problems }]) => entries.size + problems.length === 0)
       .map(([path]) => path)
+  }
+
+  /** The files that have the object itself, and no placeholder for it. */
+  #writtenIn(key: string): readonly string[] {
+    const paths = this.#definers.get(key) ?? []
+    return paths.filter((path) => !this.#files.get(path)?.entries.get(key)?.isPlaceholder)
   }
 
   #define(key: string, path: string): void {

@@ -27,6 +27,14 @@ for (const [password, isRight] of [
   })
 }
 
+for (const password of ['czNjcmV0IQ', 'czNjcmV0IQ=', 'czNj cmV0IQ==']) {
+  test(`keeps ${password}, which decodes whole, with a remark`, () => {
+    const { raw, remarks } = storedSecret(secret({ data: { password } }))
+    assert.deepEqual(raw, secret({ data: { password } }))
+    assert.match(remarks.join(), /^data\.password: .*padding/)
+  })
+}
+
 for (const field of ['data', 'stringData']) {
   test(`a password that SOPS encrypted under ${field} is none`, () => {
     const { raw, remarks } = storedSecret(

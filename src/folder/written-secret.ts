@@ -26,8 +26,22 @@ export function storedSecret(secret: RawObject): StoredObject {
   if (typeof password !== 'string' || BASE64.test(password.replaceAll(/[\r\n]/g, ''))) {
     return { raw: secret, remarks: [] }
   }
+  if (decodesWhole(password)) {
+    const remark =
+      'data.password: an API server wants base64 with its padding (=) and without blanks'
+    return { raw: secret, remarks: [remark] }
+  }
   const raw = { ...secret, data: others } as RawObject
   return { raw, remarks: ['data.password: must be base64; write plain text under stringData'] }
+}
+
+/** Plain text in the letters of base64 decodes to bytes that are no text, or leaves bits over. */
+function decodesWhole(written: string): boolean {
+  const again = Buffer.from(Buffer.from(written, 'base64').toString())
+  const letters = written.replaceAll(/\s|=+\s*$/g, '')
+  return [again.toString('base64').replaceAll('=', ''), again.toString('base64url')].includes(
+    letters,
+  )
 }
 
 interface SecretSource extends RawObject {
@@ -53,6 +67,6 @@ export function secretFrom(object: RawObject, ourNamespace: string): RawObject |
 
 export interface StoredObject {
   readonly raw: RawObject
-  /** Mistakes for which the API server would reject the object. It counts with the values of `raw`. */
+  /** Warnings: the API server would reject the object for these mistakes. It counts with the values of `raw`. */
   readonly remarks: readonly string[]
 }

@@ -51,7 +51,9 @@ export function readYamlFile(text: string, defaultNamespace: string, before?: Ya
     }
     for (const entry of document.entries) {
       const line = part.line + entry.line - 1
-      if (!entries.has(entry.key)) {
+      const first = entries.get(entry.key)
+      if (first && entry.isPlaceholder) continue
+      if (!first || first.isPlaceholder) {
         entries.set(entry.key, entry)
         lines.set(entry.key, line)
       } else problems.push(definedAgain(entry, { line, first: lines.get(entry.key)! }))

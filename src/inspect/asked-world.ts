@@ -68,10 +68,14 @@ export async function readObjects(
   return flags.objects === '' ? await readCluster(flags, asked) : await readFolder(flags, asked)
 }
 
+const isIgnored = (kind: string, { ignoreFrrConfigurations }: ObjectsFlags): boolean =>
+  ignoreFrrConfigurations && (kind === 'FRRConfiguration' || kind === 'FRRK8sConfiguration')
+
 async function readFolder(
-  { objects, namespace, context }: ObjectsFlags,
+  flags: ObjectsFlags,
   { reportsOf }: ReadObjectsOptions,
 ): Promise<ObjectsRead> {
+  const { objects, namespace, context } = flags
   if (context !== '')
     throw new UsageError('--context selects a cluster, and cannot be used with --objects')
   const onError = (error: Error) => {
@@ -84,7 +88,7 @@ async function readFolder(
     watch: false,
     isReadOnly: true,
   })
-  const all = folder.takeChanges()
+  const all = folder.takeChanges().filter(({ ref }) => !isIgnored(ref.kind, flags))
   const newest = new Map(all.map((change) => [refKey(change.ref), change]))
   const changes = [...newest.values()]
   const inForce = all.filter((change) => newest.get(refKey(change.ref)) !== change)
@@ -116,14 +120,17 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
     ...asked,
     ...places,
     client,
-    // A command that explains a speaker also plans for the controller.
-    kinds: kindsOf('controller', component),
+    kinds: kindsOf('controller', 'speaker').filter(
+      (kind) => !isIgnored(kind, flags) && (component === 'speaker' || kind !== 'EndpointSlice'),
+    ),
   })
   const read = {
     changes: [...changes, ...placeholdersFor(unread, changes, node)],
     problems: [
       ...unread.map(problemOf),
-      ...(await warnOfUnreadNamespaces({ ...places, client, signal })),
+      ...(flags.ignoreFrrConfigurations
+        ? []
+        : await warnOfUnreadNamespaces({ ...places, client, signal })),
     ],
     count: changes.length,
   }

@@ -5,9 +5,11 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { inspect } from 'node:util'
+import type { Service } from '../../src/api/core.ts'
 import { CLUSTER_SCOPED, type RawObject } from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { readYamlFile } from '../../src/folder/yaml-file.ts'
+import { addressRequestOf } from '../../src/ipam/request.ts'
 import { kubeconfigAccess } from '../../src/kube/client/access.ts'
 import { ApiError } from '../../src/kube/client/api-error.ts'
 import { type Client, openClient } from '../../src/kube/client/client.ts'
@@ -102,6 +104,32 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
       throw error
     }
   }
+
+  test('the families of a Service that asks for two, and names one', async () => {
+    const familiesOf = (raw: RawObject) => {
+      const { object } = parseObject(raw, NAMESPACE) as { object: Service }
+      const { families, primary, clusterIPs } = addressRequestOf(object)
+      return { families, primary, clusterIPs }
+    }
+    for (const ipFamilyPolicy of ['SingleStack', 'PreferDualStack', 'RequireDualStack']) {
+      for (const [family, clusterIP] of [
+        ['IPv4', '10.96.0.9'],
+        ['IPv6', 'fd00:10:96::9'],
+      ]) {
+        const ipFamilies = [family]
+        const both = { clusterIP, clusterIPs: [clusterIP] }
+        for (const named of [{ ipFamilies }, { clusterIP }, { clusterIP, ipFamilies }, both]) {
+          const spec = { type: 'LoadBalancer', ports: [{ port: 80 }], ipFamilyPolicy, ...named }
+          const body = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec }
+          const path = pathOf(RESOURCES.Service, { namespace: 'default' })
+          const stored = await client.request<RawObject>({ method: 'POST', path, body })
+          await client.request({ method: 'DELETE', path: `${path}/web` })
+          const [read] = readYamlFile(JSON.stringify(body), NAMESPACE).entries.values()
+          assert.deepEqual(familiesOf(read!.raw), familiesOf(stored), JSON.stringify(spec))
+        }
+      }
+    }
+  })
 
   for (const object of SAMPLE_OBJECTS) {
     test(object.kind, async () => {

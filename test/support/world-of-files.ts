@@ -35,7 +35,9 @@ export function givenIn(text: string, name: string): Given[] {
   const { entries, problems } = readYamlFile(text, NAMESPACE)
   const file = { kind: 'File', namespace: '', name }
   return [
-    ...problems.map((one): Problem => problemAt(file, `line ${one.line}`, one.code, one.message)),
+    ...problems
+      .filter(({ severity }) => !severity)
+      .map(({ line, code, message }): Problem => problemAt(file, `line ${line}`, code, message)),
     ...[...entries.values()].flatMap(({ raw }): readonly Given[] => {
       const parsed = parseObject(raw, NAMESPACE)
       return 'object' in parsed ? [parsed.object] : parsed.problems

@@ -1,4 +1,4 @@
-# This ConfigMap configured MetalLB before 0.13. It has no effect, so the Service waits, and a problem says why.
+# This ConfigMap configured MetalLB before 0.13. It has no effect, so the Service waits, and a warning says why.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: config, namespace: metallb-system }

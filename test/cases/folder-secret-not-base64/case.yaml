@@ -1,1 +1,1 @@
-refused: [invalid-word, invalid-word, missing-secret-key, missing-secret-key]
+refused: [missing-secret-key, missing-secret-key]

@@ -1,4 +1,4 @@
-# An API server refuses `tcp`, `local` and `Loadbalancer`. Ferrule reports them, and reads them as they were meant: the two
+# An API server refuses `tcp`, `local` and `Loadbalancer`. Ferrule warns, and reads them as they were meant: the two
 # Services of port 53 do not share an address, and n1 announces nothing for the one whose only Pod is on n2.
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool

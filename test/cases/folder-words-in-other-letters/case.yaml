@@ -1,1 +1,0 @@
-refused: [invalid-word, invalid-word, invalid-word]
