@@ -56,9 +56,7 @@ export async function pageCommands(
         timeout: PATIENCE_MS,
       },
     )
-    // `kubectl diff` ends with 1 when it finds a difference.
-    const good = line.startsWith('kubectl diff') ? [0, 1] : [0]
-    assert.ok(exitCode !== undefined && good.includes(exitCode), `${line}\n${stdout}\n${stderr}`)
+    assert.equal(exitCode, 0, `${line}\n${stdout}\n${stderr}`)
     return stdout
   }
 

@@ -26,11 +26,8 @@ const TIMEOUT_MS = 240_000
 export const CHANGES =
   /\bkubectl\b.*\s(?:apply|create|delete|patch|label|annotate|replace|scale|set|expose|run|cordon|uncordon|drain)\s/
 
-/**
- * `ferrule check` exits with 1 if it finds problems, and `kubectl diff` if it finds differences. Such
- * an answer is not a failure.
- */
-const FINDS = /^(?:(?:npx )?ferrule check|kubectl diff)\b/
+/** `ferrule check` exits with 1 if it finds problems. Such an answer is not a failure. */
+const FINDS = /^(?:npx )?ferrule check\b/
 
 /** `ferrule images --push` writes this folder: copies of manifests with other images. */
 export const WRITTEN = 'installation'
