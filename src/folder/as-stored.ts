@@ -132,8 +132,10 @@ function withFamilies(service: RawObject): RawObject {
   if (spec?.type !== 'LoadBalancer') return service
   const { clusterIP, clusterIPs = [], ipFamilies = [], ...others } = spec
   if (!Array.isArray(clusterIPs) || !Array.isArray(ipFamilies)) return service
+  if (ipFamilies.some((family) => family !== 'IPv4' && family !== 'IPv6')) return service
+  const isRequired = spec.ipFamilyPolicy === 'RequireDualStack'
   // An API server writes all three fields, and it knew the families of its cluster.
-  if (clusterIP && clusterIPs.length > 0 && ipFamilies.length > 0) return service
+  if (!isRequired && clusterIP && clusterIPs.length > 0 && ipFamilies.length > 0) return service
   const written = clusterIPs.length > 0 ? clusterIPs : [clusterIP].filter(Boolean)
   const own = familiesOf(written)
   if (written.length > 1 || own.length < written.length) return service
@@ -141,9 +143,7 @@ function withFamilies(service: RawObject): RawObject {
   const named = own.length > 0 ? own : ipFamilies
   if (named.length > 1) return service
   const [first = asked.length === 1 ? asked[0] : 'IPv4'] = named
-  const isDual =
-    spec.ipFamilyPolicy === 'RequireDualStack' ||
-    (spec.ipFamilyPolicy === 'PreferDualStack' && asked.length !== 1)
+  const isDual = isRequired || (spec.ipFamilyPolicy === 'PreferDualStack' && asked.length !== 1)
   // The controller counts cluster addresses before families, and nothing here gives the second one.
   const read = isDual
     ? { ...others, ipFamilies: [first, first === 'IPv4' ? 'IPv6' : 'IPv4'] }
