@@ -49,11 +49,12 @@ for (const [name, change, peer, vrf] of [
 }
 
 test('labels are valid, however long or unusual the names are', () => {
-  const node = `${'n'.repeat(62)}.${'m'.repeat(190)}`
+  const node = `${'n'.repeat(62)}.${'m'.repeat(176)}.${'o'.repeat(13)}`
   const { object: one } = states(node)(session({ peer: 'eth0:1@' }))
   assert.ok(one.metadata.name.length <= 253)
-  for (const [key, value] of Object.entries(one.metadata.labels)) {
-    if (key.startsWith('frrk8s')) assert.match(value, /^([A-Za-z0-9][\w.-]{0,61})?[A-Za-z0-9]$|^$/)
+  assert.doesNotMatch(one.metadata.name, /\.-/)
+  for (const value of Object.values(one.metadata.labels)) {
+    assert.match(value, /^([A-Za-z0-9][\w.-]{0,61})?[A-Za-z0-9]$|^$/)
   }
 })
 

@@ -1,7 +1,7 @@
 // Pure. Builds one BGPSessionState for each session of a node, in frr-k8s's format. A session that stays down
 // changes between `Idle`, `Connect` and `Active` every few seconds, on every node of a cluster, so its state is
 // written once a minute at most.
-import { hash } from 'node:crypto'
+import { nameWithHash, shortLabel } from '../api/short-name.ts'
 import { type BgpSessionStateStatus, FRR_K8S_GROUP, NO_BFD } from '../api/status-kinds.ts'
 import { type PeerSession, placeKey, type SessionFall } from '../frr/sessions/sessions.ts'
 import { parseAddress } from '../net/address.ts'
@@ -65,12 +65,11 @@ export class SessionStates {
 
   #build(key: string, status: BgpSessionStateStatus): SessionState {
     const { node = '', peer = '', vrf = '' } = status
-    // An object's name has at most 253 characters, and the name of a node may be that long.
-    const name = `${node.slice(0, 240)}-${hash('sha1', `${node}/${key}`).slice(0, 12)}`
+    const name = nameWithHash(node, `${node}/${key}`)
     const labels = {
       // This label marks Ferrule's objects. frr-k8s may write the same states for itself.
       ...nodeLabel(node),
-      [`${FRR_K8S_GROUP}/node`]: labelValue(node),
+      [`${FRR_K8S_GROUP}/node`]: labelValue(shortLabel(node)),
       [`${FRR_K8S_GROUP}/peer`]: labelValue(peer),
       [`${FRR_K8S_GROUP}/vrf`]: labelValue(vrf),
     }
@@ -110,7 +109,7 @@ export function peerInState(peer: string): string {
 export const peerFromState = (peer: string): string =>
   parseAddress(peer.replaceAll('-', ':'))?.text ?? peer
 
-/** The name of a node can be too long for a label, and the name of an interface can have forbidden characters. */
+/** The name of an interface can have characters that a label forbids. */
 const labelValue = (text: string): string =>
   text
     .replaceAll(/[^\w.-]/g, '-')

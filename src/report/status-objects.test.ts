@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import { MESSAGE_MAX } from '../api/fields/condition.ts'
 import type { Problem } from '../config/problem.ts'
+import { claimIn } from '../kube/cluster/service-reports.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { BgpStatuses, configurationState, L2Statuses, printProblems } from './status-objects.ts'
 
@@ -30,6 +31,23 @@ test('each Service that peers receive has one ServiceBGPStatus, with labels to f
     peers: ['a', 'b'],
     receivedBy: ['a'],
   })
+})
+
+test('a long name of a node is shortened in labels and names, and stays whole in the status', () => {
+  const of = (node: string) => {
+    const [status] = new BgpStatuses('m').of({ ...plan({ 'shop/web': ['a'] }), node })
+    const { name, labels } = configurationState({ namespace: 'm', node }, [], 0).metadata
+    assert.equal(status!.metadata.labels['metallb.io/node'], labels['metallb.io/node-name'])
+    assert.equal(claimIn({ ...status!, status: { node: status!.status.node } })?.node, node)
+    return { name, label: labels['metallb.io/node-name']! }
+  }
+  const fits = 'n'.repeat(63)
+  assert.deepEqual(of(fits), { name: `speaker-${fits}`, label: fits })
+  assert.equal(of(`${fits}.a`).name, `speaker-${fits}.a`)
+  const [a, b] = ['a', 'b'].map((end) => of(`${'n'.repeat(231)}.${end.padStart(21, 'm')}`))
+  assert.match(a!.label, /^n{50}-[0-9a-f]{12}$/)
+  assert.match(a!.name, /^speaker-n{231}-[0-9a-f]{12}$/)
+  assert.ok(a!.name !== b!.name && a!.label !== b!.label)
 })
 
 test('an unchanged status stays the same object, and two Services never share a status name', () => {

@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto'
 import { MESSAGE_MAX } from '../api/fields/condition.ts'
 import { GROUP } from '../api/kinds.ts'
+import { shortLabel, shortName } from '../api/short-name.ts'
 import {
   CONTROLLER_CONDITION,
   type ConfigurationStateStatus,
@@ -28,7 +29,7 @@ export interface WrittenStatus<Status> {
 
 const apiVersion = `${GROUP}/v1beta1`
 
-export const nodeLabel = (node: string) => ({ [`${GROUP}/node`]: node })
+export const nodeLabel = (node: string) => ({ [`${GROUP}/node`]: shortLabel(node) })
 
 interface ServiceOnNode {
   readonly node: string
@@ -143,7 +144,7 @@ export interface ConfigurationReporter {
 export const reporterLabels = ({ node }: ConfigurationReporter): Record<string, string> =>
   node === undefined
     ? { [`${GROUP}/component-type`]: 'controller' }
-    : { [`${GROUP}/component-type`]: 'speaker', [`${GROUP}/node-name`]: node }
+    : { [`${GROUP}/component-type`]: 'speaker', [`${GROUP}/node-name`]: shortLabel(node) }
 
 /** Returns `before` while the findings are the same. With warnings alone the configuration is valid. */
 export function configurationState(
@@ -169,7 +170,7 @@ export function configurationState(
     apiVersion,
     kind: 'ConfigurationState',
     metadata: {
-      name: reporter.node === undefined ? 'controller' : `speaker-${reporter.node}`,
+      name: reporter.node === undefined ? 'controller' : shortName(`speaker-${reporter.node}`),
       namespace: reporter.namespace,
       labels: reporterLabels(reporter),
     },

@@ -8,6 +8,7 @@ import {
 } from '../../../test/support/fake-api-server.ts'
 import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
 import type { Labels } from '../../api/fields/selector.ts'
+import { shortLabel } from '../../api/short-name.ts'
 import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
 import { isRival } from '../source.ts'
@@ -197,6 +198,17 @@ test('removes the statuses of other nodes about the Services that this node took
   const [list] = fake.server.asked.filter(({ path }) => path.endsWith('/servicel2statuses'))
   const selector = 'metallb.io/node!=n1,metallb.io/service-name in (web)'
   assert.equal(list?.query.get('labelSelector'), selector, 'reads no other statuses')
+})
+
+test('a node with a long name does not take its own status for a rival', async () => {
+  const node = 'n'.repeat(64)
+  await using fake = await fakeCluster({ component: 'speaker' }, ({ put }) => {
+    put('ServiceL2Status', 'own', {}, { labels: labelsOf(shortLabel(node), 'web') })
+    put('ServiceL2Status', 'rival', {}, { labels: labelsOf('n2', 'web') })
+  })
+  await fake.cluster.removeRivals('ServiceL2Status', { ...TAKEOVER, node })
+  const isLeft = (name: string) => fake.server.get(fake.path('ServiceL2Status', name)) !== undefined
+  assert.deepEqual(['own', 'rival'].map(isLeft), [true, false])
 })
 
 test('a rival that is already deleted is no failure; a missing permission is one', async () => {

@@ -4,6 +4,7 @@
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { GROUP } from '../../api/kinds.ts'
+import { shortLabel } from '../../api/short-name.ts'
 import type { Holders } from '../../reconciler/speaker/election/l2-world.ts'
 import { forEachAtOnce } from '../../tasks/at-once.ts'
 import { isStatus } from '../client/api-error.ts'
@@ -146,7 +147,7 @@ const NAMES_MAX = 50
 /** Names in several namespaces may be equal, so the answer can have a few more than the rivals. */
 function selectorOf({ node, services }: Takeover): string {
   const names = [...new Set([...services].map((key) => key.slice(key.indexOf('/') + 1)))]
-  const others = `${GROUP}/node!=${node}`
+  const others = `${GROUP}/node!=${shortLabel(node)}`
   return names.length > NAMES_MAX ? others : `${others},${GROUP}/service-name in (${names.join()})`
 }
 

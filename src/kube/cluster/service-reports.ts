@@ -22,9 +22,10 @@ export interface Claim {
 }
 
 export function claimIn({ metadata, status = {} }: ServiceReport): Claim | undefined {
-  // The labels arrive first: the API server writes a status only after the object exists.
+  // The labels arrive first: the API server writes a status only after the object exists. Only the status has all of a
+  // long name of a node.
   const labels: Readonly<Record<string, string | undefined>> = metadata.labels ?? {}
-  const node = labels[`${GROUP}/node`] ?? status.node
+  const node = status.node ?? labels[`${GROUP}/node`]
   const name = labels[`${GROUP}/service-name`] ?? status.serviceName
   const namespace = labels[`${GROUP}/service-namespace`] ?? status.serviceNamespace
   if (!node || !name || !namespace) return undefined

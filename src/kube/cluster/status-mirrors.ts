@@ -16,6 +16,8 @@ export interface StatusMirrorsOptions extends Writing {
   readonly namespace: string
   /** The Pod of this process. Kubernetes deletes the statuses that it wrote together with it. */
   readonly podName?: string
+  /** The speaker's node. A label may have only a part of its name. */
+  readonly node?: string | undefined
   readonly nodeNamed: (name: string) => Node | undefined
   readonly trouble: TroubleReporter
   /** Called when `problems` has changed. */
@@ -52,7 +54,7 @@ export class StatusMirrors implements AsyncDisposable {
     // Most clusters have no FRRNodeState, and a speaker for each node. Do not watch a kind that stays empty.
     const isUnused =
       kind === 'FRRNodeState' && desired.length === 0 && !this.#mirrors.has(mirrorKey(kind, labels))
-    if (isUnused) this.#leftovers.set(nodeIn(labels), { ...labels })
+    if (isUnused) this.#leftovers.set(this.#nodeOf(labels), { ...labels })
     else this.#mirror(kind, labels).set(desired)
   }
 
@@ -121,9 +123,13 @@ export class StatusMirrors implements AsyncDisposable {
     return false
   }
 
+  #nodeOf(labels: Labels): string {
+    return this.#options.node ?? labels[`${GROUP}/node`] ?? ''
+  }
+
   /** A Pod cannot own an object without a namespace. */
   #ownNode(labels: Labels): OwnerReference | undefined {
-    const name = nodeIn(labels)
+    const name = this.#nodeOf(labels)
     const uid = this.#options.nodeNamed(name)?.metadata.uid
     return uid === undefined ? undefined : { apiVersion: 'v1', kind: 'Node', name, uid }
   }
@@ -176,8 +182,6 @@ export class StatusMirrors implements AsyncDisposable {
 }
 
 const mirrorKey = (kind: StatusKind, labels: Labels): string => `${kind} ${JSON.stringify(labels)}`
-
-const nodeIn = (labels: Labels): string => labels[`${GROUP}/node`] ?? ''
 
 interface OwnPod extends RawObject {
   readonly metadata: RawObject['metadata'] & {
