@@ -112,6 +112,9 @@ const ONLY_FOR_SPEAKERS: ReadonlySet<string> = new Set([
   'EndpointSlice',
 ])
 
+/** The code of a problem with an object that the controller has to create. */
+export const CANNOT_CREATE = 'cannot-create'
+
 /**
  * Like MetalLB's controller, Ferrule's does not report objects that only speakers use. It does report those that select
  * no node, because no speaker would.
@@ -121,6 +124,8 @@ export function problemsOfController({ problems, nodes }: ProblemsOnNodes): Prob
     !nodes.values().some(({ metadata }) => matchesAny(nodeSelectors, metadata.labels))
   return problems.filter(
     (problem) =>
-      !ONLY_FOR_SPEAKERS.has(problem.kind) || (problem.nodeSelectors && selectsNone(problem)),
+      problem.code === CANNOT_CREATE ||
+      !ONLY_FOR_SPEAKERS.has(problem.kind) ||
+      (problem.nodeSelectors && selectsNone(problem)),
   )
 }

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { reject, startFakeApiServer } from '../../test/support/fake-api-server.ts'
+import { problemsOfController } from '../config/concerned.ts'
+import { printProblem } from '../config/problem.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { openMemberlistSecret } from './memberlist-secret.ts'
@@ -131,6 +133,29 @@ suite('the Secret for gossip', { concurrency: true }, () => {
     await eventually(() => assert.equal(fake.reports.at(-1), 'a new key'))
     assert.equal(fake.reports.length, 2)
     assert.match(fake.reports[0]!, /cannot make Secret memberlist: .*403 Forbidden/)
+  })
+
+  test('has a problem for the controller while the Secret is missing and may not be created', async () => {
+    await using fake = await start({ deployment: '' })
+    fake.server.intercept = ({ method }, response) => {
+      if (method !== 'GET') reject(response, 403, 'Forbidden', 'no')
+      return method !== 'GET'
+    }
+    await using secret = fake.open()
+    let reported: string[] = []
+    secret.onChange(() => {
+      reported = problemsOfController({ problems: secret.problems(), nodes: new Map() }).map(
+        printProblem,
+      )
+    })
+    await eventually(() =>
+      assert.match(
+        reported.join(),
+        /^Secret metallb-system\/memberlist: .* may not create .*resourceNames/,
+      ),
+    )
+    fake.server.put(SECRETS, named('Secret', 'memberlist', { data: { secretkey: 'a2V5' } }))
+    await eventually(() => assert.deepEqual(reported, []))
   })
 
   test('creates the Secret with the permissions of older manifests, which allow only a POST', async () => {

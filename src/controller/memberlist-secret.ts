@@ -2,7 +2,9 @@
 // The controller never overwrites an existing key: speakers with different keys do not see each other, and
 // then two nodes answer for one address.
 import { Secret } from '../api/fields/secret.ts'
-import { isStatus } from '../kube/client/api-error.ts'
+import { CANNOT_CREATE } from '../config/concerned.ts'
+import { type Problem, problemAt } from '../config/problem.ts'
+import { apiErrorIn, isStatus } from '../kube/client/api-error.ts'
 import type { ApiRequest } from '../kube/client/client.ts'
 import { pathOf, RESOURCES, type VersionedObject } from '../kube/client/resources.ts'
 import { newGossipKey } from '../kube/gossip-key.ts'
@@ -25,6 +27,9 @@ export interface MemberlistSecretOptions extends Writing {
 
 const DEPLOYMENTS = { apiVersion: 'apps/v1', plural: 'deployments' }
 
+const forbidden = (detail: string): string =>
+  `the controller may not create this Secret, which speakers need for the gossip; name it in resourceNames of the controller's Role, or create it yourself with the key ${KEY_FILES.current}. The API server says: ${detail}`
+
 export function openMemberlistSecret(options: MemberlistSecretOptions): MemberlistSecret {
   return new MemberlistSecret(options)
 }
@@ -42,6 +47,9 @@ export class MemberlistSecret implements AsyncDisposable {
    */
   #known: Secret | undefined
   readonly #corrections = new Corrections()
+  /** Why the API server does not let the controller create the missing Secret. */
+  #rejection: string | undefined
+  #dirty: () => void = () => {}
 
   constructor(options: MemberlistSecretOptions) {
     const { client, namespace, name, onError } = options
@@ -67,9 +75,28 @@ export class MemberlistSecret implements AsyncDisposable {
   /** Call this when the controller has become the leader, and may write. */
   readonly look = (): void => this.#loop.markDirty()
 
+  problems(): Problem[] {
+    const { namespace, name } = this.#options
+    const ref = { kind: 'Secret', namespace, name }
+    return this.#rejection === undefined
+      ? []
+      : [problemAt(ref, '', CANNOT_CREATE, forbidden(this.#rejection))]
+  }
+
+  /** Calls back when `problems` has changed. */
+  onChange(dirty: () => void): void {
+    this.#dirty = dirty
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort()
     await this.#running
+  }
+
+  #noteRejection(rejection: string | undefined): void {
+    if (rejection === this.#rejection) return
+    this.#rejection = rejection
+    this.#dirty()
   }
 
   #see(secret: VersionedObject | undefined): void {
@@ -92,7 +119,7 @@ export class MemberlistSecret implements AsyncDisposable {
    */
   async #make(): Promise<void> {
     const { client, fence, namespace, name, deployment, onMade } = this.#options
-    if (this.#isThere !== false || fence.leftMs() <= 0) return
+    if (this.#isThere !== false || fence.leftMs() <= 0) return this.#noteRejection(undefined)
     const now = performance.now()
     // The loop tries again. A deleted object does not say who has deleted it.
     if (this.#corrections.waitMs(name, '', now) > 0) {
@@ -110,6 +137,7 @@ export class MemberlistSecret implements AsyncDisposable {
       this.#corrections.wrote(name, '', now)
       onMade(known ? 'the key that stood there' : 'a new key')
     } catch (error) {
+      if (isStatus(error, 403)) this.#noteRejection(apiErrorIn(error)?.detail)
       // The Secret exists by now. The watch will deliver it.
       if (!isStatus(error, 409)) throw error
     }

@@ -28,6 +28,8 @@ export interface PassesOptions {
   readonly components: readonly ProcessComponent[]
   /** Keeps the accepted version of every object for the next start. */
   readonly accepted?: AcceptedFile
+  /** Work beside the passes. The world has its problems, like those of the source. */
+  readonly background?: Pick<ObjectSource, 'problems' | 'onChange'> | undefined
   /** For `/livez`: the state of FRR's daemons. */
   readonly livez?: AnswerRoute
 }
@@ -183,7 +185,7 @@ export class Passes {
   }
 
   #look(): World {
-    const { source, metrics } = this.#running
+    const { source, metrics, background } = this.#running
     const taken = source.takeChanges()
     metrics.recordChanges(taken.length)
     const now = performance.now()
@@ -195,7 +197,11 @@ export class Passes {
     clearTimeout(this.#timer)
     // A timer may end a moment early.
     if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - now + 1).unref()
-    this.#snapshot.update(changes, source.problems(), deleted)
+    this.#snapshot.update(
+      changes,
+      [...source.problems(), ...(background?.problems() ?? [])],
+      deleted,
+    )
     const world = this.#snapshot.world(Date.now())
     this.#world = world
     this.#followLogLevel(world)
