@@ -51,7 +51,12 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const metrics = new Metrics({ controller: true })
   metrics.observeLeadership(() => leads && leadership.isLeading)
   if (opened.traffic) metrics.observeApi(opened.traffic)
-  const controller = ledBy(leadership, new Controller({ source, log, metrics, record, leadership }))
+  // With `--once` no later pass would move the address.
+  const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
+  const controller = ledBy(
+    leadership,
+    new Controller({ source, log, metrics, record, leadership, gracePeriodMs }),
+  )
   const components = leads ? [controller] : []
   await using _key = leads ? await openGossipKey(flags, opened, log) : undefined
   await using _departed = leads ? await openDepartedSpeakers(flags, opened, log, signal) : undefined

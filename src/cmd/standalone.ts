@@ -32,7 +32,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const node = flags.nodeName || hostname()
   await using accepted = await AcceptedFile.open({ ...flags, log })
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
-  const components = [new Controller({ source, log, metrics, hasSpeaker: true }), speaker.component]
+  // With `--once` no later pass would move the address.
+  const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
+  const controller = new Controller({ source, log, metrics, hasSpeaker: true, gracePeriodMs })
+  const components = [controller, speaker.component]
   const { livez } = speaker
   return await runComponents({ source, flags, log, metrics, components, signal, livez, accepted })
 }

@@ -78,3 +78,34 @@ test('a controller that leads again does not prefer the holders of its earlier t
   const losers = controller.plan()?.decisions.flatMap(({ key, lost }) => (lost ? key : []))
   assert.deepEqual(losers, ['default/earlier'])
 })
+
+test('the controller reports a grace period once, and calls for a pass at its end', async (t) => {
+  using files = temporaryFolder({})
+  await using source = openFolder({
+    dir: files.dir,
+    namespace: NAMESPACE,
+    onError: assert.fail,
+    watch: false,
+  })
+  const events: string[] = []
+  const controller = new Controller({
+    source,
+    log: openLog('none'),
+    metrics: new Metrics({ controller: true }),
+    record: ({ type, reason }) => events.push(`${type} ${reason}`),
+    gracePeriodMs: 10_000,
+  })
+  const given = [pool('p', ['192.0.2.0/24']), service('web', {}, { ips: ['198.51.100.1'] })]
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  controller.onChange(() => events.push('pass'))
+  for (const now of [0, 4_000]) await controller.pass(world(given, { now }))
+  t.mock.timers.tick(6_000)
+  t.mock.timers.reset()
+  await controller.pass(world(given, { now: 10_000 }))
+  assert.deepEqual(events, [
+    'Normal AddressKept',
+    'pass',
+    'Warning ClearAssignment',
+    'Normal IPAllocated',
+  ])
+})

@@ -2,6 +2,7 @@
 import { problemsOfController } from '../config/concerned.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
+import { GracePeriods } from '../ipam/grace-periods.ts'
 import { LastAddresses } from '../ipam/last-addresses.ts'
 import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
@@ -32,6 +33,8 @@ export interface ControllerEdges {
   /** A speaker plans next in this process. Its first plan needs the addresses, or it would withdraw their routes. */
   readonly hasSpeaker?: boolean
   readonly leadership?: Pick<Leadership, 'onChange'>
+  /** How long a Service keeps an address that no longer fits. Default: not at all. */
+  readonly gracePeriodMs?: number
 }
 
 export class Controller implements ProcessComponent {
@@ -39,6 +42,10 @@ export class Controller implements ProcessComponent {
   readonly #edges: ControllerEdges
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
+  #grace: GracePeriods
+  /** Calls for a pass when a grace period ends. */
+  #timer: NodeJS.Timeout | undefined
+  #dirty = () => {}
   #plan: ControllerPlan | undefined
   /** The decisions of `#plan` that the next plan may rely on. */
   #previous: PreviousPass['previous']
@@ -49,6 +56,7 @@ export class Controller implements ProcessComponent {
 
   constructor(edges: ControllerEdges) {
     this.#edges = edges
+    this.#grace = new GracePeriods(edges.gracePeriodMs ?? 0)
     edges.leadership?.onChange(() => this.#endTerm())
   }
 
@@ -58,6 +66,11 @@ export class Controller implements ProcessComponent {
       decisions: this.#plan?.decisions.filter(({ fresh }) => fresh.length > 0) ?? [],
     }
     this.#last.forgetTimes()
+    this.#grace = new GracePeriods(this.#edges.gracePeriodMs ?? 0)
+  }
+
+  onChange(dirty: () => void): void {
+    this.#dirty = dirty
   }
 
   plan(): ControllerPlan | undefined {
@@ -82,7 +95,11 @@ export class Controller implements ProcessComponent {
       previous: this.#previous,
       memo: this.#memo,
       last: this.#last,
+      grace: this.#grace,
     })
+    const { dueAt } = this.#grace
+    clearTimeout(this.#timer)
+    if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - world.now).unref()
     const previous = this.#plan
     this.#plan = plan
     this.#previous = plan

@@ -5,10 +5,10 @@ import type { Service } from '../api/core.ts'
 import { hasServedClass } from '../config/world.ts'
 import { type Address, parseAddress, sameAddresses } from '../net/address.ts'
 import {
-  describeNotHeld,
   type PoolIndex,
   poolHolding,
   poolHoldingAll,
+  whyNotHeld,
   whyPoolRejects,
 } from './pool-index.ts'
 import type { AddressCause, ControllerReason } from './reasons.ts'
@@ -74,7 +74,16 @@ export function addressStateOf(
     const cause = because('poolRefused', `"${pool}"`)
     return { kind: 'holder', addresses: held, pool, cause, wants: 'nothing' }
   }
-  if (context.index.byName.size === 0) return release('noPools')
+  if (context.index.byName.size === 0) {
+    const cause = whyNoPools(context)
+    // As a seeker it may keep its addresses for the grace period.
+    return familiesOfAddresses(held)
+      ? seeker(
+          held.map((at) => at.text),
+          cause,
+        )
+      : { kind: 'release', cause }
+  }
   if (request.clusterIPs === 0) return release('noClusterIP')
   if (request.policy === 'RequireDualStack' && request.clusterIPs < 2) {
     return release('notEnoughClusterIPs')
@@ -83,7 +92,14 @@ export function addressStateOf(
   if (held.length < texts.length || !familiesOfAddresses(held)) {
     return seeker(texts, because('invalidStatus', texts.join(', ')))
   }
-  return holding(request, held, context.index)
+  return holding(request, held, context.index, annotations[ALLOCATED_FROM_POOL])
+}
+
+export const whyNoPools = ({
+  rejectedPools,
+}: Pick<AllocationContext, 'rejectedPools'>): AddressCause => {
+  const [name] = rejectedPools
+  return name === undefined ? because('noPools') : because('poolInvalid', `"${name}"`)
 }
 
 /** The addresses in the status. Entries with a host name only do not come from Ferrule. */
@@ -110,6 +126,7 @@ function holding(
   request: AddressRequest,
   held: readonly Address[],
   index: PoolIndex,
+  allocatedFrom: string | undefined,
 ): AddressState {
   const texts = held.map((at) => at.text)
   const lose = (reason: ControllerReason, detail = texts.join(', ')) =>
@@ -122,24 +139,22 @@ function holding(
   const addresses = held.filter((at) => request.families?.some((family) => family === at.family))
   if (addresses.length === 0) return lose('otherFamily')
   const pool = poolHoldingAll(index, addresses)
-  if (!pool) {
-    const apart = addresses.every((at) => poolHolding(index, at))
-    return apart
-      ? lose('addressesOfTwoPools')
-      : lose('addressNotInPool', describeNotHeld(index, addresses))
+  // The wishes of the Service come first, because they need no grace period.
+  const { wanted } = request
+  if (!('because' in wanted) && wanted.length > 0 && !sameAddresses(wanted, addresses)) {
+    return lose('otherAddressWanted', wanted.map((at) => at.text).join(', '))
   }
+  const namesOtherPool = request.pool !== '' && request.pool !== pool?.name
+  if (namesOtherPool && request.pool !== allocatedFrom && index.byName.has(request.pool)) {
+    return lose('otherPoolWanted', `"${request.pool}"`)
+  }
+  if (!pool) return seeker(texts, whyNotHeld(index, addresses))
   const misfit = whyPoolRejects(pool, request)
   if (misfit) return lose(misfit, `pool "${pool.name}", ${texts.join(', ')}`)
-  if (request.pool !== '' && request.pool !== pool.name) {
-    return lose('otherPool', `"${request.pool}" instead of "${pool.name}"`)
-  }
+  if (namesOtherPool) return lose('otherPool', `"${request.pool}" instead of "${pool.name}"`)
   const holder = { kind: 'holder', addresses, pool: pool.name, wants: 'nothing' } as const
-  const { wanted } = request
   if ('because' in wanted) return { ...holder, cause: wanted }
-  if (wanted.length > 0) {
-    const same = sameAddresses(wanted, addresses)
-    return same ? holder : lose('otherAddressWanted', wanted.map((at) => at.text).join(', '))
-  }
+  if (wanted.length > 0) return holder
   const given = familiesOfAddresses(addresses)
   if (!given || sameFamilies(given, request.families)) return holder
   const enough = request.policy === 'PreferDualStack'

@@ -10,6 +10,8 @@ import { type AddressRequest, addressRequestOf } from './request.ts'
 const inventoryOf = (...pools: IpAddressPool[]): AddressInventory => ({
   index: indexPools(world(pools).config.pools),
   ledger: emptyLedger(),
+  rejectedPools: new Set(),
+  deletedPools: new Set(),
 })
 
 interface Given {
@@ -72,7 +74,7 @@ test('a pool with avoidBuggyIPs neither gives .0 and .255 nor accepts them on re
   )
   assert.deepEqual(takeAll(inventory, {}, { wants: '1.2.3.255' }, {}, {}), [
     '1.2.3.254',
-    'addressNotInPool',
+    'addressExcluded',
     '1.2.4.1',
     'noPoolFits',
   ])
@@ -216,8 +218,14 @@ test('the reason for an address in use names the other Service and the conflict'
     const answer = allocate(inventory, asked)
     return isAllocation(answer) ? 'given' : answer.detail
   }
-  assert.equal(why({}), '1.0.0.0 by default/s0: both need the annotation allow-shared-ip')
-  assert.equal(why({ key: 'x' }), '1.0.0.0 by default/s0: their values of allow-shared-ip differ')
+  assert.equal(
+    why({}),
+    '1.0.0.0 by default/s0: both use port TCP/80, and both need the annotation allow-shared-ip',
+  )
+  assert.equal(
+    why({ key: 'x' }),
+    '1.0.0.0 by default/s0: both use port TCP/80, and their values of allow-shared-ip differ',
+  )
   assert.equal(why({ key: 'k', ports: [443] }), '1.0.0.0 by default/s1: both use port TCP/443')
   assert.equal(why({ key: 'k', ports: [8080] }), 'given')
 })

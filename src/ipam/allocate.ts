@@ -3,6 +3,7 @@
 import type { Pool } from '../config/config.ts'
 import { didYouMean } from '../config/nearest.ts'
 import type { Address, Family } from '../net/address.ts'
+import { whyNoPools } from './address-state.ts'
 import {
   type AddressConflict,
   type AddressLedger,
@@ -11,12 +12,13 @@ import {
   findShared,
 } from './ledger.ts'
 import {
-  describeNotHeld,
+  hasFamily,
   type PoolIndex,
   type PoolMisfit,
   poolHolding,
   poolHoldingAll,
   priorityOfPool,
+  whyNotHeld,
   whyPoolRejects,
 } from './pool-index.ts'
 import type { AddressCause, ControllerReason } from './reasons.ts'
@@ -32,6 +34,8 @@ import {
 export type PoolReason =
   | PoolMisfit
   | 'notAutomatic'
+  | 'poolInvalid'
+  | 'poolDeleted'
   | 'noSuchFamily'
   | 'exhausted'
   | 'allExcluded'
@@ -63,13 +67,24 @@ const reject = (
 ): AllocationRejection => ({ because, detail, considered })
 
 /** The caller adds a `subject`, because the detail names another Service, which may change. */
-export const addressInUse = ({ address: { text }, with: user, why }: AddressConflict) =>
-  ({ because: 'addressInUse', detail: `${text} by ${user}: ${why}` }) as const
+export const addressInUse = ({
+  address,
+  with: user,
+  because,
+  why,
+}: AddressConflict): AddressCause => ({
+  because,
+  detail: `${address.text} by ${user}: ${why}`,
+})
 
 /** The pools, and the addresses in use so far in this pass. */
 export interface AddressInventory {
   readonly index: PoolIndex
   readonly ledger: AddressLedger
+  /** Names of pools that are missing in the index because they have a problem. */
+  readonly rejectedPools: ReadonlySet<string>
+  /** Names of pools in the index that give no new address. */
+  readonly deletedPools: ReadonlySet<string>
 }
 
 export function allocate(
@@ -77,6 +92,7 @@ export function allocate(
   request: AddressRequest,
 ): Allocation | AllocationRejection {
   const { families, wanted } = request
+  if (inventory.index.byName.size === 0) return { ...whyNoPools(inventory), considered: [] }
   if (!families) return reject('unknownFamily')
   if ('because' in wanted) return reject(wanted.because, wanted.detail)
   if (wanted.length > 0) return takeWanted(inventory, request, families, wanted)
@@ -106,21 +122,16 @@ function takeWanted(
 
 /** Exactly these addresses, or the reason why the Service cannot have them. */
 export function allocateExactly(
-  { index, ledger }: AddressInventory,
+  { index, ledger, deletedPools }: AddressInventory,
   request: AddressRequest,
   addresses: readonly Address[],
 ): Allocation | AllocationRejection {
   const pool = poolHoldingAll(index, addresses)
   const list = addresses.map((at) => at.text).join(', ')
-  if (!pool) {
-    const all = addresses.every((at) => poolHolding(index, at))
-    return all
-      ? reject('addressesOfTwoPools', list)
-      : reject('addressNotInPool', describeNotHeld(index, addresses))
-  }
-  const misfit = whyPoolRejects(pool, request)
+  if (!pool) return { ...whyNotHeld(index, addresses), considered: [] }
+  const misfit = deletedPools.has(pool.name) ? 'poolDeleted' : whyPoolRejects(pool, request)
   if (misfit) {
-    const considered = [{ pool: pool.name, because: misfit }]
+    const considered: ConsideredPool[] = [{ pool: pool.name, because: misfit }]
     return reject(misfit, `pool "${pool.name}" holds ${list}`, considered)
   }
   for (const at of addresses) {
@@ -152,6 +163,7 @@ function fromNamedPool(
   families: Families,
 ): Allocation | AllocationRejection {
   const pool = inventory.index.byName.get(request.pool)
+  if (inventory.rejectedPools.has(request.pool)) return reject('poolInvalid', `"${request.pool}"`)
   if (!pool) {
     const names = [...inventory.index.byName.keys()]
     const detail = `"${request.pool}"${didYouMean(request.pool, names)}`
@@ -189,10 +201,14 @@ function fromAnyPool(
     considered.push(...best.considered)
   }
   for (const pool of inventory.index.byName.values()) {
-    if (!pool.autoAssign) considered.push({ pool: pool.name, because: 'notAutomatic' })
+    if (pool.autoAssign) continue
+    // Naming the pool helps only if nothing else is against it.
+    const lacksFamily = !families.some((family) => hasFamily(pool, family))
+    const because = whyPoolRejects(pool, request) ?? (lacksFamily ? 'noSuchFamily' : 'notAutomatic')
+    considered.push({ pool: pool.name, because })
   }
-  const detail = considered.length === 0 ? 'there is no pool' : ''
-  return reject('noPoolFits', detail, considered)
+  for (const pool of inventory.rejectedPools) considered.push({ pool, because: 'poolInvalid' })
+  return reject('noPoolFits', '', considered)
 }
 
 /** Among pools of equal priority, puts those first where the Service can share an address in use. */
@@ -241,22 +257,26 @@ function bestOf(
   return single ?? reject('noPoolFits', '', considered)
 }
 
-const find = (
-  { ledger }: AddressInventory,
+function find(
+  { ledger, deletedPools }: AddressInventory,
   pool: Pool,
   family: Family,
   { terms }: AddressRequest,
-) => findShared(ledger, pool, family, terms) ?? findFree(ledger, pool, family)
+): Address | undefined {
+  if (deletedPools.has(pool.name)) return undefined
+  return findShared(ledger, pool, family, terms) ?? findFree(ledger, pool, family)
+}
 
 function whyMissing(
-  { index }: AddressInventory,
+  { index, deletedPools }: AddressInventory,
   pool: Pool,
   families: Families,
   found: readonly Address[],
   { policy }: AddressRequest,
-): 'noSuchFamily' | 'exhausted' | 'allExcluded' | 'onlyOneFamily' {
+): PoolReason {
+  if (deletedPools.has(pool.name)) return 'poolDeleted'
   const missing = families.filter((family) => !found.some((at) => at.family === family))
-  const has = (family: Family) => pool.blocks.some((block) => block.prefixes[0]?.family === family)
+  const has = (family: Family) => hasFamily(pool, family)
   // One address is enough with PreferDualStack, so a pool of one family could have served it.
   if (policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)) {
     const isEmpty = missing.every((family) => index.capacity.get(pool.name)?.[family] === 0n)

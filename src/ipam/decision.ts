@@ -2,6 +2,7 @@
 // rules, because events, status page, metrics and `explain` read decisions only.
 import { deprecatedAnnotations } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
+import { byKey, placeOf } from '../config/incremental/sorted-lists.ts'
 import type { AddressLoss } from './address-state.ts'
 import type { ConsideredPool } from './allocate.ts'
 import { type AddressCause, type ControllerReason, controllerSentence } from './reasons.ts'
@@ -35,6 +36,15 @@ export interface ServiceDecision extends Partial<ExplainedReason> {
   readonly terms: string
   /** Its annotations with the deprecated prefix. */
   readonly deprecated: readonly string[]
+}
+
+/** `decisions` are sorted by key. */
+export function decisionAt(
+  decisions: readonly ServiceDecision[],
+  key: string,
+): ServiceDecision | undefined {
+  const found = decisions[placeOf({ key }, decisions, byKey)]
+  return found?.key === key ? found : undefined
 }
 
 /** A sentence in a log, an event or a headline has no room for more pools. */

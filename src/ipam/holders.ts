@@ -4,7 +4,7 @@ import { compareText } from '../config/problem.ts'
 import type { Address } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
 import { type AddressInventory, addressInUse } from './allocate.ts'
-import { identityOf, type ServiceDecision } from './decision.ts'
+import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
 import type { LastAddresses } from './last-addresses.ts'
 import { claim, findConflict } from './ledger.ts'
 import {
@@ -96,21 +96,24 @@ function inClaimOrder(
   table: Table,
   { previous, last, now }: ClaimHistory,
 ): readonly ServiceCase[] {
-  if (disputes.length === 0) return disputes
-  const decisions = new Map(previous.map((decision) => [decision.identity, decision]))
   const claimedAt = (serviceCase: ServiceCase): number => {
     const { service, request } = serviceCase
-    const before = decisions.get(identityOf(service))
+    const named = decisionAt(previous, request.key)
+    const before = named?.identity === identityOf(service) ? named : undefined
     const held = table.contested(serviceCase)
+    const hasHeld = (addresses: readonly string[] = []) =>
+      addresses.some((address) => held.includes(address))
+    // The loser of the last plan stays the loser.
+    if (before?.because === 'gracePeriod' || hasHeld(before?.lost?.addresses)) return now + 2
     if (!before || !held.every((address) => before.addresses.includes(address))) {
       // An earlier leader may have served it unseen, unless the last plan knew its status. Timestamps are rounded down.
       const createdAt = Date.parse(service.metadata.creationTimestamp ?? '') + 1000
       return before?.fresh.length === 0 || !(createdAt < now) ? now + 1 : createdAt
     }
     if (before.terms !== printSharingTerms(request.terms)) return now + 1
-    // The last plan did not see its address in the status yet.
-    const isUnseen = before.fresh.some((address) => held.includes(address))
-    return last?.givenAt(request.key, held, now) ?? (isUnseen ? now + 2 : Number.MIN_SAFE_INTEGER)
+    // The status did not show a fresh address yet.
+    const withoutTime = hasHeld(before.fresh) ? now + 2 : Number.MIN_SAFE_INTEGER
+    return last?.givenAt(request.key, held, now) ?? withoutTime
   }
   const ranked = disputes.map((dispute) => ({ dispute, at: claimedAt(dispute) }))
   ranked.sort((a, b) => a.at - b.at || bySeniority(a.dispute, b.dispute))

@@ -2,9 +2,8 @@
 // them again if they are free: its pool was away, its type was changed for a moment, or it was deleted and created again.
 // Also remembers when the controller gave them, in case another Service turns out to have had them before.
 
-import { listChange, placeOf } from '../config/incremental/sorted-lists.ts'
-import { compareText } from '../config/problem.ts'
-import type { ServiceDecision } from './decision.ts'
+import { listChange } from '../config/incremental/sorted-lists.ts'
+import { decisionAt, type ServiceDecision } from './decision.ts'
 
 /** More Services than this lose their addresses only when everything is deleted. */
 const GONE_MAX = 10_000
@@ -14,9 +13,6 @@ const GIVEN_MS = 60_000
 
 type Decisions = readonly ServiceDecision[]
 
-const byKey = (a: { readonly key: string }, b: { readonly key: string }): number =>
-  compareText(a.key, b.key)
-
 export class LastAddresses {
   #decisions: Decisions = []
   /** Services that have no address now, by key. The one that lost its addresses last comes last. */
@@ -25,8 +21,7 @@ export class LastAddresses {
   readonly #given = new Map<string, { readonly fresh: readonly string[]; readonly at: number }>()
 
   of(key: string): readonly string[] {
-    const last = this.#decisions[placeOf({ key }, this.#decisions, byKey)]
-    const addresses = last?.key === key ? last.addresses : []
+    const addresses = decisionAt(this.#decisions, key)?.addresses ?? []
     return addresses.length > 0 ? addresses : (this.#gone.get(key) ?? [])
   }
 

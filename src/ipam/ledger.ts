@@ -6,7 +6,7 @@ import { compareText } from '../config/problem.ts'
 import { type Address, addressOf, type Family } from '../net/address.ts'
 import { lastBits } from '../net/prefix.ts'
 import { isBuggy } from './pool-index.ts'
-import { type SharingTerms, whyNotShared } from './sharing.ts'
+import { type SharingObstacle, type SharingTerms, whyNotShared } from './sharing.ts'
 
 export interface AddressUser {
   /** `namespace/name` of the Service. */
@@ -61,6 +61,7 @@ export interface AddressConflict {
   readonly address: Address
   /** The Service that uses the address; of several, the first by name. */
   readonly with: string
+  readonly because: SharingObstacle
   readonly why: string
 }
 
@@ -73,18 +74,19 @@ export function findConflict(
   const used = ledger[address.family].get(address.bits)
   if (!used || fits(used, user.terms)) return undefined
   const conflicts = used.users.flatMap(({ key, terms }) => {
-    const why = whyNotShared(terms, user.terms)
-    return why === undefined ? [] : [{ address, with: key, why }]
+    const obstacle = whyNotShared(terms, user.terms)
+    return obstacle ? [{ address, with: key, ...obstacle }] : []
   })
   // The first by name, not by time: the next pass may claim in another order, and the reason must not change.
   return conflicts.reduce((a, b) => (a.with <= b.with ? a : b))
 }
 
-/** All users of an address have equal terms except for their ports, so comparing with one is enough. */
+/** All users of an address have equal terms except for their ports. Only the last ones may differ, in a grace period. */
 function fits(used: UsedAddress, terms: SharingTerms): boolean {
   const [first, second] = used.users
   if (first && whyNotShared(first.terms, terms) !== undefined) return false
   if (!second) return true
+  if (whyNotShared(used.users.at(-1)!.terms, terms) !== undefined) return false
   used.ports ??= portsOf(used.users)
   return !terms.ports.some((port) => used.ports?.has(port))
 }
@@ -113,9 +115,9 @@ export function claim(
   }
 }
 
-/** Takes back what was claimed since the last `keepClaims`. */
-export function undoClaims(ledger: AddressLedger): void {
-  for (const claim of ledger.recent.splice(0).reverse()) release(ledger, claim, claim.user)
+/** Takes back what was claimed since the last `keepClaims`, except for the first `kept` claims. */
+export function undoClaims(ledger: AddressLedger, kept = 0): void {
+  for (const claim of ledger.recent.splice(kept).reverse()) release(ledger, claim, claim.user)
 }
 
 /** `undoClaims` leaves all claims up to now as they are. */

@@ -4,6 +4,7 @@ import { matchesAny } from '../api/fields/selector.ts'
 import type { Pool, PoolPinning } from '../config/config.ts'
 import { type Address, type Family, widthOf } from '../net/address.ts'
 import { lastBits, type Prefix } from '../net/prefix.ts'
+import type { AddressCause } from './reasons.ts'
 import type { AddressRequest } from './request.ts'
 
 interface Span {
@@ -56,14 +57,19 @@ export function poolHolding(index: PoolIndex, at: Address): Pool | undefined {
   return pool?.avoidBuggyIPs && isBuggy(at) ? undefined : pool
 }
 
-/** Names addresses that no pool holds, and the pool that excludes one of them. */
-export function describeNotHeld(index: PoolIndex, addresses: readonly Address[]): string {
-  const list = addresses.map((at) => at.text).join(', ')
-  const excluded = addresses.find((at) => poolAround(index, at) && !poolHolding(index, at))
-  if (!excluded) return list
-  const pool = poolAround(index, excluded)!.name
-  return `${list}; avoidBuggyIPs of pool "${pool}" excludes ${excluded.text}`
+/** Why no single pool holds all these addresses. */
+export function whyNotHeld(index: PoolIndex, addresses: readonly Address[]): AddressCause {
+  const detail = addresses.map((at) => at.text).join(', ')
+  const outside = addresses.find((at) => !poolHolding(index, at))
+  if (!outside) return { because: 'addressesOfTwoPools', detail }
+  const pool = poolAround(index, outside)
+  if (!pool) return { because: 'addressNotInPool', detail }
+  const why = `avoidBuggyIPs of pool "${pool.name}" excludes ${outside.text}`
+  return { because: 'addressExcluded', detail: `${detail}; ${why}` }
 }
+
+export const hasFamily = ({ blocks }: Pool, family: Family): boolean =>
+  blocks.some((block) => block.prefixes[0]?.family === family)
 
 function poolAround(index: PoolIndex, at: Address): Pool | undefined {
   const spans = index.spans[at.family]

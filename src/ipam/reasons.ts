@@ -5,18 +5,28 @@ export const CONTROLLER_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
   noPools: 'there is no address pool; create an IPAddressPool',
   poolRefused: 'its pool is invalid at the moment; the Service keeps its address',
+  poolInvalid: 'the pool is invalid; "ferrule check" shows its mistake',
+  poolDeleted: 'the pool is deleted, and gives no new address',
+  gracePeriod: 'the Service keeps its address for the grace period',
   noClusterIP: 'the Service has no cluster address yet',
   notEnoughClusterIPs:
     'ipFamilyPolicy is RequireDualStack, but the Service does not have two cluster addresses',
   unknownFamily: 'the cluster addresses of the Service do not show its IP family',
   invalidStatus: 'its status must have one address, or one of each IP family',
   otherFamily: 'its address is not of the IP family of the Service',
+  needsBothFamilies:
+    'ipFamilyPolicy is RequireDualStack, and its pool has no second address for it',
   otherAddressWanted: 'the Service asks for another address',
+  otherPoolWanted: 'the Service asks for another pool',
   invalidRequest: 'the requested address is not valid',
+  requestedTwice: 'the Service requests its address in two places',
   requestedFamily: 'the requested addresses are not of the IP families of the Service',
   addressNotInPool: 'no pool contains the address',
+  addressExcluded: 'the pool leaves the address out',
   addressesOfTwoPools: 'the two addresses belong to different pools',
   addressInUse: 'the address is in use',
+  sharedPortInUse: 'Services with a common port cannot share the address',
+  sharedPolicyDiffers: 'Services whose traffic goes to different nodes cannot share the address',
   unknownPool: 'the pool that the annotation names does not exist',
   otherPool: 'the address does not belong to the pool that the annotation names',
   noPoolFits: 'no pool has an address for the Service',
@@ -30,6 +40,13 @@ export const CONTROLLER_REASONS = {
 } as const satisfies Record<string, string>
 
 export type ControllerReason = keyof typeof CONTROLLER_REASONS
+
+/** With these reasons a Service loses its address because it asks for another one. */
+export const ASKED_FOR: ReadonlySet<ControllerReason> = new Set([
+  'otherAddressWanted',
+  'otherPoolWanted',
+  'otherFamily',
+])
 
 /** A reason as it applies to one Service. */
 export interface AddressCause {

@@ -79,9 +79,9 @@ const invalid = (detail: string): AddressCause => ({ because: 'invalidRequest', 
 function wantedAddresses({ metadata, spec }: Service): readonly Address[] | AddressCause {
   const annotated = userAnnotation(metadata.annotations, LOAD_BALANCER_IPS) ?? ''
   if (annotated !== '' && spec.loadBalancerIP !== '') {
-    return invalid(
-      'spec.loadBalancerIP and the annotation loadBalancerIPs are both set; keep one of them',
-    )
+    const detail =
+      'spec.loadBalancerIP and the annotation loadBalancerIPs are both set; keep one of them'
+    return { because: 'requestedTwice', detail }
   }
   const written = annotated === '' ? spec.loadBalancerIP : annotated
   if (written === '') return []

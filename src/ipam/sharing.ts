@@ -27,13 +27,29 @@ export function sharingTermsOf({ metadata, spec }: Service): SharingTerms {
   }
 }
 
-/** Why two Services cannot share an address; undefined when they can. */
-export function whyNotShared(a: SharingTerms, b: SharingTerms): string | undefined {
-  if (a.sharing === '' || b.sharing === '') return 'both need the annotation allow-shared-ip'
-  if (a.sharing !== b.sharing) return 'their values of allow-shared-ip differ'
-  if (a.backend !== b.backend) return 'their externalTrafficPolicy or pod selectors differ'
+export type SharingObstacle = 'addressInUse' | 'sharedPolicyDiffers' | 'sharedPortInUse'
+
+/** Why two Services cannot share an address; undefined when they can. `why` names everything that has to change. */
+export function whyNotShared(
+  a: SharingTerms,
+  b: SharingTerms,
+): { readonly because: SharingObstacle; readonly why: string } | undefined {
   const port = a.ports.find((port) => b.ports.includes(port))
-  return port === undefined ? undefined : `both use port ${port}`
+  const whyNoKey = whyKeysDiffer(a.sharing, b.sharing)
+  const isBackendSame = a.backend === b.backend
+  if (!whyNoKey && isBackendSame && port === undefined) return undefined
+  const why = [
+    port && `both use port ${port}`,
+    !isBackendSame && 'their externalTrafficPolicy or pod selectors differ',
+    whyNoKey,
+  ]
+  const because = whyNoKey ? 'addressInUse' : port ? 'sharedPortInUse' : 'sharedPolicyDiffers'
+  return { because, why: why.filter(Boolean).join(', and ') }
+}
+
+function whyKeysDiffer(a: string, b: string): string | undefined {
+  if (a === '' || b === '') return 'both need the annotation allow-shared-ip'
+  return a === b ? undefined : 'their values of allow-shared-ip differ'
 }
 
 export const printSharingTerms = (terms: SharingTerms): string =>

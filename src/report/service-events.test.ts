@@ -28,6 +28,11 @@ for (const [title, given, expected] of [
   [
     'an address outside all pools is replaced',
     service('web', {}, { ips: ['8.8.8.8'] }),
+    ['Warning ClearAssignment', 'Normal IPAllocated'],
+  ],
+  [
+    'a Service asks for another address',
+    service('web', { loadBalancerIP: '1.2.3.1' }, { ips: ['1.2.3.0'] }),
     ['Normal ClearAssignment', 'Normal IPAllocated'],
   ],
   [
@@ -97,13 +102,13 @@ test('a failure causes another event when its cause changes, and so does the lat
 
 test('the message names the address with its pool, or the Service that uses the address', () => {
   const [web, db] = [
-    service('web', {}, { created: 1 }),
+    service('web', { loadBalancerIP: '1.2.3.0' }, { created: 1 }),
     service('db', { loadBalancerIP: '1.2.3.0' }, { created: 2 }),
   ]
   assert.deepEqual(
     serviceEvents(undefined, plan([P, web, db])).map((one) => `${one.key}: ${one.message}`),
     [
-      'default/db: "default/db": the address is in use: 1.2.3.0 by default/web: both need the annotation allow-shared-ip',
+      'default/db: "default/db": the address is in use: 1.2.3.0 by default/web: both use port TCP/80, and both need the annotation allow-shared-ip',
       'default/web: the Service gets the address 1.2.3.0 from pool "p"',
     ],
   )
@@ -129,7 +134,7 @@ test('events report that a deleted pool took the address, and that a new pool ga
   const first = planController(given)
   const gone = { ...withAddressesGiven(given, first), config: world([]).config }
   const second = planController(gone, { previous: first })
-  assert.deepEqual(eventsOf(first, second), ['Warning AllocationFailed'])
+  assert.deepEqual(eventsOf(first, second), ['Warning ClearAssignment', 'Warning AllocationFailed'])
   const back = { ...withAddressesGiven(gone, second), config: world([D]).config }
   assert.deepEqual(eventsOf(second, planController(back, { previous: second })), [
     'Normal IPAllocated',

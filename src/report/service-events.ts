@@ -3,7 +3,7 @@
 
 import { listChange } from '../config/incremental/sorted-lists.ts'
 import { type ExplainedReason, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
-import type { ControllerReason } from '../ipam/reasons.ts'
+import { ASKED_FOR, type ControllerReason } from '../ipam/reasons.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 
 export interface ServiceEvent {
@@ -66,7 +66,8 @@ function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {
   if (!lost) return []
   if (lost.because === 'invalidStatus') return [warning('nolbIPsIPFamily', lost.sentence)]
   const message = `"${key}" loses the address ${lost.addresses.join(', ')}, and the controller looks for another one: ${lost.sentence}`
-  return [normal('ClearAssignment', message, `${lost.addresses} ${causeOf(lost)}`)]
+  const event = ASKED_FOR.has(lost.because) ? normal : warning
+  return [event('ClearAssignment', message, `${lost.addresses} ${causeOf(lost)}`)]
 }
 
 function addressEvents({ addresses, fresh, pool }: ServiceDecision): EventWithCause[] {
@@ -84,6 +85,7 @@ const SILENT: readonly ControllerReason[] = ['notLoadBalancer', 'noClusterIP', '
 const EVENT_BESIDE_ADDRESS: Partial<Record<ControllerReason, string>> = {
   unknownFamily: 'noclusterIPsIPFamily',
   invalidRequest: 'LoadBalancerFailed',
+  requestedTwice: 'LoadBalancerFailed',
 }
 
 function causeEvents(decision: ServiceDecision): EventWithCause[] {
@@ -93,6 +95,7 @@ function causeEvents(decision: ServiceDecision): EventWithCause[] {
   if (because === 'notEnoughClusterIPs') return [warning('not enough clusterips', sentence)]
   const cause = because === 'noPoolFits' ? sentence : causeOf(decision)
   const content = [`"${key}": ${sentence}`, cause] as const
+  if (because === 'gracePeriod') return [normal('AddressKept', ...content)]
   if (addresses.length === 0) return [warning('AllocationFailed', ...content)]
   const reason = EVENT_BESIDE_ADDRESS[because]
   return [reason ? warning(reason, ...content) : normal('AdditionalAssignFailed', ...content)]

@@ -9,6 +9,7 @@ import type { Service } from '../../api/core.ts'
 import type { AnyObject } from '../../api/kinds.ts'
 import { refOf } from '../../config/parse.ts'
 import type { World } from '../../config/world.ts'
+import { GracePeriods } from '../../ipam/grace-periods.ts'
 import { LastAddresses } from '../../ipam/last-addresses.ts'
 import { sharingTermsOf, whyNotShared } from '../../ipam/sharing.ts'
 import type { ObjectChange } from '../../kube/source.ts'
@@ -191,17 +192,22 @@ test('after random changes, the plan equals that of a controller which begins an
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
       const memo = new ControllerMemo()
       const [last, lastAnew] = [new LastAddresses(), new LastAddresses()]
+      const [grace, graceAnew] = [new GracePeriods(3), new GracePeriods(3)]
+      let now = 0
       let previous: ControllerPlan | undefined
       const pools = POOLS.filter((one) => 'metadata' in one).map(changeOf)
-      for (const changes of [pools, ...rounds]) {
+      for (const changes of [pools, ...rounds, [], [], []]) {
         snapshot.update(changes)
-        const w = snapshot.world(0)
-        const plan = planController(w, { previous, memo, last })
-        assert.deepEqual(plan, planController(w, { previous, last: lastAnew }))
+        const w = snapshot.world(now++)
+        const plan = planController(w, { previous, memo, last, grace })
+        assert.deepEqual(plan, planController(w, { previous, last: lastAnew, grace: graceAnew }))
+        const decisions = plan.decisions.filter(({ because }) => because !== 'gracePeriod')
+        assertValid(w, { ...plan, decisions })
         previous = plan
         const given = withAddressesGiven(w, plan).services
         snapshot.update(plan.writes.map(({ key }) => changeOf(given.get(key)!)))
       }
+      assert.equal(grace.dueAt, undefined, 'every grace period has ended')
     }),
     { numRuns: RUNS },
   )

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Given, pool, rejection, service, world } from '../../../test/support/build.ts'
+import {
+  type Given,
+  namespace,
+  pool,
+  rejection,
+  service,
+  world,
+} from '../../../test/support/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import { GracePeriods } from '../../ipam/grace-periods.ts'
 import { LastAddresses } from '../../ipam/last-addresses.ts'
 import {
   ControllerMemo,
@@ -72,7 +80,7 @@ for (const [title, given, expected] of [
   [
     'the spec and an annotation request the same address',
     service('web', { loadBalancerIP: '1.2.3.1' }, { annotations: wants('1.2.3.1') }),
-    'invalidRequest',
+    'requestedTwice',
   ],
   [
     'an IPv6 Service requests an IPv4 address',
@@ -230,7 +238,7 @@ for (const [title, given, expected, lost] of [
     'an address outside the named pool is replaced',
     service('web', {}, { ips: ['1.2.3.0'], annotations: inPool('pool2') }),
     '3.4.5.6',
-    'otherPool',
+    'otherPoolWanted',
   ],
   [
     'an address other than the requested one is replaced',
@@ -567,10 +575,15 @@ const using = (name: string, created: number, ip = '1.2.3.0') =>
 
 /** Plans one world after the other, as a running controller does. */
 function running() {
-  const memory = { memo: new ControllerMemo(), last: new LastAddresses() }
+  const memory = {
+    memo: new ControllerMemo(),
+    last: new LastAddresses(),
+    grace: new GracePeriods(10_000),
+  }
   let previous: ControllerPlan | undefined
-  return (seconds: number, given: readonly Given[]) => {
-    previous = plan(given, { ...memory, previous }, { now: Date.UTC(2026, 0, 1, 0, 0, seconds) })
+  return (seconds: number, given: readonly Given[], deleted: readonly string[] = []) => {
+    const made = world(given, { now: Date.UTC(2026, 0, 1, 0, 0, seconds) })
+    previous = planController({ ...made, deletedPools: new Set(deleted) }, { ...memory, previous })
     return previous
   }
 }
@@ -600,3 +613,198 @@ test('an older Service cannot take a new address by copying it into its status',
   const result = pass(101, [...POOLS, using('given', 10), using('other', 5)])
   assert.deepEqual(outcome(result), { given: '1.2.3.0', other: '1.2.3.1' })
 })
+
+const SPARE = pool('spare', ['9.9.9.0/24', '9000::/120'])
+const lan = (spec = {}) => pool('lan', { addresses: ['1.2.3.0/30'], ...spec })
+const SHRUNK = lan({ addresses: ['1.2.3.2/31'] })
+const MOVED = pool('moved', ['1.2.3.0/31'])
+const onLan = (name: string, spec = {}, annotations = {}, labels = {}) =>
+  service(name, spec, { ips: ['1.2.3.0'], annotations: { ...from('lan'), ...annotations }, labels })
+const tcp = (spec = {}, key = 'k') => onLan('web', { ports: [80], ...spec }, shares(key))
+const udp = (spec = {}, key = 'k') => onLan('z', { ports: [81], ...spec }, shares(key))
+const forLabel = (tier: string) =>
+  lan({ serviceAllocation: { serviceSelectors: [{ matchLabels: { tier } }] } })
+const forTeam = (team: string) =>
+  lan({ serviceAllocation: { namespaceSelectors: [{ matchLabels: { team } }] } })
+const WEB = onLan('web')
+
+// Each row has the objects before a change, between its two writes, and after it.
+for (const [title, before, between, after] of [
+  [
+    'the traffic policy of sharing Services',
+    [lan(), tcp(), udp()],
+    [lan(), tcp(local('x')), udp()],
+    [lan(), tcp(local('x')), udp(local('x'))],
+  ],
+  [
+    'their selector',
+    [lan(), tcp(local('x')), udp(local('x'))],
+    [lan(), tcp(local('y')), udp(local('x'))],
+    [lan(), tcp(local('y')), udp(local('y'))],
+  ],
+  [
+    'their key',
+    [lan(), tcp(), udp()],
+    [lan(), tcp({}, 'n'), udp()],
+    [lan(), tcp({}, 'n'), udp({}, 'n')],
+  ],
+  [
+    'their ports',
+    [lan(), tcp(), udp()],
+    [lan(), tcp({ ports: [81] }), udp()],
+    [lan(), tcp({ ports: [81] }), udp({ ports: [80] })],
+  ],
+  ['two Services into one', [lan(), tcp(), udp()], [lan(), WEB, udp()], [lan(), WEB]],
+  ['the pool of a range', [lan(), WEB], [SHRUNK, WEB], [SHRUNK, MOVED, WEB]],
+  [
+    'a named pool, the pool first',
+    [lan(), onLan('web', {}, inPool('lan'))],
+    [SHRUNK, MOVED, onLan('web', {}, inPool('lan'))],
+    [SHRUNK, MOVED, onLan('web', {}, inPool('moved'))],
+  ],
+  [
+    'a named pool, the Service first',
+    [lan(), WEB],
+    [lan(), onLan('web', {}, inPool('moved'))],
+    [MOVED, onLan('web', {}, inPool('moved'))],
+  ],
+  [
+    'a label of the Service',
+    [forLabel('a'), onLan('web', {}, {}, { tier: 'a' })],
+    [forLabel('a'), onLan('web', {}, {}, { tier: 'b' })],
+    [forLabel('b'), onLan('web', {}, {}, { tier: 'b' })],
+  ],
+  [
+    'a label of the Namespace',
+    [forTeam('a'), namespace('default', { team: 'a' }), WEB],
+    [forTeam('b'), namespace('default', { team: 'a' }), WEB],
+    [forTeam('b'), namespace('default', { team: 'b' }), WEB],
+  ],
+  [
+    'the IP families',
+    [lan(), WEB],
+    [lan(), onLan('web', dual('RequireDualStack'))],
+    [lan({ addresses: ['1.2.3.0/30', '1000::/127'] }), onLan('web', dual('RequireDualStack'))],
+  ],
+] as [string, Given[], Given[], Given[]][]) {
+  test(`a change of ${title} moves the address only if its second write does not come`, () => {
+    for (const [last, keeps] of [
+      [after, true],
+      [between, false],
+    ] as const) {
+      const pass = running()
+      pass(0, [SPARE, ...before])
+      for (const second of [100, 109]) {
+        const waiting = pass(second, [SPARE, ...between])
+        assert.deepEqual([waiting.writes, decisionIn(waiting)?.because], [[], 'gracePeriod'])
+      }
+      // The write of the new address may take more than one pass.
+      for (const second of [110, 111]) {
+        const { addresses, lost } = decisionIn(pass(second, [SPARE, ...last]))!
+        assert.deepEqual([addresses.includes('1.2.3.0'), lost === undefined], [keeps, keeps])
+      }
+    }
+  })
+}
+
+for (const [title, changed] of [
+  ['names another address', onLan('web', {}, wants('9.9.9.9'))],
+  ['names another pool', onLan('web', {}, inPool('spare'))],
+  ['changes its IP family', onLan('web', v6)],
+  ['changes its type', onLan('web', { type: 'ClusterIP' })],
+] as const) {
+  test(`a Service that ${title} does not wait, not even in a grace period`, () => {
+    for (const pools of [
+      [SPARE, lan()],
+      [SPARE, SHRUNK],
+    ]) {
+      const pass = running()
+      pass(0, [...pools, WEB])
+      assert.ok(!decisionIn(pass(1, [...pools, changed]))?.addresses.includes('1.2.3.0'))
+    }
+  })
+}
+
+test('a new leader waits, too, but not for two Services that never shared their address', () => {
+  assert.deepEqual(running()(0, [lan(), tcp(local('x')), udp()]).writes, [])
+  assert.deepEqual(running()(0, [WEB]).writes, [])
+  assert.equal(outcome(running()(0, [lan(), WEB, onLan('z')])).z, '1.2.3.1')
+  const pass = running()
+  pass(0, [lan(), tcp()])
+  assert.equal(outcome(pass(1, [lan(), tcp(), udp({ ports: [80] })])).z, '1.2.3.1')
+})
+
+test('no other Service gets an address during its grace period', () => {
+  const next = service('next', {}, { labels: { tier: 'b' } })
+  assert.deepEqual(outcome(running()(0, [forLabel('b'), WEB, next])), {
+    next: '1.2.3.1',
+    web: '1.2.3.0',
+  })
+})
+
+test('a deleted pool gives no address, and its Services move when its own grace period ends', () => {
+  const pass = running()
+  const seekers = [
+    service('any'),
+    service('named', {}, { annotations: inPool('lan') }),
+    service('exact', {}, { annotations: wants('1.2.3.1') }),
+  ]
+  assert.deepEqual(outcome(pass(100, [lan(), SPARE, WEB, ...seekers], ['lan'])), {
+    any: '9.9.9.0',
+    exact: 'poolDeleted',
+    named: 'poolDeleted',
+    web: '1.2.3.0',
+  })
+  // A new pool with a part of its addresses ends the deleted one early.
+  const rest = [pool('part', ['1.2.3.2/31']), WEB]
+  assert.equal(outcome(pass(105, rest)).web, '1.2.3.0')
+  assert.equal(outcome(pass(110, rest)).web, '1.2.3.2')
+})
+
+const FIRST = pool('a', ['1.1.1.1/32', '1000::1/128'])
+const asking = (spec = {}, annotations = {}) => service('web', spec, { created: 2, annotations })
+
+// The Service `any` is older than `web`, and its first choice is the only address that `web` can have.
+for (const [title, older, given, expected] of [
+  ['names an address', {}, asking({}, wants('1.1.1.1')), ['2.2.2.2', '1.1.1.1']],
+  ['names a pool', {}, asking({}, inPool('a')), ['2.2.2.2', '1.1.1.1']],
+  ['needs both families', {}, asking(dual('RequireDualStack')), ['2.2.2.2', '1.1.1.1 1000::1']],
+  ['needs the second address of the other', dual(), asking(v6), ['1.1.1.1', '1000::1']],
+] as const) {
+  test(`a Service that ${title} goes before an older one that has a choice`, () => {
+    const any = service('any', older, { created: 1 })
+    const result = plan([FIRST, pool('b', ['2.2.2.2/32']), any, given])
+    assert.deepEqual(Object.values(outcome(result)), expected)
+  })
+}
+
+test('an older Service does not stay without an address for one that names a pool', () => {
+  const given = [FIRST, service('any', {}, { created: 1 }), asking({}, inPool('a'))]
+  assert.deepEqual(outcome(plan(given)), { any: '1.1.1.1', web: 'exhausted' })
+})
+
+test('a Service that names an address takes it neither from its user nor from a write under way', () => {
+  const pass = running()
+  const [any, named] = [service('any'), asking({}, wants('1.2.3.0'))]
+  pass(0, [lan(), any])
+  for (const other of [any, onLan('any')]) {
+    assert.deepEqual(outcome(pass(1, [lan(), other, named])), {
+      any: '1.2.3.0',
+      web: 'addressInUse',
+    })
+  }
+})
+
+const INVALID = rejection('IPAddressPool', 'bad', { addresses: ['7.7.7.7'] })
+const joining = (spec = {}) =>
+  service('web', spec, { annotations: { ...shares('k'), ...wants('1.2.3.0') } })
+
+for (const [expected, given] of [
+  ['poolInvalid', [...INVALID, service('web')]],
+  ['poolInvalid', [lan(), ...INVALID, asking({}, inPool('bad'))]],
+  ['sharedPortInUse', [lan(), udp(), joining({ ports: [81] })]],
+  ['sharedPolicyDiffers', [lan(), udp(), joining(local('x'))]],
+] as [string, Given[]][]) {
+  test(`the reason names the cause that the user must correct: ${expected}`, () =>
+    assert.equal(outcome(plan(given)).web, expected))
+}

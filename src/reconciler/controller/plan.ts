@@ -1,5 +1,5 @@
 // Pure. Plans the addresses of every Service, the reason when a Service has none, and the writes for both. Services
-// that have addresses keep them if they can. The others follow in the order of their creation. So the same world always
+// that have addresses keep them if they can. The others follow, those that name an address first. So the same world always
 // leads to the same plan, and no address moves without a cause.
 
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
@@ -12,12 +12,15 @@ import {
   type AddressInventory,
   type Allocation,
   addFamily,
+  addressInUse,
   allocate,
   allocateAgain,
   isAllocation,
 } from '../../ipam/allocate.ts'
-import type { ServiceDecision } from '../../ipam/decision.ts'
+import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
+import type { GracePeriods } from '../../ipam/grace-periods.ts'
 import {
+  type ClaimHistory,
   type HolderState,
   type ServiceOutcomes,
   settleHolders,
@@ -35,6 +38,7 @@ import {
   textsOfAddresses,
 } from '../../ipam/service-case.ts'
 import { ServiceTable } from '../../ipam/service-table.ts'
+import { serveInBestOrder } from '../../ipam/serving-order.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
@@ -59,6 +63,8 @@ export interface PreviousPass {
   readonly memo?: ControllerMemo
   /** The first choice of a Service without an address. */
   readonly last?: LastAddresses
+  /** Without it, a Service loses an address at once, so the plan shows the final result. */
+  readonly grace?: GracePeriods
 }
 
 /** Keeps results from pass to pass. */
@@ -70,24 +76,19 @@ export class ControllerMemo {
 
 export function planController(
   world: World,
-  { previous, memo = new ControllerMemo(), last }: PreviousPass = {},
+  { previous, memo = new ControllerMemo(), last, grace }: PreviousPass = {},
 ): ControllerPlan {
   const { table } = memo
   const index = memo.indexOf(world.config.pools)
-  table.update(world.services, allocationContextOf(world, index, memo))
-  const inventory: AddressInventory = { index, ledger: table.ledger }
+  const context = allocationContextOf(world, index, memo)
+  table.update(world.services, context)
+  const { deletedPools = new Set() } = world
+  const inventory: AddressInventory = { ...context, ledger: table.ledger, deletedPools }
   const outcomes: ServiceOutcomes = new Map()
   const history = { previous: previous?.decisions ?? [], last, now: world.now }
   const waiting = settleHolders(inventory, table, history, outcomes)
-  // A Service with one address that needs two goes first. Its address is not claimed yet, so that others can get it
-  // when there is no second one.
-  const missingSecondFamily = waiting.filter((service) => needsBoth(service))
-  const others = waiting.filter((service) => !needsBoth(service))
-  for (const half of missingSecondFamily) outcomes.set(half.serviceCase, serve(inventory, half))
-  // Return previous addresses first, or a new Service could take them.
-  const back = new Set(others.filter((service) => serveAgain(inventory, service, last, outcomes)))
-  for (const other of others)
-    if (!back.has(other)) outcomes.set(other.serviceCase, serve(inventory, other))
+  grace?.begin(world, history.previous)
+  serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
   last?.note(decisions, world.now)
   return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
@@ -112,38 +113,90 @@ function allocationContextOf(
   }
 }
 
+/** Each step takes the Services that the steps before it have left, the oldest first. */
+function serveWaiting(
+  inventory: AddressInventory,
+  waiting: readonly WaitingService[],
+  { previous, last, grace }: ClaimHistory & { readonly grace: GracePeriods | undefined },
+  outcomes: ServiceOutcomes,
+): void {
+  let left = waiting
+  const step = (outcomeOf: (service: WaitingService) => ServiceOutcome | false | undefined) => {
+    left = left.filter((service) => {
+      const outcome = outcomeOf(service)
+      if (outcome) outcomes.set(service.serviceCase, outcome)
+      return !outcome
+    })
+  }
+  const lastOf = ({ serviceCase }: WaitingService) => last?.of(serviceCase.request.key) ?? []
+  const again = (service: WaitingService) => serveAgain(inventory, service, lastOf(service))
+  const isWriting = ({ serviceCase }: WaitingService) =>
+    decisionAt(previous, serviceCase.request.key)?.fresh.length
+  const namesOneOf = ({ serviceCase }: WaitingService, addresses: readonly string[]) =>
+    wantedBy(serviceCase).some(({ text }) => addresses.includes(text))
+  // The address of a Service that needs a second one is not claimed yet, so that others can get it when there is none.
+  const unclaimed = waiting
+    .filter(needsBoth)
+    .flatMap(({ serviceCase }) => textsOfAddresses(heldBy(serviceCase)))
+  const named = (service: WaitingService) => serveNamed(inventory, service)
+  const namedEarly = (service: WaitingService) => !namesOneOf(service, unclaimed) && named(service)
+
+  step(({ serviceCase, loss }) => loss && grace?.keep(inventory, serviceCase, loss))
+  // The write of the last plan may have arrived already.
+  step((service) => Boolean(isWriting(service)) && again(service))
+  // Of two Services that name one address, the one that had it last gets it.
+  step((service) => namesOneOf(service, lastOf(service)) && namedEarly(service))
+  step(namedEarly)
+  step((service) => needsBoth(service) && serveBoth(inventory, service.serviceCase, grace))
+  step(named)
+  // Return previous addresses first, or a new Service could take them.
+  step(again)
+  const takingAny = left.filter(({ serviceCase }) => wantedBy(serviceCase).length === 0)
+  const served = serveInBestOrder(inventory, takingAny, (service) => serve(inventory, service))
+  // The reason against a named address comes last, so that the next pass finds the same one.
+  step((service) => served.get(service) ?? serve(inventory, service))
+}
+
 const needsBoth = ({ serviceCase, loss }: WaitingService): boolean =>
   !loss && serviceCase.state.kind === 'holder' && serviceCase.state.wants === 'both-families'
 
-/** Gives a Service the addresses that it had last. Returns false when it cannot have them. */
+const heldBy = ({ state }: ServiceCase): readonly Address[] => (state as HolderState).addresses
+
+const wantedBy = ({ request: { wanted } }: ServiceCase): readonly Address[] =>
+  'because' in wanted ? [] : wanted
+
+/** Gives a Service the addresses that it had last. Undefined when it cannot have them. */
 function serveAgain(
   inventory: AddressInventory,
-  { serviceCase, kept, loss }: WaitingService,
-  last: LastAddresses | undefined,
-  outcomes: ServiceOutcomes,
-): boolean {
-  const before = kept.length > 0 ? [] : (last?.of(serviceCase.request.key) ?? [])
+  waiting: WaitingService,
+  before: readonly string[],
+): ServiceOutcome | undefined {
+  const { serviceCase, kept, loss } = waiting
+  if (kept.length > 0 || needsBoth(waiting)) return undefined
   const addresses = before.flatMap((text) => parseAddress(text) ?? [])
   const answer = allocateAgain(inventory, serviceCase.request, addresses)
-  if (answer) outcomes.set(serviceCase, give(inventory, serviceCase, answer, loss))
-  return answer !== undefined
+  return answer && give(inventory, serviceCase, answer, loss)
+}
+
+/** Gives a Service the addresses that it names. Undefined when it names none, or cannot have them. */
+function serveNamed(
+  inventory: AddressInventory,
+  { serviceCase, loss }: WaitingService,
+): ServiceOutcome | undefined {
+  if (wantedBy(serviceCase).length === 0) return undefined
+  const answer = allocate(inventory, serviceCase.request)
+  return isAllocation(answer) ? give(inventory, serviceCase, answer, loss) : undefined
 }
 
 /** Finds and claims addresses for a Service, or finds the reason why there are none. */
-function serve(inventory: AddressInventory, waiting: WaitingService): ServiceOutcome {
-  const { serviceCase, kept, loss } = waiting
+function serve(
+  inventory: AddressInventory,
+  { serviceCase, kept, loss }: WaitingService,
+): ServiceOutcome {
   if (kept.length > 0) return serveSecond(inventory, serviceCase, kept)
-  const answer = needsBoth(waiting)
-    ? completed(inventory, serviceCase)
-    : allocate(inventory, serviceCase.request)
-  if (!isAllocation(answer)) {
-    return settleService(serviceCase, {
-      addresses: [],
-      cause: answer,
-      loss: loss ?? halfLost(serviceCase),
-    })
-  }
-  return give(inventory, serviceCase, answer, loss)
+  const answer = allocate(inventory, serviceCase.request)
+  if (isAllocation(answer)) return give(inventory, serviceCase, answer, loss)
+  return settleService(serviceCase, { addresses: [], cause: answer, loss })
 }
 
 function give(
@@ -165,11 +218,12 @@ function give(
 /** The reason why a Service with PreferDualStack got one IP family only. The next pass finds the same reason. */
 function whyOnlyOne(
   inventory: AddressInventory,
-  { request }: ServiceCase,
+  serviceCase: ServiceCase,
   { addresses }: Allocation,
 ) {
-  const wanted = 'because' in request.wanted ? 0 : request.wanted.length
-  if (addresses.length === (request.families?.length ?? 1) || wanted > 0) return undefined
+  const { request } = serviceCase
+  if (addresses.length === (request.families?.length ?? 1) || wantedBy(serviceCase).length > 0)
+    return undefined
   const second = addFamily(inventory, request, addresses[0]!)
   return isAllocation(second) ? undefined : second
 }
@@ -193,17 +247,23 @@ function serveSecond(
 }
 
 /** Finds addresses of both IP families. Keeps the present address if its pool has one of the other family. */
-function completed(inventory: AddressInventory, serviceCase: ServiceCase) {
-  const [held] = (serviceCase.state as HolderState).addresses
-  const isFree = held && !findConflict(inventory.ledger, held, serviceCase.request)
-  const both = isFree ? addFamily(inventory, serviceCase.request, held) : undefined
-  return both && isAllocation(both) ? both : allocate(inventory, serviceCase.request)
-}
-
-function halfLost({ state }: ServiceCase): AddressLoss | undefined {
-  if (state.kind !== 'holder') return undefined
-  const addresses = textsOfAddresses(state.addresses)
-  return { because: 'otherFamily', detail: addresses.join(), addresses }
+function serveBoth(
+  inventory: AddressInventory,
+  serviceCase: ServiceCase,
+  grace: GracePeriods | undefined,
+): ServiceOutcome {
+  const { request } = serviceCase
+  const held = heldBy(serviceCase)[0]!
+  const conflict = findConflict(inventory.ledger, held, request)
+  const both = conflict ? undefined : addFamily(inventory, request, held)
+  if (both && isAllocation(both)) return give(inventory, serviceCase, both, undefined)
+  const cause = conflict
+    ? addressInUse(conflict)
+    : ({ because: 'needsBothFamilies', detail: held.text } as const)
+  const loss = { ...cause, addresses: [held.text] }
+  return (
+    grace?.keep(inventory, serviceCase, loss) ?? serve(inventory, { serviceCase, kept: [], loss })
+  )
 }
 
 export function withAddressesGiven<W extends World>(

@@ -24,7 +24,7 @@ const CASES: readonly (readonly [string, readonly Given[], string])[] = [
   [
     'avoidBuggyIPs excludes the requested address',
     [excluding('192.0.2.0/24'), service('web', {}, annotated('loadBalancerIPs', '192.0.2.255'))],
-    'no pool contains the address: 192.0.2.255; avoidBuggyIPs of pool "one" excludes 192.0.2.255',
+    'the pool leaves the address out: 192.0.2.255; avoidBuggyIPs of pool "one" excludes 192.0.2.255',
   ],
   [
     'avoidBuggyIPs excludes the whole pool',
@@ -49,6 +49,11 @@ const CASES: readonly (readonly [string, readonly Given[], string])[] = [
       service('web', {}, annotated('loadBalancerIPs', '192.0.2.10')),
     ],
     'the address is in use: 192.0.2.10 by default/a',
+  ],
+  [
+    'naming a pool without autoAssign would not help',
+    [pool('one', { ...ofShop, ...reserved }), service('web')],
+    'the pool is for other namespaces',
   ],
   ['autoAssign is off', [pool('one', reserved), service('web')], 'autoAssign is off'],
   [
