@@ -534,3 +534,23 @@ test('a review does not change the object', () => {
   assert.deepEqual(structuredClone(after), before)
   assert.deepEqual(beside.objects.BGPPeer, [object])
 })
+
+test('both writes that move a range to another pool say what to do', () => {
+  const old = pool('old', ['192.0.2.0/24'])
+  const early = create('IPAddressPool', { addresses: ['192.0.2.0/25'] }, old)
+  assertDenied(early, /overlaps/)
+  assert.match(early.warnings?.join() ?? '', /remove them from their present pool first/)
+  const edit = (addresses: string[], assignedIPv4: number) => {
+    const oldObject = {
+      ...written('IPAddressPool', 'old', { addresses: ['192.0.2.0/24'] }),
+      status: { assignedIPv4 },
+    }
+    const request = asked('UPDATE', written('IPAddressPool', 'old', { addresses }), { oldObject })
+    return answerTo(request, contextOf(old))
+  }
+  const shrunk = edit(['192.0.2.128/25'], 1)
+  assert.equal(shrunk.allowed, true)
+  assert.match(shrunk.warnings?.join() ?? '', /loses addresses of "192.0.2.0\/24"/)
+  assert.deepEqual(edit(['192.0.2.128/25'], 0), ALLOWED)
+  assert.deepEqual(edit(['192.0.2.128-192.0.3.9', '192.0.2.0/25'], 1), ALLOWED)
+})

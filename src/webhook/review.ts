@@ -23,6 +23,7 @@ import type { Problem } from '../config/problem.ts'
 import { NOT_ANNOUNCED, remarksOn } from '../config/remarks.ts'
 import { type Accepted, resolveConfig } from '../config/resolve.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
+import { adviceOnOverlap, warningsOnShrinking } from './moved-ranges.ts'
 
 /** The objects that exist before the write. */
 export interface AdmissionContext {
@@ -118,9 +119,19 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   const found = problemsOf(object, kind, context)
   const here = found.filter((problem) => !isElsewhere(problem))
   const elsewhere = found.filter(isElsewhere).map(print)
-  if (here.length > 0) return { ...denied(here.map(print)), ...asWarnings(warnings) }
+  if (here.length > 0) {
+    return { ...denied(here.map(print)), ...asWarnings([...warnings, ...adviceOnOverlap(here)]) }
+  }
   const remarks = warningsOn(object, kind, context.objects).map(print)
-  return { allowed: true, ...asWarnings([...warnings, ...elsewhere, ...remarks]) }
+  return {
+    allowed: true,
+    ...asWarnings([
+      ...warnings,
+      ...elsewhere,
+      ...remarks,
+      ...warningsOnShrinking(request.oldObject, object, context.objects),
+    ]),
+  }
 }
 
 /** The API server always sends a name with the object; a request written by hand may lack it. */
