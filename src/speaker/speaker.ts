@@ -18,7 +18,7 @@ import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { SpeakerStatus } from '../report/process-status.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
-import { type ObserverEdge, SessionMonitor } from './bgp/session-monitor.ts'
+import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
 import { type LoopStates, ReportLoop, type ReportLoopOptions } from './report/report-loop.ts'
@@ -30,10 +30,7 @@ export type SpeakerOptions = PlanFlags &
 export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
-    Pick<ReportLoopOptions, 'source' | 'record'> {
-  /** Undefined when the states of sessions are not needed: with `--once`. */
-  readonly observer?: ObserverEdge | undefined
-}
+    Pick<ReportLoopOptions, 'source' | 'record'> {}
 
 export class Speaker implements ProcessComponent, ComponentLoops {
   readonly name = 'speaker'

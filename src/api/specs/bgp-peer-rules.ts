@@ -28,13 +28,24 @@ type PeerRule = ObjectRule<PeerFields>
 export interface SessionTimers {
   readonly keepaliveSeconds: number
   readonly holdSeconds: number
+  /** Why the plan of a node chose these times. Absent where an object sets them. */
+  readonly origin?: 'default' | HoldFallback
 }
+
+/** Why a peer does not get the default times: its router rejects them, perhaps does, or sends its keepalives too late. */
+export type HoldFallback = 'rejected' | 'trial' | 'silent'
+
+/** False during a trial. */
+export const isFallback = (origin: string | undefined): origin is 'rejected' | 'silent' =>
+  origin === 'rejected' || origin === 'silent'
 
 /**
  * The hold time of a peer without timers. FRR's own default is 180 s: without BFD, routers would send packets to a dead
  * node for three minutes. Less than 30 s would end sessions while a router is busy, or changes its supervisor.
  */
-const DEFAULT_HOLD_SECONDS = 30
+export const DEFAULT_HOLD_SECONDS = 30
+/** FRR's own default, for a router that does not work with Ferrule's. */
+export const FALLBACK_HOLD_SECONDS = 180
 
 /**
  * RFC 4271 §10 suggests a hold time of three keepalive times, so either time determines a missing other one. FRR

@@ -44,7 +44,7 @@ const Fields = z.strictObject({
     .meta({ description: 'TCP port of the neighbour.' }),
   holdTime: duration.optional().meta({
     description:
-      'Hold time (RFC 4271 §4.2): 0, or at least 3s. Default: three times keepaliveTime, or else 30s.',
+      'Hold time (RFC 4271 §4.2): 0, or at least 3s. Default: three times keepaliveTime, or else 30s, and 180s for a router that does not work with 30s.',
   }),
   keepaliveTime: duration.optional().meta({
     description:
@@ -123,6 +123,7 @@ export const BgpPeerSpec = withRules(Fields, [...SHARED_PEER_RULES, ...PEER_RULE
     sourceAddress: parseOptionalAddress(written.sourceAddress),
     routerID: chosenRouterId(written.routerID),
     timers: timersOf(secondsIn(holdTime), secondsIn(keepaliveTime)),
+    ...(holdTime === undefined && keepaliveTime === undefined && { hasDefaultTimers: true }),
     password: written.password ? new Secret(written.password) : undefined,
   }),
 )

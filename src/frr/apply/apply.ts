@@ -33,6 +33,7 @@ import {
 import { CheckTimer } from './check-timer.ts'
 import { type ConfPerms, readConf } from './conf-file.ts'
 import { ConfWriter } from './conf-writer.ts'
+import { type ConfSession, sessionsOfConf } from './drift.ts'
 import { extrasIn, FatalLines } from './fatal-lines.ts'
 import { OtherWriter } from './other-writer.ts'
 import { ReadBack } from './read-back.ts'
@@ -163,6 +164,10 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   /** The users' lines that FRR accepted last. */
   async storedExtras(): Promise<string> {
     return extrasIn((await readConf(this.#options.configDir)) ?? '')
+  }
+
+  async storedSessions(): Promise<readonly ConfSession[]> {
+    return sessionsOfConf((await readConf(this.#options.configDir)) ?? '')
   }
 
   /** The BGP identifiers by VRF, as frr.conf has them, or else as FRR chose them. */

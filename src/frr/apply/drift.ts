@@ -1,7 +1,11 @@
 // Pure. Reads frr.conf for `ferrule status`: the sessions it asks for, and the lines that FRR does not run
 // that way. The speaker keeps file and daemons equal, so a difference means that a person changed FRR by
 // hand, or that the speaker has stopped working.
-import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
+import {
+  type HoldFallback,
+  isFallback,
+  type SessionTimers,
+} from '../../api/specs/bgp-peer-rules.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import type { SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
@@ -51,12 +55,17 @@ export interface ConfSession extends SessionPlace {
   readonly profile?: string
   /** Absent in a file that leaves the timers to FRR's defaults. */
   readonly timers?: SessionTimers
+  /** Why the timers are not Ferrule's default, although the BGPPeer has none. */
+  readonly fallback?: HoldFallback
   readonly peerPort?: number
 }
 
 type ConfSessionDraft = {
   -readonly [Field in keyof ConfSession]?: ConfSession[Field]
 } & SessionPlace
+
+/** The template writes this comment in front of the timers of a neighbor. */
+const FALLBACK_MARK = /^ ! (\S+) does not work with the (default hold time): (\w+)$/
 
 /** The sessions that frr.conf asks for, in the order of the file. */
 export function sessionsOfConf(text: string): ConfSession[] {
@@ -65,7 +74,8 @@ export function sessionsOfConf(text: string): ConfSession[] {
   for (const line of text.split('\n')) {
     const router = /^router bgp \d+(?: (?:vrf|view) (\S+))?/.exec(line)
     if (router) vrf = router[1] ?? 'default'
-    const [, peer = '', what = '', rest = ''] = /^ neighbor (\S+) (\S+)(?: (.*))?$/.exec(line) ?? []
+    const [, peer = '', what = '', rest = ''] =
+      /^ neighbor (\S+) (\S+)(?: (.*))?$/.exec(line) ?? FALLBACK_MARK.exec(line) ?? []
     const isDeclared =
       what === 'remote-as' || (what === 'interface' && rest.startsWith('remote-as'))
     const key = `${vrf} ${peer}`
@@ -73,6 +83,7 @@ export function sessionsOfConf(text: string): ConfSession[] {
     const session = found.get(key)
     if (!session) continue
     if (what === 'description') session.name = rest
+    if (what === 'default hold time' && isFallback(rest)) session.fallback = rest
     if (what === 'port') session.peerPort = Number(rest)
     const [, keepalive, hold] = /^(\d+) (\d+)$/.exec(what === 'timers' ? rest : '') ?? []
     if (hold) session.timers = { keepaliveSeconds: Number(keepalive), holdSeconds: Number(hold) }

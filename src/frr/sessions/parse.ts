@@ -17,6 +17,7 @@ const count = z.number().default(0)
 const SummaryPeer = z.object({
   state: z.string(),
   pfxSnt: count,
+  msgRcvd: count,
   peerUptimeMsec: count,
   peerUptimeEstablishedEpoch: z.number().optional(),
   connectionsEstablished: count,
@@ -48,6 +49,7 @@ function sessionOf(
 ): BgpSession {
   const { state, peerUptimeEstablishedEpoch: epoch } = row
   const isUp = state === UP
+  const isAnswered = !isUp && !state.startsWith('Open') && row.msgRcvd > 0
   return {
     ...place,
     state,
@@ -56,6 +58,7 @@ function sessionOf(
     ...(isUp && epoch !== undefined ? { upAt: epoch * 1000 } : {}),
     established: row.connectionsEstablished,
     dropped: row.connectionsDropped,
+    ...(isAnswered ? { answers: row.msgRcvd } : {}),
   }
 }
 

@@ -1,5 +1,6 @@
 // Pure. The types of BGP and BFD sessions, and the match of FRR's view with the planned peers. `observer.ts`
 // asks FRR, and `parse.ts` parses the answers.
+import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import type { Peer } from '../../config/config.ts'
 import type { Family } from '../../net/address.ts'
 import { countsOf } from '../../render/classes.ts'
@@ -29,6 +30,11 @@ export interface BgpSession extends SessionPlace {
    */
   readonly established: number
   readonly dropped: number
+  /**
+   * The number of all messages from the neighbor, so it grows with each attempt that the neighbor rejects. Present only
+   * between attempts.
+   */
+  readonly answers?: number
   /** Numbers of prefixes that the neighbor has from FRR, by IP family. */
   readonly sent: { readonly 4: number; readonly 6: number }
   /** Undefined while the session is not up. */
@@ -111,6 +117,7 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly port: number
   /** The time between two attempts to connect. */
   readonly connectSeconds: number
+  readonly timers?: SessionTimers
   /** `Unknown` while FRR does not answer or does not have the neighbor yet. */
   readonly state: string
   readonly isUp: boolean
@@ -118,6 +125,7 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly startedAt?: number
   readonly established: number
   readonly dropped: number
+  readonly answers?: number
   /** Numbers of prefixes that FRR sent, and that it should send. */
   readonly sent: BgpSession['sent']
   readonly wanted: BgpSession['sent']
@@ -170,6 +178,11 @@ const placeOf = ({ vrf }: BgpRouter, { name }: BgpNeighbor): SessionPlace => ({
   peer: name,
 })
 
+export const placeOfPeer = ({ vrf, peerAddress, interface: link = '' }: Peer): SessionPlace => ({
+  vrf: vrf || DEFAULT_VRF,
+  peer: peerAddress?.text ?? link,
+})
+
 function viewOf(
   place: SessionPlace,
   { peer, connectSeconds }: BgpNeighbor,
@@ -182,18 +195,21 @@ function viewOf(
     startedAt,
     established = 0,
     dropped = 0,
+    answers,
   } = session ?? {}
   return {
     ...place,
     name: peer.name,
     port: peer.peerPort,
     connectSeconds,
+    timers: peer.timers,
     state,
     isUp,
     ...(upAt === undefined ? {} : { upAt }),
     ...(startedAt === undefined ? {} : { startedAt }),
     established,
     dropped,
+    ...(answers === undefined ? {} : { answers }),
     sent: session?.sent ?? { 4: 0, 6: 0 },
   }
 }

@@ -1,6 +1,6 @@
 // Pure. Compares what a running session uses with what is configured. FRR keeps some settings for the next session:
 // an edited hold time has no effect until the session restarts (`ferrule clear`).
-import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
+import { isFallback, type SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import type { LateSetting } from '../diff/resets.ts'
 
 /** The settings with which a session came up. They stay until it ends, whatever the configuration says since. */
@@ -27,6 +27,8 @@ export interface HoldTimeInUse {
   readonly configuredSeconds: number
   /** True when the neighbor proposed it. Absent when that is unknown. */
   readonly isOfNeighbor?: boolean
+  /** The speaker offers a longer time than the default, because that did not work with this neighbor. */
+  readonly isFallback?: true
 }
 
 /** The settings of a peer that Ferrule can compare with a running session. */
@@ -79,6 +81,7 @@ export function settingsInUse(
       seconds,
       configuredSeconds,
       ...(isKnown ? { isOfNeighbor: seconds < proposed } : {}),
+      ...(isFallback(timers.origin) ? { isFallback: true } : {}),
     },
     ...(pending.length > 0 ? { pending } : {}),
   }

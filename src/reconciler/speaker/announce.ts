@@ -10,6 +10,7 @@ import {
   type ServiceEndpoint,
 } from '../../api/core.ts'
 import { type Labels, matchesAny } from '../../api/fields/selector.ts'
+import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
 import { hasServedClass, type World } from '../../config/world.ts'
@@ -26,6 +27,8 @@ export interface SpeakerWorld extends World, PlanFlags {
   readonly hostname: string
   /** The subnets of its interfaces. Commands do not know them. */
   readonly subnets?: readonly Prefix[] | undefined
+  /** Neighbors whose routers do not work with the default hold time, by `placeKey`. Commands do not know them. */
+  readonly holdFallbacks?: ReadonlyMap<string, HoldFallback> | undefined
 }
 
 /** One prefix that one advertisement announces. */

@@ -4,6 +4,7 @@
 import type { Node } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
 import { matchesAny } from '../../api/fields/selector.ts'
+import { FALLBACK_HOLD_SECONDS, timersOf } from '../../api/specs/bgp-peer-rules.ts'
 import { COMMUNITY_LIMIT } from '../../config/communities.ts'
 import { problemsOfNode } from '../../config/concerned.ts'
 import { isBgpPeer, type Peer, type ResolvedFrrConfiguration } from '../../config/config.ts'
@@ -12,6 +13,7 @@ import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { labelsOfNode } from '../../config/world.ts'
+import { placeKey, placeOfPeer } from '../../frr/sessions/sessions.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import type { Prefix } from '../../net/prefix.ts'
@@ -47,7 +49,7 @@ export interface BgpPlan {
 export interface BgpInput
   extends Pick<
     SpeakerWorld,
-    'config' | 'namespace' | 'node' | 'hostname' | 'alwaysBlock' | 'problems'
+    'config' | 'namespace' | 'node' | 'hostname' | 'alwaysBlock' | 'problems' | 'holdFallbacks'
   > {
   readonly services: readonly ServiceAnnouncement[]
   readonly ownNode: { readonly labels: Labels; readonly addresses: readonly Address[] }
@@ -59,6 +61,7 @@ export interface BgpInput
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
   readonly #decisions = new DecisionTable(announce)
+  readonly #timedOf = memoize(withDefaultTimers)
   readonly #joinedOf = memoize(joinSessions)
   readonly #textsOf = memoize(textsOf)
   readonly #prefixesOf = memoize(withPrefixes)
@@ -85,6 +88,7 @@ export class BgpPlanner {
       services: this.#decisions.of(context, world),
       ownNode: keepIdentity(this.#input?.ownNode, ownNode),
       subnets: world.subnets ?? NO_SUBNETS,
+      holdFallbacks: world.holdFallbacks,
       logLevel: world.installedLogLevel ?? world.logLevel,
     }
     if (!hasSameFields(this.#input, input)) this.#input = input
@@ -99,7 +103,8 @@ export class BgpPlanner {
   #planFor(input: BgpInput, without: ReadonlySet<string>): BgpPlan {
     const { config, node, ownNode, hostname, logLevel, alwaysBlock, subnets } = input
     const peers = config.peers.map((peer) => decidePeer(peer, ownNode.labels))
-    const ownPeers = config.peers.filter((_, at) => peers[at]!.session)
+    const selected = config.peers.filter((_, at) => peers[at]!.session)
+    const ownPeers = this.#timedOf(selected, input.holdFallbacks)
     const parts = config.frrConfigurations.filter(
       ({ nodeSelectors, exceptOn }) =>
         matchesAny(nodeSelectors, ownNode.labels) && !exceptOn.has(node),
@@ -141,6 +146,15 @@ const announce = (context: BgpContext, input: ServiceInput): ServiceAnnouncement
 const NO_SUBNETS: readonly Prefix[] = []
 
 const openSession = ({ name }: Peer): PeerDecision => ({ name, session: true })
+
+/** Comes before the join, in which the timers of an FRRConfiguration replace these. */
+const withDefaultTimers = (peers: readonly Peer[], fallbacks: BgpInput['holdFallbacks']): Peer[] =>
+  peers.map((peer) => {
+    if (!peer.hasDefaultTimers) return peer
+    const fallback = fallbacks?.get(placeKey(placeOfPeer(peer)))
+    const timers = fallback ? timersOf(FALLBACK_HOLD_SECONDS) : peer.timers
+    return { ...peer, timers: { ...timers, origin: fallback ?? 'default' } }
+  })
 
 /** A text with a lower priority comes first. */
 const textsOf = (parts: readonly ResolvedFrrConfiguration[]): FrrModel['texts'] =>

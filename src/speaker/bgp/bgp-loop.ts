@@ -11,8 +11,9 @@ import { type BgpInput, type BgpPlan, BgpPlanner } from '../../reconciler/speake
 import type { FrrReload } from '../../report/process-status.ts'
 import type { FrrEdge } from './conf-sender.ts'
 import { FrrDriver } from './frr-driver.ts'
+import { HoldTimeWatch } from './hold-time-watch.ts'
 import { SubnetWatch } from './own-subnets.ts'
-import type { SessionMonitor } from './session-monitor.ts'
+import type { ObserverEdge, SessionMonitor } from './session-monitor.ts'
 
 export interface BgpState {
   /** The Services that the plan decides about. */
@@ -35,6 +36,8 @@ export interface BgpState {
 
 export interface BgpLoopOptions {
   readonly frr: FrrEdge
+  /** Undefined when the states of sessions are not needed: with `--once`. */
+  readonly observer?: ObserverEdge | undefined
   readonly sessions: SessionMonitor
   readonly log: Log
   readonly metrics: Metrics
@@ -45,6 +48,7 @@ export class BgpLoop {
   readonly #planner = new BgpPlanner()
   readonly #driver: FrrDriver
   readonly #subnets = new SubnetWatch()
+  readonly #holdTimes: HoldTimeWatch
   /** The input that FRR is known to run. Undefined after a failure, and when FRR may have changed. */
   #done: { readonly input: BgpInput; readonly accepted: Accepted } | undefined
   #state: BgpState | undefined
@@ -53,6 +57,7 @@ export class BgpLoop {
   constructor(options: BgpLoopOptions, wake: () => void) {
     this.#options = options
     this.#driver = new FrrDriver({ ...options, planner: this.#planner })
+    this.#holdTimes = new HoldTimeWatch(options, wake)
     const applyAgain = () => {
       this.#done = undefined
       wake()
@@ -69,7 +74,7 @@ export class BgpLoop {
 
   async pass(given: SpeakerWorld): Promise<void> {
     const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
-    const world = { ...given, subnets }
+    const world = { ...given, subnets, holdFallbacks: await this.#holdTimes.fallbacks() }
     // An edit that changes no route must reach the file of accepted objects, too.
     const now = { input: this.#planner.inputOf(world), accepted: world.accepted }
     if (hasSameFields(this.#done, now)) return
@@ -86,6 +91,7 @@ export class BgpLoop {
   finish(): void {
     this.#driver.finish()
     this.#subnets.finish()
+    this.#holdTimes.finish()
   }
 
   async #apply(world: SpeakerWorld): Promise<void> {
@@ -94,6 +100,7 @@ export class BgpLoop {
     const { accepted, applied, bytes, announcedBefore } = this.#driver
     if (applied?.late && applied !== this.#state?.applied) sessions.addLate(applied.late)
     sessions.follow(plan.frr)
+    this.#holdTimes.follow({ isTaken })
     const rejected = this.#driver.problems()
     // Users need the plan and its reasons also while FRR is away.
     const { services } = world

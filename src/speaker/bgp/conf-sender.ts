@@ -2,6 +2,7 @@
 // Separate from frr-driver.ts, which decides what to send after a rejection.
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
+import type { ConfSession } from '../../frr/apply/drift.ts'
 import type { RouterIdInUse } from '../../frr/apply/router-ids.ts'
 import type { SessionPlace } from '../../frr/sessions/sessions.ts'
 import {
@@ -29,6 +30,8 @@ export interface FrrEdge {
   stored(): Promise<ConfigTree>
   /** The lines of ConfigMap bgpextras in that configuration. */
   storedExtras(): Promise<string>
+  /** The sessions in that configuration. */
+  storedSessions(): Promise<readonly ConfSession[]>
   /** The BGP identifiers that FRR uses now, by VRF. */
   routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */

@@ -60,6 +60,7 @@ class PickyFrr implements FrrEdge {
 
   stored = async () => parseTree('')
   startSession = async () => true
+  storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
 

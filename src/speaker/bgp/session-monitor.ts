@@ -143,14 +143,14 @@ const AGAIN_MS = 30_000
 
 /**
  * FRR's reasons why sessions went down. FRR names them only in a long answer about every neighbor, so the speaker
- * asks when a session goes down, and twice a minute while one stays down.
+ * asks when a session goes down or a neighbor rejects an attempt, and twice a minute while one stays down.
  */
 export class SessionResets {
   readonly #counters: () => Promise<FrrCounters>
   readonly #againMs: number
   #answeredAt = performance.now()
-  /** How often each session had gone down at the last question that FRR answered, by place. */
-  #askedAt: ReadonlyMap<string, number> = new Map()
+  /** The sessions at the last question that FRR answered, by place. */
+  #askedAt: ReadonlyMap<string, PeerSession> = new Map()
   #reasons: ReadonlyMap<string, SessionFall> = new Map()
   #question: Promise<void> | undefined
   #listener: () => void = () => {}
@@ -168,7 +168,7 @@ export class SessionResets {
   /** Takes each new state. A bgpd that restarts counts from 0 again, so the reasons that the last one gave must go. */
   follow(sessions: readonly PeerSession[]): void {
     const isRestarted = (session: PeerSession) =>
-      session.dropped < (this.#askedAt.get(placeKey(session)) ?? 0)
+      session.dropped < (this.#askedAt.get(placeKey(session))?.dropped ?? 0)
     if (!sessions.some(isRestarted)) return
     this.#askedAt = new Map()
     this.#reasons = new Map()
@@ -193,17 +193,20 @@ export class SessionResets {
   }
 
   #isUnexplained(session: PeerSession): boolean {
-    return session.dropped > 0 && this.#askedAt.get(placeKey(session)) !== session.dropped
+    const { dropped, answers } = session
+    const asked = this.#askedAt.get(placeKey(session))
+    if (answers !== undefined && answers !== asked?.answers) return true
+    return dropped > 0 && dropped !== asked?.dropped
   }
 
   async #ask(all: readonly PeerSession[]): Promise<void> {
-    const askedAt = new Map(all.map((session) => [placeKey(session), session.dropped]))
+    const askedAt = new Map(all.map((session) => [placeKey(session), session]))
     const { sessions } = await this.#counters()
     const before = this.#reasons
     const reasons = sessions.map(({ lastReset: because, sinceResetMs, ...place }) => {
       const key = placeKey(place)
       const known = before.get(key)
-      const isSameFall = known && this.#askedAt.get(key) === askedAt.get(key)
+      const isSameFall = known && this.#askedAt.get(key)?.dropped === askedAt.get(key)?.dropped
       if (isSameFall && because === known.because) return [key, known] as const
       const at = sinceResetMs === undefined ? undefined : Date.now() - sinceResetMs
       return [key, { because, at: isSameFall ? known.at : at }] as const

@@ -25,6 +25,7 @@ import {
 import { together } from '../../tasks/at-once.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
 import type { FrrEdge } from '../bgp/conf-sender.ts'
+import { holdTimeWarnings } from '../bgp/hold-times.ts'
 import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'
@@ -162,7 +163,7 @@ export class ReportLoop {
     const reporter = { namespace, node }
     this.#configurationState = configurationState(
       reporter,
-      problems,
+      [...problems, ...holdTimeWarnings(plan.frr, namespace)],
       world.now,
       this.#configurationState,
     )

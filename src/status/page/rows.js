@@ -53,6 +53,9 @@ function holdTimeIn({ seconds, configuredSeconds, isOfNeighbor }) {
   return [`${seconds} s`, ...(isLess ? [' ', quiet(`of ${configuredSeconds} s`)] : [])]
 }
 
+const fallbackHint = () =>
+  h('span', { class: 'line-of-its-own' }, icon('warn'), ' 30 s did not work: set holdTime: 180s')
+
 /** @param {PendingSetting} pending */
 const pendingSetting = ({ setting, inUse, configured }) =>
   h(
@@ -98,7 +101,13 @@ export const SESSION_COLUMNS = [
     head: 'Hold time',
     isUsed: (rows) => rows.some(({ holdTime }) => holdTime),
     cell: ({ holdTime, pending = [] }) =>
-      holdTime === undefined ? [] : [...holdTimeIn(holdTime), ...pending.map(pendingSetting)],
+      holdTime === undefined
+        ? []
+        : [
+            ...holdTimeIn(holdTime),
+            ...(holdTime.isFallback ? [fallbackHint()] : []),
+            ...pending.map(pendingSetting),
+          ],
   },
   {
     head: 'BFD',

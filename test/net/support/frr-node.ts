@@ -12,12 +12,12 @@ import { Speaker, type SpeakerEdges } from '../../../src/speaker/speaker.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { Net, Netns } from '../../../tools/lab/netns.ts'
 import { PLAN_FLAGS } from '../../support/build.ts'
-import { startWitness } from '../../support/lab/witness.ts'
+import { startWitness, type WitnessOptions } from '../../support/lab/witness.ts'
 import type { Neighbor } from '../../support/many-services.ts'
 import { FakeLayer2 } from '../../support/start-speaker.ts'
 import { Hearing } from './hearing.ts'
 
-export interface FrrPairOptions {
+export interface FrrPairOptions extends Pick<WitnessOptions, 'habit'> {
   readonly net: Net
   /** Begins the names of both namespaces. */
   readonly name: string
@@ -37,7 +37,7 @@ export interface FrrPair extends AsyncDisposable {
 }
 
 export async function openFrrPair(options: FrrPairOptions): Promise<FrrPair> {
-  const { net, name, dir, neighbor, root, config } = options
+  const { net, name, dir, neighbor, root, config, habit } = options
   const netns = await net.addNetns(`${name}-node`)
   const router = await net.addNetns(`${name}-router`)
   await net.link(
@@ -45,7 +45,7 @@ export async function openFrrPair(options: FrrPairOptions): Promise<FrrPair> {
     { netns: router, ifname: 'eth0', addresses: [`${neighbor.address}/24`] },
   )
   await using stack = new AsyncDisposableStack()
-  const witness = stack.use(await startWitness({ netns: router, asn: neighbor.asn }))
+  const witness = stack.use(await startWitness({ netns: router, asn: neighbor.asn, habit }))
   const place = { netns, dir: join(dir, name), ...(root && { root }), ...(config && { config }) }
   const frr = stack.use(await startFrr(place))
   const hearing = new Hearing(witness, neighbor.nodeAddress)

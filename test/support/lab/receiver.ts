@@ -1,7 +1,7 @@
 // A passive BGP neighbor for tests and benchmarks. It writes every message it receives as a JSON line with a
 // timestamp. Runs as a process of its own inside a network namespace; witness.ts starts it.
 //
-//   node test/support/lab/receiver.ts --listen 192.0.2.1 --asn 64512 [--port 179]
+//   node test/support/lab/receiver.ts --listen 192.0.2.1 --asn 64512 [--port 179] [--habit strict|silent]
 import { createServer, type Server, type Socket } from 'node:net'
 import { parseArgs } from 'node:util'
 import { encodeMessage, encodeOpen, type Message, parseOpen, readMessage, TYPE } from './bgp.ts'
@@ -22,6 +22,8 @@ export interface ReceiverOptions {
   asn: number
   listen: string
   port: number
+  /** `strict` rejects a hold time below 60 s before it sends its OPEN. `silent` sends a keepalive only every 60 s. */
+  habit?: string | undefined
   tell: (event: ReceiverEvent) => void
 }
 
@@ -30,10 +32,10 @@ const HOLD_SECONDS = 90
 const ROUTER_ID = '192.0.2.254'
 const now = () => performance.timeOrigin + performance.now()
 
-export function receive({ asn, listen, port, tell }: ReceiverOptions): Server {
+export function receive({ asn, listen, port, habit, tell }: ReceiverOptions): Server {
   const say = (what: What<ReceiverEvent>) => tell({ ...what, at: now() } as ReceiverEvent)
   const server = createServer({ noDelay: true }, (socket) => {
-    const session = new Session(socket, asn, say)
+    const session = new Session(socket, { asn, habit }, say)
     socket.on('data', (bytes) => session.feed(bytes))
     socket.on('error', (error) => session.end(error.message))
     socket.on('close', () => session.end('connection closed'))
@@ -46,6 +48,7 @@ class Session {
   readonly #socket: Socket
   readonly #peer: string
   readonly #asn: number
+  readonly #habit: string | undefined
   readonly #say: (what: What<ReceiverEvent>) => void
   #pending: Buffer = Buffer.alloc(0)
   #open: { asn: number; capabilities: number[] } | undefined
@@ -55,10 +58,15 @@ class Session {
   #hold: NodeJS.Timeout | undefined
   #hasEnded = false
 
-  constructor(socket: Socket, asn: number, say: (what: What<ReceiverEvent>) => void) {
+  constructor(
+    socket: Socket,
+    { asn, habit }: Pick<ReceiverOptions, 'asn' | 'habit'>,
+    say: (what: What<ReceiverEvent>) => void,
+  ) {
     this.#socket = socket
     this.#peer = socket.remoteAddress ?? ''
     this.#asn = asn
+    this.#habit = habit
     this.#say = say
     // Also closes a connection that never sends an OPEN.
     this.#holdFor(HOLD_SECONDS * 1000)
@@ -117,6 +125,10 @@ class Session {
     if (this.#open) return 'a second OPEN'
     const open = parseOpen(body)
     if ('bad' in open) return open.bad
+    if (this.#habit === 'strict' && open.holdTimeSeconds < 60) {
+      this.#socket.write(encodeMessage(TYPE.notification, Buffer.from([2, 6])))
+      return 'unacceptable hold time'
+    }
     this.#open = { asn: open.asn, capabilities: open.capabilities.map(({ code }) => code) }
     const answer = { asn: this.#asn, holdTimeSeconds: HOLD_SECONDS, routerId: ROUTER_ID }
     this.#socket.write(Buffer.concat([encodeOpen(answer), encodeMessage(TYPE.keepalive)]))
@@ -124,7 +136,8 @@ class Session {
     const holdMs = Math.min(open.holdTimeSeconds, HOLD_SECONDS) * 1000
     this.#holdFor(holdMs)
     const beat = () => this.#socket.write(encodeMessage(TYPE.keepalive))
-    if (holdMs > 0) this.#keepalive = setInterval(beat, holdMs / 3)
+    if (holdMs > 0)
+      this.#keepalive = setInterval(beat, this.#habit === 'silent' ? 60_000 : holdMs / 3)
     return undefined
   }
 
@@ -153,12 +166,14 @@ if (import.meta.main) {
       listen: { type: 'string', default: '0.0.0.0' },
       port: { type: 'string', default: '179' },
       asn: { type: 'string', default: '64512' },
+      habit: { type: 'string' },
     },
   })
   receive({
     asn: Number(values.asn),
     listen: values.listen,
     port: Number(values.port),
+    habit: values.habit,
     tell: (event) => process.stdout.write(`${JSON.stringify(event)}\n`),
   })
 }

@@ -14,6 +14,8 @@ export interface WitnessOptions {
   /** Defaults to every IPv4 address; "::" takes IPv6 sessions as well. */
   listen?: string
   port?: number
+  /** See `ReceiverOptions`. */
+  habit?: 'strict' | 'silent' | undefined
 }
 
 export interface Witness extends AsyncDisposable {
@@ -30,9 +32,10 @@ export interface Witness extends AsyncDisposable {
 }
 
 export async function startWitness(options: WitnessOptions): Promise<Witness> {
-  const { netns, asn, listen = '0.0.0.0', port = 179 } = options
+  const { netns, asn, listen = '0.0.0.0', port = 179, habit } = options
   const program = [process.execPath, join(import.meta.dirname, 'receiver.ts')]
   const flags = ['--listen', listen, '--port', String(port), '--asn', String(asn)]
+  if (habit) flags.push('--habit', habit)
   const [file = '', ...args] = netns.command([...program, ...flags])
   const child = execa(file, args, { stderr: 'inherit', buffer: false, reject: false })
   const events: ReceiverEvent[] = []

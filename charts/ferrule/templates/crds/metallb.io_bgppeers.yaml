@@ -295,7 +295,8 @@ spec:
                   minimum: 1
                   maximum: 16384
                 holdTime:
-                  description: "Hold time (RFC 4271 §4.2): 0, or at least 3s. Default: three times keepaliveTime, or else 30s."
+                  description: "Hold time (RFC 4271 §4.2): 0, or at least 3s. Default: three times keepaliveTime, or else 30s,
+                    and 180s for a router that does not work with 30s."
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
