@@ -45,6 +45,14 @@ const NEIGHBOR = {
   },
 }
 
+const withNeighbor = (address: string, rawConfig = '') =>
+  build('FRRConfiguration', 'own', {
+    spec: {
+      bgp: { routers: [{ asn: 64500, neighbors: [{ address, asn: 64501 }] }] },
+      raw: { rawConfig },
+    },
+  })
+
 const remarks = (given: readonly Given[]): string[] =>
   remarksOn(configObjects(given)).map((one) => `${one.severity}: ${printProblem(one)}`)
 
@@ -198,6 +206,25 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
     [
       'warning: FRRConfiguration metallb-system/own spec.bgp.routers[0].prefixes[1]: 198.51.100.12/32 has addresses of pool "public"; the node announces it even when no Service has endpoints there',
     ],
+  ],
+  [
+    'a neighbor has an address that FRR cannot connect to',
+    [
+      ...['fe80::1', '0.0.0.0', '169.254.255.1', '127.0.0.2'].map((peerAddress, at) =>
+        peer(`p${at}`, { peerAddress }),
+      ),
+      withNeighbor('ff02::1'),
+    ],
+    [
+      'warning: BGPPeer metallb-system/p0 spec.peerAddress: fe80::1 is link-local, so FRR does not know its link, and the session stays down; set interface instead of an address',
+      'warning: BGPPeer metallb-system/p1 spec.peerAddress: 0.0.0.0 is not the address of one router, so the session stays down',
+      'warning: FRRConfiguration metallb-system/own spec.bgp.routers[0].neighbors[0].address: ff02::1 is not the address of one router, so the session stays down',
+    ],
+  ],
+  [
+    'a line of the user names the link of a link-local neighbor',
+    [withNeighbor('fe80::1', 'router bgp 64500\n neighbor FE80::1 interface eth0\n')],
+    [],
   ],
   ['a folder has no Nodes and Namespaces', [l2Ad('all'), TOR, pool('one', inNamespaces('x'))], []],
   ['everything matches', [POOL, TOR, ...RACKS, bgpAd('bgp'), l2Ad('l2')], []],

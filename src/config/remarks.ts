@@ -1,13 +1,15 @@
-// Pure. Finds what is allowed and probably not meant: names and selectors of configuration objects that match nothing.
-// `resolve.ts` finds the problems. A remark never takes an object out of service.
+// Pure. Finds what is allowed and probably not meant: names and selectors of configuration objects that match nothing,
+// and neighbors that FRR cannot reach. `resolve.ts` finds the problems. A remark never takes an object out of service.
 
 import { type Labels, matches, matchesAny, type Selector } from '../api/fields/selector.ts'
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
-import { overlaps, type Prefix } from '../net/prefix.ts'
+import { type Address, parseAddress } from '../net/address.ts'
+import { prefix as cidr, contains, overlaps, type Prefix } from '../net/prefix.ts'
 import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
 import { didYouMean, nearest } from './nearest.ts'
 import {
   type ConfigObjects,
+  extrasOf,
   homeNamespaceOf,
   isInNamespace,
   nodeSelectorsOf,
@@ -55,6 +57,36 @@ const prefixesOfPools = (
     }),
   )
 
+const LINK_LOCAL = cidr('fe80::/10')
+/** Unspecified, multicast and broadcast. FRR does connect to a loopback address, and to 169.254.0.0/16. */
+const NO_ROUTER = ['0.0.0.0/32', '::/128', '224.0.0.0/4', 'ff00::/8', '255.255.255.255/32'].map(
+  cidr,
+)
+
+function unreachable(path: string, at: Address | undefined, known: KnownObjects): Remark[] {
+  if (!at) return []
+  if (NO_ROUTER.some((range) => contains(range, at))) {
+    const message = `${at.text} is not the address of one router, so the session stays down`
+    return [remark('unreachable-peer', path, message)]
+  }
+  if (!contains(LINK_LOCAL, at) || known.withLink.has(at.text)) return []
+  const message = `${at.text} is link-local, so FRR does not know its link, and the session stays down; set interface instead of an address`
+  return [remark('link-local-peer', path, message)]
+}
+
+const unreachableNeighbors = ({ spec }: FrrConfiguration, known: KnownObjects): Remark[] =>
+  spec.bgp.routers.flatMap(({ neighbors }, at) =>
+    neighbors.flatMap(({ address }, index) =>
+      unreachable(`spec.bgp.routers[${at}].neighbors[${index}].address`, address, known),
+    ),
+  )
+
+function neighborsWithLink(objects: ConfigObjects): Set<string> {
+  const raw = ownObjects(objects, 'FRRConfiguration').map(({ spec }) => spec.raw.rawConfig)
+  const lines = [extrasOf(objects), ...raw].join('\n').matchAll(/neighbor +(\S+) +interface /g)
+  return new Set(lines.flatMap(([, name = '']) => [parseAddress(name)?.text ?? name]))
+}
+
 /** A field of a BGPPeer that MetalLB reads only when it runs FRR itself. */
 const newlyUsed = (path: string, what: string): Remark =>
   remark(
@@ -66,10 +98,11 @@ const newlyUsed = (path: string, what: string): Remark =>
 const REMARKS: {
   readonly [Kind in OwnKind]?: (object: ObjectsByKind[Kind], known: KnownObjects) => Remark[]
 } = {
-  BGPPeer: ({ spec }, { nodes, hasFrrK8s }) => [
-    ...unmatched(nodes, 'spec.nodeSelectors', spec.nodeSelectors),
-    ...(hasFrrK8s && spec.sourceAddress ? [newlyUsed('spec.sourceAddress', 'address')] : []),
-    ...(hasFrrK8s && spec.localASN ? [newlyUsed('spec.localASN', 'AS number')] : []),
+  BGPPeer: ({ spec }, known) => [
+    ...unmatched(known.nodes, 'spec.nodeSelectors', spec.nodeSelectors),
+    ...unreachable('spec.peerAddress', spec.peerAddress, known),
+    ...(known.hasFrrK8s && spec.sourceAddress ? [newlyUsed('spec.sourceAddress', 'address')] : []),
+    ...(known.hasFrrK8s && spec.localASN ? [newlyUsed('spec.localASN', 'AS number')] : []),
   ],
   BGPAdvertisement: ({ spec }, known) => {
     const found = [
@@ -78,10 +111,11 @@ const REMARKS: {
     ]
     return found.length > 0 ? found : unheard(spec, known)
   },
-  FRRConfiguration: (object, { nodes, addresses }) => [
-    ...unmatched(nodes, 'spec.nodeSelector', nodeSelectorsOf(object)),
+  FRRConfiguration: (object, known) => [
+    ...unmatched(known.nodes, 'spec.nodeSelector', nodeSelectorsOf(object)),
     ...remarksOnPart(object),
-    ...(isOfMetalLB(object) ? [] : prefixesOfPools(object, addresses)),
+    ...(isOfMetalLB(object) ? [] : prefixesOfPools(object, known.addresses)),
+    ...(isOfMetalLB(object) ? [] : unreachableNeighbors(object, known)),
   ],
   L2Advertisement: ({ spec }, known) => [
     ...remarksOnAdvertisement(spec, known),
@@ -140,6 +174,8 @@ interface KnownObjects {
   readonly namespaces: KnownOfKind
   /** Whether MetalLB runs with frr-k8s on a node of this cluster, or did. */
   readonly hasFrrK8s: boolean
+  /** Neighbors for which users have added `neighbor ADDRESS interface NAME`. With it, FRR 10 reaches a link-local one. */
+  readonly withLink: ReadonlySet<string>
   /** Undefined when one of them has a mistake. */
   readonly advertisements: readonly Advertisement[] | undefined
 }
@@ -179,6 +215,7 @@ function knownObjects(objects: ConfigObjects): KnownObjects {
     nodes: of('Node', 'Node', (objects.Node ?? []).map(plain)),
     namespaces: of('Namespace', 'Namespace', (objects.Namespace ?? []).map(plain)),
     hasFrrK8s: ownObjects(objects, 'FRRConfiguration').some(isOfMetalLB),
+    withLink: neighborsWithLink(objects),
     advertisements: isWhole ? ads.map(({ spec }) => spec) : undefined,
   }
 }
