@@ -47,6 +47,7 @@ for (const version of await frrVersions()) {
   }, async () => {
     await using it = await openNode(version, ON_THIS_NODE)
     await unnoticed(it.node, () => it.node.start())
+    assert.doesNotMatch(await it.node.speaker.log(), /"resets":\["/)
     assert.equal(await idOf(it.node), HIGHER)
   })
 

@@ -172,11 +172,20 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
 
   /** The BGP identifiers by VRF, as frr.conf has them, or else as FRR chose them. */
   async routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>> {
-    // Without bgpd the other daemons get their part all the same. When it starts, the caller asks again.
-    const summary = await this.#links
-      .show('bgpd', 'show bgp vrf all summary json')
-      .catch(() => '{}')
+    const summary = await this.#summary()
     return routerIdsInUse(await this.stored(), summary)
+  }
+
+  #summary(): Promise<string> {
+    // Without bgpd the other daemons get their part all the same. When it starts, the caller asks again.
+    return this.#links.show('bgpd', 'show bgp vrf all summary json').catch(() => '{}')
+  }
+
+  /** FRR keeps its sessions when it gets the identifier that it has chosen itself. */
+  async #withoutKeptIds(resets: readonly SessionReset[]): Promise<readonly SessionReset[]> {
+    if (!resets.some(({ line }) => line.startsWith('bgp router-id '))) return resets
+    const ids = routerIdsInUse(parseTree(''), await this.#summary())
+    return resets.filter(({ vrf = '', line }) => line !== `bgp router-id ${ids.get(vrf)?.id}`)
   }
 
   /** Makes bgpd start this session now, whatever timer it waits for. False when bgpd does not have it. */
@@ -233,6 +242,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const target = partOf(reachable, wanted)
     const difference = diffTrees(base, target, this.#version)
     const commands = countCommands(difference)
+    const resets = await this.#withoutKeptIds(difference.resets)
     let ignoredLines: readonly string[] = []
     this.#applied = undefined
     if (commands > 0) {
@@ -267,7 +277,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const file = await persist(isShort)
     if (commands === 0) return { kind: 'unchanged', ...file }
     const ms = performance.now() - started
-    const { resets, late } = difference
+    const { late } = difference
     return { kind: 'applied', commands, resets, late, ignoredLines, ms, ...file }
   }
 
