@@ -93,12 +93,12 @@ export class Reader implements Disposable {
     return this.#options.names.reduce((text, [word, name]) => text.replaceAll(word, name), line)
   }
 
-  /** Returns stdout and stderr as one text. */
+  /** Returns stdout and stderr as one text. They share a pipe, which keeps their order. */
   async print(line: string): Promise<{ exitCode: number | undefined; all: string }> {
     const { PATH = '' } = process.env
     const { exitCode, all } = await execa(
       'bash',
-      ['--norc', '-o', 'pipefail', '-c', this.fill(line)],
+      ['--norc', '-o', 'pipefail', '-c', `exec 2>&1\n${this.fill(line)}`],
       {
         cwd: this.#folder.dir,
         all: true,
