@@ -8,7 +8,7 @@ import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
 import type { Metrics } from '../metrics/record.ts'
 import type { ProcessComponent } from '../process/component.ts'
-import type { Leadership } from '../process/object-source.ts'
+import type { Leadership } from '../process/leadership.ts'
 import type { Log } from '../program/log.ts'
 import {
   ControllerMemo,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import type { World } from '../config/world.ts'
 import type { ProcessComponent } from '../process/component.ts'
-import type { Leadership } from '../process/object-source.ts'
+import type { Leadership } from '../process/leadership.ts'
 import { ledBy } from './led-by.ts'
 
 class FakeLeadership implements Leadership {

@@ -2,7 +2,7 @@
 
 import type { World } from '../config/world.ts'
 import type { ProcessComponent } from '../process/component.ts'
-import type { Leadership } from '../process/object-source.ts'
+import type { Leadership } from '../process/leadership.ts'
 
 /**
  * A component that acts only while this process leads. Its world stays up to date meanwhile, so that it can take over at

@@ -144,6 +144,10 @@ export class Folder implements ObjectSource {
     return this.#writes.controller.failure()
   }
 
+  hasHeldBackWrites(): boolean {
+    return this.#writes.controller.hasHeldBack
+  }
+
   settled(kind?: string): Promise<void> {
     return this.#writes.flush(kind)
   }

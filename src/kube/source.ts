@@ -100,6 +100,8 @@ export interface ObjectSource extends AsyncDisposable {
   setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void
   /** Why the status of a Service or a pool cannot be written at the moment, other than by a rejection of that object. */
   writeFailure(): Error | undefined
+  /** Whether addresses of the last plan wait until other Services have given them up. The next pass writes them. */
+  hasHeldBackWrites(): boolean
   /** Waits for all writes, or for those of one kind of status objects. Throws when one has failed, other than by a rejection. */
   settled(kind?: string): Promise<void>
   /**

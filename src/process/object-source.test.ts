@@ -3,7 +3,11 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
-import { type FakeApiServer, startFakeApiServer } from '../../test/support/fake-api-server.ts'
+import {
+  type FakeApiServer,
+  reply,
+  startFakeApiServer,
+} from '../../test/support/fake-api-server.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { Metrics } from '../metrics/record.ts'
 import { sharedFlags } from '../program/component-flags.ts'
@@ -68,7 +72,7 @@ test('a signal also ends --once while the objects cannot be read', async () => {
   server.intercept = ({ path }) => path.endsWith('/services')
   using once = await start(server, ['--once'])
   const code = once.run([])
-  await eventually(() => assert.match(once.logged.join(), /leading/))
+  await eventually(() => assert.match(once.logged.join(), /has the Lease/))
   await eventually(() => assert.ok(server.asked.some(({ path }) => path.endsWith('/services'))))
   once.stop.abort()
   assert.equal(await code, 1)
@@ -98,4 +102,34 @@ test('a process that only serves webhooks does not use the Lease', async () => {
     server.asked.filter(({ path }) => path.startsWith(LEASES)),
     [],
   )
+})
+
+test('--once fails when its controller does not lead at the end', async () => {
+  await using server = await startFakeApiServer()
+  using once = await start(server, ['--once'])
+  const status = () => ({ kind: 'controller', isLeading: false }) as const
+  const component = { name: 'controller', pass: async () => {}, plan: () => undefined, status }
+  assert.equal(await once.run([component]), 1)
+  assert.ok(once.logged.includes('the pass failed'))
+})
+
+test('a controller with the Lease leads only when it has listed the Services again', async () => {
+  await using server = await startFakeApiServer()
+  server.put(LEASES, HELD)
+  using started = await start(server, [])
+  await using opened = await started.opening
+  await opened.source.ready
+  const asked = Promise.withResolvers<() => void>()
+  server.intercept = (request, response) => {
+    if (request.path !== '/api/v1/services' || request.query.has('watch')) return false
+    asked.resolve(() => reply(response, ...server.answer(request)))
+    return true
+  }
+  server.put(LEASES, { ...HELD, spec: { holderIdentity: '' } })
+  const answer = await asked.promise
+  assert.deepEqual([opened.leadership.leftMs() > 0, opened.leadership.isLeading], [true, false])
+  const led = new Promise<void>((resolve) => opened.leadership.onChange(resolve))
+  answer()
+  await led
+  assert.ok(opened.leadership.isLeading)
 })

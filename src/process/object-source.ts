@@ -1,29 +1,19 @@
 // Opens the source of objects that the flags name: a folder, or the API server of a cluster. Also decides whether this
 // process may write there: of several controllers in a cluster, one leads.
 import { once } from 'node:events'
-import { hostname } from 'node:os'
-import type { AnswerRoute, HttpAnswer } from '../http/routes.ts'
 import type { Client } from '../kube/client/client.ts'
 import type { Access } from '../kube/client/credentials.ts'
-import type { Lease } from '../kube/lease/lease.ts'
+import type { Cluster } from '../kube/cluster/cluster.ts'
 import type { ObjectSource } from '../kube/source.ts'
 import type { ObjectEvent } from '../kube/write/event-book.ts'
-import { type Fence, NO_FENCE } from '../kube/write/write.ts'
+import { NO_FENCE } from '../kube/write/write.ts'
 import type { ApiView } from '../metrics/record.ts'
 import type { sharedFlags } from '../program/component-flags.ts'
 import { type FlagValues, UsageError } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
+import type { Leadership } from './leadership.ts'
 
 export type SharedFlags = FlagValues<typeof sharedFlags>
-
-/** Whether this process may write. Always true for a folder, and for a speaker's own statuses. */
-export interface Leadership extends Fence {
-  readonly isLeading: boolean
-  /** The page at which a stand-by controller asks this one. */
-  readonly routes?: readonly (readonly [string, AnswerRoute])[]
-  /** Calls back when `isLeading` changes. */
-  onChange(listener: () => void): void
-}
 
 export interface OpenedSource extends AsyncDisposable {
   readonly source: ObjectSource
@@ -53,7 +43,11 @@ export interface OpenSourceOptions {
 
 export async function openSource(options: OpenSourceOptions): Promise<OpenedSource> {
   const { flags, log } = options
-  if (flags.objects === '') return await openClusterOf(options)
+  if (flags.objects === '') {
+    // Imported only here, because a folder needs no client.
+    const { openClient } = await import('../kube/client/client.ts')
+    return await openClusterOf(openClient(await accessOf(flags)), options)
+  }
   const onError = (error: Error) => log.error({ op: 'watch', error }, 'cannot read the folder')
   // Imported only here, because a cluster needs no parser of YAML.
   const { openFolder } = await import('../folder/folder.ts')
@@ -77,17 +71,24 @@ export async function openSource(options: OpenSourceOptions): Promise<OpenedSour
 export const logWriteError = (log: Log) => (error: Error) =>
   log.error({ op: 'status', error }, 'cannot write statuses; trying again')
 
-async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> {
-  const { flags, log, component, host, leads = component === 'controller' } = options
-  // Imported only here, because a folder needs none of these modules.
-  const { openClient } = await import('../kube/client/client.ts')
+/** The source closes the client at its end. */
+export async function openClusterOf(
+  client: Client,
+  options: OpenSourceOptions,
+): Promise<OpenedSource> {
+  const { flags, log, component, host, port, leads = component === 'controller' } = options
   const { openCluster } = await import('../kube/cluster/cluster.ts')
+  const leading = leads ? await import('./leadership.ts') : undefined
   const { namespace, frrk8sNamespace, podName } = flags
   await using stack = new AsyncDisposableStack()
-  const client = stack.use(openClient(await accessOf(flags)))
+  stack.use(client)
   // Closed after the source, so that all writes have ended when another controller gets the Lease.
-  const lease = leads ? stack.use(await openLeaseOf(client, options)) : undefined
-  const source = stack.use(
+  const leadership =
+    leading &&
+    stack.use(
+      new leading.LeaseLeadership({ client, flags, log, port, catchUp: () => source.catchUp() }),
+    )
+  const source: Cluster = stack.use(
     openCluster({
       client,
       component,
@@ -95,7 +96,7 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
       namespace,
       frrk8sNamespace,
       podName,
-      ...(lease ? { fence: lease.fence } : {}),
+      ...(leadership ? { fence: leadership.lease } : {}),
       onError: (error) => log.error({ op: 'kube', error }, 'a request to the API server failed'),
       onRecovered: (sentence) => log.info({ op: 'kube' }, sentence),
       onNote: (sentence) => log.debug({ op: 'kube' }, sentence),
@@ -110,65 +111,23 @@ async function openClusterOf(options: OpenSourceOptions): Promise<OpenedSource> 
       onError: (error) => log.warn({ op: 'events', error }, 'events cannot be sent'),
     }),
   )
+  if (leadership && flags.once) {
+    // The only pass must be allowed to write.
+    const led = new Promise<void>((resolve) =>
+      leadership.onChange(() => leadership.isLeading && resolve()),
+    )
+    if (!leadership.isLeading) await Promise.race([led, aborted(options.signal)])
+  }
   const open = stack.move()
   return {
     source,
     client,
-    leadership: lease?.leadership ?? ALWAYS,
+    leadership: leadership ?? ALWAYS,
     record: (event) => events.record(event),
     traffic: { requests: client.requests, events: () => events.counts },
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   }
 }
-
-/** The controller's Role in manifests/ allows this Lease only. MetalLB has one replica and no Lease. */
-const LEASE = 'controller'
-
-async function openLeaseOf(client: Client, { flags, log, signal, port }: OpenSourceOptions) {
-  const { openLease } = await import('../kube/lease/lease.ts')
-  const { LEADER_PATH } = await import('../kube/lease/leader-watch.ts')
-  const { namespace, podName, once: isOnce, host } = flags
-  const listeners = new Set<() => void>()
-  const led = Promise.withResolvers<void>()
-  const lease = openLease({
-    client,
-    namespace,
-    name: LEASE,
-    identity: podName || `${hostname()}-${process.pid}`,
-    address: host && port && !isOnce ? hostPort(host, port) : undefined,
-    onChange: (isLeading) => {
-      log.info({ op: 'lease', isLeading }, isLeading ? 'leading' : 'standing by')
-      if (isLeading) led.resolve()
-      for (const listener of listeners) listener()
-    },
-    onError: (error) => log.error({ op: 'lease', error }, 'cannot read or renew the Lease'),
-  })
-  if (isOnce) {
-    // The only pass must be allowed to write.
-    log.info(
-      { op: 'lease' },
-      `waiting for the Lease ${namespace}/${LEASE}, because --once needs to write`,
-    )
-    await Promise.race([led.promise, aborted(signal)])
-  }
-  const leadership: Leadership = {
-    get isLeading() {
-      return lease.isLeading
-    },
-    leftMs: () => lease.leftMs(),
-    onChange: (listener) => listeners.add(listener),
-    routes: [[LEADER_PATH, { isOpen: true, answer: (query) => answerStandBy(lease, query) }]],
-  }
-  return { leadership, fence: lease, [Symbol.asyncDispose]: () => lease[Symbol.asyncDispose]() }
-}
-
-function answerStandBy(lease: Lease, query: URLSearchParams): HttpAnswer {
-  const text = lease.answerStandBy(query)
-  return text === undefined ? { status: 503, text: 'another controller leads\n' } : { text }
-}
-
-const hostPort = (host: string, port: number): string =>
-  `${host.includes(':') ? `[${host}]` : host}:${port}`
 
 export const aborted = (signal: AbortSignal): Promise<unknown> =>
   signal.aborted ? Promise.resolve() : once(signal, 'abort')

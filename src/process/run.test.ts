@@ -7,6 +7,7 @@ import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { freePort } from '../../test/support/free-port.ts'
 import { type Problem, problemAt } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
+import { Controller } from '../controller/controller.ts'
 import { Metrics } from '../metrics/record.ts'
 import { sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags } from '../program/flags.ts'
@@ -314,4 +315,30 @@ test('without a folder or a cluster, the error names the missing flag', async ()
     }),
     /say where the objects are: --objects DIR/,
   )
+})
+
+test('--once lets two Services swap their addresses, which takes two writes for each', async () => {
+  using files = temporaryFolder({
+    'pool.yaml': JSON.stringify(
+      raw('IPAddressPool', 'pool', { spec: { addresses: ['192.0.2.0/24'] } }),
+    ),
+  })
+  const addressesAfter = async (...named: string[]) => {
+    for (const [index, loadBalancerIP] of named.entries()) {
+      const spec = { type: 'LoadBalancer', ports: [{ port: 80 }], loadBalancerIP }
+      const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: `s${index}` }, spec }
+      files.write(`s${index}.yaml`, JSON.stringify(service))
+    }
+    const flags = onlyFlags(sharedFlags, ['--objects', files.dir, '--once'], {})
+    const edges = { flags, log: openLog('none'), signal: new AbortController().signal }
+    await using opened = await openSource({ ...edges, component: 'controller' })
+    const running = { ...edges, source: opened.source, metrics: new Metrics({ controller: true }) }
+    assert.equal(await runComponents({ ...running, components: [new Controller(running)] }), 0)
+    return named.map((_, index) => {
+      const stored = readFileSync(files.path(`.status/Service/default/s${index}.yaml`), 'utf8')
+      return /ip: (\S+)/.exec(stored)?.[1]
+    })
+  }
+  await addressesAfter('192.0.2.1', '192.0.2.2')
+  assert.deepEqual(await addressesAfter('192.0.2.2', '192.0.2.1'), ['192.0.2.2', '192.0.2.1'])
 })

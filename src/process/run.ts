@@ -77,10 +77,17 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
 }
 
 async function runOnce(running: ProcessOptions, passes: Passes): Promise<number> {
-  const { components, log } = running
+  const { components, log, source } = running
+  const pass = async () => {
+    await passes.run()
+    if (!source.hasHeldBackWrites()) return
+    await source.settled()
+    await passes.run()
+  }
   try {
     // Also after a failure, which the loops of a component would repeat.
-    await passes.run().finally(() => finishAll(running))
+    await pass().finally(() => finishAll(running))
+    if (passes.status().controller?.isLeading === false) throw new Error('another controller leads')
     return components.some((component) => (component.problems?.() ?? []).length > 0) ? 1 : 0
   } catch (error) {
     log.error({ op: 'pass', error }, 'the pass failed')

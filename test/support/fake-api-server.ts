@@ -226,14 +226,15 @@ export class FakeApiServer implements AsyncDisposable {
     }
     this.asked.push(asked)
     if (this.intercept(asked, response)) return
-    if (asked.query.has('watch')) this.#watch(asked, response)
+    if (asked.query.has('watch')) this.watch(asked, response)
     else {
-      const [status, body] = this.#answer(asked)
+      const [status, body] = this.answer(asked)
       reply(response, status, body)
     }
   }
 
-  #answer(asked: Asked): Answer {
+  /** Carries out a request that is no watch. A simulation calls this and `watch` without a socket. */
+  answer(asked: Asked): Answer {
     const path = asked.path.replace(/\/status$/, '')
     const before = this.#objects.get(path)
     if (asked.method === 'GET' && COLLECTION.test(path)) return this.#list(asked)
@@ -292,7 +293,7 @@ export class FakeApiServer implements AsyncDisposable {
     return [200, { kind: 'List', apiVersion: 'v1', metadata, items }]
   }
 
-  #watch({ path, query }: Asked, response: ServerResponse): void {
+  watch({ path, query }: Asked, response: ServerResponse): void {
     const from = Number(query.get('resourceVersion'))
     response.writeHead(200, { 'content-type': 'application/json' })
     response.flushHeaders()

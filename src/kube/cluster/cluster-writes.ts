@@ -22,8 +22,6 @@ export class ClusterWrites implements AsyncDisposable {
   readonly #options: ClusterWritesOptions
   readonly #mirrors: StatusMirrors
   readonly #forgetOutages: () => void
-  /** The permission to write has ended since the last plan, or before it. */
-  #isDropped = false
 
   constructor(options: ClusterWritesOptions) {
     this.#options = options
@@ -60,7 +58,6 @@ export class ClusterWrites implements AsyncDisposable {
   async flush(kind?: string): Promise<void> {
     if (kind) return await this.#mirrors.flush(kind)
     await together([this.controller.flush(), this.#mirrors.flush()])
-    if (this.#isDropped) throw new Error('another controller leads')
   }
 
   /** Waits for the addresses under way, because another controller leads afterwards. */
@@ -72,14 +69,12 @@ export class ClusterWrites implements AsyncDisposable {
   /** Returns whether this process may write, and drops all desired statuses as soon as it may not. */
   #joinTerm(): boolean {
     const { fence } = this.#options
-    this.#isDropped = fence.leftMs() <= 0
     // A signal ignores a listener that it has already.
     fence.signal?.addEventListener('abort', this.#drop)
-    return !this.#isDropped
+    return fence.leftMs() > 0
   }
 
   readonly #drop = (): void => {
-    this.#isDropped = true
     this.controller.setServices([])
     this.controller.setPools(new Map())
     void this.#mirrors.drop()

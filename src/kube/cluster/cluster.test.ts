@@ -256,6 +256,9 @@ suite('a cluster as a source', { concurrency: true }, () => {
     server.intercept = () => false
     now = 1_000
     await writeServices(cluster, writes)
+    assert.ok(cluster.hasHeldBackWrites())
+    assert.deepEqual(taken(fake), ['Service/old'])
+    await writeServices(cluster, writes.slice(0, 1))
     const ingresses = ['old', 'new'].map((name) => {
       const { status } = server.get(fake.path('Service', name)) as unknown as Service
       return status.loadBalancer.ingress
@@ -294,7 +297,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
       for (const name of ['late', 'other']) put('Service', name, LB)
       server.intercept = ({ method, path }, response) => {
         if (method !== 'PATCH' || !path.includes('/late/')) return false
-        asked.resolve(() => reject(response, 409, 'Conflict', 'it has changed'))
+        asked.resolve(() => reject(response, 403, 'Forbidden', 'a policy says no'))
         return true
       }
     })
@@ -309,6 +312,45 @@ suite('a cluster as a source', { concurrency: true }, () => {
     assert.deepEqual(fake.writes(), { 'PATCH services/status': 1 })
     answer()
     await eventually(() => assert.ok(server.get(fake.path('Service', 'other'))?.status))
+  })
+
+  for (const [title, code, isOver] of [
+    ['that got no answer, for a minute', 504, true],
+    ['that met a conflict, until the watch shows the Service', 409, false],
+  ] as const) {
+    test(`no other Service gets the address of a write ${title}`, async () => {
+      let now = 0
+      await using fake = await fakeCluster({ clock: () => now }, ({ put, server }) => {
+        for (const name of ['late', 'other']) put('Service', name, LB)
+        server.intercept = rejecting('/late/', code, 'unknown')
+      })
+      const { cluster, server } = fake
+      await cluster.ready
+      cluster.takeChanges()
+      await Promise.allSettled([writeServices(cluster, [write('192.0.2.1', 'a', 'default/late')])])
+      const isGiven = async () => {
+        await writeServices(cluster, [write('192.0.2.1', 'a', 'default/other')])
+        return server.get(fake.path('Service', 'other'))?.status !== undefined
+      }
+      assert.equal(await isGiven(), false)
+      now = 60_000
+      assert.equal(await isGiven(), isOver)
+      if (isOver) return
+      fake.put('Service', 'late', LB, { labels: { edited: 'yes' } })
+      await next(fake, 'Service/late')
+      assert.equal(await isGiven(), true)
+    })
+  }
+
+  test('a controller catches up with Services and pools although its watches are silent', async () => {
+    await using fake = await fakeCluster({}, ({ server }) => {
+      server.intercept = ({ query }) => query.has('watch')
+    })
+    await fake.cluster.ready
+    fake.put('Service', 'web', LB)
+    fake.put('IPAddressPool', 'a', POOL)
+    await fake.cluster.catchUp()
+    assert.deepEqual(taken(fake), ['IPAddressPool/a', 'Service/web'])
   })
 
   test('the writes of many Services cause no pass before the last one is sent', async () => {
@@ -345,7 +387,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     fence.lead()
     server.intercept = () => false
     now = 600_000
-    await assert.rejects(cluster.settled(), /another controller leads/)
+    await cluster.settled()
     assert.deepEqual([fake.writes(), cluster.problems()], [before, []])
     await writeServices(cluster, [write('192.0.2.2')])
     assert.ok(server.get(fake.path('Service', 'web'))?.status)
@@ -439,8 +481,8 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const { cluster } = fake
     await cluster.ready
     cluster.takeChanges()
-    await assert.rejects(writeServices(cluster, [write('192.0.2.1')]), /another controller leads/)
-    await assert.rejects(writeCounters(cluster, 'a', counters(1n)), /another controller leads/)
+    await writeServices(cluster, [write('192.0.2.1')])
+    await writeCounters(cluster, 'a', counters(1n))
     assert.deepEqual(fake.writes(), {})
   })
 
@@ -628,10 +670,7 @@ suite('a cluster as a source', { concurrency: true }, () => {
     const before = fake.writes()
     const status = { node: 'n1', peers: ['theirs'] }
     fake.put('ServiceBGPStatus', 'a', { status }, { labels: OURS })
-    await assert.rejects(
-      writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('b', [])]),
-      /another controller leads/,
-    )
+    await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('b', [])])
     fence.lead()
     await writeObjects(cluster, 'ServiceBGPStatus', OURS, [bgpStatus('a', ['theirs'])])
     assert.deepEqual(fake.writes(), before)
@@ -866,12 +905,25 @@ suite('a cluster as a source', { concurrency: true }, () => {
       const forbidden = ['frrconfigurations', 'secrets'].map(
         (one) => `${one} in ${frrk8sNamespace}`,
       )
-      const problems = () => cluster.problems().map(({ name }) => name)
-      await eventually(() => assert.deepEqual(problems(), isAllowed ? [] : forbidden))
+      const problems = () => cluster.problems().map(({ name, severity }) => [name, severity])
+      const warnings = forbidden.map((name) => [name, 'warning'])
+      await eventually(() => assert.deepEqual(problems(), isAllowed ? [] : warnings))
+      const forbid = server.intercept
       server.intercept = () => false
       if (!isAllowed) await next(fake, ...read)
       assert.equal(mayExist(frrk8sNamespace), false)
       await eventually(() => assert.deepEqual(problems(), []))
+      if (isAllowed) return
+      // A permission that is withdrawn leaves objects in force that may be out of date.
+      server.intercept = forbid
+      server.breakConnections()
+      await eventually(() => {
+        now += LASTING_MS
+        assert.deepEqual(
+          problems(),
+          forbidden.map((name) => [name, undefined]),
+        )
+      })
     })
   }
 

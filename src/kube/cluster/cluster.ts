@@ -26,7 +26,7 @@ import type {
   Takeover,
 } from '../source.ts'
 import { Outages } from '../watch/outages.ts'
-import { type Sink, watch } from '../watch/watch.ts'
+import { type Sink, Watcher } from '../watch/watch.ts'
 import { type Fence, NO_FENCE } from '../write/write.ts'
 import { ClusterWrites } from './cluster-writes.ts'
 import { type ChangeFilter, isServiceNeeded, KindCopy } from './kind-copy.ts'
@@ -56,6 +56,14 @@ export interface ClusterOptions extends HomeNamespaces {
   readonly clock?: () => number
 }
 
+/** The kinds that decide which addresses are in use, and which ones a Service may have. */
+const ADDRESS_KINDS: ReadonlySet<ServedKind> = new Set([
+  'Service',
+  'IPAddressPool',
+  'AddressPool',
+  'Namespace',
+])
+
 export function openCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
 }
@@ -68,6 +76,10 @@ export class Cluster implements ObjectSource {
   readonly #copies: KindCopy[] = []
   /** The permission to read these is missing in the namespace of FRRConfigurations. */
   readonly #forbidden = new Set<KindCopy>()
+  /** The watches of `ADDRESS_KINDS`. */
+  readonly #ofAddresses = new Map<KindCopy, Watcher>()
+  /** The lists that `catchUp` waits for. */
+  readonly #awaited = new Map<KindCopy, () => void>()
   readonly #slices: SliceIndex
   readonly #outages: Outages
   readonly #writes: ClusterWrites
@@ -109,6 +121,18 @@ export class Cluster implements ObjectSource {
     return this.#copies.flatMap((copy) => copy.take())
   }
 
+  /**
+   * Lists `ADDRESS_KINDS` again. Resolves when `takeChanges` has everything that another controller wrote before this
+   * call. A watch cannot show that: it may be behind without a sign. A second call replaces the first, which never ends.
+   */
+  async catchUp(): Promise<void> {
+    const lists = [...this.#ofAddresses].map(([copy, watcher]) => {
+      watcher.listAgain()
+      return new Promise<void>((resolve) => this.#awaited.set(copy, resolve))
+    })
+    await Promise.all(lists)
+  }
+
   isUnread({ kind, namespace }: ObjectRef): boolean {
     return [...this.#forbidden].some(
       (copy) => copy.resource.kind === kind && copy.namespace === namespace,
@@ -117,7 +141,17 @@ export class Cluster implements ObjectSource {
 
   problems(): readonly Problem[] {
     const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL_STATUSES.has(name))
-    return [...ofServer, ...this.#writes.problems()]
+    // Release 0.1.0 ignored this namespace, so an installation may name it without the permission.
+    const unused = [...this.#forbidden]
+      .filter(({ wasListed }) => !wasListed)
+      .map((copy) => this.#nameOf(copy))
+    return [
+      ...ofServer.map(
+        (problem): Problem =>
+          unused.includes(problem.name) ? { ...problem, severity: 'warning' } : problem,
+      ),
+      ...this.#writes.problems(),
+    ]
   }
 
   outage(kind?: string): string | undefined {
@@ -140,6 +174,10 @@ export class Cluster implements ObjectSource {
 
   writeFailure(): Error | undefined {
     return this.#writes.controller.failure()
+  }
+
+  hasHeldBackWrites(): boolean {
+    return this.#writes.controller.hasHeldBack
   }
 
   settled(kind?: string): Promise<void> {
@@ -182,26 +220,24 @@ export class Cluster implements ObjectSource {
     const copy = new KindCopy(RESOURCES[kind], namespace, filters[kind])
     this.#copies.push(copy)
     const synced = Promise.withResolvers<void>()
-    const sink = this.#sinkOf(kind, copy, synced.resolve)
-    const { signal } = this.#stop
-    const watching =
-      kind === 'FRRConfiguration' && this.#ownFrrConfigurations
-        ? this.#ownFrrConfigurations.follow((both) => this.#watch(place, sink, both), signal)
-        : this.#watch(place, sink, signal)
-    return { watching, synced: synced.promise }
-  }
-
-  #watch(place: KindPlace, sink: Sink, signal: AbortSignal): Promise<void> {
     const { client, component } = this.#options
-    return watch({
+    const { signal } = this.#stop
+    const watcher = new Watcher({
       client,
       selection: selectionOf(place),
-      sink,
+      sink: this.#sinkOf(kind, copy, () => {
+        synced.resolve()
+        this.#awaited.get(copy)?.()
+      }),
       signal,
       // There are as many speakers as nodes, and the watch tells them at once what they have missed. A controller
-      // must know every Service before its first plan, or it could give an address to two.
+      // must know every address that is in use, or it could give one to two Services.
       mayBeOld: component === 'speaker',
+      isConsistent: component === 'controller',
     })
+    if (ADDRESS_KINDS.has(kind)) this.#ofAddresses.set(copy, watcher)
+    const own = kind === 'FRRConfiguration' ? this.#ownFrrConfigurations : undefined
+    return { watching: own?.follow(watcher, signal) ?? watcher.run(), synced: synced.promise }
   }
 
   /** The name of a watch in `Outages`. */
@@ -209,7 +245,8 @@ export class Cluster implements ObjectSource {
     return namespace === this.#options.namespace ? plural : `${plural} in ${namespace}`
   }
 
-  #sinkOf(kind: ServedKind, copy: KindCopy, synced: () => void): Sink {
+  /** Calls `listed` after each complete list, and when the cluster turns out to lack an optional kind. */
+  #sinkOf(kind: ServedKind, copy: KindCopy, listed: () => void): Sink {
     const isElsewhere = copy.namespace !== this.#options.namespace
     const what = this.#nameOf(copy)
     return {
@@ -221,12 +258,10 @@ export class Cluster implements ObjectSource {
       },
       sweep: () => {
         for (const last of copy.sweep()) this.#forget(kind, last)
-      },
-      synced: () => {
         this.#read.add(kind)
         if (kind === 'Node') this.#ownFrrConfigurations?.noteNodes()
         if (this.#forbidden.delete(copy)) this.#reportDirty()
-        synced()
+        listed()
       },
       flush: () => {
         if (!copy.hasPending) return
@@ -237,8 +272,8 @@ export class Cluster implements ObjectSource {
         // Users give this permission themselves. Everything else is served without it.
         if (isElsewhere && failure.status === 403 && this.#read.has('BGPPeer')) {
           this.#forbidden.add(copy)
-          synced()
-        } else if (isOptionalKind(kind, failure.status, this.#read)) return synced()
+          listed()
+        } else if (isOptionalKind(kind, failure.status, this.#read)) return listed()
         this.#trouble.failed(what, failure)
       },
       recovered: () => this.#trouble.recovered(what),

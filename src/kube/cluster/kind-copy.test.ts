@@ -50,3 +50,30 @@ test('a Service that is no load balancer exists for the passes only until its ad
   assert.deepEqual(seen('ClusterIP', []), ['removed'])
   assert.deepEqual(seen('ClusterIP', []), [])
 })
+
+test('a pass gets the changes of a list only at its end, and earlier changes at once', () => {
+  const copy = new KindCopy(RESOURCES.Service, 'default')
+  const named = (name: string) => {
+    const { metadata, ...fields } = service()
+    return { ...fields, metadata: { ...metadata, name } }
+  }
+  const take = () => copy.take().map(({ ref, object }) => `${object ? '' : '-'}${ref.name}`)
+  copy.put(named('gone'))
+  copy.begin()
+  copy.put(named('first'))
+  assert.deepEqual(take(), ['gone'])
+  copy.begin()
+  copy.put(named('second'))
+  assert.deepEqual([copy.hasPending, take()], [false, []])
+  copy.sweep()
+  assert.deepEqual(take().sort(), ['-gone', 'second'])
+})
+
+test('the late answer to a write does not bring a deleted Service back', () => {
+  const copy = new KindCopy(RESOURCES.Service, 'default')
+  const [listed, written, deleted] = [service(), service(), service()]
+  copy.put(listed)
+  copy.remove(deleted)
+  copy.wrote(written)
+  assert.deepEqual(copy.take(), [])
+})

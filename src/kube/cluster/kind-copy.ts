@@ -27,12 +27,19 @@ export interface ChangeFilter {
 export class KindCopy {
   readonly resource: Resource
   readonly namespace: string
+  /** True from the end of the first list on. */
+  wasListed = false
   readonly #filter: ChangeFilter
   readonly #store = new Store<ObjectChange>()
   /** Changes that no pass has taken yet. */
   readonly #pending = new Map<string, ObjectChange>()
   /** Keys of objects that a pass has taken. */
   readonly #taken = new Set<string>()
+  /**
+   * Keys of the objects that have changed in a list that is not complete yet. Passes get them at its end, because half of
+   * a list shows a state that the cluster never had.
+   */
+  #listed: Set<string> | undefined
 
   /** `namespace` is the default for configuration objects that name none. */
   constructor(
@@ -61,7 +68,7 @@ export class KindCopy {
 
   /** Whether a pass has taken the latest version. */
   isTaken(key: string): boolean {
-    return this.#taken.has(key) && !this.#pending.has(key)
+    return this.#taken.has(key) && !this.#pending.has(key) && !this.#listed?.has(key)
   }
 
   /** Takes a version from the watch. Returns the change, if there is one. */
@@ -71,7 +78,8 @@ export class KindCopy {
 
   /** Takes the answer to a write. Returns the change, if there is one. */
   wrote(written: RawObject): ObjectChange | undefined {
-    return this.#accept(written, () => true, 'wrote')
+    // The watch may have reported the deletion before the answer arrived.
+    return this.#accept(written, (key) => this.#store.get(key) !== undefined, 'wrote')
   }
 
   /** Returns the last state of the removed object. */
@@ -83,17 +91,21 @@ export class KindCopy {
 
   begin(): void {
     this.#store.begin()
+    this.#listed ??= new Set()
   }
 
   /** Returns the last states of the removed objects. */
   sweep(): ObjectChange[] {
+    for (const key of this.#listed ?? []) this.#reportChanged(key, this.#store.get(key)!)
+    this.#listed = undefined
+    this.wasListed = true
     return this.#store.sweep().map(([key, removed]) => this.#reportRemoved(key, removed))
   }
 
   /** Reports the latest version of an object, because another object has made it needed. */
   report(key: string): void {
     const stored = this.#store.get(key)
-    if (stored) this.#pending.set(key, stored)
+    if (stored && !this.#listed?.has(key)) this.#pending.set(key, stored)
   }
 
   /** Returns the pending changes, each once. */
@@ -126,9 +138,14 @@ export class KindCopy {
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
     if (!isStored || (before && this.#isNoChange(before, change))) return undefined
+    if (this.#listed && how === 'put') this.#listed.add(key)
+    else this.#reportChanged(key, change)
+    return change
+  }
+
+  #reportChanged(key: string, change: ObjectChange): void {
     if (this.#filter.isNeeded(change)) this.#pending.set(key, change)
     else this.#reportRemoved(key, change)
-    return change
   }
 
   #isNoChange(before: ObjectChange, now: ObjectChange): boolean {

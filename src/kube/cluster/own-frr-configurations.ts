@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Labels } from '../../api/fields/selector.ts'
 import type { VersionedObject } from '../client/resources.ts'
+import type { Watcher } from '../watch/watch.ts'
 import { type KindCopy, selectsLabels } from './kind-copy.ts'
 
 export class OwnFrrConfigurations {
@@ -10,24 +11,21 @@ export class OwnFrrConfigurations {
   readonly #nodesRead = Promise.withResolvers<void>()
   /** The labels that the kept objects select. */
   #labels: Labels | undefined
-  /** Ends the watch, so that it lists all objects again. */
-  #watching = new AbortController()
+  #watcher: Watcher | undefined
 
   constructor(labelsOfNode: () => Labels) {
     this.#labelsOfNode = labelsOfNode
   }
 
-  /** Calls `watch` again whenever the labels of the node have changed. */
-  async follow(watch: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
+  /** Runs the watch, which lists again whenever the labels of the node have changed. */
+  async follow(watcher: Watcher, signal: AbortSignal): Promise<void> {
     const stopped = new Promise<void>((resolve) => {
       signal.addEventListener('abort', () => resolve())
     })
     // Without the labels of the node, nobody can tell which objects select it.
     await Promise.race([this.#nodesRead.promise, stopped])
-    while (!signal.aborted) {
-      this.#watching = new AbortController()
-      await watch(AbortSignal.any([signal, this.#watching.signal]))
-    }
+    this.#watcher = watcher
+    await watcher.run()
   }
 
   /** Call this when all Nodes have been listed. */
@@ -39,7 +37,7 @@ export class OwnFrrConfigurations {
   noteOwnNode(): void {
     if (!this.#labels || isDeepStrictEqual(this.#labels, this.#labelsOfNode())) return
     this.#labels = undefined
-    this.#watching.abort()
+    this.#watcher?.listAgain()
   }
 
   /** An edit of an object that a pass knows counts also when it now selects other nodes. */

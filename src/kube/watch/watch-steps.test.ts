@@ -294,3 +294,10 @@ test('a kind whose CRD was deleted is asked for every second until its objects c
   assert.ok(delayAfter(50, listed) > 15_000, 'it may be gone for good')
   assert.ok(delayAfter(10, []) > 15_000, 'a kind that never existed')
 })
+
+test('a restart lists the newest objects, and so does every list of a consistent watch', () => {
+  assert.deepEqual(play([...watching, { kind: 'restart' }]).printed, ['begin', 'list newest'])
+  const consistent = initialWatch({ isConsistent: true })
+  const { printed } = play([...watching, rejected(410), waited], consistent)
+  assert.deepEqual(printed, ['begin', 'list newest'])
+})

@@ -59,6 +59,8 @@ export interface WatchState {
   /** The version to watch from. Absent: list first. */
   readonly resourceVersion?: string
   readonly list: ListOrigin
+  /** No list comes from a cache, which may lack what this process has written. */
+  readonly isConsistent: boolean
   /** The objects in the last list. */
   readonly count: number
   /** Failures in a row. */
@@ -78,8 +80,21 @@ export interface WatchState {
   readonly silenceMs: number
 }
 
-export const initialWatch = (silenceMs = SILENCE_MS, list: ListOrigin = 'newest'): WatchState => ({
-  list,
+export interface WatchSettings {
+  /** The first list may be old by a moment. It costs the API server much less. */
+  readonly mayBeOld?: boolean
+  /** As in `WatchState`. */
+  readonly isConsistent?: boolean
+  readonly silenceMs?: number
+}
+
+export const initialWatch = ({
+  silenceMs = SILENCE_MS,
+  mayBeOld = false,
+  isConsistent = false,
+}: WatchSettings = {}): WatchState => ({
+  list: mayBeOld ? 'cached' : 'newest',
+  isConsistent,
   count: 0,
   failures: 0,
   isExpired: false,
@@ -93,6 +108,8 @@ export const initialWatch = (silenceMs = SILENCE_MS, list: ListOrigin = 'newest'
 
 export type WatchEvent =
   | { readonly kind: 'start' }
+  /** The caller has ended the running action, because it needs a list of the newest objects. */
+  | { readonly kind: 'restart' }
   | { readonly kind: 'listed'; readonly part: ListPart<VersionedObject> }
   | { readonly kind: 'changed'; readonly type: 'put' | 'remove'; readonly object: VersionedObject }
   | { readonly kind: 'bookmark'; readonly resourceVersion: string }
@@ -146,6 +163,10 @@ export function stepWatch(state: WatchState, event: WatchEvent, at: WatchMoment)
     case 'start':
     case 'waited':
       return proceed(state, at)
+    case 'restart': {
+      const { resourceVersion: _old, ...rest } = state
+      return proceed({ ...rest, list: 'newest' }, at)
+    }
     case 'listed':
       return takeListed(state, event.part, at)
     case 'changed': {
@@ -296,8 +317,8 @@ function listAgain(
   response: ErrorResponse | undefined,
 ): WatchState {
   const isUnknown = response !== undefined && isVersionLost(response) && !isForgotten(response)
-  const isKnown = since !== undefined && !isUnknown
-  return { ...rest, list: isKnown ? { since } : 'newest' }
+  const isCached = since !== undefined && !isUnknown && !rest.isConsistent
+  return { ...rest, list: isCached ? { since } : 'newest' }
 }
 
 const isForgotten = ({ status, reason }: ErrorResponse): boolean =>

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe } from '../../net/describe.ts'
+import { abortWith } from '../../tasks/time-limit.ts'
 import { ApiError } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
 import { parseExact } from '../client/exact-json.ts'
@@ -15,6 +16,7 @@ import {
   type WatchAction,
   type WatchEffect,
   type WatchEvent,
+  type WatchSettings,
   type WatchState,
 } from './watch-steps.ts'
 
@@ -24,7 +26,7 @@ export interface Sink {
   put(object: VersionedObject): void
   remove(object: VersionedObject): void
   sweep(): void
-  synced(): void
+  synced?(): void
   /** All changes that arrived together have been delivered. */
   flush(): void
   failed(failure: WatchFailure): void
@@ -40,14 +42,11 @@ export interface WatchFailure {
   readonly failures: number
 }
 
-export interface ListWatchOptions {
+export interface ListWatchOptions extends WatchSettings {
   readonly client: Client
   readonly selection: ObjectSelection
   readonly sink: Sink
   readonly signal: AbortSignal
-  /** The first list may be old by a moment. It costs the API server much less. */
-  readonly mayBeOld?: boolean
-  readonly silenceMs?: number
   /** Resolves after this time; rejects when the signal aborts. */
   readonly pause?: (ms: number, signal: AbortSignal) => Promise<void>
 }
@@ -61,27 +60,41 @@ export async function watch(options: ListWatchOptions): Promise<void> {
   await watcher.run()
 }
 
-class Watcher {
+export class Watcher {
   readonly #options: ListWatchOptions
   #state: WatchState
+  /** Ends the running action. */
+  #action = new AbortController()
 
   constructor(options: ListWatchOptions) {
     this.#options = options
-    this.#state = initialWatch(options.silenceMs, options.mayBeOld ? 'cached' : 'newest')
+    this.#state = initialWatch(options)
   }
 
   async run(): Promise<void> {
     const { signal, sink } = this.#options
     let action = this.#dispatch({ kind: 'start' })
     while (!signal.aborted) {
+      if (this.#action.signal.aborted) {
+        this.#action = new AbortController()
+        action = this.#dispatch({ kind: 'restart' })
+      }
       assert(action, 'the end of every request leads to the next one')
+      using _following = abortWith(this.#action, signal)
       action = await this.#do(action)
       sink.flush()
     }
   }
 
+  /** Starts over. The next `sweep` ends a list that has every change from before this call. */
+  listAgain(): void {
+    this.#action.abort()
+  }
+
   /** Returns the action that replaces the running one, if the event asks for one. */
   #dispatch(event: WatchEvent): WatchAction | undefined {
+    // An action that has ended may still deliver what it has read.
+    if (this.#action.signal.aborted) return undefined
     const at = { now: performance.now(), random: Math.random() }
     const [state, effects] = stepWatch(this.#state, event, at)
     this.#state = state
@@ -101,7 +114,7 @@ class Watcher {
       case 'sweep':
       case 'synced':
       case 'recovered':
-        sink[effect.kind]()
+        sink[effect.kind]?.()
         return undefined
       case 'failed':
         sink.failed(effect)
@@ -115,7 +128,6 @@ class Watcher {
   }
 
   async #do(action: WatchAction): Promise<WatchAction | undefined> {
-    const { signal } = this.#options
     try {
       switch (action.kind) {
         case 'wait':
@@ -126,13 +138,13 @@ class Watcher {
           return await this.#watch(action)
       }
     } catch (error) {
-      if (signal.aborted) return undefined
       return this.#dispatch(failureOf(error))
     }
   }
 
   async #wait(ms: number): Promise<WatchAction | undefined> {
-    const { client, signal, pause = pauseFor } = this.#options
+    const { client, pause = pauseFor } = this.#options
+    const { signal } = this.#action
     const over = new AbortController()
     let sooner: WatchAction | undefined
     const forget = client.onBack(() => {
@@ -151,7 +163,8 @@ class Watcher {
   }
 
   async #list(from: ListOrigin): Promise<WatchAction | undefined> {
-    const { client, selection, signal } = this.#options
+    const { client, selection } = this.#options
+    const { signal } = this.#action
     const { path, labelSelector, fieldSelector, exact = false } = selection
     const query = { labelSelector, fieldSelector, ...versionOf(from) }
     const both = AbortSignal.any([signal, AbortSignal.timeout(LIST_MS)])
@@ -163,7 +176,8 @@ class Watcher {
   }
 
   async #watch(action: WatchAction & { kind: 'watch' }): Promise<WatchAction | undefined> {
-    const { client, selection, sink, signal } = this.#options
+    const { client, selection, sink } = this.#options
+    const { signal } = this.#action
     const { path, labelSelector, fieldSelector, exact } = selection
     const { resourceVersion, timeoutSeconds } = action
     const stop = new AbortController()

@@ -1,9 +1,10 @@
 // The statuses that the controller writes to objects of users: the addresses of Services, and the counters of pools. A
 // cluster and a folder each supply the single writes.
 import { isDeepStrictEqual } from 'node:util'
-import type { Service } from '../../api/core.ts'
+import type { Ingress, Service } from '../../api/core.ts'
 import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
+import { apiErrorIn } from '../client/api-error.ts'
 import {
   API_REJECTS,
   keepsChanging,
@@ -14,7 +15,7 @@ import {
   WRITE_EVERY_MS,
 } from '../source.ts'
 import { hasWritten } from './corrections.ts'
-import { type IngressOf, safeWrites } from './freed-addresses.ts'
+import { type IngressOf, safeWrites, without } from './freed-addresses.ts'
 import { type WriteProblem, WriteQueue } from './write-queue.ts'
 
 /** Each write resolves with whether it changed something. Undefined stands for an object that needs no write any more. */
@@ -37,6 +38,18 @@ export interface PlannedWrite {
   readonly service: Service
 }
 
+/** The addresses that writes for one version of a Service give it. */
+interface SentAddresses {
+  readonly key: string
+  readonly service: Service
+  readonly ingress: Ingress[]
+  isUnderWay: boolean
+  /** After this time the writes have had no effect, and will have none. */
+  until: number
+}
+
+/** The API server gives up on a request after 60 s. Until then, it may carry out a write that got no answer. */
+const DOUBT_MS = 60_000
 /** The API server allows more, but has other clients too. Fewer would let a few hanging writes stop all others. */
 const SERVICES_AT_ONCE = 64
 const POOLS_AT_ONCE = 8
@@ -46,13 +59,10 @@ export class ControllerWrites {
   readonly pools: WriteQueue<readonly [name: string, counters: PoolCounters]>
   readonly #options: ControllerWritesOptions
   /** The writes whose result no plan knows yet, by key. */
-  readonly #sent = new Map<string, ServiceWrite>()
-  /** Keys of `#sent` without an answer. */
-  readonly #underWay = new Set<string>()
-  /** The writes of the last plan. */
-  #writes: readonly ServiceWrite[] = []
-  /** The number of `#writes` that wait for another write. */
-  #heldBack = 0
+  readonly #sent = new Map<string, SentAddresses>()
+  /** Calls for a pass when a write without an answer no longer holds others back. */
+  #timer: NodeJS.Timeout | undefined
+  #hasHeldBack = false
   #isPassDue = false
 
   constructor(options: ControllerWritesOptions) {
@@ -82,17 +92,21 @@ export class ControllerWrites {
     })
   }
 
+  /** Whether writes of the last plan wait for other writes. The pass after those sends them. */
+  get hasHeldBack(): boolean {
+    return this.#hasHeldBack
+  }
+
   /** Replaces the writes of the last plan. */
   setServices(writes: readonly ServiceWrite[]): void {
-    const { takenService, ingressOf } = this.#options
-    for (const key of this.#sent.keys()) {
-      const isKnown = takenService(key) !== undefined || ingressOf(key).length === 0
-      if (isKnown && !this.#underWay.has(key)) this.#sent.delete(key)
-    }
-    const safe = new Set(safeWrites(writes, [...this.#sent.values()], ingressOf))
-    this.#writes = writes
-    this.#heldBack = writes.length - safe.size
-    const planned = [...safe].flatMap((write) => {
+    const { takenService, ingressOf, onChange } = this.#options
+    for (const [key, sent] of this.#sent) if (this.#isKnown(sent)) this.#sent.delete(key)
+    const sent = [...this.#sent.values()]
+    const safe = safeWrites(writes, sent, ingressOf)
+    this.#hasHeldBack = writes.some((write, index) => write !== safe[index])
+    clearTimeout(this.#timer)
+    if (this.#hasHeldBack && sent.length > 0) this.#timer = setTimeout(onChange, DOUBT_MS).unref()
+    const planned = safe.flatMap((write) => {
       const service = takenService(write.key)
       return service ? { write, service } : []
     })
@@ -131,37 +145,55 @@ export class ControllerWrites {
   }
 
   async flush(): Promise<void> {
-    await together([this.#flushServices(), this.pools.flush()])
+    await together([this.services.flush(), this.pools.flush()])
   }
 
   async stop(): Promise<void> {
+    clearTimeout(this.#timer)
     await Promise.all([this.services.stop(), this.pools.stop()])
   }
 
-  /** Also sends the writes that had to wait for others, because no pass may follow. */
-  async #flushServices(): Promise<void> {
-    await this.services.flush()
-    while (this.#heldBack > 0) {
-      const heldBack = this.#heldBack
-      this.setServices(this.#writes)
-      await this.services.flush()
-      if (this.#heldBack >= heldBack) return
-    }
+  /** A write names the version of its Service, so a later version shows its result. */
+  #isKnown({ key, service, ingress, isUnderWay, until }: SentAddresses): boolean {
+    if (isUnderWay) return false
+    const { takenService, ingressOf } = this.#options
+    const taken = takenService(key)
+    if (taken) return taken !== service || until <= this.#now()
+    return without(ingress, ingressOf(key)).length === ingress.length
   }
 
   async #writeService(key: string, planned: PlannedWrite | undefined): Promise<boolean> {
     const { takenService, writeService } = this.#options
     // The pass that takes the change plans again.
     if (planned && takenService(key) !== planned.service) return false
-    if (planned) {
-      this.#sent.set(key, planned.write)
-      this.#underWay.add(key)
+    const sent = planned && this.#noteSent(planned)
+    try {
+      const hasWritten = await writeService(key, planned)
+      this.#isPassDue ||= hasWritten
+      // Also a conflict may come from this write: an earlier attempt may have succeeded.
+      if (sent) sent.until = Number.POSITIVE_INFINITY
+      return hasWritten
+    } catch (error) {
+      const isRejected = (apiErrorIn(error)?.status ?? 500) < 500
+      if (sent && !isRejected) sent.until = Math.max(sent.until, this.#now() + DOUBT_MS)
+      throw error
+    } finally {
+      if (sent) sent.isUnderWay = false
+      if (planned && this.#hasHeldBack) this.#isPassDue = true
     }
-    const hasWritten = await writeService(key, planned).finally(() => {
-      if (this.#underWay.delete(key) && this.#heldBack > 0) this.#isPassDue = true
-    })
-    this.#isPassDue ||= hasWritten
-    return hasWritten
+  }
+
+  #noteSent({ write: { key, ingress }, service }: PlannedWrite): SentAddresses {
+    const before = this.#sent.get(key)
+    const { ingress: earlier = [], until = 0 } = before?.service === service ? before : {}
+    const gained = without(ingress, [...earlier, ...service.status.loadBalancer.ingress])
+    const sent = { key, service, ingress: [...earlier, ...gained], isUnderWay: true, until }
+    this.#sent.set(key, sent)
+    return sent
+  }
+
+  #now(): number {
+    return this.#options.clock?.() ?? performance.now()
   }
 }
 

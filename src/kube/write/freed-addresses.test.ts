@@ -10,27 +10,34 @@ const parse = (text: string) =>
   })
 
 for (const [name, present, sent, planned, expected] of [
-  ['a new Service waits until its address is free', 'a=1', '', 'a= b=1 c=2', 'a c'],
-  ['a Service that changes its address waits, too', 'a=1 b=2', '', 'a= b=1', 'a'],
-  ['two Services may swap their addresses', 'a=1 b=2', '', 'a=2 b=1', 'a b'],
+  ['a new Service waits until its address is free', 'a=1', '', 'a= b=1 c=2', 'a= c=2'],
+  ['a Service that changes its address waits, too', 'a=1 b=2', '', 'a= b=1', 'a='],
+  ['two Services that swap their addresses give them up first', 'a=1 b=2', '', 'a=2 b=1', 'a= b='],
+  [
+    'in a row of moves, no Service waits for more than one write',
+    'a=1 b=2 c=3',
+    '',
+    'a=2 b=3 c=4',
+    'b= c=4',
+  ],
   [
     'a Service keeps an address that it shares with one that leaves',
     'a=1 b=1',
     '',
     'a= b=1',
-    'a b',
+    'a= b=1',
   ],
   [
     'an address under way is kept for its Service only while the plan agrees',
     '',
     'a=1 b=2 c=3',
     'a=1 b=9 d=3 e=2 f=1',
-    'a b f',
+    'a=1 b=9 f=1',
   ],
 ] as const) {
   test(name, () => {
     const ingressOf = (key: string) => parse(present).find((at) => at.key === key)?.ingress ?? []
     const safe = safeWrites(parse(planned), parse(sent), ingressOf)
-    assert.equal(safe.map(({ key }) => key).join(' '), expected)
+    assert.deepEqual(safe, parse(expected))
   })
 }

@@ -7,28 +7,38 @@ import type { ServiceWrite } from '../source.ts'
 export type IngressOf = (key: string) => readonly Ingress[]
 
 /**
- * Returns the writes of a plan that may be sent now. `sent` are earlier writes whose result the plan does not know. Their
- * addresses may still reach their Services, so no other Service gets them.
+ * Returns the writes that may be sent now; one that differs from those of the plan is the first half of one. `sent` are
+ * earlier writes whose result the plan does not know. Their addresses may still reach their Services, so no other Service
+ * gets them.
  */
 export function safeWrites(
   writes: readonly ServiceWrite[],
-  sent: readonly ServiceWrite[],
+  sent: readonly Pick<ServiceWrite, 'key' | 'ingress'>[],
   ingressOf: IngressOf,
 ): ServiceWrite[] {
   const gainedBy = ({ key, ingress }: ServiceWrite) => without(ingress, ingressOf(key))
   const freedBy = ({ key, ingress }: ServiceWrite) => without(ingressOf(key), ingress)
-  const [gained, freed] = [new Set(writes.flatMap(gainedBy)), new Set(writes.flatMap(freedBy))]
+  const [gained, freed] = [
+    addressesOf(writes.flatMap(gainedBy)),
+    addressesOf(writes.flatMap(freedBy)),
+  ]
   const planned = new Map(writes.map(({ key, ingress }) => [key, ingress]))
-  const underWay = new Set(sent.flatMap(({ key, ingress }) => without(ingress, planned.get(key))))
-  return writes.filter((write) => {
-    const addresses = gainedBy(write)
-    if (addresses.some((text) => underWay.has(text))) return false
-    // A write that another one waits for does not wait itself: two Services may swap their addresses.
-    const isAwaited = freedBy(write).some((text) => gained.has(text))
-    return isAwaited || !addresses.some((text) => freed.has(text))
+  const underWay = addressesOf(
+    sent.flatMap(({ key, ingress }) => without(ingress, planned.get(key))),
+  )
+  return writes.flatMap((write) => {
+    const news = gainedBy(write)
+    if (!news.some(({ ip }) => freed.has(ip) || underWay.has(ip))) return write
+    if (!freedBy(write).some(({ ip }) => gained.has(ip))) return []
+    // Another write waits for this one, as in a swap. So the Service gives up its address first.
+    const ingress = without(write.ingress, news)
+    return { ...write, ingress, annotation: ingress.length > 0 ? write.annotation : null }
   })
 }
 
+const addressesOf = (ingress: readonly Ingress[]): ReadonlySet<string | undefined> =>
+  new Set(ingress.map(({ ip }) => ip))
+
 /** The addresses that only the first list has. */
-const without = (ingress: readonly Ingress[], others: readonly Ingress[] = []): string[] =>
-  ingress.flatMap(({ ip }) => (ip === undefined || others.some((at) => at.ip === ip) ? [] : ip))
+export const without = (ingress: readonly Ingress[], others: readonly Ingress[] = []): Ingress[] =>
+  ingress.filter(({ ip }) => ip !== undefined && !others.some((other) => other.ip === ip))
