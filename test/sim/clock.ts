@@ -20,14 +20,20 @@ export class Clock {
   }
 
   runUntil(time: number): void {
-    for (;;) {
-      const [first] = this.#heap
-      if (!first || first.at > time) break
-      this.#pop()
-      this.now = first.at
-      first.run()
+    while (this.step(time));
+  }
+
+  /** Runs the next event that is due by this time. Without one, goes to that time and returns false. */
+  step(time: number): boolean {
+    const [first] = this.#heap
+    if (!first || first.at > time) {
+      this.now = time
+      return false
     }
-    this.now = time
+    this.#pop()
+    this.now = first.at
+    first.run()
+    return true
   }
 
   #push(due: Due): void {
