@@ -296,7 +296,7 @@ test('a Service that no advertisement selects is named in the first line, but no
   const status = nodeStatus({ ...GUIDE, sessions: [session('10.2.2.254')], speaker })
   const lines = layoutStatus(status, 120).map((line) => paint(line, false))
   assert.match(lines[0]!, / all is well, but default\/web is not announced$/)
-  assert.match(lines.at(-1)!, /^default\/web +172\.16\.1\.0 +its pool has no advertisement/)
+  assert.match(lines.at(-1)!, /^default\/web +172\.16\.1\.0 +its pool has no BGPAdvertisement/)
 })
 
 for (const name of [

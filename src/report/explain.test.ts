@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import {
+  bgpAd,
   type Given,
   l2Ad,
   node,
   PLAN_FLAGS,
+  peer,
   pool,
   service,
   slice,
@@ -70,5 +72,17 @@ test('a Service of type ClusterIP has no owner', () => {
   assert.deepEqual(
     new Set(layer2?.nodes.map(({ because }) => because)),
     new Set(['notLoadBalancer']),
+  )
+})
+
+test('a node without a peer for the routes names the cause', () => {
+  const sentenceWith = (...peers: Given[]) => {
+    const given = { ...world([...OBJECTS, bgpAd('a'), ...peers]), ...options }
+    return explainService({ ...ask, world: given }).nodes[0]?.sentence ?? ''
+  }
+  assert.match(sentenceWith(), /\(there is no BGPPeer\)$/)
+  assert.match(
+    sentenceWith(peer('tor', { peerAddress: '2001:db8::1' })),
+    /\(tor: its session does not carry this IP family\)$/,
   )
 })

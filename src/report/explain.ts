@@ -8,6 +8,7 @@ import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import {
   ANNOUNCE_REASONS,
   type AnnounceReason,
+  explainReason,
   PEER_REASONS,
   type PeerReason,
 } from '../reconciler/speaker/announce-reasons.ts'
@@ -158,15 +159,24 @@ function explainNode(plan: SpeakerPlan, service: string): NodeExplanation {
     const peers = heardBy(plan, prefix, ads)
     return { prefix, peers, notTo: notTo(plan, peers, ads) }
   })
-  if (routes.every((route) => route.peers.length === 0)) return notAnnounced(node, 'noPeers')
-  return { node, announced: true, routes }
+  if (routes.some((route) => route.peers.length > 0)) return { node, announced: true, routes }
+  return notAnnounced(node, 'noPeers', whyNoPeers(routes.flatMap((route) => route.notTo)))
 }
 
-const notAnnounced = (node: string, because: AnnounceReason): NodeExplanation => ({
+/** Names one peer for each reason, because a cluster may have a peer for each node. */
+function whyNoPeers(peers: readonly PeerWithoutRoute[]): string {
+  const reasons = [...Map.groupBy(peers, ({ sentence }) => sentence)].map(([sentence, alike]) => {
+    const more = new Set(alike.map(({ peer }) => peer)).size - 1
+    return `${alike[0]!.peer}${more > 0 ? ` and ${more} more` : ''}: ${sentence}`
+  })
+  return reasons.join('; ') || 'there is no BGPPeer'
+}
+
+const notAnnounced = (node: string, because: AnnounceReason, detail?: string): NodeExplanation => ({
   node,
   announced: false,
   because,
-  sentence: ANNOUNCE_REASONS[because],
+  sentence: explainReason({ because, detail }),
   routes: [],
 })
 

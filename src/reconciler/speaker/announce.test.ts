@@ -90,7 +90,7 @@ for (const [name, situation, expected] of [
   [
     'advertisement for another node',
     { objects: [...without('ad'), bgpAd('ad', { nodeSelectors: [hostname('iris')] })] },
-    'notOwner',
+    'nodeNotInAdvertisement',
   ],
   [
     'advertisement for other Services',
@@ -130,6 +130,7 @@ for (const [name, situation, expected] of [
     ANNOUNCED,
   ],
   ['policy Local, endpoint elsewhere', { spec: LOCAL }, 'noLocalEndpoints'],
+  ['policy Local, no endpoint', { spec: LOCAL, endpoints: [] }, 'noEndpoints'],
   ['policy Local, endpoint here', { spec: LOCAL, endpoints: [HERE] }, ANNOUNCED],
   [
     'policy Local, endpoint here unready',

@@ -67,11 +67,12 @@ export function decideBgp(context: BgpContext, { service, slices }: ServiceInput
   if (typeof found === 'string') return no(found)
   const { pool, addresses } = found
 
-  const here = pool.bgp.filter((ad) => includesNode(ad, node))
   const { labels } = service.metadata
-  const ads = here.filter((ad) => matchesAny(ad.serviceSelectors, labels))
+  const selecting = pool.bgp.filter((ad) => matchesAny(ad.serviceSelectors, labels))
+  const ads = selecting.filter((ad) => includesNode(ad, node))
   if (ads.length === 0) {
-    const because = here.length === 0 ? 'notOwner' : 'noMatchingAdvertisement'
+    const whyNone = pool.bgp.length === 0 ? 'notOwner' : 'noMatchingAdvertisement'
+    const because = selecting.length === 0 ? whyNone : 'nodeNotInAdvertisement'
     if (isAdvertised(pool, labels)) return no(because, pool)
     return { announce: false, because, pool: pool.name, isUnadvertised: true }
   }
@@ -79,10 +80,10 @@ export function decideBgp(context: BgpContext, { service, slices }: ServiceInput
 
   if (whyExcluded) return no(whyExcluded, pool)
   const usable = usableEndpoints(slices, node)
+  if (!usable.anywhere) return no('noEndpoints', pool)
   if (isLocalOnly(service.spec) && !usable.onThisNode) {
     return no('noLocalEndpoints', pool)
   }
-  if (!usable.anywhere) return no('noEndpoints', pool)
   const routes = routesOf(addresses, ads).filter((route) => !isLinkLocal(route.prefix))
   if (routes.length === 0) return no('linkLocal', pool)
   // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.

@@ -196,6 +196,7 @@ test('with sticky ownership, this node answers nothing before the holders are kn
   ownership.become('unknown')
   await component.pass(given(ALL, ...ELECTED_N1))
   assert.deepEqual(l2.answered, [])
+  assert.partialDeepStrictEqual(component.plan()?.services[0]?.l2, { because: 'ownersUnknown' })
   ownership.become(sticky({}))
   await component.pass(given(ALL, ...ELECTED_N1))
   assert.deepEqual(l2.answered, ['192.0.2.2'])

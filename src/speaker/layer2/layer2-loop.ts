@@ -141,11 +141,11 @@ export class Layer2Loop {
   }
 
   /** The nodes that may answer, and the rule by which one of them is chosen. */
-  #electorate(): Pick<L2World, 'members' | 'isCutOff' | 'ownership'> {
+  #electorate(): Pick<L2World, 'members' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'> {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
     // The owners of addresses are not known yet. This node must not take an address from another one.
-    if (ruling === 'unknown') return { members: NO_MEMBERS }
+    if (ruling === 'unknown') return { members: NO_MEMBERS, areOwnersUnknown: true }
     const ring = { members: gossip?.alive(), isCutOff: gossip?.isCutOff() }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }

@@ -183,17 +183,22 @@ for (const [name, situation, first, second] of [
     'noLocalEndpoints',
     'noLocalEndpoints',
   ],
-  ['an advertisement for one node', { config: [only('iris1')] }, 'yes', 'notOwner iris1'],
+  [
+    'an advertisement for one node',
+    { config: [only('iris1')] },
+    'yes',
+    'nodeNotInAdvertisement iris1',
+  ],
   [
     'an advertisement for each node, one of which selects the Service',
     { config: [only('iris1'), only('iris2', { serviceSelectors: [{ matchLabels: { a: 'b' } }] })] },
     'yes',
-    'noMatchingAdvertisement iris1',
+    'nodeNotInAdvertisement iris1',
   ],
   [
     'Local: endpoint and advertisement on different nodes',
     { config: [only('iris2')], spec: LOCAL },
-    'notOwner',
+    'nodeNotInAdvertisement',
     'noLocalEndpoints',
   ],
   [

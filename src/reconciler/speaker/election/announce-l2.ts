@@ -83,12 +83,10 @@ export function decideL2(context: L2Context, input: ServiceInput<OwnerPriority>)
 /** The reason why this node was no candidate, or that another node won. */
 function whyNotThisNode(
   { node, whyNoCandidate, candidates: { unable } }: L2Context,
-  { pool, ads, localNodes, addresses }: ServiceOnL2,
+  { ads, localNodes, addresses }: ServiceOnL2,
   { owner, isHeld }: { readonly owner: string | undefined; readonly isHeld: boolean },
 ): AnnounceReason {
-  const includesThisNode = (ad: L2Ad) => includesNode(ad, node)
-  if (!pool.l2.some(includesThisNode)) return 'notOwner'
-  if (!ads.some(includesThisNode)) return 'noMatchingAdvertisement'
+  if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
   if (whyNoCandidate) return whyNoCandidate
   if (localNodes && !localNodes.has(node)) return 'noLocalEndpoints'
   const isOwnerBetter = (isSteady: boolean) => {

@@ -5,6 +5,8 @@ import type { UnableNodes } from './unable-links.ts'
 export interface L2World extends SpeakerWorld {
   /** Nodes with a living speaker, including this one. Absent without gossip: then every node counts. */
   readonly members?: ReadonlySet<string> | undefined
+  /** The statuses that name the holders of addresses are not read yet, so `members` is empty. */
+  readonly areOwnersUnknown?: boolean | undefined
   /** This node has lost most members, which replace it. */
   readonly isCutOff?: boolean | undefined
   /** Names of this node's interfaces. Absent until layer 2 has read them. */

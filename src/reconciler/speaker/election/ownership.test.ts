@@ -110,7 +110,7 @@ for (const [name, situation, expected] of [
   [
     'no advertisement includes its holder',
     { holding: { web: ['n1'] }, config: [only('n2', 'n3')] },
-    ['notOwner n3', 'otherOwner n3', 'yes'],
+    ['nodeNotInAdvertisement n3', 'otherOwner n3', 'yes'],
   ],
   [
     'a preferred node comes before the holder',
@@ -140,7 +140,7 @@ for (const [name, situation, expected] of [
   [
     'the longest holder is no candidate, the other one is',
     { holding: { web: ['n1@7', 'n2@8'] }, config: [only('n2', 'n3')] },
-    ['notOwner n2', 'yes', 'otherHolder n2'],
+    ['nodeNotInAdvertisement n2', 'yes', 'otherHolder n2'],
   ],
   [
     'one of two holders is dead',

@@ -122,6 +122,7 @@ const announce = (context: L2Context, input: ServiceInput<OwnerPriority>): Layer
 
 function whyNoCandidate(world: L2World): L2Context['whyNoCandidate'] {
   const { node, nodes, members } = world
+  if (world.areOwnersUnknown) return 'ownersUnknown'
   if (members && !members.has(node)) return 'speakerNotAlive'
   if (!members && nodes.size > 0 && !nodes.has(node)) return 'noSuchNode'
   return whyNodeExcluded(world, nodes.get(node))
