@@ -8,6 +8,13 @@ imagePullSecrets: []
 # Serve only Services of this class. Empty: only Services without a class.
 loadBalancerClass: ""
 
+# Milliseconds for which controller and speakers wait for the next write of one change. 0: every
+# write takes effect at once. Null: 10 s.
+gracePeriodMs: null
+
+# Ignore FRRConfigurations and the FRRK8sConfiguration, for example those that frr-k8s has left.
+ignoreFRRConfigurations: false
+
 rbac:
   # Install the permissions of the accounts. If false, install them yourself.
   create: true
@@ -154,6 +161,12 @@ speaker:
   # Prefixes, separated by commas, that no node learns, whatever a FRRConfiguration says. Name the
   # networks of Pods and Services.
   alwaysBlock: ""
+  # Seconds after which the speaker announces each address on layer 2 again. 0: a minute.
+  gratuitousARPInterval: 0
+  # Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as
+  # its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes
+  # nothing.
+  stateVolume: ""
   # Use longer gossip timeouts, for nodes that are far apart.
   wanConfig: false
   memberlist:

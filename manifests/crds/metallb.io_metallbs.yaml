@@ -1342,11 +1342,42 @@ spec:
                     secretPassthrough:
                       description: frr-k8s reads the Secrets of the sessions itself.
                       type: boolean
+                gracePeriodMs:
+                  description: "Milliseconds for which controller and speakers wait for the next write of one change.
+                    0: every write takes effect at once. Default: 10000."
+                  type: integer
+                  minimum: 0
+                  maximum: 9999999
+                ignoreFRRConfigurations:
+                  description: Ignore FRRConfigurations and the FRRK8sConfiguration.
+                  type: boolean
+                speakerGratuitousARPInterval:
+                  description: "Time after which a speaker announces each address on layer 2 again, rounded up to
+                    seconds. Default, and 0: a minute."
+                  type: string
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
+                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s
+                        or 300ms'"
+                      rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
+                speakerStateVolume:
+                  description: "Where a speaker keeps the last accepted objects: on the node, or only as long as its
+                    Pod exists. Default: hostPath in a new installation, and an existing one keeps
+                    what it has."
+                  type: string
+                  enum:
+                    - hostPath
+                    - emptyDir
               x-kubernetes-validations:
                 - message: bgpBackend frr-k8s-external needs frrk8sConfig.namespace
                   rule: "!has(self.bgpBackend) || self.bgpBackend != 'frr-k8s-external' || (has(self.frrk8sConfig) &&
                     has(self.frrk8sConfig.__namespace__) && self.frrk8sConfig.__namespace__ != '')"
                   fieldPath: .bgpBackend
+                - message: speakerGratuitousARPInterval must not be negative
+                  rule: "!has(self.speakerGratuitousARPInterval) ||
+                    !self.speakerGratuitousARPInterval.startsWith('-')"
+                  fieldPath: .speakerGratuitousARPInterval
             status:
               description: What was observed.
               type: object

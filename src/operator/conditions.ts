@@ -12,6 +12,7 @@ export type InstallFailure =
   | 'IncorrectMetalLBResourceName'
   | 'InvalidSpec'
   | 'BGPBackendNotServed'
+  | 'PortConflict'
   | 'NotApplied'
 
 /** `notes` name the fields of the MetalLB object that have no effect. */

@@ -1,7 +1,9 @@
 // Pure. Turns the MetalLB object and the operator's own flags into settings of an installation, and lists
 // the fields of the object that Ferrule does not serve or that have no effect.
-import type { Component, MetalLbSpec } from '../api/specs/metallb.ts'
+import { parseDuration } from '../api/fields/duration.ts'
+import { type Component, flagNumber, type MetalLbSpec } from '../api/specs/metallb.ts'
 import { type ImageReference, parseImage } from './image.ts'
+import { hasOperatorLabel, type InstalledObject } from './kube-object.ts'
 import type { InstallSettings } from './settings.ts'
 
 /** The flags and environment variables of `ferrule operator` that concern the installation. */
@@ -22,14 +24,21 @@ export interface OperatorEnvironment {
 
 /**
  * `spec.logLevel` is left out: controller and speaker watch it in the MetalLB object themselves. As a flag
- * it would restart all Pods.
+ * it would restart all Pods. `speakers` is the DaemonSet that the cluster has.
  */
-export function settingsOf(spec: MetalLbSpec, given: OperatorEnvironment): InstallSettings {
+export function settingsOf(
+  spec: MetalLbSpec,
+  given: OperatorEnvironment,
+  speakers?: InstalledObject,
+): InstallSettings {
   const probe = { port: given.healthPort }
+  const intervalSeconds = Math.ceil(parseDuration(spec.speakerGratuitousARPInterval ?? '0')!)
   return {
     namespace: given.namespace,
     imagePullSecrets: given.pullSecrets.map((name) => ({ name })),
     loadBalancerClass: spec.loadBalancerClass ?? '',
+    gracePeriodMs: spec.gracePeriodMs ?? null,
+    ignoreFRRConfigurations: spec.ignoreFRRConfigurations ?? false,
     tls: {
       minVersion: given.tlsMinVersion as '',
       cipherSuites: given.tlsCipherSuites,
@@ -51,10 +60,19 @@ export function settingsOf(spec: MetalLbSpec, given: OperatorEnvironment): Insta
       livenessProbe: probe,
       memberlist: { mlBindPort: given.memberlistPort },
       alwaysBlock: spec.frrk8sConfig?.alwaysBlock?.join(',') ?? '',
+      gratuitousARPInterval: Math.min(intervalSeconds, flagNumber.maxValue!),
+      stateVolume: spec.speakerStateVolume ?? stateVolumeOf(speakers),
       frr: { image: imageOf(given.frrImage) },
     },
     frrk8s: { namespace: spec.frrk8sConfig?.namespace ?? '' },
   }
+}
+
+/** An upgrade adds no hostPath, because a policy may forbid it. Replacing MetalLB's speakers is a new installation. */
+function stateVolumeOf(speakers: InstalledObject | undefined): 'hostPath' | 'emptyDir' {
+  if (!speakers || !hasOperatorLabel(speakers)) return 'hostPath'
+  const { template } = speakers.spec as { template: { spec: { volumes?: { name: string }[] } } }
+  return template.spec.volumes?.some(({ name }) => name === 'state') ? 'hostPath' : 'emptyDir'
 }
 
 /** `latest` is what an image without a tag means. Without it the tag in the manifests would apply. */
@@ -71,6 +89,26 @@ const podSettingsOf = (config: Component = {}) => ({
   runtimeClassName: config.runtimeClassName ?? '',
   podAnnotations: config.annotations ?? {},
 })
+
+/** Why a Pod could not start with the ports of the operator's variables, or undefined. The chart has the same rule. */
+export function portConflict(given: OperatorEnvironment): string | undefined {
+  const metrics = { METRICS_PORT: given.metricsPort, 'the port of plain metrics': 7472 }
+  const controller = {
+    ...metrics,
+    OPERAND_LIVENESS_PORT: given.healthPort,
+    'the port of the webhook': 9443,
+  }
+  // The speaker serves its probes on another address, loopback.
+  const speaker = { ...metrics, MEMBER_LIST_BIND_PORT: given.memberlistPort }
+  for (const ports of [controller, speaker]) {
+    for (const [port, users] of Map.groupBy(Object.entries(ports), ([, port]) => port)) {
+      if (users.length === 1) continue
+      const names = users.map(([name]) => name).join(' and ')
+      return `${names} are ${port}, and a Pod cannot open a port twice. Nothing was changed. Set another port in the Deployment of the operator`
+    }
+  }
+  return undefined
+}
 
 /** Why Ferrule cannot install for a valid object, or undefined. */
 export function unservedBackend({ bgpBackend, frrk8sConfig }: MetalLbSpec): string | undefined {

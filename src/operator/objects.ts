@@ -21,7 +21,9 @@ export function buildObjects(base: readonly KubeObject[], settings: InstallSetti
     base.map((object) => [installKey(object), structuredClone(object) as JsonMap]),
   )
   const edits = SETTINGS.flatMap((setting) => {
-    const given = valueAt(settings, setting.path)
+    const written = valueAt(settings, setting.path)
+    // A default changes nothing, also where it is 0.
+    const given = written === setting.initial ? undefined : written
     return setting.edits.map((edit) => ({ edit, given, value: given ?? setting.initial }))
   })
   for (const { edit, given } of edits) {

@@ -47,8 +47,9 @@ class Cluster {
   reject: (request: ApiRequest) => Error | undefined = () => undefined
   #version = 0
 
+  readonly given = { ...GIVEN }
   readonly operator = new Operator({
-    given: GIVEN,
+    given: this.given,
     base: BASE,
     log: pino({ level: 'silent' }),
     copies: {
@@ -131,6 +132,20 @@ test('an operator that does not lead sends no request', async () => {
   cluster.put('metallb')
   assert.deepEqual(await cluster.pass(), [])
 })
+
+for (const [ports, message] of [
+  [{ metricsPort: 7472 }, /^METRICS_PORT and the port of plain metrics are 7472/],
+  [{ healthPort: 9443 }, /^OPERAND_LIVENESS_PORT and the port of the webhook are 9443/],
+  [{ memberlistPort: 9120 }, /^METRICS_PORT and MEMBER_LIST_BIND_PORT are 9120/],
+] as const) {
+  test(`with ${JSON.stringify(ports)} the operator installs nothing, and names both ports`, async () => {
+    const cluster = new Cluster()
+    Object.assign(cluster.given, ports)
+    cluster.put('metallb')
+    assert.deepEqual(await cluster.pass(), ['PATCH metallb/status'])
+    assert.match(cluster.conditions().Degraded?.message ?? '', message)
+  })
+}
 
 test('a rejected object is named in the status, and the others are applied', async () => {
   const cluster = new Cluster()

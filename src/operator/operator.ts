@@ -18,12 +18,14 @@ import { conditionsOf, type InstallResult, resultOf, transitionOf } from './cond
 import {
   fieldsWithoutEffect,
   type OperatorEnvironment,
+  portConflict,
   settingsOf,
   unservedBackend,
 } from './installation.ts'
 import { Installer } from './installer.ts'
 import {
   type InstalledObject,
+  installKey,
   isOperated,
   type KubeObject,
   type ObjectOwner,
@@ -108,17 +110,24 @@ export class Operator {
       await this.#report(metallb, { kind: 'failed', reason: 'BGPBackendNotServed', message })
       return
     }
+    const conflict = portConflict(this.#options.given)
+    if (conflict !== undefined) {
+      await this.#report(metallb, { kind: 'failed', reason: 'PortConflict', message: conflict })
+      return
+    }
     await this.#install(metallb, spec)
   }
 
   async #install(metallb: MetalLbObject, spec: MetalLb['spec']): Promise<void> {
     const { given, base } = this.#options
     const owners = await this.#owners(metallb)
-    const wanted = buildObjects(base, settingsOf(spec, given))
+    const installed = this.#installedObjects()
+    const speakers = installed.find((object) => installKey(object) === 'DaemonSet/speaker')
+    const wanted = buildObjects(base, settingsOf(spec, given, speakers))
       .filter(isOperated)
       .map((object) => withOwner(object, owners))
     try {
-      await this.#installer.install(wanted, this.#installedObjects(), metallb)
+      await this.#installer.install(wanted, installed, metallb)
       this.#failedPasses = 0
     } catch (error) {
       const now = performance.now()

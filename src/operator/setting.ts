@@ -6,7 +6,7 @@ import { CONTAINER, insertAt, type ObjectEdit, within } from './places.ts'
 export interface SettingDetails {
   /** One or two sentences for docs/helm.md and values.yaml. */
   readonly about: string
-  /** The default in values.yaml. An empty value leaves the manifest as it is. */
+  /** The default in values.yaml. An empty value leaves the manifest as it is, and a new setting must have one. */
   readonly initial: unknown
   readonly edits: readonly ObjectEdit[]
 }
@@ -41,10 +41,10 @@ export function settingsIn(schema: z.ZodObject, path: readonly string[] = []): I
   })
 }
 
-/** Adds the flag with the setting as its value to controller and speaker. */
+/** Adds the flag to controller and speaker. After a flag that ends with `=` comes the setting. */
 export const flagOfBothComponents = (flag: string): readonly ObjectEdit[] =>
   [CONTAINER.controller, CONTAINER.speaker].map((container) =>
-    insertAt(within(container, 'args'), (value) => `${flag}${value}`),
+    insertAt(within(container, 'args'), (value) => (flag.endsWith('=') ? `${flag}${value}` : flag)),
   )
 
 export const labelMap = z.record(z.string(), z.string())

@@ -2,6 +2,7 @@
 // MetalLB's chart where they mean the same. The MetalLB object, the chart's values and docs/helm.md all
 // follow from this table.
 import * as z from 'zod'
+import { flagNumber } from '../api/specs/metallb.ts'
 import { componentSettings } from './component-settings.ts'
 import { prometheusSettings } from './monitoring-settings.ts'
 import {
@@ -104,6 +105,18 @@ export const InstallSettings = z.strictObject({
     about: 'Serve only Services of this class. Empty: only Services without a class.',
     initial: '',
     edits: flagOfBothComponents('--lb-class='),
+  }),
+  gracePeriodMs: setting(flagNumber.nullable(), {
+    about:
+      'Milliseconds for which controller and speakers wait for the next write of one change. 0: every write takes effect at once. Null: 10 s.',
+    initial: null,
+    edits: flagOfBothComponents('--grace-period-ms='),
+  }),
+  ignoreFRRConfigurations: setting(z.boolean(), {
+    about:
+      'Ignore FRRConfigurations and the FRRK8sConfiguration, for example those that frr-k8s has left.',
+    initial: false,
+    edits: flagOfBothComponents('--ignore-frr-configurations'),
   }),
   rbac: settingGroup({
     create: setting(z.boolean(), {

@@ -1,6 +1,7 @@
 // Pure. Settings that only the speaker has: gossip, excluded interfaces and FRR.
 import * as z from 'zod'
 import { ResourceRequirements } from '../api/fields/pod-placement.ts'
+import { flagNumber, StateVolume } from '../api/specs/metallb.ts'
 import {
   CONTAINER,
   CP_FRR_FILES,
@@ -75,6 +76,22 @@ export const speakerSettings = {
       'Prefixes, separated by commas, that no node learns, whatever a FRRConfiguration says. Name the networks of Pods and Services.',
     initial: '',
     edits: [insertAt(within(speaker, 'args'), (value) => `--always-block=${value}`)],
+  }),
+  gratuitousARPInterval: setting(flagNumber, {
+    about: 'Seconds after which the speaker announces each address on layer 2 again. 0: a minute.',
+    initial: 0,
+    edits: [insertAt(within(speaker, 'args'), (value) => `--gratuitous-arp-interval=${value}`)],
+  }),
+  stateVolume: setting(z.enum(['', ...StateVolume.options]), {
+    about:
+      'Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes nothing.',
+    initial: '',
+    // Without the flag the speaker uses the folder of frr.conf, which is an emptyDir. The image of 0.1.0 lacks the flag.
+    edits: [
+      within(speaker, 'args', itemNamed('--state-dir=')),
+      within(speaker, 'volumeMounts', itemNamed('state')),
+      within(POD_SPEC.speaker, 'volumes', itemNamed('state')),
+    ].map((at) => keepAt(at, 'emptyDir')),
   }),
   wanConfig: setting(z.boolean(), {
     about: 'Use longer gossip timeouts, for nodes that are far apart.',

@@ -2,6 +2,7 @@
 // and without settings. install.test.ts applies them to a real API server.
 
 import assert from 'node:assert/strict'
+import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
@@ -17,8 +18,39 @@ import { type Helm, openHelm } from './support/helm.ts'
 import { programPath, skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
 
 const CHART = join(ROOT, 'charts/ferrule')
+const SUITE = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'
 const BASE = readBase()
 const skip = (await skipWithoutKube()) || (await skipWithoutHelm())
+
+const alert = { labels: { severity: 'alert' } }
+const thresholds = [75, 85].map((percent) => ({ percent, labels: { severity: 'warning' } }))
+/** The defaults that differ from test/install/metallb.yaml. */
+const METALLB_DEFAULTS = {
+  '0.13 to 0.15': {
+    psp: { create: false },
+    prometheus: {
+      metricsPort: 7472,
+      speakerMetricsTLSSecret: '',
+      controllerMetricsTLSSecret: '',
+      rbacProxy: { repository: 'registry.example/proxy', tag: 'v0.12.0', pullPolicy: null },
+      prometheusRule: {
+        addressPoolExhausted: alert,
+        addressPoolUsage: { thresholds: [...thresholds, { percent: 95, ...alert }] },
+        bgpSessionDown: alert,
+      },
+    },
+    controller: {
+      tlsMinVersion: 'VersionTLS12',
+      tlsCipherSuites: '',
+      image: { tag: null, pullPolicy: null },
+    },
+    speaker: { frr: { metricsPort: 7473 } },
+  },
+  '0.16': {
+    speaker: { frr: { enabled: false }, gratuitousARPInterval: 0 },
+    'frr-k8s': { prometheus: null },
+  },
+}
 
 function objectsIn(yaml: string): KubeObject[] {
   const documents = parseAllDocuments(yaml)
@@ -72,6 +104,15 @@ suite('ways to install', { skip }, () => {
     assert.deepEqual(byKey(objectsIn(read('manifests/install.yaml'))), plain)
   })
 
+  test('the patch of docs/install.md replaces the hostPath', async () => {
+    const [block] = /^# kustomization\.yaml$[^`]+/m.exec(read('docs/install.md'))!
+    cpSync(join(ROOT, 'manifests'), folder.path('own/manifests'), { recursive: true })
+    folder.write('own/kustomization.yaml', block)
+    const { stdout } = await execa(await programPath('kubectl'), ['kustomize', folder.path('own')])
+    assert.match(stdout, /- emptyDir: \{\}\n +name: state\n/)
+    assert.doesNotMatch(stdout, /hostPath:/)
+  })
+
   test('the chart without values yields the same objects', async () => {
     assert.deepEqual(byHelm(await template()), byHelm(buildObjects(BASE, {})))
   })
@@ -118,7 +159,9 @@ suite('ways to install', { skip }, () => {
   for (const [values, message] of [
     [{ nameOverride: 'other' }, /nameOverride: names are fixed/],
     [{ frrk8s: { enabled: true } }, /frrk8s\.enabled: there is no frr-k8s/],
-    [{ speaker: { frr: { enabled: false } } }, /speaker\.frr\.enabled: there is no native mode/],
+    [{ enabled: false }, /enabled: only a parent chart/],
+    [{ controller: { tlsMinVersion: 'VersionTLS11' } }, /tlsMinVersion: use tls\.minVersion/],
+    [{ prometheus: { speakerMetricsTLSSecret: 'a' } }, /use tls\.speakerMetricsTLSSecret/],
     [{ speaker: { frr: { metricsPort: 9200 } } }, /speaker\.frr\.metricsPort: /],
     [{ controller: { enabled: false } }, /controller\.enabled: the controller is required/],
     [{ controller: { command: '/controller' } }, /controller\.command: /],
@@ -132,6 +175,32 @@ suite('ways to install', { skip }, () => {
       /quay\.io\/metallb\/speaker is MetalLB's image/,
     ],
     [{ speaker: { readinessProbe: { port: 1234 } } }, /both probes use one port/],
+    // Each of these values is valid alone.
+    [
+      { prometheus: { metricsPort: 7472 } },
+      /prometheus\.metricsPort and prometheus\.plainMetricsPort: both are 7472/,
+    ],
+    [
+      { prometheus: { metricsPort: 8000, rbacProxy: { tag: 'v1' } } },
+      /prometheus\.metricsPort: in MetalLB 0\.13 to 0\.15/,
+    ],
+    [
+      { speaker: { memberlist: { mlBindPort: 9120 } } },
+      /prometheus\.metricsPort and speaker\.memberlist\.mlBindPort: /,
+    ],
+    [
+      { controller: { livenessProbe: { port: 9443 } } },
+      /controller\.livenessProbe\.port and controller\.webhookMode/,
+    ],
+    [{ tls: { cipherSuites: SUITE } }, /tls\.cipherSuites and tls\.minVersion: /],
+    [
+      { controller: { securityContext: { runAsUser: 0 } } },
+      /runAsUser and controller\.securityContext\.runAsNonRoot: /,
+    ],
+    [
+      { speaker: { securityContext: { runAsNonRoot: true } } },
+      /speaker\.securityContext\.runAsNonRoot: /,
+    ],
     // An unknown value is probably misspelled.
     [{ speaker: { loglevel: 'debug' } }, /additional properties 'loglevel' not allowed/],
     [{ controller: { logLevel: 'loud' } }, /controller\/logLevel/],
@@ -143,21 +212,62 @@ suite('ways to install', { skip }, () => {
     })
   }
 
+  test('Helm accepts values that only seem to conflict', async () => {
+    const extraArgs = ['--tls-min-version=VersionTLS12']
+    const values = {
+      tls: { cipherSuites: SUITE },
+      prometheus: { metricsPort: 7472, plainMetricsPort: 0 },
+      controller: { extraArgs, webhookMode: 'disabled', livenessProbe: { port: 9443 } },
+      // The speaker serves its probes on loopback, and its metrics on the address of the node.
+      speaker: {
+        extraArgs,
+        livenessProbe: { port: 7472 },
+        memberlist: { enabled: false, mlBindPort: 7472 },
+      },
+    }
+    assert.equal(await rejection(values), 'accepted')
+  })
+
+  test('a parent chart switches the chart on and off', async () => {
+    cpSync(CHART, folder.path('parent/charts/ferrule'), { recursive: true })
+    const dependencies = [{ name: 'ferrule', version: '*', condition: 'ferrule.enabled' }]
+    folder.write(
+      'parent/Chart.yaml',
+      stringify({ apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies }),
+    )
+    const render = async (isEnabled: boolean) => {
+      const values = `--set=ferrule.enabled=${isEnabled},global.site=a`
+      return objectsIn(
+        await helm.run(['template', 'any', folder.path('parent'), '-n', 'metallb-system', values]),
+      )
+    }
+    assert.deepEqual(byHelm(await render(true)), byHelm(buildObjects(BASE, {})))
+    assert.deepEqual(await render(false), [])
+  })
+
   test('one error names all rejected values', async () => {
     const message = await rejection({ nameOverride: 'other', frrk8s: { external: true } })
     assert.match(message, /nameOverride: /)
     assert.match(message, /frrk8s\.external: /)
   })
 
-  test('the chart accepts the values.yaml of MetalLB’s chart, except its images and its backend', async () => {
-    const objects = await template('-f', join(ROOT, 'test/install/metallb.yaml'))
-    const wanted = buildObjects(BASE, {
-      prometheus: { scrapeAnnotations: false },
-      controller: { strategy: { type: 'RollingUpdate' }, ...probes },
-      speaker: { updateStrategy: { type: 'RollingUpdate' }, ...probes },
+  for (const [versions, values] of Object.entries(METALLB_DEFAULTS)) {
+    test(`the chart accepts the values.yaml of MetalLB’s chart ${versions}, except its images and its backend`, async () => {
+      folder.write('version.yaml', stringify(values))
+      const objects = await template(
+        '-f',
+        join(ROOT, 'test/install/metallb.yaml'),
+        '-f',
+        folder.path('version.yaml'),
+      )
+      const wanted = buildObjects(BASE, {
+        prometheus: { scrapeAnnotations: false },
+        controller: { strategy: { type: 'RollingUpdate' }, ...probes },
+        speaker: { updateStrategy: { type: 'RollingUpdate' }, ...probes },
+      })
+      assert.deepEqual(byHelm(objects), byHelm(wanted))
     })
-    assert.deepEqual(byHelm(objects), byHelm(wanted))
-  })
+  }
 })
 
 const probe = { failureThreshold: 3, initialDelaySeconds: 10, periodSeconds: 10, timeoutSeconds: 1 }

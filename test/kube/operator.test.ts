@@ -151,6 +151,11 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     }
     const renewals = async () =>
       (await cluster.get('lease', 'metallb.io.metallboperator')).spec.renewTime
+    // Kubernetes writes the status of the DaemonSet once more, when its Pods have been ready for minReadySeconds.
+    await eventually(
+      async () => assert.equal((await workload('DaemonSet/speaker')).status.numberAvailable, 3),
+      120_000,
+    )
     const before = await versions()
     const [first, requests] = [await renewals(), cluster.log.length]
     await eventually(async () => assert.notEqual(await renewals(), first))
@@ -194,6 +199,20 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       if (shows.length === 0) assert.deepEqual(await templates(), plain)
     })
   }
+
+  test('speakers without a hostPath get one only when the object asks for it', async () => {
+    const hostPathsWith = async (spec: object) => {
+      await configure(spec)
+      await eventually(async () => {
+        const { generation, conditions } = await conditionsOf()
+        assert.equal(conditions[0]?.observedGeneration, generation)
+      })
+      return JSON.stringify(await templates()).match(/"hostPath"/g)?.length ?? 0
+    }
+    assert.equal(await hostPathsWith({ speakerStateVolume: 'emptyDir' }), 0)
+    assert.equal(await hostPathsWith({}), 0)
+    assert.equal(await hostPathsWith({ speakerStateVolume: 'hostPath' }), 1)
+  })
 
   test('removing all settings restores the original templates', async () => {
     await configure({})

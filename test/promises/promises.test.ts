@@ -6,7 +6,7 @@ import { ROOT, read } from '../support/source.ts'
 import { declarationsIn, excusedFor } from './changelog.ts'
 import { differences } from './differences.ts'
 import { observe } from './observe.ts'
-import { readRecords } from './record.ts'
+import { readRecords, releasedCharts } from './record.ts'
 
 const records = readRecords()
 const changelog = read('CHANGELOG.md')
@@ -38,4 +38,10 @@ test('every released version of the changelog has a record', () => {
     ([, version]) => version,
   )
   assert.deepEqual(released.toSorted(), versions.sort())
+  assert.deepEqual(
+    releasedCharts()
+      .map(({ version }) => version)
+      .sort(),
+    versions,
+  )
 })

@@ -1,10 +1,11 @@
-// The records of releases: the surface of each, its cases and its answers to them. A record is written once and never
-// edited, so it is compressed; `zless` shows it. To record a release, check it out, run `npm ci` there, and then here:
+// The records of releases: the surface of each, its cases, its answers to them, and its chart. A record is written once and
+// never edited, so it is compressed; `zless` shows it. To record a release, check it out, run `npm ci` there, and then here:
 //
 //   npx node test/promises/record.ts CHECKOUT VERSION
 import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { execa } from 'execa'
 import { parse } from 'yaml'
 import { flagName } from '../../src/program/flags.ts'
 import type { CaseInput } from './case-answers.ts'
@@ -19,6 +20,15 @@ const DIR = join(import.meta.dirname, 'releases')
 
 export const readRecords = (): ReleaseRecord[] =>
   readdirSync(DIR).map((name) => JSON.parse(gunzipSync(readFileSync(join(DIR, name))).toString()))
+
+const CHARTS = join(import.meta.dirname, 'charts')
+
+/** Helm installs these archives as they are, so tests need no history of the repository. */
+export const releasedCharts = (): { version: string; chart: string }[] =>
+  readdirSync(CHARTS).map((name) => ({
+    version: basename(name, '.tgz'),
+    chart: join(CHARTS, name),
+  }))
 
 /** These keys of case.yaml describe a running node or the expected result. All others are flags. */
 const NO_FLAGS = ['node', 'hostname', 'members', 'links', 'subnets', 'refused']
@@ -44,4 +54,11 @@ if (import.meta.main) {
   const record: ReleaseRecord = { version, inputs, ...(await observe(resolve(checkout), inputs)) }
   const bytes = gzipSync(JSON.stringify(record, null, 1), { level: 9 })
   writeFileSync(join(DIR, `${version}.json.gz`), bytes, { flag: 'wx' })
+  await execa('tar', [
+    '-czf',
+    join(CHARTS, `${version}.tgz`),
+    '-C',
+    join(checkout, 'charts'),
+    'ferrule',
+  ])
 }

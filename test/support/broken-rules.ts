@@ -198,6 +198,16 @@ const INSTALLATION: readonly Row[] = [
   ...tolerating({ key: 'edge', tolerationSeconds: 60, effect: 'NoSchedule' }),
   ...tolerating({ tolerationSeconds: 1 }),
   [
+    'speakerGratuitousARPInterval',
+    '"30" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms',
+    { speakerGratuitousARPInterval: '30' },
+  ],
+  [
+    'speakerGratuitousARPInterval',
+    'speakerGratuitousARPInterval must not be negative',
+    { speakerGratuitousARPInterval: '-5s' },
+  ],
+  [
     'frrk8sConfig.alwaysBlock[1]',
     '"192.0.2.1" is not a prefix like 192.0.2.0/24',
     { frrk8sConfig: { alwaysBlock: [' 192.0.2.0/24 ', '192.0.2.1'] } },

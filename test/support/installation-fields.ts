@@ -162,6 +162,35 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
     shows: [],
     note: 'image (the operator knows its images)',
   },
+  {
+    field: 'gracePeriodMs',
+    where: 'Both: the flag `--grace-period-ms`',
+    spec: { gracePeriodMs: 0 },
+    shows: [CONTROLLER, SPEAKER].map((object) =>
+      shown(object, ['containers', 0, 'args', -1], '--grace-period-ms=0'),
+    ),
+  },
+  {
+    field: 'ignoreFRRConfigurations',
+    where: 'Both: the flag `--ignore-frr-configurations`',
+    spec: { ignoreFRRConfigurations: true },
+    shows: [CONTROLLER, SPEAKER].map((object) =>
+      shown(object, ['containers', 0, 'args', -1], '--ignore-frr-configurations'),
+    ),
+  },
+  {
+    field: 'speakerGratuitousARPInterval',
+    where: 'Speaker: the flag `--gratuitous-arp-interval`, rounded up to seconds',
+    spec: { speakerGratuitousARPInterval: '1m0.5s' },
+    shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--gratuitous-arp-interval=61')],
+  },
+  {
+    field: 'speakerStateVolume',
+    where:
+      'Speaker: `emptyDir` removes [the folder on the node](install.md#without-a-folder-on-the-node), and `hostPath` adds it. Without the field, the DaemonSet keeps what it has',
+    spec: { speakerStateVolume: 'emptyDir' },
+    shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-probe-port=17472')],
+  },
 ]
 
 /** The value at a path. The index -1 means the last item of a list. */

@@ -1,12 +1,21 @@
 // Pure. The values of MetalLB's chart that have no meaning in Ferrule. The chart rejects them with a
-// reason, because a user relies on a value that is ignored silently. Defaults of MetalLB's values.yaml
-// pass.
+// reason, because a user relies on a value that is ignored silently. The defaults of its versions 0.13
+// to 0.16 pass.
+import { CONFLICTS } from './chart-conflicts.ts'
 
 export interface RejectedValue {
   readonly path: string
   /** Values that pass, in addition to null and the empty text. */
   readonly harmless: readonly unknown[]
   readonly why: string
+}
+
+/** Values that pass whatever they say. */
+export const IGNORED_VALUES: Readonly<Record<string, string>> = {
+  global: 'Helm passes these values from a parent chart.',
+  'prometheus.rbacProxy': 'Without effect: controller and speaker check tokens themselves.',
+  'speaker.frr.enabled': 'Without effect: FRR always speaks BGP.',
+  'psp.create': 'Without effect: Kubernetes has no PodSecurityPolicy.',
 }
 
 const NAMES =
@@ -40,34 +49,48 @@ const podMonitor: readonly RejectedValue[] = [
   why: 'there is no PodMonitor; use prometheus.serviceMonitor.enabled',
 }))
 
-const THRESHOLDS = [
-  { labels: { severity: 'warning' }, percent: 75 },
-  { labels: { severity: 'warning' }, percent: 85 },
-  { labels: { severity: 'critical' }, percent: 95 },
-]
-const ALERT_VALUES: Readonly<Record<string, unknown>> = {
-  'staleConfig.enabled': true,
-  'staleConfig.labels': { severity: 'warning' },
-  'configNotLoaded.enabled': true,
-  'configNotLoaded.labels': { severity: 'warning' },
-  'addressPoolExhausted.enabled': true,
-  'addressPoolExhausted.labels': { severity: 'critical' },
-  'addressPoolExhausted.excludePools': '',
-  'addressPoolUsage.enabled': true,
-  'addressPoolUsage.excludePools': '',
-  'addressPoolUsage.thresholds': THRESHOLDS,
-  'bgpSessionDown.enabled': true,
-  'bgpSessionDown.labels': { severity: 'critical' },
-  extraAlerts: [],
+const WARNING = { severity: 'warning' }
+/** Older charts call the highest severity `alert`. */
+const HIGHEST = [{ severity: 'critical' }, { severity: 'alert' }]
+const ALERT_VALUES: Readonly<Record<string, readonly unknown[]>> = {
+  'staleConfig.enabled': [true],
+  'staleConfig.labels': [WARNING],
+  'configNotLoaded.enabled': [true],
+  'configNotLoaded.labels': [WARNING],
+  'addressPoolExhausted.enabled': [true],
+  'addressPoolExhausted.labels': HIGHEST,
+  'addressPoolExhausted.excludePools': [],
+  'addressPoolUsage.enabled': [true],
+  'addressPoolUsage.excludePools': [],
+  'addressPoolUsage.thresholds': HIGHEST.map((labels) => [
+    { labels: WARNING, percent: 75 },
+    { labels: WARNING, percent: 85 },
+    { labels, percent: 95 },
+  ]),
+  'bgpSessionDown.enabled': [true],
+  'bgpSessionDown.labels': HIGHEST,
+  extraAlerts: [[]],
 }
 const alerts = Object.entries(ALERT_VALUES).map(
-  ([path, value]): RejectedValue => ({
+  ([path, harmless]): RejectedValue => ({
     path: `prometheus.prometheusRule.${path}`,
-    harmless: [value],
+    harmless,
     why: ALERTS,
   }),
 )
 
+/** Values of MetalLB 0.13 to 0.15 that have another name since 0.16. */
+const renamed = (
+  [
+    ['controller.tlsMinVersion', 'tls.minVersion', 'VersionTLS12'],
+    ['controller.tlsCipherSuites', 'tls.cipherSuites'],
+    ['prometheus.controllerMetricsTLSSecret', 'tls.controllerMetricsTLSSecret'],
+    ['prometheus.speakerMetricsTLSSecret', 'tls.speakerMetricsTLSSecret'],
+    ['prometheus.secureMetricsPort', 'prometheus.metricsPort', 9120],
+  ] as const
+).map(([path, name, ...harmless]): RejectedValue => ({ path, harmless, why: `use ${name}` }))
+
+const FRR_METRICS = 'the speaker serves the metrics of FRR, at prometheus.metricsPort'
 const NO_FRR_K8S = 'there is no frr-k8s: each speaker runs its own FRR; use false'
 
 const probesOf = (component: string): RejectedValue[] =>
@@ -78,6 +101,11 @@ const probesOf = (component: string): RejectedValue[] =>
   }))
 
 export const REJECTED_VALUES: readonly RejectedValue[] = [
+  {
+    path: 'enabled',
+    harmless: [true],
+    why: 'only a parent chart can switch this chart off, with `condition: ferrule.enabled`',
+  },
   { path: 'nameOverride', harmless: [], why: NAMES },
   { path: 'fullnameOverride', harmless: [], why: NAMES },
   {
@@ -85,6 +113,7 @@ export const REJECTED_VALUES: readonly RejectedValue[] = [
     harmless: [{}],
     why: 'the configuration consists of objects: IPAddressPool, BGPPeer and others',
   },
+  ...renamed,
   ...podMonitor,
   ...monitorOf('speaker'),
   ...monitorOf('controller'),
@@ -111,16 +140,8 @@ export const REJECTED_VALUES: readonly RejectedValue[] = [
     harmless: [],
     why: 'the speaker does not delay: it sends the first change to FRR at once, and all later ones together',
   },
-  {
-    path: 'speaker.frr.enabled',
-    harmless: [true],
-    why: 'there is no native mode: FRR always speaks BGP',
-  },
-  {
-    path: 'speaker.frr.metricsPort',
-    harmless: [9121],
-    why: 'the speaker serves the metrics of FRR, at prometheus.metricsPort',
-  },
+  { path: 'speaker.frr.metricsPort', harmless: [7473, 9121], why: FRR_METRICS },
+  { path: 'speaker.frr.secureMetricsPort', harmless: [9121], why: FRR_METRICS },
   { path: 'speaker.reloader.resources', harmless: [{}], why: NO_CONTAINER },
   { path: 'speaker.frrMetrics.resources', harmless: [{}], why: NO_CONTAINER },
   { path: 'speaker.initContainers.cpReloader.resources', harmless: [{}], why: NO_CONTAINER },
@@ -184,5 +205,6 @@ const REJECT = `{{- $problems := list }}
     {{- $problems = append $problems (printf "%s.readinessProbe.port: both probes use one port; set livenessProbe.port" $role) }}
   {{- end }}
 {{- end }}
-{{- with $problems }}{{ fail (printf "\\n  %s\\n" (join "\\n  " .)) }}{{ end }}
+${CONFLICTS}
+{{- with $problems }}{{ fail (printf "\\n  %s\\n" (join "\\n  " (uniq .))) }}{{ end }}
 `

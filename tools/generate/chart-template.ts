@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { type Document, isMap, isScalar, isSeq, type Scalar, stringify, visit } from 'yaml'
 import { isEmptyValue, type ObjectEdit, printSpot } from '../../src/operator/places.ts'
 import type { InstallSetting } from '../../src/operator/setting.ts'
+import { COMPLETED_VALUES } from './chart-context.ts'
 import {
   addItem,
   addKey,
@@ -59,7 +60,16 @@ export function isObject(document: Document, object: string): boolean {
   return object === `${kind}/${metadata.name}` || object === `${kind}/*`
 }
 
-const valuePath = ({ path }: InstallSetting): string => `.Values.${path.join('.')}`
+/**
+ * `helm upgrade --reuse-values` gives the templates the defaults of the old chart, which lack every newer setting and
+ * its group. So a new setting has an empty default, and the parentheses let Helm read it below a missing group.
+ */
+function valuePath({ path, initial }: InstallSetting): string {
+  const completed = COMPLETED_VALUES.get(path.join('.'))
+  if (completed) return completed
+  if (!isEmptyValue(initial)) return `.Values.${path.join('.')}`
+  return path.slice(1).reduce((group, key) => `(${group}).${key}`, `.Values.${path[0]}`)
+}
 
 function placesOf({ edit, document }: PendingEdit): YamlPlace[] {
   const found = findPlaces(document, edit.at.path)
@@ -136,11 +146,18 @@ const END: TemplateLines = () => ['{{- end }}']
 /** Renders the lines only when the value is set. `.` in them is the value. */
 const whenSet =
   (setting: InstallSetting, lines: TemplateLines): TemplateLines =>
-  (indent) => [
-    `{{- ${typeof setting.initial === 'boolean' ? 'if' : 'with'} ${valuePath(setting)} }}`,
-    ...lines(indent),
-    '{{- end }}',
-  ]
+  (indent) => [`{{- ${testOf(setting)} }}`, ...lines(indent), '{{- end }}']
+
+function testOf(setting: InstallSetting): string {
+  const value = valuePath(setting)
+  if (typeof setting.initial === 'boolean') return `if ${value}`
+  // Helm reads numbers as floats, and prints a million as 1e+06.
+  if (setting.initial === 0) return `with int64 ${value}`
+  // Where null is the default, 0 is a value.
+  if (setting.initial === null)
+    return `with ternary "" (toString (int64 ${value})) (kindIs "invalid" ${value})`
+  return `with ${value}`
+}
 
 /** The YAML of one list item that contains `{{ . }}`. */
 const linesOfItem =

@@ -2,7 +2,7 @@
 import { Document, isMap, Pair, Scalar, YAMLMap } from 'yaml'
 import * as z from 'zod'
 import type { InstallSetting } from '../../src/operator/setting.ts'
-import { REJECTED_VALUES } from './chart-rejections.ts'
+import { IGNORED_VALUES, REJECTED_VALUES } from './chart-rejections.ts'
 
 const WIDTH = 96
 
@@ -59,8 +59,11 @@ export function renderValuesSchema(settings: readonly InstallSetting[]): string 
   for (const { path, why } of REJECTED_VALUES) {
     putAt(root, path.split('.'), { description: `Rejected: ${why}.` })
   }
-  // Helm itself adds `global`.
-  putAt(root, ['global'], {})
+  for (const [path, description] of Object.entries(IGNORED_VALUES)) {
+    putAt(root, path.split('.'), { description })
+  }
+  // Some versions of MetalLB's values.yaml have only comments below this key.
+  root.properties!['frr-k8s']!.properties!.prometheus!.type = ['object', 'null']
   for (const component of ['controller', 'speaker']) {
     putAt(root, [component, 'readinessProbe', 'port'], {
       description: 'Must equal livenessProbe.port.',

@@ -7,6 +7,7 @@ import { parseImage } from '../../src/operator/image.ts'
 import { printSpot, within } from '../../src/operator/places.ts'
 import type { InstallSetting } from '../../src/operator/setting.ts'
 import { NAMESPACE, SETTINGS } from '../../src/operator/settings.ts'
+import { CONTEXT_TEMPLATES, crdCondition } from './chart-context.ts'
 import { renderRejections } from './chart-rejections.ts'
 import { isObject, joinConditions, templateOf } from './chart-template.ts'
 import { renderValues, renderValuesSchema } from './chart-values.ts'
@@ -32,6 +33,7 @@ export function buildChart({ files, version, mark }: ChartSource): ChartFile[] {
     { path: 'values.yaml', content: renderValues(settings, `${mark} ${VALUES_HEAD}`) },
     { path: 'values.schema.json', content: renderValuesSchema(settings) },
     { path: 'templates/_image.tpl', content: `{{/* ${mark} */}}\n${IMAGE}` },
+    { path: 'templates/_context.tpl', content: `{{/* ${mark} */}}\n${CONTEXT_TEMPLATES}` },
     {
       path: 'templates/refused-values.yaml',
       content: `{{- /* ${mark} */}}\n${renderRejections()}`,
@@ -99,7 +101,8 @@ function templateFile(
     const { conditions, text } = templateOf(keepCrd(document), settings, expressionFor)
     return {
       condition: conditions.length === 0 ? '' : joinConditions(conditions),
-      text: withoutMark(text),
+      // Inside the other conditions: with crds.enabled=false, Helm needs no permission to read CRDs.
+      text: onlyIf(crdCondition(String(document.getIn(['metadata', 'name']))), withoutMark(text)),
     }
   })
   const [first] = templates

@@ -3,9 +3,15 @@
   Values of MetalLB's chart that Ferrule's chart rejects: the path, the values that pass, and the reason.
 */}}
 {{- $rules := list
+  (list "enabled" (list "true") "only a parent chart can switch this chart off, with `condition: ferrule.enabled`")
   (list "nameOverride" (list ) "names are fixed: they equal those in MetalLB's manifests, so that a cluster can move node by node, and a cluster has one installation")
   (list "fullnameOverride" (list ) "names are fixed: they equal those in MetalLB's manifests, so that a cluster can move node by node, and a cluster has one installation")
   (list "configInline" (list "{}") "the configuration consists of objects: IPAddressPool, BGPPeer and others")
+  (list "controller.tlsMinVersion" (list `"VersionTLS12"`) "use tls.minVersion")
+  (list "controller.tlsCipherSuites" (list ) "use tls.cipherSuites")
+  (list "prometheus.controllerMetricsTLSSecret" (list ) "use tls.controllerMetricsTLSSecret")
+  (list "prometheus.speakerMetricsTLSSecret" (list ) "use tls.speakerMetricsTLSSecret")
+  (list "prometheus.secureMetricsPort" (list "9120") "use prometheus.metricsPort")
   (list "prometheus.podMonitor.enabled" (list "false") "there is no PodMonitor; use prometheus.serviceMonitor.enabled")
   (list "prometheus.podMonitor.additionalLabels" (list "{}") "there is no PodMonitor; use prometheus.serviceMonitor.enabled")
   (list "prometheus.podMonitor.annotations" (list "{}") "there is no PodMonitor; use prometheus.serviceMonitor.enabled")
@@ -26,13 +32,13 @@
   (list "prometheus.prometheusRule.configNotLoaded.enabled" (list "true") "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "prometheus.prometheusRule.configNotLoaded.labels" (list `{"severity":"warning"}`) "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "prometheus.prometheusRule.addressPoolExhausted.enabled" (list "true") "the alerts have no settings; for other alerts create your own PrometheusRule")
-  (list "prometheus.prometheusRule.addressPoolExhausted.labels" (list `{"severity":"critical"}`) "the alerts have no settings; for other alerts create your own PrometheusRule")
-  (list "prometheus.prometheusRule.addressPoolExhausted.excludePools" (list `""`) "the alerts have no settings; for other alerts create your own PrometheusRule")
+  (list "prometheus.prometheusRule.addressPoolExhausted.labels" (list `{"severity":"critical"}` `{"severity":"alert"}`) "the alerts have no settings; for other alerts create your own PrometheusRule")
+  (list "prometheus.prometheusRule.addressPoolExhausted.excludePools" (list ) "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "prometheus.prometheusRule.addressPoolUsage.enabled" (list "true") "the alerts have no settings; for other alerts create your own PrometheusRule")
-  (list "prometheus.prometheusRule.addressPoolUsage.excludePools" (list `""`) "the alerts have no settings; for other alerts create your own PrometheusRule")
-  (list "prometheus.prometheusRule.addressPoolUsage.thresholds" (list `[{"labels":{"severity":"warning"},"percent":75},{"labels":{"severity":"warning"},"percent":85},{"labels":{"severity":"critical"},"percent":95}]`) "the alerts have no settings; for other alerts create your own PrometheusRule")
+  (list "prometheus.prometheusRule.addressPoolUsage.excludePools" (list ) "the alerts have no settings; for other alerts create your own PrometheusRule")
+  (list "prometheus.prometheusRule.addressPoolUsage.thresholds" (list `[{"labels":{"severity":"warning"},"percent":75},{"labels":{"severity":"warning"},"percent":85},{"labels":{"severity":"critical"},"percent":95}]` `[{"labels":{"severity":"warning"},"percent":75},{"labels":{"severity":"warning"},"percent":85},{"labels":{"severity":"alert"},"percent":95}]`) "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "prometheus.prometheusRule.bgpSessionDown.enabled" (list "true") "the alerts have no settings; for other alerts create your own PrometheusRule")
-  (list "prometheus.prometheusRule.bgpSessionDown.labels" (list `{"severity":"critical"}`) "the alerts have no settings; for other alerts create your own PrometheusRule")
+  (list "prometheus.prometheusRule.bgpSessionDown.labels" (list `{"severity":"critical"}` `{"severity":"alert"}`) "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "prometheus.prometheusRule.extraAlerts" (list "[]") "the alerts have no settings; for other alerts create your own PrometheusRule")
   (list "controller.enabled" (list "true") "the controller is required: it assigns addresses, creates the memberlist key and converts old versions of objects")
   (list "controller.command" (list ) "the image has an entrypoint; use extraArgs for flags")
@@ -45,8 +51,8 @@
   (list "speaker.startupProbe.failureThreshold" (list "30") "FRR has no startup probe; its liveness probe begins late enough")
   (list "speaker.startupProbe.periodSeconds" (list "5") "FRR has no startup probe; its liveness probe begins late enough")
   (list "speaker.bgpDebounceTimeout" (list ) "the speaker does not delay: it sends the first change to FRR at once, and all later ones together")
-  (list "speaker.frr.enabled" (list "true") "there is no native mode: FRR always speaks BGP")
-  (list "speaker.frr.metricsPort" (list "9121") "the speaker serves the metrics of FRR, at prometheus.metricsPort")
+  (list "speaker.frr.metricsPort" (list "7473" "9121") "the speaker serves the metrics of FRR, at prometheus.metricsPort")
+  (list "speaker.frr.secureMetricsPort" (list "9121") "the speaker serves the metrics of FRR, at prometheus.metricsPort")
   (list "speaker.reloader.resources" (list "{}") "there is no such container: the speaker itself configures FRR and serves its metrics")
   (list "speaker.frrMetrics.resources" (list "{}") "there is no such container: the speaker itself configures FRR and serves its metrics")
   (list "speaker.initContainers.cpReloader.resources" (list "{}") "there is no such container: the speaker itself configures FRR and serves its metrics")
@@ -75,4 +81,41 @@
     {{- $problems = append $problems (printf "%s.readinessProbe.port: both probes use one port; set livenessProbe.port" $role) }}
   {{- end }}
 {{- end }}
-{{- with $problems }}{{ fail (printf "\n  %s\n" (join "\n  " .)) }}{{ end }}
+{{- $prometheus := .Values.prometheus }}{{ $controller := .Values.controller }}{{ $speaker := .Values.speaker }}
+{{- $metricsPort := include "ferrule.metricsPort" . }}
+{{- if and (include "ferrule.hasOldMetricsPort" .) (ne $metricsPort "9120") }}
+  {{- $problems = append $problems "prometheus.metricsPort: in MetalLB 0.13 to 0.15 this is the port without HTTPS; set prometheus.plainMetricsPort to it too, or remove prometheus.rbacProxy and speaker.frr.metricsPort to use it for HTTPS" }}
+{{- end }}
+
+{{- /* The ports that one Pod opens on one address. The speaker serves its probes on another one, loopback. */}}
+{{- $metrics := list (list "prometheus.metricsPort" $metricsPort) (list "prometheus.plainMetricsPort" $prometheus.plainMetricsPort) }}
+{{- $ofController := append $metrics (list "controller.livenessProbe.port" $controller.livenessProbe.port) }}
+{{- if ne (toString $controller.webhookMode) "disabled" }}
+  {{- $ofController = append $ofController (list "controller.webhookMode, with the port of the webhook" 9443) }}
+{{- end }}
+{{- $ofSpeaker := list }}
+{{- if and $speaker.enabled $speaker.memberlist.enabled }}
+  {{- $ofSpeaker = append $metrics (list "speaker.memberlist.mlBindPort" $speaker.memberlist.mlBindPort) }}
+{{- end }}
+{{- range list $ofController $ofSpeaker }}
+  {{- $users := dict }}
+  {{- range . }}
+    {{- $port := toString (int (last .)) }}
+    {{- if and (ne $port "0") (hasKey $users $port) }}
+      {{- $problems = append $problems (printf "%s and %s: both are %s, and a Pod cannot open a port twice" (get $users $port) (first .) $port) }}
+    {{- end }}
+    {{- $_ := set $users $port (first .) }}
+  {{- end }}
+{{- end }}
+
+{{- $tls := .Values.tls | default dict }}
+{{- if and (trim (default "" $tls.cipherSuites)) (ne (toString $tls.minVersion) "VersionTLS12") (not (contains "tls-min-version" (toJson $controller.extraArgs))) }}
+  {{- $problems = append $problems "tls.cipherSuites and tls.minVersion: TLS 1.3 chooses its suites itself; set tls.minVersion to VersionTLS12, or name no suites" }}
+{{- end }}
+{{- if and ($controller.securityContext).runAsNonRoot (eq (toString ($controller.securityContext).runAsUser) "0") }}
+  {{- $problems = append $problems "controller.securityContext.runAsUser and controller.securityContext.runAsNonRoot: the kubelet does not start a container as user 0 while runAsNonRoot is true" }}
+{{- end }}
+{{- if and $speaker.enabled ($speaker.securityContext).runAsNonRoot }}
+  {{- $problems = append $problems "speaker.securityContext.runAsNonRoot: the containers of the speaker run as root, because Kubernetes grants capabilities to no other user" }}
+{{- end }}
+{{- with $problems }}{{ fail (printf "\n  %s\n" (join "\n  " (uniq .))) }}{{ end }}

@@ -3,6 +3,7 @@ import * as z from 'zod'
 import { parseCidr } from '../../net/prefix.ts'
 import { isPrefixInCel } from '../fields/address-in-cel.ts'
 import { Condition } from '../fields/condition.ts'
+import { duration } from '../fields/fields.ts'
 import { Affinity, ResourceRequirements, Toleration } from '../fields/pod-placement.ts'
 import { addIssue, celText, type ObjectRule, type ServerRule, withRules } from '../fields/rules.ts'
 
@@ -34,6 +35,11 @@ export function checkMetalLbName(
 /** `all` is everything, `none` nothing. */
 export const LogLevel = z.enum(['all', 'debug', 'info', 'warn', 'error', 'none'])
 export type LogLevel = z.output<typeof LogLevel>
+
+export const StateVolume = z.enum(['hostPath', 'emptyDir'])
+
+/** The numbers that a flag accepts. */
+export const flagNumber = z.int().min(0).max(9_999_999)
 
 const labels = z.record(z.string(), z.string())
 
@@ -115,6 +121,14 @@ const externalHasPlace: ObjectRule<{
     bgpBackend !== 'frr-k8s-external' || Boolean(frrk8sConfig?.namespace),
 }
 
+const intervalIsNotNegative: ObjectRule<{ speakerGratuitousARPInterval?: string | undefined }> = {
+  code: 'invalid-duration',
+  message: 'speakerGratuitousARPInterval must not be negative',
+  cel: "!has(self.speakerGratuitousARPInterval) || !self.speakerGratuitousARPInterval.startsWith('-')",
+  at: 'speakerGratuitousARPInterval',
+  holds: ({ speakerGratuitousARPInterval = '' }) => !speakerGratuitousARPInterval.startsWith('-'),
+}
+
 const Spec = z.strictObject({
   image: z.string().optional().meta({ description: 'Deprecated, without effect.' }),
   nodeSelector: labels.optional().meta({ description: 'Labels of the nodes that run a speaker.' }),
@@ -141,8 +155,23 @@ const Spec = z.strictObject({
       'The program that speaks BGP. Ferrule always uses FRR beside the speaker, and does not configure an existing frr-k8s.',
   }),
   frrk8sConfig: FrrK8s.optional().meta({ description: 'Settings of the frr-k8s backends.' }),
+  gracePeriodMs: flagNumber.optional().meta({
+    description:
+      'Milliseconds for which controller and speakers wait for the next write of one change. 0: every write takes effect at once. Default: 10000.',
+  }),
+  ignoreFRRConfigurations: z.boolean().optional().meta({
+    description: 'Ignore FRRConfigurations and the FRRK8sConfiguration.',
+  }),
+  speakerGratuitousARPInterval: duration.optional().meta({
+    description:
+      'Time after which a speaker announces each address on layer 2 again, rounded up to seconds. Default, and 0: a minute.',
+  }),
+  speakerStateVolume: StateVolume.optional().meta({
+    description:
+      'Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists. Default: hostPath in a new installation, and an existing one keeps what it has.',
+  }),
 })
-export const MetalLbSpec = withRules(Spec, [externalHasPlace])
+export const MetalLbSpec = withRules(Spec, [externalHasPlace, intervalIsNotNegative])
 export type MetalLbSpec = z.output<typeof MetalLbSpec>
 
 export const MetalLbStatus = z.strictObject({

@@ -11,7 +11,7 @@ metadata:
     component: controller
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: controller
-    {{- with omit .Values.controller.labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- with omit (.Values.controller).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
@@ -22,7 +22,7 @@ spec:
       app: metallb
       component: controller
   strategy:
-    {{- with .Values.controller.strategy }}
+    {{- with (.Values.controller).strategy }}
     {{- toYaml . | nindent 4 }}
     {{- else }}
     type: RollingUpdate
@@ -38,32 +38,32 @@ spec:
         component: controller
         app.kubernetes.io/name: metallb
         app.kubernetes.io/component: controller
-        {{- with omit .Values.controller.labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+        {{- with omit (.Values.controller).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey .Values.controller.podAnnotations "prometheus.io/scrape")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.controller).podAnnotations "prometheus.io/scrape")) }}
         prometheus.io/scrape: "true"
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey .Values.controller.podAnnotations "prometheus.io/port")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.controller).podAnnotations "prometheus.io/port")) }}
         prometheus.io/port: {{ .Values.prometheus.plainMetricsPort | quote }}
         {{- end }}
-        {{- with .Values.controller.podAnnotations }}
+        {{- with (.Values.controller).podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ .Values.controller.serviceAccount.name | default "controller" | quote }}
+      serviceAccountName: {{ ((.Values.controller).serviceAccount).name | default "controller" | quote }}
       # Without this, the kubelet sets environment variables for every Service of the namespace, next to the
       # METALLB_ variables that Ferrule reads.
       enableServiceLinks: false
-      priorityClassName: {{ .Values.controller.priorityClassName | default "system-cluster-critical" | quote }}
+      priorityClassName: {{ (.Values.controller).priorityClassName | default "system-cluster-critical" | quote }}
       # On shutdown the leader releases its lease, so that the other replica does not wait until it expires.
       terminationGracePeriodSeconds: 10
       nodeSelector:
-        {{- if not (hasKey .Values.controller.nodeSelector "kubernetes.io/os") }}
+        {{- if not (hasKey (.Values.controller).nodeSelector "kubernetes.io/os") }}
         kubernetes.io/os: linux
         {{- end }}
-        {{- with .Values.controller.nodeSelector }}
+        {{- with (.Values.controller).nodeSelector }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       topologySpreadConstraints:
@@ -87,7 +87,7 @@ spec:
           {{- end }}
           args:
             - controller
-            - --port={{ .Values.prometheus.metricsPort }}
+            - --port={{ (include "ferrule.metricsPort" .) }}
             {{- if .Values.prometheus.plainMetricsPort }}
             - --metrics-plain-port={{ .Values.prometheus.plainMetricsPort }}
             {{- end }}
@@ -97,19 +97,25 @@ spec:
             {{- with .Values.loadBalancerClass }}
             - --lb-class={{ . }}
             {{- end }}
-            {{- with .Values.tls.minVersion }}
+            {{- with ternary "" (toString (int64 .Values.gracePeriodMs)) (kindIs "invalid" .Values.gracePeriodMs) }}
+            - --grace-period-ms={{ . }}
+            {{- end }}
+            {{- if .Values.ignoreFRRConfigurations }}
+            - --ignore-frr-configurations
+            {{- end }}
+            {{- with (.Values.tls).minVersion }}
             - --tls-min-version={{ . }}
             {{- end }}
-            {{- with .Values.tls.cipherSuites }}
+            {{- with (.Values.tls).cipherSuites }}
             - --tls-cipher-suites={{ . }}
             {{- end }}
-            {{- with .Values.tls.curvePreferences }}
+            {{- with (.Values.tls).curvePreferences }}
             - --tls-curve-preferences={{ . }}
             {{- end }}
-            {{- with .Values.tls.controllerMetricsTLSSecret }}
+            {{- with (.Values.tls).controllerMetricsTLSSecret }}
             - --metrics-cert-dir=/etc/metrics
             {{- end }}
-            {{- with .Values.controller.extraArgs }}
+            {{- with (.Values.controller).extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           env:
@@ -131,7 +137,7 @@ spec:
               value: {{ .Values.speaker.secretName | default "memberlist" | quote }}
             - name: METALLB_DEPLOYMENT
               value: controller
-            {{- with .Values.frrk8s.namespace }}
+            {{- with (.Values.frrk8s).namespace }}
             - name: FRRK8S_NAMESPACE
               value: {{ . | quote }}
             {{- end }}
@@ -145,7 +151,7 @@ spec:
               protocol: TCP
             {{- end }}
             - name: metricshttps
-              containerPort: {{ .Values.prometheus.metricsPort }}
+              containerPort: {{ (include "ferrule.metricsPort" .) }}
               protocol: TCP
             - name: health
               containerPort: {{ .Values.controller.livenessProbe.port }}
@@ -173,7 +179,7 @@ spec:
             periodSeconds: {{ .Values.controller.livenessProbe.periodSeconds }}
             timeoutSeconds: {{ .Values.controller.livenessProbe.timeoutSeconds }}
             failureThreshold: {{ .Values.controller.livenessProbe.failureThreshold }}
-            {{- with .Values.controller.livenessProbe.initialDelaySeconds }}
+            {{- with int64 ((.Values.controller).livenessProbe).initialDelaySeconds }}
             initialDelaySeconds: {{ . }}
             {{- end }}
           {{- end }}
@@ -185,14 +191,14 @@ spec:
             periodSeconds: {{ .Values.controller.readinessProbe.periodSeconds }}
             timeoutSeconds: {{ .Values.controller.readinessProbe.timeoutSeconds }}
             failureThreshold: {{ .Values.controller.readinessProbe.failureThreshold }}
-            {{- with .Values.controller.readinessProbe.initialDelaySeconds }}
+            {{- with int64 ((.Values.controller).readinessProbe).initialDelaySeconds }}
             initialDelaySeconds: {{ . }}
             {{- end }}
           {{- end }}
           resources:
             # The controller uses 110 MB after a burst of 1,000 Services. There is no CPU limit, because
             # throttling would only delay addresses.
-            {{- with .Values.controller.resources }}
+            {{- with (.Values.controller).resources }}
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
@@ -213,12 +219,12 @@ spec:
             - name: webhook-cert
               mountPath: /tmp/k8s-webhook-server/serving-certs
               readOnly: true
-            {{- with .Values.tls.controllerMetricsTLSSecret }}
+            {{- with (.Values.tls).controllerMetricsTLSSecret }}
             - name: metrics-certs
               mountPath: /etc/metrics
               readOnly: true
             {{- end }}
-        {{- with .Values.controller.extraContainers }}
+        {{- with (.Values.controller).extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
@@ -248,7 +254,7 @@ spec:
             # again after someone deleted it.
             optional: true
             defaultMode: 288 # 0440 in decimal, because YAML parsers disagree about numbers with a leading zero
-        {{- with .Values.tls.controllerMetricsTLSSecret }}
+        {{- with (.Values.tls).controllerMetricsTLSSecret }}
         - name: metrics-certs
           secret:
             secretName: {{ . | quote }}
@@ -258,14 +264,14 @@ spec:
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.controller.tolerations }}
+      {{- with (.Values.controller).tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.controller.affinity }}
+      {{- with (.Values.controller).affinity }}
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.controller.runtimeClassName }}
+      {{- with (.Values.controller).runtimeClassName }}
       runtimeClassName: {{ . | quote }}
       {{- end }}

@@ -27,6 +27,6 @@ spec:
       protocol: TCP
     {{- end }}
     - name: metricshttps
-      port: {{ .Values.prometheus.metricsPort }}
+      port: {{ (include "ferrule.metricsPort" .) }}
       targetPort: metricshttps
       protocol: TCP

@@ -106,6 +106,6 @@ roleRef:
   name: controller
 subjects:
   - kind: ServiceAccount
-    name: {{ .Values.controller.serviceAccount.name | default "controller" | quote }}
+    name: {{ ((.Values.controller).serviceAccount).name | default "controller" | quote }}
     namespace: {{ .Release.Namespace | quote }}
 {{- end }}

@@ -3,14 +3,14 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Values.controller.serviceAccount.name | default "controller" | quote }}
+  name: {{ ((.Values.controller).serviceAccount).name | default "controller" | quote }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
     app: metallb
     component: controller
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: controller
-  {{- with .Values.controller.serviceAccount.annotations }}
+  {{- with ((.Values.controller).serviceAccount).annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -20,7 +20,7 @@ metadata:
     component: speaker
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: speaker
-    {{- with omit .Values.speaker.labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- with omit (.Values.speaker).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
@@ -29,7 +29,7 @@ spec:
   # so that during an update at most one node announces nothing.
   minReadySeconds: 30
   updateStrategy:
-    {{- with .Values.speaker.updateStrategy }}
+    {{- with (.Values.speaker).updateStrategy }}
     {{- toYaml . | nindent 4 }}
     {{- else }}
     type: RollingUpdate
@@ -47,38 +47,38 @@ spec:
         component: speaker
         app.kubernetes.io/name: metallb
         app.kubernetes.io/component: speaker
-        {{- with omit .Values.speaker.labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+        {{- with omit (.Values.speaker).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
         # The container that `kubectl logs` and `kubectl exec` use without -c.
-        {{- if not (hasKey .Values.speaker.podAnnotations "kubectl.kubernetes.io/default-container") }}
+        {{- if not (hasKey (.Values.speaker).podAnnotations "kubectl.kubernetes.io/default-container") }}
         kubectl.kubernetes.io/default-container: speaker
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey .Values.speaker.podAnnotations "prometheus.io/scrape")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.speaker).podAnnotations "prometheus.io/scrape")) }}
         prometheus.io/scrape: "true"
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey .Values.speaker.podAnnotations "prometheus.io/port")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.speaker).podAnnotations "prometheus.io/port")) }}
         prometheus.io/port: {{ .Values.prometheus.plainMetricsPort | quote }}
         {{- end }}
-        {{- with .Values.speaker.podAnnotations }}
+        {{- with (.Values.speaker).podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ .Values.speaker.serviceAccount.name | default "speaker" | quote }}
+      serviceAccountName: {{ ((.Values.speaker).serviceAccount).name | default "speaker" | quote }}
       hostNetwork: true
       # Without this, the kubelet sets environment variables for every Service of the namespace, next to the
       # METALLB_ variables that Ferrule reads.
       enableServiceLinks: false
-      priorityClassName: {{ .Values.speaker.priorityClassName | default "system-node-critical" | quote }}
+      priorityClassName: {{ (.Values.speaker).priorityClassName | default "system-node-critical" | quote }}
       # On shutdown the speaker tells the other speakers that it leaves. They take over its layer 2 addresses
       # before it stops answering for them.
       terminationGracePeriodSeconds: 10
       nodeSelector:
-        {{- if not (hasKey .Values.speaker.nodeSelector "kubernetes.io/os") }}
+        {{- if not (hasKey (.Values.speaker).nodeSelector "kubernetes.io/os") }}
         kubernetes.io/os: linux
         {{- end }}
-        {{- with .Values.speaker.nodeSelector }}
+        {{- with (.Values.speaker).nodeSelector }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       tolerations:
@@ -92,7 +92,7 @@ spec:
           operator: Exists
           effect: NoSchedule
         {{- end }}
-        {{- with .Values.speaker.tolerations }}
+        {{- with (.Values.speaker).tolerations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       securityContext:
@@ -111,7 +111,7 @@ spec:
             # the frr.conf that the speaker wrote.
             - cp -fL /etc/frr-startup/daemons /etc/frr-startup/vtysh.conf /etc/frr-startup/frr.conf /etc/frr/
           resources:
-            {{- with .Values.speaker.initContainers.cpFrrFiles.resources }}
+            {{- with (((.Values.speaker).initContainers).cpFrrFiles).resources }}
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
@@ -140,38 +140,49 @@ spec:
           {{- end }}
           args:
             - speaker
-            - --port={{ .Values.prometheus.metricsPort }}
+            - --port={{ (include "ferrule.metricsPort" .) }}
             {{- if .Values.prometheus.plainMetricsPort }}
             - --metrics-plain-port={{ .Values.prometheus.plainMetricsPort }}
             {{- end }}
             - --log-level={{ .Values.speaker.logLevel }}
             - --health-probe-port={{ .Values.speaker.livenessProbe.port }}
+            {{- if ne (include "ferrule.stateVolume" .) "emptyDir" }}
             - --state-dir=/var/lib/ferrule
+            {{- end }}
             {{- with .Values.loadBalancerClass }}
             - --lb-class={{ . }}
             {{- end }}
-            {{- with .Values.tls.minVersion }}
+            {{- with ternary "" (toString (int64 .Values.gracePeriodMs)) (kindIs "invalid" .Values.gracePeriodMs) }}
+            - --grace-period-ms={{ . }}
+            {{- end }}
+            {{- if .Values.ignoreFRRConfigurations }}
+            - --ignore-frr-configurations
+            {{- end }}
+            {{- with (.Values.tls).minVersion }}
             - --tls-min-version={{ . }}
             {{- end }}
-            {{- with .Values.tls.cipherSuites }}
+            {{- with (.Values.tls).cipherSuites }}
             - --tls-cipher-suites={{ . }}
             {{- end }}
-            {{- with .Values.tls.curvePreferences }}
+            {{- with (.Values.tls).curvePreferences }}
             - --tls-curve-preferences={{ . }}
             {{- end }}
-            {{- with .Values.tls.speakerMetricsTLSSecret }}
+            {{- with (.Values.tls).speakerMetricsTLSSecret }}
             - --metrics-cert-dir=/etc/metrics
             {{- end }}
-            {{- if .Values.speaker.ignoreExcludeLB }}
+            {{- if (.Values.speaker).ignoreExcludeLB }}
             - --ignore-exclude-lb
             {{- end }}
-            {{- with .Values.speaker.alwaysBlock }}
+            {{- with (.Values.speaker).alwaysBlock }}
             - --always-block={{ . }}
             {{- end }}
-            {{- if .Values.speaker.wanConfig }}
+            {{- with int64 (.Values.speaker).gratuitousARPInterval }}
+            - --gratuitous-arp-interval={{ . }}
+            {{- end }}
+            {{- if (.Values.speaker).wanConfig }}
             - --ml-wan-config
             {{- end }}
-            {{- with .Values.speaker.extraArgs }}
+            {{- with (.Values.speaker).extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           env:
@@ -194,7 +205,7 @@ spec:
                 fieldRef:
                   fieldPath: status.hostIP
             {{- if .Values.speaker.memberlist.enabled }}
-            {{- with .Values.speaker.memberlist.mlBindAddrOverride }}
+            {{- with ((.Values.speaker).memberlist).mlBindAddrOverride }}
             - name: METALLB_ML_BIND_ADDR
               value: {{ . | quote }}
             {{- else }}
@@ -210,7 +221,7 @@ spec:
             - name: METALLB_ML_SECRET_KEY_PATH
               value: {{ .Values.speaker.memberlist.mlSecretKeyPath | quote }}
             {{- end }}
-            {{- with .Values.frrk8s.namespace }}
+            {{- with (.Values.frrk8s).namespace }}
             - name: FRRK8S_NAMESPACE
               value: {{ . | quote }}
             {{- end }}
@@ -224,7 +235,7 @@ spec:
               protocol: TCP
             {{- end }}
             - name: metricshttps
-              containerPort: {{ .Values.prometheus.metricsPort }}
+              containerPort: {{ (include "ferrule.metricsPort" .) }}
               protocol: TCP
             {{- if .Values.speaker.memberlist.enabled }}
             - name: memberlist-tcp
@@ -257,7 +268,7 @@ spec:
             periodSeconds: {{ .Values.speaker.livenessProbe.periodSeconds }}
             timeoutSeconds: {{ .Values.speaker.livenessProbe.timeoutSeconds }}
             failureThreshold: {{ .Values.speaker.livenessProbe.failureThreshold }}
-            {{- with .Values.speaker.livenessProbe.initialDelaySeconds }}
+            {{- with int64 ((.Values.speaker).livenessProbe).initialDelaySeconds }}
             initialDelaySeconds: {{ . }}
             {{- end }}
           {{- end }}
@@ -270,14 +281,14 @@ spec:
             periodSeconds: {{ .Values.speaker.readinessProbe.periodSeconds }}
             timeoutSeconds: {{ .Values.speaker.readinessProbe.timeoutSeconds }}
             failureThreshold: {{ .Values.speaker.readinessProbe.failureThreshold }}
-            {{- with .Values.speaker.readinessProbe.initialDelaySeconds }}
+            {{- with int64 ((.Values.speaker).readinessProbe).initialDelaySeconds }}
             initialDelaySeconds: {{ . }}
             {{- end }}
           {{- end }}
           resources:
             # The speaker uses 135 MB after a burst of 1,000 Services. There is no CPU limit, because
             # throttling would delay routes.
-            {{- with .Values.speaker.resources }}
+            {{- with (.Values.speaker).resources }}
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
@@ -315,9 +326,11 @@ spec:
               mountPath: /etc/frr
             - name: frr-sockets
               mountPath: /var/run/frr
+            {{- if ne (include "ferrule.stateVolume" .) "emptyDir" }}
             - name: state
               mountPath: /var/lib/ferrule
-            {{- with .Values.tls.speakerMetricsTLSSecret }}
+            {{- end }}
+            {{- with (.Values.tls).speakerMetricsTLSSecret }}
             - name: metrics-certs
               mountPath: /etc/metrics
               readOnly: true
@@ -350,7 +363,7 @@ spec:
           resources:
             # No limits: with a CPU limit FRR would miss BFD's deadlines, and if FRR ran out of memory every
             # route of the node would be lost.
-            {{- with .Values.speaker.frr.resources }}
+            {{- with ((.Values.speaker).frr).resources }}
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
@@ -382,7 +395,7 @@ spec:
               mountPath: /var/lib/frr
             - name: frr-tmp
               mountPath: /var/tmp/frr
-        {{- with .Values.speaker.extraContainers }}
+        {{- with (.Values.speaker).extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
@@ -433,12 +446,14 @@ spec:
         # folder exceeds it. FRR stores little here.
         - name: frr-conf
           emptyDir: {}
+        {{- if ne (include "ferrule.stateVolume" .) "emptyDir" }}
         # The last accepted version of every object, for the next Pod on this node. It contains passwords, and only root
         # can read it.
         - name: state
           hostPath:
             path: /var/lib/ferrule
             type: DirectoryOrCreate
+        {{- end }}
         # In memory, so that a daemon can restart when the disk is full.
         - name: frr-sockets
           emptyDir:
@@ -448,7 +463,7 @@ spec:
           emptyDir: {}
         - name: frr-tmp
           emptyDir: {}
-        {{- with .Values.tls.speakerMetricsTLSSecret }}
+        {{- with (.Values.tls).speakerMetricsTLSSecret }}
         - name: metrics-certs
           secret:
             secretName: {{ . | quote }}
@@ -458,11 +473,11 @@ spec:
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.speaker.affinity }}
+      {{- with (.Values.speaker).affinity }}
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.speaker.runtimeClassName }}
+      {{- with (.Values.speaker).runtimeClassName }}
       runtimeClassName: {{ . | quote }}
       {{- end }}
 {{- end }}

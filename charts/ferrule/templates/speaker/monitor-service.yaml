@@ -28,7 +28,7 @@ spec:
       protocol: TCP
     {{- end }}
     - name: metricshttps
-      port: {{ .Values.prometheus.metricsPort }}
+      port: {{ (include "ferrule.metricsPort" .) }}
       targetPort: metricshttps
       protocol: TCP
 {{- end }}

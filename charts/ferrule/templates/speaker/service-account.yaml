@@ -3,14 +3,14 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Values.speaker.serviceAccount.name | default "speaker" | quote }}
+  name: {{ ((.Values.speaker).serviceAccount).name | default "speaker" | quote }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
     app: metallb
     component: speaker
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: speaker
-  {{- with .Values.speaker.serviceAccount.annotations }}
+  {{- with ((.Values.speaker).serviceAccount).annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}

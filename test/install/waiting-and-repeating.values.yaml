@@ -1,0 +1,4 @@
+gracePeriodMs: 0
+ignoreFRRConfigurations: true
+speaker:
+  gratuitousARPInterval: 1000000

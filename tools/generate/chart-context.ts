@@ -1,0 +1,48 @@
+// Pure. The parts of the chart that depend on more than one value: on what the cluster has already, or on the chart for
+// which the values were written. In `helm template`, `lookup` finds nothing, so the chart renders a new installation.
+
+/** Settings whose value a template of `CONTEXT_TEMPLATES` completes. */
+export const COMPLETED_VALUES: ReadonlyMap<string, string> = new Map([
+  ['speaker.stateVolume', '(include "ferrule.stateVolume" .)'],
+  ['prometheus.metricsPort', '(include "ferrule.metricsPort" .)'],
+])
+
+/** Helm fails on an object that another tool has installed, and frr-k8s may have left its CRDs. */
+export const crdCondition = (name: string): string =>
+  name.endsWith('.frrk8s.metallb.io') ? `include "ferrule.managesCrd" (list . "${name}")` : ''
+
+export const CONTEXT_TEMPLATES = `{{/* An upgrade adds no hostPath unless the user asks for it, because a policy may forbid it. */}}
+{{- define "ferrule.stateVolume" -}}
+{{- $volumes := list }}
+{{- $installed := lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker" }}
+{{- range dig "spec" "template" "spec" "volumes" list $installed }}{{ $volumes = append $volumes .name }}{{ end }}
+{{- .Values.speaker.stateVolume | default (ternary "hostPath" "emptyDir" (or (empty $installed) (has "state" $volumes))) }}
+{{- end -}}
+
+{{/* Not empty for values of MetalLB 0.13 to 0.15, in which metricsPort is the port without HTTPS. */}}
+{{- define "ferrule.hasOldMetricsPort" -}}
+{{- if or .Values.prometheus.rbacProxy (eq (int .Values.speaker.frr.metricsPort) 7473) }}true{{ end }}
+{{- end -}}
+
+{{- define "ferrule.metricsPort" -}}
+{{- $port := int .Values.prometheus.metricsPort }}
+{{- $isPlain := and (include "ferrule.hasOldMetricsPort" .) (eq $port (int .Values.prometheus.plainMetricsPort)) }}
+{{- if $isPlain }}9120{{ else }}{{ $port }}{{ end }}
+{{- end -}}
+
+{{/* Not empty if the CRD exists and belongs to no release, or to another one. */}}
+{{- define "ferrule.isForeignCrd" -}}
+{{- $release := (index . 0).Release }}
+{{- with lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" (index . 1) }}
+{{- $name := dig "annotations" "meta.helm.sh/release-name" "" .metadata }}
+{{- $namespace := dig "annotations" "meta.helm.sh/release-namespace" "" .metadata }}
+{{- if or (ne $name $release.Name) (ne $namespace $release.Namespace) }}true{{ end }}
+{{- end }}
+{{- end -}}
+
+{{/* With a foreign CRD of pools, Helm succeeds only with --take-ownership, so the release takes all CRDs. */}}
+{{- define "ferrule.managesCrd" -}}
+{{- $takesOver := include "ferrule.isForeignCrd" (list (index . 0) "ipaddresspools.metallb.io") }}
+{{- if or $takesOver (not (include "ferrule.isForeignCrd" .)) }}true{{ end }}
+{{- end -}}
+`
