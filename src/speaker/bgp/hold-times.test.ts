@@ -1,7 +1,7 @@
 // The reasons are those that FRR 8.4, 10.3 and 10.7 all give; test/net/hold-time.test.ts gets them from each version.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { type BgpSession, peerSessions, placeKey } from '../../frr/sessions/sessions.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
@@ -94,3 +94,26 @@ for (const [name, looks, expected] of [
     assert.equal(offerAfter(looks), expected)
   })
 }
+
+test('the timers of an FRRConfiguration stay, also where it shares its neighbor with a BGPPeer', () => {
+  const neighbors = [
+    { address: '192.0.2.1', asn: 64501, holdTime: '30s', keepaliveTime: '10s' },
+    { address: '192.0.2.2', asn: 64501 },
+  ]
+  const objects = [
+    node('n1'),
+    ...neighbors.map(({ address: peerAddress, asn: peerASN }, at) =>
+      peer(`tor${at}`, { myASN: 64500, peerASN, peerAddress }),
+    ),
+    build('FRRConfiguration', 'own', { spec: { bgp: { routers: [{ asn: 64500, neighbors }] } } }),
+  ]
+  const holdFallbacks = new Map(
+    neighbors.map(({ address }) => [`default ${address}`, 'silent' as const]),
+  )
+  const given = { ...world(objects), ...PLAN_FLAGS, holdFallbacks, node: 'n1', hostname: 'n1' }
+  const sessions = peerSessions(new BgpPlanner().plan(given).frr, { sessions: [], bfd: [] })
+  assert.deepEqual(
+    sessions.map(({ timers }) => timers?.holdSeconds),
+    [30, 180],
+  )
+})
