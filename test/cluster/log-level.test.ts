@@ -11,7 +11,7 @@ import { webText } from './support/objects.ts'
 suite('the log level of a cluster', { skip: await skipWithoutCluster() }, () => {
   let cluster: Cluster
   before(async () => {
-    cluster = await openCluster()
+    cluster = await openCluster({ sharedArgs: ['--grace-period-ms=100'] })
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 

@@ -45,6 +45,8 @@ export interface Shown {
 export interface ClusterOptions {
   /** Returns the command that starts a role. Without it, Node runs Ferrule's source. */
   readonly programOf?: (login: Access, name: 'controller' | NodeName) => Promise<readonly string[]>
+  /** More flags of the controller and of all speakers. */
+  readonly sharedArgs?: readonly string[]
   /** More flags of the controller. */
   readonly controllerArgs?: readonly string[]
 }
@@ -86,7 +88,7 @@ export async function buildAndStart<T extends { start(): Promise<void> }>(
 /** Resolves when the API server runs. The cluster's `start` starts the controller. */
 export async function buildControlPlane(
   stack: AsyncDisposableStack,
-  { programOf, controllerArgs = [] }: ClusterOptions,
+  { programOf, sharedArgs = [], controllerArgs = [] }: ClusterOptions,
 ): Promise<{ site: Site; parts: Parts }> {
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-cluster-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
@@ -101,7 +103,7 @@ export async function buildControlPlane(
     const login = await server.access(accountOf(component), 'inside')
     const program = await programOf?.(login, name)
     const access = program ? [] : ['--kubeconfig', login.kubeconfig]
-    const args = [component, ...access, '--port', '0']
+    const args = [component, ...access, '--port', '0', ...sharedArgs]
     return { args, ...(program ? { program } : {}) }
   }
   const start = await startOf('controller', 'controller')
