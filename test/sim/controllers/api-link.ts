@@ -17,17 +17,20 @@ export interface LinkEnd {
   receive(asked: Asked): () => ApiAnswer
 }
 
+export const LATE_WRITE_MAX_MS = 20_000
+
 /** Each trouble of a link lasts until its time. */
 export const LINK_TROUBLES = [
   /** Connections break, and new ones fail at once. */
   'refused',
   /** A partition. TCP delivers everything when it ends. */
   'silent',
-  /** The events of watches wait, while requests work. */
-  'lateWatches',
+  /** The events of one watch wait, while all else works. */
+  'lateServices',
+  'latePools',
   /** Lists stop in the middle. */
   'halfLists',
-  /** The server carries out writes of addresses up to 20 s late, or their answers get lost. */
+  /** The server carries out writes of statuses late, or their answers get lost. */
   'lateWrites',
 ] as const
 export type LinkTrouble = (typeof LINK_TROUBLES)[number]
@@ -40,6 +43,8 @@ export class ApiLink implements Client {
   >
   readonly #process: VirtualProcess
   readonly #end: LinkEnd
+  readonly #onBack = new Set<() => void>()
+  #hasOutage = false
 
   constructor(process: VirtualProcess, end: LinkEnd) {
     this.#process = process
@@ -52,7 +57,7 @@ export class ApiLink implements Client {
     request.beforeSending?.()
     this.#failIfRefused()
     const isLate = this.#leftMs('lateWrites') > 0 && request.path.endsWith('/status')
-    const lateMs = isLate && random.chance(0.5) ? random.between(0, 20_000) : 0
+    const lateMs = isLate && random.chance(0.5) ? random.between(0, LATE_WRITE_MAX_MS) : 0
     const arrivesMs = this.#leftMs('silent') + random.between(1, 20) + lateMs
     const carryOut = this.#end.receive(askedOf(request))
     let answer: ApiAnswer | undefined
@@ -62,6 +67,8 @@ export class ApiLink implements Client {
     })
     await this.#process.delay(isLate && random.chance(0.3) ? Infinity : arrivesMs, limit.signal)
     await this.#travel(limit.signal)
+    if (this.#hasOutage) for (const listener of [...this.#onBack]) listener()
+    this.#hasOutage = false
     const [status, body] = answer!
     const text = printExact(body)
     if (status < 300) return parseExact(text) as T
@@ -106,7 +113,7 @@ export class ApiLink implements Client {
       while (lines.length > 0 || !isEnded) {
         if (lines.length === 0 && !signal?.aborted)
           await new Promise<void>((resolve) => (wake = resolve))
-        await this.#travel(signal, 'lateWatches')
+        await this.#travel(signal, request.path.endsWith('pools') ? 'latePools' : 'lateServices')
         yield lines.splice(0, this.#process.random.whole(1, 3))
       }
     } finally {
@@ -114,8 +121,9 @@ export class ApiLink implements Client {
     }
   }
 
-  onBack(): () => void {
-    return () => {}
+  onBack(listener: () => void): () => void {
+    this.#onBack.add(listener)
+    return () => this.#onBack.delete(listener)
   }
 
   reconnect(): void {}
@@ -129,7 +137,9 @@ export class ApiLink implements Client {
   }
 
   #failIfRefused(): void {
-    if (this.#leftMs('refused') > 0) throw new Error('connection refused')
+    if (this.#leftMs('refused') === 0) return
+    this.#hasOutage = true
+    throw new Error('connection refused')
   }
 
   #leftMs(trouble: LinkTrouble): number {

@@ -5,7 +5,7 @@ import { NAMESPACE } from '../../support/build.ts'
 import { type Asked, FakeApiServer, type FakeObject } from '../../support/fake-api-server.ts'
 import { Clock } from '../clock.ts'
 import { type Random, seededRandom } from '../random.ts'
-import { type ApiAnswer, LINK_TROUBLES } from './api-link.ts'
+import { type ApiAnswer, LATE_WRITE_MAX_MS, LINK_TROUBLES } from './api-link.ts'
 import { type ControllerSurroundings, VirtualController } from './virtual-controller.ts'
 import { EPOCH, passTime, VirtualProcess } from './virtual-process.ts'
 
@@ -13,11 +13,15 @@ const ALL_SERVICES = '/api/v1/services'
 const SERVICES = '/api/v1/namespaces/default/services'
 const POOLS = `/apis/metallb.io/v1beta1/namespaces/${NAMESPACE}/ipaddresspools`
 const NAMED = 'metallb.io/loadBalancerIPs'
-const POOL_SIZE = 4
+const POOL_SIZE = 2
 const ROUNDS = 4
 const CACHE_LAG_MS = 10_000
-/** Longer than every trouble, and than the delays that follow it. */
-const SETTLE_MS = 100_000
+const TROUBLE_MAX_MS = 25_000
+/** Longer than the delays after failures, and than a write without an answer holds its address. */
+const SETTLE_MS = 150_000
+
+const TROUBLES = [...LINK_TROUBLES, 'pause', 'kill', 'apart', 'compaction'] as const
+type Trouble = (typeof TROUBLES)[number]
 
 export interface PlayOptions {
   readonly seed: number
@@ -57,6 +61,7 @@ class Play implements ControllerSurroundings {
   /** The lists of Services that a cache of the API server may still have, the oldest first. */
   readonly #cached: { version: number; answer: ApiAnswer; at: number }[] = []
   #leader: VirtualController | undefined
+  #lastSent: string | undefined
   #apartUntil = 0
   #pools = 0
   #names = 0
@@ -75,13 +80,12 @@ class Play implements ControllerSurroundings {
     for (let round = 0; round < ROUNDS; round++) {
       // The leader needs this time to accept its stand-by.
       await passTime(clock, random.between(8_000, 18_000))
-      for (let step = 0; step < 16; step++) {
-        await (random.chance(0.4) ? this.#trouble() : this.#use())
-        await passTime(clock, random.between(0, random.oneOf([30, 300, 3_000])))
-      }
+      await (random.chance(0.7) ? this.#failOver() : this.#steps(18, 0.4))
     }
-    await passTime(clock, SETTLE_MS)
-    this.#assertSettled()
+    await passTime(clock, TROUBLE_MAX_MS + LATE_WRITE_MAX_MS)
+    for (const end = clock.now + SETTLE_MS; this.#unsettled(); await passTime(clock, 5_000)) {
+      assert.ok(clock.now < end, `seed ${this.#options.seed}: ${this.#unsettled()}`)
+    }
     return this.#report
   }
 
@@ -96,6 +100,8 @@ class Play implements ControllerSurroundings {
   receive(asked: Asked): () => ApiAnswer {
     const sender = VirtualProcess.current() as VirtualController
     const { takeovers } = this.#report
+    if (asked.path.startsWith(SERVICES))
+      this.#lastSent = addressOf(asked.body as SimService) ?? this.#lastSent
     return () => {
       if (asked.path.includes('/leases')) return this.#answerLease(asked, sender)
       if (asked.path === ALL_SERVICES) return this.#listServices(asked)
@@ -141,29 +147,52 @@ class Play implements ControllerSurroundings {
     return answer
   }
 
-  #assertSettled(): void {
+  /** Undefined when one controller leads, and each Service has an address of its own or names one in use. */
+  #unsettled(): string | undefined {
     const controllers = [...this.#controllers.values()]
     const leaders = controllers.filter((at) => at.run(() => at.opened?.leadership.isLeading))
-    assert.equal(leaders.length, 1, 'one controller leads in the end')
-    for (const service of this.#services()) {
-      const { name, annotations } = service.metadata
-      const [named, address] = [annotations[NAMED], addressOf(service)]
-      assert.equal(this.#holders(address ?? named ?? ''), 1, `${name} has ${address} in the end`)
-      if (address && named) assert.equal(address, named, name)
+    if (leaders.length !== 1) return `${leaders.length} controllers lead`
+    const wrong = this.#services().find((service) => {
+      const [named, address] = [service.metadata.annotations[NAMED], addressOf(service)]
+      return this.#holders(address ?? named ?? '') !== 1 || (address && named && address !== named)
+    })
+    return wrong && `${wrong.metadata.name} has ${addressOf(wrong)}`
+  }
+
+  /** Chance alone rarely brings a stand-by that is behind together with a leader that fails. */
+  async #failOver(): Promise<void> {
+    const { random, clock } = this
+    const leader = this.#leader!.name
+    const standBy = leader === 'a' ? 'b' : 'a'
+    const { until } = this.#controllers.get(standBy)!.link
+    await this.#trouble(standBy, ['lateServices', 'latePools', 'halfLists'], TROUBLE_MAX_MS)
+    if (until.halfLists > clock.now) until.refused = until.halfLists
+    await this.#trouble(leader, ['lateWrites', 'lateServices', 'compaction'])
+    await this.#steps(10, 0.1)
+    await this.#trouble(leader, ['kill', 'pause', 'silent'], random.between(3_000, TROUBLE_MAX_MS))
+    await this.#steps(4, 0)
+    until.refused = 0
+    await this.#steps(4, 0.1)
+  }
+
+  async #steps(count: number, partOfTroubles: number): Promise<void> {
+    const { random, clock } = this
+    for (let step = 0; step < count; step++) {
+      await (random.chance(partOfTroubles)
+        ? this.#trouble(random.oneOf(['a', 'b']), TROUBLES)
+        : this.#use())
+      await passTime(clock, random.between(0, random.oneOf([30, 300, 2_000])))
     }
   }
 
-  async #trouble(): Promise<void> {
+  async #trouble(
+    name: string,
+    troubles: readonly Trouble[],
+    ms = this.random.between(500, this.random.oneOf([6_000, TROUBLE_MAX_MS])),
+  ): Promise<void> {
     const { random, clock } = this
-    const controller = random.oneOf([...this.#controllers.values()])
-    const trouble = random.oneOf([
-      ...LINK_TROUBLES,
-      'pause',
-      'kill',
-      'apart',
-      'compaction',
-    ] as const)
-    const ms = random.between(500, random.oneOf([4_000, 20_000]))
+    const controller = this.#controllers.get(name)!
+    const trouble = random.oneOf(troubles)
     const until = clock.now + ms
     this.note(`${controller.name}: ${trouble} for ${Math.round(ms)} ms`)
     if (trouble === 'pause') controller.resumesAt = Math.max(controller.resumesAt, until)
@@ -200,11 +229,11 @@ class Play implements ControllerSurroundings {
     const services = this.#services()
     const [a, b] = [random.oneOf(services), random.oneOf(services)]
     const step = services.length < 2 ? 0 : random.whole(0, 9)
-    if (step < 5) this.#create(step === 4 ? this.#anyAddress() : undefined)
+    if (step < 6) this.#create(step > 3 ? this.#contestedAddress() : undefined)
     else if (step < 8) {
       this.note(`a user deletes ${a.metadata.name}`)
       this.server.remove(`${SERVICES}/${a.metadata.name}`)
-    } else if (step === 8) this.#put(a, this.#anyAddress())
+    } else if (step === 8) this.#put(a, this.#contestedAddress())
     else if (addressOf(a) && addressOf(b)) {
       this.#put(a, addressOf(b))
       this.#put(b, addressOf(a))
@@ -235,7 +264,7 @@ class Play implements ControllerSurroundings {
 
   #addPool(): void {
     const metadata = { name: `p${this.#pools}`, namespace: NAMESPACE }
-    const spec = { addresses: [`192.0.2.${this.#pools++ * POOL_SIZE}/30`] }
+    const spec = { addresses: [`192.0.2.${this.#pools++ * POOL_SIZE}/31`] }
     this.note(`a user creates the pool ${spec.addresses}`)
     this.server.put(POOLS, {
       apiVersion: 'metallb.io/v1beta1',
@@ -245,8 +274,10 @@ class Play implements ControllerSurroundings {
     })
   }
 
-  #anyAddress(): string {
-    return `192.0.2.${this.random.whole(0, this.#pools * POOL_SIZE - 1)}`
+  /** Often the address that a controller has just sent to another Service. */
+  #contestedAddress(): string {
+    const any = `192.0.2.${this.random.whole(0, this.#pools * POOL_SIZE - 1)}`
+    return this.random.oneOf([any, this.#lastSent ?? any])
   }
 
   #services(): SimService[] {

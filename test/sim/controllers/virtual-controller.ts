@@ -60,7 +60,10 @@ export class VirtualController extends VirtualProcess {
       })
       const { source, leadership } = this.opened
       const metrics = new Metrics({ controller: true })
-      const controller = ledBy(leadership, new Controller({ source, log, metrics, leadership }))
+      const controller = ledBy(
+        leadership,
+        new Controller({ source, log, metrics, leadership, gracePeriodMs: flags.gracePeriodMs }),
+      )
       const loop = new PassLoop({ pass: () => passes.run(), log, metrics })
       const passes = new Passes(
         { source, flags, log, metrics, components: [controller] },
