@@ -314,7 +314,7 @@ spec:
         - name: frr-conf
           emptyDir: {}
         # The last accepted version of every object, for the next Pod on this node. It contains passwords, and only root
-        # can read it.
+        # can read the file.
         - name: state
           hostPath:
             path: /var/lib/ferrule

@@ -58,7 +58,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     new Controller({ source, log, metrics, record, leadership, gracePeriodMs }),
   )
   const components = leads ? [controller] : []
-  await using _key = leads ? await openGossipKey(flags, opened, log) : undefined
+  await using key = leads ? await openGossipKey(flags, opened, log) : undefined
   await using _departed = leads ? await openDepartedSpeakers(flags, opened, log, signal) : undefined
   const settings = {
     namespace: flags.namespace,
@@ -77,7 +77,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const cluster = client && { client, flags, tls, component: 'controller' as const }
   const end = serve ? delayed(signal, WEBHOOK_ENDS_AFTER_MS) : signal
   const running = { source, flags, log, metrics, components, signal: end, serve, cluster }
-  return await runComponents({ ...running, pages: leadership.routes })
+  return await runComponents({ ...running, pages: leadership.routes, background: key })
 }
 
 /** Kubernetes sends reviews to a Pod for a moment after it has told the Pod to end. */

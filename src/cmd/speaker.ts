@@ -10,7 +10,6 @@ import { listeningFlags, sharedFlags, unusedSpeakerFlags } from '../program/comp
 import { onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { openLog } from '../program/log.ts'
-import { hadEarlierSpeaker } from '../speaker/earlier-speaker.ts'
 import { checkOwnership, l2Ownership } from '../speaker/layer2/layer2-ownership.ts'
 import { openSpeaker, speakerFlags } from '../speaker/open-speaker.ts'
 
@@ -40,9 +39,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const { source, client, traffic } = opened
   const metrics = new Metrics({ speaker: true })
   if (traffic) metrics.observeApi(traffic)
-  const own = client && { client, ...flags }
-  const hadSpeaker = own && (() => hadEarlierSpeaker(own))
-  await using accepted = await AcceptedFile.open({ ...flags, log, hadSpeaker })
+  await using accepted = await AcceptedFile.open({ ...flags, log })
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
   const components = [speaker.component]
   const { livez } = speaker

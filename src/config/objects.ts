@@ -124,3 +124,14 @@ export function namesMatching(
   const matched = objects.filter((object) => matchesAny(selectors, object.labels))
   return new Set(matched.map((object) => object.name))
 }
+
+/** `--ignore-frr-configurations` */
+export interface IgnoredKinds {
+  readonly ignoreFrrConfigurations?: boolean | undefined
+}
+
+export const isIgnored = (
+  kind: string,
+  { ignoreFrrConfigurations = false }: IgnoredKinds,
+): boolean =>
+  ignoreFrrConfigurations && (kind === 'FRRConfiguration' || kind === 'FRRK8sConfiguration')

@@ -38,7 +38,7 @@ export function storedSecret(secret: RawObject): StoredObject {
 /** Plain text in the letters of base64 decodes to bytes that are no text, or leaves bits over. */
 function decodesWhole(written: string): boolean {
   const again = Buffer.from(Buffer.from(written, 'base64').toString())
-  const letters = written.replaceAll(/\s|=+\s*$/g, '')
+  const letters = written.replaceAll(/\s/g, '').replace(/={1,3}$/, '')
   return [again.toString('base64').replaceAll('=', ''), again.toString('base64url')].includes(
     letters,
   )

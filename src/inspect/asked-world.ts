@@ -1,7 +1,10 @@
 // Reads all objects once, for commands such as `check` and `plan`. For a folder, Services get the addresses that the
 // controller would give. For a cluster, Services stay as they are, and some may still wait for an address.
+
 import { GROUP } from '../api/kinds.ts'
+import { shortLabel } from '../api/short-name.ts'
 import { nearest } from '../config/nearest.ts'
+import { isIgnored } from '../config/objects.ts'
 import { type Problem, refKey } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { openFolder } from '../folder/folder.ts'
@@ -68,9 +71,6 @@ export async function readObjects(
   return flags.objects === '' ? await readCluster(flags, asked) : await readFolder(flags, asked)
 }
 
-const isIgnored = (kind: string, { ignoreFrrConfigurations }: ObjectsFlags): boolean =>
-  ignoreFrrConfigurations && (kind === 'FRRConfiguration' || kind === 'FRRK8sConfiguration')
-
 async function readFolder(
   flags: ObjectsFlags,
   { reportsOf }: ReadObjectsOptions,
@@ -136,7 +136,8 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
   }
   if (!reportsOf) return read
   const { service } = reportsOf
-  const of = service === undefined ? `node=${reportsOf.node}` : `service-name=${service}`
+  const of =
+    service === undefined ? `node=${shortLabel(reportsOf.node)}` : `service-name=${service}`
   const asker = { client, namespace, signal }
   const list = (kind: 'ServiceL2Status' | 'ServiceBGPStatus') =>
     listReports({ ...asker, kind, labelSelector: `${GROUP}/${of}` })

@@ -125,6 +125,7 @@ export function printExplanation(
 const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([
   'notOwner',
   'noMatchingAdvertisement',
+  'nodeNotInAdvertisement',
   'noPeers',
   'ipNotAllowed',
   'noIPAllocated',
@@ -170,6 +171,7 @@ const NEEDED: { readonly [R in AnyReason]?: readonly string[] } = {
   nodeNotSelected: ['nodes'],
   notOwner: ['nodes', ADVERTISEMENTS],
   noMatchingAdvertisement: ['nodes', ADVERTISEMENTS],
+  nodeNotInAdvertisement: ['nodes', ADVERTISEMENTS],
   notInAdvertisement: ['nodes', ADVERTISEMENTS],
   otherOwner: ['nodes', 'endpointslices', ADVERTISEMENTS],
   noSuchNode: ['nodes'],

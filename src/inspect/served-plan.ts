@@ -88,6 +88,7 @@ const SessionSettings = z.object({
       seconds: z.number(),
       configuredSeconds: z.number(),
       isOfNeighbor: z.boolean().exactOptional(),
+      isFallback: z.literal(true).exactOptional(),
     })
     .exactOptional(),
   pending: z.array(Pending).exactOptional(),

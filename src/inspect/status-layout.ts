@@ -27,6 +27,7 @@ export function layoutStatus(status: NodeStatusReport, width: number): TerminalL
   const sections = [
     [titleLine(name, status), ...status.wrong.map((line) => toned('bad', `! ${line}`))],
     sessionLines(status, width),
+    fallbackLines(status),
     pendingLines(status, width),
     bfdLines(status, width),
     layer2Lines(status, width),
@@ -108,6 +109,11 @@ function holdText({ holdTime }: NodeSession): string {
   const { seconds, configuredSeconds } = holdTime
   return seconds === configuredSeconds ? `${seconds}s` : `${seconds}s of ${configuredSeconds}s`
 }
+
+const fallbackLines = ({ sessions }: NodeStatusReport): TerminalLine[] =>
+  sessions
+    .filter(({ holdTime }) => holdTime?.isFallback)
+    .map(({ name }) => [{ text: `${name}: a hold time of 30s did not work; set holdTime: 180s` }])
 
 function pendingLines({ sessions }: NodeStatusReport, width: number): TerminalLine[] {
   const rows = sessions.flatMap(({ name, pending = [] }) =>

@@ -3,6 +3,7 @@
 
 import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
+import { shortLabel } from '../api/short-name.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
 import type { StatusWrite } from '../ipam/service-case.ts'
 
@@ -122,5 +123,5 @@ export interface Takeover {
 export function isRival(labels: Labels, { node, services }: Takeover): boolean {
   const owner = labels[`${GROUP}/node`]
   const service = `${labels[`${GROUP}/service-namespace`]}/${labels[`${GROUP}/service-name`]}`
-  return owner !== undefined && owner !== node && services.has(service)
+  return owner !== undefined && owner !== shortLabel(node) && services.has(service)
 }

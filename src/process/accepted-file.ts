@@ -49,8 +49,6 @@ export interface AcceptedFileOptions {
   /** `--node-name`; empty: the name of the machine. */
   readonly nodeName?: string
   readonly log: Log
-  /** Unused. */
-  readonly hadSpeaker?: unknown
 }
 
 export class AcceptedFile implements AsyncDisposable {

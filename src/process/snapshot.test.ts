@@ -235,3 +235,24 @@ for (const name of ['twice', 'stays']) {
     assert.ok(blocksAfter([pool(name, '192.0.2.0/26')], deleted).includes(`${name} 192.0.2.0/26`))
   })
 }
+
+test('--ignore-frr-configurations leaves the objects of frr-k8s out, also invalid ones', () => {
+  const ofFrrK8s = (kind: string, name: string, spec: object) =>
+    change('frrk8s.metallb.io/v1beta1', kind, name, { spec })
+  const countedWith = (ignoreFrrConfigurations: boolean) => {
+    const snapshot = new WorldSnapshot({
+      namespace: NAMESPACE,
+      lbClass: '',
+      ignoreFrrConfigurations,
+    })
+    snapshot.update([
+      ofFrrK8s('FRRConfiguration', 'valid', { bgp: { routers: [{ asn: 64512 }] } }),
+      ofFrrK8s('FRRConfiguration', 'invalid', { bgp: 1 }),
+      ofFrrK8s('FRRK8sConfiguration', 'config', { logLevel: 'debug' }),
+    ])
+    const { accepted, problems, installedLogLevel } = snapshot.world(0)
+    return [accepted.objects.FRRConfiguration.size, problems.length, installedLogLevel]
+  }
+  assert.deepEqual(countedWith(false), [1, 1, 'debug'])
+  assert.deepEqual(countedWith(true), [0, 0, undefined])
+})

@@ -9,6 +9,8 @@ import {
   type ConfigKind,
   type ConfigObjects,
   type HomeNamespaces,
+  type IgnoredKinds,
+  isIgnored,
   OWN_KINDS,
   type OwnKind,
   refOfKind,
@@ -36,7 +38,7 @@ const CONFIG_KINDS: ReadonlySet<string> = new Set<ConfigKind>([
 /** `resolve` keeps the last accepted version of these kinds by itself, so a rejected object is dropped here. */
 const KEPT_BY_RESOLVE: ReadonlySet<string> = new Set<string>([...OWN_KINDS, 'ConfigMap'])
 
-export interface SnapshotOptions extends HomeNamespaces {
+export interface SnapshotOptions extends HomeNamespaces, IgnoredKinds {
   /** `--lb-class` */
   readonly lbClass: string
   /** The objects that the last process accepted, from `storedObjectsOf`. They stay in force like those of this one. */
@@ -49,6 +51,7 @@ export interface SnapshotOptions extends HomeNamespaces {
 
 export class WorldSnapshot {
   readonly #options: HomeNamespaces & Pick<SnapshotOptions, 'lbClass'>
+  readonly #ignored: IgnoredKinds
   readonly #isUnread: (ref: ObjectRef) => boolean
   /** Undefined once every object has been read. From then on the source keeps those that it cannot read. */
   #stored: ConfigObjects | undefined
@@ -72,11 +75,14 @@ export class WorldSnapshot {
     namespace,
     frrk8sNamespace,
     lbClass,
-    stored,
+    ignoreFrrConfigurations,
+    stored: all,
     isOfOtherCluster,
     isUnread = () => false,
   }: SnapshotOptions) {
     this.#options = { namespace, frrk8sNamespace, lbClass }
+    this.#ignored = { ignoreFrrConfigurations }
+    const stored = all?.filter(({ kind }) => !isIgnored(kind, this.#ignored))
     this.#isUnread = isUnread
     this.#isOfOtherCluster = isOfOtherCluster
     this.#stored = stored && parseStored(stored, namespace)
@@ -98,6 +104,7 @@ export class WorldSnapshot {
     const edits = new Map<string, [string, AnyObject | undefined][]>()
     for (const change of changes) {
       const { kind } = change.ref
+      if (isIgnored(kind, this.#ignored)) continue
       if (this.#note(change)) this.#isStale = true
       if (change.problems && !KEPT_BY_RESOLVE.has(kind)) continue
       const list = edits.get(kind) ?? []

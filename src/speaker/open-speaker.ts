@@ -17,7 +17,7 @@ import {
   readExcludedInterfaces,
 } from './layer2/excluded-interfaces.ts'
 import { gossipFlags, openGossip } from './layer2/gossip.ts'
-import { layer2Flags } from './layer2/layer2-flags.ts'
+import { l2OptionsOf, layer2Flags } from './layer2/layer2-flags.ts'
 import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
 import { livezRoute } from './livez.ts'
 import { bgpStatusFlags } from './report/bgp-status-limit.ts'
@@ -58,8 +58,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   // With `--once` the pass ends before a session can be up.
   const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
   if (!flags.once) stack.use(new NextHops({ runDir, log }))
-  const { l2AnnouncementsPerSecond: packetsPerSecond, l2Promiscuous: promiscuous } = flags
-  const l2 = stack.use(await openL2({ excluded, log, packetsPerSecond, promiscuous }))
+  const l2 = stack.use(await openL2({ excluded, log, ...l2OptionsOf(flags) }))
   const { l2ExcludeFile: path } = flags
   if (!flags.once) stack.use(followExcludedInterfaces({ path, excluded, l2, log }))
   // The gossip closes before layer 2 does: the other nodes take over while this one still answers.

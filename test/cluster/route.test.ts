@@ -263,12 +263,17 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     // A new choice of an address would be this one.
     await cluster.remove('Service', 'gives')
     await cluster.announcedBy(`${first}/32`, [])
-    const kinds = 'ipaddresspools,bgpadvertisements,bgppeers,communities'
     const file = join(cluster.server.dir, 'replaced.json')
-    await writeFile(file, await cluster.server.kubectl('get', kinds, '-n', NAMESPACE, '-o', 'json'))
     await unnoticed(cluster, async () => {
-      // To validate, kubectl loads the OpenAPI schema after it has deleted. On a busy machine that can outlast the held deletions.
-      await cluster.server.kubectl('replace', '--force', '--validate=false', '-f', file)
+      // kubectl deletes all objects before it creates the first, and an advertisement has the shortest grace period.
+      for (const kinds of ['ipaddresspools,bgppeers,communities', 'bgpadvertisements']) {
+        await writeFile(
+          file,
+          await cluster.server.kubectl('get', kinds, '-n', NAMESPACE, '-o', 'json'),
+        )
+        // To validate, kubectl loads the OpenAPI schema after it has deleted. On a busy machine that can outlast the grace period.
+        await cluster.server.kubectl('replace', '--force', '--validate=false', '-f', file)
+      }
     })
     assert.equal(await cluster.addressOf('stays'), address)
     await cluster.remove('Service', 'stays')

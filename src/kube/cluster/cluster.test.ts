@@ -559,6 +559,26 @@ suite('a cluster as a source', { concurrency: true }, () => {
     )
   })
 
+  test('names the annotation, and no load balancer, when another program removes only that', async () => {
+    await using fake = await fakeCluster({ clock: () => 0 }, ({ put }) => put('Service', 'web', LB))
+    const { cluster } = fake
+    await cluster.ready
+    const status = { loadBalancer: { ingress: write('192.0.2.1').ingress } }
+    for (let round = 0; round < 10; round++) {
+      const { metadata } = fake.put('Service', 'web', { ...LB, status })
+      await eventually(() => {
+        const seen = cluster.takeChanges().at(-1)?.object as Service | undefined
+        assert.equal(seen?.metadata.resourceVersion, metadata.resourceVersion)
+      })
+      await writeServices(cluster, [write('192.0.2.1')])
+    }
+    assert.equal(fake.writes()['PATCH services/status'], 6)
+    assert.match(
+      cluster.problems().map(printProblem).join(),
+      /web: another program keeps removing or changing the annotation metallb.io\/ip-allocated-from-pool; the address stays/,
+    )
+  })
+
   const OURS = { 'metallb.io/node': 'n1' }
   const bgpStatus = (name: string, peers: string[]): StatusObject => ({
     apiVersion: 'metallb.io/v1beta1',

@@ -206,6 +206,7 @@ test('a node with a long name does not take its own status for a rival', async (
     put('ServiceL2Status', 'own', {}, { labels: labelsOf(shortLabel(node), 'web') })
     put('ServiceL2Status', 'rival', {}, { labels: labelsOf('n2', 'web') })
   })
+  assert.equal(isRival(labelsOf(shortLabel(node), 'web'), { ...TAKEOVER, node }), false)
   await fake.cluster.removeRivals('ServiceL2Status', { ...TAKEOVER, node })
   const isLeft = (name: string) => fake.server.get(fake.path('ServiceL2Status', name)) !== undefined
   assert.deepEqual(['own', 'rival'].map(isLeft), [true, false])

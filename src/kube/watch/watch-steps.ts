@@ -22,7 +22,7 @@ const MALFORMED_MAX = 3
 const OUTAGE_MIN = 2
 const BACKOFF = { firstMs: 200, maxMs: 30_000 }
 /**
- * A kind that disappears may have its CRD replaced. The deletion of its objects counts after 10 s, so the watch must find them
+ * A kind that disappears may have its CRD replaced. The deletion of its objects counts after 3 to 10 s, so the watch must find them
  * again in time: for at least as long, the delay stays below a second.
  */
 const AWAITED = { failuresMax: 40, delayStepsMax: 3 }

@@ -1,6 +1,7 @@
 // The statuses that the controller writes to objects of users: the addresses of Services, and the counters of pools. A
 // cluster and a folder each supply the single writes.
 import { isDeepStrictEqual } from 'node:util'
+import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Ingress, Service } from '../../api/core.ts'
 import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
@@ -74,6 +75,10 @@ export class ControllerWrites {
       contentOf: ({ write }) => JSON.stringify(write),
       isSame: (a, b) => a.service === b.service && isDeepStrictEqual(a.write, b.write),
       isRival: hasWritten('f:loadBalancer'),
+      fieldOf: ({ write, service }) =>
+        isDeepStrictEqual(write.ingress, service.status.loadBalancer.ingress)
+          ? ALLOCATED_FROM_POOL
+          : undefined,
       onDrained: (hasNews) => {
         if (hasNews || this.#isPassDue) this.noteServices()
       },
@@ -200,9 +205,13 @@ export class ControllerWrites {
 const REPLACES =
   'keeps replacing the address in its status; turn off the other load balancer, or give the Service a loadBalancerClass that only one of them serves'
 
-function statusProblems(ref: ObjectRef, { rejection, rival }: WriteProblem): Problem[] {
+/** Names no program, because `managedFields` do not show who has removed a field. */
+const REMOVES = `another program keeps removing or changing the annotation ${ALLOCATED_FROM_POOL}; the address stays. Tell that program to ignore this annotation, which Ferrule writes`
+
+function statusProblems(ref: ObjectRef, { rejection, rival, field }: WriteProblem): Problem[] {
   const problem = (message: string) => [problemAt(ref, '', STATUS_REFUSED, message)]
   const isService = ref.kind === 'Service'
+  if (field === ALLOCATED_FROM_POOL) return problem(REMOVES)
   if (rival) return problem(isService ? `${rival} ${REPLACES}` : keepsChanging(rival))
   if (!rejection) return []
   return problem(`${API_REJECTS} ${isService ? 'its address' : 'its status'}: ${rejection}`)

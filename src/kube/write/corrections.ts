@@ -6,6 +6,8 @@ import { backoffMs } from '../../tasks/backoff.ts'
 
 interface LastWrite {
   readonly content: unknown
+  /** The only field that the write had to change, if the caller names one. */
+  readonly field: string | undefined
   readonly at: number
   /** How often Ferrule has corrected this content, without a pause of `CALM_MS`. */
   readonly corrections: number
@@ -63,13 +65,13 @@ export class Corrections {
    * Call this after each write. The same content again corrects what another program has written. Returns whether the
    * object is among the `rivals`.
    */
-  wrote(key: string, content: unknown, now: number): boolean {
+  wrote(key: string, content: unknown, now: number, field?: string): boolean {
     const last = this.#writes.get(key)
     const isCorrection = last !== undefined && last.content === content && isRecent(last, now)
     const corrections = isCorrection ? last.corrections + 1 : 0
     this.#writes.delete(key)
     const isNamed = isCorrection && last.isNamed
-    this.#writes.set(key, { content, at: now, corrections, writer: last?.writer, isNamed })
+    this.#writes.set(key, { content, field, at: now, corrections, writer: last?.writer, isNamed })
     if (corrections >= AT_ONCE) this.#contested.add(key)
     for (const [old, write] of this.#writes) {
       if (isRecent(write, now)) break
@@ -98,6 +100,10 @@ export class Corrections {
       if (isContested(write, now)) rivals.set(key, rivalOf(write))
     }
     return rivals
+  }
+
+  fieldOf(key: string): string | undefined {
+    return this.#writes.get(key)?.field
   }
 
   /** The other program of one object, once: it is named again only after a calm time. */

@@ -21,6 +21,8 @@ export interface WriteQueueOptions<Value> {
   readonly isSame?: (a: Value, b: Value) => boolean
   /** Whether another program has written the same fields. */
   readonly isRival?: (fields: FieldsOfWriter) => boolean
+  /** The only field that this write has to change, where that needs other advice than the rest. */
+  readonly fieldOf?: (value: Value) => string | undefined
   /** No key waits for a worker any more. `hasNews`: `problems` has changed since the last call. */
   readonly onDrained?: (hasNews: boolean) => void
   /** For the log: a write has failed, while no other one was failing. */
@@ -37,6 +39,8 @@ export interface WriteProblem {
   readonly rejection?: string | undefined
   /** The program that keeps undoing the writes, as the beginning of a sentence. */
   readonly rival?: string
+  /** The only field that the rival has changed, from `fieldOf`. */
+  readonly field?: string
 }
 
 interface FailedWrite extends WriteProblem {
@@ -129,7 +133,10 @@ export class WriteQueue<Value> {
   /** The failed writes, then the contested ones. */
   *problems(): Generator<WriteProblem, void> {
     yield* this.#failures.values()
-    for (const [key, rival] of this.#corrections.rivals(this.#now())) yield { key, rival }
+    for (const [key, rival] of this.#corrections.rivals(this.#now())) {
+      const field = this.#corrections.fieldOf(key)
+      yield field ? { key, rival, field } : { key, rival }
+    }
   }
 
   /** The error of a write that has failed for another reason than a rejection of its object. */
@@ -204,7 +211,13 @@ export class WriteQueue<Value> {
       (hasWritten) => {
         this.#forgetFailure(key)
         if (!hasWritten) return
-        const isContested = this.#corrections.wrote(key, this.#contentOf(desired), this.#now())
+        const field = desired === undefined ? undefined : this.#options.fieldOf?.(desired)
+        const isContested = this.#corrections.wrote(
+          key,
+          this.#contentOf(desired),
+          this.#now(),
+          field,
+        )
         this.#hasNews ||= isContested
       },
       (error: Error) => {

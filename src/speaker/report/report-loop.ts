@@ -161,9 +161,13 @@ export class ReportLoop {
     this.#plan = { ...plan, problems }
     metrics.recordSpeaker(plan, { isRejected: bgp.rejected.length > 0 })
     const reporter = { namespace, node }
+    // The controller reports all other warnings, but has permissions of its own.
+    const ofPermissions = source
+      .problems()
+      .filter(({ kind, severity }) => kind === 'API' && severity)
     this.#configurationState = configurationState(
       reporter,
-      [...problems, ...holdTimeWarnings(plan.frr, namespace)],
+      [...problems, ...ofPermissions, ...holdTimeWarnings(plan.frr, namespace)],
       world.now,
       this.#configurationState,
     )

@@ -448,7 +448,7 @@ spec:
           emptyDir: {}
         {{- if ne (include "ferrule.stateVolume" .) "emptyDir" }}
         # The last accepted version of every object, for the next Pod on this node. It contains passwords, and only root
-        # can read it.
+        # can read the file.
         - name: state
           hostPath:
             path: /var/lib/ferrule
