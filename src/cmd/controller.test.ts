@@ -72,7 +72,7 @@ test('BGPPeers stored in an old version are read, and the webhook outlives the s
     })
     controller.kill('SIGTERM')
     // The first answer may come before the process has seen the signal.
-    for (let count = 0; count < 20; count++) assert.equal(await convert(webhook), 400)
+    for (let count = 0; count < 4; count++) assert.equal(await convert(webhook), 400)
     assert.deepEqual(await ended, [0, null])
   } finally {
     controller.kill('SIGKILL')

@@ -8,7 +8,7 @@ import { decisionAt, type ServiceDecision } from './decision.ts'
 /** More Services than this lose their addresses only when everything is deleted. */
 const GONE_MAX = 10_000
 
-/** A watch is never this late: the controller loses the lead first. */
+/** After this time the API server has given up every write of an earlier leader, and the address counts as in use. */
 const GIVEN_MS = 60_000
 
 type Decisions = readonly ServiceDecision[]
