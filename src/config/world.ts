@@ -28,6 +28,8 @@ export interface World extends HomeNamespaces {
   readonly deletedPools?: ReadonlySet<string> | undefined
   /** Sorted by object. */
   readonly problems: readonly Problem[]
+  /** Warnings about the permissions of this process. A speaker reports them too, because it has its own. */
+  readonly apiWarnings?: readonly Problem[]
   /** Warnings and notes, see `config/remarks.ts`. Computed on request, because speakers do not need it. */
   readonly remarks?: () => readonly Problem[]
   /** By `namespace/name`, sorted by that key. Some are no load balancers. */

@@ -256,3 +256,16 @@ test('--ignore-frr-configurations leaves the objects of frr-k8s out, also invali
   assert.deepEqual(countedWith(false), [1, 1, 'debug'])
   assert.deepEqual(countedWith(true), [0, 0, undefined])
 })
+
+test('a namespace that cannot be read is a problem only while FRRConfigurations are in force', () => {
+  const snapshot = open()
+  const name = 'frrconfigurations in frr-k8s-system'
+  const forbidden = { kind: 'API', namespace: '', name, path: '', code: 'forbidden', message: 'no' }
+  const problemsAfter = (...changes: ObjectChange[]) => {
+    snapshot.update(changes, [{ ...forbidden, severity: 'warning' }])
+    return snapshot.world(0).problems
+  }
+  assert.deepEqual(problemsAfter(), [])
+  const inForce = change('frrk8s.metallb.io/v1beta1', 'FRRConfiguration', 'a', { spec: {} })
+  assert.deepEqual(problemsAfter(inForce), [forbidden])
+})

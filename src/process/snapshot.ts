@@ -125,11 +125,17 @@ export class WorldSnapshot {
 
   world(now: number): World {
     const { config, problems, accepted } = this.#resolve()
+    // A namespace of frr-k8s that cannot be read is only a warning, unless objects from there are in force.
+    const isUsed = accepted.objects.FRRConfiguration.size > 0
+    const ofSource = this.#sourceProblems.map((problem) =>
+      isUsed && problem.kind === 'API' ? asError(problem) : problem,
+    )
     this.#problems ??= [
-      ...this.#problemsBesideConfig(),
+      ...ofSource.filter(({ severity }) => !severity),
+      ...[...this.#rejected.values()].flat().filter(({ kind }) => !CONFIG_KINDS.has(kind)),
       ...withForce(problems, accepted.objects, this.#options),
     ].sort(compareProblems)
-    const ofSource = this.#sourceProblems.filter(({ severity }) => severity)
+    const warnings = ofSource.filter(({ severity }) => severity)
     return {
       now,
       ...this.#options,
@@ -140,7 +146,8 @@ export class WorldSnapshot {
       acceptedBefore: this.#acceptedBefore,
       deletedPools: this.#deletedPools,
       problems: this.#problems,
-      remarks: () => [...ofSource, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
+      apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
+      remarks: () => [...warnings, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
       services: this.#all('Service') as ReadonlyMap<string, Service>,
       slices: this.#slices,
       nodes: this.#all('Node') as ReadonlyMap<string, Node>,
@@ -226,14 +233,6 @@ export class WorldSnapshot {
     return this.#resolution
   }
 
-  #problemsBesideConfig(): Problem[] {
-    const rejected = [...this.#rejected.values()].flat()
-    return [
-      ...this.#sourceProblems.filter(({ severity }) => !severity),
-      ...rejected.filter((problem) => !CONFIG_KINDS.has(problem.kind)),
-    ]
-  }
-
   #updateSlices(edits: readonly [string, AnyObject | undefined][]): void {
     const touched = new Map<string, Map<string, EndpointSlice>>()
     const of = (service: string) => {
@@ -263,6 +262,8 @@ export class WorldSnapshot {
 }
 
 const EMPTY = new SortedMap<never>()
+
+const asError = ({ severity: _warning, ...problem }: Problem): Problem => problem
 
 const nameOf = (object: AnyObject): string => object.metadata.name
 

@@ -69,6 +69,25 @@ test('a ServiceBGPStatus names the peers, and is deleted when the announcement e
   assert.deepEqual(readdirSync(dir), [])
 })
 
+test('the ConfigurationState shows a new warning about a permission, although no plan changes', async () => {
+  using files = temporaryFolder()
+  const { component } = startSpeaker(files.dir)
+  const world = given()
+  await component.pass(world)
+  const about = { kind: 'API', namespace: '', name: 'secrets in other', path: '' }
+  const warning = { ...about, code: 'forbidden', message: 'no', severity: 'warning' } as const
+  component.follow({ ...world, apiWarnings: [warning] })
+  await eventually(() => {
+    const path = files.path('.status/ConfigurationState/m/speaker-n1.yaml')
+    const { result, conditions } = parse(readFileSync(path, 'utf8')).status
+    assert.deepEqual(
+      [result, conditions[0].message],
+      ['Valid', 'warning: API secrets in other: no'],
+    )
+  })
+  await component.finish()
+})
+
 test('in a cluster with too many nodes and Services there is no ServiceBGPStatus and no event of each node', async () => {
   using files = temporaryFolder()
   const { component, newEvents } = startSpeaker(files.dir, { serviceBgpStatusMax: 0 })

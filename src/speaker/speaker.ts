@@ -167,7 +167,8 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   /** Starts a report if a loop has a new state. The number of nodes decides whether each Service gets a status. */
   readonly #publish = (): void => {
-    const now = { bgp: this.#bgp.state, layer2: this.#layer2.state, nodes: this.#world?.nodes.size }
+    const { nodes, apiWarnings } = this.#world!
+    const now = { bgp: this.#bgp.state, layer2: this.#layer2.state, nodes: nodes.size, apiWarnings }
     if (hasSameFields(this.#published, now)) return
     this.#published = now
     this.#loops.report.start()

@@ -53,10 +53,13 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
     assert.doesNotMatch((await check(FLAG)).stderr, /warning/)
   })
 
-  test('without the Role there, the speaker reports that, and serves everything else', async () => {
+  test('without the Role there, the speaker warns of that, and serves everything else', async () => {
     node.speaker.setFlags(FLAG)
     await restart()
-    await reports(/frrconfigurations in frr-k8s-system: .*cannot list resource "frrconfigurations"/)
+    await reports(
+      'Valid',
+      /^warning: .*frrconfigurations in frr-k8s-system: .*cannot list resource "frrconfigurations"/,
+    )
     await cluster.apply(webText('web', 'n1'))
     await cluster.announcedBy(`${await cluster.addressOf('web')}/32`, NAMES)
   })
@@ -70,7 +73,7 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
     const daemonSet = ['daemonset', 'speaker', '-n', NAMESPACE]
     assert.equal(await cluster.server.kubectl('get', ...daemonSet, '-o', env), OTHER)
     await eventually(async () => assert.match(await node.frr.vtysh('show running-config'), SESSION))
-    await reports(/^$/)
+    await reports('Valid', /^$/)
     await eventually(async () => {
       const state = await cluster.server.kubectl('get', 'frrnodestate', 'n1', '-o', 'json')
       const { metadata, status } = JSON.parse(state)
@@ -86,7 +89,7 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
   test('when the Role is gone, a restarted speaker keeps the session', async () => {
     await cluster.server.kubectl('delete', '-k', join(ROOT, 'manifests/frr-k8s-namespace'))
     await restart()
-    await reports(/cannot list resource "secrets"/)
+    await reports('Invalid', /cannot list resource "secrets"/)
     assert.match(await node.frr.vtysh('show running-config'), SESSION)
   })
 
@@ -97,10 +100,12 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
     await node.speaker.start()
   }
 
-  async function reports(what: RegExp): Promise<void> {
+  async function reports(result: string, what: RegExp): Promise<void> {
     await eventually(async () => {
       const state = await cluster.find('ConfigurationState', 'speaker-n1', NAMESPACE)
-      assert.match(state?.status?.errorSummary ?? '', what)
+      const { conditions = [] } = (state?.status ?? {}) as { conditions?: { message: string }[] }
+      assert.match(conditions[0]?.message ?? '', what)
+      assert.equal(state?.status?.result, result)
     })
   }
 })

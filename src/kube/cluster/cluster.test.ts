@@ -928,22 +928,10 @@ suite('a cluster as a source', { concurrency: true }, () => {
       const problems = () => cluster.problems().map(({ name, severity }) => [name, severity])
       const warnings = forbidden.map((name) => [name, 'warning'])
       await eventually(() => assert.deepEqual(problems(), isAllowed ? [] : warnings))
-      const forbid = server.intercept
       server.intercept = () => false
       if (!isAllowed) await next(fake, ...read)
       assert.equal(mayExist(frrk8sNamespace), false)
       await eventually(() => assert.deepEqual(problems(), []))
-      if (isAllowed) return
-      // A permission that is withdrawn leaves objects in force that may be out of date.
-      server.intercept = forbid
-      server.breakConnections()
-      await eventually(() => {
-        now += LASTING_MS
-        assert.deepEqual(
-          problems(),
-          forbidden.map((name) => [name, undefined]),
-        )
-      })
     })
   }
 

@@ -142,13 +142,11 @@ export class Cluster implements ObjectSource {
   problems(): readonly Problem[] {
     const ofServer = this.#outages.problems().filter(({ name }) => !OPTIONAL_STATUSES.has(name))
     // Release 0.1.0 ignored this namespace, so an installation may name it without the permission.
-    const unused = [...this.#forbidden]
-      .filter(({ wasListed }) => !wasListed)
-      .map((copy) => this.#nameOf(copy))
+    const elsewhere = [...this.#forbidden].map((copy) => this.#nameOf(copy))
     return [
       ...ofServer.map(
         (problem): Problem =>
-          unused.includes(problem.name) ? { ...problem, severity: 'warning' } : problem,
+          elsewhere.includes(problem.name) ? { ...problem, severity: 'warning' } : problem,
       ),
       ...this.#writes.problems(),
     ]

@@ -27,8 +27,6 @@ export interface ChangeFilter {
 export class KindCopy {
   readonly resource: Resource
   readonly namespace: string
-  /** True from the end of the first list on. */
-  wasListed = false
   readonly #filter: ChangeFilter
   readonly #store = new Store<ObjectChange>()
   /** Changes that no pass has taken yet. */
@@ -98,7 +96,6 @@ export class KindCopy {
   sweep(): ObjectChange[] {
     for (const key of this.#listed ?? []) this.#reportChanged(key, this.#store.get(key)!)
     this.#listed = undefined
-    this.wasListed = true
     return this.#store.sweep().map(([key, removed]) => this.#reportRemoved(key, removed))
   }
 

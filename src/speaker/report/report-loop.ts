@@ -1,6 +1,7 @@
 // The speaker's loop for reports: turns the states of the BGP loop and the layer 2 loop, and the sessions of FRR, into log
 // lines, events, status objects and metrics. It publishes their joined plan for the pages, and waits for neither loop.
 
+import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectSource } from '../../kube/source.ts'
@@ -53,6 +54,7 @@ export interface ReportLoopOptions {
 export interface LoopStates {
   readonly bgp?: BgpState | undefined
   readonly layer2?: Layer2State | undefined
+  readonly apiWarnings?: World['apiWarnings']
 }
 
 export class ReportLoop {
@@ -101,7 +103,7 @@ export class ReportLoop {
     // While FRR is away, it is unknown what it will reject.
     if (isTaken || rejected.length > 0) this.#nodeStates.report(world, { rejected, change, bytes })
     this.#reportSessions(bgp, reportsEachService)
-    if (bgp !== before.bgp || layer2 !== before.layer2) this.#reportPlan(world, bgp, layer2)
+    if (!hasSameFields(before, states)) this.#reportPlan(world, bgp, layer2)
   }
 
   /** Reports no later change of a session: when a Pod ends, its FRR ends too, and that is no failure. */
@@ -161,13 +163,9 @@ export class ReportLoop {
     this.#plan = { ...plan, problems }
     metrics.recordSpeaker(plan, { isRejected: bgp.rejected.length > 0 })
     const reporter = { namespace, node }
-    // The controller reports all other warnings, but has permissions of its own.
-    const ofPermissions = source
-      .problems()
-      .filter(({ kind, severity }) => kind === 'API' && severity)
     this.#configurationState = configurationState(
       reporter,
-      [...problems, ...ofPermissions, ...holdTimeWarnings(plan.frr, namespace)],
+      [...problems, ...(world.apiWarnings ?? []), ...holdTimeWarnings(plan.frr, namespace)],
       world.now,
       this.#configurationState,
     )
