@@ -73,7 +73,8 @@ export class Reader implements Disposable {
    */
   async run(typed: Typed, as: string = typed.text): Promise<void> {
     const prints = typed.prints.map((line) => this.fill(line))
-    const fails = /^(?:Error|error:)/.test(prints[0] ?? '')
+    const [first = ''] = prints.filter((line) => !line.startsWith('Warning:'))
+    const fails = /^(?:Error|error:)/.test(first)
     const once = async () => {
       const { exitCode, all } = await this.print(as)
       const isAnswer = FINDS.test(as) && exitCode === 1
