@@ -17,8 +17,11 @@ const FILES = {
 }
 const STATUS = '.status/Service/default/a.yaml'
 
+const sourceAt = (dir: string) =>
+  openFolder({ dir, namespace: NAMESPACE, onError: assert.fail, watch: false })
+
 function startController(dir: string, hasSpeaker = false) {
-  const source = openFolder({ dir, namespace: NAMESPACE, onError: assert.fail, watch: false })
+  const source = sourceAt(dir)
   const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
   const metrics = new Metrics({ controller: true })
   const controller = new Controller({ source, log: openLog('none'), metrics, hasSpeaker })
@@ -52,12 +55,7 @@ test('beside a speaker, the first pass waits for the addresses', async () => {
 
 test('a controller that leads again does not prefer the holders of its earlier term', async () => {
   using files = temporaryFolder({})
-  await using source = openFolder({
-    dir: files.dir,
-    namespace: NAMESPACE,
-    onError: assert.fail,
-    watch: false,
-  })
+  await using source = sourceAt(files.dir)
   let endTerm = () => {}
   const controller = new Controller({
     source,
@@ -81,12 +79,7 @@ test('a controller that leads again does not prefer the holders of its earlier t
 
 test('the controller reports a grace period once, and calls for a pass at its end', async (t) => {
   using files = temporaryFolder({})
-  await using source = openFolder({
-    dir: files.dir,
-    namespace: NAMESPACE,
-    onError: assert.fail,
-    watch: false,
-  })
+  await using source = sourceAt(files.dir)
   const events: string[] = []
   const controller = new Controller({
     source,
