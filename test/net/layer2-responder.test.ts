@@ -563,8 +563,11 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     test(`the process ends while requests arrive: ${how}`, async () => {
       await pair()
       const one = await responder({ addresses: [[V4], [V6]] })
-      await using _ = await flood(client, V4)
-      await eventually(async () => assert.ok((await one.state()).counters[0]!.responses > 1000))
+      await using flooding = await flood(client, V4)
+      await eventually(async () => {
+        const { responses } = (await one.state()).counters[0]!
+        assert.ok(responses > 1000, `only ${responses} answers. ${flooding.complaint}`)
+      })
       end(one)
       // The exit code shows that the native code neither crashed nor hung.
       assert.deepEqual(await one.ended, expected, one.complaint)

@@ -1,7 +1,8 @@
 // Behaviour of koffi that its documentation does not promise and Ferrule needs. A new version must pass these
 // tests.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
+import koffi from 'koffi'
 import { encodeDump } from '../wire/rtnetlink.ts'
 import {
   closeSocket,
@@ -10,9 +11,12 @@ import {
   memoryWith,
   openSocket,
   receiveBytes,
+  receiveMessages,
   sendBytes,
+  setOption,
   watchSocket,
 } from './libc.ts'
+import { FrameBatch } from './packet-socket.ts'
 import { openRouteSocket } from './socket.ts'
 
 const isLinux = process.platform === 'linux'
@@ -38,6 +42,35 @@ test('the error of a failed call names the call and the error code', { skip: !is
     () => closeSocket(fd),
     (error: Error) => error.message === 'close: EBADF' && isSystemError(error, 'EBADF'),
   )
+})
+
+/** The next look at errno finds this error, whatever the call has left there. */
+function overwriteErrno(t: TestContext, code: string): void {
+  const errno = t.mock.method(koffi, 'errno')
+  errno.mock.mockImplementationOnce(() => koffi.os.errno[code]!)
+}
+
+for (const code of ['ENOENT', 'EAGAIN', 'ETIMEDOUT']) {
+  test(`a call keeps its result when V8 overwrites errno with ${code}`, { skip: !isLinux }, (t) => {
+    const quiet = openSocket({ domain: 2, type: 2, protocol: 0 })
+    t.after(() => closeSocket(quiet))
+    overwriteErrno(t, code)
+    assert.equal(receiveBytes(quiet, memoryOf(64)), undefined)
+    overwriteErrno(t, code)
+    assert.equal(receiveMessages(quiet, new FrameBatch().vectorAt(0), 1), 0)
+    overwriteErrno(t, code)
+    const unknown = { level: 1, name: 9999, value: memoryOf(4) }
+    assert.throws(() => setOption(quiet, unknown), { message: 'setsockopt: ENOPROTOOPT' })
+  })
+}
+
+test('a loss of messages is an error although the kernel reports it once', {
+  skip: !isLinux,
+}, (t) => {
+  const quiet = openSocket({ domain: 2, type: 2, protocol: 0 })
+  t.after(() => closeSocket(quiet))
+  overwriteErrno(t, 'ENOBUFS')
+  assert.throws(() => receiveBytes(quiet, memoryOf(64)), { message: 'recv: ENOBUFS' })
 })
 
 test('an exception in the callback is thrown once, and the event loop goes on', {

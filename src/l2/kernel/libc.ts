@@ -17,7 +17,9 @@ const close = libc.func('close', 'int', ['int'])
 const MSG_DONTWAIT = 0x40
 /** SOCK_NONBLOCK and SOCK_CLOEXEC: a call never blocks, and child processes do not inherit the socket. */
 const NONBLOCK_CLOEXEC = 0o2004000
-const { EAGAIN, EINTR } = koffi.os.errno as { EAGAIN: number; EINTR: number }
+const { EAGAIN, ENOBUFS } = koffi.os.errno as { EAGAIN: number; ENOBUFS: number }
+/** Four calls are enough for two in a row to agree, whichever one has a wrong errno. */
+const CALLS_MAX = 4
 
 /** A system call failed. `code` is the name of the error, such as EPERM or ENOBUFS. */
 export class SystemError extends Error {
@@ -63,11 +65,11 @@ export interface SocketKind {
 }
 
 export function openSocket({ domain, type, protocol }: SocketKind): number {
-  return checked('socket', socket(domain, type | NONBLOCK_CLOEXEC, protocol))
+  return checked('socket', () => socket(domain, type | NONBLOCK_CLOEXEC, protocol))
 }
 
 export function bindSocket(fd: number, name: NativeMemory): void {
-  checked('bind', bind(fd, name.address, name.bytes.length))
+  checked('bind', () => bind(fd, name.address, name.bytes.length))
 }
 
 export interface SocketOption {
@@ -77,23 +79,21 @@ export interface SocketOption {
 }
 
 export function setOption(fd: number, { level, name, value }: SocketOption): void {
-  checked('setsockopt', setsockopt(fd, level, name, value.address, value.bytes.length))
+  checked('setsockopt', () => setsockopt(fd, level, name, value.address, value.bytes.length))
 }
 
 export function sendBytes(fd: number, { address, bytes }: NativeMemory): void {
-  checked('send', send(fd, address, bytes.length, MSG_DONTWAIT))
+  checked('send', () => send(fd, address, bytes.length, MSG_DONTWAIT))
 }
 
 /** Returns the number of received bytes, or undefined if no message is waiting. */
 export function receiveBytes(fd: number, { address, bytes }: NativeMemory): number | undefined {
-  const length = recv(fd, address, bytes.length, MSG_DONTWAIT)
-  return length < 0 && isNothingWaiting() ? undefined : checked('recv', length)
+  return received('recv', () => recv(fd, address, bytes.length, MSG_DONTWAIT))
 }
 
 /** `vector` is the address of `count` mmsghdr structures. Returns how many messages were received. */
 export function receiveMessages(fd: number, vector: number, count: number): number {
-  const received = recvmmsg(fd, vector, count, MSG_DONTWAIT, 0)
-  return received < 0 && isNothingWaiting() ? 0 : checked('recvmmsg', received)
+  return received('recvmmsg', () => recvmmsg(fd, vector, count, MSG_DONTWAIT, 0)) ?? 0
 }
 
 /**
@@ -105,18 +105,39 @@ export function sendMessages(fd: number, vector: number, count: number): number 
 }
 
 export function closeSocket(fd: number): void {
-  checked('close', close(fd))
+  // Never twice: another thread may have got the number in between.
+  if (close(fd) < 0) throw new SystemError('close', koffi.errno())
 }
 
-/** Call this right after the failed call, because the next call overwrites errno. */
-function isNothingWaiting(): boolean {
-  const errno = koffi.errno()
-  return errno === EAGAIN || errno === EINTR
-}
-
-function checked(call: string, result: number): number {
-  if (result < 0) throw new SystemError(call, koffi.errno())
+function checked(name: string, call: () => number): number {
+  const result = resultOf(call)
+  if (result < 0) throw new SystemError(name, -result)
   return result
+}
+
+function received(name: string, call: () => number): number | undefined {
+  const result = resultOf(call)
+  if (result === -EAGAIN) return undefined
+  if (result < 0) throw new SystemError(name, -result)
+  return result
+}
+
+/**
+ * Returns the result of the call, or its errno as a negative number.
+ *
+ * koffi does not save errno, and V8 may make system calls of its own before `koffi.errno()` reads it: a wait for a
+ * lock leaves ENOENT or EAGAIN there. A call that failed has changed nothing, so an error counts only when the
+ * call fails with it twice in a row. The exception is ENOBUFS, with which netlink reports a loss only once.
+ */
+function resultOf(call: () => number): number {
+  let last = 0
+  for (let calls = 1; ; calls++) {
+    const result = call()
+    if (result >= 0) return result
+    const errno = koffi.errno()
+    if (errno === last || errno === ENOBUFS || calls === CALLS_MAX) return -errno
+    last = errno
+  }
 }
 
 /**

@@ -136,8 +136,13 @@ export async function everyAnswer(client: Netns, target: string, device = 'eth0'
   return [...new Set(answers)]
 }
 
+interface Flood extends AsyncDisposable {
+  /** The standard error of the program that sends. */
+  complaint: string
+}
+
 /** Sends ARP requests as fast as they are answered, until the result is disposed of, at most for a minute. */
-export async function flood(client: Netns, target: string): Promise<AsyncDisposable> {
+export async function flood(client: Netns, target: string): Promise<Flood> {
   const targets = [Number(address(target).bits)]
   const options: TaskOptions = {
     task: { kind: 'flood', targets, forMs: 60_000 },
@@ -145,8 +150,12 @@ export async function flood(client: Netns, target: string): Promise<AsyncDisposa
     mac: await macIn(client, 'eth0'),
   }
   const [file = '', ...args] = client.command([process.execPath, CLIENT, JSON.stringify(options)])
-  const child = spawn(file, args, { stdio: ['ignore', 'ignore', 'inherit'] })
-  return { [Symbol.asyncDispose]: () => endProcess(child.pid!) }
+  const child = spawn(file, args, { stdio: ['ignore', 'ignore', 'pipe'] })
+  const flooding = { complaint: '', [Symbol.asyncDispose]: () => endProcess(child.pid!) }
+  child.stderr.on('data', (chunk) => {
+    flooding.complaint += chunk
+  })
+  return flooding
 }
 
 /** Writes a wrong MAC address into the client's neighbor table, so that only an announcement corrects it. */
