@@ -5,22 +5,16 @@ import { crc32 } from 'node:zlib'
 import { mergeAttributes } from '../api/fields/route-fields.ts'
 import { type CommunityValue, compareCommunities } from '../api/specs/community.ts'
 import { fitOnRoute } from '../config/communities.ts'
-import { type BgpAd, type Config, includesPeer, type Peer } from '../config/config.ts'
+import { type BgpAd, type Config, includesPeer } from '../config/config.ts'
 import type { AdvertisedPrefix, Session } from '../config/frr-configurations/joined-sessions.ts'
 import { hasSameFields, memoize } from '../config/incremental/memoize.ts'
 import { SortedResults } from '../config/incremental/sorted-lists.ts'
 import type { Address, Family } from '../net/address.ts'
 import { comparePrefixes } from '../net/prefix.ts'
 import { classKey, countsOf } from './classes.ts'
-import { filterOf, type Unlearned } from './learned-routes.ts'
-import type {
-  BgpNeighbor,
-  BgpNetwork,
-  BgpRouter,
-  FrrModel,
-  HeardAttributes,
-  RouteClass,
-} from './model.ts'
+import type { Unlearned } from './learned-routes.ts'
+import type { BgpNetwork, BgpRouter, FrrModel, HeardAttributes, RouteClass } from './model.ts'
+import { type BgpNeighbor, buildNeighbor } from './neighbor.ts'
 
 export interface FrrInput extends Unlearned {
   readonly config: Config
@@ -113,40 +107,6 @@ function derivedRouterId(node: string): string {
   const first = 1 + ((hash >>> 24) % 222)
   const rest = [16, 8, 0].map((shift) => (hash >>> shift) & 255)
   return [first < 127 ? first : first + 1, ...rest].join('.')
-}
-
-/**
- * FRR's default of 120 s would leave a node without routes for two minutes after one failed attempt. That happens when a
- * router is just reading its configuration, or when a BFD session comes up at the wrong moment.
- */
-const CONNECT_SECONDS = 5
-
-function buildNeighbor(peer: Session, unlearned: Unlearned): BgpNeighbor {
-  const name = peer.peerAddress?.text ?? peer.interface ?? ''
-  const shownAsn = peer.localASN ?? peer.myASN
-  const isInternal =
-    peer.dynamicASN === 'internal' || (!peer.dynamicASN && peer.peerASN === shownAsn)
-  const families = sessionFamilies(peer)
-  return {
-    id: peer.vrf ? `${name}-${peer.vrf}` : name,
-    name,
-    remoteAs: peer.dynamicASN ?? String(peer.peerASN),
-    localAs: peer.localASN === peer.myASN ? undefined : peer.localASN,
-    isInternal,
-    families,
-    allowMultihop: peer.ebgpMultiHop && !isInternal && peer.peerAddress !== undefined,
-    connectSeconds: peer.connectTime ?? CONNECT_SECONDS,
-    disableConnectedCheck:
-      peer.peerAddress?.family === 6 && !isInternal && !peer.ebgpMultiHop && families.length === 1,
-    peer,
-    filters: families.flatMap((family) => filterOf(peer.learns, family, unlearned) ?? []),
-  }
-}
-
-/** The IP families whose routes the session with this peer carries. */
-export function sessionFamilies(peer: Peer): Family[] {
-  if (!peer.peerAddress || peer.dualStackAddressFamily) return [4, 6]
-  return [peer.peerAddress.family]
 }
 
 /** Keeps the last model, and the networks of each router for the next one. */

@@ -1,9 +1,8 @@
 // Pure. The model of FRR's configuration: the data for the templates, sorted as in frr.conf.
 import type { RouteAttributes } from '../api/fields/route-fields.ts'
 import type { BfdProfile } from '../config/config.ts'
-import type { Session } from '../config/frr-configurations/joined-sessions.ts'
 import type { Family } from '../net/address.ts'
-import type { RouteFilter } from './learned-routes.ts'
+import type { BgpNeighbor } from './neighbor.ts'
 
 export interface FrrModel {
   /** The name of the node. BGP's hostname capability shows it to peers, as with MetalLB. */
@@ -36,28 +35,6 @@ export interface BgpRouter {
   readonly neighbors: readonly BgpNeighbor[]
   /** Sorted by address, IPv4 before IPv6. */
   readonly networks: readonly BgpNetwork[]
-}
-
-export interface BgpNeighbor {
-  /** Address or interface, with `-<vrf>` in a VRF. The names of the route-maps begin with it. */
-  readonly id: string
-  /** Address or interface. */
-  readonly name: string
-  readonly remoteAs: string
-  /** The AS number shown to the neighbor in place of the node's. FRR rejects the node's own here. */
-  readonly localAs?: number | undefined
-  /** The neighbor has the same AS number as the one that the node shows to it. */
-  readonly isInternal: boolean
-  readonly families: readonly Family[]
-  /** Allows more than one hop. FRR ignores the line for an internal or unnumbered session, and never shows it. */
-  readonly allowMultihop: boolean
-  /** Time between attempts to connect. */
-  readonly connectSeconds: number
-  /** RFC 4271 demands a shared subnet, and FRR cannot see one when the IPv6 neighbor is behind a host route. */
-  readonly disableConnectedCheck: boolean
-  readonly peer: Session
-  /** For the routes that the node learns from it, at most one for each IP family. */
-  readonly filters: readonly RouteFilter[]
 }
 
 /** The attributes with which one neighbor gets a route. Unset ones are absent. */

@@ -10,7 +10,7 @@ import {
 } from '../../config/incremental/sorted-lists.ts'
 import { compareText } from '../../config/problem.ts'
 import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
-import { sessionFamilies } from '../../render/build.ts'
+import { sessionFamilies } from '../../render/neighbor.ts'
 import type { AnnouncedRoute } from './announce.ts'
 import type { ServiceAnnouncement } from './announcements.ts'
 

@@ -2,7 +2,7 @@
 // must be the same, so that no session goes unchecked.
 import assert from 'node:assert/strict'
 import type { SpeakerPlan } from '../../../src/reconciler/speaker/plan.ts'
-import type { BgpNeighbor } from '../../../src/render/model.ts'
+import type { BgpNeighbor } from '../../../src/render/neighbor.ts'
 import type { Case, RouterExpectation } from './expectation.ts'
 import type { Network, Place } from './network.ts'
 
