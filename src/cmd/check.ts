@@ -148,12 +148,7 @@ async function problemsOfExtras(extras: string, namespace: string): Promise<Prob
   try {
     const wrong = await checkSyntax(extras, { runDir: '/var/run/frr' })
     return wrong.map(({ line, text }) =>
-      problemAt(
-        ref,
-        `data.extras line ${line}`,
-        'frr-syntax',
-        `FRR refuses the line: ${plain(text)}`,
-      ),
+      problemAt(ref, `data.extras line ${line}`, 'frr-syntax', `FRR refuses the line: ${text}`),
     )
   } catch (error) {
     // Without FRR on this machine these lines stay unchecked. The speaker reports them if FRR rejects them.
@@ -161,13 +156,6 @@ async function problemsOfExtras(extras: string, namespace: string): Promise<Prob
     return []
   }
 }
-
-/** `% Unknown command[59]:  set foo` → `Unknown command: set foo` */
-const plain = (text: string): string =>
-  text
-    .replace(/^% /, '')
-    .replace(/\[\d+\]/, '')
-    .replace(/\s+/g, ' ')
 
 function printJson(findings: readonly Problem[]): string {
   const listed = findings.map(({ kind, namespace, name, path, code, message, severity }) => {

@@ -1,9 +1,10 @@
-// Runs FRR's vtysh to check the syntax of users' lines before a daemon gets them. The speaker never does so:
-// each run costs 30 to 60 ms of CPU.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+// Asks FRR's vtysh whether users' lines fit FRR's grammar, before a daemon gets them. Each run costs 30 to 60 ms of CPU.
+import { constants } from 'node:fs'
+import { access, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { withoutSecrets } from '../../render/print.ts'
 
 export interface VtyshOptions {
   readonly runDir: string
@@ -15,6 +16,7 @@ export interface VtyshOptions {
 export interface SyntaxProblem {
   /** Line number in the checked text, from 1. */
   readonly line: number
+  /** The reason, with the line but without a password. */
   readonly text: string
 }
 
@@ -25,6 +27,12 @@ const RUN_BY_VTYSH = ['output', 'find', 'list']
 /** vtysh takes the rest of a longer line for a line of its own. */
 const LINE_BYTES_MAX = 4_094
 
+/** For example `10.7.1`. Undefined if this machine has no vtysh. */
+export async function vtyshVersion(root?: string): Promise<string | undefined> {
+  const { stdout } = await runVtysh(['--help'], root)
+  return /\(version ([^)\s]+)\)/.exec(stdout ?? '')?.[1]
+}
+
 /** Checks grammar only: a misspelled address passes as the name of a peer group. */
 export async function checkSyntax(
   text: string,
@@ -32,20 +40,12 @@ export async function checkSyntax(
 ): Promise<SyntaxProblem[]> {
   const { checked, rejected } = withoutCommands(text)
   await using file = await writeScratch(checked, root)
-  const prefix = root ? ['chroot', root] : []
   const dirs = ['--vty_socket', runDir, ...(configDir ? ['--config_dir', configDir] : [])]
-  const [program = '', ...args] = [...prefix, 'vtysh', ...dirs, '-C', '-f', file.path]
-  const result = await execa(program, args, {
-    reject: false,
-    timeout: TIMEOUT_MS,
-    // No pager, and no entry in the user's history.
-    env: { VTYSH_PAGER: 'cat', VTYSH_HISTFILE: '/dev/null' },
-    stdin: 'ignore',
-  })
+  const result = await runVtysh([...dirs, '-C', '-f', file.path], root)
   const output = `${result.stdout}\n${result.stderr}`.split('\n')
   const problems = output.flatMap((printed) => {
     const [, line, message] = PROBLEM.exec(printed) ?? []
-    return line === undefined ? [] : [{ line: Number(line), text: message!.trim() }]
+    return line === undefined ? [] : [{ line: Number(line), text: plain(message!) }]
   })
   if (problems.length > 0 || result.exitCode === 0) {
     return [...rejected, ...problems].sort((a, b) => a.line - b.line)
@@ -54,6 +54,27 @@ export async function checkSyntax(
   throw new Error(message, { cause: result.cause })
 }
 
+function runVtysh(args: readonly string[], root: string | undefined) {
+  const [program = '', ...rest] = [...(root ? ['chroot', root] : []), 'vtysh', ...args]
+  return execa(program, rest, {
+    reject: false,
+    timeout: TIMEOUT_MS,
+    // No pager, and no entry in the user's history.
+    env: { VTYSH_PAGER: 'cat', VTYSH_HISTFILE: '/dev/null' },
+    stdin: 'ignore',
+  })
+}
+
+/** `% Unknown command[59]:  set foo` → `Unknown command: set foo`. The word `password` may be abbreviated or misspelled. */
+const plain = (text: string): string =>
+  withoutSecrets(
+    text
+      .replace(/^% /, '')
+      .replace(/\[\d+\]/, '')
+      .replace(/\s+/g, ' ')
+      .trim(),
+  ).replace(/( (?:pa?|pa?[sw]\S*)) .*/i, '$1 ***')
+
 /** Leaves out, and rejects, the lines that vtysh would run. The numbers of the other lines stay. */
 function withoutCommands(text: string): { checked: string; rejected: SyntaxProblem[] } {
   const lines = text.split('\n')
@@ -61,7 +82,7 @@ function withoutCommands(text: string): { checked: string; rejected: SyntaxProbl
     const isLong = Buffer.byteLength(written) > LINE_BYTES_MAX
     if (isLong) return [{ line: at + 1, text: `longer than ${LINE_BYTES_MAX} bytes` }]
     return isRunByVtysh(written)
-      ? [{ line: at + 1, text: `Unknown command: ${written.trim()}` }]
+      ? [{ line: at + 1, text: plain(`Unknown command: ${written}`) }]
       : []
   })
   for (const { line } of rejected) lines[line - 1] = '!'
@@ -81,10 +102,14 @@ interface ScratchFile extends AsyncDisposable {
 
 /** vtysh cannot read from a pipe. Only this user may read the file, because it may hold passwords. */
 async function writeScratch(text: string, root = ''): Promise<ScratchFile> {
-  const dir = await mkdtemp(join(root, root ? '/tmp' : tmpdir(), 'frr-check-'))
+  const dir = await mkdtemp(join(root, root ? '/tmp' : await writableDir(), 'frr-check-'))
   await writeFile(join(dir, 'frr.conf'), text, { mode: 0o600 })
   return {
     path: join('/', dir.slice(root.length), 'frr.conf'),
     [Symbol.asyncDispose]: () => rm(dir, { recursive: true }),
   }
 }
+
+/** The root file system of the Pods is read-only, but every container may write to /dev/shm. */
+const writableDir = (): Promise<string> =>
+  access(tmpdir(), constants.W_OK).then(tmpdir, () => '/dev/shm')
