@@ -229,20 +229,27 @@ test('resets are reported with their reason and without passwords', () => {
   assert.equal(groups.at(-1)?.steps.at(-1)?.line, 'neighbor 10.0.0.2 password blue')
 })
 
-test('a router is removed by one command, and its undo restores all of it', () => {
-  const { groups } = difference(BASE, '')
-  const steps = groups.flatMap((group) => group.steps)
-  assert.equal(steps.filter((step) => step.line === 'no router bgp 64512').length, 1)
+test('a router loses its neighbors first, so that FRR notifies them', () => {
   assert.deepEqual(
-    steps.filter((step) => step.path[0]?.startsWith('router')),
-    [],
+    shown(difference(BASE, '')).filter((step) => step.includes('router bgp')),
+    ['router bgp 64512 > no neighbor 10.0.0.2', 'no router bgp 64512'],
   )
 })
 
 test('a new AS number replaces the router as the last step', () => {
   const change = difference(BASE, BASE.replace('router bgp 64512', 'router bgp 64999'))
-  assert.equal(shown(change)[0], 'no router bgp 64512')
+  assert.deepEqual(shown(change).slice(0, 2), [
+    'router bgp 64512 > no neighbor 10.0.0.2',
+    'no router bgp 64512',
+  ])
   assert.equal(change.resets[0]?.line, 'router bgp 64999')
+})
+
+test('a router gets all its networks before its first neighbor', () => {
+  for (const from of ['', 'router bgp 64512', BASE.replace('bgp 64512', 'bgp 64999')]) {
+    const lines = stepsOf(difference(from, BASE)).map(({ line }) => line.split(' ')[0])
+    assert.ok(lines.lastIndexOf('network') < lines.indexOf('neighbor'), lines.join())
+  }
 })
 
 test('a family is deactivated before its route-maps are removed', () => {

@@ -8,7 +8,14 @@ import { type ConfigStep, changedLines, contextSteps, removeStep, stepFor } from
 import { declaredNeighbors } from './neighbor.ts'
 import { editedMaps, refreshCommands } from './refresh.ts'
 import type { LateSetting, SessionReset } from './resets.ts'
-import { diffRouter, ROUTER_PHASES, resetOf, stepsToCreate, vrfOf } from './router-diff.ts'
+import {
+  diffRouter,
+  ROUTER_PHASES,
+  resetOf,
+  stepsToCreate,
+  stepsToRemove,
+  vrfOf,
+} from './router-diff.ts'
 
 /** Consecutive steps of one daemon in one context. */
 export interface StepGroup {
@@ -131,23 +138,17 @@ function diffRouters({ running, wanted, version }: RouterTrees, plan: Plan): voi
   removed.sort(([a], [b]) => b.length - a.length)
   plan.add(
     'leave',
-    removed.map(([, router]) => removeRouter(router)),
+    removed.flatMap(([, router]) => stepsToRemove(router)),
   )
 }
 
 /** FRR allows one ASN per VRF, so the old router is removed before the new one is created. */
 function replaceRouter(before: ConfigContext, after: ConfigContext, plan: Plan): void {
-  plan.add('resets', [removeRouter(before), ...stepsToCreate(after)])
+  plan.add('resets', [...stepsToRemove(before), ...stepsToCreate(after)])
   for (const name of declaredNeighbors(before)) {
     plan.resets.push(resetOf(before, name, after.opener, 'the router changes its AS number'))
   }
 }
-
-const removeRouter = (router: ConfigContext): ConfigStep => ({
-  path: [],
-  line: `no ${router.opener}`,
-  undo: stepsToCreate(router).map(({ path, line }) => ({ path, line })),
-})
 
 /** Sends `network` lines again whose route-map changed: FRR evaluates the map only when it gets the line. */
 function networksOfEditedMaps(running: ConfigTree, wanted: ConfigTree): ConfigStep[] {

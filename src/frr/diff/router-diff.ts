@@ -64,7 +64,9 @@ export function diffRouter(
   // FRR rejects this while a neighbor gets the best path of each AS.
   const med = steps.router.findIndex(({ line }) => line === 'no bgp deterministic-med')
   if (med >= 0) steps.resets.push(...steps.router.splice(med, 1))
-  steps.leave.push(...leaveSteps(sides))
+  // End-of-RIB makes a peer delete the routes that it kept during a graceful restart and has not got again (RFC 4724 §4.2).
+  if (before.size === 0) steps.router = steps.router.concat(steps.announce.splice(0))
+  if (running) steps.leave.push(...leaveSteps(running, sides.leaves))
   return { steps, resets, late }
 }
 
@@ -72,6 +74,15 @@ export function diffRouter(
 export function stepsToCreate(router: ConfigContext): ConfigStep[] {
   const { steps } = diffRouter(undefined, router)
   return ROUTER_PHASES.flatMap((phase) => steps[phase])
+}
+
+/** `no router bgp` alone sends no NOTIFICATION, so peers would take it for a restart and keep the routes. */
+export function stepsToRemove(router: ConfigContext): ConfigStep[] {
+  const undo = stepsToCreate(router).map(({ path, line }) => ({ path, line }))
+  return [
+    ...leaveSteps(router, declaredNeighbors(router)),
+    { path: [], line: `no ${router.opener}`, undo },
+  ]
 }
 
 export function vrfOf(router: ConfigContext): string | undefined {
@@ -206,8 +217,7 @@ function familyPhase({ slot, after }: LineChange): RouterPhase {
 }
 
 /** Members before their groups: removing a group makes FRR remove all its members. */
-function leaveSteps({ running, leaves }: Sides): ConfigStep[] {
-  if (!running) return []
+function leaveSteps(running: ConfigContext, leaves: ReadonlySet<string>): ConfigStep[] {
   const names = [...leaves].sort(
     (a, b) => Number(isPeerGroup(running, a)) - Number(isPeerGroup(running, b)),
   )
