@@ -276,7 +276,7 @@ spec:
                                             - all
                                             - filtered
                                         prefixes:
-                                          description: Prefixes of the router that are announced.
+                                          description: Prefixes of the router, or of a router of this object that it imports.
                                           type: array
                                           items:
                                             type: string
@@ -404,12 +404,12 @@ spec:
                                       - unicast
                                       - evpn
                           prefixes:
-                            description: Prefixes that the router may announce. `toAdvertise` says to whom.
+                            description: Prefixes that the router originates. `toAdvertise` says which neighbour gets them.
                             type: array
                             items:
                               type: string
                           imports:
-                            description: VRFs whose routes this one takes over. Not supported.
+                            description: VRFs whose routes this one takes over.
                             type: array
                             items:
                               type: object

@@ -5,8 +5,13 @@ import { crc32 } from 'node:zlib'
 import { mergeAttributes } from '../api/fields/route-fields.ts'
 import { type CommunityValue, compareCommunities } from '../api/specs/community.ts'
 import { fitOnRoute } from '../config/communities.ts'
-import { type BgpAd, type Config, includesPeer } from '../config/config.ts'
-import type { AdvertisedPrefix, Session } from '../config/frr-configurations/joined-sessions.ts'
+import { type Config, includesPeer } from '../config/config.ts'
+import type {
+  AdvertisedPrefix,
+  PrefixAd,
+  RouterOfPart,
+  Session,
+} from '../config/frr-configurations/joined-sessions.ts'
 import { hasSameFields, memoize } from '../config/incremental/memoize.ts'
 import { SortedResults } from '../config/incremental/sorted-lists.ts'
 import type { Address, Family } from '../net/address.ts'
@@ -20,6 +25,8 @@ export interface FrrInput extends Unlearned {
   readonly config: Config
   /** Sessions of this node, sorted by name. */
   readonly peers: readonly Session[]
+  /** Routers of the FRRConfigurations of this node. */
+  readonly routers?: readonly RouterOfPart[]
   readonly texts: FrrModel['texts']
   /** Sorted. */
   readonly prefixes: readonly AdvertisedPrefix[]
@@ -50,7 +57,7 @@ function build(input: FrrInput): FrrModel {
     hostname: input.hostname,
     logLevel,
     debug: logLevel === 'debugging',
-    routers: groupByVrf(input.peers).map((peers) => buildRouter(input, peers)),
+    routers: buildRouters(input),
     bfdProfiles: withProfilesOf(input.peers, input.config.bfdProfiles),
     extras: input.config.extras,
     texts: input.texts,
@@ -69,24 +76,47 @@ function withProfilesOf(
 }
 
 /** Sorted by VRF, the default one first. */
-function groupByVrf(peers: readonly Session[]): Session[][] {
-  const groups = Map.groupBy(peers, (peer) => peer.vrf ?? '')
-  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group)
-}
-
-function buildRouter(input: FrrInput, peers: Session[]): BgpRouter {
+function buildRouters(input: FrrInput): BgpRouter[] {
+  const { peers, routers = [], memo, config, prefixes } = input
   const neighbors = peers
     .map((peer) => buildNeighbor(peer, input))
     .sort((a, b) => (a.id < b.id ? -1 : 1))
-  const { myASN = 0, vrf = '' } = peers[0] ?? {}
-  return {
-    asn: myASN,
-    vrf,
-    routerId: peers.find((peer) => peer.routerID)?.routerID?.text ?? routerIdOf(input),
-    neighbors,
-    networks: input.memo.of(vrf)(input.config.pools, peers).build(neighbors, input.prefixes),
-  }
+  const asns = new Map<string, number>()
+  for (const { vrf = '', myASN } of peers) asns.set(vrf, asns.get(vrf) ?? myASN)
+  for (const { vrf, asn } of routers) asns.set(vrf, asns.get(vrf) ?? asn)
+  // FRR imports by way of the default router, and creates a missing one itself.
+  const importer = routers.find(({ imports }) => imports.length > 0)
+  if (importer && !asns.has('')) asns.set('', importer.asn)
+  return [...asns.keys()].sort().map((vrf) => {
+    const written = routers.filter((router) => router.vrf === vrf)
+    const chosenId = [...peers, ...written].find(
+      (it) => it.routerID && (it.vrf ?? '') === vrf,
+    )?.routerID
+    return {
+      asn: asns.get(vrf)!,
+      vrf,
+      routerId: chosenId?.text ?? routerIdOf(input),
+      hasChosenId: chosenId !== undefined,
+      parts: written.map(({ part }) => part),
+      imports: importsOf(
+        written,
+        [...asns.keys()].filter((other) => other !== vrf),
+      ),
+      neighbors: neighbors.filter(({ peer }) => (peer.vrf ?? '') === vrf),
+      networks: memo.of(vrf)(config.pools, peers).build(vrf, neighbors, prefixes),
+    }
+  })
 }
+
+/** `others` are the VRFs with a router. FRR would create a router for any other one, which has no routes. */
+const importsOf = (
+  written: readonly RouterOfPart[],
+  others: readonly string[],
+): BgpRouter['imports'] =>
+  others.toSorted().flatMap((vrf) => {
+    const parts = written.filter(({ imports }) => imports.includes(vrf)).map(({ part }) => part)
+    return parts.length > 0 ? { vrf, parts } : []
+  })
 
 /**
  * The node's own IPv4 address. FRR itself would take the highest one of the machine, which may be on every node, or another one
@@ -134,16 +164,20 @@ class RouterNetworks {
     comparePrefixes(a.prefix, b.prefix),
   )
   #last: readonly BgpNetwork[] = []
-  readonly #idOf = new Map<BgpAd, number>()
+  readonly #idOf = new Map<PrefixAd, number>()
   readonly #classes = new Map<string, RouteClass | undefined>()
 
-  build(neighbors: BgpNeighbor[], prefixes: readonly AdvertisedPrefix[]): readonly BgpNetwork[] {
+  /** `neighbors` are those of all routers. */
+  build(
+    vrf: string,
+    neighbors: BgpNeighbor[],
+    prefixes: readonly AdvertisedPrefix[],
+  ): readonly BgpNetwork[] {
     const networks = this.#networks.of(prefixes, ({ prefix, ads }) => {
       const { family, text } = prefix
       const memo = [family, ...ads.map((ad) => this.#id(ad)).sort()].join()
-      if (!this.#classes.has(memo)) this.#classes.set(memo, classOf(neighbors, family, ads))
+      if (!this.#classes.has(memo)) this.#classes.set(memo, classOf(vrf, neighbors, family, ads))
       const found = this.#classes.get(memo)
-      // FRR does not originate a prefix that no neighbor may get.
       return found && { family, prefix: text, class: found }
     })
     // Counted here, where the last version is at hand.
@@ -152,27 +186,31 @@ class RouterNetworks {
     return networks
   }
 
-  #id(ad: BgpAd): number {
+  #id(ad: PrefixAd): number {
     const id = this.#idOf.get(ad) ?? this.#idOf.size
     this.#idOf.set(ad, id)
     return id
   }
 }
 
-function classOf(neighbors: BgpNeighbor[], family: Family, ads: readonly BgpAd[]) {
+/** Undefined when the router in this VRF does not originate the prefix. FRR keeps the tag of a route that it imports. */
+function classOf(vrf: string, neighbors: BgpNeighbor[], family: Family, ads: readonly PrefixAd[]) {
   const members = new Map<string, HeardAttributes>()
   const from = new Set<string>()
   const unmarked = new Set<string>()
   for (const { id, families, peer } of neighbors) {
     if (!families.includes(family)) continue
-    const heard = ads.filter((ad) => includesPeer(ad, peer))
+    const heard = ads.filter((ad) => (ad.vrf ?? peer.vrf ?? '') === vrf && includesPeer(ad, peer))
     if (heard.length === 0) continue
     const { attributes, tooMany } = mergeAds(heard)
     members.set(id, attributes)
     for (const name of tooMany) unmarked.add(name)
     for (const ad of heard) from.add(ad.name)
   }
-  if (members.size === 0) return undefined
+  if (members.size === 0) {
+    for (const ad of ads) if (ad.vrf === vrf) from.add(ad.name)
+  }
+  if (from.size === 0) return undefined
   return {
     key: classKey(members),
     members,
@@ -185,10 +223,11 @@ function classOf(neighbors: BgpNeighbor[], family: Family, ads: readonly BgpAd[]
  * Merges the advertisements of one prefix. The route gets all their communities, as far as it can carry them. Other
  * attributes are equal, unless two Services with different advertisements share an address.
  */
-function mergeAds(ads: readonly BgpAd[]) {
+function mergeAds(ads: readonly PrefixAd[]) {
   const { communities, tooMany } = joinCommunities(ads)
   const sorted = [...communities.values()].sort(compareCommunities)
   const attributes: HeardAttributes = {
+    ...(ads.some((ad) => ad.hasLocalPref) ? { localPref: 0 } : {}),
     ...mergeAttributes(ads),
     communities: sorted
       .filter((communityValue) => communityValue.kind === 'standard')
@@ -201,7 +240,7 @@ function mergeAds(ads: readonly BgpAd[]) {
 }
 
 /** `tooMany` has the names of advertisements whose communities do not fit beside those of the ones before, by name. */
-function joinCommunities(ads: readonly BgpAd[]) {
+function joinCommunities(ads: readonly PrefixAd[]) {
   let communities = new Map<string, CommunityValue>()
   const tooMany: string[] = []
   for (const ad of [...ads].sort((a, b) => (a.name < b.name ? -1 : 1))) {

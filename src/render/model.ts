@@ -31,6 +31,12 @@ export interface BgpRouter {
   /** Empty for the default VRF. */
   readonly vrf: string
   readonly routerId?: string | undefined
+  /** An object names the router ID. Otherwise Ferrule has derived it. */
+  readonly hasChosenId: boolean
+  /** Names of the FRRConfigurations that have this router. */
+  readonly parts: readonly string[]
+  /** The VRFs whose routes it takes over, sorted, with the FRRConfigurations that say so. */
+  readonly imports: readonly { readonly vrf: string; readonly parts: readonly string[] }[]
   /** Sorted by id. */
   readonly neighbors: readonly BgpNeighbor[]
   /** Sorted by address, IPv4 before IPv6. */
@@ -45,7 +51,7 @@ export interface HeardAttributes extends RouteAttributes {
   readonly largeCommunities: readonly string[]
 }
 
-/** By id of the neighbor. Routes with equal members form one class, which has one tag in FRR's configuration. */
+/** By id of the neighbor, also of a router that imports the route. Routes with equal members form one class, which has one tag in FRR's configuration. */
 export type ClassMembers = ReadonlyMap<string, HeardAttributes>
 
 export interface BgpNetwork {

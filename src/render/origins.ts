@@ -40,6 +40,9 @@ export function ownerOfSessions(sessions: readonly Session[]): LineOwner | undef
   return { kind: 'BGPPeer', names, parts: partsOf(sessions) }
 }
 
+export const ownerOfParts = (parts: readonly string[]): LineOwner | undefined =>
+  parts.length > 0 ? { kind: 'FRRConfiguration', names: [], parts } : undefined
+
 export const ownerOfProfiles = (
   names: readonly string[],
   sessions: readonly Session[],

@@ -23,7 +23,6 @@ interface WrittenNeighbor {
   readonly localASN?: number | undefined
   readonly password?: unknown
   readonly passwordSecret?: { readonly name?: string | undefined } | undefined
-  readonly addressFamilies?: readonly string[] | undefined
   readonly dualStackAddressFamily: boolean
   readonly holdTime?: number | undefined
   readonly keepaliveTime?: number | undefined
@@ -49,6 +48,7 @@ interface WrittenRouter extends PrefixList {
   readonly asn: number
   readonly id?: Address | undefined
   readonly vrf: string
+  readonly imports: readonly { readonly vrf: string }[]
   readonly neighbors: readonly WrittenNeighbor[]
 }
 
@@ -69,10 +69,6 @@ export function* neighborMistakes(written: WrittenNeighbor): Generator<Mistake> 
   if (written.password && written.passwordSecret?.name) {
     const message = 'set either password or passwordSecret, not both'
     yield mistake('passwordSecret', 'two-passwords', message)
-  }
-  if (written.addressFamilies?.length && !written.addressFamilies.includes('unicast')) {
-    const message = 'EVPN is not supported, and without "unicast" nothing is left of the session'
-    yield mistake('addressFamilies', 'unsupported-family', message)
   }
   yield* timerMistakes(written)
   yield* nextHopMistakes(written)
@@ -143,17 +139,33 @@ export function* routerMistakes(router: WrittenRouter): Generator<Mistake> {
   }
 }
 
+/** The prefixes that the neighbors in one VRF of an object may get. */
+export interface PrefixesOfVrf {
+  readonly own: readonly Prefix[]
+  /** By the text of each other prefix: the imported VRF that has it. */
+  readonly imported: ReadonlyMap<string, string>
+}
+
 /** Routers of one VRF count together. */
+export function prefixesOfVrf(routers: readonly WrittenRouter[], vrf: string): PrefixesOfVrf {
+  const routersIn = (name: string) => routers.filter((router) => router.vrf === name)
+  const own = routersIn(vrf).flatMap(({ prefixes }) => prefixes)
+  const sources = routersIn(vrf).flatMap(({ imports }) =>
+    imports.flatMap(({ vrf }) => routersIn(vrf)),
+  )
+  const imported = new Map(
+    sources.flatMap(({ prefixes, vrf }) => prefixes.map(({ text }) => [text, vrf])),
+  )
+  for (const { text } of own) imported.delete(text)
+  return { own, imported }
+}
+
 export function* prefixMistakes(routers: readonly WrittenRouter[]): Generator<Mistake> {
   for (const [at, { vrf, neighbors }] of routers.entries()) {
-    const own = new Set(
-      routers
-        .filter((router) => router.vrf === vrf)
-        .flatMap((router) => router.prefixes.map(textOf)),
-    )
+    const prefixes = prefixesOfVrf(routers, vrf)
     for (const [index, neighbor] of neighbors.entries()) {
       const path = ['routers', at, 'neighbors', index, 'toAdvertise']
-      for (const prefix of listedPrefixes(neighbor, own)) {
+      for (const prefix of listedPrefixes(neighbor, prefixes)) {
         if (prefix.isAllowed) continue
         const message = prefix.isOwn
           ? `${prefix.text} is not announced to this neighbour; add it to toAdvertise.allowed.prefixes`
@@ -166,8 +178,9 @@ export function* prefixMistakes(routers: readonly WrittenRouter[]): Generator<Mi
   }
 }
 
-function* listedPrefixes({ toAdvertise }: WrittenNeighbor, own: ReadonlySet<string>) {
+function* listedPrefixes({ toAdvertise }: WrittenNeighbor, prefixes: PrefixesOfVrf) {
   const { allowed, withCommunity, withLocalPref } = toAdvertise
+  const own = new Set([...prefixes.own.map(textOf), ...prefixes.imported.keys()])
   const heard = allowed.mode === 'all' ? own : new Set(allowed.prefixes.map(textOf))
   const found = (path: (string | number)[], text: string, set: ReadonlySet<string>) => ({
     path,

@@ -40,6 +40,7 @@ const address = ownRules(ipAddressField('"{}" is not an IP address')).transform(
 const seconds = ownRules(duration).transform((text) => parseDuration(text))
 const word = (what: string, max?: number) => ownRules(printableWord(what, max))
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).default([])
+const vrfOf = (name = ''): string => (name === 'default' ? '' : name)
 const flag = z.boolean().default(false)
 const modeOf = (all: string) =>
   z
@@ -51,7 +52,9 @@ const ToAdvertise = z.strictObject({
   allowed: z
     .strictObject({
       mode: modeOf('all prefixes of this router'),
-      prefixes: list(prefix).meta({ description: 'Prefixes of the router that are announced.' }),
+      prefixes: list(prefix).meta({
+        description: 'Prefixes of the router, or of a router of this object that it imports.',
+      }),
     })
     .prefault({})
     .meta({ description: 'What the neighbour hears.' }),
@@ -192,15 +195,18 @@ const Router = z
     id: address.optional().meta({ description: 'BGP identifier, written as an IPv4 address.' }),
     vrf: word('a VRF name', 15)
       .default('')
-      .transform((name) => (name === 'default' ? '' : name))
+      .transform(vrfOf)
       .meta({ description: 'VRF of the router. Empty: the default VRF.' }),
     neighbors: list(Neighbor).meta({ description: 'BGP neighbours.' }),
     prefixes: list(prefix).meta({
-      description: 'Prefixes that the router may announce. `toAdvertise` says to whom.',
+      description:
+        'Prefixes that the router originates. `toAdvertise` says which neighbour gets them.',
     }),
     imports: list(
-      z.strictObject({ vrf: z.string().optional().meta({ description: 'Name of the VRF.' }) }),
-    ).meta({ description: 'VRFs whose routes this one takes over. Not supported.' }),
+      z
+        .strictObject({ vrf: z.string().optional().meta({ description: 'Name of the VRF.' }) })
+        .transform(({ vrf }) => ({ vrf: vrfOf(vrf) })),
+    ).meta({ description: 'VRFs whose routes this one takes over.' }),
     evpn: z.record(z.string(), z.unknown()).optional().meta({
       description: 'EVPN. Not supported.',
       // No field of an object that frr-k8s served is lost.

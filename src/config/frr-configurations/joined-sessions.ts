@@ -10,6 +10,7 @@ import type {
   Peer,
   ResolvedFrrConfiguration,
   ResolvedRoute,
+  ResolvedRouter,
   ResolvedSession,
 } from '../config.ts'
 import { compareText } from '../problem.ts'
@@ -29,12 +30,27 @@ export interface Session extends Peer {
 /** A prefix with the advertisements of all Services and FRRConfigurations that announce it. */
 export interface AdvertisedPrefix {
   readonly prefix: Prefix
-  readonly ads: readonly BgpAd[]
+  readonly ads: readonly PrefixAd[]
+}
+
+/** An advertisement of Services, or one that stands for routes of a FRRConfiguration. */
+export interface PrefixAd extends BgpAd {
+  /** The router in this VRF originates the prefix, even for no neighbor. Absent: the router of each neighbor that gets it. */
+  readonly vrf?: string
+  /** Makes `localPref: 0` a value. In a BGPAdvertisement it means "not set". */
+  readonly hasLocalPref?: boolean
+}
+
+/** A router of one FRRConfiguration. A node has it even without a neighbor. */
+export interface RouterOfPart extends ResolvedRouter {
+  /** Name of the FRRConfiguration. */
+  readonly part: string
 }
 
 export interface JoinedSessions {
   /** Sorted by name. */
   readonly sessions: readonly Session[]
+  readonly routers: readonly RouterOfPart[]
   /** What FRRConfigurations announce, sorted by prefix. */
   readonly prefixes: readonly AdvertisedPrefix[]
 }
@@ -45,11 +61,13 @@ export function joinSessions(
   parts: readonly ResolvedFrrConfiguration[],
 ): JoinedSessions {
   const joined = new Map<string, Session>(peers.map((peer) => [neighborKey(peer), peer]))
-  const routerIds = new Map<string, Peer['routerID']>()
+  const routers = parts.flatMap(({ name, routers }) =>
+    routers.map((router) => ({ ...router, part: name })),
+  )
+  const routerIds = new Map(
+    routers.flatMap(({ vrf, routerID }) => (routerID ? [[vrf, routerID]] : [])),
+  )
   for (const part of parts) {
-    for (const { vrf, routerID } of part.routers) {
-      if (routerID) routerIds.set(vrf, routerID)
-    }
     for (const session of sessionsOfFrrConfiguration(part)) {
       const place = neighborKey(session.peer)
       const before = joined.get(place)
@@ -62,7 +80,8 @@ export function joinSessions(
   })
   return {
     sessions: sessions.sort((a, b) => compareText(a.name, b.name)),
-    prefixes: prefixesOf(parts, joined),
+    routers,
+    prefixes: prefixesOf(routers, joined),
   }
 }
 
@@ -105,37 +124,43 @@ export const adNameOf = (part: string): string => SOURCE + part
 export const partOfAd = (ad: string): string | undefined =>
   ad.startsWith(SOURCE) ? ad.slice(SOURCE.length) : undefined
 
+/** No session has this name. An empty list of peers would mean all BGPPeers. */
+const NO_SESSION = ''
+
 function prefixesOf(
-  parts: readonly ResolvedFrrConfiguration[],
+  routers: readonly RouterOfPart[],
   sessions: ReadonlyMap<string, Session>,
 ): AdvertisedPrefix[] {
-  const found = new Map<string, { prefix: Prefix; ads: BgpAd[] }>()
-  for (const part of parts) {
-    const ads = new Map<string, BgpAd>()
-    for (const { peer, routes } of sessionsOfFrrConfiguration(part)) {
+  const found = new Map<string, { prefix: Prefix; ads: PrefixAd[] }>()
+  const ads = new Map<string, PrefixAd>()
+  const add = (router: RouterOfPart, peer: string, route: ResolvedRoute) => {
+    const { prefix, communities, localPref, importedFrom: vrf = router.vrf } = route
+    // Few routes differ in their attributes, and equal ones share an advertisement.
+    const key = [router.part, peer, vrf, localPref, ...communities.map(({ text }) => text)].join(
+      ' ',
+    )
+    const ad = ads.get(key) ?? { ...adOf(router.part, peer, route), vrf }
+    ads.set(key, ad)
+    const known = found.get(prefix.text)
+    if (known) known.ads.push(ad)
+    else found.set(prefix.text, { prefix, ads: [ad] })
+  }
+  for (const router of routers) {
+    for (const prefix of router.prefixes) add(router, NO_SESSION, { prefix, communities: [] })
+    for (const { peer, routes } of router.sessions) {
       const { name } = sessions.get(neighborKey(peer))!
-      for (const { prefix, communities, localPref } of routes) {
-        // Few routes differ in their attributes, and equal ones share an advertisement.
-        const key = [name, localPref, ...communities.map(({ text }) => text)].join()
-        const ad = ads.get(key) ?? adOf(part.name, name, { communities, localPref })
-        ads.set(key, ad)
-        const known = found.get(prefix.text)
-        if (known) known.ads.push(ad)
-        else found.set(prefix.text, { prefix, ads: [ad] })
-      }
+      for (const route of routes) add(router, name, route)
     }
   }
   return [...found.values()].sort((a, b) => comparePrefixes(a.prefix, b.prefix))
 }
 
-const adOf = (
-  part: string,
-  peer: string,
-  attributes: Pick<ResolvedRoute, 'communities' | 'localPref'>,
-): BgpAd => ({
-  ...attributes,
+const adOf = (part: string, peer: string, { communities, localPref }: ResolvedRoute): PrefixAd => ({
   name: adNameOf(part),
   peers: [peer],
+  communities,
+  localPref: localPref ?? 0,
+  hasLocalPref: localPref !== undefined,
   aggregationLength: 32,
   aggregationLengthV6: 128,
   serviceSelectors: [],

@@ -7,6 +7,7 @@ import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
 import { timersOf } from '../../api/specs/bgp-peer-rules.ts'
 import { compareCommunities } from '../../api/specs/community.ts'
 import type { FrrNeighbor, FrrRouter } from '../../api/specs/frr-configuration.ts'
+import { type PrefixesOfVrf, prefixesOfVrf } from '../../api/specs/frr-configuration-rules.ts'
 import { parseAddress, widthOf } from '../../net/address.ts'
 import type { Prefix } from '../../net/prefix.ts'
 import type {
@@ -58,9 +59,7 @@ export function resolveFrrConfiguration(
   )
   const problems: Problem[] = []
   const routers = spec.bgp.routers.map((router, at): ResolvedRouter => {
-    const prefixes = spec.bgp.routers
-      .filter((otherRouter) => otherRouter.vrf === router.vrf)
-      .flatMap(prefixesOf)
+    const prefixes = prefixesOfVrf(spec.bgp.routers, router.vrf)
     const sessions = router.neighbors.flatMap((neighbor, index) => {
       const peer = asPeer(metadata, router, neighbor)
       const resolved = resolvePeer(
@@ -75,7 +74,9 @@ export function resolveFrrConfiguration(
       return resolved.value ? [{ ...sessionOf(neighbor, prefixes, resolved.value), path }] : []
     })
     const { asn, vrf, id: routerID } = router
-    return { asn, vrf, routerID, sessions, path: `spec.bgp.routers[${at}]` }
+    const imports = router.imports.map((source) => source.vrf)
+    const path = `spec.bgp.routers[${at}]`
+    return { asn, vrf, routerID, prefixes: router.prefixes, imports, sessions, path }
   })
   const contradictions = [...ownContradictions(routers)].map(({ path, message }) =>
     problemAt(ref, path, 'session-conflict', message),
@@ -132,8 +133,6 @@ function* ownContradictions(routers: readonly ResolvedRouter[]) {
     }
   }
 }
-
-const prefixesOf = (router: FrrRouter): readonly Prefix[] => router.prefixes
 
 export const sessionsOfFrrConfiguration = (
   part: Pick<ResolvedFrrConfiguration, 'routers'> | undefined,
@@ -199,10 +198,11 @@ function referencesOf(
 
 function sessionOf(
   neighbor: FrrNeighbor,
-  prefixes: readonly Prefix[],
+  prefixes: PrefixesOfVrf,
   { peer, passwordFrom }: PeerDraft,
 ): Omit<ResolvedSession, 'path'> {
-  const { holdTime, sourceaddress, toAdvertise, toReceive } = neighbor
+  const { holdTime, sourceaddress, toAdvertise, toReceive, addressFamilies = [] } = neighbor
+  const hasUnicast = addressFamilies.length === 0 || addressFamilies.includes('unicast')
   const { ipv4, ipv6 } = toAdvertise.nextHop
   return {
     peer,
@@ -210,11 +210,11 @@ function sessionOf(
     hasTimers: holdTime !== undefined,
     sourceInterface: peer.sourceAddress ? undefined : sourceaddress || undefined,
     learns: {
-      all: toReceive.allowed.mode === 'all',
-      prefixes: toReceive.allowed.prefixes.flatMap(rangeOf),
+      all: hasUnicast && toReceive.allowed.mode === 'all',
+      prefixes: hasUnicast ? toReceive.allowed.prefixes.flatMap(rangeOf) : [],
     },
     nextHops: { ...(ipv4 ? { 4: ipv4 } : {}), ...(ipv6 ? { 6: ipv6 } : {}) },
-    routes: routesFor(neighbor, prefixes),
+    routes: hasUnicast ? routesFor(neighbor, prefixes) : [],
   }
 }
 
@@ -228,11 +228,14 @@ function rangeOf({
   return [{ prefix, lengths: [ge ?? prefix.length, le ?? widthOf(prefix.family)] }]
 }
 
-function routesFor({ toAdvertise }: FrrNeighbor, prefixes: readonly Prefix[]): ResolvedRoute[] {
+function routesFor(
+  { toAdvertise }: FrrNeighbor,
+  { own, imported }: PrefixesOfVrf,
+): ResolvedRoute[] {
   const { allowed, withCommunity, withLocalPref } = toAdvertise
-  const heard = new Map(
-    (allowed.mode === 'all' ? prefixes : allowed.prefixes).map((prefix) => [prefix.text, prefix]),
-  )
+  // An imported prefix must be listed, also with `mode: all`.
+  const listed = [...(allowed.mode === 'all' ? own : []), ...allowed.prefixes]
+  const heard = new Map(listed.map((prefix) => [prefix.text, prefix]))
   const namesIt =
     ({ text }: Prefix) =>
     (list: { prefixes: readonly Prefix[] }) =>
@@ -243,6 +246,8 @@ function routesFor({ toAdvertise }: FrrNeighbor, prefixes: readonly Prefix[]): R
       .filter(namesIt(prefix))
       .flatMap(({ community }) => (community ? [community] : []))
       .sort(compareCommunities),
-    localPref: withLocalPref.find(namesIt(prefix))?.localPref ?? 0,
+    // Clients in Go leave the value 0 out.
+    localPref: withLocalPref.filter(namesIt(prefix)).map(({ localPref = 0 }) => localPref)[0],
+    importedFrom: imported.get(prefix.text),
   }))
 }

@@ -63,9 +63,10 @@ function* asnDifference(a: Peer, b: Peer): Generator<Difference> {
   if (!isMode || kinds[0] !== kinds[1]) yield { field: 'AS number', own, others }
 }
 
+/** The value 0 gives way to any other. */
 function* preferenceDifferences(a: ResolvedSession, b: ResolvedSession): Generator<Difference> {
   const known = new Map(b.routes.map(({ prefix, localPref }) => [prefix.text, localPref]))
-  for (const { prefix, localPref } of a.routes) {
+  for (const { prefix, localPref = 0 } of a.routes) {
     const other = known.get(prefix.text) ?? 0
     if (localPref === 0 || other === 0 || other === localPref) continue
     yield { field: `localPref of ${prefix.text}`, own: localPref, others: other }

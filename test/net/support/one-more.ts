@@ -39,6 +39,5 @@ const withOneMore = (session: ResolvedSession): ResolvedSession => ({
   routes: oneMoreOn(sessionFamilies(session.peer)).map((text) => ({
     prefix: prefix(text),
     communities: [],
-    localPref: 0,
   })),
 })
