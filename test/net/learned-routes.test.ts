@@ -89,6 +89,12 @@ for (const version of await frrVersions()) {
       assert.equal(await node.sessions(), 1, 'the session of the BGPPeer goes on')
     })
 
+    test("learned routes stay when a network manager deletes the kernel's next hop objects", async () => {
+      assert.doesNotMatch(await node.netns.exec(['ip', 'route', 'show', 'proto', 'bgp']), /nhid/)
+      await node.netns.ip('nexthop flush')
+      assert.deepEqual(await node.learned(), [...HARMLESS].sort())
+    })
+
     test('a node that loses its label learns nothing, and keeps the session of the BGPPeer', async () => {
       const sessions = await node.sessions()
       await node.write('node.yaml', rack('b'))

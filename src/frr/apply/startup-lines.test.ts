@@ -29,7 +29,7 @@ class Talker {
       return [[...this.shown].join('\n'), 0]
     }
     if (line === 'show logging') return [`Stdout logging: ${this.stdout}\n`, 0]
-    if (!/^((no )?(log|debug)|hostname) /.test(line)) return ['', 0]
+    if (!/^((no )?(log|debug|zebra)|hostname) /.test(line)) return ['', 0]
     if (typeof this.rejects === 'string' ? line === this.rejects : this.rejects.test(line)) {
       this.rejections++
       return ['% Unknown command', 2]
@@ -44,7 +44,7 @@ class Talker {
       if (one.startsWith('hostname') && line.startsWith('hostname')) this.shown.delete(one)
     }
     if (line.startsWith('log stdout ')) this.stdout = line.replace('log stdout', 'level')
-    else if (line.startsWith('no ')) this.shown.delete(line.slice(3))
+    else if (line.startsWith('no debug ')) this.shown.delete(line.slice(3))
     else this.shown.add(line)
   }
 }
@@ -125,6 +125,15 @@ test('a daemon that was still starting gets its lines, even if the timer fires e
 })
 
 const HOUR_MS = 3_600_000
+
+test('zebra hears about next hop objects at once, while its other lines wait for mgmtd', async () => {
+  await using site = await Site.open({ startingMs: HOUR_MS })
+  const [mgmtd, zebra] = [await site.start('mgmtd'), await site.start('zebra')]
+  site.lines.follow(`${INFO}no zebra nexthop kernel enable\n`)
+  await site.lines.settled()
+  assert.deepEqual([mgmtd.commands, zebra.commands], [[], ['no zebra nexthop kernel enable']])
+})
+
 for (const [jump, jumpMs] of [
   ['back by an hour', -HOUR_MS],
   ['forwards by a week', 7 * 24 * HOUR_MS],

@@ -1,12 +1,12 @@
 // Brings running daemons to the lines of frr.conf that FRR itself reads only at its start: its defaults, its name,
-// how much it logs, and whether the default route leads to a router. Separate from apply.ts, because zebra, staticd and mgmtd have such
+// how much it logs, and how zebra treats next hops. Separate from apply.ts, because zebra, staticd and mgmtd have such
 // lines as well, and a daemon that hangs over them must not delay a route.
 import type { Logger } from 'pino'
 import { describe } from '../../net/describe.ts'
 import { LOADED_AFTER_MS, socketIdentity, socketOf } from '../daemons/daemons.ts'
 import { VTY_STATUS, Vty, type VtyReply } from '../daemons/vty.ts'
 import { LOGGING_DAEMONS, type LoggingDaemon, logCommands } from '../syntax/log-lines.ts'
-import { nexthopCommands } from '../syntax/nexthop-lines.ts'
+import { kernelLineIn, nexthopCommands } from '../syntax/nexthop-lines.ts'
 import { confForVersion, versionIn } from '../syntax/old-versions.ts'
 
 export interface StartupLinesOptions {
@@ -113,10 +113,12 @@ export class StartupLines implements AsyncDisposable {
       // vtysh fails to load frr.conf into an mgmtd that is busy with another change.
       const isManaged = MANAGED.includes(daemon)
       const mgmtdLoadedAt = isManaged ? await this.#loadedAt('mgmtd') : 0
-      if (mgmtdLoadedAt > performance.now()) return mgmtdLoadedAt
-      const commands = await this.#sendCommands(daemon, lines)
+      const isEarly = mgmtdLoadedAt > performance.now()
+      if (isEarly && daemon !== 'zebra') return mgmtdLoadedAt
+      const commands = await this.#sendCommands(daemon, lines, isEarly)
       this.#loggedErrors.delete(daemon)
       if (commands.length > 0) log.info({ op: 'frr', daemon, commands }, 'changed its settings')
+      if (isEarly) return mgmtdLoadedAt
       // vtysh may load an older frr.conf over them.
       const loadedAt = await this.#loadedAt(daemon)
       return loadedAt > performance.now() ? loadedAt : Number.POSITIVE_INFINITY
@@ -144,14 +146,17 @@ export class StartupLines implements AsyncDisposable {
   }
 
   /** Returns the commands it had to send. */
-  async #sendCommands(daemon: LoggingDaemon, lines: string): Promise<string[]> {
+  async #sendCommands(daemon: LoggingDaemon, lines: string, isEarly: boolean): Promise<string[]> {
     await using vty = await this.#open(daemon)
-    const commands = await missingCommands(vty, daemon, lines)
+    // The line about next hop objects must come before the first learned route, and mgmtd has no part in it.
+    const missing = async () =>
+      (await missingCommands(vty, daemon, lines)).filter((line) => !isEarly || kernelLineIn(line))
+    const commands = await missing()
     if (commands.length === 0) return []
     await ask(vty, 'configure terminal')
     for (const command of commands) await this.#tell(vty, daemon, command)
     await ask(vty, 'end')
-    const left = await missingCommands(vty, daemon, lines)
+    const left = await missing()
     if (left.length > 0)
       throw new Error(`${daemon} accepted ${left.join(', ')} but does not run it`)
     return commands
@@ -176,7 +181,7 @@ export class StartupLines implements AsyncDisposable {
 
 /** The lines of frr.conf that this file is about, and what old-versions.ts needs to add its own. */
 const STARTUP_LINES =
-  /^(?: *(?:no )?(?:frr defaults|hostname|log|debug|ip nht|ipv6 nht) .*|router bgp \d+ vrf .*|vrf .*\n(?: .*\n)*exit.*)\n/gm
+  /^(?: *(?:no )?(?:frr defaults|hostname|log|debug|ip nht|ipv6 nht|zebra nexthop) .*|.* extended-nexthop|router bgp \d+ vrf .*|vrf .*\n(?: .*\n)*exit.*)\n/gm
 
 async function missingCommands(vty: Vty, daemon: LoggingDaemon, lines: string): Promise<string[]> {
   const config = await ask(vty, 'show running-config')

@@ -4,6 +4,7 @@ import { nexthopCommands, type RunningNexthops } from './nexthop-lines.ts'
 
 const CONF = 'ip nht resolve-via-default\nipv6 nht resolve-via-default\n'
 const VRF = 'vrf red\n ip nht resolve-via-default\nexit-vrf\n'
+const OBJECTS = 'zebra nexthop kernel enable'
 const FRR_8: RunningNexthops = {
   config: 'frr version 8.4.4\n!\nno ip forwarding\n',
   ip: '\nVRF default:\n\nVRF red:\n',
@@ -39,6 +40,14 @@ for (const [name, conf, running, commands] of [
     `${CONF}no ip nht resolve-via-default\n`,
     { config: '', ip: shown('on'), ipv6: shown('on') },
     ['no ip nht resolve-via-default'],
+  ],
+  ['zebra starts with next hop objects', `no ${OBJECTS}\n`, FRR_8, [`no ${OBJECTS}`]],
+  ['zebra runs without them', `no ${OBJECTS}\n`, { ...FRR_8, config: `no ${OBJECTS}\n` }, []],
+  [
+    'a user wants them',
+    `no ${OBJECTS}\n${OBJECTS}\n`,
+    { ...FRR_8, config: `no ${OBJECTS}\n` },
+    [OBJECTS],
   ],
   ['a configuration that leaves it to the user', 'hostname n1\n', FRR_8, []],
 ] as const) {

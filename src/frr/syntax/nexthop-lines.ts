@@ -1,5 +1,6 @@
 // Pure. Whether zebra counts a router as reachable that only the default route leads to. bgpd does not even try
-// to connect to an unreachable one, so a session with a router in another network stays down.
+// to connect to an unreachable one, so a session with a router in another network stays down. Also whether zebra gives
+// the kernel next hop objects.
 
 export interface RunningNexthops {
   /** Output of zebra's `show running-config`. FRR 8 says it there only, and has it off by default. */
@@ -9,6 +10,18 @@ export interface RunningNexthops {
   readonly ipv6: string
 }
 
+const KERNEL_LINES = /^ *(no )?zebra nexthop kernel enable$/gm
+
+/** The line about next hop objects that counts: the last one. Empty when the configuration has none. */
+export const kernelLineIn = (conf: string): string => conf.match(KERNEL_LINES)?.at(-1)?.trim() ?? ''
+
+/** Installed routes stay as they are. zebra prints the line only when the setting is off. */
+function kernelCommands(conf: string, config: string): string[] {
+  const wanted = kernelLineIn(conf)
+  const runs = kernelLineIn(config) || 'zebra nexthop kernel enable'
+  return wanted === '' || wanted === runs ? [] : [wanted]
+}
+
 /** Commands that bring the running zebra to what `conf` says. They touch no session. */
 export function nexthopCommands(conf: string, running: RunningNexthops): string[] {
   const runs = new Map([
@@ -16,12 +29,13 @@ export function nexthopCommands(conf: string, running: RunningNexthops): string[
     ...shownIn('ip', running.ip),
     ...shownIn('ipv6', running.ipv6),
   ])
-  return [...settingsIn(conf)].flatMap(([place, isOn]) => {
+  const resolving = [...settingsIn(conf)].flatMap(([place, isOn]) => {
     if ((runs.get(place) ?? false) === isOn) return []
     const [line = '', vrf = ''] = place.split(' of ')
     const command = isOn ? line : `no ${line}`
     return vrf === 'default' ? [command] : [`vrf ${vrf}`, command, 'exit-vrf']
   })
+  return [...kernelCommands(conf, running.config), ...resolving]
 }
 
 const placeOf = (family: string, vrf: string): string =>

@@ -37,3 +37,11 @@ test('the version stands in what each daemon runs', () => {
   assert.equal(versionIn('\nCurrent configuration:\n!\nfrr version 10.7.1\n!\n'), '10.7.1')
   assert.equal(versionIn('hostname n1\n'), undefined)
 })
+
+test('before FRR 10.7, IPv4 routes with IPv6 next hops keep their next hop objects', () => {
+  const plain = 'no zebra nexthop kernel enable\n'
+  const extended = `${plain} neighbor 2001:db8::1 capability extended-nexthop\n`
+  assert.equal(confForVersion(extended, '10.3'), extended.slice('no '.length))
+  assert.equal(confForVersion(extended, '10.7.1'), extended)
+  assert.equal(confForVersion(plain, '10.3'), plain)
+})

@@ -14,16 +14,21 @@ export function isOlderThan(version: string | undefined, other: string): boolean
   return (differences.find((difference) => difference !== 0) ?? 0) < 0
 }
 
-/** Whether `confForVersion` adds anything. */
-export const hasOwnLines = (version: string | undefined): boolean => isOlderThan(version, '9.1')
+/** Whether `confForVersion` may change anything. */
+export const hasOwnLines = (version: string | undefined): boolean => isOlderThan(version, '10.7')
 
 export function confForVersion(conf: string, version: string | undefined): string {
   let text = conf
   // These give their daemons /dev/null as stdout, so a host without this line has no log of FRR.
   if (isOlderThan(version, '9')) text = text.replace(/^log stdout (\w+)$/m, '$&\nlog syslog $1')
   // These have the setting off in each VRF, and the line at the top counts for the default VRF only.
-  if (hasOwnLines(version)) {
+  if (isOlderThan(version, '9.1')) {
     text = text.replace(/^ipv6 nht resolve-via-default$/m, (line) => line + vrfLines(conf))
+  }
+  // Without next hop objects, these reach the IPv6 next hop of an IPv4 route only if it sends router advertisements.
+  // An unnumbered neighbor does, and needs no such line.
+  if (hasOwnLines(version) && conf.includes(' extended-nexthop\n')) {
+    text = text.replace(/^no (zebra nexthop kernel enable)$/m, '$1')
   }
   return text
 }
