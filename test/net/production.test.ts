@@ -102,6 +102,16 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
     await routersUse(site, ALL)
   })
 
+  test('both routers prefer other nodes to one that is about to stop', async () => {
+    const frr = site.nodes.get('n2')!
+    // The speaker reverts the line after some seconds.
+    await eventually(async () => {
+      await frr.vtysh('configure terminal', 'bgp graceful-shutdown')
+      for (const router of ROUTERS) assert.deepEqual(await spreadAt(site, router), ['n1', 'n3'])
+    }, PATIENCE_MS)
+    await frr.vtysh('configure terminal', 'no bgp graceful-shutdown')
+  })
+
   test('a node falls silent: BFD removes its routes at both routers, and they come back', (t) =>
     withoutNode(t, site, 'n2'))
 

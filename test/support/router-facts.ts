@@ -13,6 +13,8 @@ export interface RouterFacts {
   readonly length: string
   /** For example `64512:1100 → 200`: a community and the local preference that it sets. */
   readonly communities: readonly string[]
+  /** A route with 65535:0 gets the local preference 0. */
+  readonly avoidsLeaving: boolean
   readonly limit: string
   readonly paths: string
   /** Receive interval, transmit interval and multiplier. */
@@ -64,7 +66,10 @@ function readCommon(text: string) {
     /^ip prefix-list SERVICES seq 10 permit (\S+) ge (\d+)$/,
   )
   // One clause of a route map: the community list that it matches, and the local preference.
-  const clauses = all(text, /^ match community (\S+)\n(?: match .*\n)? set local-preference (\d+)$/)
+  const clauses = all(
+    text,
+    /^ match community (\S+)\n(?: match .*\n)? set local-preference ([1-9]\d*)$/,
+  )
   return {
     asn: one(text, /^router bgp (\d+)$/),
     nodeAsn: one(text, /^ neighbor NODES remote-as (\d+)$/),
@@ -101,6 +106,8 @@ function readFrr(text: string) {
       one(text, /^ {2}detect-multiplier (\d+)$/),
     ],
     isPassive: contains(text, /^ neighbor NODES passive$/),
+    // FRR needs no rule for it.
+    avoidsLeaving: true,
   }
 }
 
@@ -116,6 +123,11 @@ function readCisco(text: string) {
     address,
     bfd: contains(text, /^ neighbor NODES fall-over bfd$/) ? [receive, transmit, multiplier] : [],
     isPassive: contains(text, /^ neighbor NODES transport connection-mode passive$/),
+    avoidsLeaving:
+      contains(text, /^route-map FROM-NODES permit 5\n.*\n.* LEAVING\n set local-preference 0$/) &&
+      all(text, /VIA-\w+ permit (\S+)$/).every(([value]) =>
+        text.includes(`LEAVING permit ${value} 65535:0`),
+      ),
   }
 }
 
@@ -132,9 +144,10 @@ function readBird(text: string): RouterFacts {
     length,
     nodeAsn: [...new Set(neighbors.map(([, , as]) => as))].join(),
     nodes: neighbors.map(([name, neighbor]) => `${neighbor} ${name}`),
-    communities: all(text, /if \((\d+), (\d+)\) ~ bgp_community then bgp_local_pref = (\d+);/).map(
-      ([high, low, preference]) => `${high}:${low} → ${preference}`,
-    ),
+    communities: all(
+      text,
+      /if \((\d+), (\d+)\) ~ bgp_community then bgp_local_pref = ([1-9]\d*);/,
+    ).map(([high, low, preference]) => `${high}:${low} → ${preference}`),
     limit: one(text, /^ {4}import limit (\d+) action block;$/),
     paths: one(text, /^ {2}merge paths limit (\d+);$/),
     bfd: contains(text, /^ {2}bfd on;$/)
@@ -148,6 +161,7 @@ function readBird(text: string): RouterFacts {
     hold: one(text, /^ {2}hold time (\d+);$/),
     password: one(text, /^ {2}password "(\S+)";$/),
     isPassive: contains(text, /^ {2}passive on;$/),
+    avoidsLeaving: text.includes('if (65535, 0) ~ bgp_community then bgp_local_pref = 0;'),
     exportsNothing:
       contains(text, /^ {4}export none;$/) && contains(text, /^ {4}import filter from_nodes;$/),
   }
@@ -196,6 +210,8 @@ function readVyos(text: string): RouterFacts {
     hold: value(`${bgp} timers holdtime`),
     password: value(`${group} password`),
     isPassive: has(`${group} passive`),
+    // VyOS runs FRR.
+    avoidsLeaving: true,
     exportsNothing:
       has(`${policy} route-map TO-NODES rule 10 action deny`) &&
       has(`${group} address-family ipv4-unicast route-map export TO-NODES`) &&
