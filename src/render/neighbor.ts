@@ -37,6 +37,9 @@ export function buildNeighbor(peer: Session, unlearned: Unlearned): BgpNeighbor 
   const shownAsn = peer.localASN ?? peer.myASN
   const isInternal =
     peer.dynamicASN === 'internal' || (!peer.dynamicASN && peer.peerASN === shownAsn)
+  // A session within one AS has no hop limit, also when `localASN` makes it an external one. But the line would turn
+  // single-hop BFD into multihop BFD, which a router on the link does not answer.
+  const mayBeFar = peer.ebgpMultiHop || (peer.peerASN === peer.myASN && !peer.bfd)
   const families = sessionFamilies(peer)
   return {
     id: peer.vrf ? `${name}-${peer.vrf}` : name,
@@ -45,7 +48,7 @@ export function buildNeighbor(peer: Session, unlearned: Unlearned): BgpNeighbor 
     localAs: peer.localASN === peer.myASN ? undefined : peer.localASN,
     isInternal,
     families,
-    allowMultihop: peer.ebgpMultiHop && !isInternal && peer.peerAddress !== undefined,
+    allowMultihop: mayBeFar && !isInternal && peer.peerAddress !== undefined,
     connectSeconds: peer.connectTime ?? CONNECT_SECONDS,
     disableConnectedCheck:
       peer.peerAddress?.family === 6 && !isInternal && !peer.ebgpMultiHop && families.length === 1,

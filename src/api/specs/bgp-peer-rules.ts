@@ -10,6 +10,7 @@ import { isGivenInCel, type ObjectRule, type ShownValue } from '../fields/rules.
 export interface PeerFields {
   readonly myASN: number
   readonly peerASN?: number | undefined
+  readonly localASN?: number | undefined
   readonly dynamicASN?: string | undefined
   readonly peerAddress?: string | undefined
   readonly interface?: string | undefined
@@ -139,6 +140,15 @@ const TIMER_RULES: readonly PeerRule[] = [
 
 const familyOf = (text = '') => parseAddress(text)?.family
 
+/** For v1beta1. Only for a written AS number, like MetalLB: with `dynamicASN: internal` the field has no effect. */
+export const MULTIHOP_RULE: PeerRule = {
+  code: 'multihop-ibgp',
+  at: 'ebgpMultiHop',
+  message: 'ebgpMultiHop is for a neighbour of another AS',
+  cel: '!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN',
+  holds: ({ ebgpMultiHop, peerASN, myASN }) => !ebgpMultiHop || peerASN !== myASN,
+}
+
 /** For both versions. */
 export const SHARED_PEER_RULES: readonly PeerRule[] = [
   {
@@ -147,14 +157,6 @@ export const SHARED_PEER_RULES: readonly PeerRule[] = [
     message: 'local ASN is missing: myASN must not be 0',
     cel: 'self.myASN != 0',
     holds: ({ myASN }) => myASN !== 0,
-  },
-  {
-    // Only for a written AS number, like MetalLB: with `dynamicASN: internal` the field has no effect.
-    code: 'multihop-ibgp',
-    at: 'ebgpMultiHop',
-    message: 'ebgpMultiHop is for a neighbour of another AS',
-    cel: '!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN',
-    holds: ({ ebgpMultiHop, peerASN, myASN }) => !ebgpMultiHop || peerASN !== myASN,
   },
   {
     code: 'invalid-router-id',
@@ -180,6 +182,12 @@ export const SHARED_PEER_RULES: readonly PeerRule[] = [
 
 /** For v1beta2 only: each involves a field that v1beta1 lacks. */
 export const PEER_RULES: readonly PeerRule[] = [
+  {
+    // Another `localASN` makes the session an external one.
+    ...MULTIHOP_RULE,
+    cel: `${MULTIHOP_RULE.cel} || (has(self.localASN) && self.localASN != self.myASN)`,
+    holds: (peer) => MULTIHOP_RULE.holds(peer) || (peer.localASN ?? peer.myASN) !== peer.myASN,
+  },
   {
     code: 'missing-peer-asn',
     at: 'peerASN',

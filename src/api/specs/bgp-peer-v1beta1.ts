@@ -4,7 +4,7 @@ import { parseDuration } from '../fields/duration.ts'
 import { asn, duration } from '../fields/fields.ts'
 import { celRuleOf } from '../fields/rules.ts'
 import { BgpPeerSpec } from './bgp-peer.ts'
-import { SHARED_PEER_RULES } from './bgp-peer-rules.ts'
+import { MULTIHOP_RULE, SHARED_PEER_RULES } from './bgp-peer-rules.ts'
 
 const LegacySelector = z.strictObject({
   matchLabels: z
@@ -50,7 +50,7 @@ export const V1BETA1_FIELDS: readonly string[] = Object.keys(Fields.shape)
 
 /** The text before conversion. The API server checks only the rules that both versions share. */
 export const WrittenBgpPeerV1Beta1 = Fields.meta({
-  'x-kubernetes-validations': SHARED_PEER_RULES.map(celRuleOf),
+  'x-kubernetes-validations': [...SHARED_PEER_RULES, MULTIHOP_RULE].map(celRuleOf),
 })
 export type WrittenBgpPeerV1Beta1 = z.output<typeof WrittenBgpPeerV1Beta1>
 

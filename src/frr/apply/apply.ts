@@ -18,8 +18,9 @@ import { withoutCommonRoutes } from '../diff/common-routes.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
+import { readSessions } from '../sessions/parse.ts'
 import { sendSessionStart } from '../sessions/session-restart.ts'
-import type { SessionPlace } from '../sessions/sessions.ts'
+import type { BgpSession, SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import {
   type ConfigTree,
@@ -174,6 +175,10 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   async routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>> {
     const summary = await this.#summary()
     return routerIdsInUse(await this.stored(), summary)
+  }
+
+  async sessions(): Promise<readonly BgpSession[]> {
+    return readSessions(await this.#summary())
   }
 
   #summary(): Promise<string> {

@@ -1,5 +1,6 @@
 // Sends FRR one model: chooses router IDs and class numbers that fit what FRR runs, renders the text, and reports the result.
 // Separate from frr-driver.ts, which decides what to send after a rejection.
+import { memoize } from '../../config/incremental/memoize.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
 import type { ConfSession } from '../../frr/apply/drift.ts'
@@ -18,6 +19,7 @@ import { numberClasses } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import { renderFrrConf } from '../../render/templates.ts'
 import type { FrrReload } from '../../report/process-status.ts'
+import { findOneHopSessions, keepOneHop, type SessionLook } from './one-hop-sessions.ts'
 import type { FrrRejection } from './rejection-problems.ts'
 import { type RenderedModel, renderModel, shortChange } from './short-change.ts'
 import { StableRouterIds } from './stable-router-ids.ts'
@@ -34,6 +36,8 @@ export interface FrrEdge {
   storedSessions(): Promise<readonly ConfSession[]>
   /** The BGP identifiers that FRR uses now, by VRF. */
   routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>>
+  /** Empty while bgpd is away. */
+  sessions?(): Promise<readonly SessionLook[]>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */
   startSession(place: SessionPlace): Promise<boolean>
   /** A daemon of FRR was started or restarted. */
@@ -62,6 +66,9 @@ export class ConfSender {
   readonly #routerIds: StableRouterIds
   /** Numbers of the route classes that FRR runs. Unknown at the start and after FRR may have changed. */
   #numbers: ReadonlyMap<string, number> | undefined
+  /** Read together with the numbers. */
+  #oneHop: ReadonlySet<string> = new Set()
+  readonly #keepOneHop = memoize(keepOneHop)
   /** The configuration that FRR took last. When FRR no longer runs it, another program changed it, or FRR restarted. */
   #taken: TakenConf | undefined
   /** The last configuration, if FRR rejected it. The same text is not sent again. */
@@ -114,7 +121,7 @@ export class ConfSender {
     // A change of FRR clears the field during any `await`.
     const known = (this.#numbers ??= await this.#numbersFor(planned))
     if (!known) return 'absent'
-    const model = await this.#routerIds.giveTo(planned, {
+    const model = await this.#routerIds.giveTo(this.#keepOneHop(planned, this.#oneHop), {
       inUse: () => this.#options.frr.routerIds(),
       isTaken: (id) => hasOtherNode(world, id),
     })
@@ -163,6 +170,7 @@ export class ConfSender {
       const running = await this.#options.frr.running()
       this.#isAbsent = false
       this.#announcedBefore ??= observePrefixes(running)
+      this.#oneHop = findOneHopSessions(running, (await this.#options.frr.sessions?.()) ?? [])
       const numbers = adoptNumberedClasses(running, () =>
         parseTree(renderFrrConf(wanted, numberClasses(wanted))),
       )

@@ -63,6 +63,7 @@ class PickyFrr implements FrrEdge {
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
+  sessions: NonNullable<FrrEdge['sessions']> = async () => []
 
   on(_event: 'change', listener: () => void): void {
     this.#listeners.push(listener)
@@ -609,3 +610,23 @@ test('a metric counts the lines that the speaker restores in FRR, not the ones t
   assert.equal(await undone(), '1')
   assert.equal(lines.filter((line) => line.includes('corrected')).length, 1)
 })
+
+for (const [name, isUp, spec, isMultihop] of [
+  ['a session that is down gets more hops', false, {}, true],
+  ['a session that is up with one hop stays as it is', true, {}, false],
+  ['ebgpMultiHop counts also for a session that is up', true, { ebgpMultiHop: true }, true],
+  ['BFD stays single-hop', false, { bfdProfile: 'fast' }, false],
+] as const) {
+  test(`localASN for a router of the same AS: ${name}`, async () => {
+    const { frr, apply } = start()
+    const settings = { peerASN: 64500, localASN: 64520 }
+    const given = (more: object) =>
+      world([...objects(peer('rr', { ...settings, ...more })), bfdProfile('fast')])
+    await apply(given({}))
+    frr.text = frr.text.replace(/.*ebgp-multihop.*\n/, '')
+    frr.sessions = async () => [{ vrf: 'default', peer: '10.0.0.1', isUp }]
+    frr.restart()
+    await apply(given(spec))
+    assert.equal(frr.text.includes('neighbor 10.0.0.1 ebgp-multihop 255'), isMultihop)
+  })
+}

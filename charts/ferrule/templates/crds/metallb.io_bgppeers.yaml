@@ -140,9 +140,6 @@ spec:
                 - message: "local ASN is missing: myASN must not be 0"
                   rule: self.myASN != 0
                   fieldPath: .myASN
-                - message: ebgpMultiHop is for a neighbour of another AS
-                  rule: "!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN"
-                  fieldPath: .ebgpMultiHop
                 - message: 'invalid router ID: "…" is not an IPv4 address'
                   messageExpression: "'invalid router ID: \"' + self.routerID + '\" is not an IPv4 address'"
                   rule: "!(has(self.routerID) && self.routerID != '') ||
@@ -202,6 +199,9 @@ spec:
                     || duration(self.keepaliveTime) + duration(self.keepaliveTime) +
                     duration(self.keepaliveTime) < duration('65536s')
                   fieldPath: .keepaliveTime
+                - message: ebgpMultiHop is for a neighbour of another AS
+                  rule: "!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN"
+                  fieldPath: .ebgpMultiHop
             status:
               description: What was observed.
               type: object
@@ -408,9 +408,6 @@ spec:
                 - message: "local ASN is missing: myASN must not be 0"
                   rule: self.myASN != 0
                   fieldPath: .myASN
-                - message: ebgpMultiHop is for a neighbour of another AS
-                  rule: "!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN"
-                  fieldPath: .ebgpMultiHop
                 - message: 'invalid router ID: "…" is not an IPv4 address'
                   messageExpression: "'invalid router ID: \"' + self.routerID + '\" is not an IPv4 address'"
                   rule: "!(has(self.routerID) && self.routerID != '') ||
@@ -470,6 +467,10 @@ spec:
                     || duration(self.keepaliveTime) + duration(self.keepaliveTime) +
                     duration(self.keepaliveTime) < duration('65536s')
                   fieldPath: .keepaliveTime
+                - message: ebgpMultiHop is for a neighbour of another AS
+                  rule: "!has(self.ebgpMultiHop) || !self.ebgpMultiHop || !has(self.peerASN) || self.peerASN != self.myASN ||
+                    (has(self.localASN) && self.localASN != self.myASN)"
+                  fieldPath: .ebgpMultiHop
                 - message: set peerASN or dynamicASN
                   rule: (has(self.peerASN) && self.peerASN != 0) || has(self.dynamicASN)
                   fieldPath: .peerASN
