@@ -6,15 +6,15 @@ import { join } from 'node:path'
 import type { FrrConfiguration } from '../api/kinds.ts'
 import { isOfMetalLB } from '../config/frr-configurations/resolve.ts'
 import { compareProblems, type Problem, printRef, problemAt, refKey } from '../config/problem.ts'
+import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
-import { checkSyntax } from '../frr/daemons/vtysh.ts'
+import { problemsOfGrammar } from '../frr/daemons/grammar-problems.ts'
 import { readObjects } from '../inspect/asked-world.ts'
 import { folderChanges } from '../inspect/folder-changes.ts'
 import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
 import { remarksOnServices } from '../inspect/service-remarks.ts'
 import type { ObjectChange } from '../kube/source.ts'
-import { describe } from '../net/describe.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { booleanFlag, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
@@ -93,14 +93,13 @@ async function again(
 }
 
 async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
-  const { namespace } = flags
   const read = await readObjects(flags, { component: 'controller', signal })
   const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
   snapshot.update(read.changes, read.problems)
   const world = snapshot.world(0)
   const findings = [
     ...world.problems,
-    ...(await problemsOfExtras(world.config.extras, namespace)),
+    ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),
     ...(world.remarks?.() ?? []),
     ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),
     ...remarksOnServices(world, planController(world).decisions),
@@ -141,20 +140,20 @@ const misnamedFiles = (dir: string): Problem[] =>
       return { ...problemAt(ref, '', 'other-file', message), severity: 'note' }
     })
 
-/** Users can write lines for FRR themselves. Only FRR knows its grammar, so this asks its vtysh. */
-async function problemsOfExtras(extras: string, namespace: string): Promise<Problem[]> {
-  if (extras === '') return []
-  const ref = { kind: 'ConfigMap', namespace, name: 'bgpextras' }
-  try {
-    const wrong = await checkSyntax(extras, { runDir: '/var/run/frr' })
-    return wrong.map(({ line, text }) =>
-      problemAt(ref, `data.extras line ${line}`, 'frr-syntax', `FRR refuses the line: ${text}`),
-    )
-  } catch (error) {
-    // Without FRR on this machine these lines stay unchecked. The speaker reports them if FRR rejects them.
-    warn(`not checked: the lines of ${printRef(ref)} (${describe(error)})`)
-    return []
+/** Only FRR knows its grammar, so this asks its vtysh. A line that breaks a rule is named once. */
+async function problemsOfTexts(
+  texts: readonly WrittenText[],
+  { problems }: World,
+): Promise<Problem[]> {
+  const placeOf = (problem: Problem) => `${refKey(problem)} ${problem.path}`
+  const named = new Set(problems.map(placeOf))
+  const found: Problem[] = []
+  // Generators write the same text for many nodes.
+  for (const same of Map.groupBy(texts, ({ ref, text }) => ref.kind + text).values()) {
+    const verdict = await problemsOfGrammar(same[0]!)
+    found.push(...same.flatMap(({ ref }) => verdict.map((problem) => ({ ...problem, ...ref }))))
   }
+  return found.filter((problem) => !named.has(placeOf(problem)))
 }
 
 function printJson(findings: readonly Problem[]): string {

@@ -20,6 +20,7 @@ import type { PeerDraft } from './peers.ts'
 import type { PoolDraft } from './pools.ts'
 import {
   compareText,
+  isOfRawText,
   type ObjectRef,
   type Problem,
   problemAt,
@@ -74,7 +75,9 @@ export function withForce(
       problem.namespace === homeNamespaceOf(kind, namespaces) && path !== 'metadata.name'
     const inForce = isOwn ? accepted[kind as OwnKind]?.get(name) : undefined
     if (!inForce) return problem
-    if (isPartly(inForce.draft)) return { ...problem, isPartlyInForce: true }
+    // A raw text gives way alone.
+    if (isOfRawText(problem) || isPartly(inForce.draft))
+      return { ...problem, isPartlyInForce: true }
     return { ...problem, message: message + IN_FORCE, isInForce: true }
   })
 }

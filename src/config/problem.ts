@@ -37,6 +37,9 @@ export function problemAt(ref: ObjectRef, path: string, code: string, message: s
   return { kind: ref.kind, namespace: ref.namespace, name: ref.name, path, code, message }
 }
 
+/** The rules of `raw-text` have such codes. */
+export const isOfRawText = ({ code }: Problem): boolean => code.startsWith('raw-')
+
 /** Sorts by object, then by field, so that equal sets of problems print equally. */
 export function compareProblems(a: Problem, b: Problem): number {
   return (

@@ -9,7 +9,6 @@ import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
 import { didYouMean, nearest } from './nearest.ts'
 import {
   type ConfigObjects,
-  extrasOf,
   homeNamespaceOf,
   isInNamespace,
   nodeSelectorsOf,
@@ -18,10 +17,12 @@ import {
   refOfKind,
 } from './objects.ts'
 import { compareProblems, type Problem, type Severity } from './problem.ts'
+import { problemsOfReferences } from './raw-text/references.ts'
+import { writtenTexts } from './raw-text/texts.ts'
 
 type Remark = Pick<Problem, 'path' | 'code' | 'message'> & { readonly severity: Severity }
 
-/** Sorted by object and field. */
+/** Sorted by object and field. An entry without severity is about a raw text that FRR will reject. */
 export function remarksOn(objects: ConfigObjects): Problem[] {
   const known = knownObjects(objects)
   const remarksOfKind = <Kind extends OwnKind>(kind: Kind): Problem[] =>
@@ -31,7 +32,9 @@ export function remarksOn(objects: ConfigObjects): Problem[] {
         ...remark,
       })),
     )
-  return OWN_KINDS.flatMap(remarksOfKind).sort(compareProblems)
+  return [...OWN_KINDS.flatMap(remarksOfKind), ...problemsOfReferences(objects)].sort(
+    compareProblems,
+  )
 }
 
 function remarksOnPart(object: FrrConfiguration): Remark[] {
@@ -82,8 +85,8 @@ const unreachableNeighbors = ({ spec }: FrrConfiguration, known: KnownObjects): 
   )
 
 function neighborsWithLink(objects: ConfigObjects): Set<string> {
-  const raw = ownObjects(objects, 'FRRConfiguration').map(({ spec }) => spec.raw.rawConfig)
-  const lines = [extrasOf(objects), ...raw].join('\n').matchAll(/neighbor +(\S+) +interface /g)
+  const texts = writtenTexts(objects).map(({ text }) => text)
+  const lines = texts.join('\n').matchAll(/neighbor +(\S+) +interface /g)
   return new Set(lines.flatMap(([, name = '']) => [parseAddress(name)?.text ?? name]))
 }
 

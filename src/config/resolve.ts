@@ -15,7 +15,11 @@ import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
-import { resolveFrrConfiguration, withoutObjectsOfMetalLB } from './frr-configurations/resolve.ts'
+import {
+  resolveFrrConfiguration,
+  sessionsOfFrrConfiguration,
+  withoutObjectsOfMetalLB,
+} from './frr-configurations/resolve.ts'
 import { keepIdentity } from './incremental/same.ts'
 import {
   type ConfigObjects,
@@ -28,6 +32,8 @@ import {
 import { resolvePeer } from './peers.ts'
 import { type PoolDraft, resolveLegacyPool, resolvePool } from './pools.ts'
 import { compareProblems, compareText, type Problem, problemAt, refKey } from './problem.ts'
+import { faultsOfText, outboundMapOf } from './raw-text/rules.ts'
+import { problemsOfLines, writtenTexts } from './raw-text/texts.ts'
 import {
   addAd,
   addPart,
@@ -65,8 +71,14 @@ export function resolveConfig(written: ConfigObjects, previous?: Accepted): Reso
   // A rejected object was compared only with the objects admitted before it. Compare it with all objects in
   // service too, so that its problems are complete and the next call reports the same.
   const last = first.problems.length > 0 ? admitAll(objects, first.accepted) : first
-  const config = assemble(last, resolveExtras(objects, previous), previous?.config)
-  const problems = [...(objects.rejected ?? []), ...wrongNamespaces(objects), ...last.problems]
+  const extras = admitTexts(last, resolveExtras(objects, previous), previous)
+  const config = assemble(last, extras, previous?.config)
+  const problems = [
+    ...(objects.rejected ?? []),
+    ...wrongNamespaces(objects),
+    ...last.problems,
+    ...problemsOfTexts(last, objects),
+  ]
   return {
     config,
     problems: withNodeSelectors(problems, objects, last.accepted).sort(compareProblems),
@@ -78,7 +90,7 @@ export function resolveConfig(written: ConfigObjects, previous?: Accepted): Reso
 export function acceptAll(objects: ConfigObjects): Accepted {
   const [previous, accepted] = [noAcceptedObjects(), noAcceptedObjects()]
   const round = runRound({ objects, previous, setAside: new Map(), isSettled: true, accepted })
-  return { objects: accepted, config: assemble(round, extrasOf(objects)) }
+  return { objects: accepted, config: assemble(round, admitTexts(round, extrasOf(objects))) }
 }
 
 export interface NodeAdmission
@@ -103,7 +115,7 @@ export function readmit(
     readmissionCandidates(replacements),
     [{ name: node, labels: labelsOfNode(nodes, node) }],
   )
-  const config = assemble(round, extras, inForce.config)
+  const config = assemble(round, admitTexts(round, extras), inForce.config)
   // The peers of a profile that is left out must not bring it back.
   const isServed = ({ name }: BfdProfile) =>
     accepted.BFDProfile.has(name) ||
@@ -226,6 +238,38 @@ function editsToSetAside(
   // aside the profile alone.
   if (profileEdits.size > 0) return profileEdits
   return new Map(admissions.flatMap((admission) => [...admission.displaced]))
+}
+
+/**
+ * Replaces each raw text that breaks a rule by its last accepted version, or by none; the rest of a FRRConfiguration counts. This
+ * follows the round, because the peers in service decide which route-maps are Ferrule's. So a new peer may end an old text.
+ * Returns the text of `bgpextras`.
+ */
+function admitTexts(round: RoundResult, extras: string, previous?: Accepted): string {
+  const { served, accepted } = round
+  const maps = outboundMapsOf(round)
+  const isValid = (text: string) => faultsOfText(text, maps).length === 0
+  for (const [name, { object, draft }] of accepted.FRRConfiguration) {
+    if (isValid(draft.raw.text)) continue
+    const before = previous?.objects.FRRConfiguration.get(name)?.draft.raw
+    const raw = before && isValid(before.text) ? before : { priority: 0, text: '' }
+    const part = { ...draft, raw }
+    accepted.FRRConfiguration.set(name, { object, draft: part })
+    served.parts.set(name, part)
+  }
+  return [extras, previous?.config.extras ?? ''].find(isValid) ?? ''
+}
+
+function problemsOfTexts(round: RoundResult, objects: ConfigObjects): Problem[] {
+  const maps = outboundMapsOf(round)
+  return writtenTexts(objects).flatMap(({ ref, text }) =>
+    problemsOfLines(ref, faultsOfText(text, maps)),
+  )
+}
+
+function outboundMapsOf({ served: { peers, parts } }: RoundResult): ReadonlySet<string> {
+  const all = [...peers.values(), ...[...parts.values()].flatMap(sessionsOfFrrConfiguration)]
+  return new Set(all.map(({ peer }) => outboundMapOf(peer)))
 }
 
 /** A rejected ConfigMap leaves the extra configuration as it was. */
