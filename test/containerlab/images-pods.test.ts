@@ -114,6 +114,14 @@ suite('one container in a Pod', { skip: await skipWithoutNodes() }, () => {
     await assert.rejects(pod.exec('touch', '/app/x'), /Permission denied|Read-only/)
   })
 
+  test('the controller can ask vtysh about raw text', async () => {
+    await using pod = await startAlone(cluster, podWith('controller', IDLE))
+    const extras =
+      '{apiVersion: v1, kind: ConfigMap, metadata: {name: bgpextras, namespace: metallb-system}, data: {extras: router ospf}}'
+    const script = `cd /dev/shm && echo '${extras}' > a.yaml && ! ferrule check --objects . --namespace metallb-system`
+    assert.match(await pod.exec('sh', '-c', script), /FRR 10\S+ refuses the line: it is for ospfd/)
+  })
+
   test('Node is the first process, and runs with the settings that limit its memory', async () => {
     const args = ['standalone', '--objects=/app/manifests/samples/demo', '--port=0']
     await using pod = await startAlone(cluster, podWith('speaker', { args }))

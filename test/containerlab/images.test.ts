@@ -67,6 +67,26 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
     })
   }
 
+  test('ferrule has the vtysh of the image of FRR, and none of its daemons', async () => {
+    const versionIn = async (image: string) => {
+      const help = await docker.run([
+        'run',
+        '--rm',
+        '--network=none',
+        '--entrypoint=vtysh',
+        image,
+        '--help',
+      ])
+      return /version [\d.]+/.exec(help)![0]
+    }
+    assert.equal(await versionIn(images.ferrule), await versionIn(images.frr))
+    const files = await filesOf(docker, images.ferrule)
+    assert.deepEqual(
+      files.filter(({ path }) => /^(usr\/lib|etc)\/frr\//.test(path)),
+      [],
+    )
+  })
+
   test('FRR’s folders have the owners that the DaemonSet relies on', async () => {
     const files = new Map((await filesOf(docker, images.frr)).map((one) => [one.path, one.owner]))
     assert.equal(files.get('etc/frr/'), '0/101')

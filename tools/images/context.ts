@@ -20,6 +20,9 @@ interface Recipe {
   readonly needsBundle: boolean
 }
 
+/** They choose the version of FRR, also for the vtysh in Ferrule's own image. */
+const FRR_VERSION_FILES = ['images/frr/Dockerfile', 'images/frr/newest']
+
 export const RECIPES: Readonly<Record<ImageName, Recipe>> = {
   'ferrule-frr': {
     sources: ['images/debian/**', 'images/frr/**'],
@@ -30,11 +33,11 @@ export const RECIPES: Readonly<Record<ImageName, Recipe>> = {
     sources: [
       ...['images/debian/**', 'images/ferrule/**', 'src/**', 'bin/**', 'templates/**'],
       ...['manifests/**', 'package.json', 'package-lock.json', 'LICENSE', '.dockerignore'],
-      'tools/images/build.ts',
+      ...['tools/images/build.ts', ...FRR_VERSION_FILES],
     ],
     copies: [
       ...['images/debian', 'images/ferrule', 'bin', 'templates', 'manifests', 'package.json'],
-      ...['LICENSE', '.dockerignore'],
+      ...['LICENSE', '.dockerignore', ...FRR_VERSION_FILES],
     ],
     needsBundle: true,
   },
