@@ -4628,6 +4628,10 @@ spec:
               value: memberlist
             - name: METALLB_DEPLOYMENT
               value: controller
+            # The webhook rejects raw text that its own vtysh rejects. If the speakers run another image of FRR,
+            # name it here: the webhook then only warns, because that FRR may know other lines.
+            - name: FRR_IMAGE
+              value: ferrule-frr:dev
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
             # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals

@@ -67,6 +67,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     host: '',
     port: flags.webhookPort,
     tls,
+    frrImage: flags.frrImage,
     certDir: flags.disableCertRotation ? flags.certDir : undefined,
   }
   const serve =

@@ -7,7 +7,8 @@ import type { Log } from '../program/log.ts'
 import { Loop } from '../tasks/loop.ts'
 import type { ServingCertificate } from '../webhook/certs.ts'
 import { convert } from '../webhook/convert.ts'
-import { type AdmissionContext, reviewWrite } from '../webhook/review.ts'
+import { GrammarReview } from '../webhook/grammar-review.ts'
+import type { AdmissionContext } from '../webhook/review.ts'
 import { openWebhook, type Webhook } from '../webhook/server.ts'
 import type { TlsSettings } from '../webhook/tls-settings.ts'
 import {
@@ -29,6 +30,8 @@ export interface WebhookSettings {
   readonly host: string
   readonly port: number
   readonly tls: TlsSettings
+  /** The flag `--frr-image`. */
+  readonly frrImage?: string
   /** The time until every API server knows a new authority. */
   readonly heardMs?: number
 }
@@ -141,11 +144,12 @@ export class WebhookRunner implements AsyncDisposable {
 
   async #open(certificate: ServingCertificate): Promise<Webhook> {
     const { settings, admissionContext, log } = this.#options
-    const { host, port, tls } = settings
+    const { host, port, tls, frrImage = '' } = settings
+    const grammar = new GrammarReview(frrImage)
     const webhook = await openWebhook(
       { host, port, tls, certificate },
       {
-        review: (body) => reviewWrite(body, admissionContext()),
+        review: (body) => grammar.review(body, admissionContext()),
         convert,
         onError: (error) =>
           log.error({ op: 'webhook', error }, 'an admission or conversion request failed'),

@@ -84,9 +84,11 @@ function edited(before: Json | undefined, edit: ObjectEdit, value: Json): Json |
 
 function withImage(container: JsonMap, { pullPolicy, ...setting }: ImageSetting): JsonMap {
   const given = Object.fromEntries(Object.entries(setting).filter(([, value]) => value))
+  const written = String(container.image ?? container.value)
   // The digest in the manifest belongs to another image, so a new repository or tag drops it.
-  const { digest: _, ...before } = parseImage(String(container.image))
-  const image = isEmptyValue(given) ? container.image! : printImage({ ...before, ...given })
+  const { digest: _, ...before } = parseImage(written)
+  const image = isEmptyValue(given) ? written : printImage({ ...before, ...given })
+  if ('value' in container) return { ...container, value: image }
   return { ...container, image, ...(pullPolicy && { imagePullPolicy: pullPolicy }) }
 }
 

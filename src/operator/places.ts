@@ -27,7 +27,7 @@ export type ObjectEdit =
   | { readonly do: 'insert'; readonly at: Spot; readonly as: (value: string) => Json }
   /** Removes the value at the spot when the setting is empty, or when it equals `unless`. */
   | { readonly do: 'keep'; readonly at: Spot; readonly unless?: string }
-  /** Sets image and pull policy of a container. */
+  /** Sets image and pull policy of a container, or the image as the value of an environment variable. */
   | { readonly do: 'image'; readonly at: Spot }
 
 export const spot = (object: string, ...path: PathStep[]): Spot => ({ object, path })

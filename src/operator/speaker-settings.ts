@@ -158,7 +158,11 @@ export const speakerSettings = {
     image: setting(ImageSetting, {
       about: 'Image of FRR.',
       initial: defaultImage('ferrule-frr'),
-      edits: [imageAt(FRR_CONTAINER), imageAt(CP_FRR_FILES)],
+      edits: [
+        imageAt(FRR_CONTAINER),
+        imageAt(CP_FRR_FILES),
+        imageAt(within(CONTAINER.controller, 'env', itemNamed('FRR_IMAGE'))),
+      ],
     }),
     resources: setting(ResourceRequirements, {
       about: 'Resources of the container frr.',

@@ -209,6 +209,11 @@ export const webhookFlags = {
       value: 'NAME',
     },
   ),
+  frrImage: textFlag(
+    "Image of FRR in the speakers' Pods. If its name is ferrule-frr, the webhook rejects raw text that the vtysh of this image rejects. Otherwise it only warns.",
+    '',
+    { value: 'IMAGE', env: 'FRR_IMAGE' },
+  ),
   disableCertRotation: booleanFlag(
     'Use a certificate that another program makes. The controller reads it from --cert-dir, again when it changes, and writes neither the Secret nor any caBundle.',
   ),

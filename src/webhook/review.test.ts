@@ -554,3 +554,19 @@ test('both writes that move a range to another pool say what to do', () => {
   assert.deepEqual(edit(['192.0.2.128/25'], 0), ALLOWED)
   assert.deepEqual(edit(['192.0.2.128-192.0.3.9', '192.0.2.0/25'], 1), ALLOWED)
 })
+
+test('a raw text that breaks a rule is denied, and one that another object decides gives a warning', () => {
+  const text = (rawConfig: string) => ({ raw: { rawConfig } })
+  const cutting = create('FRRConfiguration', text('interface eth0\n shutdown'))
+  assertDenied(cutting, /^spec\.raw\.rawConfig line 2: an interface/)
+  const spec = text('router bgp\n neighbor 10.0.0.9 solo')
+  const early = create('FRRConfiguration', spec, peer('tor'))
+  assert.equal(early.allowed, true)
+  assert.match(String(early.warnings), /^spec\.raw\.rawConfig line 2: no BGPPeer/)
+  const own = build('FRRConfiguration', 'own', { spec })
+  const moved = { ...PEER, peerAddress: '10.0.0.8' }
+  const edit = update('BGPPeer', 'tor', moved, peer('tor', PEER), own)
+  assert.equal(edit.allowed, true)
+  assert.match(String(edit.warnings), /^FRRConfiguration metallb-system\/own .* line 2: no BGPPeer/)
+  assert.deepEqual(update('BGPPeer', 'tor', moved, peer('tor', moved), own), ALLOWED)
+})

@@ -8,6 +8,7 @@ import {
   type BgpAdvertisement,
   type BgpPeer,
   DESCRIPTORS,
+  type FrrConfiguration,
   type ObjectsByKind,
   type RawObject,
 } from '../api/kinds.ts'
@@ -19,7 +20,9 @@ import {
   type OwnKind,
 } from '../config/objects.ts'
 import { parseObject } from '../config/parse.ts'
-import type { Problem } from '../config/problem.ts'
+import { isOfRawText, type Problem, printProblem } from '../config/problem.ts'
+import { problemsOfReferences } from '../config/raw-text/references.ts'
+import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import { NOT_ANNOUNCED, remarksOn } from '../config/remarks.ts'
 import { type Accepted, resolveConfig } from '../config/resolve.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
@@ -78,6 +81,29 @@ export function reviewWrite(
   return { apiVersion, kind, response: { uid: request.uid, ...judge(request, context) } }
 }
 
+/** The raw text that an allowed write adds or changes. */
+export function newTextIn(body: unknown, objects: ConfigObjects): WrittenText | undefined {
+  const { request } = Review.parse(body)
+  if (request.kind.kind !== 'FRRConfiguration' || request.subResource) return undefined
+  if (rawConfigOf(request.object) === rawConfigOf(request.oldObject)) return undefined
+  const parsed = request.object && parseObject(named(request), objects.namespace)
+  if (!parsed || 'problems' in parsed) return undefined
+  const FRRConfiguration = [parsed.object as FrrConfiguration]
+  return writtenTexts({ ...objects, ConfigMap: [], FRRConfiguration })[0]
+}
+
+const rawConfigOf = (object: Request['object']): unknown =>
+  (object as { spec?: { raw?: { rawConfig?: unknown } } } | null)?.spec?.raw?.rawConfig
+
+/** Adds problems and warnings to a review that allows the write. */
+export function withProblems(review: AdmissionReview, found: readonly Problem[]): AdmissionReview {
+  const { uid, warnings = [] } = review.response
+  const problems = found.filter(({ severity }) => !severity).map(print)
+  const more = found.filter(({ severity }) => severity).map(print)
+  const judgement = problems.length > 0 ? denied(problems) : { allowed: true }
+  return { ...review, response: { uid, ...judgement, ...asWarnings([...warnings, ...more]) } }
+}
+
 function judge(request: Request, context: AdmissionContext): Judgement {
   const { group, kind } = request.kind
   if (!isOwnKind(kind) || group !== parseApiVersion(DESCRIPTORS[kind].apiVersion).group) {
@@ -122,7 +148,7 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   if (here.length > 0) {
     return { ...denied(here.map(print)), ...asWarnings([...warnings, ...adviceOnOverlap(here)]) }
   }
-  const remarks = warningsOn(object, kind, context.objects).map(print)
+  const remarks = warningsOn(object, kind, context.objects)
   return {
     allowed: true,
     ...asWarnings([
@@ -171,15 +197,23 @@ function problemsOf(
   ]
 }
 
-/** Names and selectors of the object that match nothing. Its advertisement may come after a pool. */
-const warningsOn = (object: AnyObject, kind: OwnKind, objects: ConfigObjects): Problem[] =>
-  remarksOn(replaced(objects, kind, object)).filter(
-    (problem) =>
-      problem.kind === kind &&
-      problem.name === object.metadata.name &&
-      problem.severity === 'warning' &&
-      problem.code !== NOT_ANNOUNCED,
+/**
+ * Names and selectors of the object that match nothing, and raw texts of other objects that this write breaks. The next write
+ * may correct each of them, and its advertisement may come after a pool.
+ */
+function warningsOn(object: AnyObject, kind: OwnKind, objects: ConfigObjects): string[] {
+  const after = replaced(objects, kind, object)
+  const isOwn = (problem: Problem) => problem.kind === kind && problem.name === object.metadata.name
+  const remarks = remarksOn(after).filter(
+    ({ severity, code }) => severity !== 'note' && code !== NOT_ANNOUNCED,
   )
+  const ofTexts = remarks.filter((problem) => !isOwn(problem) && isOfRawText(problem))
+  const before = new Set(ofTexts.length > 0 ? problemsOfReferences(objects).map(printProblem) : [])
+  return [
+    ...remarks.filter(isOwn).map(print),
+    ...ofTexts.map(printProblem).filter((sentence) => !before.has(sentence)),
+  ]
+}
 
 function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): ConfigObjects {
   const others = ((objects[kind] ?? []) as ObjectsByKind[OwnKind][]).filter(

@@ -16,7 +16,7 @@ import type { TlsSettings } from './tls-settings.ts'
 import { Turns } from './turns.ts'
 
 export interface WebhookHandlers {
-  readonly review: (body: unknown) => object | BadRequest
+  readonly review: (body: unknown) => object | BadRequest | Promise<object | BadRequest>
   readonly convert: (body: unknown) => object | BadRequest
   /** A handler threw, which is a bug in Ferrule. The API server gets status 500. */
   readonly onError: (error: unknown) => void
@@ -214,7 +214,7 @@ async function answer(
   if (valuesIn(body) > limits.values) return { status: 413, text: 'the body has too many values\n' }
   const value = parseJson(body.toString())
   if (value === undefined) return { status: 400, text: 'the body is not JSON\n' }
-  const result = isConvert ? handlers.convert(value) : handlers.review(value)
+  const result = isConvert ? handlers.convert(value) : await handlers.review(value)
   if ('rejected' in result) return { status: 400, text: `${result.rejected}\n` }
   return { status: 200, type: 'application/json', text: JSON.stringify(result) }
 }

@@ -268,9 +268,10 @@ function writeAppend(pending: PendingEdit, place: YamlPlace): void {
 function writeImage({ setting, tokens }: PendingEdit, container: unknown): void {
   assert(isMap(container))
   const value = valuePath(setting)
-  const image = container.get('image', true)
+  const image = container.get('image', true) ?? container.get('value', true)
   assert(isScalar(image))
   image.value = tokens.word(`{{ include "ferrule.image" (list . ${value}) | quote }}`)
+  if (container.has('value')) return
   const at = container.items.findIndex((pair) => keyText(pair) === 'image')
   const pullPolicy: TemplateLines = () => [
     `{{- with ${value}.pullPolicy }}`,

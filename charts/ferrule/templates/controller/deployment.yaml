@@ -137,6 +137,10 @@ spec:
               value: {{ .Values.speaker.secretName | default "memberlist" | quote }}
             - name: METALLB_DEPLOYMENT
               value: controller
+            # The webhook rejects raw text that its own vtysh rejects. If the speakers run another image of FRR,
+            # name it here: the webhook then only warns, because that FRR may know other lines.
+            - name: FRR_IMAGE
+              value: {{ include "ferrule.image" (list . .Values.speaker.frr.image) | quote }}
             {{- with (.Values.frrk8s).namespace }}
             - name: FRRK8S_NAMESPACE
               value: {{ . | quote }}
