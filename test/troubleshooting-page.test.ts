@@ -56,5 +56,6 @@ const UNNAMED = [
   'runbooks/FerruleFRRChangedByHand.md',
   'runbooks/FerruleNodeWithoutSessions.md',
   'runbooks/FerruleRoutesNotAnnounced.md',
+  'runbooks/FerruleRoutesNotPlanned.md',
   'runbooks/FerruleServicesPending.md',
 ]

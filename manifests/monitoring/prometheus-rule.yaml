@@ -181,6 +181,14 @@ spec:
               {{ $labels.pod }} should announce {{ $value }} prefixes to {{ $labels.peer }}. The session is
               up, but FRR sent fewer.
             runbook_url: docs/runbooks/FerruleRoutesNotAnnounced.md
+        - alert: FerruleRoutesNotPlanned
+          expr: ferrule_bgp_unplanned_prefixes > 0
+          for: 2m
+          labels: { severity: critical }
+          annotations:
+            summary: A router receives routes that are not meant for it
+            description: "{{ $labels.pod }} announces {{ $value }} prefixes to {{ $labels.peer }} against the plan."
+            runbook_url: docs/runbooks/FerruleRoutesNotPlanned.md
         - alert: FerruleBGPSessionFlapping
           expr: increase(ferrule_bgp_session_dropped_total[15m]) > 3
           labels: { severity: warning }

@@ -218,6 +218,7 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
     [
       'warning: BGPPeer metallb-system/p0 spec.peerAddress: fe80::1 is link-local, so FRR does not know its link, and the session stays down; set interface instead of an address',
       'warning: BGPPeer metallb-system/p1 spec.peerAddress: 0.0.0.0 is not the address of one router, so the session stays down',
+      "warning: BGPPeer metallb-system/p3 spec.peerAddress: 127.0.0.2 is a loopback address, so the session stays down; for a router on the node, give each node a BGPPeer with the node's own address and ebgpMultiHop",
       'warning: FRRConfiguration metallb-system/own spec.bgp.routers[0].neighbors[0].address: ff02::1 is not the address of one router, so the session stays down',
     ],
   ],

@@ -6,6 +6,7 @@ import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
 import { type Address, parseAddress } from '../net/address.ts'
 import { prefix as cidr, contains, overlaps, type Prefix } from '../net/prefix.ts'
 import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
+import { loopbackPeers } from './loopback-peers.ts'
 import { didYouMean, nearest } from './nearest.ts'
 import {
   type ConfigObjects,
@@ -32,9 +33,11 @@ export function remarksOn(objects: ConfigObjects): Problem[] {
         ...remark,
       })),
     )
-  return [...OWN_KINDS.flatMap(remarksOfKind), ...problemsOfReferences(objects)].sort(
-    compareProblems,
-  )
+  return [
+    ...OWN_KINDS.flatMap(remarksOfKind),
+    ...problemsOfReferences(objects),
+    ...loopbackPeers(objects),
+  ].sort(compareProblems)
 }
 
 function remarksOnPart(object: FrrConfiguration): Remark[] {
@@ -61,7 +64,7 @@ const prefixesOfPools = (
   )
 
 const LINK_LOCAL = cidr('fe80::/10')
-/** Unspecified, multicast and broadcast. FRR does connect to a loopback address, and to 169.254.0.0/16. */
+/** Unspecified, multicast and broadcast. FRR does connect to 169.254.0.0/16. */
 const NO_ROUTER = ['0.0.0.0/32', '::/128', '224.0.0.0/4', 'ff00::/8', '255.255.255.255/32'].map(
   cidr,
 )

@@ -2,6 +2,7 @@
 // whose token the API server accepts.
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
+import { isLoopback } from '../net/address.ts'
 import type { HttpAnswer } from './routes.ts'
 
 export interface AccessRequest {
@@ -32,9 +33,6 @@ export const onlyLocal: Gate = ({ from, host }) => {
     ? undefined
     : { status: 403, text: 'use an IP address or localhost instead of a host name\n' }
 }
-
-export const isLoopback = (address: string): boolean =>
-  address === '::1' || /^(?:::ffff:)?127\./.test(address)
 
 /** An IP address or `localhost`, with or without a port. */
 function isPlainHost(host: string): boolean {

@@ -1,7 +1,7 @@
 // Pure. Limits the open connections of an HTTP server. Strangers may hold as many as there can be, so a new connection
 // is let in, and the one that has been unused longest ends.
 import type { Socket } from 'node:net'
-import { isLoopback } from './gate.ts'
+import { isLoopback } from '../net/address.ts'
 
 export interface ConnectionLimits {
   readonly max: number

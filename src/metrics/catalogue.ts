@@ -189,6 +189,10 @@ export const BGP_METRICS = {
     'ferrule_bgp_wanted_prefixes',
     'Prefixes that this node should announce to the peer, of all address families.',
   ),
+  unplannedPrefixes: sessionGauge(
+    'ferrule_bgp_unplanned_prefixes',
+    'Prefixes that the peer gets against the plan: learned ones, and those that are meant for other peers.',
+  ),
   established: sessionCounter(
     'ferrule_bgp_session_established_total',
     'How often the session came up since FRR knows it.',

@@ -99,6 +99,7 @@ test('each counter of a session has the name of MetalLB', async () => {
     `metallb_bgp_announced_prefixes_total${bgp} 3`,
     `metallb_bgp_received_prefixes_total${bgp} 9`,
     `ferrule_bgp_wanted_prefixes${bgp} 3`,
+    `ferrule_bgp_unplanned_prefixes${bgp} 0`,
     `ferrule_bgp_session_established_total${bgp} 3`,
     `ferrule_bgp_session_dropped_total${bgp} 2`,
     `metallb_bgp_opens_sent${bgp} 11`,
@@ -153,6 +154,7 @@ test('a session that FRR does not know is down and has no counters', async () =>
   assert.deepEqual(lines, [
     'metallb_bgp_session_up{peer="10.9.0.9:179",vrf="default"} 0',
     'ferrule_bgp_wanted_prefixes{peer="10.9.0.9:179",vrf="default"} 3',
+    'ferrule_bgp_unplanned_prefixes{peer="10.9.0.9:179",vrf="default"} 0',
     'metallb_bfd_session_up{peer="10.9.0.9",vrf="default"} 0',
   ])
 })
@@ -179,7 +181,7 @@ test('neighbours from elsewhere and peers without BFD have no series', async () 
     lines.filter((line) => line.includes('10.9.0.77') || line.includes('_bfd_')),
     [],
   )
-  assert.equal(lines.length, 17)
+  assert.equal(lines.length, 18)
 })
 
 test('scrapes at the same time share one answer of FRR', async () => {

@@ -9,6 +9,7 @@ import {
   placeKey,
   type SessionCounters,
 } from '../frr/sessions/sessions.ts'
+import type { UnplannedPrefixes } from '../report/session-warnings.ts'
 import {
   BFD_COUNTER_METRICS,
   BFD_METRICS,
@@ -44,6 +45,7 @@ const DAEMONS = ['bgpd', 'bfdd']
 export class SessionMetrics {
   #view = NO_SESSIONS
   #all: readonly CountedSession[] = []
+  #unplanned: UnplannedPrefixes = new Map()
 
   constructor(series: MetricSeries) {
     this.#addBgp(series)
@@ -57,6 +59,10 @@ export class SessionMetrics {
 
   observe(view: SessionView): void {
     this.#view = view
+  }
+
+  recordUnplanned(unplanned: UnplannedPrefixes): void {
+    this.#unplanned = unplanned
   }
 
   /** Asks FRR. Call it before a scrape, so that all series show the same moment. */
@@ -80,6 +86,10 @@ export class SessionMetrics {
     each(BGP_METRICS.announcedPrefixes, ({ bgp }) => bgp?.sentPrefixes)
     each(BGP_METRICS.receivedPrefixes, ({ bgp }) => bgp?.receivedPrefixes)
     each(BGP_METRICS.wantedPrefixes, ({ session: { wanted } }) => wanted[4] + wanted[6])
+    each(
+      BGP_METRICS.unplannedPrefixes,
+      ({ session }) => this.#unplanned.get(session.name)?.length ?? 0,
+    )
     each(BGP_METRICS.established, ({ session, bgp }) => bgp && session.established)
     each(BGP_METRICS.dropped, ({ session, bgp }) => bgp && session.dropped)
     for (const [name, metric] of entriesOf(BGP_MESSAGE_METRICS))

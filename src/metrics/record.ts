@@ -1,11 +1,13 @@
 // Collects the metrics of a process and prints them for /metrics. Most values are computed at the scrape,
 // not in each pass: a series costs more time than a decision.
+
 import { type Counter, type Histogram, Registry } from 'prom-client'
 import type { Problem } from '../config/problem.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { FrrReload } from '../report/process-status.ts'
+import type { UnplannedPrefixes } from '../report/session-warnings.ts'
 import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
 import { ControllerMetrics } from './record-controller.ts'
 import { SessionMetrics, type SessionView } from './record-sessions.ts'
@@ -101,6 +103,10 @@ export class Metrics {
 
   recordSpeaker(plan: SpeakerPlan, frr: { readonly isRejected: boolean }): void {
     this.#speaker?.record(plan, frr)
+  }
+
+  recordUnplanned(unplanned: UnplannedPrefixes): void {
+    this.#sessions?.recordUnplanned(unplanned)
   }
 
   recordReload(reload: FrrReload): void {

@@ -90,3 +90,6 @@ function longestZeroRun(groups: readonly string[]): { start: number; length: num
   }
   return best
 }
+
+export const isLoopback = (address: string): boolean =>
+  address === '::1' || /^(?:::ffff:)?127\./.test(address)

@@ -178,6 +178,14 @@ export const ALERT_CASES: readonly AlertCase[] = [
     },
   },
   {
+    alert: 'FerruleRoutesNotPlanned',
+    fires: { [`ferrule_bgp_unplanned_prefixes${session}`]: '2x9' },
+    after: 3,
+    labels: ofSession,
+    says: /announces 2 prefixes to 192\.0\.2\.1:179/,
+    quiet: { [`ferrule_bgp_unplanned_prefixes${session}`]: '0x9' },
+  },
+  {
     alert: 'FerruleBGPSessionFlapping',
     fires: { [`ferrule_bgp_session_dropped_total${session}`]: '0+1x20' },
     after: 10,

@@ -10,7 +10,7 @@ import {
   NOTHING_OBSERVED,
   type Observed,
 } from '../../src/frr/sessions/observer.ts'
-import type { PeerSession } from '../../src/frr/sessions/sessions.ts'
+import type { PeerSession, SentPrefixes } from '../../src/frr/sessions/sessions.ts'
 import { parseTree } from '../../src/frr/syntax/tree.ts'
 import type { ObjectEvent } from '../../src/kube/write/event-book.ts'
 import type {
@@ -73,7 +73,7 @@ export class FakeObserver extends EventEmitter implements ObserverEdge {
   observed: Observed = NOTHING_OBSERVED
   counted: FrrCounters = { sessions: [], bfd: [] }
   /** The prefixes that FRR reports as sent, by the name of the peer. */
-  readonly sent = new Map<string, ReadonlySet<string>>()
+  readonly sent = new Map<string, SentPrefixes>()
 
   start = () => {
     this.isStarted = true

@@ -219,9 +219,21 @@ test('counters and announced prefixes are read on demand', async () => {
   assert.deepEqual([sessions[0]!.lastReset, bfd[0]!.ups], ['why', 2])
   const peer = '192.0.2.1'
   const main = await it.observer.advertised({ vrf: 'default', peer, sent: { 4: 1, 6: 0 } })
-  assert.deepEqual([...main!], ['192.0.2.9/32'])
+  assert.deepEqual([...main!.keys()], ['192.0.2.9/32'])
   const red = await it.observer.advertised({ vrf: 'red', peer, sent: { 4: 1, 6: 1 } })
-  assert.deepEqual([...red!], ['192.0.2.9/32', '2001:db8::9/128'])
+  assert.deepEqual([...red!.keys()], ['192.0.2.9/32', '2001:db8::9/128'])
+})
+
+test('FRR 10 says in a second answer which of the announced prefixes it originates', async () => {
+  await using it = await open()
+  const advertisedRoutes = { '192.0.2.9/32': { weight: 0 }, '203.0.113.0/24': { weight: 0 } }
+  it.answers['show bgp ipv4 unicast neighbors a advertised-routes json'] = JSON.stringify({
+    advertisedRoutes,
+  })
+  it.answers['show bgp ipv4 unicast self-originate json'] = '{"routes":{"192.0.2.9/32":[]}}'
+  const session = { vrf: 'default', peer: 'a', sent: { 4: 2, 6: 0 } }
+  const sent = await it.observer.advertised(session, { withOrigins: true })
+  assert.deepEqual([...sent!.values()], ['local', 'learned'])
 })
 
 test('a closed observer neither polls nor reports, even when closed during a poll', async () => {

@@ -3,22 +3,24 @@
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
-import type { Family } from '../../net/address.ts'
 import { describe } from '../../net/describe.ts'
 import { DaemonLink } from '../daemons/daemon-links.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
+import { isOlderThan } from '../syntax/old-versions.ts'
 import { bgpIn, SessionAgreements } from './agreements.ts'
 import {
   readAdvertised,
   readBfdCounters,
   readBfdSessions,
   readCounters,
+  readOriginated,
   readSessions,
 } from './parse.ts'
 import type {
   BfdCounters,
   BgpSession,
   ObservedSessions,
+  SentPrefixes,
   SessionCounters,
   SessionPlace,
 } from './sessions.ts'
@@ -68,9 +70,6 @@ const QUICK = { bgpd: 'show bgp vrfs', bfdd: 'show bfd peers brief' } as const
 const FULL = { bgpd: 'show bgp vrf all summary json', bfdd: 'show bfd peers json' } as const
 
 type Sending = SessionPlace & Pick<BgpSession, 'sent'>
-
-const advertisedCommand = (place: SessionPlace, family: Family): string =>
-  `show ${bgpIn(place)} ipv${family} unicast neighbors ${place.peer} advertised-routes json`
 
 interface Watched {
   readonly link: DaemonLink
@@ -148,15 +147,33 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     return { sessions: sessions ?? [], bfd: bfd ?? [] }
   }
 
-  /** The prefixes that bgpd announces to this neighbor; undefined when they cannot be read. */
-  async advertised({ vrf, peer, sent }: Sending): Promise<ReadonlySet<string> | undefined> {
-    // bgpd answers "no such neighbor" for a family that the session does not carry.
-    const families = ([4, 6] as const).filter((family) => sent[family] > 0)
-    const answers = families.map((family) =>
-      this.#read('bgpd', advertisedCommand({ vrf, peer }, family), readAdvertised),
+  /**
+   * The prefixes that bgpd announces to this neighbor; undefined when they cannot be read. Their origins may cost a second long
+   * answer, so they are right only `withOrigins`.
+   */
+  async advertised(
+    session: Sending,
+    { withOrigins = false } = {},
+  ): Promise<SentPrefixes | undefined> {
+    const readAll = async <T>(what: string, read: (text: string) => T[]) => {
+      // bgpd answers "no such neighbor" for a family that the session does not carry.
+      const families = ([4, 6] as const).filter((family) => session.sent[family] > 0)
+      const answers = families.map((family) =>
+        this.#read('bgpd', `show ${bgpIn(session)} ipv${family} unicast ${what} json`, read),
+      )
+      const lists = await Promise.all(answers)
+      return lists.every((list) => list !== undefined) ? lists.flat() : undefined
+    }
+    const sent = await readAll(`neighbors ${session.peer} advertised-routes`, readAdvertised)
+    // FRR 8 lacks the next command.
+    if (!sent || !withOrigins || isOlderThan(this.#observed.version, '10'))
+      return sent && new Map(sent)
+    const originated = await readAll('self-originate', readOriginated)
+    const local = new Set(originated)
+    return (
+      originated &&
+      new Map(sent.map(([prefix]) => [prefix, local.has(prefix) ? 'local' : 'learned']))
     )
-    const lists = await Promise.all(answers)
-    return lists.every((list) => list !== undefined) ? new Set(lists.flat()) : undefined
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,7 @@
 // Pure. Parses the JSON that bgpd and bfdd print about their sessions. Fields come and go with FRR's
 // versions, so a schema names only the fields Ferrule reads, and a missing number is 0.
 import * as z from 'zod'
+import { isLoopback, parseAddress } from '../../net/address.ts'
 import {
   type BfdCounters,
   type BfdSession,
@@ -94,6 +95,10 @@ const Neighbor = z.object({
   lastResetDueTo: z.string().default(''),
   lastResetTimerMsecs: z.number().optional(),
   lastNotificationReason: z.string().default(''),
+  connectionsEstablished: count,
+  externalBgpNbrMaxHopsAway: count,
+  hostLocal: z.string().optional(),
+  nexthopGlobal: z.string().optional(),
   messageStats: z
     .object({
       opensSent: count,
@@ -129,10 +134,14 @@ function countersOf(place: SessionPlace, row: CountedNeighbor): SessionCounters 
   const { messageStats: stats, addressFamilyInfo: families } = row
   const sumOf = (name: keyof z.output<typeof PrefixCounts>) =>
     Object.values(families).reduce((sum, family) => sum + family[name], 0)
+  const cause = row.bgpState === UP ? undefined : causeOf(place, row)
   return {
     ...place,
     isUp: row.bgpState === UP,
-    lastReset: resetOf(row),
+    localAddress: row.hostLocal,
+    carriesIpv6: 'ipv6Unicast' in families,
+    isEndedForIpv6: cause === CAUSES.noIpv6,
+    lastReset: [resetOf(row), cause].filter(Boolean).join('; '),
     sinceResetMs: row.lastResetTimerMsecs,
     sentPrefixes: sumOf('sentPrefixCounter'),
     receivedPrefixes: sumOf('acceptedPrefixCounter'),
@@ -150,15 +159,48 @@ function countersOf(place: SessionPlace, row: CountedNeighbor): SessionCounters 
   }
 }
 
-const Advertised = z.object({ advertisedRoutes: z.record(z.string(), z.unknown()).default({}) })
+const Advertised = z.object({
+  advertisedRoutes: z.record(z.string(), z.object({ weight: count })).default({}),
+})
+/** The weight of the routes that FRR originates. FRR 10.7 prints 0 for all advertised routes. */
+const LOCAL_WEIGHT = 32768
 
 /** The prefixes in `show bgp … neighbors … advertised-routes json`. */
-export const readAdvertised = (text: string): string[] =>
-  Object.keys(parse(Advertised, text).advertisedRoutes)
+export const readAdvertised = (text: string): [string, 'local' | 'learned'][] =>
+  Object.entries(parse(Advertised, text).advertisedRoutes).map(([prefix, { weight }]) => [
+    prefix,
+    weight === LOCAL_WEIGHT ? 'local' : 'learned',
+  ])
+
+const Table = z.object({ routes: z.record(z.string(), z.unknown()).default({}) })
+
+/** The prefixes in `show bgp … self-originate json`. */
+export const readOriginated = (text: string): string[] => Object.keys(parse(Table, text).routes)
 
 /** Without "Notification" in the cause, the notification FRR lists belongs to an earlier reset. */
 const resetOf = ({ lastResetDueTo: due, lastNotificationReason: reason }: CountedNeighbor) =>
   due.includes('Notification') && reason !== '' ? `${due}: ${reason}` : due
+
+const CAUSES = {
+  loopback: "FRR opens no session with a loopback address: use the node's own address",
+  farRouter: 'a router behind another router needs ebgpMultiHop',
+  noIpv6: 'the interface of the session has no IPv6 address',
+} as const
+
+/** FRR has the same few words for many causes. */
+function causeOf({ peer }: SessionPlace, row: CountedNeighbor): string | undefined {
+  const address = parseAddress(peer)
+  const reset = resetOf(row)
+  if (isLoopback(peer)) return CAUSES.loopback
+  // An unnumbered session needs a link-local address for any IP family.
+  const needsIpv6 = !address || 'ipv6Unicast' in row.addressFamilyInfo
+  const isEnded = /send: (Cease|Neighbor Events Error)\/Unspecific$/.test(reset)
+  if (isEnded && needsIpv6 && row.nexthopGlobal === '::') return CAUSES.noIpv6
+  // FRR 10.7 keeps these words while it connects to a neighbor that does not answer.
+  const hasNoPath = row.bgpState === 'Active' && /^(Waiting for NHT|No path to)/.test(reset)
+  const isNew = address && row.connectionsEstablished === 0
+  return hasNoPath && isNew && row.externalBgpNbrMaxHopsAway === 1 ? CAUSES.farRouter : undefined
+}
 
 const bfdPlace = {
   peer: z.string(),

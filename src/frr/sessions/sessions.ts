@@ -42,6 +42,9 @@ export interface BgpSession extends SessionPlace {
   readonly agreed?: AgreedSettings
 }
 
+/** The prefixes that FRR sends a neighbor, and whether it originates each one itself. */
+export type SentPrefixes = ReadonlyMap<string, 'local' | 'learned'>
+
 /** One start of a session. */
 export type SessionStart = Pick<BgpSession, 'established' | 'startedAt'>
 
@@ -82,7 +85,12 @@ export interface SessionCounters extends SessionPlace {
   readonly routeRefreshSent: number
   readonly totalSent: number
   readonly totalReceived: number
-  /** Why the session went down last, in FRR's words. Empty when it never went down. */
+  /** The node's address in the last connection, as long as FRR knows it. */
+  readonly localAddress?: string | undefined
+  readonly carriesIpv6?: boolean
+  /** FRR ended the last attempt, because it found no IPv6 address for the next hop. */
+  readonly isEndedForIpv6?: boolean
+  /** Why the session went down last, in FRR's words, with the cause where they hide it. Empty when it never went down. */
   readonly lastReset: string
   /** Milliseconds since then. If the session was never up, since FRR got the neighbor. */
   readonly sinceResetMs?: number | undefined

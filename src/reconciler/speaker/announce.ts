@@ -29,6 +29,8 @@ export interface SpeakerWorld extends World, PlanFlags {
   readonly subnets?: readonly Prefix[] | undefined
   /** Neighbors whose routers do not work with the default hold time, by `placeKey`. Commands do not know them. */
   readonly holdFallbacks?: ReadonlyMap<string, HoldFallback> | undefined
+  /** Sessions whose interface has no IPv6 address, by `placeKey`. Commands do not know them. */
+  readonly withoutIpv6?: ReadonlySet<string> | undefined
 }
 
 /** One prefix that one advertisement announces. */

@@ -24,6 +24,7 @@ import { type BgpContext, decideBgp, type SpeakerWorld, whyNodeExcluded } from '
 import type { PeerReason } from './announce-reasons.ts'
 import { ingressOf, type ServiceAnnouncement } from './announcements.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
+import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
 
 export interface PeerDecision {
@@ -49,7 +50,14 @@ export interface BgpPlan {
 export interface BgpInput
   extends Pick<
     SpeakerWorld,
-    'config' | 'namespace' | 'node' | 'hostname' | 'alwaysBlock' | 'problems' | 'holdFallbacks'
+    | 'config'
+    | 'namespace'
+    | 'node'
+    | 'hostname'
+    | 'alwaysBlock'
+    | 'problems'
+    | 'holdFallbacks'
+    | 'withoutIpv6'
   > {
   readonly services: readonly ServiceAnnouncement[]
   readonly ownNode: { readonly labels: Labels; readonly addresses: readonly Address[] }
@@ -63,6 +71,7 @@ export class BgpPlanner {
   readonly #decisions = new DecisionTable(announce)
   readonly #timedOf = memoize(withDefaultTimers)
   readonly #joinedOf = memoize(joinSessions)
+  readonly #usableOf = memoize(keepToIpv4)
   readonly #textsOf = memoize(textsOf)
   readonly #prefixesOf = memoize(withPrefixes)
   readonly #routes = new RouteTable()
@@ -89,6 +98,7 @@ export class BgpPlanner {
       ownNode: keepIdentity(this.#input?.ownNode, ownNode),
       subnets: world.subnets ?? NO_SUBNETS,
       holdFallbacks: world.holdFallbacks,
+      withoutIpv6: world.withoutIpv6,
       logLevel: world.installedLogLevel ?? world.logLevel,
     }
     if (!hasSameFields(this.#input, input)) this.#input = input
@@ -109,8 +119,9 @@ export class BgpPlanner {
       ({ nodeSelectors, exceptOn }) =>
         matchesAny(nodeSelectors, ownNode.labels) && !exceptOn.has(node),
     )
-    const { sessions, prefixes } =
+    const { sessions: joined, prefixes } =
       parts.length > 0 ? this.#joinedOf(ownPeers, parts) : { sessions: ownPeers, prefixes: [] }
+    const sessions = this.#usableOf(joined, input.withoutIpv6)
     const ofParts = prefixes.filter(({ prefix }) => !without.has(prefix.text))
     const services = withoutPrefixes(input.services, without)
     const frr = buildFrrModel({

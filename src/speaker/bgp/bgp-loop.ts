@@ -12,6 +12,7 @@ import type { FrrReload } from '../../report/process-status.ts'
 import type { FrrEdge } from './conf-sender.ts'
 import { FrrDriver } from './frr-driver.ts'
 import { HoldTimeWatch } from './hold-time-watch.ts'
+import { Ipv6Watch } from './ipv6-watch.ts'
 import { SubnetWatch } from './own-subnets.ts'
 import type { ObserverEdge, SessionMonitor } from './session-monitor.ts'
 
@@ -49,6 +50,7 @@ export class BgpLoop {
   readonly #driver: FrrDriver
   readonly #subnets = new SubnetWatch()
   readonly #holdTimes: HoldTimeWatch
+  readonly #ipv6: Ipv6Watch
   /** The input that FRR is known to run. Undefined after a failure, and when FRR may have changed. */
   #done: { readonly input: BgpInput; readonly accepted: Accepted } | undefined
   #state: BgpState | undefined
@@ -58,6 +60,7 @@ export class BgpLoop {
     this.#options = options
     this.#driver = new FrrDriver({ ...options, planner: this.#planner })
     this.#holdTimes = new HoldTimeWatch(options, wake)
+    this.#ipv6 = new Ipv6Watch(options.sessions, wake)
     const applyAgain = () => {
       this.#done = undefined
       wake()
@@ -74,7 +77,8 @@ export class BgpLoop {
 
   async pass(given: SpeakerWorld): Promise<void> {
     const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
-    const world = { ...given, subnets, holdFallbacks: await this.#holdTimes.fallbacks() }
+    const holdFallbacks = await this.#holdTimes.fallbacks()
+    const world = { ...given, subnets, holdFallbacks, withoutIpv6: await this.#ipv6.of(given) }
     // An edit that changes no route must reach the file of accepted objects, too.
     const now = { input: this.#planner.inputOf(world), accepted: world.accepted }
     if (hasSameFields(this.#done, now)) return
@@ -92,6 +96,7 @@ export class BgpLoop {
     this.#driver.finish()
     this.#subnets.finish()
     this.#holdTimes.finish()
+    this.#ipv6.finish()
   }
 
   async #apply(world: SpeakerWorld): Promise<void> {

@@ -14,6 +14,7 @@ import {
   type PeerSession,
   peerSessions,
   placeKey,
+  type SentPrefixes,
   type SessionFall,
 } from '../../frr/sessions/sessions.ts'
 import type { FrrModel } from '../../render/model.ts'
@@ -27,7 +28,10 @@ export interface ObserverEdge {
   readonly hasPolled: boolean
   counters(): Promise<FrrCounters>
   /** The prefixes that FRR sends to this peer; undefined when FRR does not say. */
-  advertised(session: PeerSession): Promise<ReadonlySet<string> | undefined>
+  advertised(
+    session: PeerSession,
+    options: { withOrigins: boolean },
+  ): Promise<SentPrefixes | undefined>
   on(event: 'change', listener: () => void): unknown
 }
 
@@ -65,6 +69,10 @@ export class SessionMonitor {
     this.#frr = frr
     if (frr.routers.length > 0) this.#observer?.start()
     this.#reported = this.#digest()
+  }
+
+  isFollowing(frr: FrrModel): boolean {
+    return this.#frr === frr
   }
 
   /** Empty before the first plan. The same array until the plan or FRR's answer changes. */
@@ -107,8 +115,11 @@ export class SessionMonitor {
     return this.#observer?.observed.version
   }
 
-  async advertised(session: PeerSession): Promise<ReadonlySet<string> | undefined> {
-    return await this.#observer?.advertised(session)
+  async advertised(
+    session: PeerSession,
+    options: { withOrigins: boolean },
+  ): Promise<SentPrefixes | undefined> {
+    return await this.#observer?.advertised(session, options)
   }
 
   async counters(): Promise<FrrCounters> {
@@ -134,8 +145,9 @@ export class SessionMonitor {
 
 function digestOf(session: PeerSession) {
   const { vrf, peer, state, established, dropped, sent, wanted, bfd, pending } = session
-  const isSent = sent[4] === wanted[4] && sent[6] === wanted[6]
-  return [vrf, peer, state, established, dropped, bfd?.status, isSent, pending]
+  // Beside the prefixes of raw text, only the exact number shows one that is too many.
+  const surplus = [sent[4] - wanted[4], sent[6] - wanted[6]].map((more) => Math.max(more, -1))
+  return [vrf, peer, state, established, dropped, bfd?.status, surplus, pending]
 }
 
 /** Each attempt of a session to come up again may fail for another reason. */

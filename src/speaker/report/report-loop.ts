@@ -2,7 +2,7 @@
 // lines, events, status objects and metrics. It publishes their joined plan for the pages, and waits for neither loop.
 
 import { hasSameFields } from '../../config/incremental/memoize.ts'
-import type { Problem } from '../../config/problem.ts'
+import { type Problem, printProblem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
@@ -14,6 +14,7 @@ import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-laye
 import { joinPlans, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
 import type { ServiceConflict } from '../../report/address-conflicts.ts'
 import { conflictProblem, serviceConflicts } from '../../report/address-conflicts.ts'
+import { sessionWarnings } from '../../report/session-warnings.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
 import {
   BgpStatuses,
@@ -102,8 +103,10 @@ export class ReportLoop {
     const { isTaken, rejected, applied: change, bytes } = bgp
     // While FRR is away, it is unknown what it will reject.
     if (isTaken || rejected.length > 0) this.#nodeStates.report(world, { rejected, change, bytes })
+    const { unplanned } = this.#sessions
     this.#reportSessions(bgp, reportsEachService)
-    if (!hasSameFields(before, states)) this.#reportPlan(world, bgp, layer2)
+    const isSame = hasSameFields(before, states) && unplanned === this.#sessions.unplanned
+    if (!isSame) this.#reportPlan(world, bgp, layer2)
   }
 
   /** Reports no later change of a session: when a Pod ends, its FRR ends too, and that is no failure. */
@@ -152,16 +155,24 @@ export class ReportLoop {
   }
 
   #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
-    const { node, namespace, metrics, source } = this.#options
+    const { node, namespace, metrics, source, log } = this.#options
     const plan = joinPlans(bgp.plan, layer2?.plan ?? NO_LAYER2_DECISIONS, this.#joined)
     const conflicts = layer2 ? this.#conflictsOfServices(world, layer2, layer2.conflicts) : []
+    const { unplanned } = this.#sessions
+    const warnings = sessionWarnings(plan.frr, unplanned, world)
+    const logged = new Set(this.#plan?.problems.map(printProblem))
+    for (const warning of warnings.map(printProblem)) {
+      if (!logged.has(warning)) log.warn({ op: 'session', event: 'sessionFault' }, warning)
+    }
     const problems: Problem[] = [
       ...plan.problems,
       ...bgp.rejected,
       ...conflicts.map(conflictProblem),
+      ...warnings,
     ]
     this.#plan = { ...plan, problems }
     metrics.recordSpeaker(plan, { isRejected: bgp.rejected.length > 0 })
+    metrics.recordUnplanned(unplanned)
     const reporter = { namespace, node }
     this.#configurationState = configurationState(
       reporter,

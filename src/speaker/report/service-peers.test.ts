@@ -47,11 +47,15 @@ const seen = (address: string, isUp: boolean, sent: number): BgpSession => ({
   sent: { 4: sent, 6: 0 },
 })
 
+const LEARNED = '203.0.113.0/24'
+const withOrigin = (prefix: string) => [prefix, prefix === LEARNED ? 'learned' : 'local'] as const
+
 /** Feeds one observation after the other. Each peer is `down`, or has been sent a number of prefixes. */
 class Story {
   #state = NO_SERVICE_PEERS
   asked: string[] = []
   nextAt: number | undefined
+  unplanned: readonly string[] | undefined
   #plan = ONE
 
   look(
@@ -66,9 +70,12 @@ class Story {
       return seen(at, what !== 'down', what === 'down' ? 0 : what)
     })
     const sessions: PeerSession[] = peerSessions(plan.frr, { sessions: both, bfd: [] })
-    const given = Object.entries(answers).map(([name, list]) => [name, new Set(list)] as const)
+    const given = Object.entries(answers).map(
+      ([name, list]) => [name, new Map(list.map(withOrigin))] as const,
+    )
     const event: ServicePeersInput = { plan, isTaken, sessions, answers: new Map(given), now }
-    const [state, { statuses, ask, nextAt }] = stepServicePeers(this.#state, event)
+    const [state, { statuses, unplanned, ask, nextAt }] = stepServicePeers(this.#state, event)
+    this.unplanned = unplanned.get('a')
     this.#state = state
     this.nextAt = nextAt
     this.asked = ask.map(({ name }) => name)
@@ -182,4 +189,62 @@ test('the number of sent prefixes is ignored at first while FRR does not run the
   assert.equal(story.look(10_000, 2, 2, { plan: TWO, isTaken }), 'web:a,b')
   story.look(10_000 + DIFFERENT_MS, 2, 2, { isTaken })
   assert.deepEqual(story.asked, ['a', 'b'])
+})
+
+const [WEB, SHOP, OF_TEXT] = ['192.0.2.1/32', '192.0.2.2/32', '198.51.100.0/24']
+const withText = (plan: typeof ONE, extras = 'text') => ({ ...plan, frr: { ...plan.frr, extras } })
+/** The route of `shop` is for no neighbor of these tests. */
+const PRIVATE = withText(ONE)
+PRIVATE.frr.routers = ONE.frr.routers.map((router) => {
+  const [web, shop] = TWO.frr.routers[0]!.networks
+  return {
+    ...router,
+    networks: [web!, { ...shop!, class: { ...shop!.class, members: new Map() } }],
+  }
+})
+
+/** Peer `a` gets these prefixes besides that of `web`, in one answer after the other. */
+function storyOf(plan: typeof ONE, ...answers: string[][]): Story {
+  const story = new Story()
+  story.look(0, 1, 1, { plan })
+  for (const [at, more] of answers.entries()) {
+    story.look(at + 1, 1 + more.length, 1, { answers: { a: [WEB, ...more] } })
+  }
+  return story
+}
+
+for (const [name, plan, answers, unplanned] of [
+  ['an address for other peers', PRIVATE, [[SHOP], [SHOP]], [SHOP]],
+  [
+    'a learned route',
+    PRIVATE,
+    [
+      [LEARNED, OF_TEXT],
+      [LEARNED, OF_TEXT],
+    ],
+    [LEARNED],
+  ],
+  ['any prefix on a node without raw text', ONE, [[OF_TEXT], [OF_TEXT]], [OF_TEXT]],
+  [
+    'a fault that begins beside prefixes of raw text',
+    PRIVATE,
+    [[OF_TEXT], [OF_TEXT, SHOP], [OF_TEXT, SHOP]],
+    [SHOP],
+  ],
+  ['none: raw text originates the prefix', PRIVATE, [[OF_TEXT], [OF_TEXT]], undefined],
+  ['none: FRR has answered only once', ONE, [[SHOP]], undefined],
+  ['none: FRR is withdrawing', ONE, [[SHOP, OF_TEXT], [SHOP]], undefined],
+  ['none: the fault is over', PRIVATE, [[SHOP], [SHOP], []], undefined],
+] as const) {
+  test(`unplanned prefixes, ${name}`, () => {
+    assert.deepEqual(storyOf(plan, ...answers.map((list) => [...list])).unplanned, unplanned)
+  })
+}
+
+test('the prefixes of raw text cost one question, and another one after an edit of the text', () => {
+  const story = storyOf(PRIVATE, [OF_TEXT])
+  story.look(10 * ASK_EVERY_MS, 3, 2, { plan: withText(TWO) })
+  assert.equal(story.nextAt, undefined)
+  story.look(11 * ASK_EVERY_MS, 3, 2, { plan: withText(TWO, 'edited') })
+  assert.equal(story.nextAt, 11 * ASK_EVERY_MS + DIFFERENT_MS)
 })

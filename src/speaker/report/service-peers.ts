@@ -7,11 +7,14 @@
 //             |                | answers                  | then nothing
 //
 // A new Service waits for its peers before it gets a status, because otherwise the status would be written twice.
+// The same answers show prefixes that a neighbor gets against the plan; `surplus-prefixes.ts` judges them.
 import { listChange } from '../../config/incremental/sorted-lists.ts'
-import type { PeerSession } from '../../frr/sessions/sessions.ts'
+import type { PeerSession, SentPrefixes } from '../../frr/sessions/sessions.ts'
 import type { AnnouncedRoute } from '../../reconciler/speaker/announce.ts'
 import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../../reconciler/speaker/route-table.ts'
+import type { UnplannedPrefixes } from '../../report/session-warnings.ts'
+import { isAsPlanned, plannedPrefixes, type Surplus, stepSurplus } from './surplus-prefixes.ts'
 
 /** A session that is down for longer does not just flap. */
 export const DOWN_MS = 5_000
@@ -29,6 +32,7 @@ interface PeerState {
   readonly askedAt: number
   /** Keys of the Services that the peer has received; `all` means every planned one. */
   readonly services: 'all' | ReadonlySet<string>
+  readonly surplus: Surplus
 }
 
 export interface ServicePeersState {
@@ -57,7 +61,7 @@ export interface ServicePeersInput {
   readonly isTaken: boolean
   readonly sessions: readonly PeerSession[]
   /** The prefixes that FRR says it sends, by name of the peer. */
-  readonly answers: ReadonlyMap<string, ReadonlySet<string>>
+  readonly answers: ReadonlyMap<string, SentPrefixes>
   /** Milliseconds of a monotonic clock. */
   readonly now: number
 }
@@ -65,6 +69,7 @@ export interface ServicePeersInput {
 export interface ServicePeersResult {
   /** Undefined while it is too early to say. */
   readonly statuses?: readonly ServicePeers[]
+  readonly unplanned: UnplannedPrefixes
   /** Sessions whose prefixes FRR must be asked for. */
   readonly ask: readonly PeerSession[]
   /** The time of the next step if nothing happens before. */
@@ -95,8 +100,12 @@ export function stepServicePeers(
   const ends = [...waiting.values()].map((since) => since + DIFFERENT_MS)
   const nextAt = Math.min(...times, ...ends, ...(isSettled ? [] : [startedAt + START_MS]))
   const statuses = waiting.size > 0 ? all.filter(({ service }) => !waiting.has(service)) : all
+  const unplanned = [...peers].flatMap(([name, { surplus }]) =>
+    surplus.unplanned.length > 0 ? [[name, surplus.unplanned] as const] : [],
+  )
   const result = {
     ask,
+    unplanned: new Map(unplanned),
     ...(isSettled ? { statuses } : {}),
     ...(Number.isFinite(nextAt) ? { nextAt } : {}),
   }
@@ -128,10 +137,12 @@ function stepPeer(
   const { name } = session
   const { now } = input
   const last = before.peers.get(name)
-  const phase = phaseOf(session, input.isTaken)
+  const sent = input.isTaken ? input.answers.get(name) : undefined
+  const surplus = stepSurplus(last?.surplus, { frr: input.plan.frr, session, sent })
+  const phase = phaseOf(session, surplus, input.isTaken)
   const since = last?.phase === phase ? last.since : now
   const askedAt = last?.askedAt ?? Number.NEGATIVE_INFINITY
-  const state = { phase, since, askedAt }
+  const state = { phase, since, askedAt, surplus }
   if (phase === 'same') return { ...state, services: 'all' }
   if (phase === 'down' && now >= since + DOWN_MS) return { ...state, services: NONE }
   const answer = phase === 'different' ? input.answers.get(name) : undefined
@@ -143,13 +154,13 @@ function stepPeer(
 
 const NONE: ReadonlySet<string> = new Set()
 
-function phaseOf({ isUp, sent, wanted }: PeerSession, isTaken: boolean): PeerState['phase'] {
-  if (!isUp) return 'down'
-  return isTaken && sent[4] === wanted[4] && sent[6] === wanted[6] ? 'same' : 'different'
+function phaseOf(session: PeerSession, surplus: Surplus, isTaken: boolean): PeerState['phase'] {
+  if (!session.isUp) return 'down'
+  return isTaken && isAsPlanned(session, surplus) ? 'same' : 'different'
 }
 
-const nextQuestionAt = ({ since, askedAt }: PeerState): number =>
-  Math.max(since + DIFFERENT_MS, askedAt + ASK_EVERY_MS)
+const nextQuestionAt = ({ since, askedAt, surplus }: PeerState): number =>
+  Math.max(since + DIFFERENT_MS, askedAt + (surplus.isFirstSight ? DIFFERENT_MS : ASK_EVERY_MS))
 
 function nextTimesOf(state: PeerState, now: number): number[] {
   const { phase, since } = state
@@ -166,19 +177,13 @@ const plannedFor = (peer: string, planned: readonly ServicePeers[]): ReadonlySet
 function servicesIn(
   { services, frr, bgpStatuses }: ServicePeersInput['plan'],
   name: string,
-  sent: ReadonlySet<string>,
+  sent: SentPrefixes,
 ): ReadonlySet<string> {
   // From the routes of the neighbor, because it also gets those of Services that share an address.
-  const wanted = new Set(
-    frr.routers.flatMap(({ neighbors, networks }) => {
-      const id = neighbors.find(({ peer }) => peer.name === name)?.id
-      const own = networks.filter((network) => id !== undefined && network.class.members.has(id))
-      return own.map(({ prefix }) => prefix)
-    }),
-  )
+  const wanted = plannedPrefixes(frr, name)
   const planned = plannedFor(name, bgpStatuses)
   const isSent = (routes: readonly AnnouncedRoute[]) =>
-    routes.every(({ prefix }) => !wanted.has(prefix.text) || sent.has(prefix.text))
+    routes.every(({ prefix }) => !wanted.get(prefix.text) || sent.has(prefix.text))
   const received = services.filter(
     ({ key, bgp }) => planned.has(key) && bgp.announce && isSent(bgp.routes),
   )

@@ -186,11 +186,24 @@ test('a ServiceBGPStatus is written after the first look at FRR, and names the p
 
 test('when FRR keeps sending other prefixes, the speaker asks for them, and reports the answer', async () => {
   using files = temporaryFolder()
-  const { component, observer } = await startWithSession(files.dir)
+  const { component, observer, sessionLog } = await startWithSession(files.dir)
   await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:tor']))
-  observer.sent.set('tor', new Set(['192.0.2.98/32', '192.0.2.99/32']))
+  observer.sent.set(
+    'tor',
+    new Map([
+      ['192.0.2.98/32', 'local'],
+      ['192.0.2.99/32', 'local'],
+    ]),
+  )
   observer.see({ sessions: [{ ...up, sent: { 4: 2, 6: 0 } }] })
   await eventually(() => assert.deepEqual(bgpStatuses(files), ['tor:']))
+  const problems = () =>
+    component
+      .plan()
+      ?.problems.map(({ message }) => message)
+      .join() ?? ''
+  await eventually(() => assert.match(problems(), /more prefixes than planned: 192.0.2.98.32, 192/))
+  assert.ok(sessionLog().some((line) => line.startsWith('sessionFault')))
   await component.finish()
 })
 

@@ -1,15 +1,18 @@
 // The report loop's part for the sessions of this node: news of each transition, one BGPSessionState for each session, and
 // the peers that received each Service.
-import type { PeerSession } from '../../frr/sessions/sessions.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
+import type { PeerSession, SentPrefixes } from '../../frr/sessions/sessions.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { Log } from '../../program/log.ts'
 import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
 import { NO_SESSIONS_SEEN, SessionNews, sessionChanges } from '../../report/session-news.ts'
 import { SessionStates } from '../../report/session-states.ts'
+import type { UnplannedPrefixes } from '../../report/session-warnings.ts'
 import { nodeLabel } from '../../report/status-objects.ts'
 import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import { NO_SERVICE_PEERS, stepServicePeers } from './service-peers.ts'
+import { rawTextOf } from './surplus-prefixes.ts'
 
 export interface SessionReportsOptions {
   readonly node: string
@@ -27,7 +30,8 @@ export class SessionReports {
   #seen = NO_SESSIONS_SEEN
   #servicePeers = NO_SERVICE_PEERS
   /** FRR's answers since the last pass: the prefixes that it sends, by name of the peer. */
-  readonly #answers = new Map<string, ReadonlySet<string>>()
+  readonly #answers = new Map<string, SentPrefixes>()
+  #unplanned: UnplannedPrefixes = new Map()
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
   readonly #wake: () => void
@@ -41,6 +45,11 @@ export class SessionReports {
     const latestResets = () => sessions.latestResets()
     this.#news = new SessionNews({ node, namespace, log, record, latestResets })
     this.#states = new SessionStates(namespace)
+  }
+
+  /** As of the last report. The same map until it changes. */
+  get unplanned(): UnplannedPrefixes {
+    return this.#unplanned
   }
 
   /**
@@ -60,20 +69,26 @@ export class SessionReports {
     this.#reportChanges(plan)
     const statesAt = sessions.hasPolled ? this.#writeStates(plan) : undefined
     const now = performance.now()
-    if (!reportsEachService) {
-      this.#servicePeers = NO_SERVICE_PEERS
-      this.#wakeAt([statesAt], now)
-      return []
-    }
-    if (!sessions.isObserved || plan.frr.routers.length === 0) return plan.bgpStatuses
-    if (!sessions.hasPolled) return undefined
-    const input = { plan, isTaken, sessions: sessions.sessions(), answers: this.#answers, now }
-    const [state, { statuses, ask, nextAt }] = stepServicePeers(this.#servicePeers, input)
+    const bgpStatuses = reportsEachService ? plan.bgpStatuses : []
+    if (!sessions.isObserved || plan.frr.routers.length === 0) return bgpStatuses
+    if (!sessions.hasPolled) return reportsEachService ? undefined : []
+    const [state, { statuses, unplanned, ask, nextAt }] = stepServicePeers(this.#servicePeers, {
+      plan: { ...plan, bgpStatuses },
+      isTaken,
+      sessions: sessions.sessions(),
+      answers: this.#answers,
+      now,
+    })
     this.#servicePeers = state
+    this.#unplanned = keepIdentity(this.#unplanned, unplanned)
     this.#answers.clear()
-    for (const session of ask) void this.#askPrefixes(session)
+    for (const session of ask) {
+      const { name, sent, wanted } = session
+      const mayHaveSurplus = sent[4] > wanted[4] || sent[6] > wanted[6] || unplanned.has(name)
+      if (reportsEachService || mayHaveSurplus) void this.#askPrefixes(session, plan)
+    }
     this.#wakeAt([nextAt, statesAt], now)
-    return statuses
+    return reportsEachService ? statuses : []
   }
 
   /** Reports nothing from now on. */
@@ -89,6 +104,8 @@ export class SessionReports {
 
   #reportChanges(plan: BgpPlan): void {
     const { sessions } = this.#options
+    // Only the newer plan says why a peer has gone, and its report comes next.
+    if (!sessions.isFollowing(plan.frr)) return
     const now = { sessions: sessions.sessions(), hasPolled: sessions.hasPolled }
     const changes = sessionChanges(this.#seen, now, plan.peers)
     this.#seen = now
@@ -112,8 +129,9 @@ export class SessionReports {
     return nextAt
   }
 
-  async #askPrefixes(session: PeerSession): Promise<void> {
-    const prefixes = await this.#options.sessions.advertised(session)
+  async #askPrefixes(session: PeerSession, { frr }: BgpPlan): Promise<void> {
+    const withOrigins = rawTextOf(frr) !== ''
+    const prefixes = await this.#options.sessions.advertised(session, { withOrigins })
     if (!prefixes) return
     this.#answers.set(session.name, prefixes)
     this.#wake()

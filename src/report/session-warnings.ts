@@ -1,0 +1,50 @@
+// Pure. Describes sessions that are up, but do not carry what the objects ask for. These are warnings: the objects are valid.
+import { isBgpPeer } from '../config/config.ts'
+import type { Session } from '../config/frr-configurations/joined-sessions.ts'
+import { type HomeNamespaces, homeNamespaceOf } from '../config/objects.ts'
+import { type Problem, problemAt } from '../config/problem.ts'
+import { placeOfPeer } from '../frr/sessions/sessions.ts'
+import { lacksIpv6 } from '../reconciler/speaker/ipv4-only.ts'
+import type { FrrModel } from '../render/model.ts'
+
+/** By name of the peer: the prefixes that FRR sends it against the plan. */
+export type UnplannedPrefixes = ReadonlyMap<string, readonly string[]>
+
+export function sessionWarnings(
+  { routers }: FrrModel,
+  unplanned: UnplannedPrefixes,
+  namespaces: HomeNamespaces,
+): Problem[] {
+  const sessions = routers.flatMap(({ neighbors }) => neighbors.map(({ peer }) => peer))
+  return sessions.flatMap((session) => {
+    const warning = (code: string, text: string): Problem => {
+      const message = `the session with ${placeOfPeer(session).peer} ${text}`
+      const problem = problemAt(ownerOf(session, namespaces), '', code, message)
+      return { ...problem, severity: 'warning', isPartlyInForce: true }
+    }
+    const prefixes = unplanned.get(session.name)
+    return [
+      ...(lacksIpv6(session) ? [warning('no-ipv6', NO_IPV6)] : []),
+      ...(prefixes ? [warning('unplanned-prefixes', unplannedSentence(prefixes))] : []),
+    ]
+  })
+}
+
+const NO_IPV6 =
+  'carries only IPv4, because its interface on this node has no IPv6 address; enable IPv6 there, or give the node a peer without dualStackAddressFamily'
+
+const NAMED_MAX = 5
+
+function unplannedSentence(prefixes: readonly string[]): string {
+  const more = prefixes.length - NAMED_MAX
+  const names = [...prefixes.slice(0, NAMED_MAX), ...(more > 0 ? [`${more} more`] : [])]
+  return `sends more prefixes than planned: ${names.join(', ')}; check the route-maps in bgpextras and rawConfig`
+}
+
+/** The BGPPeer, or else the first FRRConfiguration that names the neighbor. */
+function ownerOf(session: Session, namespaces: HomeNamespaces) {
+  const [kind, name = ''] = isBgpPeer(session)
+    ? ['BGPPeer', session.name]
+    : ['FRRConfiguration', session.parts?.[0]]
+  return { kind, namespace: homeNamespaceOf(kind, namespaces), name }
+}
