@@ -21,6 +21,7 @@ RUN cat /build/frr/left-out >> /build/left-out \
  # vtysh asks PAM, and whoever reaches FRR's sockets has been let in by their mode already.
  && install -D -m 0644 /build/frr/pam /image/etc/pam.d/frr \
  && install -m 0755 /build/frr/start /image/usr/lib/frr/start \
+ && install -m 0755 /build/frr/start-bfdd /image/usr/lib/frr/start-bfdd \
  # The numbers that manifests/speaker/daemon-set.yaml counts on.
  && install -m 0644 -t /image/etc /build/frr/passwd /build/frr/group \
  # Where nothing is mounted, FRR runs with what is here; with a volume, with what is there.
@@ -31,8 +32,9 @@ RUN cat /build/frr/left-out >> /build/left-out \
 
 FROM scratch
 COPY --from=packages /image/ /
-# vtysh: no history of what was asked in a container, and no pager.
+# vtysh: no history of what was asked in a container, and no pager. FRR's scripts put bfdd_wrap before the command of bfdd.
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
+    bfdd_wrap=/usr/lib/frr/start-bfdd \
     VTYSH_HISTFILE=/dev/null \
     VTYSH_PAGER=cat
 # tini adopts the daemons, which leave their parent, and buries them when they die.
