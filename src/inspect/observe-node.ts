@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { driftOf, sessionsOfConf } from '../frr/apply/drift.ts'
 import { DaemonLink } from '../frr/daemons/daemon-links.ts'
+import { readEffects } from '../frr/raw/effects-file.ts'
 import { SessionAgreements } from '../frr/sessions/agreements.ts'
 import { readBfdSessions, readCounters, readSessions } from '../frr/sessions/parse.ts'
 import { type BgpSession, placeKey } from '../frr/sessions/sessions.ts'
@@ -75,12 +76,13 @@ export class NodeObserver implements AsyncDisposable {
     const silent = new Map<Daemon, string>()
     const show = (command: string) => this.#links.get('bgpd')!.show(command)
     const readAll = (text: string) => this.#agreements.addTo(readSessions(text), show)
-    const [sessions, bfd, speaker, memory, conf] = await Promise.all([
+    const [sessions, bfd, speaker, memory, conf, raw] = await Promise.all([
       this.#ask('bgpd', readAll, silent),
       this.#ask('bfdd', readBfdSessions, silent),
       this.#speaker(),
       this.#memory(),
       this.#readConf(),
+      readEffects(this.#options.frrConfigDir),
     ])
     const resets = await this.#resets(sessions, silent)
     const running = new Map(
@@ -98,7 +100,10 @@ export class NodeObserver implements AsyncDisposable {
       ...(memory ? { memory } : {}),
       conf:
         'text' in conf
-          ? { sessions: sessionsOfConf(conf.text), drift: driftOf(conf.text, running) }
+          ? {
+              sessions: sessionsOfConf(conf.text),
+              drift: driftOf(conf.text, running, raw?.effects),
+            }
           : conf,
     }
   }

@@ -21,6 +21,8 @@ export interface LineOwner {
 export interface LineOrigin extends LineOwner {
   /** The field of the spec. Empty when the line concerns the whole object. */
   readonly field: string
+  /** In a raw text, from 1. */
+  readonly line?: number
 }
 
 /** By the number of the line, from 0. Undefined for a line of Ferrule's own, which FRR can do without. */

@@ -45,16 +45,6 @@ for (const version of await frrVersions()) {
       assert.equal(await node.sessions(), sessions)
     })
 
-    onNode('FRR restarts with a text, which can be removed afterwards', async (node, plain) => {
-      await node.setText('rawConfig', MIXED)
-      const before = await node.settles({ inForce: [MIXED] })
-      await node.frr.stop()
-      await node.frr.startAll()
-      assertSameState(await node.settles({ inForce: [MIXED] }), before)
-      await node.setText('rawConfig')
-      assertSameState(await node.settles({}), plain)
-    })
-
     onNode('myASN changes under a text that names it', async (node, plain) => {
       const text = 'router bgp 64513\n bgp always-compare-med\n'
       await node.setText('bgpextras', text)
@@ -111,6 +101,17 @@ for (const version of await frrVersions()) {
       const { running } = await node.settles({ inForce: [open, route] })
       assert.ok(running.includes(route), 'the route is in the VRF of the other text')
       await node.setText('bgpextras')
+      await node.setText('rawConfig')
+      assertSameState(await node.settles({}), plain)
+    })
+
+    // Last, because zebra keeps the route-maps of classes that it loaded from frr.conf. It uses none of them.
+    onNode('FRR restarts with a text, which can be removed afterwards', async (node, plain) => {
+      await node.setText('rawConfig', MIXED)
+      const before = await node.settles({ inForce: [MIXED] })
+      await node.frr.stop()
+      await node.frr.startAll()
+      assertSameState(await node.settles({ inForce: [MIXED] }), before)
       await node.setText('rawConfig')
       assertSameState(await node.settles({}), plain)
     })

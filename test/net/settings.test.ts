@@ -8,6 +8,9 @@ import { after, before, suite, test } from 'node:test'
 import { pino } from 'pino'
 import { type FrrClient, openFrr } from '../../src/frr/apply/apply.ts'
 import { linesIn } from '../../src/frr/diff/printed-forms.ts'
+import { overlayOf } from '../../src/frr/raw/effects.ts'
+import { readEffects } from '../../src/frr/raw/effects-file.ts'
+import { splitConf } from '../../src/frr/raw/split.ts'
 import { DAEMONS } from '../../src/frr/syntax/grammar.ts'
 import { observeClasses } from '../../src/frr/syntax/running-config.ts'
 import { type ConfigTree, mergeOwned, ownedBy, parseTree } from '../../src/frr/syntax/tree.ts'
@@ -101,7 +104,9 @@ class Site implements AsyncDisposable {
     await using client = await this.open()
     const result = await client.apply(text)
     assert.ok(result.kind !== 'rejected', JSON.stringify(result))
-    assert.deepEqual(linesOf(await client.running()), linesOf(parseTree(text)))
+    const { effects = [] } = (await readEffects(this.frr.configDir)) ?? {}
+    const wanted = parseTree(splitConf(text).own, overlayOf(effects))
+    assert.deepEqual(linesOf(await client.running()), linesOf(wanted))
     await using restarted = await this.open()
     assert.deepEqual(await restarted.apply(text), { kind: 'unchanged' })
   }

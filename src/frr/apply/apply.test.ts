@@ -9,9 +9,9 @@ import { eventually } from '../../../test/support/eventually.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer, type VtyServerOptions } from '../../../test/support/frr/vty-server.ts'
 import { socketOf } from '../daemons/daemons.ts'
+import { EXTRAS_MARK } from '../raw/split.ts'
 import { equalTrees, parseTree } from '../syntax/tree.ts'
 import { type FrrClient, openFrr } from './apply.ts'
-import { EXTRAS_MARK } from './drift.ts'
 
 const log = pino({ level: 'silent' })
 

@@ -2,13 +2,13 @@
 // when FRR rejects a line. frr.conf, which FRR reads at its next start, gets only accepted configurations.
 import { EventEmitter } from 'node:events'
 import type { Logger } from 'pino'
+import { sameValue } from '../../config/incremental/same.ts'
 import { DaemonLinks, type RunningSnapshot, type ShortenConf } from '../daemons/daemon-links.ts'
 import { DaemonWatch } from '../daemons/daemons.ts'
 import {
   describeFailure,
   findUnsendable,
   reasonOf,
-  type SendFailure,
   type SendResult,
   sendAnyway,
   sendGroups,
@@ -19,6 +19,9 @@ import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { readSessions } from '../sessions/parse.ts'
+import { RawText, type RawTextOptions } from '../raw/raw-text.ts'
+import type { RawRejection } from '../raw/screen.ts'
+import { extrasIn, splitConf } from '../raw/split.ts'
 import { sendSessionStart } from '../sessions/session-restart.ts'
 import type { BgpSession, SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
@@ -27,25 +30,20 @@ import {
   equalTrees,
   isEmptyTree,
   mergeOwned,
+  type Overlay,
   ownedBy,
   parseTree,
-  subtractTree,
 } from '../syntax/tree.ts'
 import { CheckTimer } from './check-timer.ts'
 import { type ConfPerms, readConf } from './conf-file.ts'
 import { ConfWriter } from './conf-writer.ts'
 import { type ConfSession, sessionsOfConf } from './drift.ts'
-import { extrasIn, FatalLines } from './fatal-lines.ts'
 import { OtherWriter } from './other-writer.ts'
 import { ReadBack } from './read-back.ts'
 import { type RouterIdInUse, routerIdsInUse } from './router-ids.ts'
 import { StartupLines } from './startup-lines.ts'
 
-export interface FrrClientOptions {
-  readonly runDir: string
-  readonly configDir: string
-  /** Keeps what must last longer than this process and FRR. Default: `configDir`. */
-  readonly stateDir?: string
+export interface FrrClientOptions extends RawTextOptions {
   readonly confPerms?: ConfPerms
   readonly log: Pick<Logger, 'debug' | 'info' | 'warn' | 'error'>
   /** Delay until a large configuration is read back. Changes within this time share one reading. */
@@ -87,6 +85,8 @@ export type ApplyResult =
       readonly text: string
       /** True when FRR runs its earlier configuration again. */
       readonly restored: boolean
+      /** For a line of raw text: its number in `ConfParts.raw`, from 0. */
+      readonly rawAt?: number
       /** True when the change would also have reset sessions, so another attempt may cost them. */
       readonly isCostly?: boolean
     }
@@ -105,7 +105,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   readonly #watch: DaemonWatch
   readonly #links: DaemonLinks
   readonly #startupLines: StartupLines
-  readonly #fatalLines: FatalLines
+  readonly #raw: RawText
   /** FRR has no transactions, so tasks run one after another. */
   #queue: Promise<unknown> = Promise.resolve()
   readonly #readBack = new ReadBack()
@@ -130,7 +130,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     this.#startupLines = new StartupLines(options)
     // The next pass writes the file again, and reports why that fails.
     this.#conf = new ConfWriter({ ...options, onLateFailure: () => this.#forgetApplied() })
-    this.#fatalLines = new FatalLines(options.stateDir || options.configDir, options.log)
+    this.#raw = new RawText(options)
     const onLost = (): void => {
       this.#startupLines.forget()
       this.#readBack.forget()
@@ -144,31 +144,36 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
 
   /** Idempotent. Throws when the configuration needs a daemon that cannot be reached. */
   apply(text: string, change?: ShortChange): Promise<ApplyResult> {
-    this.#startupLines.follow(change?.after ?? text)
     return this.#enqueue(() => this.#apply(text, change))
   }
 
   /** The configuration that bgpd and bfdd run. Throws when neither can be reached. */
   running(): Promise<ConfigTree> {
-    return this.#enqueue(async () => {
-      const { vtys, missing, tree } = await this.#read()
-      if (vtys.size === 0) throw missing.get('bgpd')
-      return tree
-    })
+    return this.#enqueue(() => this.#running())
   }
 
-  /** The configuration of frr.conf, which vtysh may be loading into a daemon that has just started. */
+  async #running(): Promise<ConfigTree> {
+    const { vtys, missing, tree } = await this.#read()
+    if (vtys.size === 0) throw missing.get('bgpd')
+    return tree
+  }
+
+  /** Ferrule's own lines in frr.conf, which vtysh may be loading into a daemon that has just started. */
   async stored(): Promise<ConfigTree> {
-    return parseTree((await readConf(this.#options.configDir)) ?? '')
+    return parseTree(splitConf(await this.#storedText()).own)
   }
 
   /** The users' lines that FRR accepted last. */
   async storedExtras(): Promise<string> {
-    return extrasIn((await readConf(this.#options.configDir)) ?? '')
+    return extrasIn(await this.#storedText())
   }
 
   async storedSessions(): Promise<readonly ConfSession[]> {
-    return sessionsOfConf((await readConf(this.#options.configDir)) ?? '')
+    return sessionsOfConf(await this.#storedText())
+  }
+
+  async #storedText(): Promise<string> {
+    return (await readConf(this.#options.configDir)) ?? ''
   }
 
   /** The BGP identifiers by VRF, as frr.conf has them, or else as FRR chose them. */
@@ -197,7 +202,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   startSession(place: SessionPlace): Promise<boolean> {
     return this.#enqueue(async () => {
       const known = await this.#known()
-      const { tree, vtys } = known ? knownBase(known) : await this.#readBase()
+      const { tree, vtys } = known
+        ? this.#knownBase(known)
+        : await this.#readBase({ isCorrection: false })
       return await sendSessionStart(vtys, tree, place)
     })
   }
@@ -225,65 +232,144 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
 
   async #apply(text: string, change?: ShortChange): Promise<ApplyResult> {
     const started = performance.now()
-    const known = await this.#known()
-    const persist = (mayWait: boolean) =>
-      this.#conf.write({ parts: change?.parts ?? [text], version: this.#version, mayWait })
-    if (known?.text === text) return { kind: 'unchanged', ...(await persist(true)) }
-    const isShort = change !== undefined && change.since === known?.text && !this.#readBack.hasForms
-    const wanted = parseTree(isShort ? change.after : text)
-    if (!isShort && known) this.#readBack.forgetDefaults(wanted)
-    const {
-      tree: base,
-      vtys,
-      missing,
-    } = known
-      ? knownBase(known, isShort ? change.before : known.text)
-      : await this.#readBase(wanted)
-    const extras = parseTree(isShort ? '' : extrasIn(text))
-    const unsendable =
-      findUnsendable(wanted, this.#version) ?? this.#fatalLines.find(extras, this.#version)
+    await this.#raw.load(
+      () => this.#storedText(),
+      () => this.#running(),
+    )
+    const applied = await this.#known()
+    const isSince = change !== undefined && change.since === applied?.text
+    const isShort = isSince && !this.#readBack.hasForms
+    const { own, raw } = splitConf(isShort ? change.after : text)
+    this.#startupLines.follow(own + this.#raw.text)
+    const known = raw === this.#raw.text ? applied : undefined
+    const parts = change?.parts ?? [text]
+    if (known?.text === text) return { kind: 'unchanged', ...(await this.#persist(parts, true)) }
+    const base = known
+      ? this.#knownBase(known, isShort ? change.before : known.text)
+      : await this.#readBase({ isCorrection: true })
+    const daemons = [...base.vtys.keys()]
+    const wanted = parseTree(own, this.#raw.overlay)
+    const unsendable = findUnsendable(wanted)
     if (unsendable) return { kind: 'rejected', ...unsendable, restored: true }
-    const reachable = DAEMONS.filter((daemon) => vtys.has(daemon))
-    const target = partOf(reachable, wanted)
-    const difference = diffTrees(base, target, this.#version)
-    const commands = countCommands(difference)
+    const difference = diffTrees(base.tree, partOf(daemons, wanted), this.#version)
     const resets = await this.#withoutKeptIds(difference.resets)
-    let ignoredLines: readonly string[] = []
+    const isRawDue =
+      raw !== this.#raw.text ||
+      (raw !== '' && changesSessions(difference)) ||
+      (!this.#applied && !(await this.#raw.observe()).isWhole)
+    if (isRawDue && known) return await this.#applyAfresh(text)
     this.#applied = undefined
-    if (commands > 0) {
-      const fresh = subtractTree(extras, base)
-      const hasExtras = !isEmptyTree(fresh)
-      try {
-        const sent = await this.#send(vtys, difference)
-        // A known base may be out of date because a person changed FRR. Try again from what FRR runs now.
-        if (sent.failure && known) return await this.#apply(text)
-        if (sent.failure)
-          return await this.#rollBack(vtys, { base, sent, failure: sent.failure, difference })
-        // Some lines end bgpd only when it shows them. frr.conf must not have such a line.
-        if (!known || hasExtras) ignoredLines = await this.#confirm(vtys, target)
-      } catch (error) {
-        const hasEnded = [...vtys.values()].some((vty) => !vty.isOpen)
-        // Lines that FRR accepted before are not the cause: somebody ended it.
-        const news = subtractTree(fresh, parseTree(await this.storedExtras()))
-        if (hasEnded && !isEmptyTree(news)) await this.#fatalLines.add(news, this.#version)
-        throw error
-      }
-    }
+    const rejection = isRawDue
+      ? await this.#sendWithRaw(base, own, raw)
+      : await this.#sendOwn(base, difference, known)
+    // A known base may be out of date because a person changed FRR.
+    if (rejection) return known ? await this.#applyAfresh(text) : rejection
+    const target = partOf(daemons, isRawDue ? parseTree(own, this.#raw.overlay) : wanted)
+    const done = isRawDue ? diffTrees(base.tree, target, this.#version) : difference
+    const commands = Math.max(countCommands(done), Number(isRawDue))
+    const ignoredLines = commands > 0 && !known ? await this.#confirm(base.vtys, target) : []
     // The reachable daemons have their part. The caller must still learn that another one has not.
     const lacking = DAEMONS.find(
-      (daemon) => !vtys.has(daemon) && !isEmptyTree(ownedBy(daemon, wanted)),
+      (daemon) => !base.vtys.has(daemon) && !isEmptyTree(ownedBy(daemon, wanted)),
     )
-    if (lacking && known) return await this.#apply(text)
-    if (lacking) throw missing.get(lacking)
-    this.#applied = { text, daemons: reachable }
+    if (lacking && known) return await this.#applyAfresh(text)
+    if (lacking) throw base.missing.get(lacking)
+    this.#applied = { text, daemons }
     this.#accepted = this.#applied
     if (known) this.#checks.planAfterChange(this.#options.checkAfterMs)
     else this.#checks.plan()
-    const file = await persist(isShort)
+    const file = await this.#persist(parts, isShort)
     if (commands === 0) return { kind: 'unchanged', ...file }
     const ms = performance.now() - started
-    const { late } = difference
-    return { kind: 'applied', commands, resets, late, ignoredLines, ms, ...file }
+    const ofRaw = done.resets.filter(
+      (reset) => isRawDue && !difference.resets.some((it) => sameValue(it, reset)),
+    )
+    return {
+      kind: 'applied',
+      commands,
+      resets: [...resets, ...ofRaw],
+      late: done.late,
+      ignoredLines,
+      ms,
+      ...file,
+    }
+  }
+
+  /** Starts from what FRR runs now. */
+  #applyAfresh(text: string): Promise<ApplyResult> {
+    this.#applied = undefined
+    return this.#apply(text)
+  }
+
+  /** Stops at the first rejected line. The caller rolls back a change of a known configuration by reading FRR again. */
+  async #sendOwn(
+    { vtys, tree }: BaseConfig,
+    difference: ConfigDifference,
+    known?: KnownConfig,
+  ): Promise<Rejection | undefined> {
+    const { failure, done } = await this.#send(vtys, difference)
+    if (!failure) return undefined
+    const restored = !known && (await this.#rollBack(vtys, tree, done))
+    const { daemon, step } = failure
+    return {
+      kind: 'rejected',
+      daemon,
+      context: step.line === '' ? step.path.slice(0, -1) : step.path,
+      line: withoutPassword(step.line || step.path.at(-1)!),
+      text: reasonOf(failure),
+      restored,
+      ...(difference.resets.length > 0 ? { isCostly: true } : {}),
+    }
+  }
+
+  /** Ferrule's own lines first, as in the file. They stay when FRR rejects the raw text. */
+  async #sendWithRaw(base: BaseConfig, own: string, raw: string): Promise<Rejection | undefined> {
+    if (!base.vtys.has('bgpd')) throw base.missing.get('bgpd')
+    const version = this.#version
+    const screened = raw !== this.#raw.text && (await this.#raw.screen(raw, version))
+    if (screened) return rawRejection({ ...screened, context: [] }, true)
+    this.#accepted = undefined
+    const treeOf = (text: string, overlay: Overlay): ConfigTree =>
+      partOf([...base.vtys.keys()], parseTree(text, overlay))
+    const wanted = (overlay: Overlay): ConfigTree => treeOf(withRouteMapDelay(own), overlay)
+    const send = (overlay: Overlay) =>
+      this.#sendOwn(base, withoutStarts(diffTrees(base.tree, wanted(overlay), version)))
+    let rejection = await send((await this.#raw.observe()).overlay)
+    // A line that the user has just removed from the raw text may have stood in the way.
+    if (rejection?.restored && raw !== this.#raw.text)
+      rejection = await send(this.#raw.overlayWithin(raw))
+    if (rejection) return rejection
+    await this.#startupLines.settled()
+    const asSent = (running: ConfigTree) => this.#readBack.asSent(running)
+    const failure = await this.#raw.apply({ text: raw, version, wanted, asSent })
+    this.#startupLines.follow(own + this.#raw.text)
+    if (!failure) return undefined
+    const target = treeOf(own, this.#raw.overlay)
+    await this.#confirm(base.vtys, target)
+    const isCostly = diffTrees(target, treeOf(own, failure.tried), version).resets.length > 0
+    return {
+      ...rawRejection(failure, equalTrees(target, base.tree)),
+      ...(isCostly ? { isCostly } : {}),
+    }
+  }
+
+  #persist(parts: readonly string[], mayWait: boolean): Promise<{ fileError?: string }> {
+    const { text, textForFile } = this.#raw
+    const end = text === textForFile ? [] : [parts.at(-1)!.slice(0, -text.length) + textForFile]
+    return this.#conf.write({
+      parts: parts.toSpliced(-1, end.length, ...end),
+      version: this.#version,
+      mayWait,
+    })
+  }
+
+  /** Ferrule's own lines of a configuration, with the effects of the raw text in force. */
+  #treeOf({ daemons, text }: AppliedConfig): ConfigTree {
+    return partOf(daemons, parseTree(splitConf(text).own, this.#raw.overlay))
+  }
+
+  #knownBase({ daemons, vtys, text }: KnownConfig, before = text): BaseConfig {
+    return { tree: this.#treeOf({ daemons, text: before }), vtys, missing: new Map() }
   }
 
   /** The last applied configuration, for a large one: reading it would block bgpd for milliseconds. */
@@ -294,13 +380,11 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return vtys && { ...applied, vtys }
   }
 
-  async #readBase(wanted?: ConfigTree): Promise<BaseConfig> {
+  async #readBase({ isCorrection }: { isCorrection: boolean }): Promise<BaseConfig> {
     const { tree, vtys, missing } = await this.#read()
-    if (wanted) {
-      const accepted = this.#accepted
-      const before = accepted && partOf(accepted.daemons, parseTree(accepted.text))
-      if (this.#leaveForeign(tree, before)) this.#otherWriter.noteCorrection(performance.now())
-      this.#readBack.forgetDefaults(wanted)
+    const before = isCorrection ? this.#accepted && this.#treeOf(this.#accepted) : undefined
+    if (isCorrection && this.#leaveForeign(tree, before)) {
+      this.#otherWriter.noteCorrection(performance.now())
     }
     return { tree: this.#readBack.asSent(tree), vtys, missing }
   }
@@ -359,29 +443,18 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return ignoredLines
   }
 
-  async #rollBack(
-    vtys: Vtys,
-    { base, sent, failure, difference }: FailedChange,
-  ): Promise<ApplyResult> {
+  /** True when FRR runs `base` again. */
+  async #rollBack(vtys: Vtys, base: ConfigTree, done: SendResult['done']): Promise<boolean> {
     await sendAnyway(
       vtys,
-      [...sent.done].reverse().flatMap((step) => step.undo),
+      done.toReversed().flatMap((step) => step.undo),
     )
     let running = this.#readBack.asSent(await this.#readReachable(vtys))
     if (!equalTrees(running, base)) {
       await sendGroups(vtys, diffTrees(running, base).groups)
       running = this.#readBack.asSent(await this.#readReachable(vtys))
     }
-    const { daemon, step } = failure
-    return {
-      kind: 'rejected',
-      daemon,
-      context: step.line === '' ? step.path.slice(0, -1) : step.path,
-      line: withoutPassword(step.line || step.path.at(-1)!),
-      text: reasonOf(failure),
-      restored: equalTrees(running, base),
-      ...(difference.resets.length > 0 ? { isCostly: true } : {}),
-    }
+    return equalTrees(running, base)
   }
 
   #checkNow(): void {
@@ -395,8 +468,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const applied = this.#applied
     const vtys = applied && (await this.#links.openVtys(applied.daemons))
     if (!vtys) return
-    if (await this.#runsPlainly(applied)) return this.#checks.plan()
-    const target = partOf(applied.daemons, parseTree(applied.text))
+    const hasRaw = (await this.#raw.observe()).isWhole
+    if (hasRaw && (await this.#runsPlainly(applied))) return this.#checks.plan()
+    const target = this.#treeOf(applied)
     const { loadedAt } = this.#checks
     const isLoaded = performance.now() > loadedAt
     if (isLoaded && this.#readBack.hasFormsFrom(loadedAt)) {
@@ -406,7 +480,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     }
     const read = await this.#readReachable(vtys)
     this.#leaveForeign(read, target)
-    if (equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
+    if (hasRaw && equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
     const sentence =
       'FRR does not run the configuration that it received; the next pass corrects it'
     const isNews = isLoaded && this.#ignoredLines.length === 0
@@ -423,7 +497,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       wanted = short.wanted
       return short.running
     })
-    return equalTrees(tree, partOf(daemons, parseTree(wanted)))
+    return equalTrees(tree, this.#treeOf({ daemons, text: wanted }))
   }
 
   async #read(shorten?: ShortenConf): Promise<RunningSnapshot> {
@@ -450,12 +524,7 @@ interface AppliedConfig {
   readonly daemons: readonly Daemon[]
 }
 
-interface FailedChange {
-  readonly base: ConfigTree
-  readonly difference: ConfigDifference
-  readonly sent: SendResult
-  readonly failure: SendFailure
-}
+type Rejection = Extract<ApplyResult, { kind: 'rejected' }>
 
 interface KnownConfig extends AppliedConfig {
   readonly vtys: Vtys
@@ -464,11 +533,43 @@ interface KnownConfig extends AppliedConfig {
 /** The configuration that a change starts from, without the lines of missing daemons. */
 type BaseConfig = Pick<RunningSnapshot, 'tree' | 'vtys' | 'missing'>
 
-const knownBase = ({ daemons, vtys, text }: KnownConfig, before = text): BaseConfig => ({
-  tree: partOf(daemons, parseTree(before)),
-  vtys,
-  missing: new Map(),
+const rawRejection = (
+  { at, context, line, text }: RawRejection & Pick<Rejection, 'context'>,
+  restored: boolean,
+): Rejection => ({
+  kind: 'rejected',
+  daemon: 'bgpd',
+  context,
+  line: withoutPassword(line),
+  text,
+  restored,
+  rawAt: at,
 })
+
+/** Raw text may depend on every line of a router but its routes. */
+const changesSessions = ({ groups }: ConfigDifference): boolean =>
+  groups.some(({ path, steps }) =>
+    steps.some(
+      ({ line }) =>
+        /^(no )?(router bgp|bfd)\b/.test(path[0] ?? line) && !/^(no )?network /.test(line),
+    ),
+  )
+
+/** `timers connect` starts a session, which should have the settings and filters of the raw text first. */
+const withoutStarts = (difference: ConfigDifference): ConfigDifference => ({
+  ...difference,
+  groups: difference.groups.map((group) => ({
+    ...group,
+    steps: group.steps.filter(({ line }) => !/^neighbor \S+ timers connect /.test(line)),
+  })),
+})
+
+/**
+ * With a delay, FRR notes the route-maps and lists that change. When the delay becomes 0 again, it applies them wherever they are
+ * used. So no peer gets the policy of half a text. Not 5, the default: a user's line with that value must show an effect.
+ */
+const withRouteMapDelay = (own: string): string =>
+  own.replace('bgp route-map delay-timer 0', 'bgp route-map delay-timer 6')
 
 const partOf = (daemons: readonly Daemon[], tree: ConfigTree): ConfigTree =>
   mergeOwned(daemons.map((daemon) => ownedBy(daemon, tree)))

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { factOf } from '../raw/effects.ts'
+import { splitConf } from '../raw/split.ts'
+import { printLines } from '../syntax/placed-lines.ts'
 import type { Daemon } from '../syntax/grammar.ts'
 import { ownedBy, parseTree } from '../syntax/tree.ts'
-import { driftOf, EXTRAS_MARK, sessionsOfConf } from './drift.ts'
+import { driftOf, sessionsOfConf } from './drift.ts'
 
 const CASES = join(import.meta.dirname, '../../../test/cases')
 const confOf = (name: string) => readFileSync(join(CASES, name, 'frr.conf'), 'utf8')
@@ -46,13 +49,15 @@ test('a daemon that does not answer has no drift', () => {
   assert.deepEqual(driftOf(GUIDE, new Map()), [])
 })
 
-test("FRR may print users' lines differently, but not those of Ferrule", () => {
-  assert.ok(EXTRAS.includes(EXTRAS_MARK))
-  const otherwise = EXTRAS.replace('neighbor 10.2.2.254 maximum-prefix 10', 'neighbor x y')
-  assert.deepEqual(driftOf(EXTRAS, runs(otherwise)), [])
-  const without = EXTRAS.replace(' neighbor 10.2.2.254 timers connect 5\n', '')
-  const [drift] = driftOf(EXTRAS, runs(without))
-  assert.match(drift!.missing.join('\n'), /timers connect 5/)
+test('the measured effect of raw text is no drift, and other changes are', () => {
+  const { own } = splitConf(EXTRAS)
+  const line = { path: [/^router bgp .*/m.exec(own)![0]], line: 'neighbor x y' }
+  const effects = [{ key: 'neigh x y', added: [factOf('bgpd', line)], removed: [], needs: [] }]
+  const running = own + printLines([line])
+  assert.deepEqual(driftOf(EXTRAS, runs(running), effects), [])
+  assert.match(driftOf(EXTRAS, runs(own), effects)[0]!.missing.join(), /neighbor x y/)
+  const without = running.replace(' neighbor 10.2.2.254 timers connect 5\n', '')
+  assert.match(driftOf(EXTRAS, runs(without), effects)[0]!.missing.join(), /timers connect 5/)
 })
 
 test('the sessions of frr.conf have the names of their BGPPeers', () => {

@@ -7,6 +7,8 @@ import {
   type SessionTimers,
 } from '../../api/specs/bgp-peer-rules.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
+import { type LineEffect, overlayOf } from '../raw/effects.ts'
+import { splitConf } from '../raw/split.ts'
 import type { SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import { type ConfigTree, ownedBy, parseTree, renderTree, subtractTree } from '../syntax/tree.ts'
@@ -20,24 +22,22 @@ export interface Drift {
   readonly extra: readonly string[]
 }
 
-/** The template writes this comment in front of the lines that users append. */
-export const EXTRAS_MARK = '! From the ConfigMap bgpextras:'
-
-/** Compares only the daemons in `running`: those that answered. */
-export function driftOf(conf: string, running: ReadonlyMap<Daemon, ConfigTree>): Drift[] {
-  const wanted = parseTree(conf)
-  const mark = conf.indexOf(EXTRAS_MARK)
-  const extras = mark < 0 ? undefined : parseTree(conf.slice(mark))
+/** Compares only the daemons in `running`: those that answered. `stored` is what the speaker measured for the raw text. */
+export function driftOf(
+  conf: string,
+  running: ReadonlyMap<Daemon, ConfigTree>,
+  stored?: readonly LineEffect[],
+): Drift[] {
+  const { own, raw } = splitConf(conf)
+  // Any line may be missing or added on purpose.
+  if (raw !== '' && !stored) return []
+  const wanted = parseTree(own, overlayOf(stored ?? []))
   return DAEMONS.flatMap((daemon) => {
     const runs = running.get(daemon)
     if (!runs) return []
-    const own = ownedBy(daemon, wanted)
-    const missing = subtractTree(own, runs)
-    // FRR may print users' lines differently from how they were written. So with extras in the file, a
-    // missing user's line means nothing, and an extra line may be a user's line in FRR's form.
-    const lines = linesOf(extras ? subtractTree(missing, ownedBy(daemon, extras)) : missing)
-    const beyond = extras ? [] : linesOf(subtractTree(runs, own))
-    return lines.length + beyond.length > 0 ? [{ daemon, missing: lines, extra: beyond }] : []
+    const part = ownedBy(daemon, wanted)
+    const [missing, extra] = [linesOf(subtractTree(part, runs)), linesOf(subtractTree(runs, part))]
+    return missing.length + extra.length > 0 ? [{ daemon, missing, extra }] : []
   })
 }
 

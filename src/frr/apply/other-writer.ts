@@ -1,9 +1,9 @@
 // Pure. Another program may write FRR's configuration again and again, such as an old frr-reload. Ferrule corrects that at once for
 // the first times, and then after growing pauses: some lines reset sessions each time that they change.
 import { backoffMs } from '../../tasks/backoff.ts'
-import type { PlacedLine } from '../diff/change.ts'
 import { inSlotsOf, linesIn, type PrintedForm, treeOfLine } from '../diff/printed-forms.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, equalTrees, parseTree, subtractTree } from '../syntax/tree.ts'
 
 const AT_ONCE = 3

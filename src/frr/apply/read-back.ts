@@ -1,6 +1,6 @@
 // Compares what FRR runs with what it accepted, and brings both together. Separate from apply.ts, which plans and
 // sends changes: here nobody rejected anything, but another writer came in between, or FRR prints a line otherwise.
-import type { PlacedLine } from '../diff/change.ts'
+
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import {
   asSent,
@@ -11,11 +11,11 @@ import {
   treeOfLine,
 } from '../diff/printed-forms.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import {
   type ConfigTree,
   commonTree,
   equalTrees,
-  isEmptyTree,
   mergeTrees,
   parseTree,
   subtractTree,
@@ -45,17 +45,6 @@ export class ReadBack {
 
   asSent(running: ConfigTree): ConfigTree {
     return asSent(running, [...this.#forms, ...this.foreign])
-  }
-
-  /**
-   * FRR runs a line without printing it when the line says a default. Once nobody wants it, there is nothing to
-   * remove: `no` in front of it would turn the default off.
-   */
-  forgetDefaults(target: ConfigTree): void {
-    const isWanted = ({ sent, printed }: PrintedForm): boolean =>
-      !isEmptyTree(printed) || isEmptyTree(subtractTree(sent, target))
-    this.#forms = this.#forms.filter(isWanted)
-    this.foreign = this.foreign.filter(isWanted)
   }
 
   /** True when FRR prints some lines otherwise than it got them. */

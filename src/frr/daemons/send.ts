@@ -1,12 +1,11 @@
 // Sends configuration lines to the daemons, each line in its context, and stops at the first line that FRR
 // rejects. Separate from apply.ts: walking FRR's nodes safely is one question, what to do about a rejection
 // another.
-import type { ConfigStep, PlacedLine } from '../diff/change.ts'
+import type { ConfigStep } from '../diff/change.ts'
 import type { StepGroup } from '../diff/diff.ts'
-import { declaredNeighbors, neighborOf } from '../diff/neighbor.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
-import { isFatalLine } from '../syntax/old-versions.ts'
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigContext, type ConfigTree, ownedBy } from '../syntax/tree.ts'
 import { type ReplyCheck, VTY_STATUS, type Vty, type VtyReply, whyUnsendable } from './vty.ts'
 
@@ -64,7 +63,7 @@ export const describeFailure = (failure: SendFailure): string => {
 }
 
 /** FRR's own text. It may repeat the rejected line, so the password is removed from it. */
-export const reasonOf = ({ step, reply }: SendFailure): string =>
+export const reasonOf = ({ step, reply }: Omit<SendFailure, 'daemon'>): string =>
   (step.line === ''
     ? reply.text
     : reply.text.replaceAll(step.line, withoutPassword(step.line))
@@ -74,7 +73,7 @@ export const reasonOf = ({ step, reply }: SendFailure): string =>
  * FRR 8.4 answers 13 when a line changes nothing: `no network` of an absent network, and graceful restart
  * that is set already. Reading the configuration back finds a real rejection.
  */
-const isAccepted: ReplyCheck = ({ status }, line) =>
+export const isAccepted: ReplyCheck = ({ status }, line) =>
   status === VTY_STATUS.success ||
   (status === VTY_STATUS.rejected && /^no network |^(no )?neighbor \S+ graceful-restart/.test(line))
 
@@ -155,27 +154,13 @@ export interface UnsendableLine {
   readonly text: string
 }
 
-/**
- * Finds a line that must not reach FRR, because FRR would run something else or log a password. The caller
- * then sends nothing at all.
- */
-export function findUnsendable(tree: ConfigTree, version?: string): UnsendableLine | undefined {
+/** Finds a line that must not reach FRR, because FRR would run something else. The caller then sends nothing at all. */
+export function findUnsendable(tree: ConfigTree): UnsendableLine | undefined {
   for (const daemon of DAEMONS) {
     const found = unsendableIn(ownedBy(daemon, tree), [])
     if (!found) continue
     const { path, line } = found
     return { daemon, context: path, line: withoutPassword(line), text: whyUnkeepable(line)! }
-  }
-  for (const context of tree.contexts.values()) {
-    const fatal = [...context.lines.values()].find((line) => isFatalLine(line, version))
-    if (fatal !== undefined) {
-      const text = `bgpd ${version} would end as soon as it shows this line`
-      return { daemon: 'bgpd', context: [context.opener], line: fatal, text }
-    }
-    const line = strayPassword(context)
-    if (line === undefined) continue
-    const text = 'this neighbor has no remote-as and is in no peer-group'
-    return { daemon: 'bgpd', context: [context.opener], line: withoutPassword(line), text }
   }
   return undefined
 }
@@ -195,13 +180,4 @@ function unsendableIn(
 }
 
 /** Ferrule must be able to remove the line as well. */
-const whyUnkeepable = (line: string): string | undefined => whyUnsendable(`no ${line}`)
-
-/** FRR 10 rejects the password of an undeclared neighbor, and writes the line to its log. */
-function strayPassword(router: ConfigContext): string | undefined {
-  if (router.kind !== 'router') return undefined
-  const declared = declaredNeighbors(router)
-  return [...router.lines.values()].find(
-    (line) => /^neighbor \S+ password /.test(line) && !declared.has(neighborOf(line)!),
-  )
-}
+export const whyUnkeepable = (line: string): string | undefined => whyUnsendable(`no ${line}`)

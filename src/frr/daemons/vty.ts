@@ -10,6 +10,9 @@ export interface VtyReply {
   readonly text: string
 }
 
+/** The daemon has no such command: it is unknown, ambiguous or incomplete. */
+export const isSyntaxError = ({ status }: VtyReply): boolean => status >= 2 && status <= 4
+
 export type ReplyCheck = (reply: VtyReply, line: string) => boolean
 
 const isSuccess: ReplyCheck = ({ status }) => status === VTY_STATUS.success

@@ -1,13 +1,8 @@
 // Pure. The lines that differ between two contexts, and for each one the command that changes it and the
 // commands that roll it back. Separate from diff.ts, which is about the order of commands alone.
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { removalOf } from '../syntax/slot.ts'
 import type { ConfigContext } from '../syntax/tree.ts'
-
-/** A line and the openers of the contexts around it. An empty line only enters the innermost context. */
-export interface PlacedLine {
-  readonly path: readonly string[]
-  readonly line: string
-}
 
 export interface ConfigStep extends PlacedLine {
   /** Rolls the step back; in the order to send. */
@@ -30,21 +25,13 @@ export function changedLines(
   for (const [slot, after] of wanted.lines) {
     const before = running?.lines.get(slot)
     if (before === undefined) changes.push({ slot, after })
-    else if (before === after) continue
-    else if (overwrites(slot)) changes.push({ slot, before, after })
-    else changes.push({ slot, before }, { slot, after })
+    else if (before !== after) changes.push({ slot, before, after })
   }
   for (const [slot, before] of running?.lines ?? []) {
     if (!wanted.lines.has(slot)) changes.push({ slot, before })
   }
   return changes
 }
-
-/** FRR only adds the words of these lines to those it has: `shutdown` keeps the message of the line before. */
-const ADDING =
-  /^neighbor \S+ (shutdown|next-hop-self|remove-private-AS|capability (orf|software-version))$/
-
-const overwrites = (slot: string): boolean => !ADDING.test(slot)
 
 /** One command is enough: a new value overwrites the old one, and `no` removes a line. */
 export function stepFor(

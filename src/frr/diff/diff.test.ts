@@ -3,8 +3,9 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { config } from '../../../test/support/frr/arbitrary-config.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, equalTrees, parseTree } from '../syntax/tree.ts'
-import type { ConfigStep, PlacedLine } from './change.ts'
+import type { ConfigStep } from './change.ts'
 import { type ConfigDifference, diffTrees } from './diff.ts'
 import type { SessionReset } from './resets.ts'
 import { withoutPassword } from './router-diff.ts'
@@ -265,6 +266,7 @@ test('a new neighbor gets its AS, its maps and its families before its session s
   const router = 'router bgp 64512\n'
   const full = `${router} neighbor 10.0.0.2 timers connect 5
  neighbor 10.0.0.2 bfd profile fast
+ neighbor 10.0.0.2 bfd
  neighbor 10.0.0.2 remote-as 64513
  address-family ipv4 unicast
   neighbor 10.0.0.2 activate
@@ -312,8 +314,8 @@ function mapsOf(tree: ConfigTree, networks: readonly string[]): Set<string> {
 }
 
 test('FRR keeps bgp deterministic-med as long as a neighbor gets the best path of each AS', () => {
-  const router = 'router bgp 1\nneighbor a remote-as 2\naddress-family ipv4\nneighbor a activate\n'
-  const lines = stepsOf(difference(`${router}neighbor a addpath-tx-bestpath-per-AS`, router))
+  const router = 'router bgp 1\n neighbor a remote-as 2\n address-family ipv4 unicast\n  neighbor a activate\n'
+  const lines = stepsOf(difference(`${router}  neighbor a addpath-tx-bestpath-per-AS\n bgp deterministic-med`, router))
   assert.deepEqual(
     lines.map(({ line }) => line),
     ['no neighbor a addpath-tx-bestpath-per-AS', 'no bgp deterministic-med'],

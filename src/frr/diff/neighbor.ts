@@ -1,8 +1,8 @@
 // Pure. The lines about one neighbor of a `router bgp`, and the order in which FRR accepts them. Separate
 // from router-diff.ts, because FRR dictates this order and Ferrule does not choose it.
 
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import type { ConfigContext } from '../syntax/tree.ts'
-import type { PlacedLine } from './change.ts'
 
 /** The neighbor or peer group that a line or slot configures. */
 export function neighborOf(slot: string): string | undefined {

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { equalTrees, parseTree } from '../syntax/tree.ts'
 import { asSent, hasKnownForm, linesIn, printedFor, treeOfLine } from './printed-forms.ts'
 
-const router = (...lines: string[]) => parseTree(['router bgp 64512', ...lines].join('\n'))
+const router = (...lines: string[]) => parseTree(['router bgp 64512', ...lines].join('\n '))
 const NEIGHBOR = 'neighbor a remote-as 1'
 
 for (const [what, sent, printed] of [
@@ -30,9 +30,9 @@ test('a form no longer counts when a line that FRR printed for it is gone', () =
 })
 
 test('lines that carry routes are never a matter of spelling', () => {
-  const tree = router('address-family ipv4 unicast', 'network 192.0.2.1/32 route-map svc-1')
+  const tree = router('address-family ipv4 unicast', ' network 192.0.2.1/32 route-map svc-1')
   assert.deepEqual(linesIn(tree).map(hasKnownForm), [true])
-  assert.deepEqual(linesIn(parseTree('route-map svc-1 permit 1\nset tag 1')).map(hasKnownForm), [
+  assert.deepEqual(linesIn(parseTree('route-map svc-1 permit 1\n set tag 1')).map(hasKnownForm), [
     true,
   ])
   assert.deepEqual(linesIn(router('neighbor a oddity 1')).map(hasKnownForm), [false])

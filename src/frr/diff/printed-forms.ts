@@ -1,16 +1,15 @@
-// Pure. Remembers how FRR prints a line that it got in another form. canonical.ts knows the forms of the lines
-// Ferrule writes; users may append any line of FRR's, so its form is measured. Without this memory the speaker
-// would send such lines again in every pass.
+// Pure. Remembers how FRR prints a line that it got in another form. canonical.ts knows the forms of today's versions.
+// Without this memory the speaker would send a line again in every pass when a later version prints it otherwise.
 
+import type { PlacedLine } from '../syntax/placed-lines.ts'
 import {
   type ConfigContext,
   type ConfigTree,
   isEmptyTree,
   mergeTrees,
-  parseTree,
   subtractTree,
+  treeOf,
 } from '../syntax/tree.ts'
-import type { PlacedLine } from './change.ts'
 
 export interface PrintedForm {
   /** One line in its contexts. Empty for lines that FRR prints although nobody sent them. */
@@ -43,8 +42,7 @@ export function linesIn(context: ConfigContext, path: readonly string[] = []): P
     : [...own, ...inside]
 }
 
-export const treeOfLine = ({ path, line }: PlacedLine): ConfigTree =>
-  parseTree([...path, line].join('\n'))
+export const treeOfLine = (placed: PlacedLine): ConfigTree => treeOf([placed])
 
 /**
  * Lines that carry routes. Every version of FRR prints them as they were sent, so a difference is never a matter of

@@ -2,7 +2,7 @@
 // `bgp route-map delay-timer 0` FRR never does so by itself: the configuration would read right, and the
 // peer would keep the old routes.
 
-import { listNameAt } from '../syntax/slot.ts'
+import { listNameAt } from '../syntax/grammar.ts'
 import { type ConfigContext, type ConfigTree, equalTrees } from '../syntax/tree.ts'
 import { changedLines } from './change.ts'
 import { isPeerGroup } from './neighbor.ts'

@@ -1,51 +1,25 @@
-// Pure. One configuration line in the form in which FRR prints it. Every difference between the lines FRR
-// accepts and the lines it prints belongs here, also differences between its versions. Without the rule for
-// a line, the speaker sends that line again in every pass.
-import { parseAddress } from '../../net/address.ts'
-import { parseCidr } from '../../net/prefix.ts'
-import { type ContextKind, printedWords } from './written-forms.ts'
+// Pure. One line of Ferrule's templates in the form in which FRR prints it. Every difference between the two belongs here,
+// also differences between FRR's versions. The form of a user's line is measured instead; see ../raw.
+import type { ContextKind } from './grammar.ts'
 
 /** `words` come without a leading `no`. */
 export function canonicalWords(kind: ContextKind, words: readonly string[]): readonly string[] {
-  if (words[0] === 'description') return words
-  if (FREE_TEXTS.has(words[2] ?? ''))
-    return [words[0]!, canonicalWord(words[1]!), ...words.slice(2)]
-  const shown = printedWords(kind, words.map(canonicalWord))
-  const [first, second, third] = shown
-  if (kind === 'route-map' && first === 'set') return withSortedCommunities(shown, second, 2)
-  const isList = kind === 'file' && (third === 'standard' || Number(third) < 100)
-  const values = isList ? shown.findIndex((word) => word === 'permit' || word === 'deny') + 1 : 0
-  return values > 0 ? withSortedCommunities(shown, second?.replace('-list', ''), values) : shown
+  if (kind === 'route-map' && words[0] === 'set') return withSortedCommunities(words)
+  const [, , key, keepalive, hold] = words
+  if (kind !== 'router' || key !== 'timers' || !(Number(keepalive) > Number(hold) / 3)) return words
+  // FRR cuts a keepalive time to a third of the hold time.
+  return words.with(3, String(Math.trunc(Number(hold) / 3)))
 }
 
-/** FRR does not print a line that sets the default. */
-export function setsDefault(kind: ContextKind, words: readonly string[]): boolean {
-  switch (kind) {
-    case 'file':
-      return isDefaultValue(FILE_DEFAULTS, words)
-    case 'router':
-      return ROUTER_DEFAULTS.has(words.join(' ')) || NEIGHBOR_DEFAULTS.has(words.slice(2).join(' '))
-    case 'family':
-      if (words[0] === 'distance') return words.slice(1).join(' ') === 'bgp 20 200 200'
-      // FRR sends all kinds of communities by default, and prints only the `no` form.
-      return words[0] === 'neighbor' && words[2] === 'send-community'
-    case 'bfd-session':
-      return isDefaultValue(BFD_DEFAULTS, words)
-    default:
-      return false
-  }
+/** FRR does not print a line that sets the default, or prints it unasked. */
+export function isDefault(kind: ContextKind, line: string): boolean {
+  if (kind === 'router') return ROUTER_DEFAULT.test(line)
+  const at = line.lastIndexOf(' ')
+  return kind === 'bfd-session' && BFD_DEFAULTS.get(line.slice(0, at)) === line.slice(at + 1)
 }
 
-/** The `no` form of these lines says nothing. `words` come without it. */
-export function isOffByDefault(kind: ContextKind, words: readonly string[]): boolean {
-  // A family is inactive by default, because Ferrule always renders `no bgp default ipv4-unicast`.
-  if (kind === 'family') return words[2] === 'activate'
-  if (kind !== 'router') return false
-  // Many configurations begin with these two of other vendors. FRR accepts them up to 10.3.
-  if (words.length === 1) return words[0] === 'synchronization' || words[0] === 'auto-summary'
-  // FRR 10.4.1 to 10.6.1 prints `no neighbor eth1 capability link-local` for every unnumbered neighbor.
-  return words.slice(2).join(' ') === 'capability link-local'
-}
+/** With this ID FRR chooses one itself. FRR 10.4.1 to 10.6.1 prints the other line for every unnumbered neighbor. */
+const ROUTER_DEFAULT = /^(bgp router-id 0\.0\.0\.0|no neighbor \S+ capability link-local)$/
 
 /** BFD values have no `no` form. To remove one, Ferrule sets the default. */
 export const BFD_DEFAULTS: ReadonlyMap<string, string> = new Map([
@@ -57,57 +31,16 @@ export const BFD_DEFAULTS: ReadonlyMap<string, string> = new Map([
   ['minimum-ttl', '254'],
 ])
 
-const FILE_DEFAULTS: ReadonlyMap<string, string> = new Map([['bgp route-map delay-timer', '5']])
-
-const ROUTER_DEFAULTS: ReadonlySet<string> = new Set([
-  'bgp ebgp-requires-policy',
-  'bgp network import-check',
-  'bgp default ipv4-unicast',
-  'bgp client-to-client reflection',
-  'bgp suppress-duplicates',
-  'bgp graceful-restart notification',
-  'bgp hard-administrative-reset',
-  'bgp fast-external-failover',
-  'bgp default-originate timer 0',
-  // FRR chooses the ID itself.
-  'bgp router-id 0.0.0.0',
-  'read-quanta 10',
-  'timers bgp 60 180',
-  'update-delay 0',
-])
-
-const NEIGHBOR_DEFAULTS: ReadonlySet<string> = new Set(['port 179', 'ebgp-multihop 1'])
-
-function isDefaultValue(defaults: ReadonlyMap<string, string>, words: readonly string[]): boolean {
-  return defaults.get(words.slice(0, -1).join(' ')) === words.at(-1)
-}
-
-/** The text behind these words may look like an address, and must not be rewritten as one. */
-const FREE_TEXTS: ReadonlySet<string> = new Set(['description', 'password', 'remark'])
-
-/** FRR masks the host bits of a prefix and prints IPv6 compressed and in lower case. */
-function canonicalWord(word: string): string {
-  const slash = word.indexOf('/')
-  if (slash < 0) return word.includes(':') ? (parseAddress(word)?.text ?? word) : word
-  if (word.endsWith('/32') && !word.includes(':')) return word
-  return parseCidr(word)?.text ?? word
-}
-
-/** Sorts the communities that stand in the line from this index on. */
-function withSortedCommunities(
-  words: readonly string[],
-  what: string | undefined,
-  from: number,
-): readonly string[] {
+function withSortedCommunities(words: readonly string[]): readonly string[] {
   // FRR keeps the written order of large communities. On the wire they are a set, so any order is equal.
-  const isLarge = what === 'large-community'
-  if (!isLarge && what !== 'community') return words
+  const isLarge = words[1] === 'large-community'
+  if (!isLarge && words[1] !== 'community') return words
   const additive = words.at(-1) === 'additive' ? ['additive'] : []
-  const values = words.slice(from, words.length - additive.length)
+  const values = words.slice(2, words.length - additive.length)
   const orderOf = isLarge ? orderOfLargeCommunity : orderOfCommunity
   const unique = [...new Set(isLarge ? values : values.map(communityName))]
   unique.sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1))
-  return [...words.slice(0, from), ...unique, ...additive]
+  return [...words.slice(0, 2), ...unique, ...additive]
 }
 
 /** RFC 1997 and its successors. FRR prints the name, even when the number was written. */

@@ -18,6 +18,15 @@ export const DEBUG_LINES: { readonly [Daemon in LoggingDaemon]: readonly string[
   staticd: [],
 }
 
+const STARTUP =
+  /^(no )?(frr |hostname |log stdout|log timestamp |(ip|ipv6) nht resolve|zebra nexthop kernel )/
+const DEBUG = Object.values(DEBUG_LINES).flat()
+
+/** A top-level line of a setting that the template has as well. startup-lines.ts brings it to the value of frr.conf. */
+export const isStartupLine = (line: string): boolean =>
+  STARTUP.test(line) ||
+  (line.startsWith('debug ') && DEBUG.includes(line.replace(/ (in|out)$/, '')))
+
 /** Without a `log stdout` line frr.conf leaves the log level to the user. */
 const setsLogLevel = (text: string): boolean => /^[ \t]*(no )?log stdout/m.test(text)
 

@@ -1,7 +1,7 @@
 // Pure. The setting that a line changes, called its slot: two lines in one slot overwrite each other in FRR,
 // and `no` clears the slot. `neighbor A remote-as 1` has the slot `neighbor A remote-as`.
 import { BFD_DEFAULTS } from './canonical.ts'
-import type { ContextKind } from './written-forms.ts'
+import { type ContextKind, listNameAt } from './grammar.ts'
 
 /** `words` are canonical and without a leading `no`. */
 export function slotOf(kind: ContextKind, words: readonly string[]): string {
@@ -48,19 +48,6 @@ function clauseRemoval(words: readonly string[], slot: string): string {
 function numberedListWords(words: readonly string[]): number | undefined {
   const named = listNameAt(words)
   return named !== undefined && words[named + 1] === 'seq' ? named + 3 : undefined
-}
-
-/** Index of the list's name in an entry of a prefix, access, AS path or community list. */
-export function listNameAt(words: readonly string[]): number | undefined {
-  const [first, second, third] = words
-  if (first === 'access-list') return 1
-  if ((first === 'ip' || first === 'ipv6') && second === 'prefix-list') return 2
-  if (first === 'ipv6' && second === 'access-list') return 2
-  if (first !== 'bgp') return undefined
-  if (second === 'as-path' && third === 'access-list') return 3
-  if (!second?.endsWith('community-list')) return undefined
-  // `standard NAME`, or a number alone.
-  return /^\d+$/.test(third ?? '') ? 2 : 3
 }
 
 /** Index after the last word that is not a number: `coalesce-time 10` sets `coalesce-time`. */

@@ -15,51 +15,17 @@ import {
 const sameAs = (a: string, b: string): void => {
   assert.equal(renderTree(parseTree(a)), renderTree(parseTree(b)))
 }
-const inRouter = (lines: string): string => `router bgp 64512\n${lines}\n`
-const inFamily = (lines: string): string => inRouter(`address-family ipv4 unicast\n${lines}`)
-const inMap = (lines: string): string => `route-map m permit 10\n${lines}\n`
-const inProfile = (lines: string): string => `bfd\nprofile p\n${lines}\n`
+const inside = (opener: string, lines: string): string => `${opener}\n${lines.replace(/^/gm, ' ')}`
+const inRouter = (lines: string): string => `${inside('router bgp 64512', lines)}\n`
+const inFamily = (lines: string): string => inRouter(inside('address-family ipv4 unicast', lines))
+const inMap = (lines: string): string => `${inside('route-map m permit 10', lines)}\n`
+const inProfile = (lines: string): string => `${inside('bfd', inside('profile p', lines))}\n`
 
 for (const [name, written, printed] of [
-  [
-    'multihop',
-    inRouter('neighbor 10.0.0.2 ebgp-multihop'),
-    inRouter('neighbor 10.0.0.2 ebgp-multihop 255'),
-  ],
-  ['the standard port', inRouter('neighbor 10.0.0.2 port 179'), inRouter('')],
-  [
-    'IPv6 in long form',
-    inRouter('neighbor FD00:0:0::2 remote-as 1'),
-    inRouter('neighbor fd00::2 remote-as 1'),
-  ],
-  [
-    'a profile implies bfd',
-    inRouter('neighbor a bfd profile p'),
-    inRouter('neighbor a bfd\nneighbor a bfd profile p'),
-  ],
-  [
-    'a positive default',
-    inRouter('no bgp default ipv4-unicast\nbgp default ipv4-unicast'),
-    inRouter(''),
-  ],
-  ['the default VRF', 'router bgp 64512 vrf default\n', 'router bgp 64512\n'],
-  ['host bits of a network', inFamily('network 198.19.0.9/24'), inFamily('network 198.19.0.0/24')],
-  ['IPv6 networks', inFamily('network FD01:0::1/64'), inFamily('network fd01::/64')],
   [
     'an unnumbered neighbor of FRR 10.4.1 to 10.6.1',
     inRouter('neighbor eth1 interface remote-as 64513'),
     inRouter('neighbor eth1 interface remote-as 64513\nno neighbor eth1 capability link-local'),
-  ],
-  ['all communities are sent', inFamily('neighbor a send-community all'), inFamily('')],
-  [
-    'the family without its subfamily',
-    inRouter('address-family ipv4\nnetwork 1.0.0.0/8'),
-    inFamily('network 1.0.0.0/8'),
-  ],
-  [
-    'a network right under the router',
-    inRouter('network 1.0.0.0/8\ncoalesce-time 10'),
-    inRouter('coalesce-time 10\naddress-family ipv4 unicast\nnetwork 1.0.0.0/8'),
   ],
   [
     'communities by number',
@@ -76,7 +42,6 @@ for (const [name, written, printed] of [
     inMap('set large-community 3:2:10 3:2:9 3:2:9'),
     inMap('set large-community 3:2:9 3:2:10'),
   ],
-  ['the later of two values', inMap('match tag 1\nmatch tag 2'), inMap('match tag 2')],
   [
     'BFD defaults',
     inProfile(
@@ -84,17 +49,11 @@ for (const [name, written, printed] of [
     ),
     inProfile(''),
   ],
-  ['BFD switches that are off', inProfile('no echo-mode\nno passive-mode'), inProfile('')],
-  [
-    'list entries without numbers',
-    'ip prefix-list l permit any\nip prefix-list l deny 10.1.2.3/8\nip prefix-list l permit any',
-    'ip prefix-list l seq 5 permit any\nip prefix-list l seq 10 deny 10.0.0.0/8',
-  ],
   ['an empty bfd context', 'bfd\n!\nexit\n', ''],
   [
     'a keepalive time of more than a third of the hold time',
-    inRouter('neighbor a timers 15 30\ntimers bgp 7 7'),
-    inRouter('neighbor a timers 10 30\ntimers bgp 2 7'),
+    inRouter('neighbor a timers 15 30'),
+    inRouter('neighbor a timers 10 30'),
   ],
   ['a router ID that FRR chooses', inRouter('bgp router-id 0.0.0.0'), inRouter('')],
   [
@@ -102,61 +61,6 @@ for (const [name, written, printed] of [
     inMap('set community 1:1 0:0 additive'),
     inMap('set community internet 1:1 additive'),
   ],
-  [
-    'a cluster ID as a number, and both spellings of the connected check',
-    inRouter('bgp cluster-id 258\nneighbor a enforce-multihop'),
-    inRouter('bgp cluster-id 0.0.1.2\nneighbor a disable-connected-check'),
-  ],
-  [
-    'networks with masks, and without',
-    inFamily(
-      'network 10.1.2.0 mask 255.255.254.0 route-map m\nnetwork 172.16.0.0\nnetwork 0.0.0.0\naggregate-address 10.1.0.0 255.255.0.0 summary-only',
-    ),
-    inFamily(
-      'network 10.1.2.0/23 route-map m\nnetwork 172.16.0.0/16\nnetwork 0.0.0.0/0\naggregate-address 10.1.0.0/16 summary-only',
-    ),
-  ],
-  [
-    'options in any order',
-    inFamily(
-      'redistribute connected route-map m metric 5\naggregate-address 10.0.0.0/8 origin igp route-map m as-set\nneighbor a attribute-unchanged med as-path',
-    ),
-    inFamily(
-      'redistribute connected metric 5 route-map m\naggregate-address 10.0.0.0/8 as-set route-map m origin igp\nneighbor a attribute-unchanged as-path med',
-    ),
-  ],
-  [
-    'abbreviated words',
-    'router bgp 1\nneigh a remote-as 1\nneigh a shut\nno neigh a capa fqdn\naddr ipv6 uni\nneigh a act\nnetw fd00::/8\nexit\ncoal 10\nexit\nroute-m m permit 10\nmat tag 1',
-    'router bgp 1\nneighbor a remote-as 1\nneighbor a shutdown\nno neighbor a capability fqdn\ncoalesce-time 10\naddress-family ipv6 unicast\nneighbor a activate\nnetwork fd00::/8\nexit\nexit\nroute-map m permit 10\nmatch tag 1',
-  ],
-  [
-    'community lists',
-    'bgp community-list 7 permit 2:1 65535:65281 1:2\nbgp large-community-list standard l permit 1:2:30 1:2:3',
-    'bgp community-list 7 seq 5 permit 1:2 2:1 no-export\nbgp large-community-list standard l seq 5 permit 1:2:3 1:2:30',
-  ],
-  [
-    'a setting that FRR 10.7 shows beside another one',
-    inRouter('bgp deterministic-med\nuse-underlays-nexthop-weight'),
-    inRouter('bgp deterministic-med'),
-  ],
-  ['another word for goto', inMap('continue 20'), inMap('on-match goto 20')],
-  [
-    'the lines that other vendors begin with',
-    inRouter('no synchronization\nno auto-summary'),
-    inRouter(''),
-  ],
-  [
-    'what belongs to an address family',
-    inRouter('bgp dampening\ndistance bgp 20 200 100'),
-    inFamily('bgp dampening\ndistance bgp 20 200 100'),
-  ],
-  [
-    'control plane failures imply bfd',
-    inRouter('neighbor a bfd check-control-plane-failure'),
-    inRouter('neighbor a bfd\nneighbor a bfd check-control-plane-failure'),
-  ],
-  ['a delay timer at its default', 'bgp route-map delay-timer 5', ''],
 ] as const) {
   test(`as FRR prints it: ${name}`, () => sameAs(written, printed))
 }
@@ -169,39 +73,13 @@ for (const [name, text, expected] of [
   ],
   [
     'another action keeps the lines of the entry',
-    'route-map m permit 10\nset tag 1\nroute-map m deny 10',
-    'route-map m deny 10\nset tag 1',
+    'route-map m permit 10\n set tag 1\nroute-map m deny 10',
+    'route-map m deny 10\n set tag 1',
   ],
   [
-    'a no removes the line before it',
-    inFamily('neighbor a activate\nno neighbor a activate'),
-    inFamily(''),
-  ],
-  [
-    'a no alone is a setting',
-    inRouter('no bgp network import-check'),
-    inRouter('no bgp network import-check'),
-  ],
-  [
-    'removing a neighbor removes all its lines',
-    `${inRouter('neighbor a remote-as 1\nneighbor a port 1\naddress-family ipv4\nneighbor a activate')}${inRouter('no neighbor a')}`,
-    inFamily(''),
-  ],
-  ['a route-map entry is removed', `${inMap('set tag 1')}no route-map m permit 10\n`, ''],
-  [
-    'a session line inside a family belongs to the router',
-    inFamily('network 1.0.0.0/8\nneighbor a description x'),
-    inRouter('neighbor a description x\naddress-family ipv4 unicast\nnetwork 1.0.0.0/8'),
-  ],
-  [
-    'exit leaves one level, end all',
-    `${inFamily('network 1.0.0.0/8\nexit\ncoalesce-time 1\nend')}log stdout`,
-    `log stdout\n${inRouter('coalesce-time 1\naddress-family ipv4 unicast\nnetwork 1.0.0.0/8')}`,
-  ],
-  [
-    'a password that looks like an address is left alone',
-    inRouter('neighbor a password FD00::1'),
-    inRouter('neighbor a password FD00::1'),
+    'a context that Ferrule does not write is left out, with or without lines',
+    inFamily('vni 100\n rd 1:1\nexit-vni\nvni 200\nexit-vni\nnetwork 1.0.0.0/8'),
+    inFamily('network 1.0.0.0/8'),
   ],
 ] as const) {
   test(`reading a configuration: ${name}`, () => sameAs(text, expected))
@@ -226,8 +104,9 @@ for (const [name, text] of [
   ],
   [
     'a profile, and a BFD peer that uses it',
-    'bfd\nprofile p\ndetect-multiplier 5\npeer 10.0.0.1\nprofile p\ndetect-multiplier 7\n',
+    inside('bfd', 'profile p\n detect-multiplier 5\npeer 10.0.0.1\n profile p\n detect-multiplier 7'),
   ],
+  ['two lines that differ only in a number', inRouter('bgp oddity 1\nbgp oddity 2')],
   [
     'route-maps of a VPN',
     inFamily('route-map vpn import m\nroute-map vpn export m\nnetwork 10.0.0.0/8'),
@@ -237,7 +116,7 @@ for (const [name, text] of [
     const kept = renderTree(parseTree(text))
       .split('\n')
       .map((line) => line.trim())
-    for (const line of text.trim().split('\n')) assert.ok(kept.includes(line), line)
+    for (const line of text.trim().split('\n')) assert.ok(kept.includes(line.trim()), line)
   })
 }
 
@@ -281,8 +160,7 @@ router bgp 64512
  no bgp ebgp-requires-policy
  coalesce-time 10
  neighbor 10.0.0.2 remote-as 64513
- neighbor 10.0.0.2 port 179
- neighbor 10.0.0.2 ebgp-multihop
+ neighbor 10.0.0.2 ebgp-multihop 255
  address-family ipv4 unicast
   neighbor 10.0.0.2 activate
   network 198.19.0.1/32 route-map svc-7
@@ -343,4 +221,15 @@ test('a tree minus itself is empty, and merging the difference restores it', () 
     }),
     { numRuns: 100 },
   )
+})
+
+test('the effects of raw text replace and remove lines, but never the AS number', () => {
+  const path = ['router bgp 64512']
+  const added = [
+    { path, line: 'neighbor a timers 1 3' },
+    { path: ['router bgp 64999'], line: 'bgp always-compare-med' },
+  ]
+  const own = inRouter('neighbor a timers 10 30\nneighbor a bfd')
+  const tree = parseTree(own, { added, removed: [{ path, line: 'neighbor a bfd' }] })
+  assert.ok(equalTrees(tree, parseTree(inRouter('neighbor a timers 1 3'))), renderTree(tree))
 })

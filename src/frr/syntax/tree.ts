@@ -1,11 +1,10 @@
 // Pure. FRR's configuration as a tree of contexts and lines. Two texts with the same meaning give equal
 // trees, be they printed by FRR or rendered by Ferrule. So all code that compares configurations compares
-// trees.
-import { withWholeWords } from './abbreviations.ts'
-import { canonicalWords, isOffByDefault, setsDefault } from './canonical.ts'
-import { type ContextOpener, type Daemon, homeOf, openerOf, ownerOf } from './grammar.ts'
-import { listNameAt, slotOf } from './slot.ts'
-import type { ContextKind } from './written-forms.ts'
+// trees. A tree has only the contexts of grammar.ts.
+import { canonicalWords, isDefault } from './canonical.ts'
+import { type ContextKind, type Daemon, openerOf, ownerOf } from './grammar.ts'
+import { type PlacedLine, readLines } from './placed-lines.ts'
+import { slotOf } from './slot.ts'
 
 export interface ConfigContext {
   readonly kind: ContextKind
@@ -31,40 +30,37 @@ const EMPTY_TREE: ConfigTree = {
   contexts: new Map(),
 }
 
-const NOISE = new Set(['Building configuration...', 'Current configuration:'])
+/** What raw text changes in the configuration that FRR prints. */
+export interface Overlay {
+  readonly added: readonly PlacedLine[]
+  readonly removed: readonly PlacedLine[]
+}
 
-export function parseTree(text: string): ConfigTree {
-  const file = draftOf({ kind: 'file', line: '' })
-  let stack = [file]
-  for (const line of text.split('\n')) stack = readLine(stack, line)
+export const NO_OVERLAY: Overlay = { added: [], removed: [] }
+
+export const parseTree = (text: string, overlay?: Overlay): ConfigTree =>
+  treeOf(readLines(text), overlay)
+
+export function treeOf(lines: readonly PlacedLine[], overlay = NO_OVERLAY): ConfigTree {
+  const file = draftOf('file', '')
+  add(file, lines)
+  for (const placed of overlay.removed) remove(file, placed)
+  // An added line replaces Ferrule's own value of the same setting.
+  for (const { path, line } of overlay.added) {
+    const context = find(file, path)
+    context?.lines.delete(settingOf(context.kind, line).slot)
+  }
+  add(file, overlay.added)
   dropEmptyFrames(file)
-  for (const context of file.contexts.values()) dropSharedFlag(context)
   return file
 }
 
-/** The number of the first line, from 0, after which the tree passes the test. -1 when it never does. */
-export function firstLineWhere(text: string, test: (tree: ConfigTree) => boolean): number {
-  const file = draftOf({ kind: 'file', line: '' })
-  let stack = [file]
-  return text.split('\n').findIndex((line) => {
-    stack = readLine(stack, line)
-    return test(file)
-  })
-}
-
-function readLine(stack: Draft[], written: string): Draft[] {
-  const line = written.trim()
-  if (line === '' || line[0] === '!' || line[0] === '#' || NOISE.has(line)) return stack
-  return addLine(stack, line.split(/\s+/))
-}
-
-/**
- * FRR 10.7 keeps these three settings in one place: it shows the last beside either of the others, and removing it
- * removes them.
- */
-function dropSharedFlag({ lines }: Draft): void {
-  const isShown = lines.has('bgp always-compare-med') || lines.has('bgp deterministic-med')
-  if (isShown) lines.delete('use-underlays-nexthop-weight')
+/** Whether a tree can have this line, and this daemon runs it there. */
+export const isInTreeOf = (daemon: string, placed: PlacedLine): boolean => {
+  const file = draftOf('file', '')
+  const [top = placed.line] = placed.path
+  const kind = placed.path.length > 0 ? openerOf('file', top)?.kind : 'file'
+  return enter(file, placed.path) !== undefined && ownerOf(kind!, top) === daemon
 }
 
 /** An empty `bfd` or address family configures nothing, but FRR prints one at times. */
@@ -153,124 +149,70 @@ function* linesOf(context: ConfigContext, indent: string): Generator<string> {
   }
 }
 
-function draftOf({ kind, line }: Pick<ContextOpener, 'kind' | 'line'>): Draft {
-  return { kind, opener: line, lines: new Map(), contexts: new Map() }
-}
+const draftOf = (kind: ContextKind, opener: string): Draft => ({
+  kind,
+  opener,
+  lines: new Map(),
+  contexts: new Map(),
+})
 
-/** Adds a line to the context that accepts it in FRR. Returns the contexts in which FRR then stands. */
-function addLine(stack: Draft[], written: readonly string[]): Draft[] {
-  const here = stack.at(-1)!
-  const words = withWholeWords(here.kind, written)
-  if (words[0] === 'end') return stack.slice(0, 1)
-  if (isExit(words)) return stack.length > 1 ? stack.slice(0, -1) : stack
-  if (words[0] === 'no') return remove(stack, words.slice(1))
-  const opener = openerOf(words, here)
-  if (opener) return open(stack, opener)
-  return set(stack, words)
-}
-
-const isExit = (words: readonly string[]): boolean =>
-  words.length === 1 && (words[0] === 'quit' || /^exit(-address-family|-vrf)?$/.test(words[0]!))
-
-function open(stack: Draft[], opener: ContextOpener): Draft[] {
-  const outer = climb(stack, opener.inside)
-  const parent = outer.at(-1)!
-  const known = parent.contexts.get(opener.key)
-  // The same context with another action or ASN: FRR keeps the lines inside.
-  const context = known ? { ...known, opener: opener.line } : draftOf(opener)
-  if (!known || known.opener !== opener.line) parent.contexts.set(opener.key, context)
-  return [...outer, parent.contexts.get(opener.key)!]
-}
-
-function climb(stack: Draft[], kind: ContextKind): Draft[] {
-  const at = stack.findLastIndex((context) => context.kind === kind)
-  return stack.slice(0, at + 1)
-}
-
-interface Place {
-  readonly context: Draft
-  /** Where FRR stands after the line. */
-  readonly after: Draft[]
-}
-
-/** FRR takes a `network` directly under `router bgp` for IPv4 unicast, and stays under `router bgp`. */
-function placeOf(stack: Draft[], words: readonly string[]): Place {
-  const here = stack.at(-1)!
-  const home = homeOf(here.kind, words)
-  if (here.kind === 'router' && home === 'family') {
-    const line = 'address-family ipv4 unicast'
-    const inner = open(stack, { kind: 'family', inside: 'router', key: line, line })
-    return { context: inner.at(-1)!, after: stack }
-  }
-  const after = home === here.kind ? stack : climb(stack, home)
-  return { context: after.at(-1)!, after }
-}
-
-const DETERMINISTIC_MED = 'bgp deterministic-med'
-
-function set(stack: Draft[], words: readonly string[]): Draft[] {
-  const { context, after } = placeOf(stack, words)
-  const { kind, lines } = context
-  const shown = canonicalWords(kind, kind === 'file' ? numbered(words, lines) : words)
-  const slot = slotOf(kind, shown)
-  if (kind === 'router') addImpliedBfd(lines, slot)
-  if (kind === 'family' && shown[2] === 'addpath-tx-bestpath-per-AS') {
-    // FRR needs this setting for it, turns it on, and refuses to turn it off.
-    climb(stack, 'router').at(-1)!.lines.set(DETERMINISTIC_MED, DETERMINISTIC_MED)
-  }
-  if (setsDefault(kind, shown)) lines.delete(slot)
-  else lines.set(slot, shown.join(' '))
-  return after
-}
-
-/** FRR prints `bfd` as a line of its own beside these two, which turn BFD on. */
-function addImpliedBfd(lines: Map<string, string>, slot: string): void {
-  const plain = /^(neighbor \S+ bfd) (profile|check-control-plane-failure)$/.exec(slot)?.[1]
-  if (plain !== undefined && !lines.has(plain)) lines.set(plain, plain)
-}
-
-/** `no X` removes an earlier X. Without one it is a setting of its own (`no bgp default …`). */
-function remove(stack: Draft[], words: readonly string[]): Draft[] {
-  const opener = openerOf(words, stack.at(-1)!)
-  if (opener) {
-    const outer = climb(stack, opener.inside)
-    outer.at(-1)!.contexts.delete(opener.key)
-    return outer
-  }
-  const { context, after } = placeOf(stack, words)
-  const { kind, lines } = context
-  const shown = canonicalWords(kind, words)
-  const slot = slotOf(kind, shown)
-  const removes = lines.has(slot) && !lines.get(slot)!.startsWith('no ')
-  if (kind === 'router' && isWholeNeighbor(shown)) forgetNeighbor(context, shown[1]!)
-  else if (removes || kind === 'bfd-session' || isOffByDefault(kind, shown)) lines.delete(slot)
-  else lines.set(slot, `no ${shown.join(' ')}`)
-  return after
-}
-
-const isWholeNeighbor = (words: readonly string[]): boolean =>
-  words[0] === 'neighbor' &&
-  (words.length === 2 || words[2] === 'remote-as' || words.slice(2).join(' ') === 'peer-group')
-
-function forgetNeighbor(router: Draft, name: string): void {
-  for (const { lines } of [router, ...router.contexts.values()]) {
-    for (const slot of lines.keys()) if (slot.startsWith(`neighbor ${name} `)) lines.delete(slot)
+function add(file: Draft, lines: readonly PlacedLine[]): void {
+  let entered: readonly string[] | undefined
+  let context: Draft | undefined
+  for (const { path, line } of lines) {
+    if (path !== entered) context = enter(file, path)
+    entered = path
+    if (!context || line === '') continue
+    if (openerOf(context.kind, line)) enter(context, [line])
+    else set(context, line)
   }
 }
 
-/** FRR gives a list entry without a sequence number the next multiple of five. */
-function numbered(words: readonly string[], lines: ReadonlyMap<string, string>): readonly string[] {
-  const at = listNameAt(words)
-  const isEntry = words[at! + 1] === 'permit' || words[at! + 1] === 'deny'
-  if (at === undefined || !isEntry) return words
-  const list = `${words.slice(0, at + 1).join(' ')} seq `
-  const entry = words.slice(at + 1)
-  let highest = 0
-  for (const [slot, line] of lines) {
-    if (!slot.startsWith(list)) continue
-    if (line === `${slot} ${entry.join(' ')}`) return line.split(' ')
-    highest = Math.max(highest, Number(slot.slice(list.length)))
+/** Creates the contexts. Undefined when a tree cannot have them. */
+function enter(around: Draft, path: readonly string[]): Draft | undefined {
+  let context = around
+  for (const line of path) {
+    const opener = openerOf(context.kind, line)
+    if (!opener) return undefined
+    const known = context.contexts.get(opener.key) ?? draftOf(opener.kind, line)
+    // FRR rejects another AS number. An entry of a route-map gets the other action, and keeps its lines.
+    if (known.opener !== line && known.kind === 'router') return undefined
+    const inner = known.opener === line ? known : { ...known, opener: line }
+    context.contexts.set(opener.key, inner)
+    context = inner
   }
-  const next = Math.floor(highest / 5) * 5 + 5
-  return [...words.slice(0, at + 1), 'seq', String(next), ...entry]
+  return context
+}
+
+function find(around: Draft | undefined, [line, ...rest]: readonly string[]): Draft | undefined {
+  if (!around || line === undefined) return around
+  const inner = around.contexts.get(openerOf(around.kind, line)?.key ?? '')
+  return inner?.opener === line ? find(inner, rest) : undefined
+}
+
+function set({ kind, lines }: Draft, printed: string): void {
+  const { slot, line } = settingOf(kind, printed)
+  if (isDefault(kind, line)) return
+  const other = lines.get(slot)
+  // FRR never prints two values of one setting, so these lines are two settings.
+  lines.set(other === undefined || other === line ? slot : `${line} `, line)
+}
+
+function remove(file: Draft, { path, line }: PlacedLine): void {
+  const context = find(file, path)
+  if (!context) return
+  if (line === '') {
+    const around = find(file, path.slice(0, -1))!
+    around.contexts.delete(openerOf(around.kind, context.opener)!.key)
+    return
+  }
+  const setting = settingOf(context.kind, line)
+  if (context.lines.get(setting.slot) === setting.line) context.lines.delete(setting.slot)
+}
+
+/** `no X` is a value of the setting X. */
+export function settingOf(kind: ContextKind, printed: string): { slot: string; line: string } {
+  const no = printed.startsWith('no ') ? 'no ' : ''
+  const words = canonicalWords(kind, printed.slice(no.length).split(/ +/))
+  return { slot: slotOf(kind, words), line: no + words.join(' ') }
 }

@@ -107,13 +107,16 @@ for (const [name, context, line, expected] of [
   ],
   ['a line that FRR can do without', [ROUTER], 'coalesce-time 10', 'template'],
   ['a line of the file', [], 'bgp route-map delay-timer 0', 'template'],
-  ['extra text', [ROUTER, V4], 'neighbor 10.0.0.1 maximum-prefix 5', EXTRAS],
-  ['a password in extra text', [ROUTER], 'neighbor 10.0.0.11 password ***', EXTRAS],
   ['a removal', [ROUTER], 'no neighbor 10.0.0.7', 'absent'],
 ] as [string, string[], string, Origin][]) {
   test(`finds the origin of a rejected line: ${name}`, () =>
     assert.deepEqual(originOf({ context, line }, traceFrrConf(model, numbers)), expected))
 }
+
+test('a line of raw text has its object as its origin, and its number in that text', () => {
+  const rejected = { context: [], line: '', rawAt: 3 }
+  assert.deepEqual(originOf(rejected, traceFrrConf(model, numbers)), Object.assign({ line: 3 }, EXTRAS))
+})
 
 test('a line that only a FRRConfiguration asks for has that object as its origin', () => {
   const neighbor = {

@@ -4,46 +4,40 @@ import type { BgpAd } from '../../config/config.ts'
 import { draftIn, RAW_CONFIG, type RejectedVersion } from '../../config/frr-rejections.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { type HomeNamespaces, homeNamespaceOf } from '../../config/objects.ts'
-import { type ConfigTree, firstLineWhere, parseTree } from '../../frr/syntax/tree.ts'
+import { splitConf } from '../../frr/raw/split.ts'
+import { type ContextKind, openerOf } from '../../frr/syntax/grammar.ts'
+import { type PlacedLine, readLines } from '../../frr/syntax/placed-lines.ts'
+import { settingOf } from '../../frr/syntax/tree.ts'
 import type { FrrModel } from '../../render/model.ts'
 import type { LineOrigin, TracedConf } from '../../render/origins.ts'
 import { withoutSecrets } from '../../render/print.ts'
-import type { ReportedLine } from './conf-edits.ts'
+import type { FrrRejection } from './rejection-problems.ts'
 
 /**
  * `template`: a line of Ferrule's own that FRR can do without. `absent`: the configuration does not have the line, as with a
  * command that removes something.
  */
 export function originOf(
-  { context, line }: ReportedLine,
+  { context, line, rawAt }: Pick<FrrRejection, 'context' | 'line' | 'rawAt'>,
   { text, origins }: TracedConf,
 ): LineOrigin | 'template' | 'absent' {
-  // FRR got the line in the parser's spelling, so only the parser can find it in the text.
-  const hasLine = testFor(parseTree(text), [...context, line])
-  if (!hasLine) return 'absent'
-  return origins[firstLineWhere(text, hasLine)] ?? 'template'
-}
-
-type TreeTest = (tree: ConfigTree) => boolean
-
-/** Tests whether another tree has the same line as this one, with the same password. Undefined when this one lacks it. */
-function testFor(
-  { lines, contexts }: ConfigTree,
-  [first, ...rest]: readonly string[],
-): TreeTest | undefined {
-  if (first === undefined) return () => true
-  const isReported = (written: string) =>
-    (rest.length > 0 ? written : withoutSecrets(written)) === first
-  for (const [key, context] of contexts) {
-    const hasRest = isReported(context.opener) && testFor(context, rest)
-    if (!hasRest) continue
-    return (tree) => {
-      const other = tree.contexts.get(key)
-      return other?.opener === context.opener && hasRest(other)
-    }
+  const { own } = splitConf(text)
+  if (rawAt !== undefined) {
+    const at = own.split('\n').length - 1 + rawAt
+    return { ...origins[at]!, line: at - origins.indexOf(origins[at]) + 1 }
   }
-  const found = rest.length === 0 && [...lines].find(([, written]) => isReported(written))
-  return found ? (tree) => tree.lines.get(found[0]) === found[1] : undefined
+  const kind = context.reduce<ContextKind>(
+    (around, opener) => openerOf(around, opener)!.kind,
+    'file',
+  )
+  const wanted = [...context, line].join('\n')
+  // FRR got the line in its own spelling, and the report has no password.
+  const isRejected = ({ path, line: written }: PlacedLine): boolean =>
+    [...path, ...(written === '' ? [] : [withoutSecrets(settingOf(kind, written).line)])].join(
+      '\n',
+    ) === wanted
+  const found = readLines(own).find(isRejected)
+  return found ? (origins[found.at] ?? 'template') : 'absent'
 }
 
 export interface BlameContext {

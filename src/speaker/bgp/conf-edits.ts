@@ -1,6 +1,7 @@
 // Pure. Changes single lines of a rendered frr.conf, where no other version of an object can help. Separate from
 // rejections.ts, because this is about text and not about objects.
 import { declaredNeighbors, linesOfNeighbor, neighborOf } from '../../frr/diff/neighbor.ts'
+import { printLines, readLines } from '../../frr/syntax/placed-lines.ts'
 import { removalOf, slotOf } from '../../frr/syntax/slot.ts'
 import { type ConfigContext, type ConfigTree, renderTree } from '../../frr/syntax/tree.ts'
 import { withoutSecrets } from '../../render/print.ts'
@@ -41,7 +42,7 @@ export function withRunningSetting(
   if (!declaredNeighbors(router).has(name)) return undefined
   const before = router.lines.get(slotOf('router', rejected.line.split(' ')))
   if (before === rejected.line) return undefined
-  const kept = before === undefined ? '' : wrapped(rejected.context, before)
+  const kept = before === undefined ? '' : printLines([{ path: rejected.context, line: before }])
   return (text) => {
     const rest = withoutLine(text, rejected)
     // The neighbor may have left this node since.
@@ -61,21 +62,21 @@ export function textOfKept(running: ConfigTree, rejected: ReportedLine): string 
   const opened = [...place.contexts].filter(([, { opener }]) => line.replace(/^no /, '') === opener)
   if (opened.length > 0) {
     const text = renderTree({ ...place, lines: new Map(), contexts: new Map(opened) })
-    return wrapped(context, text.trimEnd())
+    return printLines(
+      readLines(text).map(({ path, line }) => ({ path: [...context, ...path], line })),
+    )
   }
   const name = line.startsWith('no neighbor ') ? neighborOf(line.slice(3)) : undefined
   if (name !== undefined && line === `no neighbor ${name}`) {
     const lines = linesOfNeighbor(place, name)
-    return lines.length > 0
-      ? lines.map((line) => wrapped(line.path, line.line)).join('')
-      : undefined
+    return lines.length > 0 ? printLines(lines) : undefined
   }
   const isKept = ([slot, written]: readonly [string, string]): boolean =>
     place.kind === 'family' && name !== undefined
       ? neighborOf(slot) === name
       : removalOf(place.kind, written) === line
-  const kept = [...place.lines].filter(isKept).map(([, written]) => written)
-  return kept.length > 0 ? wrapped(context, kept.join('\n')) : undefined
+  const kept = [...place.lines].filter(isKept).map(([, line]) => ({ path: context, line }))
+  return kept.length > 0 ? printLines(kept) : undefined
 }
 
 function placeOf(tree: ConfigTree, context: readonly string[]): ConfigContext | undefined {
@@ -85,6 +86,3 @@ function placeOf(tree: ConfigTree, context: readonly string[]): ConfigContext | 
   }
   return place
 }
-
-const wrapped = (context: readonly string[], text: string): string =>
-  [...context, text, ...context.map(() => 'exit'), ''].join('\n')

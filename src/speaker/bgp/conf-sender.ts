@@ -5,6 +5,7 @@ import { type Problem, problemAt } from '../../config/problem.ts'
 import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
 import type { ConfSession } from '../../frr/apply/drift.ts'
 import type { RouterIdInUse } from '../../frr/apply/router-ids.ts'
+import { splitConf } from '../../frr/raw/split.ts'
 import type { SessionPlace } from '../../frr/sessions/sessions.ts'
 import {
   adoptNumberedClasses,
@@ -160,8 +161,8 @@ export class ConfSender {
     if (isTaken && edits.length === 0) return taken
     const numbers = numberClasses(model, known)
     if (edits.length === 0) return renderModel(model, numbers)
-    const text = edits.reduce((edited, edit) => edit(edited), renderFrrConf(model, numbers))
-    return { model, numbers, text }
+    const { own, raw } = splitConf(renderFrrConf(model, numbers))
+    return { model, numbers, text: edits.reduce((edited, edit) => edit(edited), own) + raw }
   }
 
   /** Undefined when no FRR can be reached and the node needs none. An FRR that starts later causes a pass. */
@@ -172,7 +173,7 @@ export class ConfSender {
       this.#announcedBefore ??= observePrefixes(running)
       this.#oneHop = findOneHopSessions(running, (await this.#options.frr.sessions?.()) ?? [])
       const numbers = adoptNumberedClasses(running, () =>
-        parseTree(renderFrrConf(wanted, numberClasses(wanted))),
+        parseTree(splitConf(renderFrrConf(wanted, numberClasses(wanted))).own),
       )
       return withStoredNumbers(numbers, await this.#options.frr.stored())
     } catch (error) {

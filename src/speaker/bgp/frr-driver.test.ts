@@ -238,7 +238,7 @@ test('when FRR rejects the raw text of a FRRConfiguration, its sessions and all 
   assert.match(frr.text, /route-map x permit 5/, 'the text that FRR took before')
   assert.deepEqual(
     component.problems().map(({ kind, name, path }) => [kind, name, path].join(' ')),
-    ['FRRConfiguration a spec.raw.rawConfig'],
+    ['FRRConfiguration a spec.raw.rawConfig line 1'],
   )
   assert.match(component.problems()[0]!.message, /no such line/)
 })
@@ -253,14 +253,14 @@ for (const [name, text, rejected] of [
   ['the password of a peer', 'router bgp 64500\n neighbor 10.0.0.1 password no', /password no/],
   ['two spaces', 'router bgp 64500\n neighbor 10.0.0.9  description x', /10\.0\.0\.9/],
   ['an abbreviation', 'router bgp 64500\n nei 10.0.0.9 description x', /10\.0\.0\.9/],
-  ['unsorted communities', 'route-map x permit 5\n set community 1:2 1:1', /1:1 1:2/],
+  ['unsorted communities', 'route-map x permit 5\n set community 1:2 1:1', /1:2 1:1/],
 ] as const) {
   test(`a rejected line with ${name} is a problem of the raw text that has it`, async () => {
     const tor = peer('good', { peerAddress: '10.0.0.1', password: 'yes' })
     const [innocent, other] = ['route-map innocent permit 5', 'route-map other permit 5']
     for (const [texts, owner] of [
-      [[extras(innocent), withText('a', text)], 'FRRConfiguration a spec.raw.rawConfig'],
-      [[extras(text), withText('a', innocent)], 'ConfigMap bgpextras data.extras'],
+      [[extras(innocent), withText('a', text)], 'FRRConfiguration a spec.raw.rawConfig line 2'],
+      [[extras(text), withText('a', innocent)], 'ConfigMap bgpextras data.extras line 2'],
     ] as const) {
       const { frr, component, apply } = start()
       frr.rejected = rejected

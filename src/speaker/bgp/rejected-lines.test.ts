@@ -128,7 +128,7 @@ class Lab implements AsyncDisposable {
     const simulated = new SimulatedFrr()
     const places = { sent: new Set<Place>(), rejected: new Set<Place>() }
     const override = (line: string, path: readonly string[]): [string, number] | undefined => {
-      if (/^(exit|end|enable|show|configure|clear|log|!)/.test(line)) return undefined
+      if (/^(exit|end|enable|show|do show|list|configure|clear|log|!)/.test(line)) return undefined
       if (isEntered(simulated, line)) return undefined
       places.sent.add(placeOf(path, line))
       return places.rejected.has(placeOf(path, line)) ? ['% refused by the test', 1] : undefined

@@ -11,6 +11,8 @@ export interface BlamedVersion extends RejectedVersion {
   readonly rejection: FrrRejection
   /** The line has no known origin, and this raw text may have caused it. */
   readonly isSuspect: boolean
+  /** The number of the rejected line in a raw text. */
+  readonly line?: number | undefined
 }
 
 const REFUSED_BY_FRR = 'refused-by-frr'
@@ -39,12 +41,12 @@ export const problemOfFrr = (rejection: FrrRejection): Problem =>
 
 /** `served` are the objects that FRR gets instead. */
 export function problemOfVersion(
-  { ref, field, rejection, isSuspect }: BlamedVersion,
+  { ref, field, rejection, isSuspect, line }: BlamedVersion,
   served: Accepted | undefined,
 ): Problem {
   const inSpec = field === '' ? 'spec' : `spec.${field}`
   const doubt = isSuspect ? '; Ferrule cannot tell which raw text causes this line' : ''
-  const path = ref.kind === 'ConfigMap' ? 'data.extras' : inSpec
+  const path = (ref.kind === 'ConfigMap' ? 'data.extras' : inSpec) + (line ? ` line ${line}` : '')
   const problem = problemAt(ref, path, REFUSED_BY_FRR, sentenceOf(rejection) + doubt)
   return draftIn(served, ref) ? { ...problem, isInForce: true } : problem
 }

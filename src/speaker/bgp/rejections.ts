@@ -55,6 +55,8 @@ export class Rejections {
   /** The result stays the same object, because decisions about Services are remembered by it. */
   readonly #resolve = memoize(resolveOnNode)
   #served: Accepted | undefined
+  /** Of the last plan. */
+  #wanted: { readonly routers: unknown; readonly raw: unknown } | undefined
   /** By prefix. */
   readonly #routes = new Map<string, Problem>()
   #edits: readonly LineEdit[] = []
@@ -77,6 +79,7 @@ export class Rejections {
 
   /** Forgets the rejections of objects that were edited since, and of routes that `wanted` lacks. */
   forgetOutdated({ accepted }: SpeakerWorld, wanted: BgpPlan): void {
+    this.#forgetObstructed(wanted.frr)
     const isEdited = ({ ref, inForce }: SetAsideVersion) =>
       !sameValue(draftIn(accepted, ref), inForce)
     this.#edits = this.#edits.filter(({ version }) => !version || !isEdited(version))
@@ -90,6 +93,20 @@ export class Rejections {
     }
     for (const prefix of this.#routes.keys()) {
       if (servicesWith(prefix, wanted).length === 0) this.#routes.delete(prefix)
+    }
+  }
+
+  /** A raw text and the lines before it may stand in each other's way. So when one changes, the other gets another try. */
+  #forgetObstructed({ routers, extras, texts }: BgpPlan['frr']): void {
+    const before = this.#wanted
+    this.#wanted = {
+      routers: routers.map(({ networks, ...router }) => router),
+      raw: [extras, texts],
+    }
+    if (!before || this.#versions.length + this.#edits.length === 0) return
+    if (!sameValue(before.raw, this.#wanted.raw)) this.clear()
+    else if (!sameValue(before.routers, this.#wanted.routers)) {
+      this.#versions = this.#versions.filter(({ line }) => line === undefined)
     }
   }
 
@@ -156,7 +173,7 @@ export class Rejections {
       const kept = textOfKept(running, rejection)
       return kept !== undefined && this.#addEdit({ rejection, edit: (text) => text + kept })
     }
-    const blamed = versionsBehind(origin, context)
+    const blamed = versionsBehind(origin, context).map((it) => ({ ...it, line: origin.line }))
     if (this.#keepRunningSession(blamed, attempt, context)) return true
     if (this.#addVersions(blamed, attempt, false)) return true
     const [prefix = ''] = origin.names

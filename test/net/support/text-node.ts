@@ -197,7 +197,8 @@ export class TextNode implements AsyncDisposable {
     const kinds: string[] = Object.keys(rejected).map((source) => KINDS[source as TextSource])
     const isExpected = problems.every(({ kind }) => kinds.includes(kind))
     assert.ok(isExpected, `a problem is not expected; ${reported}`)
-    const conf = words(await this.#conf())
+    // FRR would stop reading the file at an `exit` too many, so frr.conf has it as a comment.
+    const conf = words((await this.#conf()).replaceAll('\n! exit\n', '\nexit\n'))
     for (const text of inForce) assert.ok(conf.includes(words(text)), `frr.conf lacks:\n${text}`)
   }
 

@@ -1,11 +1,15 @@
-// The answer of a fake FRR that rejects some lines. Like the real client, it reports a line in Ferrule's spelling.
+// The answer of a fake FRR that rejects some lines. Like the real client, it reports Ferrule's lines in FRR's spelling, and
+// a line of raw text by its number.
 import type { ApplyResult } from '../../../src/frr/apply/apply.ts'
+import { commandsIn, splitConf } from '../../../src/frr/raw/split.ts'
 import { type ConfigTree, parseTree } from '../../../src/frr/syntax/tree.ts'
 import { withoutSecrets } from '../../../src/render/print.ts'
 
 /** Undefined when no line of the text matches. */
 export function rejectionOf(text: string, rejected: RegExp): ApplyResult | undefined {
-  const found = linesIn(parseTree(text), []).find(({ line }) => rejected.test(line))
+  const { own, raw } = splitConf(text)
+  const inRaw = commandsIn(raw).map(({ at, line }) => ({ context: [], line, rawAt: at }))
+  const found = [...linesIn(parseTree(own), []), ...inRaw].find(({ line }) => rejected.test(line))
   if (!found) return undefined
   const line = withoutSecrets(found.line)
   return { kind: 'rejected', ...found, line, text: '% no', restored: true, daemon: 'bgpd' }

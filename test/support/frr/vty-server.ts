@@ -90,7 +90,9 @@ class Connection {
   }
 
   run(line: string): [string, number] {
-    if (line === 'show running-config') return [this.#frr.text(), 0]
+    if (line.endsWith('show running-config')) return [this.#frr.text(), 0]
+    // Each kind of context has its own commands.
+    if (line === 'list') return [this.path.map((opener) => opener.split(' ')[0]).join(), 0]
     if (line === 'enable' || line.startsWith('clear ')) return ['', 0]
     if (line === '!') return ['', 0]
     if (line === 'configure terminal') this.#path = []
