@@ -188,9 +188,7 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
       }),
     ],
     [
-      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[0].imports: imports of VRFs are not supported; everything else of this object counts',
       'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].evpn: EVPN is not supported; everything else of this object counts',
-      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].imports: imports of VRFs are not supported; everything else of this object counts',
     ],
   ],
   [

@@ -5,6 +5,7 @@ import { type Labels, matches, matchesAny, type Selector } from '../api/fields/s
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
 import { type Address, parseAddress } from '../net/address.ts'
 import { prefix as cidr, contains, overlaps, type Prefix } from '../net/prefix.ts'
+import { remarksOnNeighbors } from './frr-configurations/remarks.ts'
 import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
 import { loopbackPeers } from './loopback-peers.ts'
 import { didYouMean, nearest } from './nearest.ts'
@@ -122,6 +123,7 @@ const REMARKS: {
     ...remarksOnPart(object),
     ...(isOfMetalLB(object) ? [] : prefixesOfPools(object, known.addresses)),
     ...(isOfMetalLB(object) ? [] : unreachableNeighbors(object, known)),
+    ...(isOfMetalLB(object) ? [] : remarksOnNeighbors(object, known.bgpPeers, known.nodes.objects)),
   ],
   L2Advertisement: ({ spec }, known) => [
     ...remarksOnAdvertisement(spec, known),
@@ -176,6 +178,7 @@ interface KnownObjects {
   readonly addresses: readonly { readonly pool: string; readonly prefix: Prefix }[]
   readonly legacyPools: ReadonlySet<string>
   readonly peers: KnownOfKind
+  readonly bgpPeers: readonly ObjectsByKind['BGPPeer'][]
   readonly nodes: KnownOfKind
   readonly namespaces: KnownOfKind
   /** Whether MetalLB runs with frr-k8s on a node of this cluster, or did. */
@@ -218,6 +221,7 @@ function knownObjects(objects: ConfigObjects): KnownObjects {
       'BGPPeer',
       peers.map(({ metadata, spec: { nodeSelectors } }) => ({ ...metadata, nodeSelectors })),
     ),
+    bgpPeers: peers,
     nodes: of('Node', 'Node', (objects.Node ?? []).map(plain)),
     namespaces: of('Namespace', 'Namespace', (objects.Namespace ?? []).map(plain)),
     hasFrrK8s: ownObjects(objects, 'FRRConfiguration').some(isOfMetalLB),

@@ -174,7 +174,7 @@ function runRound(
   const { namespace } = objects
   const references = { secrets: secretsFor('BGPPeer', objects), profiles, namespace }
   const ofParts = { ...references, secrets: secretsFor('FRRConfiguration', objects) }
-  const served = noServedObjects(nodes, objects.BGPPeer ?? [], objects.FRRConfiguration ?? [])
+  const served = noServedObjects(nodes, round)
   const mainAdmission = admitInOrder([
     ...candidatesOf(round, 'IPAddressPool', {
       resolve: (object) => resolvePool(object, namespaces),

@@ -3,7 +3,7 @@
 
 import { attributeOf, type RouteAttribute } from '../api/fields/route-fields.ts'
 import { matchesAny } from '../api/fields/selector.ts'
-import type { BgpPeer, FrrConfiguration } from '../api/kinds.ts'
+import type { Round } from './acceptance.ts'
 import { type AdDraft, announcesSameRoutes, contradictions, shareNode } from './advertisements.ts'
 import { COMMUNITY_LIMIT, fitOnRoute } from './communities.ts'
 import {
@@ -70,23 +70,26 @@ interface AdsByPool<Ad> {
 
 const noAds = <Ad>(): AdsByPool<Ad> => ({ byName: new Map(), others: [] })
 
-export const noServedObjects = (
+export function noServedObjects(
   nodes: readonly Labelled[],
-  peers: readonly BgpPeer[],
-  parts: readonly FrrConfiguration[],
-): ServedObjects => ({
-  nodes,
-  peerNodes: nodes.length > 0 ? nodes : imaginedNodes([...peers, ...parts]),
-  pools: new Map(),
-  blocks: emptyBlockIndex(),
-  peers: new Map(),
-  peersByNode: emptyPeersByNode(),
-  parts: new Map(),
-  partsByNode: parts.length > 0 ? emptyPartsByNode() : undefined,
-  bgp: noAds(),
-  l2: noAds(),
-  echoConflicts: new Map(),
-})
+  { objects, previous }: Pick<Round, 'objects' | 'previous'>,
+): ServedObjects {
+  const { BGPPeer: peers = [], FRRConfiguration: parts = [] } = objects
+  const peerNodes = nodes.length > 0 ? nodes : imaginedNodes([...peers, ...parts])
+  return {
+    nodes,
+    peerNodes,
+    pools: new Map(),
+    blocks: emptyBlockIndex(),
+    peers: new Map(),
+    peersByNode: emptyPeersByNode(),
+    parts: new Map(),
+    partsByNode: parts.length > 0 ? emptyPartsByNode(previous, peerNodes) : undefined,
+    bgp: noAds(),
+    l2: noAds(),
+    echoConflicts: new Map(),
+  }
+}
 
 export function addAd<Ad>(ads: AdsByPool<Ad>, draft: AdDraft<Ad>): void {
   const { names, selectors } = draft.pools

@@ -26,7 +26,7 @@ export interface FrrInput extends Unlearned {
   /** Sessions of this node, sorted by name. */
   readonly peers: readonly Session[]
   /** Routers of the FRRConfigurations of this node. */
-  readonly routers?: readonly RouterOfPart[]
+  readonly routers: readonly RouterOfPart[]
   readonly texts: FrrModel['texts']
   /** Sorted. */
   readonly prefixes: readonly AdvertisedPrefix[]
@@ -77,7 +77,7 @@ function withProfilesOf(
 
 /** Sorted by VRF, the default one first. */
 function buildRouters(input: FrrInput): BgpRouter[] {
-  const { peers, routers = [], memo, config, prefixes } = input
+  const { peers, routers, memo, config, prefixes } = input
   const neighbors = peers
     .map((peer) => buildNeighbor(peer, input))
     .sort((a, b) => (a.id < b.id ? -1 : 1))

@@ -3,12 +3,19 @@
 
 import { type Selector, selectorOfLabels } from '../../api/fields/selector.ts'
 import { timersOf } from '../../api/specs/bgp-peer-rules.ts'
-import type { Peer, ResolvedFrrConfiguration, ResolvedSession } from '../config.ts'
+import type { AcceptedObjects } from '../acceptance.ts'
+import {
+  isBgpPeer,
+  type Peer,
+  type ResolvedFrrConfiguration,
+  type ResolvedSession,
+} from '../config.ts'
+import { memoize } from '../incremental/memoize.ts'
 import { sameValue } from '../incremental/same.ts'
 import { type Labelled, namesMatching } from '../objects.ts'
 import { type ObjectRef, type Problem, problemAt } from '../problem.ts'
 import { sessionsOfFrrConfiguration } from './resolve.ts'
-import { differences, neighborKey } from './session-differences.ts'
+import { decidingSettings, differences, neighborKey } from './session-differences.ts'
 
 /** An object has an opinion on the settings that it names. */
 interface Opinion {
@@ -28,9 +35,22 @@ export interface PartsByNode {
   readonly sessions: Map<string, Opinion[]>
   /** By node and VRF. */
   readonly routers: Map<string, RouterOpinion[]>
+  /** The sessions of the objects that were in service before. A function, because few objects ask. */
+  sessionsBefore(): PartsByNode['sessions']
 }
 
-export const emptyPartsByNode = (): PartsByNode => ({ sessions: new Map(), routers: new Map() })
+export function emptyPartsByNode(
+  previous: AcceptedObjects,
+  nodes: readonly Labelled[],
+): PartsByNode {
+  const sessionsBefore = memoize(() => {
+    const before = emptyPartsByNode(previous, nodes)
+    for (const { draft } of previous.BGPPeer.values()) addPeerToParts(before, draft.peer, nodes)
+    for (const { draft } of previous.FRRConfiguration.values()) addPartToNodes(before, draft, nodes)
+    return before.sessions
+  })
+  return { sessions: new Map(), routers: new Map(), sessionsBefore }
+}
 
 export function addPartToNodes(
   places: PartsByNode,
@@ -189,6 +209,33 @@ function contradictionsOn(
         add(session.path, 'session-conflict', difference, rest)
       }
     }
+    for (const { field, owner } of additionsTo(places, `${node} ${place}`, session)) {
+      const neighbor = session.peer.peerAddress?.text ?? session.peer.interface
+      const difference = `for neighbour ${neighbor}, ${field} would change the session`
+      add(
+        session.path,
+        'session-conflict',
+        difference,
+        `${owner}; set it there first, or leave it out`,
+      )
+    }
   }
   return found.values()
+}
+
+const settingsOf = ({ peer, sourceInterface }: ResolvedSession) =>
+  decidingSettings(peer, sourceInterface)
+
+/**
+ * The settings that a FRRConfiguration would add to the session of a BGPPeer in service. Only the time before tells a mistake from
+ * a session that needs the setting, so objects that arrive together may complete each other.
+ */
+function* additionsTo(places: PartsByNode, place: string, session: ResolvedSession) {
+  if (isBgpPeer(session.peer)) return
+  for (const field of settingsOf(session)) {
+    const before = places.sessionsBefore().get(place) ?? []
+    const owner = before.find((opinion) => isBgpPeer(opinion.session.peer))?.owner
+    const isInUse = before.some((opinion) => settingsOf(opinion.session).includes(field))
+    if (owner && !isInUse) yield { field, owner }
+  }
 }

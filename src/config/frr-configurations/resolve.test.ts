@@ -193,3 +193,42 @@ test('with a namespace of their own, objects and Secrets of the other one do not
   )
   assert.equal(passwordIn(acceptedBefore(stored, objects)!.config), 'right')
 })
+
+const ADDITIONS = {
+  password: 'word',
+  port: 1179,
+  sourceaddress: 'eth1',
+  localASN: 64601,
+  ebgpMultiHop: true,
+  dualStackAddressFamily: true,
+}
+
+for (const [field, value] of Object.entries(ADDITIONS)) {
+  test(`neither a new object nor an edit adds ${field} to the session of a BGPPeer in service`, () => {
+    for (const before of [[peer('r1')], [peer('r1'), part('a', {})]]) {
+      const served = run(before)
+      const after = run([peer('r1'), part('a', { [field]: value })], served.accepted)
+      assert.deepEqual(sessionsIn(after), sessionsIn(served))
+      assert.deepEqual(after.problems, [
+        `FRRConfiguration metallb-system/a spec.bgp.routers[0].neighbors[0]: for neighbour 10.0.0.1, ${field} would change the session of BGPPeer "r1"; set it there first, or leave it out`,
+      ])
+    }
+  })
+}
+
+test('a password that only a FRRConfiguration has stays after an upgrade, and others may repeat or change it', () => {
+  const given = [peer('r1', {}, { created: 0 }), part('a', { password: 'word' })]
+  // The speaker may start without its file of accepted objects.
+  const first = run(given)
+  const copied = run([...given, part('b', { password: 'word' })], first.accepted)
+  const changed = run([given[0]!, part('a', { password: 'other' })], first.accepted)
+  assert.deepEqual([...first.problems, ...copied.problems, ...changed.problems], [])
+  const passwords = [first, copied, changed].map((step) => sessionsIn(step)[0]?.password?.reveal())
+  assert.deepEqual(passwords, ['word', 'word', 'other'])
+})
+
+test('a BGPPeer and a FRRConfiguration may get a password at the same time', () => {
+  const { accepted } = run([peer('r1'), part('a', {})])
+  const both = [peer('r1', { password: 'word' }), part('a', { password: 'word' })]
+  assert.deepEqual(run(both, accepted).problems, [])
+})

@@ -98,14 +98,13 @@ export function resolveFrrConfiguration(
 }
 
 export const unservedFields = ({ spec }: FrrConfiguration): UnservedField[] =>
-  spec.bgp.routers.flatMap(({ imports, evpn, neighbors }, at) => {
+  spec.bgp.routers.flatMap(({ evpn, neighbors }, at) => {
     const path = `spec.bgp.routers[${at}]`
     const unserved = (field: string, what: string): UnservedField => ({
       path: `${path}.${field}`,
       message: `${what} not supported; everything else of this object counts`,
     })
     return [
-      ...(imports.length > 0 ? [unserved('imports', 'imports of VRFs are')] : []),
       ...(evpn ? [unserved('evpn', 'EVPN is')] : []),
       ...neighbors.flatMap(({ addressFamilies = [], allowAsIn, toAdvertise }, index) => {
         const isPrepending = toAdvertise.withAsPathPrepend.length > 0
@@ -144,7 +143,7 @@ const draftOf = (session: ResolvedSession | undefined): PeerDraft | undefined =>
     ...(session.passwordFrom === undefined ? {} : { passwordFrom: session.passwordFrom }),
   }
 
-function asPeer(
+export function asPeer(
   { name, namespace, labels, annotations }: FrrConfiguration['metadata'],
   router: FrrRouter,
   neighbor: FrrNeighbor,

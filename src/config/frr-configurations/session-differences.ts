@@ -1,11 +1,30 @@
 // Pure. Compares what two objects say of the same neighbor.
-import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
+import { type BgpPeerSpec, DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
 import type { Peer, ResolvedSession } from '../config.ts'
 import { sameValue } from '../incremental/same.ts'
 
 /** By VRF, and by address or interface. */
-export const neighborKey = ({ vrf = '', peerAddress, interface: link }: Peer): string =>
+export const neighborKey = ({ vrf = '', peerAddress, interface: link }: PeerFields): string =>
   `${vrf} ${peerAddress?.text ?? link}`
+
+/** Before or after its Secret is resolved. */
+type PeerFields = Omit<Peer, 'name' | 'bfd'> & Partial<Pick<BgpPeerSpec, 'passwordSecret'>>
+
+/**
+ * The settings of a neighbor that decide whether its session comes up, or what it carries. A BGPPeer without one of them means
+ * "none". The names are those of a FRRConfiguration.
+ */
+export function decidingSettings(peer: PeerFields, sourceInterface?: string): string[] {
+  const settings = {
+    password: peer.password ?? peer.passwordSecret?.name,
+    port: peer.peerPort !== DEFAULT_PORT,
+    sourceaddress: peer.sourceAddress ?? sourceInterface,
+    localASN: peer.localASN,
+    ebgpMultiHop: peer.ebgpMultiHop,
+    dualStackAddressFamily: peer.dualStackAddressFamily,
+  }
+  return Object.entries(settings).flatMap(([field, value]) => (value ? field : []))
+}
 
 interface Difference {
   readonly field: string

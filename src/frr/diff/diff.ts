@@ -5,6 +5,7 @@ import type { SessionPlace } from '../sessions/sessions.ts'
 import type { Daemon } from '../syntax/grammar.ts'
 import { type ConfigContext, type ConfigTree, ownedBy } from '../syntax/tree.ts'
 import { type ConfigStep, changedLines, contextSteps, removeStep, stepFor } from './change.ts'
+import { withImportsPaused } from './imports.ts'
 import { declaredNeighbors } from './neighbor.ts'
 import { editedMaps, refreshCommands } from './refresh.ts'
 import type { LateSetting, SessionReset } from './resets.ts'
@@ -51,7 +52,7 @@ export function diffTrees(
   const isReset = (name: string, vrf: string | undefined): boolean =>
     plan.resets.some((reset) => reset.neighbor === name && reset.vrf === vrf)
   return {
-    groups: plan.groups(),
+    groups: groupsOf(withImportsPaused(plan.steps(), { running: from, wanted: to })),
     refresh: refreshCommands(from, to, plan.resets),
     resets: plan.resets,
     late: plan.late.filter(({ neighbor, vrf }) => !isReset(neighbor, vrf)),
@@ -72,15 +73,19 @@ class Plan {
     for (const step of steps) list.push(step)
   }
 
-  groups(): StepGroup[] {
-    const groups: (StepGroup & { steps: ConfigStep[] })[] = []
-    for (const step of [...this.#phases.values()].flat()) {
-      const last = groups.at(-1)
-      if (last && samePath(last.path, step.path)) last.steps.push(step)
-      else groups.push({ daemon: daemonOf(step), path: step.path, steps: [step] })
-    }
-    return groups
+  steps(): ConfigStep[] {
+    return [...this.#phases.values()].flat()
   }
+}
+
+function groupsOf(steps: readonly ConfigStep[]): StepGroup[] {
+  const groups: (StepGroup & { steps: ConfigStep[] })[] = []
+  for (const step of steps) {
+    const last = groups.at(-1)
+    if (last && samePath(last.path, step.path)) last.steps.push(step)
+    else groups.push({ daemon: daemonOf(step), path: step.path, steps: [step] })
+  }
+  return groups
 }
 
 function samePath(a: readonly string[], b: readonly string[]): boolean {

@@ -168,8 +168,8 @@ export function peerSessions(
     router.neighbors.map((neighbor) => placeOf(router, neighbor)),
   )
   const places = [...planned, ...seen.sessions]
+  const wanted = wantedOf(routers)
   const all = routers.flatMap((router) => {
-    const wanted = wantedOf(router)
     return router.neighbors.map((neighbor) => {
       const place = placeOf(router, neighbor)
       const session = sessions.get(placeKey(place))
@@ -223,13 +223,13 @@ function viewOf(
   }
 }
 
-/** Counts the prefixes that a neighbor should get. Counts by class, because there are few classes. */
-function wantedOf({ networks }: BgpRouter): (neighbor: BgpNeighbor) => BgpSession['sent'] {
-  const classes = countsOf(networks)
+/** Counts the prefixes that a neighbor should get, also from imported VRFs. Counts by class, because there are few classes. */
+function wantedOf(routers: readonly BgpRouter[]): (neighbor: BgpNeighbor) => BgpSession['sent'] {
+  const classes = routers.flatMap(({ networks }) => [...countsOf(networks)])
   return ({ id, families }) => {
     const count = (family: Family): number => {
       if (!families.includes(family)) return 0
-      const heard = [...classes].filter(([{ members }]) => members.has(id))
+      const heard = classes.filter(([{ members }]) => members.has(id))
       return heard.reduce((sum, [, counts]) => sum + counts[family], 0)
     }
     return { 4: count(4), 6: count(6) }

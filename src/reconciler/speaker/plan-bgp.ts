@@ -119,14 +119,20 @@ export class BgpPlanner {
       ({ nodeSelectors, exceptOn }) =>
         matchesAny(nodeSelectors, ownNode.labels) && !exceptOn.has(node),
     )
-    const { sessions: joined, prefixes } =
-      parts.length > 0 ? this.#joinedOf(ownPeers, parts) : { sessions: ownPeers, prefixes: [] }
+    const {
+      sessions: joined,
+      routers,
+      prefixes,
+    } = parts.length > 0
+      ? this.#joinedOf(ownPeers, parts)
+      : { sessions: ownPeers, routers: [], prefixes: [] }
     const sessions = this.#usableOf(joined, input.withoutIpv6)
     const ofParts = prefixes.filter(({ prefix }) => !without.has(prefix.text))
     const services = withoutPrefixes(input.services, without)
     const frr = buildFrrModel({
       config,
       peers: sessions,
+      routers,
       prefixes: this.#prefixesOf(this.#routes.prefixesOf(services), ofParts),
       blocked: alwaysBlock,
       subnets,

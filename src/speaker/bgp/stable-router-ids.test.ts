@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { pino } from 'pino'
-import { node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
 import { routerIdsInUse } from '../../frr/apply/router-ids.ts'
 import { parseTree } from '../../frr/syntax/tree.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
@@ -61,6 +61,14 @@ test('BGP identifier: that of a BGPPeer counts, and FRR is not asked', async () 
   const ids = new StableRouterIds(pino({ level: 'silent' }))
   const model = modelOf([OWN], { routerID: '192.0.2.200' })
   assert.equal((await ids.giveTo(model, UNASKED)).routers[0]!.routerId, '192.0.2.200')
+})
+
+test('BGP identifier: that of a router without neighbors counts', async () => {
+  const spec = { bgp: { routers: [{ asn: 64500, id: '192.0.2.200' }] } }
+  const objects = world([node('n1'), build('FRRConfiguration', 'a', { spec })])
+  const { frr } = planSpeaker({ ...objects, node: 'n1', hostname: 'n1', ...PLAN_FLAGS })
+  const ids = new StableRouterIds(pino({ level: 'silent' }))
+  assert.equal((await ids.giveTo(frr, from({ running: OWN }))).routers[0]!.routerId, '192.0.2.200')
 })
 
 test('BGP identifier: that of a BGPPeer does not stay when its field is removed', async () => {

@@ -85,5 +85,4 @@ export class StableRouterIds {
   }
 }
 
-const isChosenByUser = ({ neighbors }: BgpRouter): boolean =>
-  neighbors.some(({ peer }) => peer.routerID)
+const isChosenByUser = ({ hasChosenId }: BgpRouter): boolean => hasChosenId

@@ -46,7 +46,7 @@ function reporting(conf = `${CONF}hidden\n`) {
 for (const [name, objects, expected] of [
   ['a part that is in use as written', [part('a')], /^success$/],
   ['a mistake', MISTAKE, /^failed: FRRConfiguration metallb-system\/b spec\S+asn: /],
-  ['a field that is not served', [part('a', { imports: [{ vrf: 'red' }] })], /^failed: .* imports/],
+  ['a field that is not served', [part('a', { evpn: {} })], /^failed: .* EVPN/],
   [
     'an object that is left out comes before one that waits',
     [part('a', { neighbors: [{ ...NEIGHBOR, passwordSecret: { name: 'none' } }] }), ...MISTAKE],
