@@ -30,7 +30,8 @@ function isTextual(value: unknown): value is { text: string } {
 }
 
 /** A password or key follows these words in FRR's configuration. `passw` is the shortest abbreviation. */
-const SECRET_AFTER = /^(.*?(?:^|\s)(?:\S*password|passw(?:or?)?|authentication-key|key-string|md5))[ \t].*$/gim
+const SECRET_AFTER =
+  /^(.*?(?:^|\s)(?:\S*password|passw(?:or?)?|authentication-key|key-string|md5))[ \t].*$/gim
 
 /** For every text of FRR's configuration outside of `frr.conf`, because FRR stores passwords in clear text. */
 export const withoutSecrets = (text: string): string => text.replace(SECRET_AFTER, '$1 ***')

@@ -314,8 +314,11 @@ function mapsOf(tree: ConfigTree, networks: readonly string[]): Set<string> {
 }
 
 test('FRR keeps bgp deterministic-med as long as a neighbor gets the best path of each AS', () => {
-  const router = 'router bgp 1\n neighbor a remote-as 2\n address-family ipv4 unicast\n  neighbor a activate\n'
-  const lines = stepsOf(difference(`${router}  neighbor a addpath-tx-bestpath-per-AS\n bgp deterministic-med`, router))
+  const router =
+    'router bgp 1\n neighbor a remote-as 2\n address-family ipv4 unicast\n  neighbor a activate\n'
+  const lines = stepsOf(
+    difference(`${router}  neighbor a addpath-tx-bestpath-per-AS\n bgp deterministic-med`, router),
+  )
   assert.deepEqual(
     lines.map(({ line }) => line),
     ['no neighbor a addpath-tx-bestpath-per-AS', 'no bgp deterministic-med'],

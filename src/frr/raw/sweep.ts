@@ -52,7 +52,9 @@ export async function sweep(
   for (const placed of undo.removed.map(placeOf)) await send(shell, placed.daemon, placed)
   await read()
   // FRR keeps the empty context of an interface or a VRF that exists.
-  const left = [...undo.added, ...unasked].filter((fact) => !fact.endsWith('\n') && shell.has(fact) !== false)
+  const left = [...undo.added, ...unasked].filter(
+    (fact) => !fact.endsWith('\n') && shell.has(fact) !== false,
+  )
   return { isChanged: changes > 0, left }
 }
 

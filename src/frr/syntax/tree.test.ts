@@ -104,7 +104,10 @@ for (const [name, text] of [
   ],
   [
     'a profile, and a BFD peer that uses it',
-    inside('bfd', 'profile p\n detect-multiplier 5\npeer 10.0.0.1\n profile p\n detect-multiplier 7'),
+    inside(
+      'bfd',
+      'profile p\n detect-multiplier 5\npeer 10.0.0.1\n profile p\n detect-multiplier 7',
+    ),
   ],
   ['two lines that differ only in a number', inRouter('bgp oddity 1\nbgp oddity 2')],
   [

@@ -115,7 +115,10 @@ for (const [name, context, line, expected] of [
 
 test('a line of raw text has its object as its origin, and its number in that text', () => {
   const rejected = { context: [], line: '', rawAt: 3 }
-  assert.deepEqual(originOf(rejected, traceFrrConf(model, numbers)), Object.assign({ line: 3 }, EXTRAS))
+  assert.deepEqual(
+    originOf(rejected, traceFrrConf(model, numbers)),
+    Object.assign({ line: 3 }, EXTRAS),
+  )
 })
 
 test('a line that only a FRRConfiguration asks for has that object as its origin', () => {
