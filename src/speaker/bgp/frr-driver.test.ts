@@ -238,7 +238,7 @@ test('when FRR rejects the raw text of a FRRConfiguration, its sessions and all 
   assert.match(frr.text, /route-map x permit 5/, 'the text that FRR took before')
   assert.deepEqual(
     component.problems().map(({ kind, name, path }) => [kind, name, path].join(' ')),
-    ['FRRConfiguration a spec.raw.rawConfig line 1'],
+    ['FRRConfiguration a spec.raw.rawConfig'],
   )
   assert.match(component.problems()[0]!.message, /no such line/)
 })
@@ -259,13 +259,14 @@ for (const [name, text, rejected] of [
     const tor = peer('good', { peerAddress: '10.0.0.1', password: 'yes' })
     const [innocent, other] = ['route-map innocent permit 5', 'route-map other permit 5']
     for (const [texts, owner] of [
-      [[extras(innocent), withText('a', text)], 'FRRConfiguration a spec.raw.rawConfig line 2'],
-      [[extras(text), withText('a', innocent)], 'ConfigMap bgpextras data.extras line 2'],
+      [[extras(innocent), withText('a', text)], 'FRRConfiguration a spec.raw.rawConfig'],
+      [[extras(text), withText('a', innocent)], 'ConfigMap bgpextras data.extras'],
     ] as const) {
       const { frr, component, apply } = start()
       frr.rejected = rejected
       await apply(world([...objects(tor), ...texts, withText('b', other)]))
       assert.deepEqual(ownersOf(component), [owner])
+      assert.match(component.problems()[0]!.message, /line 2 of the text/)
       for (const line of [innocent, other, 'password yes', 'network 192.0.2.1/32']) {
         assert.ok(frr.text.includes(line), line)
       }
