@@ -2,7 +2,7 @@
 // appears, or a daemon starts.
 import { backoffMs } from '../../tasks/backoff.ts'
 
-const RETRY = { firstMs: 60_000, maxMs: 3_600_000 }
+const RETRY = { firstMs: 60_000, maxMs: 300_000 }
 
 export class RejectionRetry {
   /** Undefined while no caller can make another attempt. */
