@@ -1,5 +1,5 @@
 // Makes FRR run a configuration: reads what FRR runs, sends the difference, reads it back, and rolls back
-// when FRR rejects a line. frr.conf, which FRR reads at its next start, gets only accepted configurations.
+// when FRR rejects a line. ../raw does the same for users' text. frr.conf, which FRR reads at its next start, gets only accepted configurations.
 import { EventEmitter } from 'node:events'
 import type { Logger } from 'pino'
 import { sameValue } from '../../config/incremental/same.ts'
@@ -18,6 +18,7 @@ import { withoutCommonRoutes } from '../diff/common-routes.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
+import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
 import { RawText, type RawTextOptions } from '../raw/raw-text.ts'
 import type { RawRejection } from '../raw/screen.ts'
 import { extrasIn, splitConf } from '../raw/split.ts'
@@ -545,31 +546,6 @@ const rawRejection = (
   restored,
   rawAt: at,
 })
-
-/** Raw text may depend on every line of a router but its routes. */
-const changesSessions = ({ groups }: ConfigDifference): boolean =>
-  groups.some(({ path, steps }) =>
-    steps.some(
-      ({ line }) =>
-        /^(no )?(router bgp|bfd)\b/.test(path[0] ?? line) && !/^(no )?network /.test(line),
-    ),
-  )
-
-/** `timers connect` starts a session, which should have the settings and filters of the raw text first. */
-const withoutStarts = (difference: ConfigDifference): ConfigDifference => ({
-  ...difference,
-  groups: difference.groups.map((group) => ({
-    ...group,
-    steps: group.steps.filter(({ line }) => !/^neighbor \S+ timers connect /.test(line)),
-  })),
-})
-
-/**
- * With a delay, FRR notes the route-maps and lists that change. When the delay becomes 0 again, it applies them wherever they are
- * used. So no peer gets the policy of half a text. Not 5, the default: a user's line with that value must show an effect.
- */
-const withRouteMapDelay = (own: string): string =>
-  own.replace('bgp route-map delay-timer 0', 'bgp route-map delay-timer 6')
 
 const partOf = (daemons: readonly Daemon[], tree: ConfigTree): ConfigTree =>
   mergeOwned(daemons.map((daemon) => ownedBy(daemon, tree)))

@@ -47,7 +47,7 @@ export interface RawFailure extends WalkFailure {
   readonly tried: Overlay
 }
 
-/** To remove a line may remove others, and FRR then gets those again. Three rounds are the most that a known text needs. */
+/** To remove a line may remove others, and FRR then gets those again. The limit ends a text that never settles. */
 const ROUNDS_MAX = 5
 
 /** The keys of effects that belong to no single line: of a text without a file of effects, and of lines that FRR did not remove. */
@@ -104,9 +104,17 @@ export class RawText {
     }
   }
 
-  screen(text: string, version: string | undefined): Promise<RawRejection | undefined> {
-    const { runDir } = this.#options
-    return screenText(commandsIn(text), { runDir, version, fatalLines: this.#fatalLines })
+  async screen(text: string, version: string | undefined): Promise<RawRejection | undefined> {
+    const { runDir, log } = this.#options
+    try {
+      return await screenText(commandsIn(text), { runDir, version, fatalLines: this.#fatalLines })
+    } catch (error) {
+      log.warn(
+        { op: 'frr', error },
+        'vtysh cannot check the raw text; the daemons get it unchecked',
+      )
+      return undefined
+    }
   }
 
   /** After a failure FRR gets the earlier text again. If it rejects that one as well, the caller must send another. */
