@@ -20,6 +20,7 @@ import { classKey, countsOf } from './classes.ts'
 import type { Unlearned } from './learned-routes.ts'
 import type { BgpNetwork, BgpRouter, FrrModel, HeardAttributes, RouteClass } from './model.ts'
 import { type BgpNeighbor, buildNeighbor } from './neighbor.ts'
+import { hasNoRestartTime } from './restart-time.ts'
 
 export interface FrrInput extends Unlearned {
   readonly config: Config
@@ -87,11 +88,13 @@ function buildRouters(input: FrrInput): BgpRouter[] {
   // FRR imports by way of the default router, and creates a missing one itself.
   const importer = routers.find(({ imports }) => imports.length > 0)
   if (importer && !asns.has('')) asns.set('', importer.asn)
+  const rawTexts = [config.extras, ...input.texts.map(({ text }) => text)]
   return [...asns.keys()].sort().map((vrf) => {
     const written = routers.filter((router) => router.vrf === vrf)
     const chosenId = [...peers, ...written].find(
       (it) => it.routerID && (it.vrf ?? '') === vrf,
     )?.routerID
+    const own = neighbors.filter(({ peer }) => (peer.vrf ?? '') === vrf)
     return {
       asn: asns.get(vrf)!,
       vrf,
@@ -102,7 +105,8 @@ function buildRouters(input: FrrInput): BgpRouter[] {
         written,
         [...asns.keys()].filter((other) => other !== vrf),
       ),
-      neighbors: neighbors.filter(({ peer }) => (peer.vrf ?? '') === vrf),
+      hasNoRestartTime: hasNoRestartTime(own, rawTexts),
+      neighbors: own,
       networks: memo.of(vrf)(config.pools, peers).build(vrf, neighbors, prefixes),
     }
   })

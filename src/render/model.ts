@@ -37,6 +37,8 @@ export interface BgpRouter {
   readonly parts: readonly string[]
   /** The VRFs whose routes it takes over, sorted, with the FRRConfigurations that say so. */
   readonly imports: readonly { readonly vrf: string; readonly parts: readonly string[] }[]
+  /** Neighbors keep no routes of a session that has ended. */
+  readonly hasNoRestartTime: boolean
   /** Sorted by id. */
   readonly neighbors: readonly BgpNeighbor[]
   /** Sorted by address, IPv4 before IPv6. */

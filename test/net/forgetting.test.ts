@@ -108,6 +108,13 @@ for (const version of await frrVersions()) {
     await it.uses([])
   })
 
+  check('a router forgets a dead node after the hold time', async () => {
+    await using it = await openNode(version, [peerOf(1, { holdTime: '3s' })], [1])
+    await it.frr.kill('bgpd', 'SIGSTOP')
+    // With FRR's own restart time this takes longer than `uses` waits.
+    await it.uses([]).finally(() => it.frr.kill('bgpd', 'SIGKILL'))
+  })
+
   const restarting = (line: string) => extras(`router bgp 64500\n ${line}\nexit\n`)
   const inVrf = peerOf(3, { vrf: 'red' })
   for (const [name, objects, kept] of [

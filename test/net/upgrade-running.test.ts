@@ -16,6 +16,8 @@ import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const RELEASE = 'c990f48'
 const ROUTES = 1000
+/** The release does not write these. */
+const NEW_LINES = /^(no zebra nexthop kernel enable| bgp graceful-restart restart-time 0)\n/gm
 const version = await imageFrr()
 
 test(`an upgrade from 0.2.0 with ${ROUTES} routes, and its rollback, send the router nothing`, {
@@ -44,7 +46,10 @@ test(`an upgrade from 0.2.0 with ${ROUTES} routes, and its rollback, send the ro
       await node.write('advertisement.yaml', advertisementText('no-such-community'))
       await node.start(entry)
     })
-    await eventually(async () => assert.equal(await node.confText(), conf))
+    await eventually(async () => {
+      const text = await node.confText()
+      assert.equal(entry ? text : text.replace(NEW_LINES, ''), conf)
+    })
   }
 })
 

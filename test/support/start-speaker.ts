@@ -65,6 +65,7 @@ export class FakeFrr extends EventEmitter {
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
+  sessions = async () => []
 }
 
 export class FakeObserver extends EventEmitter implements ObserverEdge {

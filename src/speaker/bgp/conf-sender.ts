@@ -38,7 +38,7 @@ export interface FrrEdge {
   /** The BGP identifiers that FRR uses now, by VRF. */
   routerIds(): Promise<ReadonlyMap<string, RouterIdInUse>>
   /** Empty while bgpd is away. */
-  sessions?(): Promise<readonly SessionLook[]>
+  sessions(): Promise<readonly SessionLook[]>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */
   startSession(place: SessionPlace): Promise<boolean>
   /** A daemon of FRR was started or restarted. */
@@ -171,7 +171,7 @@ export class ConfSender {
       const running = await this.#options.frr.running()
       this.#isAbsent = false
       this.#announcedBefore ??= observePrefixes(running)
-      this.#oneHop = findOneHopSessions(running, (await this.#options.frr.sessions?.()) ?? [])
+      this.#oneHop = findOneHopSessions(running, await this.#options.frr.sessions())
       const numbers = adoptNumberedClasses(running, () =>
         parseTree(splitConf(renderFrrConf(wanted, numberClasses(wanted))).own),
       )

@@ -63,7 +63,7 @@ class PickyFrr implements FrrEdge {
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
-  sessions: NonNullable<FrrEdge['sessions']> = async () => []
+  sessions: FrrEdge['sessions'] = async () => []
 
   on(_event: 'change', listener: () => void): void {
     this.#listeners.push(listener)
