@@ -19,7 +19,7 @@ import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
-import { RawText, type RawTextOptions } from '../raw/raw-text.ts'
+import { RawKeeper, type RawKeeperOptions } from '../raw/raw-text.ts'
 import type { RawRejection } from '../raw/screen.ts'
 import { extrasIn, splitConf } from '../raw/split.ts'
 import { readSessions } from '../sessions/parse.ts'
@@ -44,7 +44,7 @@ import { ReadBack } from './read-back.ts'
 import { type RouterIdInUse, routerIdsInUse } from './router-ids.ts'
 import { StartupLines } from './startup-lines.ts'
 
-export interface FrrClientOptions extends RawTextOptions {
+export interface FrrClientOptions extends RawKeeperOptions {
   readonly confPerms?: ConfPerms
   readonly log: Pick<Logger, 'debug' | 'info' | 'warn' | 'error'>
   /** Delay until a large configuration is read back. Changes within this time share one reading. */
@@ -106,7 +106,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   readonly #watch: DaemonWatch
   readonly #links: DaemonLinks
   readonly #startupLines: StartupLines
-  readonly #raw: RawText
+  readonly #raw: RawKeeper
   /** FRR has no transactions, so tasks run one after another. */
   #queue: Promise<unknown> = Promise.resolve()
   readonly #readBack = new ReadBack()
@@ -131,7 +131,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     this.#startupLines = new StartupLines(options)
     // The next pass writes the file again, and reports why that fails.
     this.#conf = new ConfWriter({ ...options, onLateFailure: () => this.#forgetApplied() })
-    this.#raw = new RawText(options)
+    this.#raw = new RawKeeper(options)
     const onLost = (): void => {
       this.#startupLines.forget()
       this.#readBack.forget()

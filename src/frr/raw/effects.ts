@@ -12,14 +12,14 @@ export const factOf = (daemon: string, placed: PlacedLine): Fact => `${daemon}\n
 
 export const keyOf = ({ path, line }: PlacedLine): string => [...path, line].join('\n')
 
-export function placeOf(fact: Fact): PlacedLine & { readonly daemon: string } {
+export function parseFact(fact: Fact): PlacedLine & { readonly daemon: string } {
   const [daemon = '', ...path] = fact.split('\n')
   return { daemon, line: path.pop()!, path }
 }
 
 /** Whether the difference of two trees covers this fact. */
 export function isInTree(fact: Fact): boolean {
-  const placed = placeOf(fact)
+  const placed = parseFact(fact)
   return isInTreeOf(placed.daemon, placed)
 }
 
@@ -57,8 +57,8 @@ export const shownPart = (effect: LineEffect, printed: Printed): LineEffect => (
 })
 
 export const overlayOf = (effects: readonly LineEffect[]): Overlay => ({
-  added: effects.flatMap(({ added }) => added.filter(isInTree).map(placeOf)),
-  removed: effects.flatMap(({ removed }) => removed.filter(isInTree).map(placeOf)),
+  added: effects.flatMap(({ added }) => added.filter(isInTree).map(parseFact)),
+  removed: effects.flatMap(({ removed }) => removed.filter(isInTree).map(parseFact)),
 })
 
 /**
@@ -84,7 +84,7 @@ export function trustedEffects(
   )
 }
 
-const writtenOf = ({ key }: LineEffect): PlacedLine => placeOf(`\n${key}`)
+const writtenOf = ({ key }: LineEffect): PlacedLine => parseFact(`\n${key}`)
 
 /** The line as it was written. */
 export function lineOf(effect: LineEffect): string {

@@ -17,7 +17,7 @@ import {
   likelyKept,
   lineOf,
   overlayOf,
-  placeOf,
+  parseFact,
   shownPart,
   trustedEffects,
 } from './effects.ts'
@@ -29,7 +29,7 @@ import { commandsIn, type RawLine, splitConf } from './split.ts'
 import { type OwnPart, sweep } from './sweep.ts'
 import { Walk, type WalkFailure } from './walk.ts'
 
-export interface RawTextOptions {
+export interface RawKeeperOptions {
   readonly runDir: string
   readonly configDir: string
   /** Keeps what must last longer than this process and FRR. Default: `configDir`. */
@@ -55,14 +55,14 @@ const [WHOLE_TEXT, LEFT_OVER] = ['\0whole text', '\0left over']
 
 const NONE: RawInForce = { text: '', isWhole: true, idle: [], effects: [] }
 
-export class RawText {
-  readonly #options: RawTextOptions
+export class RawKeeper {
+  readonly #options: RawKeeperOptions
   readonly #fatalLines: FatalLines
   #inForce: RawInForce = NONE
   #overlay = NO_OVERLAY
   #isLoaded = false
 
-  constructor(options: RawTextOptions) {
+  constructor(options: RawKeeperOptions) {
     this.#options = options
     this.#fatalLines = new FatalLines(options.stateDir || options.configDir, options.log)
   }
@@ -154,7 +154,9 @@ export class RawText {
           .flatMap(({ added }) => added)
           .find((it) => shell.has(it) === undefined)
         if (!absent || change.text !== this.text) return failure
-        throw new Error(`${placeOf(absent).daemon} has lines of the raw text, and does not answer`)
+        throw new Error(
+          `${parseFact(absent).daemon} has lines of the raw text, and does not answer`,
+        )
       }
       const byKey = new Map(effects.map((effect) => [effect.key, shownPart(effect, shell)]))
       const isSame = !failure && change.text === this.text

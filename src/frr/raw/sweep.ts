@@ -6,7 +6,7 @@ import { DAEMONS } from '../syntax/grammar.ts'
 import type { LoggingDaemon } from '../syntax/log-lines.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
 import { type ConfigTree, mergeOwned, type Overlay, ownedBy, parseTree } from '../syntax/tree.ts'
-import { type Fact, isInTree, type LineEffect, overlayOf, placeOf, undoOf } from './effects.ts'
+import { type Fact, isInTree, type LineEffect, overlayOf, parseFact, undoOf } from './effects.ts'
 import type { Shell } from './shell.ts'
 
 export interface OwnPart {
@@ -38,7 +38,7 @@ export async function sweep(
   }
   // These go first: FRR keeps a router as long as its VRF has a VNI.
   for (const fact of undo.added) {
-    const placed = placeOf(fact)
+    const placed = parseFact(fact)
     if (!shell.has(fact)) continue
     await send(shell, placed.daemon, removalOf(placed))
     // To remove a line of a context that has gone would create the context again.
@@ -49,7 +49,7 @@ export async function sweep(
   for (const { daemon, steps } of groups) {
     for (const step of steps) await send(shell, daemon, step)
   }
-  for (const placed of undo.removed.map(placeOf)) await send(shell, placed.daemon, placed)
+  for (const placed of undo.removed.map(parseFact)) await send(shell, placed.daemon, placed)
   await read()
   // FRR keeps the empty context of an interface or a VRF that exists.
   const left = [...undo.added, ...unasked].filter(

@@ -30,7 +30,7 @@ const EMPTY_TREE: ConfigTree = {
   contexts: new Map(),
 }
 
-/** What raw text changes in the configuration that FRR prints. */
+/** The lines that raw text adds to the configuration that FRR prints, and removes from it. */
 export interface Overlay {
   readonly added: readonly PlacedLine[]
   readonly removed: readonly PlacedLine[]
