@@ -7,7 +7,7 @@ import { LOADED_AFTER_MS, socketIdentity, socketOf } from '../daemons/daemons.ts
 import { VTY_STATUS, Vty, type VtyReply } from '../daemons/vty.ts'
 import { LOGGING_DAEMONS, type LoggingDaemon, logCommands } from '../syntax/log-lines.ts'
 import { kernelLineIn, nexthopCommands } from '../syntax/nexthop-lines.ts'
-import { confForVersion, versionIn } from '../syntax/old-versions.ts'
+import { confForVersion, versionIn, vrfsIn, vrfUndoLines } from '../syntax/old-versions.ts'
 
 export interface StartupLinesOptions {
   readonly runDir: string
@@ -37,6 +37,8 @@ export class StartupLines implements AsyncDisposable {
   /** The last error logged for each daemon, so that a repeated one is not logged again. */
   readonly #loggedErrors = new Map<LoggingDaemon, string>()
   #lines = ''
+  /** The VRFs that have had a router. Others are not Ferrule's business. */
+  #vrfs: ReadonlySet<string> = new Set()
   /** Counts calls of `forget`, so that work from before such a call does not count as done. */
   #round = 0
   #work: Promise<unknown> | undefined
@@ -52,6 +54,7 @@ export class StartupLines implements AsyncDisposable {
     const lines = conf.match(STARTUP_LINES)?.join('') ?? ''
     if (lines !== this.#lines) this.forget()
     this.#lines = lines
+    this.#vrfs = this.#vrfs.union(vrfsIn(lines))
     this.#start()
   }
 
@@ -150,7 +153,9 @@ export class StartupLines implements AsyncDisposable {
     await using vty = await this.#open(daemon)
     // The line about next hop objects must come before the first learned route, and mgmtd has no part in it.
     const missing = async () =>
-      (await missingCommands(vty, daemon, lines)).filter((line) => !isEarly || kernelLineIn(line))
+      (await missingCommands(vty, daemon, lines, this.#vrfs)).filter(
+        (line) => !isEarly || kernelLineIn(line),
+      )
     const commands = await missing()
     if (commands.length === 0) return []
     await ask(vty, 'configure terminal')
@@ -183,9 +188,16 @@ export class StartupLines implements AsyncDisposable {
 const STARTUP_LINES =
   /^(?: *(?:no )?(?:frr defaults|hostname|log|debug|ip nht|ipv6 nht|zebra nexthop) .*|.* extended-nexthop|router bgp \d+ vrf .*|vrf .*\n(?: .*\n)*exit.*)\n/gm
 
-async function missingCommands(vty: Vty, daemon: LoggingDaemon, lines: string): Promise<string[]> {
+async function missingCommands(
+  vty: Vty,
+  daemon: LoggingDaemon,
+  lines: string,
+  vrfs: ReadonlySet<string>,
+): Promise<string[]> {
   const config = await ask(vty, 'show running-config')
-  const conf = confForVersion(lines, versionIn(config))
+  const version = versionIn(config)
+  // Later lines win.
+  const conf = vrfUndoLines(vrfs, version) + confForVersion(lines, version)
   const logging = await ask(vty, 'show logging')
   const commands = [
     ...baseCommands(conf, config),

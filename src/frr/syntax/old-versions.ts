@@ -23,7 +23,7 @@ export function confForVersion(conf: string, version: string | undefined): strin
   if (isOlderThan(version, '9')) text = text.replace(/^log stdout (\w+)$/m, '$&\nlog syslog $1')
   // These have the setting off in each VRF, and the line at the top counts for the default VRF only.
   if (isOlderThan(version, '9.1')) {
-    text = text.replace(/^ipv6 nht resolve-via-default$/m, (line) => line + vrfLines(conf))
+    text = text.replace(/^ipv6 nht resolve-via-default$/m, (line) => line + vrfLines(vrfsIn(conf)))
   }
   // Without next hop objects, these reach the IPv6 next hop of an IPv4 route only if it sends router advertisements.
   // An unnumbered neighbor does, and needs no such line.
@@ -39,10 +39,18 @@ const FATAL: ReadonlySet<string> = new Set(['match metric 0', 'match community-l
 export const isFatalLine = (line: string, version: string | undefined): boolean =>
   FATAL.has(line) && isOlderThan(version, '10.7')
 
-function vrfLines(conf: string): string {
+/** The VRFs that have a router. */
+export function vrfsIn(conf: string): ReadonlySet<string> {
   // Most nodes have no VRF, and thousands of lines with routes.
-  if (!conf.includes(' vrf ')) return ''
-  const names = new Set([...conf.matchAll(/^router bgp \d+ vrf (\S+)$/gm)].map(([, name]) => name))
-  const settings = ' ip nht resolve-via-default\n ipv6 nht resolve-via-default'
-  return [...names].map((name) => `\nvrf ${name}\n${settings}\nexit-vrf`).join('')
+  if (!conf.includes(' vrf ')) return new Set()
+  return new Set([...conf.matchAll(/^router bgp \d+ vrf (\S+)$/gm)].map(([, name]) => name!))
+}
+
+/** Undoes what `confForVersion` adds for these VRFs. */
+export const vrfUndoLines = (vrfs: ReadonlySet<string>, version: string | undefined): string =>
+  isOlderThan(version, '9.1') ? `${vrfLines(vrfs, 'no ')}\n` : ''
+
+function vrfLines(vrfs: ReadonlySet<string>, no = ''): string {
+  const settings = ` ${no}ip nht resolve-via-default\n ${no}ipv6 nht resolve-via-default`
+  return [...vrfs].map((name) => `\nvrf ${name}\n${settings}\nexit-vrf`).join('')
 }
