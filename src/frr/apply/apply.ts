@@ -334,7 +334,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       partOf([...base.vtys.keys()], parseTree(text, overlay))
     const wanted = (overlay: Overlay): ConfigTree => treeOf(withRouteMapDelay(own), overlay)
     const send = (overlay: Overlay) =>
-      this.#sendOwn(base, withoutStarts(diffTrees(base.tree, wanted(overlay), version)))
+      this.#sendOwn(base, withoutStarts(diffTrees(base.tree, treeOf(own, overlay), version)))
     let rejection = await send((await this.#raw.observe()).overlay)
     // A line that the user has just removed from the raw text may have stood in the way.
     if (rejection?.restored && raw !== this.#raw.text)
@@ -344,9 +344,11 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const asSent = (running: ConfigTree) => this.#readBack.asSent(running)
     const failure = await this.#raw.apply({ text: raw, version, wanted, asSent })
     this.#startupLines.follow(own + this.#raw.text)
-    if (!failure) return undefined
     const target = treeOf(own, this.#raw.overlay)
-    await this.#confirm(base.vtys, target)
+    // This ends the delay, and FRR may still reject one of Ferrule's lines that had to wait.
+    const tree = asSent(await this.#readReachable(base.vtys))
+    const late = await this.#sendOwn({ ...base, tree }, diffTrees(tree, target, version))
+    if (!failure) return late && { ...late, restored: false }
     const isCostly = diffTrees(target, treeOf(own, failure.tried), version).resets.length > 0
     return {
       ...rawRejection(failure, equalTrees(target, base.tree)),

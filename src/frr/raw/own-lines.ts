@@ -23,5 +23,7 @@ export const withoutStarts = (difference: ConfigDifference): ConfigDifference =>
  * With a delay, FRR notes the route-maps and lists that change. When the delay becomes 0 again, it applies them wherever they are
  * used. So no peer gets the policy of half a text. Not 5, the default: a user's line with that value must show an effect.
  */
+export const ROUTE_MAP_DELAY = 'bgp route-map delay-timer 6'
+
 export const withRouteMapDelay = (own: string): string =>
-  own.replace('bgp route-map delay-timer 0', 'bgp route-map delay-timer 6')
+  own.replace('bgp route-map delay-timer 0', ROUTE_MAP_DELAY)

@@ -23,6 +23,7 @@ import {
 } from './effects.ts'
 import { type RawInForce, readEffects, writeEffects } from './effects-file.ts'
 import { FatalLines } from './fatal-lines.ts'
+import { ROUTE_MAP_DELAY } from './own-lines.ts'
 import { type RawRejection, screenText } from './screen.ts'
 import { Shell } from './shell.ts'
 import { commandsIn, type RawLine, splitConf } from './split.ts'
@@ -122,6 +123,8 @@ export class RawKeeper {
     await using shell = await Shell.open(this.#options.runDir)
     this.#set({ ...this.#inForce, isWhole: false })
     try {
+      await shell.runAt('bgpd', { path: [], line: ROUTE_MAP_DELAY })
+      await shell.read(['bgpd'])
       const failure = await this.#run(shell, change)
       if (!failure) return undefined
       const tried = this.#overlay
