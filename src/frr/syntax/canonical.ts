@@ -1,14 +1,27 @@
 // Pure. One line of Ferrule's templates in the form in which FRR prints it. Every difference between the two belongs here,
 // also differences between FRR's versions. The form of a user's line is measured instead; see ../raw.
+import { parseAddress } from '../../net/address.ts'
+import { parseCidr } from '../../net/prefix.ts'
 import type { ContextKind } from './grammar.ts'
 
 /** `words` come without a leading `no`. */
-export function canonicalWords(kind: ContextKind, words: readonly string[]): readonly string[] {
-  if (kind === 'route-map' && words[0] === 'set') return withSortedCommunities(words)
-  const [, , key, keepalive, hold] = words
-  if (kind !== 'router' || key !== 'timers' || !(Number(keepalive) > Number(hold) / 3)) return words
+export function canonicalWords(kind: ContextKind, written: readonly string[]): readonly string[] {
+  const [first, , key, keepalive, hold] = written
+  if (first === 'description' || key === 'description' || key === 'password') return written
+  const words = written.map(canonicalWord)
+  if (kind === 'route-map' && first === 'set') return withSortedCommunities(words)
+  if (kind !== 'router') return words
+  // Only FRR 8 prints this number.
+  if (key === 'ebgp-multihop' && words.length === 3) return [...words, '255']
   // FRR cuts a keepalive time to a third of the hold time.
-  return words.with(3, String(Math.trunc(Number(hold) / 3)))
+  const isCut = key === 'timers' && Number(keepalive) > Number(hold) / 3
+  return isCut ? words.with(3, String(Math.trunc(Number(hold) / 3))) : words
+}
+
+/** FRR prints some IPv6 addresses with an IPv4 address at their end. */
+function canonicalWord(word: string): string {
+  if (!word.includes(':')) return word
+  return (word.includes('/') ? parseCidr(word) : parseAddress(word))?.text ?? word
 }
 
 /** FRR does not print a line that sets the default, or prints it unasked. */

@@ -22,6 +22,8 @@ const inMap = (lines: string): string => `${inside('route-map m permit 10', line
 const inProfile = (lines: string): string => `${inside('bfd', inside('profile p', lines))}\n`
 
 for (const [name, written, printed] of [
+  ['multihop', inRouter('neighbor a ebgp-multihop 255'), inRouter('neighbor a ebgp-multihop')],
+  ['IPv6 in another form', inFamily('network ::102:304/128'), inFamily('network ::1.2.3.4/128')],
   [
     'an unnumbered neighbor of FRR 10.4.1 to 10.6.1',
     inRouter('neighbor eth1 interface remote-as 64513'),
