@@ -63,7 +63,7 @@ function configWith(lineOf: (edit: Edit) => string, networks: readonly string[])
   const linesIn = (isFamily: boolean) =>
     EDITS.map(lineOf).flatMap((line, at) =>
       line !== '' && line.startsWith('af ') === isFamily
-        ? [` neighbor ${addressOf(at)} ${line.replace(/^af /, '')}`]
+        ? [`${isFamily ? '  ' : ' '}neighbor ${addressOf(at)} ${line.replace(/^af /, '')}`]
         : [],
     )
   return [

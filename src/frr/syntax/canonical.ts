@@ -7,8 +7,9 @@ import type { ContextKind } from './grammar.ts'
 /** `words` come without a leading `no`. */
 export function canonicalWords(kind: ContextKind, written: readonly string[]): readonly string[] {
   const [first, , key, keepalive, hold] = written
-  if (first === 'description' || key === 'description' || key === 'password') return written
-  const words = written.map(canonicalWord)
+  // A free text may look like an address.
+  const isText = first === 'description' || key === 'description' || key === 'password'
+  const words = written.map((word, at) => (isText && at !== 1 ? word : canonicalWord(word)))
   if (kind === 'route-map' && first === 'set') return withSortedCommunities(words)
   if (kind !== 'router') return words
   // Only FRR 8 prints this number.

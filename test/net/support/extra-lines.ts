@@ -42,7 +42,6 @@ router bgp 64512
  bgp graceful-restart restart-time 30
  bgp graceful-restart stalepath-time 200
  bgp listen limit 50
- bgp listen range 10.7.0.9/16 peer-group racks
  no bgp fast-external-failover
  no bgp suppress-duplicates
  timers bgp 30 60
@@ -50,6 +49,7 @@ router bgp 64512
  neighbor racks peer-group
  neighbor racks remote-as external
  neighbor racks bfd
+ bgp listen range 10.7.0.9/16 peer-group racks
  neighbor racks timers 3 9
  neighbor 10.0.0.2 peer-group racks
  neighbor 10.0.0.3 remote-as 64512
