@@ -37,6 +37,10 @@ export const LineEffect = z
   .readonly()
 export type LineEffect = z.output<typeof LineEffect>
 
+/** The keys of effects that belong to no single line: of a text without a file of effects, and of lines that FRR did not remove. */
+export const WHOLE_TEXT = '\0whole text'
+export const LEFT_OVER = '\0left over'
+
 export interface Printed {
   /** Undefined when the daemon does not answer. */
   has(fact: Fact): boolean | undefined
@@ -115,8 +119,8 @@ export function likelyKept(
 }
 
 /** The words in front of `seq`, for an entry of a list. */
-const listOf = ({ added: [fact = ''] }: LineEffect): string | undefined =>
-  /^\S+\n(.+) seq \d/.exec(fact)?.[1]
+const listOf = ({ key, added: [fact = ''] }: LineEffect): string | undefined =>
+  key === WHOLE_TEXT || key === LEFT_OVER ? undefined : /^\S+\n(.+) seq \d/.exec(fact)?.[1]
 
 /**
  * The commands that undo the effects of `stale` outside of the trees, in the order to send: the latest first. `printed` are

@@ -13,6 +13,7 @@ import {
 import {
   factOf,
   holds,
+  LEFT_OVER,
   type LineEffect,
   likelyKept,
   lineOf,
@@ -20,6 +21,7 @@ import {
   parseFact,
   shownPart,
   trustedEffects,
+  WHOLE_TEXT,
 } from './effects.ts'
 import { type RawInForce, readEffects, writeEffects } from './effects-file.ts'
 import { FatalLines } from './fatal-lines.ts'
@@ -50,9 +52,6 @@ export interface RawFailure extends WalkFailure {
 
 /** To remove a line may remove others, and FRR then gets those again. The limit ends a text that never settles. */
 const ROUNDS_MAX = 5
-
-/** The keys of effects that belong to no single line: of a text without a file of effects, and of lines that FRR did not remove. */
-const [WHOLE_TEXT, LEFT_OVER] = ['\0whole text', '\0left over']
 
 const NONE: RawInForce = { text: '', isWhole: true, idle: [], effects: [] }
 
@@ -169,6 +168,11 @@ export class RawKeeper {
       const reached = [...new Set([...keys, ...later])].flatMap((key) => byKey.get(key) ?? [])
       const isChanged = await this.#keepOnly(trustedEffects(reached, before), shell, change)
       if (isChanged && round < ROUNDS_MAX) continue
+      const [first] = lines
+      if (isChanged && first && !failure) {
+        const text = 'FRR runs other lines each time that it gets the text that begins here'
+        return { ...first, context: [], text, isUnknown: false }
+      }
       if (!failure)
         this.#set({ ...this.#inForce, text: change.text, isWhole: true, idle: walk.idle })
       return failure

@@ -27,6 +27,8 @@ export async function sweep(
   own: OwnPart,
   { stale, kept }: Record<'stale' | 'kept', readonly LineEffect[]>,
 ): Promise<Swept> {
+  // zebra also prints some lines that mgmtd got.
+  await shell.read()
   const undo = undoOf(stale, kept, shell.facts)
   let changes = 0
   const unasked: Fact[] = []
