@@ -90,6 +90,7 @@ export class SimulatedFrr {
     const entry = ENTRY.exec(line.slice(3))
     const router = ROUTER.exec(line.slice(3))
     if (!/^(no )?(bgp|ip|ipv6|route-map|router) /.test(line)) reject(`unknown command: ${line}`)
+    if (isDelay(line)) this.globals.delete([...this.globals].find(isDelay) ?? '')
     if (!line.startsWith('no ')) this.globals.add(line)
     else if (entry) drop(this.entries, `${entry[1]} ${entry[3]}`)
     else if (router) drop(this.routers, router[2] ?? '')
@@ -162,6 +163,8 @@ export class SimulatedFrr {
     else lines.set(`${key} ${direction}`, line)
   }
 }
+
+const isDelay = (line: string): boolean => line.startsWith('bgp route-map delay-timer ')
 
 /** Some settings are stored as `no X`, and X removes them. */
 function toggleGlobal(router: Router, line: string): void {
