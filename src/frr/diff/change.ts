@@ -1,7 +1,7 @@
 // Pure. The lines that differ between two contexts, and for each one the command that changes it and the
 // commands that roll it back. Separate from diff.ts, which is about the order of commands alone.
 import type { PlacedLine } from '../syntax/placed-lines.ts'
-import { removalOf } from '../syntax/slot.ts'
+import { removalOf, secondSlotOf } from '../syntax/slot.ts'
 import type { ConfigContext } from '../syntax/tree.ts'
 
 export interface ConfigStep extends PlacedLine {
@@ -25,10 +25,14 @@ export function changedLines(
   for (const [slot, after] of wanted.lines) {
     const before = running?.lines.get(slot)
     if (before === undefined) changes.push({ slot, after })
-    else if (before !== after) changes.push({ slot, before, after })
+    else if (before === after) continue
+    else if (running!.lines.has(secondSlotOf(after))) changes.push({ slot, before })
+    else changes.push({ slot, before, after })
   }
   for (const [slot, before] of running?.lines ?? []) {
-    if (!wanted.lines.has(slot)) changes.push({ slot, before })
+    if (wanted.lines.has(slot)) continue
+    const stays = slot === secondSlotOf(before) && [...wanted.lines.values()].includes(before)
+    if (!stays) changes.push({ slot, before })
   }
   return changes
 }

@@ -324,3 +324,13 @@ test('FRR keeps bgp deterministic-med as long as a neighbor gets the best path o
     ['no neighbor a addpath-tx-bestpath-per-AS', 'no bgp deterministic-med'],
   )
 })
+
+test('of two lines that begin alike, only the unwanted one goes', () => {
+  const family = (...lines: string[]) =>
+    ['router bgp 1\n address-family ipv4 unicast', ...lines].join('\n  neighbor a ')
+  const [plain, force] = ['next-hop-self', 'next-hop-self force']
+  for (const running of [family(plain, force), family(force, plain)]) {
+    const lines = stepsOf(difference(running, family(plain))).map(({ line }) => line)
+    assert.deepEqual(lines, [`no neighbor a ${force}`])
+  }
+})

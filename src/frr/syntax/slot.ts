@@ -21,6 +21,9 @@ export function slotOf(kind: ContextKind, words: readonly string[]): string {
   }
 }
 
+/** For a line that FRR prints beside another one of its slot, such as `next-hop-self` beside `next-hop-self force`. */
+export const secondSlotOf = (line: string): string => `${line} `
+
 /** The command that removes this line. */
 export function removalOf(kind: ContextKind, line: string): string {
   if (line.startsWith('no ')) return line.slice(3)

@@ -4,7 +4,7 @@
 import { canonicalWords, isDefault } from './canonical.ts'
 import { type ContextKind, type Daemon, openerOf, ownerOf } from './grammar.ts'
 import { type PlacedLine, readLines } from './placed-lines.ts'
-import { slotOf } from './slot.ts'
+import { secondSlotOf, slotOf } from './slot.ts'
 
 export interface ConfigContext {
   readonly kind: ContextKind
@@ -195,7 +195,7 @@ function set({ kind, lines }: Draft, printed: string): void {
   if (isDefault(kind, line)) return
   const other = lines.get(slot)
   // FRR never prints two values of one setting, so these lines are two settings.
-  lines.set(other === undefined || other === line ? slot : `${line} `, line)
+  lines.set(other === undefined || other === line ? slot : secondSlotOf(line), line)
 }
 
 function remove(file: Draft, { path, line }: PlacedLine): void {
