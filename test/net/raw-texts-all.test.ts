@@ -23,6 +23,21 @@ for (const version of await frrVersions()) {
   suite(`raw text with ${version.name}`, () => {
     const onNode = testsOnOneNode(version)
 
+    // First, because bgpd 10.7.1 crashes when its router comes back after `import vrf`, and no watchfrr runs here.
+    onNode('myASN changes under a text that names it', async (node, plain) => {
+      const text = 'router bgp 64513\n bgp always-compare-med\n'
+      await node.setText('bgpextras', text)
+      const before = await node.settles({ inForce: [text] })
+      await node.write('peers.yaml', peersText(64514))
+      const rejected = { bgpextras: 'router bgp 64513' }
+      const { running } = await node.settles({ rejected }, { isRouted: false })
+      assert.ok(running.includes('router bgp 64514'))
+      await node.write('peers.yaml', peersText())
+      assertSameState(await node.settles({ inForce: [text] }), before)
+      await node.setText('bgpextras')
+      assertSameState(await node.settles({}), plain)
+    })
+
     for (const raw of RAW_TEXTS) onNode(raw.name, addEditRemove(raw))
 
     onNode('a new speaker changes nothing, and can remove the text', async (node, plain) => {
@@ -43,20 +58,6 @@ for (const version of await frrVersions()) {
       await node.restartSpeaker(() => node.routed.write('rawConfig.yaml'))
       assertSameState(await node.settles({}), plain)
       assert.equal(await node.sessions(), sessions)
-    })
-
-    onNode('myASN changes under a text that names it', async (node, plain) => {
-      const text = 'router bgp 64513\n bgp always-compare-med\n'
-      await node.setText('bgpextras', text)
-      const before = await node.settles({ inForce: [text] })
-      await node.write('peers.yaml', peersText(64514))
-      const rejected = { bgpextras: 'router bgp 64513' }
-      const { running } = await node.settles({ rejected }, { isRouted: false })
-      assert.ok(running.includes('router bgp 64514'))
-      await node.write('peers.yaml', peersText())
-      assertSameState(await node.settles({ inForce: [text] }), before)
-      await node.setText('bgpextras')
-      assertSameState(await node.settles({}), plain)
     })
 
     onNode('a text runs exactly while the BGPPeer that it names exists', async (node, plain) => {
