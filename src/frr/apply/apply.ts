@@ -1,5 +1,6 @@
 // Makes FRR run a configuration: reads what FRR runs, sends the difference, reads it back, and rolls back
-// when FRR rejects a line. ../raw does the same for users' text. frr.conf, which FRR reads at its next start, gets only accepted configurations.
+// when FRR rejects a line. ../raw does the same for users' text. frr.conf, which FRR reads at its next start,
+// gets only accepted configurations.
 import { EventEmitter } from 'node:events'
 import type { Logger } from 'pino'
 import { sameValue } from '../../config/incremental/same.ts'
@@ -471,8 +472,8 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const applied = this.#applied
     const vtys = applied && (await this.#links.openVtys(applied.daemons))
     if (!vtys) return
-    const hasRaw = (await this.#raw.observe()).isWhole
-    if (hasRaw && (await this.#runsPlainly(applied))) return this.#checks.plan()
+    const runsRaw = (await this.#raw.observe()).isWhole
+    if (runsRaw && (await this.#runsPlainly(applied))) return this.#checks.plan()
     const target = this.#treeOf(applied)
     const { loadedAt } = this.#checks
     const isLoaded = performance.now() > loadedAt
@@ -483,7 +484,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     }
     const read = await this.#readReachable(vtys)
     this.#leaveForeign(read, target)
-    if (hasRaw && equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
+    if (runsRaw && equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
     const sentence =
       'FRR does not run the configuration that it received; the next pass corrects it'
     const isNews = isLoaded && this.#ignoredLines.length === 0
