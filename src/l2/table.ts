@@ -28,6 +28,8 @@ export interface AnsweringLink {
   readonly arp: boolean
   /** The 16 bytes of a usable link-local address. Undefined: the interface does not answer NDP. */
   readonly linkLocal: Uint8Array | undefined
+  /** Equal for interfaces that send through the same card or bond (stacks.ts). Left out: `index`. */
+  readonly stack?: number
   /** Interfaces in the same LAN that answer instead of this one, for every address that they may (shared-lans.ts). */
   readonly ahead?: readonly AnsweringLink[]
 }

@@ -184,3 +184,86 @@ test('a macvlan knows the interface below, a veth has none', () => {
   const pod = { ...eth0, index: 4, name: 'veth1', type: 'veth', lower: 2 }
   assert.deepEqual([...tableOf([eth0, shim, pod]).read().below], [[3, 2]])
 })
+
+/**
+ * Each interface is `NAME TYPE`, then `on PARENT` or `in MASTER` or both, and `off` if it has no carrier. The type
+ * `card` is a physical interface.
+ */
+function stackOf(text: string): LinkTable {
+  const rows = text.split(', ').map((row) => row.split(' '))
+  const indexOf = (words: string[], relation: string) =>
+    rows.findIndex(([name]) => name === words[words.indexOf(relation) + 1 || -1]) + 1 || undefined
+  return tableOf(
+    rows.map((words, i) => ({
+      ...eth0,
+      index: i + 1,
+      name: words[0]!,
+      type: words[1] === 'card' ? undefined : words[1],
+      flags: words.includes('off') ? 0x1003 : UP,
+      lower: indexOf(words, 'on'),
+      master: indexOf(words, 'in'),
+      masterKind: rows[(indexOf(words, 'in') ?? 0) - 1]?.[1],
+    })),
+  )
+}
+
+const BRIDGE = 'br0 bridge, vm tun in br0, pod veth in br0'
+const CUT = 'its uplink eth0 has no carrier'
+for (const [name, stack, why] of [
+  ['a bridge with its cable', `${BRIDGE}, eth0 card in br0`, undefined],
+  ['a bridge without its cable', `${BRIDGE}, eth0 card in br0 off`, CUT],
+  ['a bridge with one of two', `${BRIDGE}, eth0 card in br0 off, eth1 card in br0`, undefined],
+  [
+    'a bridge with none of two',
+    `${BRIDGE}, eth0 card in br0 off, eth1 card in br0 off`,
+    'its uplinks eth0, eth1 have no carrier',
+  ],
+  [
+    'a macvlan on a VLAN on a bridge',
+    `shim macvlan on br0.5, br0.5 vlan on br0, ${BRIDGE}, eth0 card in br0 off`,
+    CUT,
+  ],
+  [
+    'a bridge on a VLAN on a bond',
+    `${BRIDGE}, bond0.5 vlan on bond0 in br0 off, bond0 bond off, eth0 card in bond0 off`,
+    'its uplink bond0.5 has no carrier',
+  ],
+  ['a bond that does not watch its ports', 'bond0 bond, eth0 veth in bond0 off', CUT],
+  ['a bridge on such a bond', `${BRIDGE}, bond0 bond in br0, eth0 card in bond0 off`, CUT],
+  ['a bridge without an uplink', `${BRIDGE}, eth0 veth in br0 off, vm2 tun in br0 off`, undefined],
+  ['a bridge with a tunnel', `${BRIDGE}, eth0 card in br0 off, vx vxlan in br0`, undefined],
+  [
+    'a bridge with a veth to another bridge',
+    `${BRIDGE}, eth0 card in br0 off, a veth on b in br0, b veth on a in br1, br1 bridge`,
+    undefined,
+  ],
+  [
+    'a bridge with a veth to this node',
+    `${BRIDGE}, eth0 card in br0 off, a veth on b in br0, b veth on a`,
+    CUT,
+  ],
+  ['a tunnel, which routes may lead elsewhere', 'gre gretap on eth0, eth0 card off', undefined],
+  ['a card of Hyper-V without its virtual function', 'eth0 card, vf card in eth0 off', undefined],
+  ['reports that form a circle', 'br0 bridge, br0.5 vlan on br0 in br0', undefined],
+] as const) {
+  test(`an interface answers while an uplink has a carrier: ${name}`, () => {
+    const { seen, answering } = stackOf(stack).read()
+    const isAnswering = answering.some(({ index }) => index === 1)
+    assert.deepEqual([isAnswering, seen[0]!.arp, seen[0]!.why], [!why, !why, why ?? NO_NDP])
+  })
+}
+
+test('interfaces that send through the same card or bond are one stack', () => {
+  const table = stackOf(
+    [
+      'eth0 card in bond0, eth1 card in bond0, bond0 bond, bond0.5 vlan on bond0 in br0, br0 bridge',
+      'shim macvlan on br0, eth2 card in red, eth2.5 vlan on eth2, eth3 card in red, red vrf off',
+      'a veth on b, b veth on a',
+    ].join(', '),
+  )
+  const stacks = Map.groupBy(table.read().answering, ({ stack }) => stack)
+  assert.deepEqual(
+    [...stacks.values()].map((links) => links.map(({ name }) => name).join(' ')),
+    ['bond0 br0 shim', 'eth2 eth2.5', 'eth3', 'a', 'b'],
+  )
+})

@@ -6,6 +6,7 @@ import type { AnsweringLink } from '../table.ts'
 import { type Mac, macText } from '../wire/bytes.ts'
 import type { AddressMessage, LinkMessage, RouteDump, RouteMessage } from '../wire/rtnetlink.ts'
 import type { Exclusion } from './exclusion.ts'
+import { hasCarrier, isPort, LinkStacks, lanParentOf } from './stacks.ts'
 
 export interface LinkOverview {
   /** All interfaces that are not excluded, sorted by index. */
@@ -25,7 +26,6 @@ const IFF_UP = 0x1
 const IFF_BROADCAST = 0x2
 const IFF_LOOPBACK = 0x8
 const IFF_NOARP = 0x80
-const IFF_LOWER_UP = 0x1_0000
 // linux/if_addr.h
 const IFA_F_DADFAILED = 0x08
 const IFA_F_TENTATIVE = 0x40
@@ -87,7 +87,7 @@ export class LinkTable {
         this.#putAddress(message)
         return
       case 'notify-peers':
-        this.#addMoved(message.index)
+        this.#moved.add(message.index)
         return
     }
   }
@@ -97,8 +97,7 @@ export class LinkTable {
    * the interface is known only if no other one has its hardware address.
    */
   senderOf(mac: Mac, sender: number): number | undefined {
-    const links = [...this.#known.values()].map(({ link }) => link)
-    const indexes = links
+    const indexes = this.#links()
       .filter((link) => link.mac === mac && link.flags & IFF_UP && !isPort(link))
       .map(({ index }) => index)
     if (sender === 0) return indexes.length === 1 ? indexes[0] : undefined
@@ -110,7 +109,8 @@ export class LinkTable {
    * from the next frame that the interface sends.
    */
   takeMoved(): number[] {
-    const moved = [...this.#moved]
+    if (this.#moved.size === 0) return []
+    const moved = new LinkStacks(this.#links()).withAllAbove(this.#moved)
     this.#moved.clear()
     return moved
   }
@@ -118,10 +118,13 @@ export class LinkTable {
   read(): LinkOverview {
     const all = [...this.#known.values()].sort((a, b) => a.link.index - b.link.index)
     const seen = all.filter(({ link }) => !this.#isExcluded(link.name))
-    const judged = seen.map((known) => ({ known, ...this.#judge(known) }))
+    const stacks = new LinkStacks(this.#links())
+    const judged = seen.map((known) => ({ known, ...this.#judge(known, stacks) }))
     return {
       seen: judged.map(({ known, ...judgement }) => viewOf(known, judgement)),
-      answering: judged.filter(({ arp, linkLocal }) => arp || linkLocal).map(answeringLinkOf),
+      answering: judged
+        .filter(({ arp, linkLocal }) => arp || linkLocal)
+        .map((judgement) => answeringLinkOf(judgement, stacks)),
       multicast: judged
         .filter(({ known, isSilent }) => !isSilent && known.addresses.size > 0)
         .map(({ known }) => known.link.index),
@@ -130,15 +133,8 @@ export class LinkTable {
     }
   }
 
-  /** The frames of a bridge, a VLAN or a macvlan take the way of the interface below. */
-  #addMoved(index: number): void {
-    if (this.#moved.has(index)) return
-    this.#moved.add(index)
-    const master = this.#known.get(index)?.link.master
-    if (master !== undefined) this.#addMoved(master)
-    for (const { link } of this.#known.values()) {
-      if (link.lower === index && link.type !== 'veth') this.#addMoved(link.index)
-    }
+  #links(): LinkMessage[] {
+    return [...this.#known.values()].map(({ link }) => link)
   }
 
   #putLink(link: LinkMessage): void {
@@ -157,8 +153,8 @@ export class LinkTable {
     else addresses?.delete(text)
   }
 
-  #judge({ link, addresses }: KnownLink): LinkJudgement {
-    const silent = this.#whySilent(link)
+  #judge({ link, addresses }: KnownLink, stacks: LinkStacks): LinkJudgement {
+    const silent = this.#whySilent(link, stacks)
     if (silent) return { isSilent: true, arp: false, linkLocal: undefined, why: silent }
     const arp = (link.flags & IFF_BROADCAST) !== 0
     const linkLocal = usableAddressOf(addresses)
@@ -169,7 +165,7 @@ export class LinkTable {
     return { isSilent: false, arp, linkLocal, why: why.filter(Boolean).join('; ') }
   }
 
-  #whySilent(link: LinkMessage): string | undefined {
+  #whySilent(link: LinkMessage, stacks: LinkStacks): string | undefined {
     const { flags, mac, master, masterKind } = link
     if (flags & IFF_LOOPBACK) return 'it is a loopback'
     if (!(flags & IFF_UP)) return 'it is down'
@@ -184,17 +180,12 @@ export class LinkTable {
       return 'its Ethernet address belongs to a virtual router (VRRP), which moves between machines'
     }
     // Without carrier no frame passes. When the carrier is back, all addresses are announced again.
-    if (!(flags & IFF_LOWER_UP)) return 'it has no carrier'
-    return undefined
+    if (!hasCarrier(link)) return 'it has no carrier'
+    const dead = stacks.deadUplinksOf(link).map(({ name }) => name)
+    if (dead.length > 1) return `its uplinks ${dead.join(', ')} have no carrier`
+    return dead.length === 1 ? `its uplink ${dead[0]} has no carrier` : undefined
   }
 }
-
-/**
- * The kernel hands frames of a port to its bridge or bond, and that interface answers. An interface in a VRF keeps
- * its frames.
- */
-const isPort = ({ master, masterKind }: LinkMessage): boolean =>
-  master !== undefined && masterKind !== 'vrf'
 
 interface LinkJudgement {
   readonly isSilent: boolean
@@ -203,9 +194,10 @@ interface LinkJudgement {
   readonly why: string
 }
 
-/** The kernel gives every broadcast that arrives on the interface below to its macvlans, too. */
-const belowOf = ({ index, type, lower }: LinkMessage): [number, number][] =>
-  lower !== undefined && /^(mac|ip)v(lan|tap)$/.test(type ?? '') ? [[index, lower]] : []
+function belowOf(link: LinkMessage): [number, number][] {
+  const parent = lanParentOf(link)
+  return parent === undefined ? [] : [[link.index, parent]]
+}
 
 /** fe80::/10 */
 const isLinkLocal = (address: Uint8Array): boolean =>
@@ -233,11 +225,10 @@ function viewOf({ link }: KnownLink, { arp, linkLocal, why }: LinkJudgement): L2
   return why === '' ? view : { ...view, why }
 }
 
-function answeringLinkOf({
-  known,
-  arp,
-  linkLocal,
-}: LinkJudgement & { readonly known: KnownLink }): AnsweringLink {
+function answeringLinkOf(
+  { known, arp, linkLocal }: LinkJudgement & { readonly known: KnownLink },
+  stacks: LinkStacks,
+): AnsweringLink {
   const { index, name, mac } = known.link
-  return { index, name, mac: mac!, arp, linkLocal }
+  return { index, name, mac: mac!, arp, linkLocal, stack: stacks.stackOf(known.link) }
 }
