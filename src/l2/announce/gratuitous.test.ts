@@ -444,6 +444,56 @@ test('interfaces take turns, so that a long burst on one does not hold up anothe
   assert.deepEqual([...half].sort(), ['eth0', 'eth1'])
 })
 
+/** eth0 and three VLANs on it. */
+const STACK = ['eth0', 'eth0.1', 'eth0.2', 'eth0.3'].map((name, i) => {
+  return { ...eth0, name, index: 10 + i, stack: 10 }
+})
+const framesOn = (sent: readonly Sent[], name: string): number =>
+  sent.reduce((sum, { what, frames }) => sum + (what.endsWith(`@${name}`) ? frames : 0), 0)
+
+test('interfaces on one card share its budget in equal parts, and another card has its own', () => {
+  const { put, link, step, until, sent, questions } = run({ packetsPerSecond: 10 })
+  for (const added of [...STACK, eth1]) link(added)
+  put(...many(30))
+  for (const added of STACK) step({ kind: 'claim', entry: many(1)[0]!, link: added, to: 7 })
+  until(10_000)
+  const parts = STACK.map(({ name }) => framesOn(sent, name))
+  assert.ok(Math.max(...parts) - Math.min(...parts) <= 2, `parts of ${parts}`)
+  assert.ok(framesOn(sent, 'eth1') >= 95)
+  until(1e6)
+  const probes = questions.map((line) => ({ at: Number.parseFloat(line), what: line, frames: 1 }))
+  const onCard = [...sent, ...probes].filter(({ what }) => what.includes('@eth0'))
+  assert.equal(onCard.length, STACK.length * (30 * (BURST.length + 2) + 1), 'nothing is lost')
+  const most = Math.max(...onCard.map(({ at }) => framesIn(onCard, at)))
+  assert.ok(most <= 12, `${most} frames in a second`)
+})
+
+test('interfaces on one card share the limit of refreshes, too', () => {
+  const { put, link, until, sent } = run({ refreshEveryMs: 60_000 })
+  for (const added of STACK) link(added)
+  put(...many(500))
+  until(20_000)
+  sent.splice(0)
+  until(280_000)
+  assert.equal(new Set(sent.map(({ what }) => what)).size, 2000, 'each address was refreshed')
+  const most = Math.max(...sent.map(({ at }) => framesIn(sent, at)))
+  assert.ok(most <= 10, `${most} frames in a second`)
+})
+
+test('a new address comes before the refreshes of its card, however often other events come', () => {
+  const { put, link, step, until, take } = run({ packetsPerSecond: 5, refreshEveryMs: 1000 })
+  for (const added of STACK) link(added)
+  put(entry('2001:db8::1'), entry('2001:db8::2'))
+  until(60_000)
+  take()
+  put(entry('192.0.2.1', ['eth0.2']))
+  for (let at = 60_010; at <= 60_410; at += 10) {
+    until(at)
+    step({ kind: 'tick' })
+  }
+  assert.match(take()[0]!, /192.0.2.1@eth0.2/)
+})
+
 test('an ARP announcement is a request and then a reply', () => {
   const send = { entry: entry('192.0.2.1'), link: eth0 }
   const bytes = new Uint8Array(100)

@@ -18,8 +18,11 @@ import {
   type AddressOnLink,
   type Announcement,
   LinkQueue,
-  type LinkQueueOptions,
   type Message,
+  type Slice,
+  type StackBudgets,
+  stackBudgetsOf,
+  URGENCIES,
 } from './link-queue.ts'
 
 export const REFRESH_EVERY_MS = 60_000
@@ -34,7 +37,7 @@ export interface GratuitousOptions {
   readonly silence?: Silence | undefined
   /** Period of the refreshes; 0: no refreshes. */
   readonly refreshEveryMs?: number | undefined
-  /** The limit of each interface. */
+  /** The limit of each card or bond, for all interfaces on it together. */
   readonly packetsPerSecond?: number | undefined
 }
 
@@ -73,17 +76,20 @@ export interface GratuitousStep {
 
 const NOTHING = { sends: [], messages: [] }
 
+const stackOf = ({ index, stack = index }: AnsweringLink): number => stack
+
 export class Gratuitous {
   readonly #table: AddressTable
   readonly #silence: Silence | undefined
-  readonly #options: LinkQueueOptions
+  readonly #refreshEveryMs: number
+  readonly #packetsPerSecond: number
   /** By index of the interface. */
   readonly #queues = new Map<number, LinkQueue>()
   /**
-   * The queue that comes first changes with each step, so that a long burst on one does not hold up the
-   * others.
+   * The order in which the queues send each kind of frames. A queue that has sent goes to the end, so that a long
+   * burst on one interface does not hold up the others.
    */
-  #turn = 0
+  readonly #turns = URGENCIES.map((urgency) => ({ urgency, line: new Set<LinkQueue>() }))
 
   constructor({
     table,
@@ -93,24 +99,37 @@ export class Gratuitous {
   }: GratuitousOptions) {
     this.#table = table
     this.#silence = silence
-    this.#options = { refreshEveryMs, packetsPerSecond }
+    this.#refreshEveryMs = refreshEveryMs
+    this.#packetsPerSecond = packetsPerSecond
   }
 
   step(event: GratuitousEvent, now: number): GratuitousStep {
     this.#handle(event)
     const queues = [...this.#queues.values()]
-    const sends: Announcement[] = []
-    const messages: Message[] = []
-    let room = SLICE_FRAMES
-    this.#turn += 1
-    for (let i = 0; i < queues.length; i++) {
-      const queue = queues[(this.#turn + i) % queues.length]!
-      room -= queue.takeMessages(messages, now, room)
-      room -= queue.take(sends, now, room)
+    for (const { budgets } of queues) {
+      budgets.frames.refill(now)
+      budgets.refreshes.refill(now)
     }
+    // A budget waits until it allows a whole announcement. Otherwise single frames would use it up for ever.
+    const ready = new Set(queues.filter(({ budgets }) => budgets.frames.readyAt(now) <= now))
+    const { sends, messages } = this.#takeSlice(ready, now)
     const nextAt = Math.min(...queues.map((queue) => queue.nextAt(now)))
     // Afterwards all addresses are announced again.
     return this.#silence?.isTotal ? { ...NOTHING, nextAt } : { sends, messages, nextAt }
+  }
+
+  #takeSlice(ready: ReadonlySet<LinkQueue>, now: number): Slice {
+    const slice: Slice = { sends: [], messages: [], room: SLICE_FRAMES }
+    for (const { urgency, line } of this.#turns) {
+      for (const queue of [...line]) {
+        const { room } = slice
+        if (ready.has(queue)) queue.take(urgency, slice, now)
+        if (slice.room === room) continue
+        line.delete(queue)
+        line.add(queue)
+      }
+    }
+    return slice
   }
 
   #handle(event: GratuitousEvent): void {
@@ -129,6 +148,7 @@ export class Gratuitous {
         this.#putLink(event.link)
         return
       case 'link-gone':
+        for (const { line } of this.#turns) line.delete(this.#queues.get(event.index)!)
         this.#queues.delete(event.index)
         return
       case 'link-moved':
@@ -159,12 +179,20 @@ export class Gratuitous {
   }
 
   #putLink(link: AnsweringLink): void {
-    const queue = this.#queues.get(link.index) ?? new LinkQueue(link, this.#options)
+    const budgets = this.#budgetsOf(link)
+    const queue = this.#queues.get(link.index) ?? new LinkQueue(link, budgets, this.#refreshEveryMs)
     this.#queues.set(link.index, queue)
+    for (const { line } of this.#turns) line.add(queue)
     // Neighbors still have the old hardware address, for example after a bond changed its port.
     if (queue.link.mac !== link.mac) queue.clear()
     queue.link = link
+    queue.budgets = budgets
     for (const entry of this.#table.entries()) this.#putOrRemove(queue, entry)
+  }
+
+  #budgetsOf(link: AnsweringLink): StackBudgets {
+    const sibling = this.#queues.values().find((queue) => stackOf(queue.link) === stackOf(link))
+    return sibling?.budgets ?? stackBudgetsOf(this.#packetsPerSecond)
   }
 
   #putOrRemove(queue: LinkQueue, entry: AddressEntry): void {

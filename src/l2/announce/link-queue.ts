@@ -1,5 +1,5 @@
 // Pure. The gratuitous announcements of one interface: which address comes next, and whether the packet
-// budget allows it. Addresses move between three queues, each sorted by time:
+// budget of its card allows it. Addresses move between three queues, each sorted by time:
 //
 //   fresh ── first round ──▶ repeats ── 1.1 s apart, last round ──▶ idle ── refresh ──▶ idle, at the end
 //
@@ -15,7 +15,7 @@ import type { Mac } from '../wire/bytes.ts'
 export const ROUNDS = 5
 const ROUND_MS = 1100
 /**
- * A refresh helps only neighbors that missed the whole burst, so it is one frame, and the LAN gets at most
+ * A refresh helps only neighbors that missed the whole burst, so it is one frame, and a card sends at most
  * this many in a second, even if a refresh of all addresses then takes longer than configured. Switches that
  * inspect ARP shut a port that sends more than 15 frames in a second for long (Cisco's default).
  */
@@ -69,15 +69,33 @@ type Queue = Map<string, QueuedAddress>
 /** An ARP announcement is a request and a reply (arp.ts), an NDP announcement one advertisement. */
 export const framesOf = (entry: AddressEntry): number => (entry.address.family === 4 ? 2 : 1)
 
-export interface LinkQueueOptions {
-  /** Period of the refreshes; 0: no refreshes. */
-  readonly refreshEveryMs: number
-  readonly packetsPerSecond: number
+/** A switch counts the frames of a port, so all interfaces on one card or bond share these. */
+export interface StackBudgets {
+  readonly frames: PacketBudget
+  /** A refresh is paid from both. */
+  readonly refreshes: PacketBudget
+}
+
+export const stackBudgetsOf = (packetsPerSecond: number): StackBudgets => ({
+  frames: new PacketBudget(packetsPerSecond),
+  refreshes: new PacketBudget(REFRESHES_PER_SECOND),
+})
+
+/** The kinds of frames, the most urgent first. */
+export const URGENCIES = ['messages', 'fresh', 'repeats', 'refreshes'] as const
+export type Urgency = (typeof URGENCIES)[number]
+
+/** The frames of one step. */
+export interface Slice {
+  readonly sends: Announcement[]
+  readonly messages: Message[]
+  /** How many more frames fit. */
+  room: number
 }
 
 export class LinkQueue {
   link: AnsweringLink
-  readonly #budget: PacketBudget
+  budgets: StackBudgets
   readonly #refreshEveryMs: number
   readonly #all = new Map<string, QueuedAddress>()
   readonly #fresh: Queue = new Map()
@@ -88,9 +106,10 @@ export class LinkQueue {
   readonly #messages = new Map<string, Message>()
   #refreshedAt = 0
 
-  constructor(link: AnsweringLink, { refreshEveryMs, packetsPerSecond }: LinkQueueOptions) {
+  /** `refreshEveryMs` is the period of the refreshes; 0: no refreshes. */
+  constructor(link: AnsweringLink, budgets: StackBudgets, refreshEveryMs: number) {
     this.link = link
-    this.#budget = new PacketBudget(packetsPerSecond)
+    this.budgets = budgets
     this.#refreshEveryMs = refreshEveryMs
   }
 
@@ -170,66 +189,62 @@ export class LinkQueue {
     this.#messages.set(`${kind} ${entry.address.text} ${to}`, message)
   }
 
-  /** Adds messages that the budget allows, at most `room` frames, and returns the number of frames. */
-  takeMessages(messages: Message[], now: number, room: number): number {
-    this.#budget.refill(now)
-    let frames = 0
-    for (const [key, message] of this.#messages) {
-      if (frames >= room || !this.#budget.spend(1)) break
-      frames += 1
-      this.#messages.delete(key)
-      messages.push({ ...message, link: this.link })
-    }
-    return frames
-  }
-
-  /** Adds announcements that are due and allowed, at most `room` frames, and returns the number of frames. */
-  take(sends: Announcement[], now: number, room: number): number {
-    this.#budget.refill(now)
-    const frames = this.#takeFrom(this.#fresh, sends, now, room)
-    const more = this.#takeFrom(this.#repeats, sends, now, room - frames)
-    return frames + more + this.#takeRefreshes(sends, now, room - frames - more)
+  /** Adds the frames of this kind that are due, and that the budgets and the slice allow. */
+  take(urgency: Urgency, slice: Slice, now: number): void {
+    if (urgency === 'messages') this.#takeMessages(slice)
+    else if (urgency === 'refreshes') this.#takeRefreshes(slice, now)
+    else this.#takeFrom(urgency === 'fresh' ? this.#fresh : this.#repeats, slice, now)
   }
 
   /** When to take again. `Infinity`: not before something changes. */
   nextAt(now: number): number {
+    const refreshAt = this.#refreshes
+      ? this.#refreshedAt + Math.max(this.#refreshGapMs(), REFRESH_WAKE_MS)
+      : Number.POSITIVE_INFINITY
     const dueAt = Math.min(
       this.#fresh.size + this.#messages.size > 0 ? now : Number.POSITIVE_INFINITY,
       first(this.#repeats)?.dueAt ?? Number.POSITIVE_INFINITY,
-      this.#refreshes
-        ? this.#refreshedAt + Math.max(this.#refreshGapMs(), REFRESH_WAKE_MS)
-        : Number.POSITIVE_INFINITY,
+      Math.max(refreshAt, this.budgets.refreshes.readyAt(now)),
     )
-    return Math.max(dueAt, this.#budget.readyAt(now))
+    return Math.max(dueAt, this.budgets.frames.readyAt(now))
   }
 
-  #takeFrom(queue: Queue, sends: Announcement[], now: number, room: number): number {
-    let frames = 0
+  #takeMessages(slice: Slice): void {
+    for (const [key, message] of this.#messages) {
+      if (!this.#spend(1, slice)) break
+      this.#messages.delete(key)
+      slice.messages.push({ ...message, link: this.link })
+    }
+  }
+
+  #takeFrom(queue: Queue, slice: Slice, now: number): void {
     for (const queued of queue.values()) {
       const cost = framesOf(queued.entry)
-      if (queued.dueAt > now || frames + cost > room || !this.#budget.spend(cost)) break
-      frames += cost
-      this.#send(queued, sends, now, cost)
+      if (queued.dueAt > now || !this.#spend(cost, slice)) break
+      this.#send(queued, slice, now, cost)
     }
-    return frames
   }
 
   /** Spreads the refreshes evenly over their period, the address with the oldest announcement first. */
-  #takeRefreshes(sends: Announcement[], now: number, room: number): number {
-    if (!this.#refreshes) return 0
+  #takeRefreshes(slice: Slice, now: number): void {
+    if (!this.#refreshes) return
+    const { refreshes } = this.budgets
     const gap = this.#refreshGapMs()
     this.#refreshedAt = Math.max(this.#refreshedAt, now - Math.max(gap, REFRESH_DEBT_MS))
-    let frames = 0
-    while (this.#refreshedAt + gap <= now) {
-      if (frames >= room || !this.#budget.spend(1)) break
-      frames += 1
+    while (this.#refreshedAt + gap <= now && refreshes.has(1) && this.#spend(1, slice)) {
+      refreshes.spend(1)
       this.#refreshedAt += gap
-      this.#send(first(this.#idle)!, sends, now, 1)
+      this.#send(first(this.#idle)!, slice, now, 1)
     }
-    return frames
   }
 
-  #send(queued: QueuedAddress, sends: Announcement[], now: number, frames: number): void {
+  #spend(frames: number, slice: Slice): boolean {
+    if (frames > slice.room || !this.budgets.frames.spend(frames)) return false
+    slice.room -= frames
+    return true
+  }
+
+  #send(queued: QueuedAddress, { sends }: Slice, now: number, frames: number): void {
     const { entry } = queued
     sends.push({ entry, link: this.link, frames })
     if (PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
@@ -248,7 +263,7 @@ export class LinkQueue {
 
   /** Time between the refreshes of two addresses. */
   #refreshGapMs(): number {
-    return Math.max(this.#refreshEveryMs / this.#idle.size, 1000 / REFRESHES_PER_SECOND)
+    return this.#refreshEveryMs / this.#idle.size
   }
 }
 
@@ -268,7 +283,7 @@ const BURST_MIN = 2
 /** A wait for single packets would need a timer for each. */
 const WAIT_MIN_MS = 10
 
-/** A token bucket: limits how many packets leave an interface in a second. */
+/** A token bucket: limits how many packets leave a card in a second. */
 export class PacketBudget {
   readonly #perMs: number
   readonly #burst: number
@@ -289,8 +304,12 @@ export class PacketBudget {
     this.#filledAt = now
   }
 
+  has(packets: number): boolean {
+    return this.#tokens >= packets
+  }
+
   spend(packets: number): boolean {
-    if (this.#tokens < packets) return false
+    if (!this.has(packets)) return false
     this.#tokens -= packets
     return true
   }
