@@ -111,7 +111,8 @@ test('a link that notifies its peers is a link and a second message', () => {
   const body = (event: number) => [...head, ...name, 8, 0, 44, 0, event, 0, 0, 0]
   const [link, ...more] = decodeRoute(message(16, body(4)))
   assert.deepEqual([link?.kind, more], ['link', [{ kind: 'notify-peers', index: 4 }]])
-  assert.equal(decodeRoute(message(16, body(5))).length, 1, 'RESEND_IGMP')
+  assert.deepEqual(decodeRoute(message(16, body(5))).slice(1), more, 'IGMP_RESEND')
+  assert.equal(decodeRoute(message(16, body(2))).length, 1, 'FEATURES')
 })
 
 test('encodes the requests for links and for addresses', () => {

@@ -68,7 +68,11 @@ const IFLA_INFO_SLAVE_KIND = 4
 const IFLA_EXT_MASK = 29
 const IFLA_LINK_NETNSID = 37
 const IFLA_EVENT = 44
-const IFLA_EVENT_NOTIFY_PEERS = 4
+/**
+ * IFLA_EVENT_NOTIFY_PEERS and IFLA_EVENT_IGMP_RESEND. A bond in the modes balance-tlb and balance-alb sends only the
+ * second when it changes its port.
+ */
+const EVENTS_OF_A_NEW_WAY: readonly (number | undefined)[] = [4, 5]
 /** RTEXT_FILTER_SKIP_STATS. */
 const SKIP_STATISTICS = 8
 const IFA_ADDRESS = 1
@@ -174,7 +178,7 @@ function decodeLink(body: Uint8Array): LinkMessage | undefined {
 }
 
 const isNotifyingPeers = (body: Uint8Array): boolean =>
-  numberOf(attributesOf(body.subarray(16)).get(IFLA_EVENT)) === IFLA_EVENT_NOTIFY_PEERS
+  EVENTS_OF_A_NEW_WAY.includes(numberOf(attributesOf(body.subarray(16)).get(IFLA_EVENT)))
 
 function decodeAddress(kind: AddressMessage['kind'], body: Uint8Array): AddressMessage | undefined {
   if (body.length < 8 || body[0] !== AF_INET6) return undefined
