@@ -3,6 +3,8 @@ import type { TestFile } from './tiers.ts'
 
 export interface Drill {
   readonly about: string
+  /** Each job keeps a processor busy, so no more of them run at once. */
+  readonly isBusy?: true
   /** Files of `make test` that run here again, once with each of these environments. */
   readonly repeats?: {
     readonly when: (file: TestFile) => boolean
@@ -31,6 +33,10 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
       about: 'install, upgrade and remove with kubectl, kustomize, Helm and the operator',
     },
     topologies: { about: 'networks of several routers, the production guide and the lab' },
+    kernel: {
+      about: 'VLANs, bonds, VRFs, IPVS, lossy links and arm64, on user-mode Linux',
+      isBusy: true,
+    },
     maintenance: { about: 'restarts, drains and failures under traffic, and modes of kube-proxy' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },

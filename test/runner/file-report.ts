@@ -14,3 +14,6 @@ export interface FileReport {
   /** Reasons why tests were skipped, each once. */
   readonly skippedBecause: readonly string[]
 }
+
+/** Starts a line of output that holds a report as JSON. */
+export const REPORT_MARK = 'file report: '

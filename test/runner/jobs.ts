@@ -77,8 +77,11 @@ export function jobsOfDrill(
 function fileJob(file: TestFile, flags: readonly string[], env: Job['env'] = {}): Job {
   const { path, tier, isAlone, isLong, needsKube } = file
   const name = [path, ...Object.entries(env).map((pair) => pair.join('='))].join(' ')
-  return { name, tier, argv: testArgv([path], flags), env, isAlone, isLong, needsKube }
+  const argv = [...(tier === 'guest' ? IN_GUEST : []), ...testArgv([path], flags)]
+  return { name, tier, argv, env, isAlone, isLong, needsKube }
 }
+
+const IN_GUEST = ['node', 'test/guest/run.ts']
 
 const testArgv = (paths: readonly string[], flags: readonly string[]): string[] => [
   ...['node', '--test', '--test-isolation=none', '--test-reporter=./test/runner/send-reports.ts'],

@@ -21,8 +21,9 @@ if (typeof stages === 'string') {
 const results = new Results()
 const seconds = await readSeconds()
 
-async function run(job: Job): Promise<boolean> {
-  const end = await runJob(job, (report) => results.add(report))
+async function run(job: Job, slot?: number): Promise<boolean> {
+  const env = { ...job.env, ...(slot !== undefined && { TEST_SLOT: String(slot) }) }
+  const end = await runJob({ ...job, env }, (report) => results.add(report))
   if (end.output) console.log(`${job.name} also printed:\n${end.output}\n`)
   seconds.set(job.name, end.seconds)
   results.addJob(job.tier, end.seconds)
@@ -36,10 +37,10 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   })
 }
 
-for (const { name, jobs } of stages) {
+for (const { name, jobs, isBusy } of stages) {
   const started = performance.now()
-  const isReady = (await Promise.all(setUpFor(jobs).map(run))).every(Boolean)
-  const width = JOBS_PER_PROCESSOR * availableParallelism()
+  const isReady = (await Promise.all(setUpFor(jobs).map((job) => run(job)))).every(Boolean)
+  const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
   if (isReady) await runJobs({ jobs, width, seconds, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }

@@ -7,7 +7,8 @@ export interface Schedule {
   readonly width: number
   /** The duration of each job in an earlier run. Jobs without one start after the others that are long. */
   readonly seconds: ReadonlyMap<string, number>
-  readonly run: (job: Job) => Promise<unknown>
+  /** Jobs that run at the same time have different slots, from 0 on. */
+  readonly run: (job: Job, slot?: number) => Promise<unknown>
 }
 
 /** For jobs that have not run here before, as in a fresh checkout. */
@@ -18,9 +19,9 @@ export async function runJobs({ jobs, width, seconds, run }: Schedule): Promise<
   const length = ({ name, isLong }: Job) =>
     seconds.get(name) ?? (isLong ? LONG_SECONDS : USUAL_SECONDS)
   const waiting = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
-  const worker = async () => {
-    for (let job = waiting.shift(); job; job = waiting.shift()) await run(job)
+  const worker = async (slot: number) => {
+    for (let job = waiting.shift(); job; job = waiting.shift()) await run(job, slot)
   }
-  await Promise.all(Array.from({ length: width }, worker))
+  await Promise.all(Array.from({ length: width }, (_, slot) => worker(slot)))
   for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
 }

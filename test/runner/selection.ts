@@ -7,6 +7,8 @@ import { type TestFile, TIERS } from './tiers.ts'
 export interface Stage {
   readonly name: string
   readonly jobs: readonly Job[]
+  /** See `Drill`. */
+  readonly isBusy?: boolean | undefined
 }
 
 export const USAGE = `usage: node test/runner/main.ts all|checks|TIER… [PART OF A PATH…] [FLAG OF node --test…]
@@ -33,6 +35,7 @@ export function selectStages(args: readonly string[], all: readonly TestFile[]):
     ? (parts.length > 0 ? parts : [...DRILLS.keys()]).map((name) => ({
         name: `drills ${name}`,
         jobs: jobsOfDrill(name, files, flags),
+        isBusy: DRILLS.get(name)?.isBusy,
       }))
     : [{ name: 'tests', jobs: [...(has('checks') ? CHECKS : []), ...jobsOf(tests, flags)] }]
 

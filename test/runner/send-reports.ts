@@ -5,7 +5,7 @@ import type { EventData } from 'node:test'
 import type { TestEvent } from 'node:test/reporters'
 import { inspect } from 'node:util'
 import { ROOT } from '../support/source.ts'
-import type { FileReport } from './file-report.ts'
+import { type FileReport, REPORT_MARK } from './file-report.ts'
 
 type Ended = EventData.TestPass | EventData.TestFail
 
@@ -22,16 +22,21 @@ export default async function* sendReports(events: AsyncIterable<TestEvent>) {
     if (type !== 'test:pass' && type !== 'test:fail') continue
     const file = relative(ROOT, data.file ?? '')
     if (file !== open?.file) {
-      send(open)
+      yield send(open)
       open = new OpenReport(file)
     }
     open.add(data, titles.get(data.testId) ?? data.name)
   }
-  send(open)
-  yield ''
+  yield send(open)
 }
 
-const send = (open: OpenReport | undefined) => open && process.send?.(open.report())
+/** Returns the text to print. A guest has no channel to the runner, so test/guest/run.ts passes a line on. */
+function send(open: OpenReport | undefined): string {
+  if (!open) return ''
+  if (!process.send) return `\n${REPORT_MARK}${JSON.stringify(open.report())}\n`
+  process.send(open.report())
+  return ''
+}
 
 class OpenReport {
   readonly file: string

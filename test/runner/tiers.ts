@@ -7,7 +7,7 @@ import { find, type Import, importsOf, ROOT, read } from '../support/source.ts'
 import { DRILLS } from './drills.ts'
 
 /** Each of these tiers has a folder below test/. The slowest comes first. */
-const FOLDERS = ['nodes', 'containerlab', 'cluster', 'net', 'kube', 'page', 'sim'] as const
+const FOLDERS = ['nodes', 'containerlab', 'guest', 'cluster', 'net', 'kube', 'page', 'sim'] as const
 
 /**
  * `pure` tests only compute and read files. `local` tests also open sockets, or start processes or threads, and
@@ -66,8 +66,8 @@ export function testFile(path: string): TestFile {
 
 function tierOf(path: string, isAlone: boolean): Tier {
   const folder = FOLDERS.find((name) => path.startsWith(`test/${name}/`))
-  // Simulations only compute, but for a minute.
-  if (folder === 'sim') return folder
+  // Simulations only compute, but for a minute. A guest is a process, whatever runs in it.
+  if (folder === 'sim' || folder === 'guest') return folder
   if (!isAlone && !loadedBy(path).some(reachesOut)) return 'pure'
   return folder ?? 'local'
 }

@@ -11,6 +11,7 @@ import {
   installFrrRoot,
   whyNoFrrRoot,
 } from './frr-root.ts'
+import { guestDir, hasGuest, installGuest, whyNoGuest } from './guest-kernel.ts'
 import {
   installPackages,
   missingPackages,
@@ -29,7 +30,7 @@ const flags = {
 export const help: CommandHelp = {
   usage: 'setup [demo|test|drills] [--check] [--require] [--no-frr10]',
   about:
-    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs FRR, BIRD, iproute2 and ping. "setup test" adds what "make test" needs: etcd, Docker and others as Debian packages, and the FRR of the images, unpacked into the cache directory of the user. "setup drills", or "setup" alone, adds Chromium, a registry and FRR 10.3. It starts no service. The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
+    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs FRR, BIRD, iproute2 and ping. "setup test" adds what "make test" needs: etcd, Docker and others as Debian packages, and the FRR of the images and a user-mode Linux, unpacked into the cache directory of the user. "setup drills", or "setup" alone, adds Chromium, a registry and FRR 10.3. It starts no service. The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
   flags,
 }
 
@@ -53,6 +54,7 @@ export async function setup(args: string[], signal: AbortSignal): Promise<number
   for (const suite of given.noFrr10 ? [] : SUITES[purpose]) {
     lacking.push(await frr10(suite, given.check))
   }
+  if (purpose !== 'demo') lacking.push(await guest(given.check))
   const missing = lacking.filter((line) => line !== undefined)
   for (const line of missing) say(`missing: ${line}`)
   if (missing.length === 0) say('everything is there')
@@ -89,5 +91,15 @@ async function frr10(suite: FrrSuite, checkOnly: boolean): Promise<string | unde
   const why = checkOnly ? 'not unpacked, only checked' : await whyNoFrrRoot()
   if (why !== undefined) return `FRR 10 in ${root} (for tests against the newer FRR): ${why}`
   await installFrrRoot(root, suite, say)
+  return undefined
+}
+
+async function guest(checkOnly: boolean): Promise<string | undefined> {
+  const dir = guestDir(process.env)
+  if (await hasGuest(dir)) return undefined
+  const why = checkOnly ? 'not unpacked, only checked' : await whyNoGuest()
+  if (why !== undefined) return `user-mode Linux in ${dir} (for tests with VLANs and bonds): ${why}`
+  say('user-mode Linux: downloading and unpacking')
+  await installGuest(dir)
   return undefined
 }

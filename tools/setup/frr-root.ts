@@ -1,12 +1,11 @@
-// Unpacks newer versions of FRR into directories of their own, for tests against several versions. apt resolves
-// and verifies the packages of later Debian suites with a state of its own. They are never installed: the
-// machine's packages stay as they are, and no maintainer script runs.
+// Unpacks newer versions of FRR into directories of their own, for tests against several versions.
 
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { cacheDir } from './cache-dir.ts'
-import { anyExists, apt, debianArchives, KEYRING } from './packages.ts'
+import { anyExists } from './packages.ts'
+import { downloadPackages, whyNoSuites } from './suite-packages.ts'
 
 /** Debian's suites whose FRR the tests run with: Debian 13 has 10.3, and testing the newest. */
 export const FRR_SUITES = ['trixie', 'forky'] as const
@@ -37,9 +36,7 @@ async function tryBgpd(root: string): Promise<{ version: string } | { why: strin
 /** Why FRR 10 cannot be unpacked here; undefined when it can. */
 export async function whyNoFrrRoot(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'unpacking FRR 10 needs root (it runs in a chroot)'
-  if (!(await anyExists(['/usr/bin/apt-get']))) return 'there is no apt-get on this machine'
-  if (!(await anyExists([KEYRING]))) return `${KEYRING} is missing (package debian-archive-keyring)`
-  return undefined
+  return await whyNoSuites()
 }
 
 /** All or nothing: `root` appears only after its bgpd has run once. */
@@ -69,41 +66,9 @@ export async function installFrrRoot(
 
 /** In the order of unpacking: base-files first, because it has the links /lib and /bin. */
 async function download(work: string, suite: FrrSuite): Promise<string[]> {
-  const options = await privateApt(work, suite)
-  await apt([...options, 'update'])
-  await apt([...options, 'install', '--download-only', '-y', 'base-files', 'frr'])
-  const dir = join(work, 'cache/archives')
-  const names = (await readdir(dir)).filter((name) => name.endsWith('.deb')).sort()
-  const base = names.filter((name) => name.startsWith('base-files_'))
-  return [...base, ...names.filter((name) => !base.includes(name))].map((name) => join(dir, name))
-}
-
-/** Options for an apt that takes no package for installed, so that it downloads every dependency. */
-async function privateApt(work: string, suite: FrrSuite): Promise<string[]> {
-  for (const dir of ['state/lists/partial', 'cache/archives/partial']) {
-    await mkdir(join(work, dir), { recursive: true })
-  }
-  await writeFile(join(work, 'status'), '')
-  const { main } = await debianArchives()
-  const line = `deb [signed-by=${KEYRING}] ${main} ${suite} main\n`
-  await writeFile(join(work, 'sources.list'), line)
-  const settings = {
-    'Dir::State': join(work, 'state'),
-    'Dir::State::status': join(work, 'status'),
-    'Dir::Cache': join(work, 'cache'),
-    'Dir::Etc::sourcelist': join(work, 'sources.list'),
-    'Dir::Etc::sourceparts': '/dev/null',
-    'Dir::Etc::preferences': '/dev/null',
-    'Dir::Etc::preferencesparts': '/dev/null',
-    // apt's own download user may have no access to the cache directory.
-    'APT::Sandbox::User': 'root',
-    'APT::Install-Recommends': 'false',
-    // By default apt only warns when a signature does not match.
-    'APT::Update::Error-Mode': 'any',
-    'Acquire::Languages': 'none',
-    'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
-  }
-  return Object.entries(settings).flatMap(([key, value]) => ['-o', `${key}=${value}`])
+  const debs = await downloadPackages(work, { suite, names: ['base-files', 'frr'] })
+  const base = debs.filter((path) => basename(path).startsWith('base-files_'))
+  return [...base, ...debs.filter((path) => !base.includes(path))]
 }
 
 /** FRR runs as the user frr. Takes the ids of this machine's user frr, if there is one. */

@@ -99,6 +99,12 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
+    package: 'kmod',
+    files: ['/usr/sbin/depmod', '/sbin/depmod'],
+    for: 'the modules of user-mode Linux',
+    purpose: 'test',
+  },
+  {
     package: 'docker-registry',
     files: ['/usr/bin/docker-registry'],
     for: 'pushing the images in tests',
