@@ -246,3 +246,90 @@ scenario(
     assert.ok(client.unanswered.length <= 2, `${client.unanswered}`)
   },
 )
+
+for (const suppresses of ['broadcasts', 'all'] as const) {
+  const behind = `a switch answers ${suppresses} from its table`
+
+  for (const lastOwner of ['none', 'living', 'dead'] as const) {
+    for (const fate of ['lives', 'is dead', 'has no rank'] as const) {
+      scenario(
+        `${behind}, and names a former owner that ${fate}: the address moves (last owner: ${lastOwner})`,
+        { size: 2, isRanked: fate !== 'has no rank' },
+        ({ lan, client, nodes: [former, next], runUntil }) => {
+          lan.suppresses = suppresses
+          if (fate === 'is dead') former!.die()
+          else former!.disown([VIP])
+          next!.own([VIP], lastOwner)
+          runUntil(lastOwner === 'none' ? 1_300 : 50)
+          assert.equal(client.owner, next!.mac)
+          runUntil(MINUTE_MS)
+          assert.deepEqual([client.owner, next!.news], [next!.mac, []])
+        },
+      )
+    }
+  }
+
+  scenario(
+    `${behind}, and learns nothing new: the new owner reports no conflict`,
+    { size: 2 },
+    ({ lan, nodes: [former, next], runUntil }) => {
+      lan.suppresses = suppresses
+      lan.learns = false
+      next!.own([VIP])
+      lan.clock.after(900, () => former!.disown([VIP]))
+      runUntil(5 * MINUTE_MS)
+      assert.deepEqual(next!.news, [])
+    },
+  )
+
+  scenario(
+    `${behind}: a foreign machine keeps its address until it is gone`,
+    { size: 1 },
+    ({ lan, nodes: [node], runUntil }) => {
+      lan.suppresses = suppresses
+      const text = '192.0.2.9'
+      const machine = new ForeignMachine(lan, 99, text)
+      const client = new LanClient(lan, text, 210)
+      node!.own([text], 'none')
+      runUntil(5 * MINUTE_MS)
+      assert.deepEqual([client.owner, client.changes.length], [machine.mac, 1])
+      assert.deepEqual(node!.news, [`conflict yielded ${text} 99`])
+      machine.leave()
+      runUntil(5.5 * MINUTE_MS)
+      assert.equal(client.owner, node!.mac)
+      assert.deepEqual(node!.news.slice(1), [`conflict-over yielded ${text} 99`])
+    },
+  )
+
+  scenario(
+    `${behind}: of two speakers without gossip the worse yields until the better is dead`,
+    { size: 2 },
+    ({ lan, client, nodes, best, runUntil }) => {
+      lan.suppresses = suppresses
+      const other = nodes.find((node) => node !== best)!
+      nodes[1]!.own([VIP])
+      runUntil(MINUTE_MS)
+      assert.deepEqual([client.owner, client.changesAfter(START_MS + 3_000)], [best.mac, 0])
+      assert.equal(other.news.at(-1), `conflict yielded ${VIP} ${best.mac & 0xff}`)
+      best.die()
+      runUntil(MINUTE_MS + 4_000)
+      assert.equal(client.owner, other.mac)
+    },
+  )
+}
+
+scenario(
+  'a foreign machine that answers slowly keeps its address',
+  { size: 1 },
+  ({ lan, nodes: [node], runUntil }) => {
+    const text = '192.0.2.9'
+    new ForeignMachine(lan, 99, text)
+    runUntil(1_000)
+    lan.latencyMs = 45
+    node!.own([text], 'none')
+    runUntil(2_000)
+    lan.latencyMs = 140
+    runUntil(5 * MINUTE_MS)
+    assert.deepEqual(node!.news, [`conflict yielded ${text} 99`])
+  },
+)

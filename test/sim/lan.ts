@@ -15,13 +15,14 @@ import { Silence } from '../../src/l2/silence.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf } from '../../src/l2/table.ts'
 import { ARP_REPLY, ARP_REQUEST, emptyArp, readArp, writeArp } from '../../src/l2/wire/arp.ts'
 import { BROADCAST, type Mac, readMac } from '../../src/l2/wire/bytes.ts'
-import { type Frame, PACKET_BROADCAST, PACKET_HOST } from '../../src/l2/wire/frame.ts'
+import { type Frame, frameOf, PACKET_BROADCAST, PACKET_HOST } from '../../src/l2/wire/frame.ts'
 import { address } from '../../src/net/address.ts'
 import { Clock } from './clock.ts'
 import type { Random } from './random.ts'
 
 const FRAME_BYTES = 128
 const LATENCY_MS = 0.2
+const SWITCH: Mac = 0
 
 interface Machine {
   readonly mac: Mac
@@ -35,6 +36,12 @@ export class Lan {
   readonly clock = new Clock()
   readonly random: Random
   wire: Wire = () => true
+  /** The requests that the switch answers from its table: to all machines (RFC 9161), or every one (Linux). */
+  suppresses: 'none' | 'broadcasts' | 'all' = 'none'
+  learns = true
+  latencyMs = LATENCY_MS
+  /** The switch learns it from the senders of ARP frames, and never forgets. */
+  readonly #table = new Map<number, Mac>()
   readonly #machines: Machine[] = []
   /** Number of frames that machines have sent. */
   sent = 0
@@ -54,6 +61,24 @@ export class Lan {
 
   send(from: Mac, bytes: Uint8Array): void {
     this.sent += 1
+    if (!this.#suppress(bytes)) this.#deliver(from, bytes)
+  }
+
+  /** Returns true if the frame goes no further. */
+  #suppress(bytes: Uint8Array): boolean {
+    const heard = emptyArp()
+    readArp(frameOf(bytes), heard)
+    const { destination, senderMac, senderAddress, targetAddress } = heard
+    const known = this.#table.get(targetAddress)
+    if (this.learns && senderAddress !== 0) this.#table.set(senderAddress, senderMac)
+    if (this.suppresses === 'none' || heard.operation !== ARP_REQUEST || !known) return false
+    if (this.suppresses === 'broadcasts' && destination !== BROADCAST) return false
+    const addresses = { senderAddress: targetAddress, targetAddress: senderAddress }
+    this.#deliver(SWITCH, arpFrame(known, { to: senderMac, ...addresses, operation: ARP_REPLY }))
+    return destination === BROADCAST
+  }
+
+  #deliver(from: Mac, bytes: Uint8Array): void {
     const to = readMac(bytes, 0)
     const isBroadcast = to === BROADCAST
     const packetType = isBroadcast ? PACKET_BROADCAST : PACKET_HOST
@@ -61,7 +86,7 @@ export class Lan {
       const isReceiver = machine.mac !== from && (isBroadcast || machine.mac === to)
       if (!isReceiver || !this.wire(from, machine.mac, isBroadcast)) continue
       const frame = { bytes, at: 0, length: bytes.length, index: LINK_INDEX, packetType }
-      this.clock.after(LATENCY_MS * this.random.between(1, 2), () => machine.receive(frame))
+      this.clock.after(this.latencyMs * this.random.between(1, 2), () => machine.receive(frame))
     }
   }
 }

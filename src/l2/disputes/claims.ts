@@ -4,6 +4,7 @@
 
 import type { AddressOnLink } from '../announce/link-queue.ts'
 import { Claimant } from './claimant.ts'
+import { CrossCheck } from './cross-check.ts'
 import {
   addressAndIndexOf,
   type Dispute,
@@ -27,6 +28,7 @@ const REPLIES_MAX = 3
 const REPLY_GAP_MS = 1_000
 /** Bounds the memory on a LAN where an attacker invents hardware addresses. */
 export const CLAIMANTS_MAX = 8
+const CHECKS_MAX = 4_096
 
 /** A frame in which another machine claims an address, or in which another speaker probes it. */
 export interface HeardFrame extends AddressOnLink, RankedMachine {
@@ -36,8 +38,7 @@ export interface HeardFrame extends AddressOnLink, RankedMachine {
 
 export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): void {
   const { entry, link, mac, rank, isDirect } = claim
-  // The answer of a router with proxy ARP to a probe says nothing about the address.
-  if (isDirect && !rank && table.options.isProxy?.(mac)) return
+  if (isDirect && !rank && !provesClaim(table, claim, now)) return
   const dispute = table.open(claim, now)
   const { state } = dispute
   if (!isDirect && table.machines.isDeaf(mac)) {
@@ -55,11 +56,32 @@ export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): 
   else if (rank && entry.rank) {
     // The ranks changed, and this node is the better one now.
     if (dispute.rival?.mac === mac) table.take(dispute)
-  } else if (!dispute.rival?.rank && !isTakeover(dispute)) {
+  } else if (!heedsOnlySpeakers(dispute)) {
     // RFC 5227 §2.1.1: a new address belongs to any machine that has it already.
     followRival(table, dispute, { ...claim, rank: undefined }, now)
   }
 }
+
+/** An answer without a rank may come from a third party, so it counts only when a cross-check has confirmed it. */
+function provesClaim(table: DisputeTable, answer: HeardFrame, now: number): boolean {
+  const { address, index } = addressAndIndexOf(answer)
+  const dispute = table.find(address, index)
+  if (dispute && heedsOnlySpeakers(dispute)) return false
+  if (table.options.isProxy?.(answer.mac)) return false
+  const key = `${index} ${address} ${answer.mac}`
+  // Without room for a check, this node keeps the addresses that it has, and takes no others.
+  if (!table.checks.has(key) && table.checks.size >= CHECKS_MAX) {
+    return dispute?.state === 'probing' || dispute?.state === 'yielded'
+  }
+  const check = table.checks.get(key) ?? new CrossCheck(answer, answer.mac, now)
+  table.checks.set(key, check)
+  check.noteAnswer(now)
+  table.waitFor(check)
+  return check.hasAddress === true
+}
+
+const heedsOnlySpeakers = (dispute: Dispute): boolean =>
+  dispute.rival?.rank !== undefined || isTakeover(dispute)
 
 /** A speaker probes this node before it yields. It has led neighbors to itself, so this node leads them back. */
 export function hearProbe(table: DisputeTable, probe: HeardFrame, now: number): void {

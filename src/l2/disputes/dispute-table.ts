@@ -17,6 +17,7 @@ import type { Silence } from '../silence.ts'
 import type { AddressEntry, AnsweringLink } from '../table.ts'
 import type { Mac } from '../wire/bytes.ts'
 import type { Claimant } from './claimant.ts'
+import type { CrossCheck } from './cross-check.ts'
 import { ProbedMachines } from './probed-machines.ts'
 
 /** Bounds the memory on a LAN where an attacker claims every address. */
@@ -40,6 +41,8 @@ export interface Dispute {
   /** The best machine that may keep the address instead of this node. */
   rival: RankedMachine | undefined
   probeAt: number
+  /** A cross-check counts the answers until this time, so no other probe may leave. */
+  pausedUntil: number
   /** Probes since the last answer. */
   unanswered: number
   /** The report that this node has yielded. */
@@ -81,6 +84,8 @@ export class DisputeTable {
   /** Addresses that each interface must probe before it answers, until one interface has found them free. */
   readonly unprobed = new Map<string, AddressEntry>()
   readonly machines = new ProbedMachines()
+  /** By interface, address and machine. */
+  readonly checks = new Map<string, CrossCheck>()
   /** From this time on a claim cannot come from a node that was cut off. */
   calmAt = Number.POSITIVE_INFINITY
   /** Until this time other nodes may claim what they took over from this one. */
@@ -116,6 +121,7 @@ export class DisputeTable {
       since: now,
       rival: undefined,
       probeAt: Number.POSITIVE_INFINITY,
+      pausedUntil: Number.NEGATIVE_INFINITY,
       unanswered: 0,
       reported: undefined,
       claimants: undefined,
@@ -203,6 +209,14 @@ export class DisputeTable {
     const key = keyOf(dispute.entry.address.text, dispute.link.index)
     this.#rows.delete(key)
     this.#rows.set(key, dispute)
+  }
+
+  /** Call this after each change of a cross-check. */
+  waitFor({ subject, hasAddress, dueAt }: CrossCheck): void {
+    const dispute = this.find(subject.entry.address.text, subject.link.index)
+    if (dispute && hasAddress === undefined)
+      dispute.pausedUntil = Math.max(dispute.pausedUntil, dueAt)
+    this.wakeAt(dueAt)
   }
 
   wakeAt(at: number): void {

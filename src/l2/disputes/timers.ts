@@ -30,6 +30,7 @@ export function runTimers(table: DisputeTable, now: number): void {
   if (now < table.nextAt) return
   table.nextAt = Number.POSITIVE_INFINITY
   table.machines.refill(now)
+  runChecks(table, now)
   let probing = 0
   for (const dispute of table.rows()) {
     if (dispute.claimants) runDefense(table, dispute, now)
@@ -44,6 +45,18 @@ export function probeGapOf({ rival, since }: Dispute, now: number): number {
   return now < since + forMs ? firstMs : laterMs
 }
 
+function runChecks(table: DisputeTable, now: number): void {
+  for (const [key, check] of table.checks) {
+    if (now < check.dueAt) table.wakeAt(Math.max(now + WAKE_MS, check.dueAt))
+    else if (check.hasAddress !== undefined) table.checks.delete(key)
+    else {
+      const to = check.step(now)
+      if (to !== undefined) table.effects.push({ kind: 'probe', ...check.subject, to })
+      table.waitFor(check)
+    }
+  }
+}
+
 function runProbes(table: DisputeTable, dispute: Dispute, now: number): void {
   const { state, rival, since } = dispute
   if (state === 'yielded') {
@@ -54,7 +67,7 @@ function runProbes(table: DisputeTable, dispute: Dispute, now: number): void {
       dispute.probeAt = now
     }
   }
-  if (now >= dispute.probeAt) {
+  if (now >= Math.max(dispute.probeAt, dispute.pausedUntil)) {
     if (dispute.unanswered >= PROBES) {
       if (state === 'challenged') table.machines.noteDeaf(rival!.mac)
       table.take(dispute)
@@ -62,7 +75,7 @@ function runProbes(table: DisputeTable, dispute: Dispute, now: number): void {
     }
     sendProbe(table, dispute, now)
   }
-  table.wakeAt(Math.max(now + WAKE_MS, dispute.probeAt))
+  table.wakeAt(Math.max(now + WAKE_MS, dispute.probeAt, dispute.pausedUntil))
 }
 
 function sendProbe(table: DisputeTable, dispute: Dispute, now: number): void {

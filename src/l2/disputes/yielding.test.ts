@@ -21,15 +21,20 @@ const entryOf = (nth: number, lastOwner: LastOwner = 'living') =>
     lastOwner,
   })
 
-/** Another speaker that answers every probe at once, until it is dead. */
-function against(count: number, lastOwner: LastOwner = 'living') {
+/** A speaker, a machine or a switch that answers every probe that it gets at once, until it is dead. */
+function against(
+  count: number,
+  lastOwner: LastOwner = 'living',
+  rival: 'speaker' | 'machine' | 'switch' = 'speaker',
+) {
   const silence = new Silence()
   const table = new DisputeTable({ silence })
   const entries = Array.from({ length: count }, (_, nth) => entryOf(nth, lastOwner))
   const seen = { now: 0, probes: 0, announced: 0, isDead: false }
   let nextAt = Number.POSITIVE_INFINITY
   const claim = (entry: HeardFrame['entry'], isDirect: boolean): DisputeEvent => {
-    return { kind: 'claim', entry, link: eth0, mac: 9, rank: rank(1), isDirect }
+    const mark = rival === 'speaker' ? rank(1) : undefined
+    return { kind: 'claim', entry, link: eth0, mac: 9, rank: mark, isDirect }
   }
   const step = (event: DisputeEvent) => {
     const { effects, nextAt: next } = stepDisputes(table, event, seen.now)
@@ -38,7 +43,8 @@ function against(count: number, lastOwner: LastOwner = 'living') {
       if (effect.kind === 'announce') seen.announced += 1
       if (effect.kind !== 'probe') continue
       seen.probes += 1
-      if (!seen.isDead) step(claim(effect.entry, true))
+      const getsProbe = rival === 'switch' || (effect.to ?? 9) === 9
+      if (getsProbe && !seen.isDead) step(claim(effect.entry, true))
     }
   }
   const until = (end: number) => {
@@ -78,6 +84,17 @@ test('10,000 new addresses are probed a part at a time, each with three probes',
   until(10_000)
   assert.deepEqual([seen.probes, seen.announced], [30_000, 10_000])
 })
+
+for (const [rival, announced] of [
+  ['switch', 5_000],
+  ['machine', 0],
+] as const) {
+  test(`a ${rival} answers for 5,000 new addresses: this node takes ${announced}`, () => {
+    const { seen, until } = against(5_000, 'none', rival)
+    until(10_000)
+    assert.equal(seen.announced, announced)
+  })
+}
 
 test('of two ranks the lower one is better, and of equal ranks the lower hardware address', () => {
   assert.ok(precedes({ rank: rank(1), mac: 9 }, { rank: rank(2), mac: 1 }))
