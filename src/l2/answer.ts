@@ -76,6 +76,8 @@ export interface FrameAnswer {
   claimant: Mac
   /** The frame came to this node alone, so its sender knows this node. */
   isDirect: boolean
+  /** The frame is an advertisement with the flag O. RFC 4861 §7.2.8: the answer of a proxy lacks it. */
+  overrides: boolean
   /** The rank of the speaker that sent the frame. Undefined for other machines, and for most frames. */
   rank: Uint8Array | undefined
 }
@@ -96,6 +98,7 @@ export class Answerer {
     claimed: undefined,
     claimant: 0,
     isDirect: false,
+    overrides: false,
     rank: undefined,
   }
 
@@ -139,6 +142,7 @@ export class Answerer {
     answer.asked = undefined
     answer.claimed = undefined
     answer.claimant = 0
+    answer.overrides = false
     answer.rank = undefined
     return answer
   }
@@ -203,6 +207,7 @@ export class Answerer {
       // RFC 4862 §5.4.4: an advertisement from another machine for this node's address is a conflict.
       const claimant = packet.linkLayer === 0 ? packet.source : packet.linkLayer
       this.#noteClaim(this.#state.table.findV6(packet.target), claimant, link)
+      answer.overrides = (packet.flags & OVERRIDE) !== 0
       answer.outcome = answer.claimed ? OUTCOME.claimed : OUTCOME['not-a-question']
       return
     }

@@ -9,8 +9,8 @@ import type { GratuitousEvent } from './announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from './answer.ts'
 import { FrameCounters } from './counters.ts'
 import { DisputeWatch } from './disputes/dispute-watch.ts'
+import { openProxyCheck } from './kernel/gateways.ts'
 import { MulticastGroups } from './kernel/multicast-groups.ts'
-import { openProxyCheck } from './kernel/neighbors.ts'
 import { PacketSocket } from './kernel/packet-socket.ts'
 import { PromiscuousLinks } from './kernel/promiscuous-links.ts'
 import type { L2Link } from './layer2.ts'
@@ -194,13 +194,14 @@ class Layer2Worker implements Disposable {
     this.#disputes.handle({ kind: 'removed', addresses })
   }
 
-  #claim({ claimed, asked, claimant, rank, isDirect }: FrameAnswer, index: number): void {
+  #claim(answer: FrameAnswer, index: number): void {
+    const { claimed, asked, claimant, rank, isDirect, overrides } = answer
     const link = this.#state.links.get(index)
     const entry = claimed ?? asked
     if (!entry || !link) return
     if (this.#state.silence.isHung) this.#fallSilent()
     const kind = claimed ? 'claim' : 'probe'
-    this.#disputes.handle({ kind, entry, link, mac: claimant, rank, isDirect })
+    this.#disputes.handle({ kind, entry, link, mac: claimant, rank, isDirect, overrides })
   }
 
   /** Two interfaces in one LAN hear each other. The one that stays announces once more, to be the last one heard. */

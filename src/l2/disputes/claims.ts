@@ -34,6 +34,8 @@ const CHECKS_MAX = 4_096
 export interface HeardFrame extends AddressOnLink, RankedMachine {
   /** The frame came to this node alone. */
   readonly isDirect: boolean
+  /** As in `FrameAnswer`. */
+  readonly overrides?: boolean
 }
 
 export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): void {
@@ -67,7 +69,7 @@ function provesClaim(table: DisputeTable, answer: HeardFrame, now: number): bool
   const { address, index } = addressAndIndexOf(answer)
   const dispute = table.find(address, index)
   if (dispute && heedsOnlySpeakers(dispute)) return false
-  if (table.options.isProxy?.(answer.mac)) return false
+  if (!answer.overrides && table.options.isProxy?.(answer.mac, answer.entry)) return false
   const key = `${index} ${address} ${answer.mac}`
   // Without room for a check, this node keeps the addresses that it has, and takes no others.
   if (!table.checks.has(key) && table.checks.size >= CHECKS_MAX) {

@@ -74,8 +74,8 @@ export type DisputeEffect =
 export interface DisputeTableOptions {
   /** The table keeps it up to date, and the answerer reads it. */
   readonly silence: Silence
-  /** True for a machine that answers for addresses that it does not have (neighbors.ts). */
-  readonly isProxy?: ((mac: Mac) => boolean) | undefined
+  /** True for a machine that answers for addresses that it does not have (gateways.ts). */
+  readonly isProxy?: ((mac: Mac, entry: AddressEntry) => boolean) | undefined
 }
 
 export class DisputeTable {

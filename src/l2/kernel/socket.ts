@@ -89,10 +89,13 @@ export function openRawSocket(): number {
   }
 }
 
+/** Opens an rtnetlink socket that receives only the answers to its requests. */
+export const openDumpSocket = (): number =>
+  openSocket({ domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK_ROUTE })
+
 /** Opens a socket that receives every change of a link or of an IPv6 address. */
 export function openRouteSocket(): number {
-  const kind = { domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK_ROUTE }
-  return setUpOrClose(openSocket(kind), (fd) => {
+  return setUpOrClose(openDumpSocket(), (fd) => {
     growBuffer(fd, 'receive')
     // struct sockaddr_nl
     const name = memoryOf(12)

@@ -1,0 +1,78 @@
+// Pure. Bytes ↔ the dumps of rtnetlink that show the gateways: routes and neighbors (linux/rtnetlink.h, neighbour.h).
+// Separate from rtnetlink.ts because a node may have a million routes, of which only the gateways are kept.
+import { type Mac, readMac } from './bytes.ts'
+
+/** RTM_GETROUTE and RTM_GETNEIGH. */
+const REQUESTS = { routes: 26, neighbors: 30 } as const
+export type GatewayDump = keyof typeof REQUESTS
+
+const RTM_NEWROUTE = 24
+const RTM_NEWNEIGH = 28
+/** `struct nlmsghdr`, and `struct rtmsg` or `struct ndmsg`. */
+const HEAD_BYTES = 16 + 12
+/** `struct rtnexthop`. */
+const NEXT_HOP_BYTES = 8
+const RTA_GATEWAY = 5
+const RTA_MULTIPATH = 9
+const RTA_VIA = 18
+const NDA_DST = 1
+const NDA_LLADDR = 2
+
+/** Asks for all families and all routing tables. */
+export function encodeGatewayDump(what: GatewayDump): Uint8Array {
+  const bytes = new Uint8Array(HEAD_BYTES)
+  // Length, type, NLM_F_REQUEST and NLM_F_DUMP.
+  bytes.set([HEAD_BYTES, 0, 0, 0, REQUESTS[what], 0, 0x1, 0x3])
+  return bytes
+}
+
+export class Gateways {
+  readonly #addresses = new Set<string>()
+  readonly #macs = new Set<Mac>()
+
+  /** Takes the datagrams of the routes first, then those of the neighbors. */
+  read(datagram: Uint8Array): void {
+    for (const message of recordsIn(datagram)) {
+      const attributes = recordsIn(message.subarray(HEAD_BYTES))
+      if (message[4] === RTM_NEWROUTE) this.#readNextHops(attributes)
+      if (message[4] === RTM_NEWNEIGH) this.#readNeighbor(attributes)
+    }
+  }
+
+  hasAddress = (address: Uint8Array): boolean => this.#addresses.has(keyOf(address))
+  hasMac = (mac: Mac): boolean => this.#macs.has(mac)
+
+  #readNextHops(attributes: readonly Uint8Array[]): void {
+    // The address family comes before an IPv6 gateway of an IPv4 route.
+    const address =
+      findValue(attributes, RTA_GATEWAY) ?? findValue(attributes, RTA_VIA)?.subarray(2)
+    if (address) this.#addresses.add(keyOf(address))
+    const hops = findValue(attributes, RTA_MULTIPATH)
+    for (const hop of hops ? recordsIn(hops) : []) {
+      this.#readNextHops(recordsIn(hop.subarray(NEXT_HOP_BYTES)))
+    }
+  }
+
+  #readNeighbor(attributes: readonly Uint8Array[]): void {
+    const address = findValue(attributes, NDA_DST)
+    const mac = findValue(attributes, NDA_LLADDR)
+    if (address && mac?.length === 6 && this.hasAddress(address)) this.#macs.add(readMac(mac, 0))
+  }
+}
+
+/** Messages, attributes and next hops all begin with their length, and are padded to four bytes. */
+function recordsIn(bytes: Uint8Array): Uint8Array[] {
+  const records: Uint8Array[] = []
+  for (let at = 0; at + 4 <= bytes.length; ) {
+    const length = bytes[at]! + 256 * bytes[at + 1]!
+    if (length < 4 || at + length > bytes.length) break
+    records.push(bytes.subarray(at, at + length))
+    at += (length + 3) & ~3
+  }
+  return records
+}
+
+const findValue = (attributes: readonly Uint8Array[], type: number): Uint8Array | undefined =>
+  attributes.find((attribute) => attribute[2] === type)?.subarray(4)
+
+const keyOf = (address: Uint8Array): string => address.join()
