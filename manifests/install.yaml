@@ -3764,6 +3764,9 @@ spec:
                     - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
                       messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'"
                       rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
+                speakerL2SkipProbe:
+                  description: Announce a new address on layer 2 without asking whether another machine has it.
+                  type: boolean
                 speakerStateVolume:
                   description: "Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists.
                     Default: hostPath in a new installation, and an existing one keeps what it has."

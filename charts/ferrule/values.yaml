@@ -163,6 +163,8 @@ speaker:
   alwaysBlock: ""
   # Seconds after which the speaker announces each address on layer 2 again. 0: a minute.
   gratuitousARPInterval: 0
+  # Announce a new address on layer 2 without asking whether another machine has it.
+  l2SkipProbe: false
   # Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as
   # its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes
   # nothing.

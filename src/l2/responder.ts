@@ -24,6 +24,8 @@ export interface L2Options {
   readonly refreshEveryMs?: number
   /** The limit of gratuitous announcements on each interface. */
   readonly packetsPerSecond?: number
+  /** Takes a new address without a probe, and ignores the answers of machines that are no speakers. */
+  readonly skipsProbe?: boolean
   /** The worker's file. */
   readonly entry?: URL
 }
@@ -182,7 +184,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
 
   #startThread(): void {
     const { entry = WORKER_ENTRY, promiscuous = 'none' } = this.#options
-    const { refreshEveryMs, packetsPerSecond } = this.#options
+    const { refreshEveryMs, packetsPerSecond, skipsProbe } = this.#options
     const counters = this.#counters.shared
     const thread = new WorkerThread({
       entry,
@@ -192,6 +194,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         promiscuous,
         refreshEveryMs,
         packetsPerSecond,
+        skipsProbe,
       },
       onReport: (report) => this.#handle(report),
       onDeath: (why) => this.#replaceThread(why),

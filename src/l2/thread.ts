@@ -23,6 +23,7 @@ export interface WorkerSettings {
   readonly promiscuous: PromiscuousMode
   readonly refreshEveryMs: number | undefined
   readonly packetsPerSecond: number | undefined
+  readonly skipsProbe: boolean | undefined
 }
 
 export interface WorkerData extends WorkerSettings {

@@ -84,6 +84,7 @@ class Layer2Worker implements Disposable {
         report,
         silence,
         isProxy: openProxyCheck(),
+        skipsProbe: settings.skipsProbe,
         announce: (event) => this.#announcer.handle(event),
       }),
     )

@@ -61,6 +61,7 @@ export function settingsOf(
       memberlist: { mlBindPort: given.memberlistPort },
       alwaysBlock: spec.frrk8sConfig?.alwaysBlock?.join(',') ?? '',
       gratuitousARPInterval: Math.min(intervalSeconds, flagNumber.maxValue!),
+      l2SkipProbe: spec.speakerL2SkipProbe ?? false,
       stateVolume: spec.speakerStateVolume ?? stateVolumeOf(speakers),
       frr: { image: imageOf(given.frrImage) },
     },

@@ -82,6 +82,11 @@ export const speakerSettings = {
     initial: 0,
     edits: [insertAt(within(speaker, 'args'), (value) => `--gratuitous-arp-interval=${value}`)],
   }),
+  l2SkipProbe: setting(z.boolean(), {
+    about: 'Announce a new address on layer 2 without asking whether another machine has it.',
+    initial: false,
+    edits: [arg('--l2-skip-probe')],
+  }),
   stateVolume: setting(z.enum(['', ...StateVolume.options]), {
     about:
       'Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes nothing.',

@@ -47,6 +47,14 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
       assert.deepEqual([counters[0]!.gratuitous, conflict?.mac, conflict?.isSilent], [0, mac, true])
     })
 
+  test('a node that skips the probe announces an address that another machine has', async () => {
+    const { node, other } = await openLan()
+    await giveAddress(other, V4)
+    const options = { addresses: [[V4]], lastOwner: 'none', skipsProbe: true } as const
+    await using one = await startResponding(node, options)
+    await announces(one)
+  })
+
   for (const { family, address, feature, gateway } of [
     { family: 'IPv4', address: V4, feature: 'proxy_arp_wifi', gateway: '192.0.2.1' },
     { family: 'IPv6', address: V6, feature: 'neigh_suppress', gateway: 'fe80::1' },

@@ -333,3 +333,20 @@ scenario(
     assert.deepEqual(node!.news, [`conflict yielded ${text} 99`])
   },
 )
+
+scenario(
+  'a node that skips the probe takes a new address at once, whoever answers, and still yields to a better speaker',
+  { size: 1 },
+  ({ lan, client, nodes: [better], runUntil }) => {
+    const text = '192.0.2.9'
+    new ForeignMachine(lan, 99, text)
+    const other = new LanClient(lan, text, 210)
+    runUntil(1_000)
+    const node = new LanNode(lan, { id: 2, rank: 255, skipsProbe: true })
+    node.own([text, VIP], 'none')
+    runUntil(1_010)
+    assert.equal(other.owner, node.mac)
+    runUntil(MINUTE_MS)
+    assert.deepEqual([client.owner, node.news], [better!.mac, [`conflict yielded ${VIP} 1`]])
+  },
+)

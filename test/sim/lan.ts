@@ -97,6 +97,7 @@ export interface NodeFacts {
   readonly id: number
   /** Left out: a node without a rank, as older speakers are. */
   readonly rank?: number
+  readonly skipsProbe?: boolean
 }
 
 /** A node of the cluster. worker.ts connects the same parts on real interfaces. */
@@ -108,15 +109,16 @@ export class LanNode {
   readonly #silence = new Silence()
   readonly #link: AnsweringLink
   readonly #answerer: Answerer
-  readonly #disputes = new DisputeTable({ silence: this.#silence })
+  readonly #disputes: DisputeTable
   readonly #gratuitous = new Gratuitous({ table: this.#table, silence: this.#silence })
   #isAlive = true
   /** The conflicts that users of this node see. */
   readonly news: string[] = []
   splits = 0
 
-  constructor(lan: Lan, { id, rank }: NodeFacts) {
+  constructor(lan: Lan, { id, rank, skipsProbe }: NodeFacts) {
     this.#lan = lan
+    this.#disputes = new DisputeTable({ silence: this.#silence, skipsProbe })
     this.mac = 0x020000000000 + id
     this.#rank = rank === undefined ? undefined : new Uint8Array(RANK_BYTES).fill(rank, 6)
     this.#link = { index: LINK_INDEX, name: 'eth0', mac: this.mac, arp: true, linkLocal: undefined }

@@ -185,6 +185,12 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--gratuitous-arp-interval=61')],
   },
   {
+    field: 'speakerL2SkipProbe',
+    where: 'Speaker: the flag `--l2-skip-probe`',
+    spec: { speakerL2SkipProbe: true },
+    shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--l2-skip-probe')],
+  },
+  {
     field: 'speakerStateVolume',
     where:
       'Speaker: `emptyDir` removes [the folder on the node](install.md#without-a-folder-on-the-node), and `hostPath` adds it. Without the field, the DaemonSet keeps what it has',

@@ -166,6 +166,9 @@ const Spec = z.strictObject({
     description:
       'Time after which a speaker announces each address on layer 2 again, rounded up to seconds. Default, and 0: a minute.',
   }),
+  speakerL2SkipProbe: z.boolean().optional().meta({
+    description: 'Announce a new address on layer 2 without asking whether another machine has it.',
+  }),
   speakerStateVolume: StateVolume.optional().meta({
     description:
       'Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists. Default: hostPath in a new installation, and an existing one keeps what it has.',

@@ -68,7 +68,7 @@ export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): 
 function provesClaim(table: DisputeTable, answer: HeardFrame, now: number): boolean {
   const { address, index } = addressAndIndexOf(answer)
   const dispute = table.find(address, index)
-  if (dispute && heedsOnlySpeakers(dispute)) return false
+  if (table.options.skipsProbe || (dispute && heedsOnlySpeakers(dispute))) return false
   if (!answer.overrides && table.options.isProxy?.(answer.mac, answer.entry)) return false
   const key = `${index} ${address} ${answer.mac}`
   // Without room for a check, this node keeps the addresses that it has, and takes no others.

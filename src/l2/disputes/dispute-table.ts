@@ -76,6 +76,8 @@ export interface DisputeTableOptions {
   readonly silence: Silence
   /** True for a machine that answers for addresses that it does not have (gateways.ts). */
   readonly isProxy?: ((mac: Mac, entry: AddressEntry) => boolean) | undefined
+  /** As in `L2Options`. */
+  readonly skipsProbe?: boolean | undefined
 }
 
 export class DisputeTable {

@@ -109,7 +109,8 @@ function removeLink(table: DisputeTable, index: number): void {
 function beginProbing(table: DisputeTable, entry: AddressEntry, link: AnsweringLink, now: number) {
   if (!canAnswerOn(entry, link) || table.find(entry.address.text, link.index)) return
   const isOfDeadNode = entry.lastOwner === 'dead'
-  if (isOfDeadNode && table.uncontested >= TAKEOVER_PROBES_MAX) return
+  // Only speakers count as an answer for the address of a dead node, so `skipsProbe` leaves that probe on.
+  if (isOfDeadNode ? table.uncontested >= TAKEOVER_PROBES_MAX : table.options.skipsProbe) return
   const dispute = table.open({ entry, link }, now)
   table.enter(dispute, 'probing', now)
   dispute.unanswered = isOfDeadNode ? PROBES - 1 : 0

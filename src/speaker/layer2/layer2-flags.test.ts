@@ -9,3 +9,8 @@ test('--gratuitous-arp-interval sets the period of the refreshes, and 0 keeps th
   assert.deepEqual(['0', '5', '9999999'].map(periodOf), [undefined, 5000, 86_400_000])
   assert.throws(() => periodOf('5s'), /--gratuitous-arp-interval: "5s" is not a number/)
 })
+
+test('the speaker probes a new address unless --l2-skip-probe is given', () => {
+  const skips = (args: string[]) => l2OptionsOf(onlyFlags(layer2Flags, args)).skipsProbe
+  assert.deepEqual([[], ['--l2-skip-probe']].map(skips), [false, true])
+})

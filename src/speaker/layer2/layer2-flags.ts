@@ -1,6 +1,6 @@
 // The flags of the part that answers ARP and NDP. Which interfaces it ignores stands in excluded-interfaces.ts.
 import type { L2Options } from '../../l2/responder.ts'
-import { choiceFlag, countFlag, type FlagValues } from '../../program/flags.ts'
+import { booleanFlag, choiceFlag, countFlag, type FlagValues } from '../../program/flags.ts'
 
 /** A day. Timers of Node.js fire at once if their delay is several weeks. */
 const INTERVAL_MAX_SECONDS = 86_400
@@ -23,6 +23,9 @@ export const layer2Flags = {
     ['wireless', 'all', 'none'],
     'wireless',
   ),
+  l2SkipProbe: booleanFlag(
+    'Announce a new address on layer 2 at once, and believe only speakers that answer a probe. Use it if a switch or a router answers for addresses that no machine has. The speaker then also takes an address that another machine has.',
+  ),
 }
 
 export function l2OptionsOf(flags: FlagValues<typeof layer2Flags>): Omit<L2Options, 'log'> {
@@ -30,6 +33,7 @@ export function l2OptionsOf(flags: FlagValues<typeof layer2Flags>): Omit<L2Optio
   return {
     packetsPerSecond: flags.l2AnnouncementsPerSecond,
     promiscuous: flags.l2Promiscuous,
+    skipsProbe: flags.l2SkipProbe,
     // 0 is MetalLB's default, so values that were copied from there must not turn the repeats off.
     ...(seconds > 0 && { refreshEveryMs: seconds * 1000 }),
   }

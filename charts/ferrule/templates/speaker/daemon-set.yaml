@@ -179,6 +179,9 @@ spec:
             {{- with int64 (.Values.speaker).gratuitousARPInterval }}
             - --gratuitous-arp-interval={{ . }}
             {{- end }}
+            {{- if (.Values.speaker).l2SkipProbe }}
+            - --l2-skip-probe
+            {{- end }}
             {{- if (.Values.speaker).wanConfig }}
             - --ml-wan-config
             {{- end }}
