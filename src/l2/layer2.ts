@@ -45,6 +45,16 @@ export interface L2Link {
   readonly isUnsteady?: true
   /** The reason why the interface does not answer ARP, NDP or both, or leaves answers to another interface. */
   readonly why?: string
+  /** Absent for an interface that never answers, whatever its cable does: a port of a bond, for example. */
+  readonly lan?: L2Lan
+}
+
+/** The facts about an interface from which the speakers tell whether two nodes are in one LAN. */
+export interface L2Lan {
+  /** The VLAN ID of its frames, `0` without one, or the type of its tunnel. */
+  readonly tag: string
+  /** The subnets of its addresses, sorted, without link-local and host addresses. */
+  readonly subnets: readonly string[]
 }
 
 /** Another machine has an address that this node shall announce. */

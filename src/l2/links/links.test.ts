@@ -21,6 +21,7 @@ const linkLocal: AddressMessage = {
   index: 2,
   flags: 0x80,
   address: Uint8Array.of(0xfe, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1),
+  prefixLength: 64,
 }
 
 function tableOf(messages: readonly (LinkMessage | AddressMessage)[], excluded: string[] = []) {
@@ -107,6 +108,7 @@ test('an interface keeps its addresses when its name or hardware address changes
     mac: '02:00:00:00:00:02',
     arp: true,
     ndp: true,
+    lan: { tag: '0', subnets: [] },
   })
 })
 
@@ -265,5 +267,32 @@ test('interfaces that send through the same card or bond are one stack', () => {
   assert.deepEqual(
     [...stacks.values()].map((links) => links.map(({ name }) => name).join(' ')),
     ['bond0 br0 shim', 'eth2 eth2.5', 'eth3', 'a', 'b'],
+  )
+})
+
+test('an interface has its subnets, and the tag of the VLAN or tunnel below it', () => {
+  const at = (index: number, prefixLength: number, ...bytes: number[]) => {
+    return { ...linkLocal, index, prefixLength, address: Uint8Array.from(bytes) }
+  }
+  const global = [0xfd, ...Array<number>(14).fill(0), 1]
+  const inBridge = { master: 4, masterKind: 'bridge' }
+  const table = tableOf([
+    eth0,
+    { ...eth0, index: 3, name: 'eth0.100', type: 'vlan', lower: 2, vlanId: 100, ...inBridge },
+    { ...eth0, index: 4, name: 'br0', type: 'bridge' },
+    { ...eth0, index: 5, name: 'pods', type: 'vxlan', lower: 2 },
+    { ...eth0, index: 6, name: 'eth1', flags: 0x1002 },
+    ...[linkLocal, at(2, 128, ...global), at(6, 16, 254, 128, 0, 1)],
+    ...[at(4, 24, 10, 100, 0, 1), at(4, 24, 10, 100, 0, 2), at(4, 64, ...global)],
+  ])
+  assert.deepEqual(
+    table.read().seen.map(({ name, lan }) => [name, lan]),
+    [
+      ['eth0', { tag: '0', subnets: [] }],
+      ['eth0.100', undefined],
+      ['br0', { tag: '100', subnets: ['10.100.0.0/24', 'fd00::/64'] }],
+      ['pods', { tag: 'vxlan', subnets: [] }],
+      ['eth1', { tag: '0', subnets: ['254.128.0.0/16'] }],
+    ],
   )
 })

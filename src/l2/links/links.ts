@@ -1,7 +1,9 @@
 // Pure. Decides which interfaces answer ARP and NDP, and gives the reason why one does not. link-sync.ts feeds
 // it the messages of rtnetlink, and marks where a dump begins and ends, so that the table drops what it missed.
 
-import type { L2Link } from '../layer2.ts'
+import { addressOf } from '../../net/address.ts'
+import { prefixAround } from '../../net/prefix.ts'
+import type { L2Lan, L2Link } from '../layer2.ts'
 import type { AnsweringLink } from '../table.ts'
 import { type Mac, macText } from '../wire/bytes.ts'
 import type { AddressMessage, LinkMessage, RouteDump, RouteMessage } from '../wire/rtnetlink.ts'
@@ -34,7 +36,7 @@ const VRRP_MACS: readonly Mac[] = [0x0000_5e00_0100, 0x0000_5e00_0200]
 
 interface KnownLink {
   link: LinkMessage
-  /** Link-local addresses, by their text. */
+  /** By their bytes and prefix length, without host addresses that are not link-local. */
   readonly addresses: Map<string, AddressMessage>
 }
 
@@ -121,12 +123,12 @@ export class LinkTable {
     const stacks = new LinkStacks(this.#links())
     const judged = seen.map((known) => ({ known, ...this.#judge(known, stacks) }))
     return {
-      seen: judged.map(({ known, ...judgement }) => viewOf(known, judgement)),
+      seen: judged.map(({ known, ...judgement }) => viewOf(known, judgement, stacks)),
       answering: judged
         .filter(({ arp, linkLocal }) => arp || linkLocal)
         .map((judgement) => answeringLinkOf(judgement, stacks)),
       multicast: judged
-        .filter(({ known, isSilent }) => !isSilent && known.addresses.size > 0)
+        .filter(({ known, isSilent }) => !isSilent && linkLocalsOf(known).length > 0)
         .map(({ known }) => known.link.index),
       below: new Map(all.flatMap(({ link }) => belowOf(link))),
       ownMacs: new Set(all.flatMap(({ link }) => link.mac || [])),
@@ -144,16 +146,18 @@ export class LinkTable {
   }
 
   #putAddress(message: AddressMessage): void {
-    const { address, index } = message
-    if (!isLinkLocal(address)) return
-    const text = address.join()
+    const { address, index, prefixLength } = message
+    if (prefixLength === address.length * 8 && !isLinkLocal(message)) return
+    const text = `${address.join()}/${prefixLength}`
     this.#listed?.keys.add(`${index} ${text}`)
     const addresses = this.#known.get(index)?.addresses
     if (message.kind === 'address') addresses?.set(text, message)
     else addresses?.delete(text)
   }
 
-  #judge({ link, addresses }: KnownLink, stacks: LinkStacks): LinkJudgement {
+  #judge(known: KnownLink, stacks: LinkStacks): LinkJudgement {
+    const { link } = known
+    const addresses = linkLocalsOf(known)
     const silent = this.#whySilent(link, stacks)
     if (silent) return { isSilent: true, arp: false, linkLocal: undefined, why: silent }
     const arp = (link.flags & IFF_BROADCAST) !== 0
@@ -200,29 +204,48 @@ function belowOf(link: LinkMessage): [number, number][] {
 }
 
 /** fe80::/10 */
-const isLinkLocal = (address: Uint8Array): boolean =>
-  address[0] === 0xfe && (address[1]! & 0xc0) === 0x80
+const isLinkLocal = ({ address }: AddressMessage): boolean =>
+  address.length === 16 && address[0] === 0xfe && (address[1]! & 0xc0) === 0x80
+
+const linkLocalsOf = ({ addresses }: KnownLink): AddressMessage[] =>
+  [...addresses.values()].filter(isLinkLocal)
+
+function lanOf({ link, addresses }: KnownLink, stacks: LinkStacks): L2Lan | undefined {
+  if (!link.mac || link.flags & IFF_NOARP || isPort(link)) return undefined
+  const subnets = [...addresses.values()].filter((message) => !isLinkLocal(message)).map(subnetOf)
+  return { tag: stacks.tagOf(link), subnets: [...new Set(subnets)].sort() }
+}
+
+function subnetOf({ address, prefixLength }: AddressMessage): string {
+  const bits = BigInt(`0x${Buffer.from(address).toString('hex')}`)
+  return prefixAround(addressOf(address.length === 4 ? 4 : 6, bits), prefixLength).text
+}
 
 /** Returns the oldest usable address, so that the source of advertisements stays the same. */
-function usableAddressOf(addresses: KnownLink['addresses']): Uint8Array | undefined {
-  for (const { flags, address } of addresses.values()) {
+function usableAddressOf(addresses: readonly AddressMessage[]): Uint8Array | undefined {
+  for (const { flags, address } of addresses) {
     if (!(flags & (IFA_F_TENTATIVE | IFA_F_DADFAILED))) return address
   }
   return undefined
 }
 
-function whyNoLinkLocal(addresses: KnownLink['addresses']): string {
-  if (addresses.size === 0) return 'it has no IPv6 link-local address'
-  const isDuplicate = [...addresses.values()].some(({ flags }) => flags & IFA_F_DADFAILED)
+function whyNoLinkLocal(addresses: readonly AddressMessage[]): string {
+  if (addresses.length === 0) return 'it has no IPv6 link-local address'
+  const isDuplicate = addresses.some(({ flags }) => flags & IFA_F_DADFAILED)
   return isDuplicate
     ? 'its IPv6 link-local address is in use by another machine'
     : 'its IPv6 link-local address is still being checked for duplicates'
 }
 
-function viewOf({ link }: KnownLink, { arp, linkLocal, why }: LinkJudgement): L2Link {
-  const { name, index, mac } = link
+function viewOf(
+  known: KnownLink,
+  { arp, linkLocal, why }: LinkJudgement,
+  stacks: LinkStacks,
+): L2Link {
+  const { name, index, mac } = known.link
   const view = { name, index, mac: mac ? macText(mac) : '', arp, ndp: linkLocal !== undefined }
-  return why === '' ? view : { ...view, why }
+  const lan = lanOf(known, stacks)
+  return { ...view, ...(why !== '' && { why }), ...(lan && { lan }) }
 }
 
 function answeringLinkOf(

@@ -10,6 +10,7 @@ const IFF_LOWER_UP = 0x1_0000
 const IN_LAN_OF_PARENT = /^(mac|ip)v(lan|tap)$/
 /** A tunnel is not among these. It may name an interface, but its frames are payload there. */
 const IN_LAN_OF_THEIR_OWN = /^(vlan|macsec)$/
+const TUNNEL = /^(vxlan|geneve|(ip6)?gretap)$/
 
 export const hasCarrier = ({ flags }: LinkMessage): boolean => (flags & IFF_LOWER_UP) !== 0
 
@@ -61,6 +62,13 @@ export class LinkStacks {
   /** The index of the first interface in the stack of this one. */
   stackOf({ index }: LinkMessage): number {
     return this.#stacks.get(index)!
+  }
+
+  /** See `L2Lan`. A bridge or macvlan has the tag of the VLAN interface below it. */
+  tagOf({ index }: LinkMessage): string {
+    const below = reach([index], (from) => this.#uplinksOf(from)).map((at) => this.#links.get(at)!)
+    const tagged = below.find(({ vlanId, type = '' }) => vlanId !== undefined || TUNNEL.test(type))
+    return String(tagged?.vlanId ?? tagged?.type ?? 0)
   }
 
   /** These interfaces, and all that send through them. */

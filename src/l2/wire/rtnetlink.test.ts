@@ -36,8 +36,8 @@ test('decodes IPv6 addresses as the kernel lists them', () => {
   const linkLocal = (last: number) =>
     Uint8Array.of(0xfe, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xfe, 0, 0, last)
   assert.deepEqual(decodeRoute(bytesOf('addresses')), [
-    { kind: 'address', index: 3, flags: 0xc0, address: linkLocal(2) },
-    { kind: 'address', index: 4, flags: 0xc0, address: linkLocal(1) },
+    { kind: 'address', index: 3, flags: 0xc0, address: linkLocal(2), prefixLength: 64 },
+    { kind: 'address', index: 4, flags: 0xc0, address: linkLocal(1), prefixLength: 64 },
     { kind: 'done', sequence: 7 },
   ])
 })
@@ -88,6 +88,12 @@ for (const [name, bytes, expected] of [
   ],
   ['a port has left its bridge', message(17, [7, 0, 1, 0, ...FOUR, ...PADDING]), undefined],
   ['an error', message(2, [0xff, 0xff, 0xff, 0xff]), { kind: 'error', sequence: 3, errno: 1 }],
+  [
+    'an IPv4 address',
+    message(20, [2, 24, 0, 0, ...FOUR, 8, 0, 1, 0, 10, 0, 0, 1]),
+    { kind: 'address', index: 4, flags: 0, address: Uint8Array.of(10, 0, 0, 1), prefixLength: 24 },
+  ],
+  ['an IPv4 host address', message(20, [2, 32, 0, 0, ...FOUR, 8, 0, 1, 0, 10, 0, 0, 1]), undefined],
   ['a route', message(24, [10, 0, 0, 0, ...PADDING]), undefined],
 ] as const) {
   test(`decodes one message: ${name}`, () => {
@@ -119,5 +125,5 @@ test('encodes the requests for links and for addresses', () => {
   const links = Buffer.from(encodeDump('links', 5)).toString('hex')
   assert.equal(links, `28000000120001030500000000000000${'00'.repeat(16)}08001d0008000000`)
   const addresses = Buffer.from(encodeDump('addresses', 6)).toString('hex')
-  assert.equal(addresses, '180000001600010306000000000000000a00000000000000')
+  assert.equal(addresses, '180000001600010306000000000000000000000000000000')
 })

@@ -1,4 +1,4 @@
-// Pure. Bytes ↔ rtnetlink messages about interfaces and their IPv6 addresses (linux/rtnetlink.h, if_link.h,
+// Pure. Bytes ↔ rtnetlink messages about interfaces and their addresses (linux/rtnetlink.h, if_link.h,
 // if_addr.h). Numbers are in the machine's byte order, and machine.ts admits little endian machines only.
 // links.ts decides what a message means.
 import { type Mac, readMac } from './bytes.ts'
@@ -19,6 +19,8 @@ export interface LinkMessage {
   readonly type: string | undefined
   /** Index of the interface whose frames it shares: the parent of a VLAN or macvlan. A veth has its other end. */
   readonly lower: number | undefined
+  /** Only a VLAN interface has one. */
+  readonly vlanId?: number
 }
 
 export interface AddressMessage {
@@ -26,8 +28,9 @@ export interface AddressMessage {
   readonly index: number
   /** IFA_F_* bits, see links.ts. */
   readonly flags: number
-  /** The 16 bytes of an IPv6 address. */
+  /** 4 or 16 bytes. An address with a peer has that of the peer here, whose subnet is on the link. */
   readonly address: Uint8Array
+  readonly prefixLength: number
 }
 
 export type RouteMessage =
@@ -44,6 +47,7 @@ export type RouteMessage =
 export type RouteDump = 'links' | 'addresses'
 
 const HEADER_BYTES = 16
+const AF_INET = 2
 const AF_INET6 = 10
 const NLMSG_ERROR = 2
 const NLMSG_DONE = 3
@@ -64,6 +68,8 @@ const IFLA_LINK = 5
 const IFLA_MASTER = 10
 const IFLA_LINKINFO = 18
 const IFLA_INFO_KIND = 1
+const IFLA_INFO_DATA = 2
+const IFLA_VLAN_ID = 1
 const IFLA_INFO_SLAVE_KIND = 4
 const IFLA_EXT_MASK = 29
 const IFLA_LINK_NETNSID = 37
@@ -78,9 +84,9 @@ const SKIP_STATISTICS = 8
 const IFA_ADDRESS = 1
 const IFA_FLAGS = 8
 
-/** A request for all links, without their statistics, or for all IPv6 addresses. */
+/** A request for all links, without their statistics, or for all addresses. */
 export function encodeDump(what: RouteDump, sequence: number): Uint8Array {
-  const body = what === 'links' ? linkRequest() : Uint8Array.of(AF_INET6, 0, 0, 0, 0, 0, 0, 0)
+  const body = what === 'links' ? linkRequest() : new Uint8Array(8)
   const bytes = new Uint8Array(HEADER_BYTES + body.length)
   const view = new DataView(bytes.buffer)
   view.setUint32(0, bytes.length, true)
@@ -102,7 +108,7 @@ function linkRequest(): Uint8Array {
 }
 
 /**
- * Returns the messages about links and IPv6 addresses in a datagram. Truncated and malformed ones are left
+ * Returns the messages about links and addresses in a datagram. Truncated and malformed ones are left
  * out.
  */
 export function decodeRoute(bytes: Uint8Array): RouteMessage[] {
@@ -164,6 +170,9 @@ function decodeLink(body: Uint8Array): LinkMessage | undefined {
   const info = attributesOf(attributes.get(IFLA_LINKINFO) ?? new Uint8Array())
   // With this attribute, IFLA_LINK is an index of another network namespace.
   const isLowerElsewhere = attributes.has(IFLA_LINK_NETNSID)
+  const type = textOf(info.get(IFLA_INFO_KIND))
+  const data = type === 'vlan' ? info.get(IFLA_INFO_DATA) : undefined
+  const vlanId = data && attributesOf(data).get(IFLA_VLAN_ID)
   return {
     kind: 'link',
     index: view.getInt32(4, true),
@@ -172,8 +181,9 @@ function decodeLink(body: Uint8Array): LinkMessage | undefined {
     mac: mac?.length === 6 ? readMac(mac, 0) : undefined,
     master: numberOf(attributes.get(IFLA_MASTER)),
     masterKind: textOf(info.get(IFLA_INFO_SLAVE_KIND)),
-    type: textOf(info.get(IFLA_INFO_KIND)),
+    type,
     lower: isLowerElsewhere ? undefined : numberOf(attributes.get(IFLA_LINK)),
+    ...(vlanId?.length === 2 && { vlanId: viewOf(vlanId).getUint16(0, true) }),
   }
 }
 
@@ -181,14 +191,17 @@ const isNotifyingPeers = (body: Uint8Array): boolean =>
   EVENTS_OF_A_NEW_WAY.includes(numberOf(attributesOf(body.subarray(16)).get(IFLA_EVENT)))
 
 function decodeAddress(kind: AddressMessage['kind'], body: Uint8Array): AddressMessage | undefined {
-  if (body.length < 8 || body[0] !== AF_INET6) return undefined
+  const [family, prefixLength = 0] = body
+  // An IPv4 host address says nothing about a link, and kube-proxy in IPVS mode adds one for each Service.
+  const isWanted = family === AF_INET6 || (family === AF_INET && prefixLength < 32)
+  if (body.length < 8 || !isWanted) return undefined
   const attributes = attributesOf(body.subarray(8))
   const address = attributes.get(IFA_ADDRESS)
-  if (address?.length !== 16) return undefined
+  if (address?.length !== (family === AF_INET ? 4 : 16)) return undefined
   // The attribute has all flags; the byte in the header has only the lowest eight.
   const flags = numberOf(attributes.get(IFA_FLAGS)) ?? body[2]!
   const index = viewOf(body).getUint32(4, true)
-  return { kind, index, flags, address: Uint8Array.from(address) }
+  return { kind, index, flags, address: Uint8Array.from(address), prefixLength }
 }
 
 /**
