@@ -29,6 +29,7 @@ for (const [title, a, b, expected] of [
   ['the same address', {}, {}, ['spec.peerAddress duplicate']],
   ['the same address, another port', {}, { peerPort: 1790 }, ['spec.peerAddress duplicate']],
   ['the same address in another VRF', {}, RED, []],
+  ['the same address in the VRF "default"', {}, { vrf: 'default' }, ['spec.peerAddress duplicate']],
   [
     'the same interface',
     { interface: 'eth0' },

@@ -122,6 +122,8 @@ export const BgpPeerSpec = withRules(Fields, [...SHARED_PEER_RULES, ...PEER_RULE
     peerAddress: parseOptionalAddress(written.peerAddress),
     sourceAddress: parseOptionalAddress(written.sourceAddress),
     routerID: chosenRouterId(written.routerID),
+    // FRR's name for the VRF of a peer without the field.
+    ...(written.vrf === 'default' && { vrf: undefined }),
     timers: timersOf(secondsIn(holdTime), secondsIn(keepaliveTime)),
     ...(holdTime === undefined && keepaliveTime === undefined && { hasDefaultTimers: true }),
     password: written.password ? new Secret(written.password) : undefined,

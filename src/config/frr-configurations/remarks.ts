@@ -25,7 +25,7 @@ export function remarksOnNeighbors(
     )
   return routers.flatMap((router, at) =>
     router.neighbors.flatMap((neighbor, index) => {
-      const { spec } = asPeer(object.metadata, router, neighbor)
+      const { spec } = asPeer(object, router, neighbor)
       const additions = decidingSettings(spec, neighbor.sourceaddress).flatMap((field) => {
         const lacks = (peer: BgpPeer) =>
           neighborKey(peer.spec) === neighborKey(spec) &&

@@ -232,3 +232,28 @@ test('a BGPPeer and a FRRConfiguration may get a password at the same time', () 
   const both = [peer('r1', { password: 'word' }), part('a', { password: 'word' })]
   assert.deepEqual(run(both, accepted).problems, [])
 })
+
+const inVrfs = (neighbors: Record<string, object>) => {
+  const routers = Object.entries(neighbors).map(([vrf, neighbor]) => ({
+    asn: 64500,
+    vrf,
+    neighbors: [{ ...ROUTER, ...neighbor }],
+  }))
+  return build('FRRConfiguration', 'a', { spec: { bgp: { routers } } })
+}
+
+test('neighbors with one address in several VRFs have names of their own, because routes go by name', () => {
+  const namesOf = (given: Given) => sessionsIn(run([given])).map(({ name }) => name)
+  assert.deepEqual(namesOf(inVrfs({ red: {} })), ['a/10.0.0.1'])
+  assert.deepEqual(namesOf(inVrfs({ default: {}, red: {} })), ['a/10.0.0.1', 'a/10.0.0.1/red'])
+})
+
+test('a neighbor whose Secret is gone keeps its password, not that of another VRF', () => {
+  const red = { passwordSecret: { name: 'red', namespace: NAMESPACE } }
+  const both = inVrfs({ red, blue: { password: 'blue-word' } })
+  for (const first of [inVrfs({ red }), both]) {
+    const { accepted } = run([first, basicAuth('red', 'red-word')])
+    const session = sessionsIn(run([both], accepted)).find(({ vrf }) => vrf === 'red')
+    assert.equal(session?.password?.reveal(), 'red-word')
+  }
+})

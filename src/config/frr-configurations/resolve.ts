@@ -55,17 +55,17 @@ export function resolveFrrConfiguration(
   const { metadata, spec } = object
   const ref = refOfKind(object, 'FRRConfiguration')
   const before = new Map(
-    sessionsOfFrrConfiguration(last).map((session) => [session.peer.name, session]),
+    sessionsOfFrrConfiguration(last).map((session) => [neighborKey(session.peer), session]),
   )
   const problems: Problem[] = []
   const routers = spec.bgp.routers.map((router, at): ResolvedRouter => {
     const prefixes = prefixesOfVrf(spec.bgp.routers, router.vrf)
     const sessions = router.neighbors.flatMap((neighbor, index) => {
-      const peer = asPeer(metadata, router, neighbor)
+      const peer = asPeer(object, router, neighbor)
       const resolved = resolvePeer(
         peer,
         referencesOf(object, neighbor, references),
-        draftOf(before.get(peer.metadata.name)),
+        draftOf(before.get(neighborKey(peer.spec))),
       )
       const path = `spec.bgp.routers[${at}].neighbors[${index}]`
       for (const problem of resolved.problems) {
@@ -144,15 +144,16 @@ const draftOf = (session: ResolvedSession | undefined): PeerDraft | undefined =>
   }
 
 export function asPeer(
-  { name, namespace, labels, annotations }: FrrConfiguration['metadata'],
+  object: FrrConfiguration,
   router: FrrRouter,
   neighbor: FrrNeighbor,
 ): BgpPeer {
+  const { namespace, labels, annotations } = object.metadata
   const { address, interface: link, holdTime, keepaliveTime } = neighbor
   return {
     apiVersion: '',
     kind: 'BGPPeer',
-    metadata: { name: `${name}/${address?.text ?? link}`, namespace, labels, annotations },
+    metadata: { name: sessionName(object, router, neighbor), namespace, labels, annotations },
     spec: {
       myASN: router.asn,
       peerASN: neighbor.asn,
@@ -193,6 +194,22 @@ function referencesOf(
       ? new Map([[bfdProfile, { ...own, name: `${metadata.name}/${bfdProfile}` }]])
       : profiles,
   }
+}
+
+const farEndOf = ({ address, interface: link }: FrrNeighbor): string | undefined =>
+  address?.text ?? link
+
+/** Advertisements and reports know a session by its name. So it ends with the VRF if another VRF has the same neighbor. */
+function sessionName(
+  { metadata, spec }: FrrConfiguration,
+  { vrf }: FrrRouter,
+  neighbor: FrrNeighbor,
+): string {
+  const farEnd = farEndOf(neighbor)
+  const hasTwin = (other: FrrRouter): boolean =>
+    other.vrf !== vrf && other.neighbors.some((twin) => farEndOf(twin) === farEnd)
+  const name = `${metadata.name}/${farEnd}`
+  return vrf !== '' && spec.bgp.routers.some(hasTwin) ? `${name}/${vrf}` : name
 }
 
 function sessionOf(
