@@ -121,7 +121,7 @@ export const BgpSessionStateStatus = z.strictObject({
   }),
   lastReset: z.string().optional().meta({
     description:
-      "Why the session is down, in FRR's words. Absent while it is up. frr-k8s does not write this field.",
+      "Why the session is down: FRR's words, or the VRF, interface or source address that the node lacks. Absent while it is up. frr-k8s does not write this field.",
   }),
 })
 export type BgpSessionStateStatus = z.output<typeof BgpSessionStateStatus>

@@ -6,11 +6,13 @@ import { driftOf, sessionsOfConf } from '../frr/apply/drift.ts'
 import { DaemonLink } from '../frr/daemons/daemon-links.ts'
 import { readEffects } from '../frr/raw/effects-file.ts'
 import { SessionAgreements } from '../frr/sessions/agreements.ts'
+import { findLack } from '../frr/sessions/lacks.ts'
 import { readBfdSessions, readCounters, readSessions } from '../frr/sessions/parse.ts'
 import { type BgpSession, placeKey } from '../frr/sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../frr/syntax/grammar.ts'
 import type { ConfigTree } from '../frr/syntax/tree.ts'
 import { describe } from '../net/describe.ts'
+import { readMachine } from '../net/interfaces.ts'
 import { askLoopback, FOLDER_PORT } from '../process/loopback.ts'
 import { nodeFlags } from '../program/component-flags.ts'
 import { portFlag } from '../program/flags.ts'
@@ -136,7 +138,13 @@ export class NodeObserver implements AsyncDisposable {
     if (sessions.every(({ isUp }) => isUp)) return new Map()
     try {
       const counters = readCounters(await this.#links.get('bgpd')!.show(RESETS))
-      return new Map(counters.map((counter) => [placeKey(counter), counter.lastReset]))
+      const machine = readMachine()
+      return new Map(
+        counters.map((session) => [
+          placeKey(session),
+          findLack(session, machine) ?? session.lastReset,
+        ]),
+      )
     } catch (error) {
       silent.set('bgpd', describe(error))
       return new Map()

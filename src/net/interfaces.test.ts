@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { machine } from '../../test/support/machine.ts'
 import { watchInterfaces } from './interfaces.ts'
 
 for (const [node, costMs, readings] of [
@@ -13,7 +14,7 @@ for (const [node, costMs, readings] of [
     const onRead = t.mock.fn()
     const read = () => {
       spent += costMs
-      return {}
+      return machine({})
     }
     const aMinute = () => {
       for (let second = 0; second < 60; second++) t.mock.timers.tick(1000)

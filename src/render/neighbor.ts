@@ -62,3 +62,7 @@ export function sessionFamilies(peer: Peer): Family[] {
   if (!peer.peerAddress || peer.dualStackAddressFamily) return [4, 6]
   return [peer.peerAddress.family]
 }
+
+/** The address or interface of `update-source`. */
+export const updateSourceOf = (peer: Session): string | undefined =>
+  peer.interface ? undefined : (peer.sourceAddress?.text ?? peer.sourceInterface)

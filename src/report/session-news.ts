@@ -1,7 +1,9 @@
 // Pure. Reports what happens to BGP and BFD sessions: a line in the log, with MetalLB's event name where MetalLB
-// has one, and an event on the BGPPeer. Separate from the passes, because FRR has to be asked why a session went
-// down, and no pass should wait for that answer.
+// has one, and an event on the BGPPeer or FRRConfiguration. Separate from the passes, because FRR has to be asked why
+// a session went down, and no pass should wait for that answer.
 
+import type { Session } from '../config/frr-configurations/joined-sessions.ts'
+import type { HomeNamespaces } from '../config/objects.ts'
 import {
   endpointOf,
   type PeerSession,
@@ -12,6 +14,7 @@ import { RESOURCES } from '../kube/client/resources.ts'
 import type { InvolvedObject, ObjectEvent } from '../kube/write/event-book.ts'
 import type { Log } from '../program/log.ts'
 import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
+import { inVrf, ownerOfSession } from './session-warnings.ts'
 
 /** The sessions at one moment. */
 export interface SessionsSeen {
@@ -23,7 +26,15 @@ export interface SessionsSeen {
 export const NO_SESSIONS_SEEN: SessionsSeen = { sessions: [], hasPolled: false }
 
 export type SessionChange = { readonly session: PeerSession } & (
-  | { readonly kind: 'peerAdded' | 'sessionUp' | 'sessionDown' | 'bfdUp' | 'bfdDown' }
+  | {
+      readonly kind:
+        | 'peerAdded'
+        | 'sessionUp'
+        | 'sessionDown'
+        | 'sessionFault'
+        | 'bfdUp'
+        | 'bfdDown'
+    }
   | { readonly kind: 'peerRemoved'; readonly reason: RemovalReason }
   /** The session was up before this speaker started, so nothing happened that needs an event. */
   | { readonly kind: 'sessionStands' }
@@ -47,6 +58,7 @@ export function sessionChanges(
     if (!last) changes.push({ kind: 'peerAdded', session })
     if (isFirst && session.isUp) changes.push({ kind: 'sessionStands', session })
     else if (now.hasPolled && !isFirst) changes.push(...transitionsOf(last, session))
+    if (session.lack && session.lack !== last?.lack) changes.push({ kind: 'sessionFault', session })
   }
   const removed = [...known.values()].map((session) => {
     const reason = removalReason(session, peers)
@@ -81,8 +93,6 @@ function removalReason({ name }: PeerSession, peers: readonly PeerDecision[]): R
 
 export interface SessionNewsOptions {
   readonly node: string
-  /** The namespace of the BGPPeers. */
-  readonly namespace: string
   readonly log: Log
   readonly record?: ((event: ObjectEvent) => void) | undefined
   /** Asks FRR why sessions went down; by place. */
@@ -91,8 +101,9 @@ export interface SessionNewsOptions {
 
 /** Facts that belong to the time of a change, because the report may come later. */
 export interface SessionNewsContext {
-  /** UIDs of BGPPeers, by name. */
-  readonly uids: ReadonlyMap<string, string | undefined>
+  /** The planned peers, by name. */
+  readonly peers: ReadonlyMap<string, Session>
+  readonly namespaces: HomeNamespaces
   /** The reason why bgpd does not answer, if so. */
   readonly silence: string | undefined
 }
@@ -117,21 +128,21 @@ export class SessionNews {
   }
 
   async #reportAll(changes: readonly SessionChange[], context: SessionNewsContext): Promise<void> {
-    const { namespace, latestResets } = this.#options
+    const { latestResets } = this.#options
     const { silence } = context
     const needsReason = changes.some(({ kind }) => kind === 'sessionDown') && !silence
     const resets = needsReason ? await latestResets() : new Map<string, SessionFall>()
     for (const change of changes) {
       const reason =
         silence ?? (resets.get(placeKey(change.session))?.because || 'FRR does not say why')
-      this.#reportOne(change, reason, involvedIn(change, namespace, context))
+      this.#reportOne(change, reason, context)
     }
   }
 
-  #reportOne(change: SessionChange, reason: string, involved: InvolvedObject): void {
+  #reportOne(change: SessionChange, reason: string, context: SessionNewsContext): void {
     const { log } = this.#options
     const { kind: event, session } = change
-    const { vrf, name, state, upAt, bfd } = session
+    const { vrf, name, state, upAt, bfd, lack } = session
     const fields = { op: 'session', event, peer: endpointOf(session), vrf, name }
     switch (change.kind) {
       case 'peerAdded':
@@ -145,11 +156,15 @@ export class SessionNews {
         return
       case 'sessionUp':
         log.info({ ...fields, state }, 'BGP session is up')
-        this.#record(involved, 'Normal', event, `${this.#describe(session)} is up`)
+        this.#record(change, 'is up', context)
         return
       case 'sessionDown':
         log.warn({ ...fields, state, reason }, 'BGP session went down')
-        this.#record(involved, 'Warning', event, `${this.#describe(session)} went down: ${reason}`)
+        this.#record(change, `went down: ${reason}`, context)
+        return
+      case 'sessionFault':
+        log.warn({ ...fields, reason: lack }, 'BGP session cannot start')
+        this.#record(change, `cannot start: ${lack}`, context)
         return
       case 'bfdUp':
         log.info({ ...fields, ...bfd }, 'BFD session is up')
@@ -159,32 +174,23 @@ export class SessionNews {
     }
   }
 
-  #describe(session: PeerSession): string {
-    const { vrf } = session
-    const inVrf = vrf === 'default' ? '' : ` in VRF "${vrf}"`
-    return `BGP session of node "${this.#options.node}" with ${endpointOf(session)}${inVrf}`
-  }
-
-  #record(
-    involved: InvolvedObject,
-    type: ObjectEvent['type'],
-    reason: string,
-    message: string,
-  ): void {
-    this.#options.record?.({ involved, type, reason, message })
+  #record({ kind, session }: SessionChange, text: string, context: SessionNewsContext): void {
+    const { node, record } = this.#options
+    record?.({
+      involved: involvedIn(session, context),
+      type: kind === 'sessionUp' ? 'Normal' : 'Warning',
+      reason: kind,
+      message: `BGP session of node "${node}" with ${endpointOf(session)}${inVrf(session)} ${text}`,
+    })
   }
 }
 
 const sinceOf = (upAt: number | undefined) =>
   upAt === undefined ? {} : { since: `${new Date(upAt).toISOString().slice(0, 19)}Z` }
 
-function involvedIn(
-  { session }: SessionChange,
-  namespace: string,
-  { uids }: SessionNewsContext,
-): InvolvedObject {
-  const { apiVersion, kind } = RESOURCES.BGPPeer
-  const { name } = session
-  const uid = uids.get(name)
-  return { apiVersion, kind, namespace, name, ...(uid === undefined ? {} : { uid }) }
+function involvedIn({ name }: PeerSession, context: SessionNewsContext): InvolvedObject {
+  const peer = context.peers.get(name)!
+  const owner = ownerOfSession(peer, context.namespaces)
+  const { apiVersion } = RESOURCES[owner.kind]
+  return { apiVersion, ...owner, ...(peer.uid === undefined ? {} : { uid: peer.uid }) }
 }

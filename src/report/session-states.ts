@@ -129,5 +129,6 @@ function isHeld(
   const isBfdSame = bfdStatus === status.bfdStatus
   // FRR says a moment later why a session went down.
   const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
-  return !known.isUp && !session.isUp && isBfdSame && !isReason && now < known.at + HOLD_MS
+  const isNews = isReason || (session.lack !== undefined && session.lack !== lastReset)
+  return !known.isUp && !session.isUp && isBfdSame && !isNews && now < known.at + HOLD_MS
 }

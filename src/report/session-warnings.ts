@@ -4,6 +4,7 @@ import type { Session } from '../config/frr-configurations/joined-sessions.ts'
 import { type HomeNamespaces, homeNamespaceOf } from '../config/objects.ts'
 import { type Problem, problemAt } from '../config/problem.ts'
 import { placeOfPeer } from '../frr/sessions/sessions.ts'
+import { DEFAULT_VRF } from '../net/machine.ts'
 import { lacksIpv6 } from '../reconciler/speaker/ipv4-only.ts'
 import type { FrrModel } from '../render/model.ts'
 
@@ -18,8 +19,8 @@ export function sessionWarnings(
   const sessions = routers.flatMap(({ neighbors }) => neighbors.map(({ peer }) => peer))
   return sessions.flatMap((session) => {
     const warning = (code: string, text: string): Problem => {
-      const message = `the session with ${placeOfPeer(session).peer} ${text}`
-      const problem = problemAt(ownerOf(session, namespaces), '', code, message)
+      const message = `the session with ${placeOfPeer(session).peer}${inVrf(session)} ${text}`
+      const problem = problemAt(ownerOfSession(session, namespaces), '', code, message)
       return { ...problem, severity: 'warning', isPartlyInForce: true }
     }
     const prefixes = unplanned.get(session.name)
@@ -41,9 +42,19 @@ function unplannedSentence(prefixes: readonly string[]): string {
   return `sends more prefixes than planned: ${names.join(', ')}; check the route-maps in bgpextras and rawConfig`
 }
 
+/** Follows the neighbor in a sentence. */
+export const inVrf = ({ vrf = DEFAULT_VRF }: { readonly vrf?: string | undefined }): string =>
+  vrf === DEFAULT_VRF ? '' : ` in VRF "${vrf}"`
+
+export interface SessionOwner {
+  readonly kind: 'BGPPeer' | 'FRRConfiguration'
+  readonly namespace: string
+  readonly name: string
+}
+
 /** The BGPPeer, or else the first FRRConfiguration that names the neighbor. */
-function ownerOf(session: Session, namespaces: HomeNamespaces) {
-  const [kind, name = ''] = isBgpPeer(session)
+export function ownerOfSession(session: Session, namespaces: HomeNamespaces): SessionOwner {
+  const [kind, name = '']: [SessionOwner['kind'], string | undefined] = isBgpPeer(session)
     ? ['BGPPeer', session.name]
     : ['FRRConfiguration', session.parts?.[0]]
   return { kind, namespace: homeNamespaceOf(kind, namespaces), name }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { NodeExplanation, PeerWithRoute } from './explain.ts'
-import { sessionsDownIn, withSessions } from './sessions-down.ts'
+import { describeSessionDown, sessionsDownIn, withSessions } from './sessions-down.ts'
 
 const peerWithRoute = (peer: string, neighbor: string, vrf?: string): PeerWithRoute => ({
   peer,
@@ -24,16 +24,22 @@ test('finds each session once, on its node and in its VRF', () => {
   const r6 = { node: 'n2', peer: '2001-0db8-0000-0000-0000-0000-0000-0002' }
   const down = [
     { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active' },
-    { ...r6, vrf: 'red', bgpStatus: 'Connect' },
+    { ...r6, vrf: 'red', bgpStatus: 'Connect', lastReset: 'this node has no VRF red' },
     { ...r6, vrf: '', bgpStatus: 'Idle' },
     { node: 'n2', peer: '10.0.0.9', vrf: '', bgpStatus: 'Idle' },
     { node: 'n2', peer: '10.0.0.1', vrf: '', bgpStatus: 'Established' },
   ]
   const reports = down.map((status) => ({ status }))
-  assert.deepEqual(sessionsDownIn({ nodes }, reports), [
+  const found = sessionsDownIn({ nodes }, reports)
+  const lastReset = 'this node has no VRF red'
+  assert.deepEqual(found, [
     { node: 'n1', peer: 'r4', neighbor: '10.0.0.1', state: 'Active' },
-    { node: 'n2', peer: 'r6', neighbor: '2001:db8::2', vrf: 'red', state: 'Connect' },
+    { node: 'n2', peer: 'r6', neighbor: '2001:db8::2', vrf: 'red', state: 'Connect', lastReset },
   ])
+  assert.equal(
+    describeSessionDown(found[1]!),
+    `node n2, peer r6 (2001:db8::2 vrf red): Connect, last reset: ${lastReset}`,
+  )
 })
 
 test('a node without any session that is up announces nothing', () => {

@@ -17,6 +17,8 @@ export interface SessionDown {
   readonly vrf?: string
   /** FRR's word, such as `Active`. */
   readonly state: string
+  /** Why the session is down, if its speaker has said so. */
+  readonly lastReset?: string
 }
 
 export function sessionsDownIn(
@@ -25,8 +27,9 @@ export function sessionsDownIn(
 ): SessionDown[] {
   const states = new Map(
     reports.flatMap(({ status }) => {
-      const { node, peer, vrf, bgpStatus = 'Unknown' } = status ?? {}
-      return bgpStatus === 'Established' ? [] : [[keyOf(node, peer, vrf), bgpStatus]]
+      const { node, peer, vrf, bgpStatus: state = 'Unknown', lastReset } = status ?? {}
+      const fall = { state, ...(lastReset ? { lastReset } : {}) }
+      return state === 'Established' ? [] : [[keyOf(node, peer, vrf), fall]]
     }),
   )
   // An IPv4 and an IPv6 route may take the same session.
@@ -34,11 +37,18 @@ export function sessionsDownIn(
   for (const { node, routes } of nodes) {
     for (const { peer, neighbor, vrf } of routes.flatMap(({ peers }) => peers)) {
       const key = keyOf(node, peerInState(neighbor), vrf)
-      const state = states.get(key)
-      if (state) found.set(key, { node, peer, neighbor, ...(vrf ? { vrf } : {}), state })
+      const fall = states.get(key)
+      if (fall) found.set(key, { node, peer, neighbor, ...(vrf ? { vrf } : {}), ...fall })
     }
   }
   return [...found.values()]
+}
+
+export function describeSessionDown(session: SessionDown): string {
+  const { node, peer, neighbor, vrf, state, lastReset } = session
+  const place = vrf ? `${neighbor} vrf ${vrf}` : neighbor
+  const why = lastReset ? `, last reset: ${lastReset}` : ''
+  return `node ${node}, peer ${peer} (${place}): ${state}${why}`
 }
 
 /** A node without any session that is up announces its routes to no router. */

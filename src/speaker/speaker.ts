@@ -18,6 +18,7 @@ import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { SpeakerStatus } from '../report/process-status.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
+import type { LackWatch } from './bgp/lack-watch.ts'
 import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
@@ -30,7 +31,9 @@ export type SpeakerOptions = PlanFlags &
 export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
-    Pick<ReportLoopOptions, 'source' | 'record'> {}
+    Pick<ReportLoopOptions, 'source' | 'record'> {
+  readonly lacks?: LackWatch | undefined
+}
 
 export class Speaker implements ProcessComponent, ComponentLoops {
   readonly name = 'speaker'
@@ -48,7 +51,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   constructor(options: SpeakerOptions, edges: SpeakerEdges) {
     const { frr, observer, l2, log, metrics } = edges
-    const sessions = new SessionMonitor(observer)
+    const sessions = new SessionMonitor(observer, edges.lacks)
     // No loop runs before `follow` has set the world.
     const loopOf = (
       name: string,

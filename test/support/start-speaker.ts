@@ -203,6 +203,7 @@ export interface StartOptions {
   readonly members?: FakeMembers
   readonly ownership?: FakeOwnership
   readonly observer?: FakeObserver
+  readonly lacks?: SpeakerEdges['lacks']
   readonly node?: string
   readonly serviceBgpStatusMax?: number
 }
@@ -214,6 +215,7 @@ export function startSpeaker(
     members,
     ownership,
     observer,
+    lacks,
     node = 'n1',
     serviceBgpStatusMax = 100_000,
   }: StartOptions = {},
@@ -231,6 +233,7 @@ export function startSpeaker(
     source,
     frr,
     observer,
+    lacks,
     l2,
     log,
     metrics,

@@ -148,12 +148,12 @@ export function asPeer(
   router: FrrRouter,
   neighbor: FrrNeighbor,
 ): BgpPeer {
-  const { namespace, labels, annotations } = object.metadata
+  const { namespace, uid, labels, annotations } = object.metadata
   const { address, interface: link, holdTime, keepaliveTime } = neighbor
   return {
     apiVersion: '',
     kind: 'BGPPeer',
-    metadata: { name: sessionName(object, router, neighbor), namespace, labels, annotations },
+    metadata: { name: sessionName(object, router, neighbor), namespace, uid, labels, annotations },
     spec: {
       myASN: router.asn,
       peerASN: neighbor.asn,

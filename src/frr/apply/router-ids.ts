@@ -1,7 +1,8 @@
 // Reads which BGP identifiers FRR uses and may keep. Without `bgp router-id` FRR takes the highest IPv4 address of the machine, and
 // another one after a restart. Some of these addresses are on every node, and two nodes must not have the same identifier.
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import * as z from 'zod'
+import { readMachine } from '../../net/interfaces.ts'
+import { DEFAULT_VRF, interfacesWith, type Machine } from '../../net/machine.ts'
 import type { ConfigTree } from '../syntax/tree.ts'
 
 /** kube-proxy and NodeLocal DNSCache put addresses of Services there, Docker and libvirt the same address on each machine. */
@@ -26,23 +27,24 @@ const Family = z.object({ routerId: z.string() })
 export function routerIdsInUse(
   stored: ConfigTree,
   summary: string,
-  interfaces: NodeJS.Dict<readonly Pick<NetworkInterfaceInfo, 'address'>[]> = networkInterfaces(),
+  machine: Machine = readMachine(),
 ): ReadonlyMap<string, RouterIdInUse> {
-  const inUse = (id: string, isWritten: boolean): RouterIdInUse => {
-    const found = Object.entries(interfaces).filter(([, all]) =>
-      all?.some(({ address }) => address === id),
-    )
-    return { id, isWritten, interface: found[0]?.[0] }
+  const inUse = (vrf: string, id: string, isWritten: boolean): RouterIdInUse => {
+    const names = interfacesWith(id, machine)
+    // FRR chooses an address in the VRF of the router. Ferrule writes the node's address for all VRFs.
+    const inVrf = names.find((name) => machine.vrfOf(name) === (vrf || DEFAULT_VRF))
+    return { id, isWritten, interface: inVrf ?? names[0] }
   }
   const ids = new Map<string, RouterIdInUse>()
-  for (const [vrf, families] of Object.entries(Summary.parse(JSON.parse(summary)))) {
+  for (const [name, families] of Object.entries(Summary.parse(JSON.parse(summary)))) {
     const family = Object.values(families).find((entry) => Family.safeParse(entry).success)
-    if (family) ids.set(vrf === 'default' ? '' : vrf, inUse(Family.parse(family).routerId, false))
+    const vrf = name === DEFAULT_VRF ? '' : name
+    if (family) ids.set(vrf, inUse(vrf, Family.parse(family).routerId, false))
   }
   for (const { opener, lines } of stored.contexts.values()) {
     const [, vrf = ''] = /^router bgp \d+(?: vrf (\S+))?$/.exec(opener) ?? []
     const id = lines.get('bgp router-id')?.split(' ')[2]
-    if (id) ids.set(vrf, inUse(id, true))
+    if (id) ids.set(vrf, inUse(vrf, id, true))
   }
   return ids
 }

@@ -1,13 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { machine } from '../../../test/support/machine.ts'
 import { lostNextHop } from './next-hops.ts'
-
-const eth0 = (...addresses: string[]) => ({
-  eth0: addresses.map((address) => ({
-    address,
-    family: address.includes(':') ? ('IPv6' as const) : ('IPv4' as const),
-  })),
-})
 
 for (const [what, hostLocal, sent, addresses, expected] of [
   ['still there', '192.0.2.11', '2001:db8::11', ['192.0.2.11', '2001:db8::11'], undefined],
@@ -20,6 +14,17 @@ for (const [what, hostLocal, sent, addresses, expected] of [
   test(`the next hop is ${what}`, () => {
     const field = hostLocal.includes(':') ? 'nexthop' : 'nexthopGlobal'
     const text = JSON.stringify({ peer: { hostLocal, [field]: sent } })
-    assert.equal(lostNextHop(text, 'peer', eth0(...addresses))?.nextHop, expected)
+    const place = { vrf: 'default', peer: 'peer' }
+    assert.equal(lostNextHop(text, place, machine({ eth0: addresses }))?.nextHop, expected)
   })
 }
+
+test('the next hop belongs to the interface in the VRF of the session', () => {
+  const node = machine({
+    'eth1@red': ['10.1.0.1', 'fd00:1::1'],
+    'eth2@blue': ['10.1.0.1', 'fd00:2::1'],
+  })
+  const text = JSON.stringify({ peer: { hostLocal: '10.1.0.1', nexthopGlobal: 'fd00:2::1' } })
+  assert.equal(lostNextHop(text, { vrf: 'blue', peer: 'peer' }, node), undefined)
+  assert.deepEqual(lostNextHop(text, { vrf: 'red', peer: 'peer' }, node)?.offered, ['fd00:1::1'])
+})

@@ -1,21 +1,19 @@
 // Restarts a session whose routes lead to an address that the node no longer has. FRR chooses the next hop for the other
 // IP family when a session opens, and keeps it when the node's address changes. That family would stay a black hole.
-import type { NetworkInterfaceInfo } from 'node:os'
 import * as z from 'zod'
 import { watchInterfaces } from '../../net/interfaces.ts'
+import { addressesByInterface, DEFAULT_VRF, type Machine } from '../../net/machine.ts'
 import type { Log } from '../../program/log.ts'
 import { DaemonLink } from '../daemons/daemon-links.ts'
 import { bgpIn } from './agreements.ts'
 import { readSessions } from './parse.ts'
 import { endSession } from './session-restart.ts'
-import { placeKey } from './sessions.ts'
+import { placeKey, type SessionPlace } from './sessions.ts'
 
 /** An address must last this long: the kernel may still be checking it. */
 const EVERY_MS = 2_000
 /** The next session waits at most this long until the last one is up again. */
 const BACK_MS = 30_000
-
-type Interfaces = NodeJS.Dict<readonly Pick<NetworkInterfaceInfo, 'address' | 'family'>[]>
 
 const Neighbor = z.object({
   hostLocal: z.string().default(''),
@@ -34,8 +32,8 @@ export interface LostNextHop {
 /** Reads `show bgp neighbors PEER json`. Undefined when the next hop is right, or the node has none to offer. */
 export function lostNextHop(
   text: string,
-  peer: string,
-  interfaces: Interfaces,
+  { vrf, peer }: SessionPlace,
+  machine: Machine,
 ): LostNextHop | undefined {
   const { data } = Neighbor.safeParse(JSON.parse(text)[peer])
   if (!data) return undefined
@@ -45,12 +43,12 @@ export function lostNextHop(
   const [family, nextHop] = hostLocal.includes(':')
     ? ([4, nexthop] as const)
     : ([6, nexthopGlobal] as const)
-  const link = Object.values(interfaces).find((all) =>
-    all?.some(({ address }) => address === hostLocal),
-  )
-  const offered = (link ?? [])
-    .filter((address) => address.family === `IPv${family}` && !NEVER_SENT.test(address.address))
-    .map(({ address }) => address)
+  const offered = [...addressesByInterface(machine)]
+    .filter(
+      ([name, all]) => all.includes(hostLocal) && (machine.vrfOf(name) ?? DEFAULT_VRF) === vrf,
+    )
+    .flatMap(([, all]) => all)
+    .filter((address) => address.includes(':') === (family === 6) && !NEVER_SENT.test(address))
   if (offered.length === 0 || offered.includes(nextHop)) return undefined
   return { family, nextHop, offered }
 }
@@ -73,9 +71,9 @@ export class NextHops implements AsyncDisposable {
   constructor({ runDir, log }: { readonly runDir: string; readonly log: Log }) {
     this.#bgpd = new DaemonLink({ runDir, daemon: 'bgpd', onLost: () => {} })
     this.#log = log
-    const onRead = (interfaces: Interfaces) => {
+    const onRead = (machine: Machine) => {
       // Without an answer of FRR the next look tries again.
-      this.#look ??= this.#lookOnce(interfaces)
+      this.#look ??= this.#lookOnce(machine)
         .catch(() => {})
         .finally(() => {
           this.#look = undefined
@@ -90,11 +88,9 @@ export class NextHops implements AsyncDisposable {
     await this.#look
   }
 
-  async #lookOnce(interfaces: Interfaces): Promise<void> {
+  async #lookOnce(machine: Machine): Promise<void> {
     // A node of Kubernetes gets a new interface for each Pod, mostly with a link-local address only.
-    const all = Object.values(interfaces).flatMap((list) =>
-      (list ?? []).map((info) => info.address),
-    )
+    const all = [...addressesByInterface(machine).values()].flat()
     const addresses = all.filter((address) => !NEVER_SENT.test(address)).join()
     const isNew = addresses !== this.#addresses
     this.#addresses = addresses
@@ -108,7 +104,7 @@ export class NextHops implements AsyncDisposable {
       const { peer, vrf, sent, isUp } = session
       if (!isUp) continue
       const text = await this.#bgpd.show(`show ${bgpIn(session)} neighbors ${peer} json`)
-      const lost = lostNextHop(text, peer, interfaces)
+      const lost = lostNextHop(text, session, machine)
       const key = placeKey(session)
       const cause = JSON.stringify([key, lost])
       if (!lost || sent[lost.family] === 0 || this.#restarted.has(cause)) continue

@@ -98,6 +98,7 @@ const Neighbor = z.object({
   connectionsEstablished: count,
   externalBgpNbrMaxHopsAway: count,
   hostLocal: z.string().optional(),
+  updateSource: z.string().optional(),
   nexthopGlobal: z.string().optional(),
   messageStats: z
     .object({
@@ -139,6 +140,7 @@ function countersOf(place: SessionPlace, row: CountedNeighbor): SessionCounters 
     ...place,
     isUp: row.bgpState === UP,
     localAddress: row.hostLocal,
+    source: row.updateSource,
     carriesIpv6: 'ipv6Unicast' in families,
     isEndedForIpv6: cause === CAUSES.noIpv6,
     lastReset: [resetOf(row), cause].filter(Boolean).join('; '),

@@ -3,6 +3,7 @@
 import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import type { Peer } from '../../config/config.ts'
 import type { Family } from '../../net/address.ts'
+import { DEFAULT_VRF } from '../../net/machine.ts'
 import { countsOf } from '../../render/classes.ts'
 import type { BgpRouter, FrrModel } from '../../render/model.ts'
 import type { BgpNeighbor } from '../../render/neighbor.ts'
@@ -87,6 +88,8 @@ export interface SessionCounters extends SessionPlace {
   readonly totalReceived: number
   /** The node's address in the last connection, as long as FRR knows it. */
   readonly localAddress?: string | undefined
+  /** The address or interface of `update-source`. */
+  readonly source?: string | undefined
   readonly carriesIpv6?: boolean
   /** FRR ended the last attempt, because it found no IPv6 address for the next hop. */
   readonly isEndedForIpv6?: boolean
@@ -98,7 +101,7 @@ export interface SessionCounters extends SessionPlace {
 
 /** Why and when a session went down last. */
 export interface SessionFall {
-  /** In FRR's words. */
+  /** In FRR's words, unless the node lacks something that the session needs. */
   readonly because: string
   /** Milliseconds since 1970. If the session was never up, the time when FRR got the neighbor. */
   readonly at?: number | undefined
@@ -138,6 +141,8 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   /** Numbers of prefixes that FRR sent, and that it should send. */
   readonly sent: BgpSession['sent']
   readonly wanted: BgpSession['sent']
+  /** The session is down, and the node lacks its VRF, interface or source address: a sentence that says so. */
+  readonly lack?: string
   /** Undefined when the peer has no BFD profile. */
   readonly bfd?: { readonly profile: string; readonly status: string }
 }
@@ -151,7 +156,6 @@ export interface ObservedSessions {
   readonly bfd: readonly BfdSession[]
 }
 
-const DEFAULT_VRF = 'default'
 const UNKNOWN = 'Unknown'
 
 /** The late settings of a session. Undefined when there may be more than the speaker knows. */

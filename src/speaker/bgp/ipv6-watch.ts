@@ -1,23 +1,25 @@
 // Finds the sessions that cannot carry IPv6, because their interface has no IPv6 address. A session counts only after FRR has
 // ended it for this reason, so one that works stays as it is. It stops counting when the interface gets an address.
-import { networkInterfaces } from 'node:os'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { placeKey, type SessionCounters } from '../../frr/sessions/sessions.ts'
-import { type MachineInterfaces, watchInterfaces } from '../../net/interfaces.ts'
+import { isLoopback } from '../../net/address.ts'
+import { readMachine, watchInterfaces } from '../../net/interfaces.ts'
+import { addressesByInterface, DEFAULT_VRF, type Machine } from '../../net/machine.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { SessionMonitor } from './session-monitor.ts'
 
 /** A new address must last this long: the kernel may still be checking it. */
 const EVERY_MS = 2_000
 
-/** The IPv4 addresses of the interfaces that have no IPv6 address. */
-export function addressesWithoutIpv6(interfaces: MachineInterfaces): Set<string> {
-  // An address with a label is listed as `eth0:label`.
-  const links = Map.groupBy(Object.entries(interfaces), ([name]) => name.split(':')[0])
-  const found = [...links.values()].flatMap((entries) => {
-    const all = entries.flatMap(([, list = []]) => list.map(({ address }) => address))
-    const usable = all.filter((address) => !/^(::1$|127\.)/.test(address))
-    return usable.some((address) => address.includes(':')) ? [] : usable
+const addressKey = (vrf: string, address: string): string => `${vrf} ${address}`
+
+/** The `addressKey` of each IPv4 address of the interfaces that have no IPv6 address. */
+export function addressesWithoutIpv6(machine: Machine): Set<string> {
+  const found = [...addressesByInterface(machine)].flatMap(([name, all]) => {
+    const usable = all.filter((address) => !isLoopback(address))
+    if (usable.some((address) => address.includes(':'))) return []
+    const vrf = machine.vrfOf(name) ?? DEFAULT_VRF
+    return usable.map((address) => addressKey(vrf, address))
   })
   return new Set(found)
 }
@@ -25,7 +27,7 @@ export function addressesWithoutIpv6(interfaces: MachineInterfaces): Set<string>
 export class Ipv6Watch {
   readonly #monitor: Pick<SessionMonitor, 'sessions' | 'counters'>
   readonly #wake: () => void
-  /** `placeKey` of a session → the node's address in it. */
+  /** `placeKey` of a session → `addressKey` of the node's address in it. */
   readonly #addresses = new Map<string, string>()
   #lacking: ReadonlySet<string> = new Set()
   #keys: ReadonlySet<string> | undefined
@@ -43,7 +45,7 @@ export class Ipv6Watch {
       config.frrConfigurations.length > 0 ||
       config.peers.some((peer) => peer.dualStackAddressFamily)
     if (isNeeded && !this.#keys) {
-      this.#lacking = addressesWithoutIpv6(networkInterfaces())
+      this.#lacking = addressesWithoutIpv6(readMachine())
       // The last speaker may have left IPv6 out. Adding it would end the session.
       await this.#add(({ carriesIpv6 }) => !carriesIpv6)
     }
@@ -56,9 +58,9 @@ export class Ipv6Watch {
     this.#watch?.[Symbol.dispose]()
   }
 
-  readonly #look = (interfaces: MachineInterfaces): void => {
+  readonly #look = (machine: Machine): void => {
     const before = this.#lacking
-    this.#lacking = addressesWithoutIpv6(interfaces)
+    this.#lacking = addressesWithoutIpv6(machine)
     for (const [key, address] of this.#addresses) {
       if (this.#lacking.has(address) || before.has(address)) continue
       this.#addresses.delete(key)
@@ -72,9 +74,9 @@ export class Ipv6Watch {
   async #add(isMeant: (session: SessionCounters) => boolean | undefined): Promise<void> {
     if (this.#lacking.size === 0) return
     for (const session of (await this.#monitor.counters()).sessions) {
-      const { localAddress = '' } = session
-      if (!this.#lacking.has(localAddress) || !isMeant(session)) continue
-      this.#addresses.set(placeKey(session), localAddress)
+      const address = addressKey(session.vrf, session.localAddress ?? '')
+      if (!this.#lacking.has(address) || !isMeant(session)) continue
+      this.#addresses.set(placeKey(session), address)
       this.#wake()
     }
   }

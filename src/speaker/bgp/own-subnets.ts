@@ -1,12 +1,13 @@
-// The subnets of this node's interfaces. A route that a neighbor announces must not take their traffic away.
-import { networkInterfaces } from 'node:os'
+// The subnets of this node's interfaces. A route that a neighbor announces must not take their traffic away. Those of all
+// VRFs count for each neighbor, because `imports` and raw text can take a route into another VRF.
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { widthOf } from '../../net/address.ts'
-import { type MachineInterfaces, watchInterfaces } from '../../net/interfaces.ts'
+import { readMachine, watchInterfaces } from '../../net/interfaces.ts'
+import type { Machine } from '../../net/machine.ts'
 import { type Prefix, parseCidr } from '../../net/prefix.ts'
 
 /** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
-export function ownSubnets(interfaces: MachineInterfaces): readonly Prefix[] {
+export function ownSubnets(interfaces: Machine['interfaces']): readonly Prefix[] {
   const found = new Map<string, Prefix>()
   for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
     const subnet = internal || !cidr ? undefined : parseCidr(cidr)
@@ -35,11 +36,11 @@ export class SubnetWatch {
       return NONE
     }
     if (this.#watch) return this.#subnets
-    this.#take(networkInterfaces())
+    this.#take(readMachine())
     const changed = this.#changed
     if (changed) {
-      const onRead = (interfaces: MachineInterfaces) => {
-        if (this.#take(interfaces)) changed()
+      const onRead = (machine: Machine) => {
+        if (this.#take(machine)) changed()
       }
       this.#watch = watchInterfaces({ everyMs: LOOK_EVERY_MS, onRead })
     }
@@ -52,7 +53,7 @@ export class SubnetWatch {
   }
 
   /** Returns whether the subnets have changed. */
-  #take(interfaces: MachineInterfaces): boolean {
+  #take({ interfaces }: Machine): boolean {
     const before = this.#subnets
     this.#subnets = keepIdentity(before, ownSubnets(interfaces))
     return this.#subnets !== before

@@ -2,10 +2,11 @@
 // Log, status page, status objects and metrics all read the sessions here. FRR is observed only while the plan
 // has a session: a node that announces on layer 2 alone may have no FRR.
 
+import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { LateSetting } from '../../frr/diff/resets.ts'
+import type { SessionNeeds } from '../../frr/sessions/lacks.ts'
 import {
   addLateSettings,
-  type LateSettings,
   lateSettingsOf,
   NO_LATE_SETTINGS,
 } from '../../frr/sessions/late-settings.ts'
@@ -14,10 +15,13 @@ import {
   type PeerSession,
   peerSessions,
   placeKey,
+  placeOfPeer,
   type SentPrefixes,
   type SessionFall,
 } from '../../frr/sessions/sessions.ts'
 import type { FrrModel } from '../../render/model.ts'
+import { updateSourceOf } from '../../render/neighbor.ts'
+import type { LackWatch } from './lack-watch.ts'
 
 /** The part of `Observer` that the speaker uses. */
 export interface ObserverEdge {
@@ -37,25 +41,27 @@ export interface ObserverEdge {
 
 export class SessionMonitor {
   readonly #observer: ObserverEdge | undefined
+  readonly #lacks: LackWatch | undefined
   readonly #resets: SessionResets
   #frr: FrrModel | undefined
-  #known:
-    | { readonly frr: FrrModel; readonly observed: Observed; readonly late: LateSettings }
-    | undefined
+  /** The inputs of `#sessions`. */
+  #known: object | undefined
   #late = NO_LATE_SETTINGS
   readonly #startedAt = performance.now()
   #sessions: readonly PeerSession[] = []
   /** The digest at the last report, see `#digest`. */
   #reported = ''
 
-  constructor(observer: ObserverEdge | undefined) {
+  constructor(observer: ObserverEdge | undefined, lacks?: LackWatch) {
     this.#observer = observer
+    this.#lacks = lacks
     this.#resets = new SessionResets(() => this.counters())
   }
 
   /** Calls back when a session changed in a way that users can see, and when FRR has said why one went down. */
   onChange(listener: () => void): void {
     this.#resets.onChange(listener)
+    this.#lacks?.onChange(listener)
     this.#observer?.on('change', () => {
       const digest = this.#digest()
       if (digest === this.#reported) return
@@ -81,15 +87,20 @@ export class SessionMonitor {
     if (!frr) return []
     const observed = this.#observer?.observed ?? NOTHING_OBSERVED
     const late = this.#late
-    const isSame = this.#known?.frr === frr && this.#known.observed === observed
-    if (isSame && this.#known?.late === late) return this.#sessions
-    this.#known = { frr, observed, late }
-    this.#sessions = peerSessions(frr, observed, (session) => {
+    const known = { frr, observed, late, lacks: this.#lacks?.found }
+    if (hasSameFields(this.#known, known)) return this.#sessions
+    this.#known = known
+    const sessions = peerSessions(frr, observed, (session) => {
       const taken = lateSettingsOf(late, session)
       // Another speaker may have changed settings of an older session.
       return (session.startedAt ?? 0) > this.#startedAt || taken.length > 0 ? taken : undefined
     })
-    this.#resets.follow(this.#sessions)
+    this.#sessions = sessions.map((session) => {
+      const lack = !session.isUp && known.lacks?.get(placeKey(session))
+      return lack ? { ...session, lack } : session
+    })
+    this.#resets.follow(sessions)
+    this.#lacks?.follow(needsOfDown(frr, sessions))
     return this.#sessions
   }
 
@@ -126,12 +137,18 @@ export class SessionMonitor {
     return (await this.#observer?.counters()) ?? { sessions: [], bfd: [] }
   }
 
-  /** Why sessions went down, by place, as far as FRR has answered. */
+  /** Why sessions went down, by place, as far as FRR has answered. A lack of the node replaces FRR's words. */
   resets(): ReadonlyMap<string, SessionFall> {
-    return this.#resets.known(this.sessions())
+    const sessions = this.sessions()
+    const resets = new Map(this.#resets.known(sessions))
+    for (const session of sessions) {
+      const key = placeKey(session)
+      if (session.lack) resets.set(key, { ...resets.get(key), because: session.lack })
+    }
+    return resets
   }
 
-  /** The same, after FRR has answered for every session that went down until now. */
+  /** FRR's own words, after it has answered for every session that went down until now. */
   latestResets(): Promise<ReadonlyMap<string, SessionFall>> {
     return this.#resets.latest(this.sessions())
   }
@@ -141,6 +158,14 @@ export class SessionMonitor {
     const sessions = this.sessions().map(digestOf)
     return JSON.stringify([this.#observer?.hasPolled, ...this.silent().keys(), ...sessions])
   }
+}
+
+function needsOfDown({ routers }: FrrModel, sessions: readonly PeerSession[]): SessionNeeds[] {
+  const up = new Set(sessions.filter(({ isUp }) => isUp).map(placeKey))
+  return routers
+    .flatMap(({ neighbors }) => neighbors)
+    .map(({ peer }) => ({ ...placeOfPeer(peer), source: updateSourceOf(peer) }))
+    .filter((needs) => !up.has(placeKey(needs)))
 }
 
 function digestOf(session: PeerSession) {

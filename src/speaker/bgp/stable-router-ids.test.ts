@@ -2,17 +2,20 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import { pino } from 'pino'
 import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import { machine } from '../../../test/support/machine.ts'
 import { routerIdsInUse } from '../../frr/apply/router-ids.ts'
 import { parseTree } from '../../frr/syntax/tree.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { StableRouterIds } from './stable-router-ids.ts'
 
 const OWN = '192.0.2.11'
-const INTERFACES = {
-  eth0: [{ address: OWN }],
-  storage0: [{ address: '203.0.113.5' }],
-  'kube-ipvs0': [{ address: '203.0.113.250' }],
-}
+const INTERFACES = machine({
+  eth0: [OWN],
+  storage0: ['203.0.113.5'],
+  'kube-ipvs0': ['203.0.113.250'],
+  'eth1@red': ['172.17.0.1'],
+  docker0: ['172.17.0.1'],
+})
 
 const modelOf = (addresses: readonly string[], fields = {}) => {
   const status = { addresses: addresses.map((address) => ({ type: 'InternalIP', address })) }
@@ -39,6 +42,7 @@ for (const [what, addresses, inUse, expected] of [
   ['a new node gets its own address', [OWN], {}, OWN],
   ['FRR chose another address of the node', [OWN], { running: '203.0.113.5' }, '203.0.113.5'],
   ['FRR chose an address of kube-proxy', [OWN], { running: '203.0.113.250' }, OWN],
+  ['FRR chose an address of Docker that a VRF has, too', [OWN], { running: '172.17.0.1' }, OWN],
   ['the node has lost the address', [OWN], { running: '192.0.2.99' }, OWN],
   ['bgpd has not read frr.conf yet', [OWN], { running: OWN, stored: '203.0.113.5' }, '203.0.113.5'],
   ['the status of the node has another address now', ['192.0.2.12'], { stored: OWN }, OWN],

@@ -104,7 +104,7 @@ export class ReportLoop {
     // While FRR is away, it is unknown what it will reject.
     if (isTaken || rejected.length > 0) this.#nodeStates.report(world, { rejected, change, bytes })
     const { unplanned } = this.#sessions
-    this.#reportSessions(bgp, reportsEachService)
+    this.#reportSessions(world, bgp, reportsEachService)
     const isSame = hasSameFields(before, states) && unplanned === this.#sessions.unplanned
     if (!isSame) this.#reportPlan(world, bgp, layer2)
   }
@@ -129,8 +129,8 @@ export class ReportLoop {
       this.#news.reportBgpAssignments(plan, state, { announcedBefore, reportsEachService })
   }
 
-  #reportSessions({ plan, isTaken }: BgpState, reportsEachService: boolean): void {
-    const bgpStatuses = this.#sessions.report(plan, { isTaken, reportsEachService })
+  #reportSessions(world: World, { plan, isTaken }: BgpState, reportsEachService: boolean): void {
+    const bgpStatuses = this.#sessions.report(plan, world, { isTaken, reportsEachService })
     if (!bgpStatuses) return
     const { node, source } = this.#options
     const objects = this.#bgpStatuses.of({ node, bgpStatuses })

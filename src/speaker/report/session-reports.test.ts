@@ -6,6 +6,7 @@ import { parse } from 'yaml'
 import {
   bgpAd,
   build,
+  NAMESPACE,
   node,
   peer,
   pool,
@@ -15,9 +16,12 @@ import {
 } from '../../../test/support/build.ts'
 import { eventually } from '../../../test/support/eventually.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
+import { machine } from '../../../test/support/machine.ts'
 import { FakeObserver, startSpeaker } from '../../../test/support/start-speaker.ts'
 import type { BgpSession, SessionCounters } from '../../frr/sessions/sessions.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
+import type { InterfaceWatchOptions } from '../../net/interfaces.ts'
+import { LackWatch } from '../bgp/lack-watch.ts'
 
 const AT = '10.0.0.1'
 const place = { vrf: 'default', peer: AT }
@@ -106,7 +110,7 @@ test('an event names the BGPPeer with its uid, so that kubectl describe shows it
   const expected: ObjectEvent['involved'] = {
     apiVersion: 'metallb.io/v1beta2',
     kind: 'BGPPeer',
-    namespace: 'm',
+    namespace: NAMESPACE,
     name: 'tor',
     uid: 'tor-uid',
   }
@@ -221,3 +225,51 @@ test('each session has a BGPSessionState, which is deleted with the session', as
   await component.finish()
   assert.deepEqual(states(), [])
 })
+
+const routers = [{ asn: 64500, vrf: 'green', neighbors: [{ asn: 64501, address: AT }] }]
+for (const [object, session] of [
+  [tor({ vrf: 'green' }), 'tor'],
+  [
+    build('FRRConfiguration', 'tor', { spec: { bgp: { routers } } }, { uid: 'tor-uid' }),
+    `tor/${AT}`,
+  ],
+] as const) {
+  test(`log, event and statuses say once that the node lacks the VRF of a ${object.kind}`, async () => {
+    using files = temporaryFolder()
+    let watch: InterfaceWatchOptions | undefined
+    const lacks = new LackWatch((options) => {
+      watch = options
+      return { [Symbol.dispose]: () => (watch = undefined) }
+    })
+    const observer = new FakeObserver()
+    const speaker = startSpeaker(files.dir, { observer, lacks })
+    const { component } = speaker
+    observer.see({ sessions: [{ ...down, vrf: 'green', established: 0, dropped: 0 }] })
+    await component.pass(given(object))
+    speaker.newEvents()
+    for (let look = 0; look < 2; look++) {
+      watch?.onRead(machine({}))
+      await component.pass(given(object))
+    }
+    const lack = 'this node has no VRF green'
+    assert.equal(component.status().resets?.get(`green ${AT}`)?.because, lack)
+    await eventually(() => {
+      const dir = files.path('.status/BGPSessionState/m')
+      assert.equal(
+        parse(readFileSync(`${dir}/${readdirSync(dir)[0]}`, 'utf8')).status.lastReset,
+        lack,
+      )
+    })
+    observer.see({ sessions: [{ ...up, vrf: 'green' }] })
+    assert.equal(watch, undefined, 'the watch ends when all sessions are up')
+    await component.finish()
+    assert.equal(speaker.sessionLog()[1], `sessionFault ${session} ${AT}:179 ${lack}`)
+    assert.deepEqual(
+      speaker.newEvents().filter((event) => event.startsWith('sessionFault')),
+      [
+        `sessionFault tor: BGP session of node "n1" with ${AT}:179 in VRF "green" cannot start: ${lack}`,
+      ],
+    )
+    assert.partialDeepStrictEqual(speaker.involved().at(-1), { kind: object.kind, uid: 'tor-uid' })
+  })
+}

@@ -1,6 +1,7 @@
 // The report loop's part for the sessions of this node: news of each transition, one BGPSessionState for each session, and
 // the peers that received each Service.
 import { keepIdentity } from '../../config/incremental/same.ts'
+import type { HomeNamespaces } from '../../config/objects.ts'
 import type { PeerSession, SentPrefixes } from '../../frr/sessions/sessions.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
@@ -43,7 +44,7 @@ export class SessionReports {
     this.#wake = wake
     sessions.onChange(wake)
     const latestResets = () => sessions.latestResets()
-    this.#news = new SessionNews({ node, namespace, log, record, latestResets })
+    this.#news = new SessionNews({ node, log, record, latestResets })
     this.#states = new SessionStates(namespace)
   }
 
@@ -59,6 +60,7 @@ export class SessionReports {
    */
   report(
     plan: BgpPlan,
+    namespaces: HomeNamespaces,
     {
       isTaken,
       reportsEachService,
@@ -66,7 +68,7 @@ export class SessionReports {
   ): BgpPlan['bgpStatuses'] | undefined {
     const { sessions } = this.#options
     if (this.#isStopped) return undefined
-    this.#reportChanges(plan)
+    this.#reportChanges(plan, namespaces)
     const statesAt = sessions.hasPolled ? this.#writeStates(plan) : undefined
     const now = performance.now()
     const bgpStatuses = reportsEachService ? plan.bgpStatuses : []
@@ -102,7 +104,7 @@ export class SessionReports {
     return this.#news.finish()
   }
 
-  #reportChanges(plan: BgpPlan): void {
+  #reportChanges(plan: BgpPlan, namespaces: HomeNamespaces): void {
     const { sessions } = this.#options
     // Only the newer plan says why a peer has gone, and its report comes next.
     if (!sessions.isFollowing(plan.frr)) return
@@ -111,9 +113,9 @@ export class SessionReports {
     this.#seen = now
     if (changes.length === 0) return
     const neighbors = plan.frr.routers.flatMap((router) => router.neighbors)
-    const uids = new Map(neighbors.map(({ peer }) => [peer.name, peer.uid]))
+    const peers = new Map(neighbors.map(({ peer }) => [peer.name, peer]))
     const silence = sessions.silent().get('bgpd')
-    this.#news.report(changes, { uids, silence })
+    this.#news.report(changes, { peers, namespaces, silence })
   }
 
   /** Returns the time of the next report if nothing happens before. */

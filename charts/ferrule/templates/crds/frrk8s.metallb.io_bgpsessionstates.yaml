@@ -84,8 +84,8 @@ spec:
                   type: string
                   format: date-time
                 lastReset:
-                  description: Why the session is down, in FRR's words. Absent while it is up. frr-k8s does not write this
-                    field.
+                  description: "Why the session is down: FRR's words, or the VRF, interface or source address that the node
+                    lacks. Absent while it is up. frr-k8s does not write this field."
                   type: string
       subresources:
         status: {}

@@ -1,0 +1,33 @@
+// Pure. The addresses and VRFs of a machine's interfaces. interfaces.ts reads them.
+
+/** FRR's name for the main routing table. */
+export const DEFAULT_VRF = 'default'
+
+interface InterfaceAddress {
+  readonly address: string
+  readonly cidr?: string | null
+  /** True on a loopback interface. */
+  readonly internal?: boolean
+}
+
+/** Interfaces in different VRFs may have the same address. */
+export interface Machine {
+  /** Only those that work and have an address. An address with a label is listed as `eth0:label`. */
+  readonly interfaces: NodeJS.Dict<readonly InterfaceAddress[]>
+  /** The device of a VRF is in that VRF. Undefined when the machine has no such interface, or the process has no /sys. */
+  readonly vrfOf: (name: string) => string | undefined
+}
+
+/** By name of the interface, without labels. */
+export function addressesByInterface({ interfaces }: Machine): Map<string, string[]> {
+  const found = new Map<string, string[]>()
+  for (const [label, list = []] of Object.entries(interfaces)) {
+    const [name = ''] = label.split(':')
+    found.set(name, [...(found.get(name) ?? []), ...list.map(({ address }) => address)])
+  }
+  return found
+}
+
+/** The names of the interfaces with this address, in any VRF. */
+export const interfacesWith = (address: string, machine: Machine): string[] =>
+  [...addressesByInterface(machine)].flatMap(([name, all]) => (all.includes(address) ? name : []))
