@@ -133,6 +133,11 @@ for (const [who, expected] of [
       '  Node n1: another machine has its address; this node answers when that machine has stopped',
       '  Node n3: another node is elected',
     ])
+    assert.deepEqual(layer2Lines(`${fact}, so this node does not; it still answers on "eth1"`), [
+      'Layer 2: node n1 answers, on eth1',
+      `  Not on eth0, because ${who} has 192.0.2.1`,
+      '  Node n3: another node is elected',
+    ])
     assert.equal(layer2Lines(fact)[0], 'Layer 2: node n1 answers, on all its interfaces')
   })
 }

@@ -252,7 +252,7 @@ function namesOf(nodes: readonly { readonly node: string }[]): string {
 }
 
 function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
-  const { owner, isAssumed, nodes, answering = [], taken } = explanation
+  const { owner, isAssumed, nodes, answering = [], taken, partlyTaken = [] } = explanation
   const here = nodes.find(({ answers }) => answers)
   const others = nodes.filter(({ answers }) => !answers)
   const isByEarlierObjects = owner === undefined && answering.length > 0
@@ -267,6 +267,9 @@ function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
     : taken
       ? taken.flatMap((address) => hanging(`Layer 2: ${whyTaken(address)}`, 0))
       : [...hanging(`Layer 2: ${whoAnswers(here, owner)}`, 0), ...saidLines(explanation)]
+  for (const { address, interface: link, by } of partlyTaken) {
+    lines.push(...item(`Not on ${link}, because ${by} has ${address}`))
+  }
   for (const alike of Map.groupBy(others, ({ because }) => because).values()) {
     const { because, sentence = '' } = alike[0]!
     lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))

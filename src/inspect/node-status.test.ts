@@ -328,8 +328,16 @@ test('an address that another machine has is not answered from here', () => {
   }
   const { status, lines } = seen(`${conflict}, so this node does not`)
   assert.ok(lines.includes('Layer 2: 0 answered from here'), lines.join('\n'))
-  assert.ok(lines.includes('192.0.2.2  another machine  default/two'), lines.join('\n'))
+  assert.ok(lines.includes('192.0.2.2  another machine  eth0        default/two'), lines.join('\n'))
   assert.equal(status.wrong.filter((one) => one.includes('default/two')).length, 1)
+  // The machine is in one VLAN of several.
+  const partly = seen(`${conflict}, so this node does not; it still answers on "eth1, eth1.7"`)
+  const rows = partly.lines.filter((line) => line.startsWith('192.0.2.2'))
+  assert.deepEqual(rows, [
+    '192.0.2.2  this node        eth1 eth1.7  default/two',
+    '192.0.2.2  another machine  eth0         default/two',
+  ])
+  assert.equal(partly.status.services!.announced, status.services!.announced + 1)
   // This node defends the address.
   const defended = seen(conflict)
   assert.ok(defended.lines.includes('Layer 2: 1 answered from here'))

@@ -63,8 +63,9 @@ export interface Layer2Address {
   /** The node that answers for the address; absent if none does. */
   readonly owner?: string
   readonly isHere: boolean
-  /** The machine that has the address, so that this node does not answer for it. */
+  /** The machine that has the address, so that this node does not answer for it on the interfaces `takenOn`. */
   readonly takenBy?: string
+  readonly takenOn?: readonly string[]
   /** Empty: all interfaces. */
   readonly interfaces: readonly string[]
   readonly service: string
@@ -198,8 +199,20 @@ function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
     if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
     const owner = l2.announce ? node : l2.owner
     return addresses.map((address) => {
-      const takenBy = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
-      if (takenBy) return { address, service, isHere: false, takenBy, interfaces: [] }
+      const taker = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
+      if (taker) {
+        const { by: takenBy, takenOn, answersOn: interfaces } = taker
+        const isHere = interfaces.length > 0
+        return {
+          address,
+          service,
+          isHere,
+          takenBy,
+          takenOn,
+          interfaces,
+          ...(isHere && { owner: node }),
+        }
+      }
       return {
         address,
         service,

@@ -179,20 +179,29 @@ function layer2Lines({ layer2 }: NodeStatusReport, width: number): TerminalLine[
     { title: 'SERVICE' },
   ]
   // Addresses of this node come first, because the list may be cut.
-  const rows = [...here, ...layer2.filter(({ isHere }) => !isHere)].map(layer2Row)
+  const rows = [...here, ...layer2.filter(({ isHere }) => !isHere)].flatMap(layer2Rows)
   return section(`Layer 2: ${addresses} answered from here`, rows, (kept) =>
     fitTable(columns, kept, width),
   )
 }
 
-function layer2Row(layer2Address: Layer2Address): TableCell[] {
-  const { address, owner, isHere, takenBy, interfaces, service } = layer2Address
-  const by: TableCell = isHere
-    ? { text: 'this node', tone: 'good' }
-    : owner === undefined
-      ? { text: takenBy ?? 'nobody', tone: 'bad' }
-      : owner
-  return [address, by, isHere ? interfaces.join(' ') || 'all' : '', service]
+/** An address that another machine has on some interfaces gets two rows. */
+function layer2Rows(layer2Address: Layer2Address): TableCell[][] {
+  const { address, owner, isHere, takenBy, takenOn = [], interfaces, service } = layer2Address
+  const here = [
+    address,
+    { text: 'this node', tone: 'good' } as const,
+    interfaces.join(' ') || 'all',
+    service,
+  ]
+  const taken = [
+    address,
+    { text: takenBy ?? 'nobody', tone: 'bad' } as const,
+    takenOn.join(' '),
+    service,
+  ]
+  if (isHere) return takenBy ? [here, taken] : [here]
+  return [owner === undefined ? taken : [address, owner, '', service]]
 }
 
 function serviceLines({ services }: NodeStatusReport, width: number): TerminalLine[] {

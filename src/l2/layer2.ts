@@ -71,6 +71,8 @@ export interface L2Conflict {
   readonly isSpeaker?: boolean
   /** This node does not answer for the address, because the other machine does. */
   readonly isSilent?: boolean
+  /** With `isSilent`: other interfaces on which this node still answers clients of the address. Absent without any. */
+  readonly answersOn?: readonly string[]
 }
 
 /** Numbers of frames for one address since this node began to answer for it. */

@@ -7,7 +7,7 @@ import { eventually } from '../../test/support/eventually.ts'
 import { address } from '../net/address.ts'
 import { openLog } from '../program/log.ts'
 import type { L2Conflict, Layer2 } from './layer2.ts'
-import { CurrentConflicts, type L2Options, openL2 } from './responder.ts'
+import { CurrentConflicts, type L2Options, openL2, withinSubnet } from './responder.ts'
 
 const VIP = { address: address('10.0.0.1'), interfaces: [] }
 
@@ -266,3 +266,31 @@ test('of many conflicts the latest are listed', () => {
   assert.equal(conflicts.list().length, 256)
   assert.equal(conflicts.list().at(-1)?.address, '10.0.3.231')
 })
+
+for (const [where, link, subnets, answersOn] of [
+  ['outside the subnet', 'eth0', ['192.0.2.0/24'], ['eth1', 'eth2']],
+  ['in the subnet', 'eth3', [], undefined],
+  ['in one of two LANs with the subnet', 'eth3', ['192.0.2.0/24'], ['eth1']],
+] as const) {
+  test(`interfaces that still serve clients, when another machine is ${where}`, () => {
+    const lans = [['2001:db8::/64'], subnets, ['10.0.0.0/8'], ['192.0.2.0/24']]
+    const links = lans.map((subnets, index) => {
+      return {
+        name: `eth${index}`,
+        index,
+        mac: '',
+        arp: true,
+        ndp: true,
+        lan: { tag: '0', subnets },
+      }
+    })
+    const conflict = {
+      address: '192.0.2.1',
+      interface: link,
+      mac: '',
+      at: 0,
+      answersOn: ['eth1', 'eth2'],
+    }
+    assert.deepEqual(withinSubnet(conflict, links).answersOn, answersOn)
+  })
+}

@@ -2,6 +2,8 @@
 // needs. Nothing is started or loaded before the first address, so that a node that speaks only BGP
 // does not load koffi.
 import { EventEmitter } from 'node:events'
+import { address } from '../net/address.ts'
+import { contains, prefix } from '../net/prefix.ts'
 import type { Log } from '../program/log.ts'
 import { FrameCounters } from './counters.ts'
 import { whyNoLayer2 } from './kernel/machine.ts'
@@ -257,7 +259,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
 
   #addConflict(seen: L2Conflict): void {
     const ip = neighborAddressOf(seen.mac, seen.address)
-    const conflict = { ...seen, ...(ip !== undefined && { ip }) }
+    const conflict = { ...withinSubnet(seen, this.#links), ...(ip !== undefined && { ip }) }
     this.#conflicts.put(conflict)
     this.#options.log.warn(
       { ...fieldsOf(conflict), event: 'conflict' },
@@ -303,17 +305,36 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   }
 }
 
-const fieldsOf = ({ address, interface: link, mac, ip }: L2Conflict) => ({
+/**
+ * If the other machine is in the subnet of the address, so are the clients. Then answers in other subnets help nobody,
+ * and `answersOn` leaves those interfaces out.
+ */
+export function withinSubnet(conflict: L2Conflict, links: readonly L2Link[]): L2Conflict {
+  const hasSubnet = (name: string) =>
+    links
+      .find((link) => link.name === name)
+      ?.lan?.subnets.some((subnet) => contains(prefix(subnet), address(conflict.address)))
+  if (!hasSubnet(conflict.interface)) return conflict
+  const { answersOn = [], ...rest } = conflict
+  const left = answersOn.filter(hasSubnet)
+  return left.length > 0 ? { ...rest, answersOn: left } : rest
+}
+
+const fieldsOf = ({ address, interface: link, mac, ip, answersOn }: L2Conflict) => ({
   op: 'layer2',
   ip: address,
   interface: link,
   mac,
   ...(ip !== undefined && { machine: ip }),
+  ...(answersOn && { answersOn }),
 })
 
-function conflictMessageOf({ isSpeaker, isSilent }: L2Conflict): string {
+function conflictMessageOf({ isSpeaker, isSilent, answersOn }: L2Conflict): string {
   if (isSpeaker) {
     return 'another speaker answers for an address that this node owns, too: the gossip between them is blocked'
+  }
+  if (answersOn) {
+    return 'another machine has an address that this node owns, so this node answers for it only on other interfaces'
   }
   return isSilent
     ? 'another machine has an address that this node owns, so this node does not answer for it'

@@ -7,6 +7,7 @@ import {
   serviceConflicts,
   takenAddressesIn,
   takerOf,
+  withoutTaken,
 } from './address-conflicts.ts'
 
 const l2 = { announce: true, pool: 'p', addresses: [address('192.0.2.1')], interfaces: [] } as const
@@ -34,6 +35,11 @@ for (const [what, changes, expected] of [
     'a machine that had the address first',
     { isSilent: true, ip: '10.0.0.9' },
     `another machine (02:00:00:00:00:02, 10.0.0.9) ${FACT}, so this node does not`,
+  ],
+  [
+    'a machine in one VLAN of several',
+    { isSilent: true, answersOn: ['eth1', 'eth1.7'] },
+    `another machine (02:00:00:00:00:02) ${FACT}, so this node does not; it still answers on "eth1, eth1.7"`,
   ],
   [
     'the speaker of another node',
@@ -65,7 +71,15 @@ for (const [who, changes, by] of [
     const takers = [[], ['eth0'], ['eth0', 'eth1']].map((links) =>
       takerOf('192.0.2.1', links, [taken]),
     )
-    assert.deepEqual(takers, [by, by, undefined])
+    const taker = (...answersOn: string[]) => ({ by, takenOn: ['eth0'], answersOn })
+    assert.deepEqual(takers, [taker(), taker(), taker('eth1')])
     assert.equal(takerOf('192.0.2.2', [], [taken]), undefined)
   })
 }
+
+test('a Service keeps the interfaces on which no other machine has its address', () => {
+  const partly = { ...conflict, isSilent: true, answersOn: ['eth1'] }
+  const problems = serviceConflicts([partly], world).map(({ sentence }) => sentence)
+  const [service] = withoutTaken([{ addresses: ['192.0.2.1', '2001:db8::1'], l2 }], problems)
+  assert.deepEqual(service!.l2, { ...l2, interfaces: ['eth1'] })
+})

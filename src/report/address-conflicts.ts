@@ -45,27 +45,48 @@ export const conflictProblem = ({ service, sentence }: ServiceConflict): Problem
 }
 
 const TAKEN =
-  /(another \w+|node "[^"]+") \([^)]+\) answers for "([^"]+)" on interface "([^"]+)" of node "([^"]+)" with protocol "layer2", so this node does not/
+  /(another \w+|node "[^"]+") \([^)]+\) answers for "([^"]+)" on interface "([^"]+)" of node "([^"]+)" with protocol "layer2", so this node does not(?:; it still answers on "([^"]+)")?/
 
 /** Parses the sentence of this file, because a ConfigurationState has only the text. */
 export const takenAddressesIn = (texts: readonly string[]): TakenAddress[] =>
   texts.flatMap((text) => {
-    const [, by, address, link, node] = TAKEN.exec(text) ?? []
-    return by && address && link && node ? [{ address, interface: link, node, by }] : []
+    const [, by, address, link, node, others] = TAKEN.exec(text) ?? []
+    if (!by || !address || !link || !node) return []
+    return [
+      { address, interface: link, node, by, ...(others && { answersOn: others.split(', ') }) },
+    ]
   })
 
-/**
- * The machine that has the address wherever the node could answer for it. A node that answers on all interfaces counts as
- * silent, because its clients are in the LAN of that machine.
- */
+export interface Taker {
+  readonly by: string
+  readonly takenOn: readonly string[]
+  /** Empty: the node answers nowhere. */
+  readonly answersOn: readonly string[]
+}
+
+/** The machine that has the address, if there is one. `interfaces` are those of the plan, where empty means all. */
 export function takerOf(
   address: string,
   interfaces: readonly string[],
   taken: readonly TakenAddress[],
-): string | undefined {
+): Taker | undefined {
   const same = taken.filter((takenAddress) => takenAddress.address === address)
-  const isSilent = interfaces.every((link) => same.some((address) => address.interface === link))
-  return isSilent ? same[0]?.by : undefined
+  if (!same[0]) return undefined
+  const takenOn = same.map((takenAddress) => takenAddress.interface)
+  const reported = same.every(({ answersOn }) => answersOn) ? same[0].answersOn! : []
+  const planned = interfaces.length > 0 ? interfaces : reported
+  return { by: same[0].by, takenOn, answersOn: planned.filter((link) => !takenOn.includes(link)) }
+}
+
+/** The interfaces that are left to a Service. Undefined if other machines have all of its addresses everywhere. */
+function interfacesLeft(
+  addresses: readonly string[],
+  interfaces: readonly string[],
+  taken: readonly TakenAddress[],
+): readonly string[] | undefined {
+  const lists = addresses.map((address) => takerOf(address, interfaces, taken)?.answersOn)
+  if (lists.every((list) => list?.length === 0)) return undefined
+  return lists.find((list) => list?.length) ?? interfaces
 }
 
 interface Layer2Plan {
@@ -78,7 +99,7 @@ interface Layer2Plan {
 
 const LEFT = { announce: false, because: 'addressTaken' } as const
 
-/** A plan says what a node should do. Replaces the decisions for Services that the node leaves to other machines. */
+/** A plan says what a node should do. Corrects the decisions for Services that the node leaves to other machines. */
 export function withoutTaken<Service extends Layer2Plan>(
   services: readonly Service[],
   problems: readonly string[],
@@ -87,9 +108,10 @@ export function withoutTaken<Service extends Layer2Plan>(
   if (taken.length === 0) return services
   return services.map((service) => {
     const { l2, addresses } = service
-    const isTaken =
-      l2?.announce && addresses.every((address) => takerOf(address, l2.interfaces, taken))
-    return isTaken ? { ...service, l2: LEFT } : service
+    if (!l2?.announce) return service
+    const interfaces = interfacesLeft(addresses, l2.interfaces, taken)
+    if (interfaces === l2.interfaces) return service
+    return { ...service, l2: interfaces ? { ...l2, interfaces } : LEFT }
   })
 }
 
@@ -101,16 +123,20 @@ export function withConflicts(explanation: Explanation, conflicts: readonly stri
   if (!layer2 || taken.length === 0) return explanation
   const because = 'addressTaken'
   const nodes = layer2.nodes.map((node): Layer2OnNode => {
-    const isTaken = addresses.every((address) => takerOf(address, node.interfaces, taken))
-    if (!node.answers || !isTaken) return node
+    if (!node.answers) return node
+    const interfaces = interfacesLeft(addresses, node.interfaces, taken)
+    if (interfaces) return { ...node, interfaces }
     return { ...node, answers: false, interfaces: [], because, sentence: ANNOUNCE_REASONS[because] }
   })
   const isSilent = !nodes.some(({ answers }) => answers)
-  return { ...explanation, layer2: { ...layer2, nodes, ...(isSilent ? { taken } : {}) } }
+  return {
+    ...explanation,
+    layer2: { ...layer2, nodes, ...(isSilent ? { taken } : { partlyTaken: taken }) },
+  }
 }
 
 function sentenceOf(conflict: L2Conflict, { node, nodes }: ConflictWorld): string {
-  const { address, interface: link, mac, ip, isSpeaker, isSilent } = conflict
+  const { address, interface: link, mac, ip, isSpeaker, isSilent, answersOn } = conflict
   const other = [...nodes.values()].find(({ status }) =>
     status.addresses.some((address) => address.address === ip),
   )
@@ -118,7 +144,8 @@ function sentenceOf(conflict: L2Conflict, { node, nodes }: ConflictWorld): strin
   const who = other ? `node "${other.metadata.name}"` : machine
   const known = ip === undefined ? mac : `${mac}, ${ip}`
   const fact = `${who} (${known}) answers for "${address}" on interface "${link}" of node "${node}" with protocol "layer2"`
-  const result = isSilent ? `${fact}, so this node does not` : fact
+  const rest = answersOn ? `; it still answers on "${answersOn.join(', ')}"` : ''
+  const result = isSilent ? `${fact}, so this node does not${rest}` : fact
   if (isSpeaker) return `${result}: ${GOSSIP_BLOCKED}`
   return other ? `${result}: ${KERNEL_ANSWERS}` : result
 }

@@ -37,6 +37,8 @@ export interface Layer2Explanation {
   readonly answering?: readonly string[]
   /** Addresses of the Service that other machines have, if no node answers for that reason. */
   readonly taken?: readonly TakenAddress[]
+  /** The same, if a node still answers on other interfaces, or for the other address. */
+  readonly partlyTaken?: readonly TakenAddress[]
   readonly nodes: readonly Layer2OnNode[]
 }
 
@@ -214,4 +216,6 @@ export interface TakenAddress {
   readonly node: string
   /** `another machine`, `another speaker` or `node "n2"`. */
   readonly by: string
+  /** Other interfaces on which the node still answers. */
+  readonly answersOn?: readonly string[]
 }

@@ -347,3 +347,24 @@ test('a challenge without an answer does not end the conflict with another machi
     ],
   )
 })
+
+test('a node that yields on one interface reports the others, and again when they change', () => {
+  const table = new DisputeTable({ silence: new Silence() })
+  const rank = new Uint8Array(RANK_BYTES).fill(5)
+  const entry = addressEntryOf({ ...VIP, interfaces: [], slot: 0, sinceMs: 0, rank })
+  const better = { entry, link: eth0, mac: RIVAL, rank: new Uint8Array(RANK_BYTES), isDirect: true }
+  const links = [eth0, { ...eth0, index: 3, name: 'eth1' }, { ...eth0, index: 4, arp: false }]
+  for (const link of links) stepDisputes(table, { kind: 'link', link }, 0)
+  const reports = []
+  for (let now = 0; now < 20_000; now += 100) {
+    if (now === 10_000) stepDisputes(table, { kind: 'link-gone', index: 3 }, now)
+    stepDisputes(table, { kind: 'claim', ...better }, now)
+    const { effects } = stepDisputes(table, { kind: 'tick' }, now)
+    reports.push(...effects.filter((effect) => effect.kind === 'conflict'))
+  }
+  const seen = reports.map(({ claims, answersOn }) => [claims, answersOn])
+  assert.deepEqual(seen, [
+    [1, ['eth1']],
+    [0, []],
+  ])
+})

@@ -14,7 +14,7 @@
 import type { GratuitousEvent } from '../announce/gratuitous.ts'
 import type { AddressOnLink, Message } from '../announce/link-queue.ts'
 import type { Silence } from '../silence.ts'
-import type { AddressEntry, AnsweringLink } from '../table.ts'
+import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
 import type { Mac } from '../wire/bytes.ts'
 import type { Claimant } from './claimant.ts'
 import type { CrossCheck } from './cross-check.ts'
@@ -60,6 +60,8 @@ export interface MachineConflict extends AddressOnLink {
   readonly isSpeaker: boolean
   /** This node has yielded. */
   readonly isSilent: boolean
+  /** If this node has yielded: the interfaces on which it still answers, sorted. */
+  readonly answersOn?: readonly string[]
 }
 
 export type DisputeEffect =
@@ -187,11 +189,19 @@ export class DisputeTable {
     this.effects.push({ kind: 'conflict-over', ...dispute.reported })
   }
 
+  /** Reports once, and again when this node answers on other interfaces. */
   reportYield(dispute: Dispute, { mac, rank }: RankedMachine): void {
-    if (dispute.reported || this.#yieldReports >= YIELD_REPORTS_MAX) return
-    this.#yieldReports += 1
-    dispute.reported = conflictOf(dispute, { mac, isSpeaker: rank !== undefined })
-    this.effects.push({ kind: 'conflict', claims: 1, ...dispute.reported })
+    const { entry, reported } = dispute
+    if (!reported && this.#yieldReports >= YIELD_REPORTS_MAX) return
+    const answersOn = [...this.links.values()]
+      .filter((link) => canAnswerOn(entry, link) && !this.options.silence.covers(entry, link))
+      .map(({ name }) => name)
+      .sort()
+    if (reported?.answersOn?.join() === answersOn.join()) return
+    if (!reported) this.#yieldReports += 1
+    const conflict = reported ?? conflictOf(dispute, { mac, isSpeaker: rank !== undefined })
+    dispute.reported = { ...conflict, answersOn }
+    this.effects.push({ kind: 'conflict', claims: reported ? 0 : 1, ...dispute.reported })
   }
 
   reportClaimant(dispute: Dispute, claimant: Claimant, now: number): void {

@@ -82,11 +82,19 @@ export class DisputeWatch implements Disposable {
   }
 }
 
-const l2ConflictOf = ({ entry, link, mac, isSpeaker, isSilent }: MachineConflict): L2Conflict => ({
+const l2ConflictOf = ({
+  entry,
+  link,
+  mac,
+  isSpeaker,
+  isSilent,
+  answersOn = [],
+}: MachineConflict): L2Conflict => ({
   address: entry.address.text,
   interface: link.name,
   mac: macText(mac),
   at: Date.now(),
   ...(isSpeaker && { isSpeaker }),
   ...(isSilent && { isSilent }),
+  ...(answersOn.length > 0 && { answersOn }),
 })
