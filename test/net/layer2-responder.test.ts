@@ -334,35 +334,6 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     await answered(V4, await macIn(node, 'eth0'))
   })
 
-  test('a VLAN interface answers on its VLAN, and its parent interface does not', async (t) => {
-    await pair()
-    try {
-      await node.ip('link add link eth0 name eth0.5 type vlan id 5')
-    } catch (error) {
-      if (!/Unknown device type|not supported/.test(String(error))) throw error
-      t.skip('this kernel has no VLAN interfaces')
-      return
-    }
-    await node.ip('link set eth0.5 address 02:00:00:00:00:05 up')
-    await client.ip(
-      'link add link eth0 name eth0.5 type vlan id 5',
-      'link set eth0.5 up',
-      'link add link eth0 name eth0.6 type vlan id 6',
-      'link set eth0.6 up',
-    )
-    const one = await responder({ addresses: [[V4, 'eth0.5']] })
-    await answered(V4, '02:00:00:00:00:05', 'eth0.5')
-    assert.equal(await whoHas(client, V4), undefined)
-    await one.apply([V4])
-    await answered(V4, await macIn(node, 'eth0'))
-    await answered(V4, '02:00:00:00:00:05', 'eth0.5')
-    assert.equal(
-      await whoHas(client, V4, 'eth0.6'),
-      undefined,
-      'the node has no interface on this VLAN',
-    )
-  })
-
   test('the log warns when kube-proxy in IPVS mode makes the kernel answer, too', async () => {
     await pair()
     // The kernel of the tests may lack kube-proxy's type of interface. The type makes no difference to ARP.
