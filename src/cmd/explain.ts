@@ -14,6 +14,7 @@ import { printPlan } from '../render/print.ts'
 import { withConflicts } from '../report/address-conflicts.ts'
 import { explainService } from '../report/explain.ts'
 import { sessionsDownIn, withSessions } from '../report/sessions-down.ts'
+import { CANNOT_ANSWER, withUnanswered } from '../report/unanswered-addresses.ts'
 
 // Not from the environment: in a speaker's Pod, too, the question is about all nodes.
 const nodeName = textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' })
@@ -54,12 +55,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     servicePeers,
   })
   const ofService = reported.filter((line) => line.includes(`: Service ${service}: `))
-  const { rejections = [], conflicts = [] } = Object.groupBy(ofService, (line) =>
-    line.includes(API_REJECTS) ? 'rejections' : 'conflicts',
-  )
+  const { rejections = [], unanswered = [], conflicts = [] } = Object.groupBy(ofService, topicOf)
   const frrRejections = reported.filter((line) => !line.includes(': Service '))
   const sessionsDown = sessionsDownIn(planned, sessionReports)
-  const explanation = withConflicts(withSessions(planned, sessionsDown), conflicts)
+  const explanation = withUnanswered(
+    withConflicts(withSessions(planned, sessionsDown), conflicts),
+    unanswered,
+  )
   const announcing = new Set(explanation.nodes.flatMap((node) => (node.announced ? node.node : [])))
   const doubts = oldReports(speakers.filter(({ node }) => announcing.has(node)))
   const problems = world.problems.filter((problem) => !unread.includes(problem))
@@ -72,6 +74,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         ...(sessionsDown.length > 0 ? { sessionsDown } : {}),
         ...(doubts.length > 0 ? { doubts } : {}),
         ...(conflicts.length > 0 ? { addressConflicts: conflicts } : {}),
+        ...(unanswered.length > 0 ? { unanswered } : {}),
         ...(rejections.length > 0 ? { rejectedByApiServer: rejections } : {}),
       })
     : printExplanation(explanation, {
@@ -82,6 +85,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         sessionsDown,
         doubts,
         conflicts,
+        unanswered,
         rejections,
         isLive,
         hasSlices:
@@ -90,6 +94,11 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (given.json) printData(text)
   else print(text)
   return 0
+}
+
+function topicOf(problem: string): 'rejections' | 'unanswered' | 'conflicts' {
+  if (problem.includes(API_REJECTS)) return 'rejections'
+  return problem.includes(CANNOT_ANSWER) ? 'unanswered' : 'conflicts'
 }
 
 /** The kind may precede the name, as in kubectl. */

@@ -3,6 +3,7 @@ import test from 'node:test'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import { withConflicts } from '../report/address-conflicts.ts'
 import type { Explanation, NodeExplanation, PeerWithRoute } from '../report/explain.ts'
+import { withUnanswered } from '../report/unanswered-addresses.ts'
 import { oldReports } from './cluster-status.ts'
 import { type ExplanationContext, printExplanation } from './explanation.ts'
 
@@ -141,6 +142,40 @@ for (const [who, expected] of [
     assert.equal(layer2Lines(fact)[0], 'Layer 2: node n1 answers, on all its interfaces')
   })
 }
+
+test('no node answers if the elected one reports that it cannot', () => {
+  const nodes = [
+    { node: 'n1', answers: true, interfaces: [] },
+    {
+      node: 'n3',
+      answers: false,
+      interfaces: [],
+      because: OTHER.because,
+      sentence: OTHER.sentence,
+    },
+  ]
+  const layer2 = { owner: 'n1', isAssumed: true, answering: [], nodes }
+  const unanswered = [
+    'speaker-n1: Service a/b: node "n1" is elected, but cannot answer for "192.0.2.1": eth0: it is down',
+  ]
+  const linesWith = (...addresses: string[]) => {
+    const planned = { service: 'a/b', allocation: decision({ addresses }), nodes: [], layer2 }
+    return print(withUnanswered(planned, unanswered), { unanswered })
+  }
+  const lines = linesWith('192.0.2.1')
+  assert.deepEqual(lines.slice(4, 6), [
+    'Layer 2: no node answers',
+    '  Nodes n1, n3: the elected node has no interface that can answer for it',
+  ])
+  assert.equal(
+    lines.slice(-3).join(' ').replaceAll(/ +/g, ' '),
+    `No node answers for an address of this Service: ${unanswered[0]}`,
+  )
+  assert.equal(
+    linesWith('192.0.2.1', 'fd00::1')[4],
+    'Layer 2: node n1 answers, on all its interfaces',
+  )
+})
 
 test('warnings about the configuration stand at the end', () => {
   const ref = { kind: 'L2Advertisement', namespace: 'n', name: 'l2', path: 'spec.x', code: 'x' }

@@ -35,6 +35,8 @@ export interface ExplanationContext {
   readonly doubts?: readonly string[]
   /** Other machines that have an address of the Service, as the speakers report them. */
   readonly conflicts?: readonly string[]
+  /** Addresses that the elected node cannot answer for, as its speaker reports them. */
+  readonly unanswered?: readonly string[]
   /** Writes to the Service that the API server rejects, as the controller reports them. */
   readonly rejections?: readonly string[]
   /** True for a cluster, where the real controller gives the addresses. */
@@ -53,6 +55,7 @@ export function printExplanation(
     sessionsDown = [],
     doubts = [],
     conflicts = [],
+    unanswered = [],
     rejections = [],
     isLive,
     hasSlices = true,
@@ -88,6 +91,9 @@ export function printExplanation(
   }
   if (conflicts.length > 0) {
     lines.push('', 'Another machine has an address of this Service:', ...conflicts.flatMap(item))
+  }
+  if (unanswered.length > 0) {
+    lines.push('', 'No node answers for an address of this Service:', ...unanswered.flatMap(item))
   }
   if (sessionsDown.length > 0) {
     const states = sessionsDown.map(({ node, peer, neighbor, state }) => {

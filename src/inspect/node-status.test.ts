@@ -344,6 +344,28 @@ test('an address that another machine has is not answered from here', () => {
   assert.equal(defended.status.services!.announced, status.services!.announced + 1)
 })
 
+test('an address that the elected node cannot answer for is one problem, and nobody answers', () => {
+  const plan = planOf('layer2-elected')
+  const problem =
+    'Service a/b: node "n1" is elected, but cannot answer for "fd00::1": eth0: it is down'
+  const seen = (addresses: string[], l2: object, problems = [problem]) => {
+    const services = [{ ...plan.services[0]!, key: 'a/b', addresses, l2 }] as typeof plan.services
+    const status = nodeStatus({ ...GUIDE, speaker: { plan: { ...plan, services, problems } } })
+    const owners = status.layer2!.map(({ owner = 'nobody' }) => owner)
+    return [owners, status.wrong.filter((line) => line.includes('a/b'))]
+  }
+  const silent = { announce: false, because: 'noWorkingInterface', detail: 'eth0: it is down' }
+  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n1' }), [['nobody'], [problem]])
+  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n2' }, []), [
+    ['nobody'],
+    [
+      'Service a/b is not announced: the elected node has no interface that can answer for it (eth0: it is down)',
+    ],
+  ])
+  const half = { announce: true, interfaces: [], unanswered: [{ address: 'fd00::1' }] }
+  assert.deepEqual(seen(['192.0.2.2', 'fd00::1'], half), [['n1', 'nobody'], [problem]])
+})
+
 test('shows the first lines of a long difference', () => {
   const missing = Array.from({ length: 20 }, (_, at) => `line ${at}`)
   const conf = { sessions: [], drift: [{ daemon: 'bgpd' as const, missing, extra: [] }] }

@@ -13,10 +13,21 @@ import {
   type SessionPlace,
 } from '../frr/sessions/sessions.ts'
 import { type SettingsInUse, settingsInUse } from '../frr/sessions/settings-in-use.ts'
-import { ANNOUNCE_REASONS, type AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
+import {
+  ANNOUNCE_REASONS,
+  type AnnounceReason,
+  explainReason,
+} from '../reconciler/speaker/announce-reasons.ts'
 import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-conflicts.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
-import { audienceOf, bgpState, noRouterBecause, STATE_OF_REASON } from '../status/speaker-report.ts'
+import { unansweredServicesIn } from '../report/unanswered-addresses.ts'
+import {
+  answeringOwnerOf,
+  audienceOf,
+  bgpState,
+  noRouterBecause,
+  STATE_OF_REASON,
+} from '../status/speaker-report.ts'
 import type { AnnouncedState } from '../status/status-report.ts'
 import {
   type ServedPlan,
@@ -107,6 +118,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
   const sessions = withRemembered(withResets(found, observation.resets), settings)
   const services = plan && servicesOf(plan, sessionsOf(plan, observation))
   const drift = 'drift' in observation.conf ? observation.conf.drift : []
+  const explained = new Set(unansweredServicesIn(plan?.problems ?? []))
   return {
     at: observation.at,
     ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
@@ -122,7 +134,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
       ...(services?.unannounced ?? [])
-        .filter(({ because }) => isProblem(because))
+        .filter(({ service, because }) => isProblem(because) && !explained.has(service))
         .map(({ service, sentence }) => `Service ${service} is not announced: ${sentence}`),
       ...(plan?.problems ?? []),
     ],
@@ -197,8 +209,11 @@ function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
   const taken = takenAddressesIn(problems)
   return services.flatMap(({ key: service, addresses, l2 }) => {
     if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
-    const owner = l2.announce ? node : l2.owner
+    const owner = l2.announce ? node : answeringOwnerOf(l2)
     return addresses.map((address) => {
+      if (l2.announce && l2.unanswered?.some((unanswered) => unanswered.address === address)) {
+        return { address, service, isHere: false, interfaces: [] }
+      }
       const taker = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
       if (taker) {
         const { by: takenBy, takenOn, answersOn: interfaces } = taker
@@ -257,12 +272,14 @@ function servicesOf(
   const unannounced = silent.flatMap(({ service, because: ofBgp }) => {
     const { key, addresses, l2 } = service
     const isOff = EXPECTED.includes(bgpState(service, audience))
-    const ofLayer2 = l2 && !l2.announce && !isExpected(l2.because) ? l2.because : undefined
-    const because = isOff ? ofLayer2 : ofBgp
+    const ofLayer2 = l2 && !l2.announce && !isExpected(l2.because) ? l2 : undefined
+    const reason = isOff ? ofLayer2 : { because: ofBgp }
     // If another node answers on layer 2, the Service is reachable, whatever BGP does.
     const isElsewhere = l2 && !l2.announce && STATE_OF_REASON[l2.because] === 'elsewhere'
-    if (because === undefined || isElsewhere) return []
-    return [{ service: key, addresses, because, sentence: ANNOUNCE_REASONS[because] ?? because }]
+    if (reason === undefined || isElsewhere) return []
+    const { because } = reason
+    const sentence = because in ANNOUNCE_REASONS ? explainReason(reason) : because
+    return [{ service: key, addresses, because, sentence }]
   })
   const { length: count } = plan.services
   return { count, announced: count - silent.length, unannounced }

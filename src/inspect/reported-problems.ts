@@ -5,14 +5,15 @@ import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
 import type { Client } from '../kube/client/client.ts'
 import { listReports } from '../kube/cluster/layer2-holders.ts'
 import { API_REJECTS } from '../kube/source.ts'
+import { CANNOT_ANSWER } from '../report/unanswered-addresses.ts'
 
 interface StateReport {
   readonly metadata: { readonly name: string }
   readonly status?: Pick<ConfigurationStateStatus, 'errorSummary'>
 }
 
-/** The sentence of src/report/address-conflicts.ts about a Service, or that of a rejected status. */
-const ABOUT_SERVICE = new RegExp(`^Service .*( answers for "|: ${API_REJECTS})`)
+/** The sentences about a Service: a conflict, an address without an answer, or a rejected status. */
+const ABOUT_SERVICE = new RegExp(`^Service .*( answers for "|${CANNOT_ANSWER}|: ${API_REJECTS})`)
 
 export interface ReportedProblem {
   /** `controller`, or `speaker-` and the name of the node. */

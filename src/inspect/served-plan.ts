@@ -15,11 +15,16 @@ import type { SpeakerContact } from '../report/speaker-contacts.ts'
 
 const reason = z.string().transform((word) => word as AnnounceReason)
 const Decision = z.discriminatedUnion('announce', [
-  z.object({ announce: z.literal(true), interfaces: z.array(z.string()).default([]) }),
+  z.object({
+    announce: z.literal(true),
+    interfaces: z.array(z.string()).default([]),
+    unanswered: z.array(z.object({ address: z.string() })).exactOptional(),
+  }),
   z.object({
     announce: z.literal(false),
     because: reason,
     owner: z.string().exactOptional(),
+    detail: z.string().exactOptional(),
     isUnadvertised: z.literal(true).exactOptional(),
   }),
 ])

@@ -16,7 +16,13 @@ import { isPresent, nextTickAt, stepSwim } from './swim/swim.ts'
 import { TickTimer } from './tick-timer.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
 import { wireAddress, wireAddressText } from './wire/endpoint.ts'
-import { isExtended, type NodeState, type PushPull, type WireAddress } from './wire/message.ts'
+import {
+  electsByLans,
+  isExtended,
+  type NodeState,
+  type PushPull,
+  type WireAddress,
+} from './wire/message.ts'
 import type { GossipCodec } from './wire/packet.ts'
 import type { KeyBytes } from './wire/seal.ts'
 
@@ -48,8 +54,9 @@ export interface MemberRow {
   readonly sinceMs: number
   /** The node's metadata, one letter for each byte. */
   readonly meta: string
-  /** See `isExtended` in message.ts. */
+  /** See the functions of these names in message.ts. */
   readonly isExtended: boolean
+  readonly electsByLans: boolean
 }
 
 /** Disposing waits for a `leave` under way. Without one it closes the sockets silently, as a crash would. */
@@ -241,6 +248,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
         sinceMs: at - since,
         meta: textOf(meta),
         isExtended: isExtended(vsn),
+        electsByLans: electsByLans(vsn),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }

@@ -1,6 +1,7 @@
 // Metrics of a speaker: announcements, changes of FRR, layer 2 and gossip. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
+import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { FrrReload } from '../report/process-status.ts'
@@ -42,17 +43,24 @@ const decisionsOf = ({ bgp, l2 }: ServiceAnnouncement): [AnnounceProtocol, Proto
 
 function announcedSamples(announcement: ServiceAnnouncement, node: string): MetricSample[] {
   const protocols = decisionsOf(announcement).filter(([, { announce }]) => announce)
+  const unanswered = announcement.l2?.unanswered?.map(({ address }) => address) ?? []
   return protocols.flatMap(([protocol]) =>
-    announcement.addresses.map(
-      (ip): MetricSample => [{ service: announcement.key, protocol, node, ip }, 1],
-    ),
+    announcement.addresses
+      .filter((ip) => protocol === 'bgp' || !unanswered.includes(ip))
+      .map((ip): MetricSample => [{ service: announcement.key, protocol, node, ip }, 1]),
   )
+}
+
+/** One address without an answer is enough for an alert. */
+function labelOf(decision: ProtocolDecision): AnnounceReason | 'announced' {
+  if (!decision.announce) return decision.because
+  return 'unanswered' in decision ? 'noWorkingInterface' : 'announced'
 }
 
 function decisionSamples(services: readonly ServiceAnnouncement[]): MetricSample[] {
   const all = services.flatMap(decisionsOf).map(([protocol, decision]) => ({
     protocol,
-    decision: decision.announce ? 'announced' : decision.because,
+    decision: labelOf(decision),
   }))
   return [...Map.groupBy(all, ({ protocol, decision }) => `${protocol} ${decision}`).values()].map(
     (list): MetricSample => [{ ...list[0]! }, list.length],

@@ -87,7 +87,7 @@ export interface PeerWithRoute extends HeardAttributes {
 
 export interface ExplainInput {
   /** The status of the Services must have the addresses that the controller gives. */
-  readonly world: Omit<L2World, 'node' | 'hostname' | 'linkNames'>
+  readonly world: Omit<L2World, 'node' | 'hostname' | 'links'>
   readonly decisions: readonly ServiceDecision[]
   readonly service: string
   readonly nodes: readonly string[]

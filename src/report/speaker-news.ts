@@ -14,6 +14,7 @@ import {
 } from '../reconciler/speaker/announce-reasons.ts'
 import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { ServiceConflict } from './address-conflicts.ts'
+import { unansweredIn } from './unanswered-addresses.ts'
 
 type Services = Pick<World, 'services'>
 /** With the decision of one protocol, or of both. */
@@ -134,6 +135,20 @@ export class SpeakerNews {
   reportConflicts(conflicts: readonly ServiceConflict[], world: Services): void {
     for (const { service, sentence } of conflicts) {
       this.#warn(service, 'addressConflict', sentence, world)
+    }
+  }
+
+  /** Warns once of each address that this node is elected for and cannot answer for, and again if the reason changes. */
+  reportUnanswered(before: Plan | undefined, after: Plan, world: Services): void {
+    const { node, log } = this.#options
+    const { gone, fresh } = listChange(before?.services ?? [], after.services)
+    const known = new Set(
+      unansweredIn(gone, node).map(({ service, sentence }) => service + sentence),
+    )
+    for (const { service, sentence } of unansweredIn(fresh, node)) {
+      if (known.has(service + sentence)) continue
+      log.warn({ event: 'announceFailed', service, protocol: 'layer2' }, sentence)
+      this.#warn(service, 'announceFailed', sentence, world)
     }
   }
 

@@ -151,7 +151,10 @@ function countAnnounced(
   const announced = new Set<string>()
   for (const { key, addresses, l2 } of services) {
     if (!peersOf.get(key)?.length && !l2?.announce) continue
-    for (const address of addresses) announced.add(address)
+    const missing = peersOf.get(key)?.length ? [] : (l2?.announce && l2.unanswered) || []
+    for (const address of addresses) {
+      if (!missing.some((some) => some.address === address)) announced.add(address)
+    }
   }
   return announced.size
 }
@@ -190,6 +193,7 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   otherOwner: 'elsewhere',
   otherHolder: 'elsewhere',
   noInterface: 'fault',
+  noWorkingInterface: 'fault',
   interfaceDown: 'elsewhere',
   addressTaken: 'fault',
   noPeers: 'fault',
@@ -246,11 +250,10 @@ export function noRouterBecause(
 
 function announcedState(announcement: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
   const bgp = bgpState(announcement, audience)
-  if (!announcement.l2) return bgp
-  const states = [
-    bgp,
-    announcement.l2.announce ? 'announced' : STATE_OF_REASON[announcement.l2.because],
-  ]
+  const { l2 } = announcement
+  if (!l2) return bgp
+  if (l2.announce && l2.unanswered) return 'degraded'
+  const states = [bgp, l2.announce ? 'announced' : STATE_OF_REASON[l2.because]]
   if (!states.includes('announced')) return STATE_ORDER.find((state) => states.includes(state))!
   return states.includes('fault') || states.includes('degraded') ? 'degraded' : 'announced'
 }
@@ -314,8 +317,19 @@ function layer2Cell(l2: L2Decision): Layer2Announced | NotAnnounced {
     return { announced: true, interfaces, ...(insteadOf === undefined ? {} : { insteadOf }) }
   }
   const reason = { ...notAnnounced(l2.because), sentence: explainReason(l2) }
-  return l2.owner === undefined ? reason : { ...reason, owner: l2.owner }
+  const owner = answeringOwnerOf(l2)
+  return owner === undefined ? reason : { ...reason, owner }
 }
+
+/** The elected node, unless it cannot answer. */
+export const answeringOwnerOf = ({
+  because,
+  owner,
+}: {
+  readonly because: AnnounceReason
+  readonly owner?: string
+}): string | undefined =>
+  because === 'noInterface' || because === 'noWorkingInterface' ? undefined : owner
 
 const notAnnounced = (because: AnnounceReason): NotAnnounced => ({
   announced: false,

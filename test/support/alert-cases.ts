@@ -210,6 +210,14 @@ export const ALERT_CASES: readonly AlertCase[] = [
     quiet: { 'ferrule_layer2_conflicts_total{pod="speaker-1",ip="192.0.2.9"}': '1x9' },
   },
   {
+    alert: 'FerruleLayer2Unanswered',
+    fires: { 'ferrule_speaker_services{pod="speaker-1",decision="noWorkingInterface"}': '3x9' },
+    after: 3,
+    labels: {},
+    says: /For 3 Services/,
+    quiet: { 'ferrule_speaker_services{pod="speaker-1",decision="interfaceDown"}': '3x9' },
+  },
+  {
     alert: 'FerruleGossipIncomplete',
     fires: {
       'ferrule_gossip_members{pod="speaker-1",state="alive"}': '1x9',

@@ -1,4 +1,5 @@
 // Reads `case.yaml`: what a case says of its node. The cases and the tests that play them on real FRR use the same values.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
@@ -6,6 +7,7 @@ import { z } from 'zod'
 import { prefix } from '../../src/net/prefix.ts'
 import { planFlags } from '../../src/program/component-flags.ts'
 import { flagName, parseFlags } from '../../src/program/flags.ts'
+import { link } from './links.ts'
 import { worldOfFiles } from './world-of-files.ts'
 
 const names = z.array(z.string())
@@ -33,7 +35,7 @@ const Options = z
         hostname,
         subnets: subnets.map(prefix),
         ...(members && { members: new Set(members) }),
-        ...(links && { linkNames: new Set(links) }),
+        ...(links && { links: links.map((name) => link(name)) }),
       },
     }
   })

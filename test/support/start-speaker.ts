@@ -18,6 +18,7 @@ import type {
   L2ApplyOptions,
   L2Conflict,
   L2Counters,
+  L2Link,
   Layer2,
 } from '../../src/l2/layer2.ts'
 import { type FrameOutcome, OUTCOME_NAMES } from '../../src/l2/wire/frame.ts'
@@ -30,6 +31,7 @@ import type { Candidacy } from '../../src/speaker/layer2/ring-view.ts'
 import { Speaker, type SpeakerEdges } from '../../src/speaker/speaker.ts'
 import { PLAN_FLAGS } from './build.ts'
 import { rejectionOf } from './frr/rejection.ts'
+import { link } from './links.ts'
 
 export class FakeFrr extends EventEmitter {
   readonly texts: string[] = []
@@ -130,10 +132,9 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
     this.repeated.push(this.answered.join())
   }
 
-  links = () =>
-    this.isStarted
-      ? this.names.map((name, index) => ({ name, index, mac: '', arp: true, ndp: true }))
-      : []
+  /** By the name of an interface. */
+  faults: Record<string, Partial<L2Link>> = {}
+  links = () => (this.isStarted ? this.names.map((name) => link(name, this.faults[name])) : [])
   counters = () => this.counted
   frames: Layer2['frames'] = () => ({ ...NO_FRAMES, answered: 3 })
   restarts = () => 0
@@ -158,6 +159,7 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   alive = () => this.#alive
   speakers = () => []
   unable = () => this.unableNodes
+  lans = () => undefined
 
   joinElection(candidacy: Candidacy | undefined): void {
     this.candidacy = candidacy

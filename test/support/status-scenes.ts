@@ -1,5 +1,6 @@
 // Typical states of a speaker and a controller, for tests and screenshots of the status page. The
 // real planners compute them from real objects.
+
 import type { Problem } from '../../src/config/problem.ts'
 import type { World } from '../../src/config/world.ts'
 import { type BgpSession, peerSessions } from '../../src/frr/sessions/sessions.ts'
@@ -21,6 +22,7 @@ import {
   slice,
   world,
 } from './build.ts'
+import { links } from './links.ts'
 
 export const NODE = 'node-a'
 /** Three top-of-rack switches. The third has one session for both address families. */
@@ -126,7 +128,7 @@ export function speakerIn({
     node: NODE,
     hostname: NODE,
     ...PLAN_FLAGS,
-    linkNames: new Set(['eth0', 'eth1']),
+    links: links('eth0', 'eth1'),
     members: new Set(['node-a', 'node-b', 'node-c']),
   })
   const planned = peerSessions(plan.frr, { sessions: [], bfd: [] })

@@ -27,6 +27,7 @@ export const ANNOUNCE_REASONS = {
   otherOwner: 'another node is elected to answer for it',
   otherHolder: 'another node answers for it already, and keeps it',
   noInterface: 'this node has none of the interfaces that the advertisement names',
+  noWorkingInterface: 'the elected node has no interface that can answer for it',
   interfaceDown: 'the interfaces that may answer for it on this node cannot do so now',
   addressTaken: 'another machine has its address; this node answers when that machine has stopped',
   noPeers: 'no BGP peer of this node is to get its routes',

@@ -11,6 +11,7 @@ import {
   slice,
   world,
 } from '../../../test/support/build.ts'
+import { links } from '../../../test/support/links.ts'
 import { warmPlanner } from '../../../test/support/warm-planner.ts'
 import type { L2World } from './election/l2-world.ts'
 import { planLayer2 } from './election/plan-layer2.ts'
@@ -50,7 +51,7 @@ for (const [name, next, isKept] of [
   ['a node is deleted while its speaker is alive', withNodes(N1), true],
   ['the same speakers are alive', { ...BASE, members: new Set(['n2', 'n1']) }, true],
   ['a speaker dies', { ...BASE, members: new Set(['n1']) }, false],
-  ['the links become known', { ...BASE, linkNames: new Set(['eth0']) }, false],
+  ['the links become known', { ...BASE, links: links('eth0') }, false],
   ['the configuration changes', { ...BASE, config: worldOf(POOL, ALL, N1, N2).config }, false],
   ['the endpoints change', { ...BASE, slices: new Map() }, false],
 ] as [string, L2World, boolean][]) {

@@ -24,7 +24,7 @@ const flagsOf = (env: Record<string, string>, ...args: string[]): GossipOptions[
 /** Opens the gossip of a speaker that can answer. */
 async function openAble(options: GossipOptions) {
   const gossip = await openGossip(options)
-  gossip?.joinElection({ unable: new Set(), isMute: false })
+  gossip?.joinElection({ unable: new Set(), lans: '', isMute: false })
   return gossip
 }
 
@@ -180,7 +180,7 @@ test('a speaker is unknown to the others until it can answer, and when it cannot
     t.after(() => ring?.[Symbol.asyncDispose]())
     return ring!
   }
-  const able = { unable: new Set<string>(), isMute: false }
+  const able = { unable: new Set<string>(), lans: '', isMute: false }
   const first = await open('n1', '127.0.0.1', '127.0.0.2')
   const second = await open('n2', '127.0.0.2', '127.0.0.1')
   const names = () => [first, second].map((one) => [...one.alive()].join(' '))

@@ -20,6 +20,7 @@ import {
   UsageError,
 } from '../../program/flags.ts'
 import type { Log } from '../../program/log.ts'
+import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
 import type { UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
 import type { SpeakerContact } from '../../report/speaker-contacts.ts'
 import { type Candidacy, RingView } from './ring-view.ts'
@@ -113,6 +114,8 @@ export interface Gossip
   speakers(): readonly SpeakerContact[]
   /** The interfaces that cannot answer now. Undefined beside speakers that do not know it. */
   unable(): UnableNodes | undefined
+  /** The LANs of the nodes. Undefined beside speakers that do not elect by them. */
+  lans(): NodeLans | undefined
   /** True when all living speakers choose owners by the same rule as this one. */
   isUnanimous(): boolean
   /**
@@ -130,6 +133,7 @@ const NO_MEMBER: Gossip = {
   isEligible: false,
   joinElection: () => {},
   unable: () => undefined,
+  lans: () => undefined,
   alive: () => NO_MEMBERS,
   speakers: () => [],
   list: () => [],
@@ -191,6 +195,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     alive: () => view.alive(),
     speakers: () => view.speakers(),
     unable: () => view.unable(),
+    lans: () => view.lans(),
     isUnanimous: () => view.isUnanimous(),
     on: (event, listener) => view.on(event, listener),
     hurry: () => members.hurry(),

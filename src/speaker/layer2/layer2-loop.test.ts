@@ -306,10 +306,10 @@ test('a speaker joins the election after its first pass, and not while layer 2 c
   assert.equal(members.candidacy, undefined)
   l2.isAway = false
   await component.pass(given(ALL, l2Ad('b', { interfaces: ['eth1'] })))
-  assert.deepEqual(members.candidacy, { unable: new Set(['eth1/4']), isMute: false })
+  assert.deepEqual(members.candidacy, { unable: new Set(['eth1/4']), lans: '', isMute: false })
   l2.names = ['eth0', 'eth1']
   l2.emit('change')
-  assert.deepEqual(members.candidacy, { unable: new Set(), isMute: false })
+  assert.deepEqual(members.candidacy, { unable: new Set(), lans: '', isMute: false })
   l2.isAway = true
   await assert.rejects(component.pass(given(ALL)), /no packet sockets/)
   assert.equal(members.candidacy, undefined)
@@ -462,5 +462,34 @@ test('the metrics include the counters of layer 2', async () => {
       assert.ok(lines.includes(line), `${line} in\n${lines.join('\n')}`)
     }
   }
+  await component.finish()
+})
+
+test('an elected node that cannot answer says so once, and the responder stays ready', async () => {
+  using files = temporaryFolder()
+  const { component, l2, newEvents, metrics } = startSpeaker(files.dir)
+  l2.faults = { eth0: { arp: false, ndp: false, why: 'it is a port of bond bond0' } }
+  const named = l2Ad('a', { interfaces: ['eth0'] })
+  await component.pass(given(named, ...ELECTED_N1))
+  await component.pass(given(named, ...ELECTED_N1, ...ELECTED_N2))
+  const sentence =
+    'node "n1" is elected, but cannot answer for "192.0.2.2": eth0: it is a port of bond bond0'
+  assert.deepEqual(newEvents(), [`announceFailed ours: ${sentence}`])
+  const facts = () => {
+    const { problems, l2: plan } = component.plan()!
+    return [problems.map(({ message }) => message), plan!.statuses.length, l2.answered]
+  }
+  assert.deepEqual(facts(), [[sentence], 0, ['192.0.2.2 on eth0']])
+  const text = await metrics.text()
+  assert.match(
+    text,
+    /^ferrule_speaker_services\{protocol="layer2",decision="noWorkingInterface"\} [1-9]/m,
+  )
+  assert.doesNotMatch(text, /^metallb_speaker_announced\{/m)
+  l2.faults = {}
+  l2.emit('change')
+  await component.pass(given(named, ...ELECTED_N1))
+  assert.deepEqual(facts(), [[], 1, ['192.0.2.2 on eth0']])
+  assert.match(newEvents().join(), /^nodeAssigned ours/)
   await component.finish()
 })

@@ -9,6 +9,7 @@ import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2
 import type { Metrics } from '../../metrics/record.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
+import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
   type Layer2Decisions,
   Layer2Planner,
@@ -38,6 +39,7 @@ export type GossipEdge = Pick<
   | 'isDead'
   | 'isEligible'
   | 'joinElection'
+  | 'lans'
   | 'on'
   | 'setOwner'
   | 'speakers'
@@ -59,7 +61,7 @@ export class Layer2Loop {
   readonly #options: Layer2LoopOptions
   readonly #planner = new Layer2Planner()
   /** Undefined until the responder has started. */
-  #links: LinkFacts | undefined
+  #links: readonly L2Link[] | undefined
   /** The input of the last pass. Undefined after a failure, and after news from the responder or the gossip. */
   #done: object | undefined
   /** Undefined while this node is no candidate. */
@@ -107,7 +109,8 @@ export class Layer2Loop {
   async pass(given: SpeakerWorld): Promise<void> {
     const { gossip, metrics } = this.#options
     const startFailure = usesLayer2(given) ? await this.#start() : undefined
-    const world = { ...given, ...this.#links, unable: gossip?.unable(), ...this.#electorate() }
+    const interfaces = { links: this.#links, unable: gossip?.unable(), lans: gossip?.lans() }
+    const world = { ...given, ...interfaces, ...this.#electorate() }
     const plan = this.#planner.plan(world)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const input = { plan, pools: world.config.pools, startFailure, ...options }
@@ -136,7 +139,8 @@ export class Layer2Loop {
     } catch (error) {
       return error as Error
     }
-    this.#links = linkFactsOf(l2.links(), this.#links)
+    // Another list would make the planner decide about all Services again.
+    this.#links = keepIdentity(this.#links, l2.links())
     return undefined
   }
 
@@ -170,13 +174,14 @@ export class Layer2Loop {
     for (const _ of this.#planner.fillElections(world)) await nextTurn()
   }
 
-  /** Tells the other speakers that this node can answer, and on which interfaces it cannot. */
+  /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection({ config, node }: Pick<L2World, 'config' | 'node'>): void {
     const { l2, gossip } = this.#options
     const links = l2.links()
     this.#joined = { config, node }
     gossip?.joinElection({
       unable: unableLinksOf(config.pools, node, links),
+      lans: printLanLinks(config.pools, node, links),
       isMute: isMute(config.pools, node, links),
     })
   }
@@ -185,17 +190,6 @@ export class Layer2Loop {
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
     this.#state = { services, plan, isTaken, conflicts: this.#options.l2.conflicts() }
-  }
-}
-
-type LinkFacts = Pick<L2World, 'linkNames' | 'linkFaults'>
-
-/** Each stays the same object until it changes, or all Services would be decided again. */
-function linkFactsOf(links: readonly L2Link[], before: LinkFacts | undefined): LinkFacts {
-  const faults = links.flatMap(({ name, why }) => (why ? [[name, why] as const] : []))
-  return {
-    linkNames: keepIdentity(before?.linkNames, new Set(links.map(({ name }) => name))),
-    linkFaults: keepIdentity(before?.linkFaults, new Map(faults)),
   }
 }
 

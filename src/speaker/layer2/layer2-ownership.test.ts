@@ -114,7 +114,7 @@ test('speakers tell each other their --l2-ownership by gossip', async (t: TestCo
     const flags = { ...flagsOf(...args), namespace: 'm', once: false }
     const { signal } = new AbortController()
     const ring = await openGossip({ flags, node, metadata, log: openLog('none'), signal })
-    ring?.joinElection({ unable: new Set(), isMute: false })
+    ring?.joinElection({ unable: new Set(), lans: '', isMute: false })
     t.after(() => ring?.[Symbol.asyncDispose]())
     return ring!
   }

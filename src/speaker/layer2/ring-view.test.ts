@@ -14,6 +14,8 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   #metadata: Record<string, string> = {}
   /** Nodes with a speaker of MetalLB, or an earlier one of Ferrule. */
   old: readonly string[] = []
+  /** Nodes with a speaker of 0.2.0. */
+  withoutLans: readonly string[] = []
   published = ''
   isMember = false
 
@@ -29,6 +31,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
     Object.entries(this.#states).map(([name, state]) => ({
       name,
       isExtended: !this.old.includes(name),
+      electsByLans: !this.old.includes(name) && !this.withoutLans.includes(name),
       address: `10.0.0.${name.slice(1)}`,
       state,
       meta: this.#metadata[name] ?? '',
@@ -55,7 +58,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   }
 }
 
-const ABLE: Candidacy = { unable: new Set(), isMute: false }
+const ABLE: Candidacy = { unable: new Set(), lans: '', isMute: false }
 
 function start({ meetMs = NEVER_MS, muteMs = NEVER_MS, metadata = '' } = {}) {
   const ring = new FakeRing()
@@ -173,7 +176,7 @@ for (const [name, others, expected] of [
   })
 }
 
-const out = (...keys: string[]): Candidacy => ({ unable: new Set(keys), isMute: false })
+const out = (...keys: string[]): Candidacy => ({ unable: new Set(keys), lans: '', isMute: false })
 
 test('all speakers hear which interfaces cannot answer, and the rule for owners stays agreed', () => {
   using it = start({ metadata: 'x=1' })
@@ -212,7 +215,7 @@ test('beside speakers of MetalLB, a node without any interface that can answer l
   it.ring.become(ALL_ALIVE)
   it.view.meet(['10.0.0.1'])
   assert.equal(it.alive(), 'n1 n2 n3')
-  it.view.joinElection({ unable: new Set(['*/4']), isMute: true })
+  it.view.joinElection({ unable: new Set(['*/4']), lans: '', isMute: true })
   assert.ok(it.ring.isMember, 'the others may be lost as well')
   await eventually(() => assert.deepEqual([it.ring.isMember, it.alive()], [false, '']))
   it.ring.become({ n1: 'alive', n2: 'alive', n3: 'alive' })
@@ -220,7 +223,7 @@ test('beside speakers of MetalLB, a node without any interface that can answer l
   assert.deepEqual([it.ring.isMember, it.alive()], [true, 'n1 n2 n3'])
   it.ring.old = []
   it.ring.become(ALL_ALIVE)
-  it.view.joinElection({ unable: new Set(['*/4']), isMute: true })
+  it.view.joinElection({ unable: new Set(['*/4']), lans: '', isMute: true })
   assert.deepEqual([it.ring.isMember, it.alive()], [true, 'n1 n2 n3'])
 })
 
@@ -245,4 +248,31 @@ test('the speakers are unknown until their addresses are', () => {
     view.speakers().map(({ isHeard }) => isHeard),
     [true, true, false],
   )
+})
+
+const LANS = '0|10.0.0.0/24;100|10.100.0.0/24'
+
+test('the LANs of the nodes count only while all living speakers elect by them', () => {
+  using it = start({ metadata: 'x=1' })
+  it.view.joinElection({ ...out('eth1/4'), lans: LANS })
+  assert.equal(it.ring.published, 'x=1 off=eth1/4', 'a speaker of 0.1.0 may be among the others')
+  it.ring.withoutLans = ['n2']
+  it.ring.become(ALL_ALIVE, { n1: it.ring.published, n2: 'x=1', n3: `x=1 off=lans=${LANS}` })
+  it.view.meet(['10.0.0.1'])
+  assert.equal(it.ring.published, `x=1 off=eth1/4,lans=${LANS}`)
+  assert.deepEqual([it.view.lans(), it.view.isUnanimous()], [undefined, true])
+  assert.deepEqual([...it.view.unable()!], [['n1', new Set(['eth1/4'])]])
+  it.ring.become({ ...ALL_ALIVE, n2: 'left' })
+  const lans = it.view.lans()!
+  assert.deepEqual([...lans.keys()], ['n1', 'n3'])
+  it.ring.become({ ...ALL_ALIVE, n2: 'dead' })
+  assert.equal(it.view.lans(), lans, 'the same object until it changes')
+})
+
+test('a node whose LANs do not fit into the metadata tells none of them', () => {
+  using it = start()
+  it.view.joinElection({ ...out('eth1/4'), lans: LANS })
+  assert.equal(it.ring.published, `off=eth1/4,lans=${LANS}`)
+  it.view.joinElection({ ...out('eth1/4'), lans: Array(16).fill(LANS).join(';') })
+  assert.equal(it.ring.published, 'off=eth1/4')
 })

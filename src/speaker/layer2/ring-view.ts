@@ -2,14 +2,10 @@
 // because the others elect every member. One that has just joined knows only itself, and would elect itself for every
 // address. One that leaves would see all others go. Both times this file holds the answer back.
 import { EventEmitter } from 'node:events'
-import {
-  ALL_ABLE,
-  parseUnableLinks,
-  printUnableLinks,
-  type UnableLinks,
-  type UnableNodes,
-} from '../../reconciler/speaker/election/unable-links.ts'
+import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
+import type { UnableLinks, UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
 import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
+import { printMetadata, RingInterfaces, ruleIn } from './ring-metadata.ts'
 
 /** The part of `Members` that this file uses. */
 export interface SpeakerRing {
@@ -28,12 +24,15 @@ interface RingRow {
   readonly state: string
   readonly meta: string
   readonly isExtended: boolean
+  readonly electsByLans: boolean
 }
 
 /** The part of layer 2 that this speaker cannot do. */
 export interface Candidacy {
   /** The others leave this node out of the elections that need these interfaces. */
   readonly unable: UnableLinks
+  /** See `printLanLinks`. */
+  readonly lans: string
   /** No interface of this node that may answer for any address can do so. */
   readonly isMute: boolean
 }
@@ -52,7 +51,7 @@ const MUTE_MS = 2_000
 export interface RingViewOptions {
   readonly meetMs?: number
   readonly muteMs?: number
-  /** This speaker sends it to all others, followed by what `stand` adds. */
+  /** This speaker sends it to all others, followed by what `joinElection` adds. */
   readonly metadata?: string
 }
 
@@ -63,6 +62,7 @@ interface RingAnswers {
   readonly alive: ReadonlySet<string>
   readonly isUnanimous: boolean
   readonly unable: UnableNodes | undefined
+  readonly lans: NodeLans | undefined
 }
 
 export class RingView extends EventEmitter<Events> implements Disposable {
@@ -86,7 +86,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #living: readonly RingRow[] | undefined
   #contacts: readonly SpeakerContact[] = []
   #areContactsOld = true
-  #unable: { readonly text: string; readonly nodes: UnableNodes } = { text: '', nodes: ALL_ABLE }
+  readonly #interfaces = new RingInterfaces()
   /** The answers at the moment when this speaker began to leave for good. They stay until its end. */
   #final: RingAnswers | undefined
 
@@ -128,14 +128,16 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   /** The same object until it changes. Undefined unless all living speakers read it. */
   unable(): UnableNodes | undefined {
     if (this.#final) return this.#final.unable
-    if (this.#hasOldSpeakers()) return undefined
-    const rows = this.#livingRows().filter(({ meta }) => offIn(meta))
-    const text = rows.map(({ name, meta }) => `${name} ${offIn(meta)}`).join('\n')
-    if (text !== this.#unable.text) {
-      const nodes = new Map(rows.map(({ name, meta }) => [name, parseUnableLinks(offIn(meta))]))
-      this.#unable = { text, nodes }
-    }
-    return this.#unable.nodes
+    return this.#hasOldSpeakers() ? undefined : this.#interfaces.of(this.#livingRows()).unable
+  }
+
+  /** The same object until it changes. Undefined unless all living speakers elect by it. */
+  lans(): NodeLans | undefined {
+    if (this.#final) return this.#final.lans
+    const living = this.#livingRows()
+    return living.every(({ electsByLans }) => electsByLans)
+      ? this.#interfaces.of(living).lans
+      : undefined
   }
 
   /**
@@ -186,6 +188,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
       alive: this.alive(),
       isUnanimous: this.isUnanimous(),
       unable: this.unable(),
+      lans: this.lans(),
     }
     this[Symbol.dispose]()
     if (this.#isMember) await this.#ring.leave()
@@ -212,8 +215,11 @@ export class RingView extends EventEmitter<Events> implements Disposable {
 
   /** Beside speakers of earlier versions the metadata stays as they know it, because they compare all of it. */
   #publish(): void {
-    const off = this.#hasOldSpeakers() ? '' : printUnableLinks(this.#candidacy?.unable ?? new Set())
-    const text = [this.#metadata, off && OFF + off].filter(Boolean).join(' ')
+    const { unable = new Set<string>(), lans = '' } =
+      (!this.#hasOldSpeakers() && this.#candidacy) || {}
+    // Such a speaker may be among those not met yet. It would give up a rule for owners when it sees another text.
+    const isSafe = this.#hasMet || this.#metadata === ''
+    const text = printMetadata({ rule: this.#metadata, unable, lans: isSafe ? lans : '' })
     if (text === this.#published) return
     this.#published = text
     this.#ring.setMeta(Buffer.from(text))
@@ -239,6 +245,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     if (this.#hasMet) return
     this.#hasMet = true
     this.#isCutOff = this.#reachesFew()
+    this.#publish()
     this.emit('change')
   }
 
@@ -271,18 +278,3 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     return this.#living
   }
 }
-
-/** The metadata is a rule for the election, and then words about what differs from the normal state. */
-const OFF = 'off='
-
-const offIn = (meta: string): string =>
-  meta
-    .split(' ')
-    .find((word) => word.startsWith(OFF))
-    ?.slice(OFF.length) ?? ''
-
-const ruleIn = (meta: string): string =>
-  meta
-    .split(' ')
-    .filter((word) => !/^(off|keys)=/.test(word))
-    .join(' ')

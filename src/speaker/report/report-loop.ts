@@ -1,7 +1,7 @@
 // The speaker's loop for reports: turns the states of the BGP loop and the layer 2 loop, and the sessions of FRR, into log
 // lines, events, status objects and metrics. It publishes their joined plan for the pages, and waits for neither loop.
 
-import { hasSameFields } from '../../config/incremental/memoize.ts'
+import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
 import { type Problem, printProblem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectSource } from '../../kube/source.ts'
@@ -24,6 +24,7 @@ import {
   nodeLabel,
   reporterLabels,
 } from '../../report/status-objects.ts'
+import { unansweredProblems } from '../../report/unanswered-addresses.ts'
 import { together } from '../../tasks/at-once.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
 import type { FrrEdge } from '../bgp/conf-sender.ts'
@@ -68,6 +69,7 @@ export class ReportLoop {
   readonly #bgpStatusLimit: BgpStatusLimit
   readonly #l2Statuses: L2Statuses
   readonly #joined = new JoinedAnnouncements()
+  readonly #unansweredOf = memoize(unansweredProblems)
   #reported: LoopStates = {}
   #plan: SpeakerPlan | undefined
   #configurationState: ConfigurationState | undefined
@@ -145,6 +147,7 @@ export class ReportLoop {
       this.#news.reportLayer2Assignments(plan, state)
     }
     this.#news.reportChanges(before?.plan.services ?? [], plan.services, state)
+    this.#news.reportUnanswered(before?.plan, plan, state)
     const known = new Set(before?.conflicts.map(identityOf))
     const fresh = conflicts.filter((conflict) => !known.has(identityOf(conflict)))
     this.#news.reportConflicts(this.#conflictsOfServices(world, state, fresh), state)
@@ -168,6 +171,7 @@ export class ReportLoop {
       ...plan.problems,
       ...bgp.rejected,
       ...conflicts.map(conflictProblem),
+      ...(layer2 ? this.#unansweredOf(layer2.plan.services, node) : []),
       ...warnings,
     ]
     this.#plan = { ...plan, problems }

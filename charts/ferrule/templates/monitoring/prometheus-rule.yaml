@@ -229,6 +229,16 @@ spec:
               Another machine answers for {{`{{ $labels.ip }}`}}, the address of a Service that {{`{{ $labels.pod }}`}}
               announces. Clients reach one or the other.
             runbook_url: docs/runbooks/FerruleLayer2AddressConflict.md
+        - alert: FerruleLayer2Unanswered
+          expr: max by (namespace) (ferrule_speaker_services{decision=~"noInterface|noWorkingInterface"}) > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: No node answers for the address of a Service
+            description: >-
+              For {{`{{ $value }}`}} Services, the elected node has no interface that can answer on layer 2. Clients
+              do not reach them.
+            runbook_url: docs/runbooks/FerruleLayer2Unanswered.md
         - alert: FerruleGossipIncomplete
           expr: >-
             sum without (state) (ferrule_gossip_members{state=~"alive|suspect"}) <

@@ -13,6 +13,7 @@ import {
   world,
 } from '../../../../test/support/build.ts'
 import { l2DecisionOf } from '../../../../test/support/decisions.ts'
+import { links } from '../../../../test/support/links.ts'
 import type { L2Decision } from './announce-l2.ts'
 import { Elections, headOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
@@ -305,7 +306,7 @@ for (const [name, config, linkNames, expected] of [
   ],
 ] as [string, Given[], string[] | undefined, string][]) {
   test(`interfaces that answer: ${name}`, () => {
-    const options = linkNames ? { linkNames: new Set(linkNames) } : {}
+    const options = linkNames ? { links: links(...linkNames) } : {}
     const decision = decide({ config, options })[1]!
     const text = decision.announce ? decision.interfaces.join() : textOf(decision)
     assert.equal(text, expected)
@@ -313,7 +314,7 @@ for (const [name, config, linkNames, expected] of [
 }
 
 test('missing interfaces of the owner do not change the decision of other nodes', () => {
-  const options = { linkNames: new Set(['eth0']) }
+  const options = { links: links('eth0') }
   const [other, owner] = decide({ config: [bound('a', 'eth1')], options })
   assert.deepEqual(
     [other, owner].map((one) => textOf(one!)),

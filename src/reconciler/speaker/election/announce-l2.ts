@@ -10,38 +10,52 @@ import type { ServiceContext } from './candidates.ts'
 import { type Candidates, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
 import { digestHeadOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
+import type { LanQuestion } from './node-lans.ts'
+import { isAmong } from './node-lists.ts'
+import { faultsOf, type OwnLinks, whyNoAnswer } from './own-faults.ts'
 import type { OwnerPriority } from './ownership.ts'
-import { canAnswer, interfacesOf } from './unable-links.ts'
+import { interfacesOf } from './unable-links.ts'
 
-export type L2Decision =
-  | {
-      readonly announce: true
-      readonly pool: string
-      readonly addresses: readonly Address[]
-      /** Sorted. Empty: all interfaces. */
-      readonly interfaces: readonly string[]
-      /** See `L2Address`. */
-      readonly rank: Uint8Array
-      /** The node that would be elected if its interfaces could answer. */
-      readonly insteadOf?: string
-    }
+/** The input of the responder for one Service. */
+export interface L2Answer {
+  readonly addresses: readonly Address[]
+  /** Sorted. Empty: all interfaces. */
+  readonly interfaces: readonly string[]
+  /** See `L2Address`. */
+  readonly rank: Uint8Array
+}
+
+/** This node is elected for the address, and no interface can answer for it. */
+export interface UnansweredAddress {
+  readonly address: string
+  readonly why: string
+}
+
+export type L2Decision = (
+  | (L2Answer & { readonly announce: true; readonly pool: string })
   | {
       readonly announce: false
       readonly because: AnnounceReason
       readonly pool?: string
-      /** The elected node. It is this node if only the interfaces of its advertisements are missing. */
+      /** The elected node. It is this node if only its interfaces fail. */
       readonly owner?: string
-      /** The node that would be elected if its interfaces could answer. */
-      readonly insteadOf?: string
       /** The sentence that explains `because` in this case. */
       readonly detail?: string
+      /** The responder has the addresses all the same, and answers as soon as an interface lets it. */
+      readonly standby?: L2Answer
     }
+) & {
+  /** The node that would be elected if its interfaces could answer. */
+  readonly insteadOf?: string
+  /** Only on the elected node. A dual-stack Service counts as announced if the node answers for one of its addresses. */
+  readonly unanswered?: readonly UnansweredAddress[]
+}
 
 /** The inputs that are the same for every Service. */
-export interface L2Context
-  extends ServiceContext,
-    Pick<L2World, 'node' | 'linkNames' | 'linkFaults'> {
+export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
   readonly candidates: Candidates
+  /** Undefined until layer 2 has read them. */
+  readonly links: OwnLinks | undefined
   /** Why this node takes part in no election. */
   readonly whyNoCandidate: AnnounceReason | undefined
   /** Lower for a larger ring. It counts in powers of two, so that the ranks stay the same while single nodes come and go. */
@@ -50,15 +64,15 @@ export interface L2Context
   readonly hasOwnership: boolean
 }
 
-const no = (because: AnnounceReason, pool?: Pool, owner?: string): L2Decision => ({
-  announce: false,
+const no = (because: AnnounceReason, pool?: Pool, owner?: string) => ({
+  announce: false as const,
   because,
   ...(pool ? { pool: pool.name } : {}),
   ...(owner === undefined ? {} : { owner }),
 })
 
 export function decideL2(context: L2Context, input: ServiceInput<OwnerPriority>): L2Decision {
-  const { candidates } = context
+  const { candidates, links } = context
   const { extra: priority } = input
   const found = serviceOnL2(context, input)
   if ('because' in found) return no(found.because, found.pool)
@@ -71,50 +85,51 @@ export function decideL2(context: L2Context, input: ServiceInput<OwnerPriority>)
   if (owner !== context.node) {
     const isHeld = priority?.isHeld === true && owner !== undefined && priority.nodes.has(owner)
     const because = whyNotThisNode(context, found, { owner, isHeld })
-    const detail = because === 'interfaceDown' ? { detail: faultsOf(context, ads) } : {}
+    const isOwnFault = links && (because === 'interfaceDown' || because === 'noWorkingInterface')
+    const detail = isOwnFault && { detail: faultsOf(links, questionOf(context, ads, address)) }
     return { ...no(because, pool, owner), ...insteadOf, ...detail }
   }
-  const interfaces = interfacesOf(ads, context.node)
-  if (areAllMissing(interfaces, context.linkNames)) return no('noInterface', pool, owner)
-  const rank = rankOf(context, address, { score: candidates.scoreOf(ads, owner), priority })
-  return { announce: true, pool: pool.name, addresses, interfaces, rank, ...insteadOf }
+  const interfaces = interfacesOf(ads, owner)
+  if (areAllMissing(interfaces, links)) return no('noInterface', pool, owner)
+  const score = candidates.listFor(ads, address).scores.get(owner) ?? 0
+  const answer = { addresses, interfaces, rank: rankOf(context, address, { score, priority }) }
+  const unanswered = addresses.flatMap((each) => {
+    const why = links && whyNoAnswer(links, questionOf(context, ads, each))
+    return why === undefined ? [] : { address: each.text, why }
+  })
+  const faults = unanswered.length > 0 && { unanswered }
+  if (unanswered.length < addresses.length) {
+    return { announce: true, pool: pool.name, ...answer, ...insteadOf, ...faults }
+  }
+  const detail = unanswered[0]!.why
+  return { ...no('noWorkingInterface', pool, owner), detail, standby: answer, ...faults }
 }
+
+const questionOf = (
+  { node, candidates }: L2Context,
+  ads: readonly L2Ad[],
+  address: Address,
+): LanQuestion => ({
+  address,
+  interfaces: interfacesOf(ads, node),
+  lan: candidates.listFor(ads, address).lan,
+})
 
 /** The reason why this node was no candidate, or that another node won. */
 function whyNotThisNode(
-  { node, whyNoCandidate, candidates: { unable } }: L2Context,
+  { node, whyNoCandidate, candidates }: L2Context,
   { ads, localNodes, addresses }: ServiceOnL2,
   { owner, isHeld }: { readonly owner: string | undefined; readonly isHeld: boolean },
 ): AnnounceReason {
   if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
   if (whyNoCandidate) return whyNoCandidate
   if (localNodes && !localNodes.has(node)) return 'noLocalEndpoints'
-  const isOwnerBetter = (isSteady: boolean) => {
-    const [own, others] = [node, owner].map((name = '') =>
-      canAnswer(unable.get(name), interfacesOf(ads, name), addresses[0]!.family, { isSteady }),
-    )
-    return !own && others
-  }
-  if (unable.has(node) && owner !== undefined && (isOwnerBetter(true) || isOwnerBetter(false))) {
-    return 'interfaceDown'
-  }
+  if (owner === undefined) return 'otherOwner'
+  const { able, returned } = candidates.listFor(ads, addresses[0]!)
+  if (!isAmong(returned, owner)) return 'noWorkingInterface'
+  const isOwnerBetter = (nodes: readonly string[]) => !isAmong(nodes, node) && isAmong(nodes, owner)
+  if (isOwnerBetter(able) || isOwnerBetter(returned)) return 'interfaceDown'
   return isHeld ? 'otherHolder' : 'otherOwner'
-}
-
-const FAULTS_MAX = 4
-
-/** `eth1: it has no carrier` */
-function faultsOf({ node, linkNames, linkFaults }: L2Context, ads: readonly L2Ad[]): string {
-  const listed = interfacesOf(ads, node)
-  const names = listed.length > 0 ? listed : [...(linkNames ?? [])].filter((name) => name !== 'lo')
-  if (names.length === 0) return 'there is no interface'
-  const faults = names.map((name) => {
-    const isMissing = linkNames?.has(name) === false
-    // The others hear of a returned interface some seconds later, so that addresses move only once.
-    return `${name}: ${isMissing ? 'it does not exist' : (linkFaults?.get(name) ?? 'it was down until now')}`
-  })
-  const more = faults.length - FAULTS_MAX
-  return [...faults.slice(0, FAULTS_MAX), ...(more > 0 ? [`${more} more`] : [])].join(', ')
 }
 
 const UINT16_MAX = 0xffff
@@ -141,11 +156,8 @@ function rankOf(
   return rank
 }
 
-/** An interface that is down counts as present, because it may come up at any time. */
-function areAllMissing(
-  interfaces: readonly string[],
-  linkNames: ReadonlySet<string> | undefined,
-): boolean {
-  if (interfaces.length === 0 || !linkNames) return false
-  return !interfaces.some((name) => linkNames.has(name))
+/** MetalLB reports this case with an event of its own. */
+function areAllMissing(interfaces: readonly string[], links: OwnLinks | undefined): boolean {
+  if (interfaces.length === 0 || !links) return false
+  return !interfaces.some((name) => links.byName.has(name))
 }

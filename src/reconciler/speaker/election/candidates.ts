@@ -6,7 +6,7 @@ import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
 import type { World } from '../../../config/world.ts'
-import type { Address, Family } from '../../../net/address.ts'
+import type { Address } from '../../../net/address.ts'
 import type { AddressContext } from '../announce.ts'
 import {
   hasUsableEndpoint,
@@ -20,8 +20,16 @@ import type { AnnounceReason } from '../announce-reasons.ts'
 import type { ServiceInput } from '../decision-table.ts'
 import { type Elections, type PreferenceScores, withHighestScore } from './elect.ts'
 import type { L2World } from './l2-world.ts'
+import {
+  type AddressLan,
+  addressLanOf,
+  linksInLan,
+  linksInSubnet,
+  type NodeLans,
+  subnetFinder,
+} from './node-lans.ts'
 import { commonNodes, isAmong } from './node-lists.ts'
-import { canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
+import { answersFor, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
 
 /** A Service that layer 2 can announce, with its pool and addresses. */
 export interface ServiceOnL2 extends PoolAndAddresses {
@@ -76,17 +84,24 @@ const mayShareAddress = ({ metadata }: Service): boolean =>
   userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined
 
 /** The candidates for all Services that the same advertisements select. */
-interface CandidateList {
+interface AdvertisedNodes {
   readonly nodes: readonly string[]
-  /** Those whose interfaces can answer now, for each IP family. */
-  readonly able: Readonly<Record<Family, readonly string[]>>
-  /** Also those with interfaces that came back a short time ago. */
-  readonly returned: Readonly<Record<Family, readonly string[]>>
   readonly scores: PreferenceScores
   /** The nodes with the highest score, whether or not they can answer. */
   readonly preferred: readonly string[]
+  /** By the IP family and the subnets of an address. */
+  readonly byLan: Map<string, CandidateList>
+}
+
+/** The same, for the addresses of one LAN. */
+export interface CandidateList extends AdvertisedNodes {
+  readonly lan: AddressLan | undefined
+  /** The nodes whose interfaces can answer there now. */
+  readonly able: readonly string[]
+  /** Also those with interfaces that came back a short time ago. */
+  readonly returned: readonly string[]
   /** The nodes that can win, unless `localNodes` excludes them. */
-  readonly best: Readonly<Record<Family, readonly string[]>>
+  readonly best: readonly string[]
 }
 
 /**
@@ -95,25 +110,32 @@ interface CandidateList {
 export class Candidates {
   /** The nodes that may announce anything, sorted. */
   readonly eligible: readonly string[]
-  readonly unable: UnableNodes
   readonly elections: Elections
+  readonly #unable: UnableNodes
+  readonly #lans: NodeLans
+  readonly #subnetsOf: (address: Address) => string
   /** Keyed by the names of the advertisements, which are unique in a configuration. */
-  readonly #byNames = new Map<string, CandidateList>()
+  readonly #byNames = new Map<string, AdvertisedNodes>()
   /** A faster way to the same lists: most pools have one list of advertisements for all Services. */
-  readonly #byAds = new WeakMap<readonly L2Ad[], CandidateList>()
+  readonly #byAds = new WeakMap<readonly L2Ad[], AdvertisedNodes>()
 
   /** The lists follow from the advertisements of `_pools`, so other pools need another object. */
   static readonly of = (
     _pools: Config['pools'],
+    ...rest: ConstructorParameters<typeof Candidates>
+  ): Candidates => new Candidates(...rest)
+
+  constructor(
     eligible: readonly string[],
     unable: UnableNodes,
+    lans: NodeLans,
     elections: Elections,
-  ): Candidates => new Candidates(eligible, unable, elections)
-
-  private constructor(eligible: readonly string[], unable: UnableNodes, elections: Elections) {
+  ) {
     this.eligible = eligible
-    this.unable = unable
     this.elections = elections
+    this.#unable = unable
+    this.#lans = lans
+    this.#subnetsOf = subnetFinder(lans)
   }
 
   /** Elects the owner of an address. Nodes in `first` win before other nodes with the same score. */
@@ -130,14 +152,13 @@ export class Candidates {
   /** The nodes with the highest score among the candidates whose interfaces can answer for the address. */
   ableToWin(
     { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
-    { family }: Pick<Address, 'family'>,
+    address: Address,
   ): readonly string[] {
-    const list = this.#byAds.get(ads) ?? this.#findList(ads)
-    if (!localNodes) return list.best[family]
-    const lists = [list.able[family], list.returned[family], list.nodes]
+    const { best, able, returned, nodes, scores } = this.listFor(ads, address)
+    if (!localNodes) return best
     return bestOf(
-      lists.map((nodes) => commonNodes(nodes, localNodes)),
-      list.scores,
+      [able, returned, nodes].map((some) => commonNodes(some, localNodes)),
+      scores,
     )
   }
 
@@ -147,42 +168,55 @@ export class Candidates {
     address: Address,
     owner: string | undefined,
   ): string | undefined {
-    if (this.unable.size === 0) return undefined
-    const { nodes, able, scores, preferred } = this.#byAds.get(ads) ?? this.#findList(ads)
+    const { nodes, able, scores, preferred } = this.listFor(ads, address)
+    if (able === nodes) return undefined
     const all = localNodes ? withHighestScore(commonNodes(nodes, localNodes), scores) : preferred
     const first = this.elections.winner(all, address)
-    const isUnable = first !== undefined && !isAmong(able[address.family], first)
-    return isUnable && first !== owner ? first : undefined
+    return first !== undefined && !isAmong(able, first) && first !== owner ? first : undefined
   }
 
-  scoreOf(ads: readonly L2Ad[], node: string): number {
-    const { scores } = this.#byAds.get(ads) ?? this.#findList(ads)
-    return scores.get(node) ?? 0
-  }
-
-  #findList(ads: readonly L2Ad[]): CandidateList {
-    const names = ads.map(({ name }) => name).join()
-    const list = this.#byNames.get(names) ?? this.#buildList(ads)
-    this.#byNames.set(names, list)
-    this.#byAds.set(ads, list)
+  listFor(ads: readonly L2Ad[], address: Address): CandidateList {
+    const advertised = this.#byAds.get(ads) ?? this.#findNodes(ads)
+    const key = `${address.family} ${this.#subnetsOf(address)}`
+    const list = advertised.byLan.get(key) ?? this.#buildList(advertised, ads, address)
+    advertised.byLan.set(key, list)
     return list
   }
 
-  #buildList(ads: readonly L2Ad[]): CandidateList {
+  #findNodes(ads: readonly L2Ad[]): AdvertisedNodes {
+    const names = ads.map(({ name }) => name).join()
+    const advertised = this.#byNames.get(names) ?? this.#buildNodes(ads)
+    this.#byNames.set(names, advertised)
+    this.#byAds.set(ads, advertised)
+    return advertised
+  }
+
+  #buildNodes(ads: readonly L2Ad[]): AdvertisedNodes {
     const nodes = this.eligible.filter((node) => ads.some((ad) => includesNode(ad, node)))
     const scores = scoresOf(ads)
-    const ableFor = (family: Family, isSteady: boolean) =>
-      nodes.filter((node) =>
-        canAnswer(this.unable.get(node), interfacesOf(ads, node), family, { isSteady }),
-      )
-    const forBoth = (isSteady: boolean) =>
-      this.unable.size === 0
-        ? { 4: nodes, 6: nodes }
-        : { 4: ableFor(4, isSteady), 6: ableFor(6, isSteady) }
-    const [able, returned] = [forBoth(true), forBoth(false)]
-    const bestFor = (family: Family) => bestOf([able[family], returned[family], nodes], scores)
-    const preferred = withHighestScore(nodes, scores)
-    return { nodes, able, returned, scores, preferred, best: { 4: bestFor(4), 6: bestFor(6) } }
+    return { nodes, scores, preferred: withHighestScore(nodes, scores), byLan: new Map() }
+  }
+
+  #buildList(advertised: AdvertisedNodes, ads: readonly L2Ad[], address: Address): CandidateList {
+    const { nodes, scores, preferred } = advertised
+    const rows = nodes.map((node) => {
+      return { node, links: this.#lans.get(node), interfaces: interfacesOf(ads, node) }
+    })
+    const lan = addressLanOf(
+      rows.flatMap(({ links = [], interfaces }) => linksInSubnet(links, interfaces, address)),
+    )
+    const ableNodes = (isSteady: boolean): readonly string[] => {
+      const found = rows.filter(({ node, links, interfaces }) => {
+        const inLan = links && linksInLan(links, { address, interfaces, lan })
+        if (inLan) return inLan.some((link) => answersFor(link, address.family, { isSteady }))
+        return canAnswer(this.#unable.get(node), interfaces, address.family, { isSteady })
+      })
+      // The elections know a list by its identity.
+      return found.length === nodes.length ? nodes : found.map(({ node }) => node)
+    }
+    const [able, returned] = [ableNodes(true), ableNodes(false)]
+    const best = able === nodes ? preferred : bestOf([able, returned, nodes], scores)
+    return { ...advertised, lan, able, returned, best }
   }
 }
 

@@ -1,5 +1,7 @@
 // Pure. The inputs of the layer 2 election: the objects, and what the gossip and this node's interfaces add to them.
+import type { L2Link } from '../../../l2/layer2.ts'
 import type { SpeakerWorld } from '../announce.ts'
+import type { NodeLans } from './node-lans.ts'
 import type { UnableNodes } from './unable-links.ts'
 
 export interface L2World extends SpeakerWorld {
@@ -9,15 +11,15 @@ export interface L2World extends SpeakerWorld {
   readonly areOwnersUnknown?: boolean | undefined
   /** This node has lost most members, which replace it. */
   readonly isCutOff?: boolean | undefined
-  /** Names of this node's interfaces. Absent until layer 2 has read them. */
-  readonly linkNames?: ReadonlySet<string> | undefined
-  /** Names of this node's interfaces that cannot answer, each with the reason. */
-  readonly linkFaults?: ReadonlyMap<string, string> | undefined
+  /** This node's interfaces, the same list until it changes. Absent until layer 2 has read them. */
+  readonly links?: readonly L2Link[] | undefined
   /**
    * The same object until it changes. Absent: not all living speakers know what this node knows, or there is no gossip.
    * Then the election is exactly that of MetalLB.
    */
   readonly unable?: UnableNodes | undefined
+  /** The same object until it changes. Absent: not all living speakers prefer the nodes in the LAN of an address. */
+  readonly lans?: NodeLans | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */
   readonly ownership?: Ownership | undefined
 }

@@ -12,6 +12,8 @@ import { decideL2, type L2Context, type L2Decision } from './announce-l2.ts'
 import { Candidates, eligibleNodes, type ServiceContext, serviceOnL2 } from './candidates.ts'
 import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
+import { NO_LANS } from './node-lans.ts'
+import { ownLinksOf } from './own-faults.ts'
 import { type OwnerPriority, ownerPrioritiesOf } from './ownership.ts'
 import { ALL_ABLE } from './unable-links.ts'
 
@@ -37,6 +39,7 @@ export class Layer2Planner {
   readonly #indexOf = memoize(indexPools)
   readonly #eligibleOf = memoize(eligibleNodes)
   readonly #candidatesOf = memoize(Candidates.of)
+  readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
     found: serviceOnL2(context, input),
@@ -69,7 +72,7 @@ export class Layer2Planner {
   }
 
   contextOf(world: L2World): L2Context {
-    const { node, nodes, members, isCutOff, unable, linkNames, linkFaults } = world
+    const { node, nodes, members, isCutOff, unable, lans } = world
     const eligible = this.#eligibleOf(members, nodes, node, world.ignoreExcludeLb)
     return {
       ...this.#serviceContextOf(world),
@@ -77,14 +80,14 @@ export class Layer2Planner {
         world.config.pools,
         eligible,
         unable ?? ALL_ABLE,
+        lans ?? NO_LANS,
         this.#elections,
       ),
       node,
       whyNoCandidate: whyNoCandidate(world),
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
       hasOwnership: world.ownership !== undefined,
-      linkNames,
-      linkFaults,
+      links: this.#linksOf(world.links),
     }
   }
 
@@ -95,7 +98,7 @@ export class Layer2Planner {
   *fillElections(world: L2World): Generator<void> {
     const { config, nodes, node, ignoreExcludeLb } = world
     const all = eligibleNodes(undefined, nodes, node, ignoreExcludeLb)
-    const candidates = Candidates.of(config.pools, all, ALL_ABLE, this.#elections)
+    const candidates = Candidates.of(config.pools, all, ALL_ABLE, NO_LANS, this.#elections)
     const context = this.#serviceContextOf(world)
     let digests = 0
     for (const [key, service] of world.services) {
@@ -142,10 +145,11 @@ export function planLayer2(
   const statuses: { service: string; interfaces: readonly string[] }[] = []
   const answered = new Map<string, L2Address>()
   for (const { key, l2 } of services) {
-    if (!l2?.announce) continue
-    const { interfaces, rank } = l2
-    statuses.push({ service: key, interfaces })
-    for (const address of l2.addresses) {
+    const answer = l2?.announce ? l2 : l2?.standby
+    if (!answer) continue
+    const { interfaces, rank } = answer
+    if (l2?.announce) statuses.push({ service: key, interfaces })
+    for (const address of answer.addresses) {
       const other = answered.get(address.text)
       const all = other ? unionOf(other.interfaces, interfaces) : interfaces
       answered.set(address.text, { address, interfaces: all, rank: lowerOf(other?.rank, rank) })

@@ -12,6 +12,7 @@ import {
   world,
 } from '../../../../test/support/build.ts'
 import { l2DecisionOf } from '../../../../test/support/decisions.ts'
+import { NO_CARRIER } from '../../../../test/support/links.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
 import type { L2Decision } from './announce-l2.ts'
 import { isMute, parseUnableLinks, printUnableLinks, unableLinksOf } from './unable-links.ts'
@@ -100,11 +101,11 @@ function decide(
   const base = world([V4, V6, ...given, ...nodes, web, slice('web', endpoints)])
   const told = Object.entries(unable).map(([name, text]) => [name, parseUnableLinks(text)] as const)
   const shared = { ...base, ...PLAN_FLAGS, members: new Set(NODES), unable: new Map(told) }
-  const linkNames = new Set(['eth0', 'eth1'])
-  const linkFaults = new Map([['eth1', 'it has no carrier']])
-  return NODES.map((name) =>
-    l2DecisionOf({ ...shared, node: name, hostname: name, linkNames, linkFaults }, web),
-  )
+  return NODES.map((name) => {
+    const isDead = ['eth1', '*'].includes(unable[name] ?? '')
+    const links = [link('eth0'), { ...link('eth1'), ...(isDead && NO_CARRIER) }]
+    return l2DecisionOf({ ...shared, node: name, hostname: name, links }, web)
+  })
 }
 
 const textOf = (one: L2Decision): string =>
@@ -156,10 +157,10 @@ for (const [name, given, unable, expected, more] of [
     ['otherOwner n2', 'yes instead of n3', 'interfaceDown n2 eth1: it has no carrier'],
   ],
   [
-    'no node can answer: the result is as if all could',
+    'no node can answer: the hash elects one, and all say so',
     [on(['eth1'])],
     { n1: 'eth1', n2: '*', n3: 'eth1' },
-    ['otherOwner n3', 'otherOwner n3', 'yes'],
+    Array(3).fill('noWorkingInterface n3 eth1: it has no carrier'),
   ],
   [
     'a preferred node that cannot answer loses',

@@ -24,25 +24,39 @@ export function unableLinksOf(
   node: string,
   links: readonly L2Link[],
 ): UnableLinks {
-  const unable = linksWithout(pools, node, withReturned(links))
-  const unsteady = linksWithout(pools, node, links).difference(unable)
+  const unable = linksWithout(pools, node, links, { isSteady: false })
+  const unsteady = linksWithout(pools, node, links, { isSteady: true }).difference(unable)
   return new Set([...unable, ...[...unsteady].map((key) => key + UNSTEADY)])
 }
 
 const UNSTEADY = '~'
 
-/** An interface that has just come back does answer. */
-const withReturned = (links: readonly L2Link[]): L2Link[] =>
-  links.map((link) => (link.isUnsteady ? { ...link, arp: true, ndp: true } : link))
+/** With `isSteady`, an interface that has just come back does not count, although it answers. */
+export interface Steadiness {
+  readonly isSteady: boolean
+}
 
-function linksWithout(pools: Config['pools'], node: string, links: readonly L2Link[]): Set<string> {
+export const answersFor = (
+  { arp, ndp, isUnsteady }: Pick<L2Link, 'arp' | 'ndp' | 'isUnsteady'>,
+  family: Family,
+  { isSteady }: Steadiness,
+): boolean => (family === 4 ? arp : ndp) || (!isSteady && isUnsteady === true)
+
+function linksWithout(
+  pools: Config['pools'],
+  node: string,
+  links: readonly L2Link[],
+  steadiness: Steadiness,
+): Set<string> {
   const unable = new Set<string>()
   for (const family of FAMILIES) {
     const ads = pools
       .filter((pool) => pool.l2.length > 0 && holdsFamily(pool, family))
       .flatMap(({ l2 }) => l2.filter((ad) => includesNode(ad, node)))
     if (ads.length === 0) continue
-    const able = new Set(links.filter((link) => answers(link, family)).map(({ name }) => name))
+    const able = new Set(
+      links.filter((link) => answersFor(link, family, steadiness)).map(({ name }) => name),
+    )
     const names = able.size === 0 ? ['*'] : ads.flatMap(({ interfaces }) => interfaces)
     for (const name of names) if (!able.has(name)) unable.add(keyOf(name, family))
   }
@@ -54,11 +68,9 @@ const holdsFamily = (
   family: Family,
 ): boolean => blocks.some(({ prefixes }) => prefixes[0]?.family === family)
 
-const answers = ({ arp, ndp }: L2Link, family: Family): boolean => (family === 4 ? arp : ndp)
-
 /** True if no advertisement lets this node answer for any address now, although some would otherwise. */
 export function isMute(pools: Config['pools'], node: string, links: readonly L2Link[]): boolean {
-  const unable = linksWithout(pools, node, withReturned(links))
+  const unable = linksWithout(pools, node, links, { isSteady: false })
   const able = pools.flatMap((pool) =>
     FAMILIES.filter((family) => holdsFamily(pool, family)).flatMap((family) =>
       pool.l2
@@ -100,7 +112,7 @@ export function interfacesOf(ads: readonly L2Ad[], node: string): string[] {
  */
 const TEXT_MAX = 400
 /** Linux allows more characters, but a comma, a slash or a space would change the meaning of the text. */
-const TELLABLE = /^[\w.:@+*-]+$/
+export const TELLABLE = /^[\w.:@+*-]+$/
 
 /** `eth1,eth2/6,eth3~`: eth1 cannot answer, eth2 cannot answer NDP, eth3 came back. Equal sets have equal texts. */
 export function printUnableLinks(unable: UnableLinks): string {
