@@ -24,7 +24,7 @@ export interface L2Options {
   readonly log: Log
   /** Period in which each address is announced again; 0: only when it is new. */
   readonly refreshEveryMs?: number
-  /** The limit of gratuitous announcements on each interface. */
+  /** The limit of gratuitous announcements on each card or bond. */
   readonly packetsPerSecond?: number
   /** Takes a new address without a probe, and ignores the answers of machines that are no speakers. */
   readonly skipsProbe?: boolean
