@@ -26,14 +26,23 @@ export const TROUBLES: readonly Trouble[] = [
     name: 'one node gets no CPU for 1 s each minute',
     begin: (cluster) => pause(cluster, 0, { leastMs: 1_000, mostMs: 1_000, everyMs: 60_000 }),
   },
+  { name: 'every process pauses for up to 0.4 s each 2 s', begin: pauseAll },
   {
-    name: 'every process pauses for up to 0.4 s each 2 s',
+    name: 'such pauses, with 50 ms of delay',
     begin: (cluster) => {
-      for (const { index } of cluster.members)
-        pause(cluster, index, { leastMs: 10, mostMs: 400, everyMs: 2_000 })
+      cluster.network.setConditions({ ...GOOD_NETWORK, latencyMs: [50, 52] })
+      cluster.clock.after(DELAY_KNOWN_MS, () => pauseAll(cluster))
     },
   },
 ]
+
+/** The members measure a longer round trip within this time. */
+const DELAY_KNOWN_MS = 7_000
+
+function pauseAll(cluster: Cluster): void {
+  for (const { index } of cluster.members)
+    pause(cluster, index, { leastMs: 10, mostMs: 400, everyMs: 2_000 })
+}
 
 interface Pauses {
   readonly leastMs: number

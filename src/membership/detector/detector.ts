@@ -12,8 +12,8 @@
 // once. It accepts, and nothing follows: the process hangs or gets no CPU, while the machine still forwards
 // packets, so there is time to wait. Silence: the machine or its link is dead.
 //
-// A wrong accusation is expensive. So the detector waits longer where the network lately kept back signs of life,
-// and it does not accuse: a node that it never reached; a node that answers others; a node that has just refuted
+// A wrong accusation is expensive. So the detector waits longer on a long link, and where the network lately kept back
+// signs of life. It does not accuse: a node that it never reached; a node that answers others; a node that has just refuted
 // a death (false-death.ts); and any node while more than half of the watched ones are silent, because then this
 // member itself is cut off. A single peer is the exception: there is nothing to compare it with, and each of two
 // nodes must be able to go on without the other.
@@ -39,13 +39,15 @@ import type { Dead, IndirectPing, Ping } from '../wire/message.ts'
 import { watchedBy } from './circle.ts'
 import { seemsCutOff } from './cut-off.ts'
 import { chooseReceivers } from './heartbeat.ts'
-import { askKernel, fastPingMs, stallMs } from './signs-of-life.ts'
+import { askKernel, fastPingMs, NETWORK_MARGIN, roundTripMs, stallMs } from './signs-of-life.ts'
 
 const PACES_ASKING = 1.75
 const ROUNDS = 3
 /** A ping that got no ack for so long is lost, or the slow probes have found out more. */
 const PINGS_REMEMBERED = 32
 const STALL_MARGIN = 1.5
+/** Heartbeats go one way, so their sender gets a ping this often, which measures the round trip. */
+const MEASURE_EVERY_MS = 2_000
 
 export function startDetector({ random, timing, detector }: GossipRing, now: number): void {
   if (detector) detector.tickAt = now + random() * fastPingMs(timing)
@@ -77,7 +79,7 @@ export function runDetector(ring: GossipRing, now: number): void {
  */
 function callsByItself({ name, timing }: GossipRing, watched: WatchedMember, now: number): boolean {
   const pingMs = fastPingMs(timing)
-  if (watched.paceMs < pingMs) return true
+  if (watched.paceMs < pingMs) return now - watched.pingedAt < MEASURE_EVERY_MS
   const isRecent = now - watched.calledAt < 1.5 * pingMs
   return isRecent && watched.name < name && watched.networkDelayMs < pingMs
 }
@@ -91,6 +93,7 @@ function ping(
   const entry = ring.table.get(watched.name)
   if (!entry || !isMember(entry)) return
   const question: Ping = { kind: 'ping', node: watched.name, seqNo: nextSeqNo(ring) }
+  watched.pingedAt = now
   watched.asked.push({ seqNo: question.seqNo, at: now })
   if (watched.asked.length > PINGS_REMEMBERED) watched.asked.shift()
   // Carries no broadcasts: they would always go to the same few members.
@@ -120,7 +123,9 @@ function judge(
     if (now < watched.judgeAt) return
   } else if (inquiry.rounds < ROUNDS) {
     inquiry.rounds++
-    watched.judgeAt = now + (PACES_ASKING * watched.paceMs) / ROUNDS
+    // On a long link the answers arrive after the last round, and those through others take two round trips.
+    const answersMs = inquiry.rounds === ROUNDS ? NETWORK_MARGIN * roundTripMs(watched) : 0
+    watched.judgeAt = now + Math.max((PACES_ASKING * watched.paceMs) / ROUNDS, answersMs)
     ask(ring, detector, watched, entry, now)
     return
   }
@@ -215,6 +220,8 @@ const startWatching = (name: string, paceMs: number): WatchedMember => ({
   isExcused: false,
   heardAt: Number.NEGATIVE_INFINITY,
   calledAt: Number.NEGATIVE_INFINITY,
+  pingedAt: Number.NEGATIVE_INFINITY,
+  roundTripsMs: [],
   paceMs,
   networkDelayMs: 0,
   silenceMs: 0,

@@ -21,11 +21,16 @@ const PINGS_TO_OUTAGE = 10
 /** After this time, a longest silence counts a third. */
 const FADES_MS = 120_000
 const TRY_KERNEL_MS = 10_000
+const ROUND_TRIPS_KEPT = 3
 
 /** 200 ms with LAN settings; in proportion where acks may take seconds. */
 export const fastPingMs = ({ probeTimeoutMs }: GossipTiming): number => 0.4 * probeTimeoutMs
 /** Longer than a process starves on a busy machine, shorter than memberlist takes. */
 export const stallMs = ({ probeTimeoutMs }: GossipTiming): number => 2.6 * probeTimeoutMs
+
+/** The shortest of the latest times, because a busy process answers late, but its kernel does not. */
+export const roundTripMs = ({ roundTripsMs }: WatchedMember): number =>
+  roundTripsMs.length === 0 ? 0 : Math.min(...roundTripsMs)
 
 export function askKernel(
   ring: GossipRing,
@@ -61,7 +66,10 @@ export function ackWatched({ detector, timing }: GossipRing, seqNo: number, now:
     if (index < 0) continue
     // A process that was stopped answers all pings, the oldest first. So the network lost those before this one.
     const lostMs = watched.asked[index]!.at - watched.asked[0]!.at
-    watched.asked.splice(0, index + 1)
+    const { at } = watched.asked.splice(0, index + 1).at(-1)!
+    // Only the newest ping counts, so that one pause gives one long time.
+    if (watched.asked.length === 0)
+      watched.roundTripsMs = [...watched.roundTripsMs, now - at].slice(-ROUND_TRIPS_KEPT)
     noteAnswer(watched, { pingMs: fastPingMs(timing), lostMs, now })
     return
   }

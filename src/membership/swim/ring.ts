@@ -94,6 +94,10 @@ export interface WatchedMember {
   heardAt: number
   /** When it last sent a fast ping to this member. */
   calledAt: number
+  /** When this member last sent it one. */
+  pingedAt: number
+  /** The times of the latest pings until their acks. */
+  roundTripsMs: readonly number[]
   /** How often signs of life come. */
   paceMs: number
   lastHeartbeat?: ReceivedHeartbeat
