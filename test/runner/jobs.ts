@@ -1,7 +1,7 @@
 // Pure. Lists the processes of a run: checks of the whole tree, and tests.
 import { availableParallelism } from 'node:os'
 import { DRILLS } from './drills.ts'
-import type { TestFile, Tier } from './tiers.ts'
+import { ARM64_BUILD, type TestFile, type Tier } from './tiers.ts'
 
 export interface Job {
   /** Appears in the output, and identifies the job in the durations of earlier runs. */
@@ -15,6 +15,8 @@ export interface Job {
   readonly isLong?: boolean
   /** It waits until the programs of Kubernetes are installed. */
   readonly needsKube?: boolean
+  /** It waits until Ferrule is built for arm64. */
+  readonly needsArm64?: boolean
 }
 
 const command = (tier: Job['tier'], name: string, ...argv: string[]): Job => ({
@@ -35,10 +37,12 @@ export function setUpFor(jobs: readonly Job[]): Job[] {
   // Tests that start Ferrule start this bundle, see test/support/program.ts.
   const bundle = command('set-up', 'bundle', 'node', 'tools/images/build.ts')
   const programs = command('set-up', 'Kubernetes and Helm', 'node', 'test/kube/install-programs.ts')
+  const arm64 = command('set-up', 'Ferrule for arm64', 'node', ARM64_BUILD)
   // All jobs of a run have the same TEST_KUBE.
   const withKube = jobs.find(({ needsKube }) => needsKube)
   return [
     ...(jobs.some(({ tier }) => tier !== 'pure' && tier !== 'checks') ? [bundle] : []),
+    ...(jobs.some(({ needsArm64 }) => needsArm64) ? [arm64] : []),
     ...(withKube ? [{ ...programs, env: withKube.env }] : []),
   ]
 }
@@ -75,10 +79,10 @@ export function jobsOfDrill(
 }
 
 function fileJob(file: TestFile, flags: readonly string[], env: Job['env'] = {}): Job {
-  const { path, tier, isAlone, isLong, needsKube } = file
+  const { path, tier, isAlone, isLong, needsKube, needsArm64 } = file
   const name = [path, ...Object.entries(env).map((pair) => pair.join('='))].join(' ')
   const argv = [...(tier === 'guest' ? IN_GUEST : []), ...testArgv([path], flags)]
-  return { name, tier, argv, env, isAlone, isLong, needsKube }
+  return { name, tier, argv, env, isAlone, isLong, needsKube, needsArm64 }
 }
 
 const IN_GUEST = ['node', 'test/guest/run.ts']

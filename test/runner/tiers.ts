@@ -36,9 +36,12 @@ export interface TestFile {
   readonly hasProperties: boolean
   /** It needs programs of Kubernetes, which a first run has to install. */
   readonly needsKube: boolean
+  /** It runs Ferrule for arm64, which the runner has to build. */
+  readonly needsArm64: boolean
 }
 
 const KUBE_PROGRAMS = 'test/kube/support/programs.ts'
+export const ARM64_BUILD = 'test/guest/support/arm64.ts'
 const NODES = 'test/nodes/support/kubernetes.ts'
 
 export const testFiles = (): TestFile[] => find('{src,tools,test}/**/*.test.ts').map(testFile)
@@ -58,6 +61,7 @@ export function testFile(path: string): TestFile {
     isLong: mark === 'Long',
     drill,
     needsKube: loads(KUBE_PROGRAMS),
+    needsArm64: loads(ARM64_BUILD),
     hasProperties: valueImportsOf(path).some(({ from }) => from === 'fast-check'),
     hasFrrVersions: names.includes('frrVersions'),
     hasKubeVersions: names.includes('apiServerVersion'),

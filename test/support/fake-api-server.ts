@@ -364,6 +364,7 @@ function isSelected(object: FakeObject, query: URLSearchParams): boolean {
     if (names !== undefined) return names.split(',').includes(labels[key] ?? '')
     const [unlike = '', not] = one.split('!=')
     if (not !== undefined) return labels[unlike] !== not
+    if (one.startsWith('!')) return !(one.slice(1) in labels)
     const [name = '', value] = one.split('=')
     return value === undefined ? name in labels : labels[name] === value
   })

@@ -111,6 +111,24 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'drills',
   },
   {
+    package: 'ipset',
+    files: ['/usr/sbin/ipset', '/sbin/ipset'],
+    for: 'kube-proxy in IPVS mode',
+    purpose: 'drills',
+  },
+  {
+    package: 'qemu-user',
+    files: ['/usr/bin/qemu-aarch64'],
+    for: 'running Ferrule for arm64',
+    purpose: 'drills',
+  },
+  {
+    package: 'libstdc++6-arm64-cross',
+    files: ['/usr/aarch64-linux-gnu/lib/libstdc++.so.6'],
+    for: 'the libraries of Node for arm64',
+    purpose: 'drills',
+  },
+  {
     package: 'chromium',
     files: ['/usr/bin/chromium'],
     for: 'tests of the status page',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { ROUNDS } from '../../../src/l2/announce/link-queue.ts'
 import { macOf } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
+import type { ComponentOptions } from '../../net/support/component-process.ts'
 import { objectOf, Site, servedObjects, VLAN_POOL } from './site.ts'
 import { PATIENCE, type Sender } from './wire.ts'
 
@@ -15,10 +16,17 @@ export class StackedNode implements AsyncDisposable {
   addresses: readonly string[] = []
   #services = 0
 
-  static async open(...flags: readonly string[]): Promise<StackedNode> {
+  static open(...flags: readonly string[]): Promise<StackedNode> {
+    return StackedNode.openWith({}, ...flags)
+  }
+
+  static async openWith(
+    options: Pick<ComponentOptions, 'program'>,
+    ...flags: readonly string[]
+  ): Promise<StackedNode> {
     const node = new StackedNode(await Site.open('n1'))
     await node.#connect()
-    await node.site.startSpeaker('n1', [NO_REFRESHES, ...flags])
+    await node.site.startSpeaker('n1', [NO_REFRESHES, ...flags], options)
     return node
   }
 

@@ -23,11 +23,13 @@ export interface ComponentOptions {
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-/** Node with the flags from the first line of bin/ferrule.js, but the executable that runs this test. */
-async function nodeAsShipped(): Promise<string[]> {
+/** Node with the flags from the first line of bin/ferrule.js, by default the executable that runs this test. */
+export async function nodeAsShipped(
+  node: readonly string[] = [process.execPath],
+): Promise<string[]> {
   const [shebang = ''] = (await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')).split('\n')
   const words = shebang.split(' ').slice(2)
-  return ['env', ...words.map((word) => (word === 'node' ? process.execPath : word))]
+  return ['env', ...words.flatMap((word) => (word === 'node' ? node : word))]
 }
 
 export class Component {

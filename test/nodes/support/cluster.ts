@@ -5,30 +5,23 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Docker, openDocker } from '../../../tools/images/docker.ts'
 import type { Images } from '../../../tools/images/images.ts'
-import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { type Lan, type Net, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { isRunning } from '../../../tools/lab/process.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { eventually } from '../../support/eventually.ts'
-import { type FabricRouter, startFabricRouter } from './fabric-router.ts'
 import { skipWithoutKubelets, startControlPlane, startNodes } from './kubernetes.ts'
 import {
-  addressesOf,
-  bothOf,
-  CLIENT,
-  CONTROL_PLANE,
-  type Dual,
-  NEIGHBOR,
-  NODES,
-  type NodeName,
-  numberOf,
-  podSubnets,
-  ROUTER,
-  ROUTER_OUTSIDE,
-  withLength,
-} from './network.ts'
-import { type ClusterNode, type NodePlace, routeToPods } from './node.ts'
+  addMachine,
+  addOutside,
+  addressing,
+  connectNode,
+  type Outside,
+  routeToPods,
+} from './machines.ts'
+import { CONTROL_PLANE, NODES, type NodeName } from './network.ts'
+import type { ClusterNode, NodePlace } from './node.ts'
 import type { ProxyMode } from './node-files.ts'
 import { type NodeImages, saveNodeImages } from './node-images.ts'
 
@@ -47,13 +40,9 @@ export interface ClusterOptions {
   readonly tags?: readonly Images[]
 }
 
-export interface Cluster extends AsyncDisposable {
+export interface Cluster extends Outside, AsyncDisposable {
   readonly server: ApiServer
   readonly nodes: Readonly<Record<NodeName, ClusterNode>>
-  readonly router: FabricRouter
-  /** A machine behind the router, and one on the nodes' LAN. */
-  readonly client: Netns
-  readonly neighbor: Netns
   readonly lan: Lan
   readonly images: NodeImages
   readonly docker: Docker
@@ -108,12 +97,6 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
   }
 }
 
-/** The addresses of a node and of its Pods. */
-const addressing = (name: NodeName) => ({
-  addresses: bothOf(addressesOf(name)),
-  podSubnets: bothOf(podSubnets(numberOf(name))),
-})
-
 /** A machine on the LAN, with the router as its default gateway. */
 function placeOnLan(name: NodeName, { net, lan }: { net: Net; lan: Lan }): NodePlace {
   const netns = net.netns(name)
@@ -125,10 +108,7 @@ function placeOnLan(name: NodeName, { net, lan }: { net: Net; lan: Lan }): NodeP
     network: ['--network=none', `--hostname=${name}`],
     async connect(pid) {
       await net.adoptNetns(name, pid, { forwarding: true })
-      const addresses = bothOf(withLength(addressesOf(name)))
-      await net.attach(lan, netns, { ifname: 'eth0', addresses })
-      for (const gateway of bothOf(ROUTER)) await netns.addRoute('default', gateway)
-      await routeToPods(netns, NODES.filter((other) => other !== name).map(addressing))
+      await connectNode({ net, lan }, name)
     },
     async disconnect() {
       // Docker keeps the namespace, and with it the link, until the container starts again.
@@ -136,37 +116,6 @@ function placeOnLan(name: NodeName, { net, lan }: { net: Net; lan: Lan }): NodeP
       await net.removeNetns(name)
     },
   }
-}
-
-interface MachineOptions {
-  readonly net: Net
-  readonly lan: Lan
-  readonly name: string
-  readonly address: Dual
-}
-
-async function addMachine({ net, lan, name, address }: MachineOptions): Promise<Netns> {
-  const netns = await net.addNetns(name)
-  await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(address)) })
-  return netns
-}
-
-async function addOutside(
-  stack: AsyncDisposableStack,
-  { net, lan, dir, bfd }: { net: Net; lan: Lan; dir: string; bfd?: BfdTimers },
-): Promise<Pick<Cluster, 'router' | 'client' | 'neighbor'>> {
-  const outside = await net.addLan('outside')
-  const client = await addMachine({ net, lan: outside, name: 'client', address: CLIENT })
-  for (const gateway of bothOf(ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
-  const neighbor = await addMachine({ net, lan, name: 'neighbor', address: NEIGHBOR })
-  const netns = await net.addNetns('router', { forwarding: true })
-  await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(ROUTER)) })
-  const addresses = bothOf(withLength(ROUTER_OUTSIDE))
-  await net.attach(outside, netns, { ifname: 'eth1', addresses })
-  // Spreads connections, not only clients, over the nodes, as routers in data centres do.
-  await netns.sysctl({ 'ipv4/fib_multipath_hash_policy': 1, 'ipv6/fib_multipath_hash_policy': 1 })
-  const router = stack.use(await startFabricRouter(netns, { dir: join(dir, 'router'), bfd }))
-  return { router, client, neighbor }
 }
 
 /** Removes containers that killed runs left behind. openNet does the same for namespaces. */

@@ -3,8 +3,7 @@ import { stringify } from 'yaml'
 import { bothOf, POD_NETWORKS } from './network.ts'
 import type { NodePlace } from './node.ts'
 
-export const PROXY_MODES = ['iptables', 'nftables', 'ipvs'] as const
-export type ProxyMode = (typeof PROXY_MODES)[number]
+export type ProxyMode = 'iptables' | 'nftables' | 'ipvs'
 
 /** Holds the namespaces of each Pod. Contains nothing that the image of FRR does not have. */
 export const PAUSE_IMAGE = 'ferrule-pause:test'
@@ -15,7 +14,7 @@ export function nodeFiles(place: Pick<NodePlace, 'name' | 'podSubnets'>, proxyMo
     'containerd.toml': CONTAINERD,
     'cni/10-pods.conflist': JSON.stringify(cni(place.podSubnets)),
     'kubelet.yaml': stringify(KUBELET),
-    'kube-proxy.yaml': stringify(kubeProxy(place, proxyMode)),
+    'kube-proxy.yaml': stringify(kubeProxyConfig(place, proxyMode)),
   } as const
 }
 
@@ -73,7 +72,7 @@ const KUBELET = {
   },
 }
 
-const kubeProxy = (
+export const kubeProxyConfig = (
   { name, podSubnets }: Pick<NodePlace, 'name' | 'podSubnets'>,
   mode: ProxyMode,
 ) => ({

@@ -102,23 +102,15 @@ export class ClusterNode implements AsyncDisposable {
     await this.#place.disconnect?.()
   }
 
-  /**
-   * Starts kube-proxy again in another mode. Before it begins, it removes the rules of its previous mode. If the kernel
-   * cannot do this mode, resolves with kube-proxy's words.
-   */
-  async useProxyMode(mode: ProxyMode): Promise<string | undefined> {
+  /** Starts kube-proxy again in another mode. Before it begins, it removes the rules of its previous mode. */
+  async useProxyMode(mode: ProxyMode): Promise<void> {
     const log = '/var/log/kube-proxy.log'
     await this.exec('truncate', '--size=0', log)
     // kube-proxy watches this file, and ends when it changes.
     const file = 'kube-proxy.yaml'
     await writeFile(join(this.#site.dir, this.name, file), nodeFiles(this.#place, mode)[file])
-    const decided = async () => {
-      const text = await this.exec('cat', log)
-      return /"Using \w+ Proxier"|(can't use the \w+ proxier: [^"]*)/i.exec(text) ?? undefined
-    }
-    const what = `kube-proxy on ${this.name} runs with ${mode}`
-    const [, why] = await until(what, decided, { timeoutMs: 180_000 })
-    return why
+    const hasStarted = async () => /"Using \w+ Proxier"/i.test(await this.exec('cat', log))
+    await until(`kube-proxy on ${this.name} runs with ${mode}`, hasStarted, { timeoutMs: 180_000 })
   }
 
   async exec(...argv: readonly string[]): Promise<string> {
@@ -134,17 +126,5 @@ export class ClusterNode implements AsyncDisposable {
     const wait = 'until ctr version > /dev/null 2>&1; do sleep 0.5; done'
     const load = 'ctr --namespace k8s.io images import --all-platforms=false /images.tar'
     await this.exec('sh', '-ec', `${wait}; exec ${load}`)
-  }
-}
-
-/** Adds routes to the Pods of these nodes, each over its node. */
-export async function routeToPods(
-  netns: Netns,
-  nodes: readonly Pick<NodePlace, 'addresses' | 'podSubnets'>[],
-): Promise<void> {
-  for (const { addresses, podSubnets } of nodes) {
-    for (const [index, subnet] of podSubnets.entries()) {
-      await netns.addRoute(subnet, addresses[index]!)
-    }
   }
 }
