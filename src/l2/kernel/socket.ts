@@ -93,7 +93,7 @@ export function openRawSocket(): number {
 export const openDumpSocket = (): number =>
   openSocket({ domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK_ROUTE })
 
-/** Opens a socket that receives every change of a link or of an IPv6 address. */
+/** Opens a socket that receives every change of a link or of an address. */
 export function openRouteSocket(): number {
   return setUpOrClose(openDumpSocket(), (fd) => {
     growBuffer(fd, 'receive')
