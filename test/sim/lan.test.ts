@@ -318,6 +318,28 @@ for (const suppresses of ['broadcasts', 'all'] as const) {
   )
 }
 
+for (const answersAnnouncements of [false, true]) {
+  scenario(
+    `a foreign machine that claims an address once is reported, at any moment of the announcements (it answers them: ${answersAnnouncements})`,
+    { size: 1 },
+    ({ lan, nodes: [node], runUntil }) => {
+      const texts = Array.from({ length: 50 }, (_, nth) => `192.0.2.${10 + nth}`)
+      node!.own(texts)
+      for (const [nth, text] of texts.entries()) {
+        lan.clock.after(50 + 100 * nth, () => {
+          new ForeignMachine(lan, nth, text).answersAnnouncements = answersAnnouncements
+        })
+      }
+      runUntil(20_000)
+      const isReported = (text: string) => node!.news.some((line) => line.includes(` ${text} `))
+      assert.deepEqual(
+        texts.filter((text) => !isReported(text)),
+        [],
+      )
+    },
+  )
+}
+
 scenario(
   'a foreign machine that answers slowly keeps its address',
   { size: 1 },

@@ -230,6 +230,8 @@ export class ForeignMachine {
   readonly mac: Mac
   readonly #lan: Lan
   readonly #address: number
+  /** Linux does not. */
+  answersAnnouncements = true
 
   constructor(lan: Lan, id: number, text: string) {
     this.#lan = lan
@@ -247,6 +249,7 @@ export class ForeignMachine {
     const asked = emptyArp()
     readArp(frame, asked)
     if (asked.operation !== ARP_REQUEST || asked.targetAddress !== this.#address) return
+    if (asked.senderAddress === this.#address && !this.answersAnnouncements) return
     this.#send(asked.senderMac, asked.senderAddress, ARP_REPLY)
   }
 

@@ -61,6 +61,8 @@ export type GratuitousEvent =
     }
   /** Another machine may have the address on this interface, so it is not announced until `announce`. */
   | { readonly kind: 'hold' | 'announce'; readonly address: string; readonly index: number }
+  /** A cross-check counts the answers for the address on this interface, so no round has a probe until `checked`. */
+  | { readonly kind: 'checking' | 'checked'; readonly address: string; readonly index: number }
   | Message
   /** Another node may have claimed all addresses on all interfaces. */
   | { readonly kind: 'announce-all' }
@@ -165,6 +167,10 @@ export class Gratuitous {
         return
       case 'announce':
         this.#queues.get(event.index)?.announce(event.address)
+        return
+      case 'checking':
+      case 'checked':
+        this.#queues.get(event.index)?.setChecking(event.address, event.kind === 'checking')
         return
       case 'probe':
       case 'claim':

@@ -62,6 +62,8 @@ interface QueuedAddress {
   isHeld: boolean
   /** Another machine claims the address, so it is not refreshed. */
   isContested: boolean
+  /** See the event `checking`. */
+  isChecking?: boolean
 }
 /** A map keeps the order of insertion, and an address can leave it from the middle. */
 type Queue = Map<string, QueuedAddress>
@@ -161,6 +163,11 @@ export class LinkQueue {
     if (!isContested && queued.queue === this.#held && !queued.isHeld) move(queued, this.#idle)
   }
 
+  setChecking(text: string, isChecking: boolean): void {
+    const queued = this.#all.get(text)
+    if (queued) queued.isChecking = isChecking
+  }
+
   /** Sends one round at once. An address whose burst is still under way is left as it is. */
   announceOnce(text: string): void {
     const queued = this.#all.get(text)
@@ -247,7 +254,7 @@ export class LinkQueue {
   #send(queued: QueuedAddress, { sends }: Slice, now: number, frames: number): void {
     const { entry } = queued
     sends.push({ entry, link: this.link, frames })
-    if (PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
+    if (!queued.isChecking && PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
       this.addMessage({ kind: 'probe', entry, link: this.link, to: undefined })
     }
     queued.roundsLeft = Math.max(0, queued.roundsLeft - 1)

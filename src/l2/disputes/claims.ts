@@ -75,6 +75,7 @@ function provesClaim(table: DisputeTable, answer: HeardFrame, now: number): bool
   if (!table.checks.has(key) && table.checks.size >= CHECKS_MAX) {
     return dispute?.state === 'probing' || dispute?.state === 'yielded'
   }
+  if (!table.checks.has(key)) table.effects.push({ kind: 'checking', address, index })
   const check = table.checks.get(key) ?? new CrossCheck(answer, answer.mac, now)
   table.checks.set(key, check)
   check.noteAnswer(now)

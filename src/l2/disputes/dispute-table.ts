@@ -41,7 +41,7 @@ export interface Dispute {
   /** The best machine that may keep the address instead of this node. */
   rival: RankedMachine | undefined
   probeAt: number
-  /** A cross-check counts the answers until this time, so no other probe may leave. */
+  /** A cross-check counts the answers until this time, so the dispute sends nothing that could get one. */
   pausedUntil: number
   /** Probes since the last answer. */
   unanswered: number
@@ -65,7 +65,10 @@ export interface MachineConflict extends AddressOnLink {
 }
 
 export type DisputeEffect =
-  | Extract<GratuitousEvent, { kind: 'defend' | 'contested' | 'hold' | 'announce' }>
+  | Extract<
+      GratuitousEvent,
+      { kind: 'defend' | 'contested' | 'hold' | 'announce' | 'checking' | 'checked' }
+    >
   | Message
   /** Another speaker claims an address of this node, so the gossip may have lost it. */
   | { readonly kind: 'split' }

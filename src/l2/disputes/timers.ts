@@ -33,6 +33,10 @@ export function runTimers(table: DisputeTable, now: number): void {
   runChecks(table, now)
   let probing = 0
   for (const dispute of table.rows()) {
+    if (now < dispute.pausedUntil) {
+      table.wakeAt(Math.max(now + WAKE_MS, dispute.pausedUntil))
+      continue
+    }
     if (dispute.claimants) runDefense(table, dispute, now)
     if (dispute.state === 'probing' && ++probing > PROBING_MAX) table.wakeAt(now + WAKE_MS)
     else if (dispute.state !== 'defending') runProbes(table, dispute, now)
@@ -48,8 +52,10 @@ export function probeGapOf({ rival, since }: Dispute, now: number): number {
 function runChecks(table: DisputeTable, now: number): void {
   for (const [key, check] of table.checks) {
     if (now < check.dueAt) table.wakeAt(Math.max(now + WAKE_MS, check.dueAt))
-    else if (check.hasAddress !== undefined) table.checks.delete(key)
-    else {
+    else if (check.hasAddress !== undefined) {
+      table.checks.delete(key)
+      table.effects.push({ kind: 'checked', ...addressAndIndexOf(check.subject) })
+    } else {
       const to = check.step(now)
       if (to !== undefined) table.effects.push({ kind: 'probe', ...check.subject, to })
       table.waitFor(check)
@@ -67,7 +73,7 @@ function runProbes(table: DisputeTable, dispute: Dispute, now: number): void {
       dispute.probeAt = now
     }
   }
-  if (now >= Math.max(dispute.probeAt, dispute.pausedUntil)) {
+  if (now >= dispute.probeAt) {
     if (dispute.unanswered >= PROBES) {
       if (state === 'challenged') table.machines.noteDeaf(rival!.mac)
       table.take(dispute)
@@ -75,7 +81,7 @@ function runProbes(table: DisputeTable, dispute: Dispute, now: number): void {
     }
     sendProbe(table, dispute, now)
   }
-  table.wakeAt(Math.max(now + WAKE_MS, dispute.probeAt, dispute.pausedUntil))
+  table.wakeAt(Math.max(now + WAKE_MS, dispute.probeAt))
 }
 
 function sendProbe(table: DisputeTable, dispute: Dispute, now: number): void {
