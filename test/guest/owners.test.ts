@@ -95,15 +95,15 @@ suite('three nodes', () => {
     })
   }
 
-  const INTO_BRIDGE = ['link add br0 up type bridge', 'link set eth1.100 master br0']
-
   test('a bridge with the port of a virtual machine loses its only cable', async () => {
     advertise('eth1.100', 'br0')
     const machine = ['link add vm up master br0 type veth peer name vm-end', 'link set vm-end up']
-    await site.ip('n1', ...INTO_BRIDGE, ...machine)
+    await site.ip('n1', 'link add br0 up type bridge', 'link set eth1.100 master br0', ...machine)
     await answeredBy(...NODES)
+    const reason = await speakers.get('n1')!.tells(/its uplink eth1.100 has no carrier/)
     await site.sw.ip('link set n1-eth1 down')
     await answeredBy('n2', 'n3')
+    await reason.line()
     await site.sw.ip('link set n1-eth1 up')
     await site.ip('n1', 'link del br0', 'link del vm')
     await renewVlans('n1')
@@ -111,8 +111,13 @@ suite('three nodes', () => {
 
   const index = PAIRS.findIndex(([first]) => elect(NODES, address(first))[0] === 'n3')
   const [ipv4, ipv6] = PAIRS[index]!
+  const intoBond = [
+    'link add bond0 up type bond',
+    'link set eth1.100 down',
+    'link set eth1.100 master bond0',
+  ]
   for (const [name, lines, why, unanswered] of [
-    ['is a port of a bridge', INTO_BRIDGE, 'it is a port of bridge br0', [ipv4, ipv6]],
+    ['is a port of a bond', intoBond, 'it is a port of bond bond0', [ipv4, ipv6]],
     ['is down', ['link set eth1.100 down'], 'it is down', [ipv4, ipv6]],
     [
       'has no link-local address',

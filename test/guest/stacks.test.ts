@@ -4,15 +4,7 @@ import { after, afterEach, before, suite, test } from 'node:test'
 import { macOf } from '../../tools/lab/netns.ts'
 import { until } from '../../tools/lab/until.ts'
 import { eventually } from '../support/eventually.ts'
-import {
-  gossipFlagsOf,
-  nodeAddressOf,
-  objectOf,
-  Site,
-  servedObjects,
-  VLAN_POOL,
-  vlanLines,
-} from './support/site.ts'
+import { servedObjects, vlanLines } from './support/site.ts'
 import { bondLines, StackedNode, through } from './support/stacked-node.ts'
 import { PATIENCE } from './support/wire.ts'
 
@@ -213,44 +205,4 @@ test('a card and its three VLANs together keep to --l2-announcements-per-second'
   // A slow machine only makes this time longer. The budget starts with two frames.
   const seconds = (performance.now() - startedAt) / 1000
   assert.ok(wire.frames.length <= 2 + 10 * seconds, `${wire.frames.length} frames in ${seconds} s`)
-})
-
-test('a bridge with a virtual machine loses its only cable, and another node takes over', async () => {
-  const nodes = ['n1', 'n2']
-  await using site = await Site.open(...nodes)
-  await site.addSwitch('gossip', 'n1-eth0', 'n2-eth0')
-  await site.addSwitch('lan', 'n1-eth1', 'n2-eth1', 'client-eth0')
-  await site.ip('client', 'link set eth0 up')
-  const both = ['10.100.0.130', 'fd00:100::130']
-  const advertisement = objectOf('L2Advertisement', 'lan', { interfaces: ['br0'] })
-  site.put('lan', VLAN_POOL, advertisement, ...servedObjects('web', ...both))
-  for (const node of nodes) {
-    await site.ip(
-      node,
-      'link set eth0 up',
-      `address add ${nodeAddressOf(node)}/24 dev eth0`,
-      'link set eth1 up',
-      `link add br0 address ${macOf(node, 'br0')} up type bridge`,
-      'link add link eth1 name eth1.100 up master br0 type vlan id 100',
-      'link add vm up master br0 type veth peer name vm-end',
-      'link set vm-end up',
-    )
-  }
-  const speakers = await Promise.all(
-    nodes.map((node) => site.startSpeaker(node, gossipFlagsOf(node, nodes))),
-  )
-  const senderOf = (node: string) => ({ port: `${node}-eth1`, vlan: 100, mac: macOf(node, 'br0') })
-  const owner = await eventually(async () => {
-    const senders = await site.wire.answers(both, 100)
-    const node = senders[0]![0]!.port.slice(0, 2)
-    assert.deepEqual(senders, [[senderOf(node)], [senderOf(node)]])
-    return node
-  }, PATIENCE.timeoutMs)
-  await site.ip('sw', `link set ${owner}-eth1 down`)
-  const other = senderOf(nodes.find((node) => node !== owner)!)
-  assert.deepEqual(await site.wire.answers(both, 100), [[other], [other]])
-  const speaker = speakers[nodes.indexOf(owner)]!
-  await eventually(async () =>
-    assert.match(await speaker.log(), /its uplink eth1.100 has no carrier/),
-  )
 })

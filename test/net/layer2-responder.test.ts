@@ -508,8 +508,8 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     await eventually(async () => {
       await node.ip(...Array.from({ length: 1000 }, (_, i) => `link set lo alias n${i}`))
       const sockets = await readFile(`/proc/${one.pid}/net/netlink`, 'utf8')
-      // The netlink socket for links and IPv6 addresses. The last column but one counts dropped messages.
-      const lost = /^\S+ +0 +\d+ +00000101 +\d+ +\d+ +\d+ +\d+ +(\d+)/m.exec(sockets)?.[1]
+      // The netlink socket for links and addresses. The last column but one counts dropped messages.
+      const lost = /^\S+ +0 +\d+ +00000111 +\d+ +\d+ +\d+ +\d+ +(\d+)/m.exec(sockets)?.[1]
       assert.ok(Number(lost) > 0, sockets)
     })
     await node.ip('link delete gone')
