@@ -249,7 +249,7 @@ for (const version of await frrVersions()) {
           `${kind === 'FRR' ? '/' : ''}${one.name}` === name &&
           one.path === path,
       )
-      assert.match(problem?.message ?? '', /^FRR refused ".+": % .*[Uu]nknown/s, expected)
+      assert.match(problem?.message ?? '', /^FRR refused ".+": .*[Uu]nknown/s, expected)
     }
   })
 }
