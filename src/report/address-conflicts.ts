@@ -8,7 +8,7 @@ import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import type { Layer2Announcement } from '../reconciler/speaker/announcements.ts'
 import type { Explanation, Layer2OnNode, TakenAddress } from './explain.ts'
 
-export interface ServiceConflict {
+export interface ServiceSentence {
   /** `namespace/name` of the Service. */
   readonly service: string
   readonly sentence: string
@@ -28,7 +28,7 @@ const KERNEL_ANSWERS =
 export function serviceConflicts(
   conflicts: readonly L2Conflict[],
   world: ConflictWorld,
-): ServiceConflict[] {
+): ServiceSentence[] {
   return conflicts.flatMap((conflict) => {
     const sentence = sentenceOf(conflict, world)
     return world.services
@@ -39,9 +39,12 @@ export function serviceConflicts(
   })
 }
 
-export const conflictProblem = ({ service, sentence }: ServiceConflict): Problem => {
+export const conflictProblem = (conflict: ServiceSentence): Problem =>
+  serviceProblem(conflict, 'address-conflict')
+
+export function serviceProblem({ service, sentence }: ServiceSentence, code: string): Problem {
   const [namespace = '', name = ''] = service.split('/')
-  return problemAt({ kind: 'Service', namespace, name }, '', 'address-conflict', sentence)
+  return problemAt({ kind: 'Service', namespace, name }, '', code, sentence)
 }
 
 const TAKEN =

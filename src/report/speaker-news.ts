@@ -13,7 +13,7 @@ import {
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
 import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
-import type { ServiceConflict } from './address-conflicts.ts'
+import type { ServiceSentence } from './address-conflicts.ts'
 import { unansweredIn } from './unanswered-addresses.ts'
 
 type Services = Pick<World, 'services'>
@@ -132,7 +132,7 @@ export class SpeakerNews {
   }
 
   /** Warns the users of an address that another machine has. The layer 2 responder writes the log line. */
-  reportConflicts(conflicts: readonly ServiceConflict[], world: Services): void {
+  reportConflicts(conflicts: readonly ServiceSentence[], world: Services): void {
     for (const { service, sentence } of conflicts) {
       this.#warn(service, 'addressConflict', sentence, world)
     }

@@ -1,22 +1,17 @@
 // Pure. Tells users that the elected node cannot answer for an address, and why. The event of the Service, the log, the
 // status of the speaker and `ferrule explain` have the same sentence.
-import { type Problem, problemAt } from '../config/problem.ts'
+import type { Problem } from '../config/problem.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import type { Layer2Announcement } from '../reconciler/speaker/announcements.ts'
+import { type ServiceSentence, serviceProblem } from './address-conflicts.ts'
 import type { Explanation } from './explain.ts'
 
 export const CANNOT_ANSWER = 'is elected, but cannot answer for'
 
-export interface UnansweredService {
-  /** `namespace/name` */
-  readonly service: string
-  readonly sentence: string
-}
-
 export const unansweredIn = (
   services: readonly Layer2Announcement[],
   node: string,
-): UnansweredService[] =>
+): ServiceSentence[] =>
   services.flatMap(({ key: service, l2 }) =>
     (l2?.unanswered ?? []).map(({ address, why }) => {
       return { service, sentence: `node "${node}" ${CANNOT_ANSWER} "${address}": ${why}` }
@@ -32,10 +27,7 @@ export const unansweredProblems = (
 ): Problem[] =>
   unansweredIn(services, node)
     .slice(0, PROBLEMS_MAX)
-    .map(({ service, sentence }) => {
-      const [namespace = '', name = ''] = service.split('/')
-      return problemAt({ kind: 'Service', namespace, name }, '', 'no-working-interface', sentence)
-    })
+    .map((unanswered) => serviceProblem(unanswered, 'no-working-interface'))
 
 const REPORTED = new RegExp(`Service (\\S+): node "([^"]+)" ${CANNOT_ANSWER} "([^"]+)"`)
 

@@ -12,7 +12,7 @@ import type { Log } from '../../program/log.ts'
 import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { joinPlans, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
-import type { ServiceConflict } from '../../report/address-conflicts.ts'
+import type { ServiceSentence } from '../../report/address-conflicts.ts'
 import { conflictProblem, serviceConflicts } from '../../report/address-conflicts.ts'
 import { sessionWarnings } from '../../report/session-warnings.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
@@ -192,7 +192,7 @@ export class ReportLoop {
     world: World,
     { plan }: Layer2State,
     conflicts: readonly L2Conflict[],
-  ): ServiceConflict[] {
+  ): ServiceSentence[] {
     const { node } = this.#options
     return serviceConflicts(conflicts, { node, nodes: world.nodes, services: plan.services })
   }
