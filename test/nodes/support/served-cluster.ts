@@ -18,14 +18,15 @@ const ADDRESSES = [
 interface Target {
   /** The column of the table. */
   readonly name: string
+  readonly address: string
   readonly url: string
 }
 
-const TARGETS: readonly Target[] = NAMES.flatMap((name, index) =>
+export const TARGETS: readonly Target[] = NAMES.flatMap((name, index) =>
   ADDRESSES[index]!.map((address) =>
     address.includes(':')
-      ? { name: `${name}, IPv6`, url: `http://[${address}]/` }
-      : { name: `${name}, IPv4`, url: `http://${address}/` },
+      ? { name: `${name}, IPv6`, address, url: `http://[${address}]/` }
+      : { name: `${name}, IPv4`, address, url: `http://${address}/` },
   ),
 )
 
@@ -71,19 +72,26 @@ export class ServedCluster implements AsyncDisposable {
   }
 }
 
-/** Returns when every address answers. */
-export async function openServedCluster(options: ClusterOptions = {}): Promise<ServedCluster> {
-  await using stack = new AsyncDisposableStack()
-  const cluster = stack.use(await openCluster(options))
-  const { server, client, neighbor } = cluster
+export const isOnLan = ({ name }: Target): boolean => name.startsWith('layer 2')
+
+/** Installs Ferrule, and gives the six addresses to the Pods with the label `app: web`. */
+export async function installServices({ server }: Cluster, options: ClusterOptions): Promise<void> {
   await server.apply(read('manifests/install.yaml'))
   const own = ['-n', 'metallb-system']
   await server.kubectl(...own, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
   // The webhook answers a moment after its Pod is ready.
   await eventually(() => server.apply(objects(options.bfd !== undefined)))
-  await server.apply(webText(cluster.images.ferrule, 3) + services)
+  await server.apply(services)
+}
+
+/** Returns when every address answers. */
+export async function openServedCluster(options: ClusterOptions = {}): Promise<ServedCluster> {
+  await using stack = new AsyncDisposableStack()
+  const cluster = stack.use(await openCluster(options))
+  const { server, client, neighbor } = cluster
+  await installServices(cluster, options)
+  await server.apply(webText(cluster.images.ferrule, 3))
   await server.kubectl('rollout', 'status', 'deployment/web', '--timeout=300s')
-  const isOnLan = ({ name }: Target) => name.startsWith('layer 2')
   const urlsOf = (targets: readonly Target[]) => targets.map(({ url }) => url)
   const outside = urlsOf(TARGETS.filter((target) => !isOnLan(target)))
   const customers = [

@@ -1,0 +1,73 @@
+// Clients that keep many connections open and talk on each, while they also open short ones. Tests read from them which
+// connections a change broke.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import type { Netns } from '../../../tools/lab/netns.ts'
+
+/** A program for Node.js that greets with the variable NODE, and then echoes. */
+export const echoServer = (port: number): string => `
+  const talk = (socket) => {
+    socket.on('error', () => socket.destroy()).write(process.env.NODE)
+    socket.pipe(socket)
+  }
+  require('net').createServer({ noDelay: true }, talk).listen({ port: ${port}, backlog: 4096 })
+  process.on('SIGTERM', () => process.exit())`
+
+export interface TalkerOptions {
+  readonly addresses: readonly string[]
+  /** Both numbers are for each address. */
+  readonly open: number
+  readonly perSecond: number
+}
+
+export interface Connection {
+  readonly address: string
+  /** The client's port. */
+  readonly port: number
+  /** The greeting of the server. */
+  readonly node: string
+}
+
+export interface TalkResult {
+  /** Open connections, each with the code of its error. */
+  broken: (Connection & { readonly code: string })[]
+  /** Short connections. */
+  failed: { readonly address: string; readonly code: string }[]
+  tried: number
+  /** The longest time for an answer on an open connection. */
+  longestWaitMs: number
+}
+
+export class Talker implements AsyncDisposable {
+  readonly #child: ChildProcess
+
+  constructor(netns: Netns, options: TalkerOptions) {
+    const program = join(import.meta.dirname, 'talker-child.ts')
+    const [file = '', ...args] = netns.command([process.execPath, program, JSON.stringify(options)])
+    this.#child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+  }
+
+  /** Replaces the broken connections, and counts from now on. */
+  begin(): Promise<Connection[]> {
+    return this.#ask('begin')
+  }
+
+  /** Returns when each connection has answered once more, or has broken. */
+  end(): Promise<TalkResult> {
+    return this.#ask('end')
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+    const gone = once(this.#child, 'exit')
+    this.#child.disconnect()
+    await gone
+  }
+
+  async #ask<Answer>(order: string): Promise<Answer> {
+    this.#child.send(order)
+    const [answer] = await once(this.#child, 'message', { signal: AbortSignal.timeout(180_000) })
+    return answer
+  }
+}
