@@ -35,7 +35,7 @@ const FOLDERS = [
   // Values
   ...['net', 'tasks', 'api', 'config', 'program', 'ipam', 'render'],
   // Protocols
-  ...['http', 'membership', 'l2', 'frr'],
+  ...['http', 'membership', 'l2', 'handover', 'frr'],
   // Plans
   'reconciler',
   // Objects

@@ -165,6 +165,14 @@ speaker:
   gratuitousARPInterval: 0
   # Announce a new address on layer 2 without asking whether another machine has it.
   l2SkipProbe: false
+  # More causes than the label ferrule.dev/drain to avoid a node, separated by commas: cordon,
+  # lifecycle, taint:KEY.
+  drainOn: ""
+  # Time after a change in which nodes pass packets of open connections to each other, such as
+  # 10m. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.
+  handover: ""
+  # Avoid a node while it is not ready, or its kube-proxy is not healthy.
+  healthGate: false
   # Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as
   # its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes
   # nothing.

@@ -13,10 +13,10 @@ COPY images/ferrule/left-out /build/ferrule/
 # vtysh knows the grammar of its own version only, so take the version that the image of FRR has.
 COPY images/frr/Dockerfile images/frr/newest /build/frr/
 RUN sh /build/frr/newest "$(sed -n 's/^ARG FRR_VERSION=//p' /build/frr/Dockerfile)"
-# ip is for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
+# nft and conntrack are for the hand-over, ip for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
 RUN cat /build/ferrule/left-out >> /build/left-out \
  && sh /build/assemble /image /build/left-out \
-      base-files coreutils dash ca-certificates frr iproute2 iputils-ping libstdc++6 netcat-openbsd \
+      base-files coreutils dash ca-certificates conntrack frr iproute2 iputils-ping libstdc++6 netcat-openbsd nftables \
  && ln -s nc.openbsd /image/usr/bin/nc \
  && install -D -m 0644 /etc/ssl/certs/ca-certificates.crt -t /image/etc/ssl/certs \
  && grep -E '^(root|nobody):' /etc/passwd > /image/etc/passwd \

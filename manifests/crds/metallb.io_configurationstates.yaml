@@ -42,10 +42,12 @@ spec:
                     - Invalid
                     - Unknown
                 errorSummary:
-                  description: The messages of all conditions that are not True, one per line.
+                  description: The problems of the configuration, one per line.
                   type: string
                 conditions:
-                  description: "`poolReconcilerValid` of the controller, `configReconcilerValid` of a speaker."
+                  description: "`poolReconcilerValid` of the controller, `configReconcilerValid` of a speaker. A
+                    speaker also has `TrafficDrained` while its node is avoided, and `HandoverReady`
+                    with the hand-over."
                   type: array
                   items:
                     description: One aspect of the state of the object.

@@ -19,6 +19,12 @@ export const CONVERTED_FIELDS = `${PREFIX}bgppeer-v1beta2-fields`
 export const LEADER_ADDRESS = `${PREFIX}leader-address`
 export const LEADER_WATCH = `${PREFIX}leader-watch`
 
+/** Of the labels that MetalLB has no name for. */
+const OWN_PREFIX = 'ferrule.dev/'
+
+/** On a Node, with any value: the speakers avoid the node. */
+export const DRAIN_LABEL = `${OWN_PREFIX}drain`
+
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
 

@@ -41,6 +41,7 @@ const serviceSpec = z.object({
   ipFamilies: z.array(z.enum(['IPv4', 'IPv6'])).default([]),
   ipFamilyPolicy: z.enum(['SingleStack', 'PreferDualStack', 'RequireDualStack']).optional(),
   externalTrafficPolicy: z.string().default('Cluster'),
+  healthCheckNodePort: z.int().min(0).max(65535).optional(),
   loadBalancerIP: z.string().default('').transform(shortText),
   loadBalancerClass: z.string().optional(),
   selector: z.record(z.string(), z.string()).default({}),
@@ -148,8 +149,15 @@ export type EndpointSlice = z.output<typeof endpointSliceSchema>
 export const nodeSchema = z.object({
   ...typeFields,
   metadata: shortMetadata,
+  spec: z
+    .object({
+      unschedulable: z.boolean().nullish(),
+      taints: z.array(z.object({ key: z.string() })).nullish(),
+    })
+    .nullish(),
   status: orDefaults(
     z.object({
+      nodeInfo: z.object({ bootID: z.string().nullish() }).nullish(),
       conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
       addresses: z.array(z.object({ type: z.string(), address: z.string() })).default([]),
     }),

@@ -8,6 +8,11 @@ export const CONTROLLER_CONDITION = 'poolReconcilerValid'
 /** The type of the condition that a speaker reports. */
 export const SPEAKER_CONDITION = 'configReconcilerValid'
 
+/** A speaker has this condition while its node is avoided. */
+export const DRAIN_CONDITION = 'TrafficDrained'
+/** A speaker has this condition with `--handover`. */
+export const HANDOVER_CONDITION = 'HandoverReady'
+
 /** By type of the condition: the field manager that applies it. MetalLB's names, so that each can take over from the other. */
 export const CONDITION_MANAGERS: ReadonlyMap<string, string> = new Map([
   [CONTROLLER_CONDITION, 'poolReconciler'],
@@ -21,13 +26,13 @@ export const ConfigurationStateStatus = z.strictObject({
       'Whether all objects that concern this process are in use. `Unknown` when they could not be read.',
   }),
   errorSummary: z.string().optional().meta({
-    description: 'The messages of all conditions that are not True, one per line.',
+    description: 'The problems of the configuration, one per line.',
   }),
   conditions: z
     .array(Condition)
     .optional()
     .meta({
-      description: `\`${CONTROLLER_CONDITION}\` of the controller, \`${SPEAKER_CONDITION}\` of a speaker.`,
+      description: `\`${CONTROLLER_CONDITION}\` of the controller, \`${SPEAKER_CONDITION}\` of a speaker. A speaker also has \`${DRAIN_CONDITION}\` while its node is avoided, and \`${HANDOVER_CONDITION}\` with the hand-over.`,
       'x-kubernetes-list-type': 'map',
       'x-kubernetes-list-map-keys': ['type'],
     }),

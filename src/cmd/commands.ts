@@ -35,6 +35,8 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
     entry('follow one Service from its pool to the routers', () => import('./explain.ts')),
   ],
   ['status', entry('show the state of this node: sessions, layer 2', () => import('./status.ts'))],
+  ['drain', entry('move the traffic of a node to other nodes', () => import('./drain.ts'))],
+  ['undrain', entry('let a drained node attract traffic again', () => import('./undrain.ts'))],
   ['clear', entry('restart one BGP session of this node', () => import('./clear.ts'))],
   [
     'rotate-key',

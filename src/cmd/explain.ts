@@ -43,11 +43,13 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     rejections: reported,
     sessionReports,
     speakers,
+    conditions: allConditions,
+    knownCauses,
   } = await readWorld(given, asked)
   if (!world.services.has(service)) throw new UsageError(noSuch(service, world.services))
   const nodes = given.nodeName === '' ? [...world.nodes.keys()] : [nodeIn(world, given.nodeName)]
   const planned = explainService({
-    world: { ...world, ...given },
+    world: { ...world, ...given, knownCauses },
     decisions: allocation.decisions,
     service,
     nodes,
@@ -66,6 +68,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const doubts = oldReports(speakers.filter(({ node }) => announcing.has(node)))
   const problems = world.problems.filter((problem) => !unread.includes(problem))
   const warnings = world.remarks?.().filter(({ severity }) => severity === 'warning') ?? []
+  const conditions = allConditions.filter(({ node }) => nodes.includes(node))
   const text = given.json
     ? printPlan({
         ...explanation,
@@ -73,6 +76,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         ...(frrRejections.length > 0 ? { refusedByFrr: frrRejections } : {}),
         ...(sessionsDown.length > 0 ? { sessionsDown } : {}),
         ...(doubts.length > 0 ? { doubts } : {}),
+        ...(conditions.length > 0 ? { conditions } : {}),
         ...(conflicts.length > 0 ? { addressConflicts: conflicts } : {}),
         ...(unanswered.length > 0 ? { unanswered } : {}),
         ...(rejections.length > 0 ? { rejectedByApiServer: rejections } : {}),
@@ -84,6 +88,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
         frrRejections,
         sessionsDown,
         doubts,
+        conditions,
         conflicts,
         unanswered,
         rejections,

@@ -172,7 +172,7 @@ export class StatusFolder {
 /** Reads what the speakers of a folder report. Leaves out files without the word, which is quicker than to parse them. */
 export function readReports<Report = ServiceReport>(
   dir: string,
-  kind: 'ServiceL2Status' | 'ServiceBGPStatus' | 'BGPSessionState',
+  kind: 'ServiceL2Status' | 'ServiceBGPStatus' | 'BGPSessionState' | 'ConfigurationState',
   word: string,
 ): Report[] {
   const tree = new ReadTree(dir)

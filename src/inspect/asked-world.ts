@@ -3,6 +3,7 @@
 
 import { GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
+import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { nearest } from '../config/nearest.ts'
 import { isIgnored } from '../config/objects.ts'
 import { type Problem, refKey } from '../config/problem.ts'
@@ -24,7 +25,9 @@ import {
   planController,
   withAddressesGiven,
 } from '../reconciler/controller/plan.ts'
+import type { KnownCauses } from '../reconciler/speaker/avoidance.ts'
 import type { Holders } from '../reconciler/speaker/election/l2-world.ts'
+import { type ReportedCondition, reportedConditions } from '../report/node-conditions.ts'
 import type { SessionReport } from '../report/sessions-down.ts'
 import { accessTo, type ObjectsFlags } from './objects-flags.ts'
 import type { SpeakerReadiness } from './speaker-readiness.ts'
@@ -48,6 +51,7 @@ export interface ObjectsRead {
   readonly speakers?: readonly SpeakerReadiness[] | undefined
   /** Lines of FRR's configuration that it rejects, with node and object. Known only for a cluster. */
   readonly rejections?: readonly string[]
+  readonly conditions?: readonly ReportedCondition[]
 }
 
 export interface ReadObjectsOptions {
@@ -98,8 +102,13 @@ async function readFolder(
   const layer2 = readReports(objects, 'ServiceL2Status', word)
   const bgp = readReports(objects, 'ServiceBGPStatus', word)
   const sessions = readReports<SessionReport>(objects, 'BGPSessionState', '')
+  const conditions = reportedConditions(readReports(objects, 'ConfigurationState', ''))
   // Without a speaker there are no reports.
-  return { ...read, reports: { bgp, sessions, ...(layer2.length > 0 ? { layer2 } : {}) } }
+  return {
+    ...read,
+    conditions,
+    reports: { bgp, sessions, ...(layer2.length > 0 ? { layer2 } : {}) },
+  }
 }
 
 async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Promise<ObjectsRead> {
@@ -109,7 +118,7 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
   const { listOnce } = await import('./list-once.ts')
   const { placeholdersFor, problemOf } = await import('./unread.ts')
   const { listReports } = await import('../kube/cluster/layer2-holders.ts')
-  const { listFrrRejections } = await import('./reported-problems.ts')
+  const { frrRejectionsIn, listReportedStates } = await import('./reported-problems.ts')
   const { listSpeakers } = await import('./speaker-readiness.ts')
   const { warnOfUnreadNamespaces } = await import('./unread-namespaces.ts')
   const { component, node = '', reportsOf, signal } = asked
@@ -142,14 +151,16 @@ async function readCluster(flags: ObjectsFlags, asked: ReadObjectsOptions): Prom
   const list = (kind: 'ServiceL2Status' | 'ServiceBGPStatus') =>
     listReports({ ...asker, kind, labelSelector: `${GROUP}/${of}` })
   const sessions = await listReports<SessionReport>({ ...asker, kind: 'BGPSessionState' })
+  const states = await listReportedStates(asker)
   return {
     ...read,
+    conditions: states.conditions,
     reports: {
       bgp: await list('ServiceBGPStatus'),
       layer2: await list('ServiceL2Status'),
       sessions,
     },
-    rejections: await listFrrRejections(asker),
+    rejections: frrRejectionsIn(states),
     speakers: await listSpeakers(asker),
   }
 }
@@ -169,6 +180,10 @@ export interface WorldRead {
   /** Of all nodes. Empty when they could not be read. */
   readonly sessionReports: readonly SessionReport[]
   readonly speakers: readonly SpeakerReadiness[]
+  /** About drain and hand-over. */
+  readonly conditions: readonly ReportedCondition[]
+  /** The nodes whose speakers report that they are avoided. */
+  readonly knownCauses: KnownCauses
 }
 
 export interface ReadWorldFlags extends ObjectsFlags {
@@ -188,6 +203,7 @@ export async function readWorld(
     reports: { bgp = [], layer2, sessions: sessionReports = [] } = {},
     rejections = [],
     speakers = [],
+    conditions = [],
   } = await readObjects(flags, {
     ...asked,
     component: 'speaker',
@@ -211,7 +227,17 @@ export async function readWorld(
   const settledWorld = isLive ? world : withAddressesGiven(world, allocation)
   const holders = layer2 && holdersIn(layer2.flatMap((report) => claimIn(report) ?? []))
   const servicePeers = peersIn(bgp)
-  const said = { holders, servicePeers, rejections, sessionReports, speakers }
+  const avoided = conditions.filter(({ type }) => type === DRAIN_CONDITION)
+  const knownCauses = new Map(avoided.map(({ node }) => [node, [{ because: 'reported' as const }]]))
+  const said = {
+    holders,
+    servicePeers,
+    rejections,
+    sessionReports,
+    speakers,
+    conditions,
+    knownCauses,
+  }
   return { allocation, unread, isLive, ...said, world: settledWorld }
 }
 

@@ -1,12 +1,13 @@
 // Pure. The BGP sessions of all nodes and the invalid objects for `ferrule status`, from what the speakers and the
 // controller report to the API server.
 
+import { conditionLines, isFaulty, type ReportedCondition } from '../report/node-conditions.ts'
 import { peerFromState } from '../report/session-states.ts'
 import type { SessionReport } from '../report/sessions-down.ts'
 import { countText, placeText } from './node-status.ts'
 import type { ReportedProblem } from './reported-problems.ts'
 import type { SpeakerReadiness } from './speaker-readiness.ts'
-import { section, since, titleLine, toned } from './status-layout.ts'
+import { noteLines, section, since, titleLine, toned } from './status-layout.ts'
 import { fitLine, fitTable, type TableCell, type TerminalLine } from './terminal.ts'
 
 export interface ClusterObservation {
@@ -15,6 +16,7 @@ export interface ClusterObservation {
   readonly sessions: readonly SessionReport[]
   /** Of the ConfigurationStates. Undefined when they may not be read. */
   readonly problems: readonly ReportedProblem[] | undefined
+  readonly conditions?: readonly ReportedCondition[]
   /** The Pods of the speakers. Undefined when they may not be read. */
   readonly speakers?: readonly SpeakerReadiness[] | undefined
 }
@@ -24,6 +26,8 @@ export interface ClusterStatusReport {
   readonly at: number
   readonly sessions: number
   readonly down: readonly ClusterSession[]
+  /** About drain and hand-over. Absent without any. */
+  readonly conditions?: readonly ReportedCondition[]
   /** One sentence for each problem. */
   readonly wrong: readonly string[]
 }
@@ -41,18 +45,20 @@ export interface ClusterSession {
 }
 
 export function clusterStatus(observation: ClusterObservation): ClusterStatusReport {
-  const { at, sessions, problems, speakers } = observation
+  const { at, sessions, problems, speakers, conditions = [] } = observation
   const down = sessions.flatMap(sessionDownIn).sort(byPlace)
   const isSingle = down.length === 1
   return {
     at,
     sessions: sessions.length,
     down,
+    ...(conditions.length > 0 ? { conditions } : {}),
     wrong: [
       ...(down.length > 0
         ? [`${countText(down, 'BGP session')} ${isSingle ? 'is' : 'are'} down`]
         : []),
       ...speakerProblems(speakers),
+      ...conditionLines(conditions.filter(isFaulty)),
       ...(problems ? reportedOnce(problems) : [UNREAD_PROBLEMS]),
     ],
   }
@@ -109,7 +115,7 @@ function someOf(names: readonly string[]): string {
 }
 
 export function layoutClusterStatus(status: ClusterStatusReport, width: number): TerminalLine[] {
-  const { at, sessions, down, wrong } = status
+  const { at, sessions, down, wrong, conditions = [] } = status
   const columns = [
     { title: 'NODE', least: 8 },
     { title: 'NEIGHBOR', least: 8 },
@@ -128,6 +134,7 @@ export function layoutClusterStatus(status: ClusterStatusReport, width: number):
   const lines = [
     titleLine('All nodes', status),
     ...wrong.map((line) => toned('bad', `! ${line}`)),
+    ...noteLines(conditionLines(conditions.filter((some) => !isFaulty(some))), width),
     [],
     ...section(title, rows, (kept) => fitTable(columns, kept, width)),
   ]

@@ -16,6 +16,7 @@ import type {
   PeerWithRoute,
   TakenAddress,
 } from '../report/explain.ts'
+import { conditionLines, type ReportedCondition } from '../report/node-conditions.ts'
 import type { SessionDown } from '../report/sessions-down.ts'
 
 const WIDTH = 100
@@ -33,6 +34,8 @@ export interface ExplanationContext {
   readonly sessionsDown?: readonly SessionDown[]
   /** Reasons why the nodes above may announce less. */
   readonly doubts?: readonly string[]
+  /** About drain and hand-over, as the speakers report them. */
+  readonly conditions?: readonly ReportedCondition[]
   /** Other machines that have an address of the Service, as the speakers report them. */
   readonly conflicts?: readonly string[]
   /** Addresses that the elected node cannot answer for, as its speaker reports them. */
@@ -54,6 +57,7 @@ export function printExplanation(
     frrRejections,
     sessionsDown = [],
     doubts = [],
+    conditions = [],
     conflicts = [],
     unanswered = [],
     rejections = [],
@@ -76,6 +80,13 @@ export function printExplanation(
   if (layer2 && isElsewhere && isUnused(layer2.nodes, doubtOfLayer2)) {
     lines.push('', 'Layer 2: not used, because no L2Advertisement of its pool includes a node')
   } else if (layer2) lines.push('', ...layer2Lines(layer2, doubtOfLayer2))
+  if (conditions.length > 0) {
+    lines.push(
+      '',
+      'Drain and hand-over, as the speakers report them:',
+      ...conditionLines(conditions).flatMap(item),
+    )
+  }
   if (!hasSlices) lines.push('', ...hanging(isLive ? NO_PODS : NO_SLICES, 0))
   if (nodes.length === 0) lines.push('', 'No node is known; ask about one with --node NAME.')
   if (unread.length > 0) {
@@ -233,13 +244,14 @@ function addressLines(
 
 /** Equal for nodes with the same answer. */
 const digestOf = (node: NodeExplanation, doubt: DoubtOf): string =>
-  [node.sentence, node.stillAnnouncedTo, ...routeLines(node, doubt)].join('\n')
+  [node.sentence, node.avoided, node.stillAnnouncedTo, ...routeLines(node, doubt)].join('\n')
 
 function titleOf(alike: readonly NodeExplanation[], not: string, doubt: DoubtOf): string[] {
-  const { announced, because, sentence = '', stillAnnouncedTo } = alike[0]!
+  const { announced, because, sentence = '', avoided, stillAnnouncedTo } = alike[0]!
   const whyNot = `${not}, ${sentence}${doubt(because)}`
   if (!stillAnnouncedTo) {
-    return hanging(`${namesOf(alike)}: ${announced ? 'announced over BGP' : whyNot}`, 0)
+    const how = avoided ? `, but avoided, because ${avoided}` : ''
+    return hanging(`${namesOf(alike)}: ${announced ? `announced over BGP${how}` : whyNot}`, 0)
   }
   const to = stillAnnouncedTo.join(', ')
   const who = alike.length > 1 ? 'their speakers report' : 'its speaker reports'

@@ -19,6 +19,7 @@ import {
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
 import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-conflicts.ts'
+import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
 import { unansweredServicesIn } from '../report/unanswered-addresses.ts'
 import {
@@ -90,7 +91,7 @@ export interface UnannouncedService {
 }
 
 /** The output of `ferrule status --json`. Programs of users read it, so fields keep their names. */
-export interface NodeStatusReport {
+export interface NodeStatusReport extends Pick<SpeakerMemory, 'conditions' | 'passesTo'> {
   readonly at: number
   readonly node?: string
   readonly sessions: readonly NodeSession[]
@@ -114,7 +115,7 @@ export interface NodeStatusReport {
 export function nodeStatus(observation: NodeObservation): NodeStatusReport {
   const plan = 'plan' in observation.speaker ? observation.speaker.plan : undefined
   const found = plan ? sessionsOf(plan, observation) : confSessions(observation)
-  const { settings, speakers } = observation.memory ?? {}
+  const { settings, speakers, conditions, passesTo } = observation.memory ?? {}
   const sessions = withRemembered(withResets(found, observation.resets), settings)
   const services = plan && servicesOf(plan, sessionsOf(plan, observation))
   const drift = 'drift' in observation.conf ? observation.conf.drift : []
@@ -127,10 +128,13 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     drift,
     ...(services ? { services } : {}),
     ...(speakers ? { speakers } : {}),
+    ...(conditions ? { conditions } : {}),
+    ...(passesTo ? { passesTo } : {}),
     ...(speakers && isListening(speakers.rows, observation.at) ? { isListening: true } : {}),
     wrong: [
       ...missingAnswers(observation, plan),
       ...missingSpeakers(observation.at, speakers),
+      ...(conditions ?? []).filter(isFaulty).map(({ message }) => message),
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
       ...(services?.unannounced ?? [])
@@ -251,6 +255,7 @@ const isExpected = (because: AnnounceReason): boolean => EXPECTED.includes(STATE
  */
 const LISTED_ONLY: readonly AnnounceReason[] = [
   'noEndpoints',
+  'waitingForProxy',
   'noPeers',
   'sessionsDown',
   'sessionsUnknown',

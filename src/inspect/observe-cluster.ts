@@ -4,7 +4,7 @@ import type { Client } from '../kube/client/client.ts'
 import { listReports } from '../kube/cluster/layer2-holders.ts'
 import type { SessionReport } from '../report/sessions-down.ts'
 import type { ClusterObservation } from './cluster-status.ts'
-import { listReportedProblems } from './reported-problems.ts'
+import { listReportedStates } from './reported-problems.ts'
 import { listSpeakers } from './speaker-readiness.ts'
 
 export async function observeCluster(place: {
@@ -13,9 +13,9 @@ export async function observeCluster(place: {
   readonly signal: AbortSignal
 }): Promise<ClusterObservation> {
   const at = Date.now()
-  const [sessions, problems, speakers] = await Promise.all([
+  const [sessions, states, speakers] = await Promise.all([
     listReports<SessionReport>({ ...place, kind: 'BGPSessionState' }),
-    listReportedProblems(place),
+    listReportedStates(place),
     listSpeakers(place),
   ])
   if (!sessions) {
@@ -23,5 +23,5 @@ export async function observeCluster(place: {
       `BGPSessionStates of namespace ${place.namespace} cannot be read: you need the permission to list them, and their CRD`,
     )
   }
-  return { at, sessions, problems, speakers }
+  return { at, sessions, ...states, speakers }
 }

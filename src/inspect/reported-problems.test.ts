@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { reject, startFakeApiServer } from '../../test/support/fake-api-server.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
-import { listFrrRejections, listReportedProblems } from './reported-problems.ts'
+import { frrRejectionsIn, listReportedStates } from './reported-problems.ts'
 
 const PATH = '/apis/metallb.io/v1beta1/namespaces/ours/configurationstates'
 
@@ -22,8 +22,8 @@ test('the states of the speakers say what FRR refuses', async () => {
   const rejected = 'Service shop/web: the API server rejects the write of its address: a policy'
   server.put(PATH, state('controller', `IPAddressPool ours/a: is wrong\n${rejected}`))
   const place = { client, namespace: 'ours', signal: AbortSignal.timeout(10_000) }
-  const list = () => listFrrRejections(place)
-  assert.deepEqual(await listReportedProblems(place), [
+  const list = async () => frrRejectionsIn(await listReportedStates(place))
+  assert.deepEqual((await listReportedStates(place)).problems, [
     { reporter: 'controller', message: 'IPAddressPool ours/a: is wrong' },
     { reporter: 'controller', message: rejected },
     { reporter: 'speaker-n1', message: 'BGPPeer ours/r2 spec.myASN: is required' },
@@ -34,5 +34,5 @@ test('the states of the speakers say what FRR refuses', async () => {
     reject(response, 403, 'Forbidden', 'not yours')
     return true
   }
-  assert.deepEqual([await list(), await listReportedProblems(place)], [[], undefined])
+  assert.deepEqual([await list(), (await listReportedStates(place)).problems], [[], undefined])
 })

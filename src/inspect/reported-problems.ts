@@ -5,11 +5,15 @@ import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
 import type { Client } from '../kube/client/client.ts'
 import { listReports } from '../kube/cluster/layer2-holders.ts'
 import { API_REJECTS } from '../kube/source.ts'
+import {
+  type ReportedCondition,
+  reportedConditions,
+  type SpeakerStateReport,
+} from '../report/node-conditions.ts'
 import { CANNOT_ANSWER } from '../report/unanswered-addresses.ts'
 
-interface StateReport {
-  readonly metadata: { readonly name: string }
-  readonly status?: Pick<ConfigurationStateStatus, 'errorSummary'>
+interface StateReport extends SpeakerStateReport {
+  readonly status?: Pick<ConfigurationStateStatus, 'errorSummary'> & SpeakerStateReport['status']
 }
 
 /** The sentences about a Service: a conflict, an address without an answer, or a rejected status. */
@@ -27,19 +31,23 @@ interface Place {
   readonly signal: AbortSignal
 }
 
-/** Undefined when the kind may not be read, or is not installed. */
-export async function listReportedProblems(place: Place): Promise<ReportedProblem[] | undefined> {
+export interface ReportedStates {
+  /** Undefined when the kind may not be read, or is not installed. */
+  readonly problems: readonly ReportedProblem[] | undefined
+  readonly conditions: readonly ReportedCondition[]
+}
+
+export async function listReportedStates(place: Place): Promise<ReportedStates> {
   const states = await listReports<StateReport>({ ...place, kind: 'ConfigurationState' })
-  return states?.flatMap(({ metadata: { name: reporter }, status }) => {
+  const problems = states?.flatMap(({ metadata: { name: reporter }, status }) => {
     const lines = status?.errorSummary?.split('\n') ?? []
     return lines.filter(Boolean).map((message) => ({ reporter, message }))
   })
+  return { problems, conditions: reportedConditions(states ?? []) }
 }
 
-/** Those that no plan contains, as lines such as `speaker-n1: BGPPeer …`. Empty when the kind may not be read. */
-export async function listFrrRejections(place: Place): Promise<string[]> {
-  const problems = (await listReportedProblems(place)) ?? []
-  return problems
+/** Those that no plan contains, as lines such as `speaker-n1: BGPPeer …`. */
+export const frrRejectionsIn = ({ problems = [] }: ReportedStates): string[] =>
+  problems
     .filter(({ message }) => message.includes(': FRR refused "') || ABOUT_SERVICE.test(message))
     .map(({ reporter, message }) => `${reporter}: ${message}`)
-}

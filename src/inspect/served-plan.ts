@@ -1,6 +1,7 @@
 // Pure. Parses the fields of the speaker's /plan.json that `ferrule status` needs.
 
 import * as z from 'zod'
+import { Condition } from '../api/fields/condition.ts'
 import { printProblem } from '../config/problem.ts'
 import {
   type ObservedSessions,
@@ -11,6 +12,7 @@ import {
 import type { SettingsInUse } from '../frr/sessions/settings-in-use.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
+import type { NodeCondition } from '../report/node-conditions.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
 
 const reason = z.string().transform((word) => word as AnnounceReason)
@@ -114,14 +116,16 @@ const Report = z.object({
   speaker: z.object({
     sessions: z.object({ rows: z.array(SessionSettings) }),
     speakers: Speakers.exactOptional(),
+    conditions: z.array(Condition.omit({ lastTransitionTime: true })).exactOptional(),
+    passesTo: z.array(z.string()).exactOptional(),
   }),
 })
 
 /** Parses what only the speaker remembers, from its `/status.json`. */
 export function readSpeakerMemory(text: string): SpeakerMemory {
-  const { sessions, speakers } = Report.parse(JSON.parse(text)).speaker
+  const { sessions, ...others } = Report.parse(JSON.parse(text)).speaker
   const settings = new Map(sessions.rows.map((row) => [placeKey(row), row]))
-  return { settings, ...(speakers ? { speakers } : {}) }
+  return { settings, ...others }
 }
 
 export function sessionsOf({ frr }: ServedPlan, seen: ObservedSessions): PeerSession[] {
@@ -134,6 +138,10 @@ export interface SpeakerMemory {
   /** `placeKey` of a session that is up → the settings in use, as far as the speaker remembers them. */
   readonly settings: ReadonlyMap<string, RememberedSettings>
   readonly speakers?: SpeakerContacts
+  /** About drain and hand-over. */
+  readonly conditions?: readonly NodeCondition[]
+  /** The nodes that get packets of moved connections from this one. */
+  readonly passesTo?: readonly string[]
 }
 
 /** The speakers that this one hears over the gossip, itself included, and those that it should hear. */

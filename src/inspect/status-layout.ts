@@ -1,5 +1,7 @@
 // Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
 // terminal cuts the end.
+import { wrapText } from '../program/help.ts'
+import { isFaulty } from '../report/node-conditions.ts'
 import { STILL_LISTENING } from '../report/speaker-contacts.ts'
 import {
   countText,
@@ -26,6 +28,7 @@ export function layoutStatus(status: NodeStatusReport, width: number): TerminalL
   const name = status.node === undefined ? 'This node' : `Node ${status.node}`
   const sections = [
     [titleLine(name, status), ...status.wrong.map((line) => toned('bad', `! ${line}`))],
+    trafficLines(status, width),
     sessionLines(status, width),
     fallbackLines(status),
     pendingLines(status, width),
@@ -40,6 +43,19 @@ export function layoutStatus(status: NodeStatusReport, width: number): TerminalL
 }
 
 export const toned = (tone: TextTone, text: string): TerminalLine => [{ text, tone }]
+
+/** Wraps, because the end of such a sentence matters. */
+export const noteLines = (notes: readonly string[], width: number): TerminalLine[] =>
+  notes.flatMap((note) => wrapText(note, width)).map((text) => [{ text }])
+
+function trafficLines(
+  { conditions = [], passesTo = [] }: NodeStatusReport,
+  width: number,
+): TerminalLine[] {
+  const notes = conditions.filter((some) => !isFaulty(some)).map(({ message }) => message)
+  if (passesTo.length > 0) notes.push(`Packets of moved connections go to ${passesTo.join(', ')}`)
+  return noteLines(notes, width)
+}
 
 export function titleLine(
   name: string,

@@ -87,6 +87,8 @@ export interface ObjectSource extends AsyncDisposable {
    * force. A folder has no such outage.
    */
   outage?(kind?: string): string | undefined
+  /** From now on, changes of Pods on other nodes count, too. A speaker with BGP alone does not get them otherwise. */
+  followAllEndpoints?(): void
   /**
    * Replaces the desired statuses of Services. Like the two methods below, it returns at once. A queue writes what differs,
    * and repeats what fails. A status that the API server rejects becomes one of the `problems`.

@@ -129,6 +129,19 @@ export const LAYER2_METRICS = {
   ),
 } as const satisfies MetricGroup
 
+export const TRAFFIC_METRICS = {
+  conditions: gauge(
+    'ferrule_speaker_condition',
+    'The conditions TrafficDrained and HandoverReady of this speaker, each with the value 1. The first exists while the node is avoided, the second with the hand-over.',
+    ['type', 'status', 'reason'],
+  ),
+  packets: counter(
+    'ferrule_handover_packets_total',
+    'Packets of connections that this node does not know, by outcome: passed to another node, held back because no node knew the connection, or limited because too many connections were unknown.',
+    ['outcome'],
+  ),
+} as const satisfies MetricGroup
+
 export const GOSSIP_METRICS = {
   members: gauge(
     'ferrule_gossip_members',

@@ -1,9 +1,10 @@
-// Metrics of a speaker: announcements, changes of FRR, layer 2 and gossip. Those of BGP and BFD sessions
+// Metrics of a speaker: announcements, changes of FRR, layer 2, drain, hand-over and gossip. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { NodeCondition } from '../report/node-conditions.ts'
 import type { FrrReload } from '../report/process-status.ts'
 import {
   FRR_METRICS,
@@ -11,6 +12,7 @@ import {
   LAYER2_METRICS,
   type Metric,
   SPEAKER_METRICS,
+  TRAFFIC_METRICS,
 } from './catalogue.ts'
 import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
@@ -124,6 +126,30 @@ export class Layer2Metrics {
 
   observe(view: Layer2View): void {
     this.#view = view
+  }
+}
+
+export interface HandoverView {
+  counters(): Promise<Readonly<Record<string, number>>>
+}
+
+export class TrafficMetrics {
+  conditions: readonly NodeCondition[] = []
+  handover: HandoverView | undefined
+  #packets: Readonly<Record<string, number>> = {}
+
+  constructor(series: MetricSeries) {
+    series.sampled(TRAFFIC_METRICS.conditions, () =>
+      this.conditions.map(
+        ({ type, status, reason }): MetricSample => [{ type, status, reason }, 1],
+      ),
+    )
+    series.sampled(TRAFFIC_METRICS.packets, () => samplesBy('outcome', this.#packets))
+  }
+
+  /** Call this before a scrape. */
+  async read(): Promise<void> {
+    this.#packets = (await this.handover?.counters()) ?? {}
   }
 }
 

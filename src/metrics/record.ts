@@ -6,6 +6,7 @@ import type { Problem } from '../config/problem.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { NodeCondition } from '../report/node-conditions.ts'
 import type { FrrReload } from '../report/process-status.ts'
 import type { UnplannedPrefixes } from '../report/session-warnings.ts'
 import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
@@ -15,9 +16,11 @@ import {
   FrrMetrics,
   GossipMetrics,
   type GossipView,
+  type HandoverView,
   Layer2Metrics,
   type Layer2View,
   SpeakerMetrics,
+  TrafficMetrics,
 } from './record-speaker.ts'
 import { type MetricSample, MetricSeries, samplesBy } from './series.ts'
 
@@ -38,6 +41,7 @@ export class Metrics {
   readonly #frr: FrrMetrics | undefined
   readonly #sessions: SessionMetrics | undefined
   readonly #layer2: Layer2Metrics | undefined
+  readonly #traffic: TrafficMetrics | undefined
   readonly #gossip: GossipMetrics | undefined
   /** Undefined where objects come from files instead of an API server. */
   #api: ApiView | undefined
@@ -59,6 +63,7 @@ export class Metrics {
     this.#frr = new FrrMetrics(series)
     this.#sessions = new SessionMetrics(series)
     this.#layer2 = new Layer2Metrics(series)
+    this.#traffic = new TrafficMetrics(series)
     this.#gossip = new GossipMetrics(series)
   }
 
@@ -109,6 +114,10 @@ export class Metrics {
     this.#sessions?.recordUnplanned(unplanned)
   }
 
+  recordConditions(conditions: readonly NodeCondition[]): void {
+    if (this.#traffic) this.#traffic.conditions = conditions
+  }
+
   recordReload(reload: FrrReload): void {
     this.#frr?.record(reload)
   }
@@ -127,6 +136,10 @@ export class Metrics {
     this.#layer2?.observe(view)
   }
 
+  observeHandover(view: HandoverView): void {
+    if (this.#traffic) this.#traffic.handover = view
+  }
+
   observeGossip(view: GossipView): void {
     this.#gossip?.observe(view)
   }
@@ -136,7 +149,7 @@ export class Metrics {
   }
 
   async #read(): Promise<string> {
-    await this.#sessions?.read()
+    await Promise.all([this.#sessions?.read(), this.#traffic?.read()])
     return await this.#registry.metrics()
   }
 

@@ -2,6 +2,7 @@
 // the fields of the object that Ferrule does not serve or that have no effect.
 import { parseDuration } from '../api/fields/duration.ts'
 import { type Component, flagNumber, type MetalLbSpec } from '../api/specs/metallb.ts'
+import { DURATION_MAX_SECONDS } from '../program/flags.ts'
 import { type ImageReference, parseImage } from './image.ts'
 import { hasOperatorLabel, type InstalledObject } from './kube-object.ts'
 import type { InstallSettings } from './settings.ts'
@@ -33,6 +34,7 @@ export function settingsOf(
 ): InstallSettings {
   const probe = { port: given.healthPort }
   const intervalSeconds = Math.ceil(parseDuration(spec.speakerGratuitousARPInterval ?? '0')!)
+  const handoverSeconds = Math.ceil(parseDuration(spec.speakerHandover ?? '0')!)
   return {
     namespace: given.namespace,
     imagePullSecrets: given.pullSecrets.map((name) => ({ name })),
@@ -62,6 +64,9 @@ export function settingsOf(
       alwaysBlock: spec.frrk8sConfig?.alwaysBlock?.join(',') ?? '',
       gratuitousARPInterval: Math.min(intervalSeconds, flagNumber.maxValue!),
       l2SkipProbe: spec.speakerL2SkipProbe ?? false,
+      drainOn: spec.speakerDrainOn?.join(',') ?? '',
+      handover: handoverSeconds > 0 ? `${Math.min(handoverSeconds, DURATION_MAX_SECONDS)}s` : '',
+      healthGate: spec.speakerHealthGate ?? false,
       stateVolume: spec.speakerStateVolume ?? stateVolumeOf(speakers),
       frr: { image: imageOf(given.frrImage) },
     },

@@ -87,6 +87,29 @@ export const speakerSettings = {
     initial: false,
     edits: [arg('--l2-skip-probe')],
   }),
+  drainOn: setting(z.string(), {
+    about:
+      'More causes than the label ferrule.dev/drain to avoid a node, separated by commas: cordon, lifecycle, taint:KEY.',
+    initial: '',
+    edits: [insertAt(within(speaker, 'args'), (value) => `--drain-on=${value}`)],
+  }),
+  handover: setting(
+    z.union([z.literal(0), z.string().regex(/^([1-9][0-9]*[hms]([0-9]+[ms]){0,2})?$/)]),
+    {
+      about:
+        'Time after a change in which nodes pass packets of open connections to each other, such as 10m. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.',
+      initial: '',
+      edits: [
+        insertAt(within(speaker, 'args'), (value) => `--handover=${value}`),
+        insertAt(within(speaker, 'securityContext', 'capabilities', 'add'), () => 'NET_ADMIN'),
+      ],
+    },
+  ),
+  healthGate: setting(z.boolean(), {
+    about: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',
+    initial: false,
+    edits: [arg('--health-gate')],
+  }),
   stateVolume: setting(z.enum(['', ...StateVolume.options]), {
     about:
       'Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes nothing.',

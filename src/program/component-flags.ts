@@ -1,7 +1,7 @@
 // The flags that long-running commands share. Flags of MetalLB keep their names. Flags of MetalLB that have no meaning
 // for Ferrule are accepted, so that a manifest needs no edit, and their help text says so.
 
-import type { LogLevel } from '../api/specs/metallb.ts'
+import { DRAIN_ENTRY, type LogLevel } from '../api/specs/metallb.ts'
 import {
   booleanFlag,
   choiceFlag,
@@ -92,11 +92,27 @@ export const sharedFlags = {
   ),
 }
 
+const drainOn: Flag<readonly string[]> = {
+  about:
+    'More causes than the label ferrule.dev/drain to avoid a node, separated by commas. cordon: the node is unschedulable. lifecycle: its Node has the condition DrainInProgress, Drained, MaintenanceInProgress or GracefulNodeShutdownInProgress. taint:KEY: it has a taint with this key. An avoided node gets traffic only for addresses that no other node serves.',
+  value: 'CAUSES',
+  fallback: [],
+  env: [],
+  parse(written) {
+    const value = written.split(',').flatMap((text) => text.trim() || [])
+    const wrong = value.find((entry) => !DRAIN_ENTRY.test(entry))
+    return wrong === undefined
+      ? { value }
+      : { rejection: `names "${wrong}", which is none of cordon, lifecycle, taint:KEY` }
+  },
+}
+
 /** A new flag that changes what a node announces is one line here and its use in the plan. */
 const announceFlags = {
   ignoreExcludeLb: booleanFlag(
     'Announce also from nodes with the label node.kubernetes.io/exclude-from-external-load-balancers.',
   ),
+  drainOn,
   alwaysBlock: prefixesFlag(
     'Prefixes, separated by commas, that the node never learns from any neighbour, whatever a FRRConfiguration says. Name the networks of Pods and Services.',
   ),

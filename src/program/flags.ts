@@ -1,5 +1,6 @@
 // Parses flags and environment variables into one typed value. A command declares a table of flags. The rules are
 // those of Go's flag package, because MetalLB's manifests are written for it. No other file reads the environment.
+import { parseDuration, printDuration } from '../api/fields/duration.ts'
 import { nearest } from '../config/nearest.ts'
 import { type Prefix, parseCidr } from '../net/prefix.ts'
 
@@ -138,6 +139,30 @@ export function millisecondsFlag(about: string, fallback: number, least = 10): F
       : { rejection: `is not a number of milliseconds, ${least} or more` }
   }
   return { ...common(about, {}, 'MS'), fallback, parse }
+}
+
+/** A week. Timers of Node.js fire at once if their delay is several weeks. */
+export const DURATION_MAX_SECONDS = 168 * 3600
+
+export interface FlagDuration {
+  readonly ms: number
+  /** The help text shows the default. */
+  toString(): string
+}
+
+const durationOf = (seconds: number): FlagDuration => ({
+  ms: seconds * 1000,
+  toString: () => printDuration(seconds),
+})
+
+export function durationFlag(about: string, fallbackSeconds: number): Flag<FlagDuration> {
+  const parse = (written: string) => {
+    const seconds = parseDuration(written) ?? Number.NaN
+    return seconds >= 0 && seconds <= DURATION_MAX_SECONDS
+      ? { value: durationOf(seconds) }
+      : { rejection: 'is not a duration from 0 to 168h, such as 90s or 10m' }
+  }
+  return { ...common(about, {}, 'DURATION'), fallback: durationOf(fallbackSeconds), parse }
 }
 
 export function countFlag(about: string, fallback: number, least = 1): Flag<number> {

@@ -3,7 +3,7 @@
 
 import { crc32 } from 'node:zlib'
 import { mergeAttributes } from '../api/fields/route-fields.ts'
-import { type CommunityValue, compareCommunities } from '../api/specs/community.ts'
+import { type CommunityValue, compareCommunities, parseCommunity } from '../api/specs/community.ts'
 import { fitOnRoute } from '../config/communities.ts'
 import { type Config, includesPeer } from '../config/config.ts'
 import type {
@@ -223,16 +223,24 @@ function classOf(vrf: string, neighbors: BgpNeighbor[], family: Family, ads: rea
   }
 }
 
+/** RFC 8326. FRR's `bgp graceful-shutdown` would also mark learned routes and those of FRRConfigurations. */
+const GRACEFUL_SHUTDOWN = parseCommunity('65535:0') as CommunityValue
+
 /**
  * Merges the advertisements of one prefix. The route gets all their communities, as far as it can carry them. Other
  * attributes are equal, unless two Services with different advertisements share an address.
  */
 function mergeAds(ads: readonly PrefixAd[]) {
   const { communities, tooMany } = joinCommunities(ads)
+  const isAvoided = ads.some((ad) => ad.isAvoided)
+  if (isAvoided && fitOnRoute([...communities.values(), GRACEFUL_SHUTDOWN])) {
+    communities.set(GRACEFUL_SHUTDOWN.text, GRACEFUL_SHUTDOWN)
+  }
   const sorted = [...communities.values()].sort(compareCommunities)
   const attributes: HeardAttributes = {
     ...(ads.some((ad) => ad.hasLocalPref) ? { localPref: 0 } : {}),
     ...mergeAttributes(ads),
+    ...(isAvoided ? { localPref: 0 } : {}),
     communities: sorted
       .filter((communityValue) => communityValue.kind === 'standard')
       .map((communityValue) => communityValue.text),

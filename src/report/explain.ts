@@ -12,6 +12,7 @@ import {
   PEER_REASONS,
   type PeerReason,
 } from '../reconciler/speaker/announce-reasons.ts'
+import { explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
 import type { Holders, L2World } from '../reconciler/speaker/election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
@@ -57,6 +58,8 @@ export interface NodeExplanation {
   readonly because?: AnnounceReason
   readonly sentence?: string
   readonly routes: readonly RouteExplanation[]
+  /** Why the routes ask the routers to prefer other nodes. */
+  readonly avoided?: string
   /** The BGPPeers that have the Service from this node although the objects, as they are written, do not announce it. */
   readonly stillAnnouncedTo?: readonly string[]
 }
@@ -161,7 +164,9 @@ function explainNode(plan: SpeakerPlan, service: string): NodeExplanation {
     const peers = heardBy(plan, prefix, ads)
     return { prefix, peers, notTo: notTo(plan, peers, ads) }
   })
-  if (routes.some((route) => route.peers.length > 0)) return { node, announced: true, routes }
+  const avoided = plan.avoided && { avoided: explainAvoidance(plan.avoided) }
+  if (routes.some((route) => route.peers.length > 0))
+    return { node, announced: true, routes, ...avoided }
   return notAnnounced(node, 'noPeers', whyNoPeers(routes.flatMap((route) => route.notTo)))
 }
 

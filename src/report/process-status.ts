@@ -6,6 +6,7 @@ import type { LateSetting } from '../frr/diff/resets.ts'
 import type { PeerSession, SessionFall } from '../frr/sessions/sessions.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { NodeCondition } from './node-conditions.ts'
 import type { SpeakerContact } from './speaker-contacts.ts'
 
 export interface SpeakerStatus {
@@ -27,6 +28,10 @@ export interface SpeakerStatus {
   readonly nodes?: World['nodes'] | undefined
   /** Absent without gossip. The same list until it changes. */
   readonly speakers?: readonly SpeakerContact[] | undefined
+  /** About drain and hand-over. The same list until it changes. */
+  readonly conditions?: readonly NodeCondition[] | undefined
+  /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
+  readonly passesTo?: readonly string[] | undefined
 }
 
 /** One change of the configuration that FRR runs. */

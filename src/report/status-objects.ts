@@ -9,12 +9,13 @@ import {
   type ConfigurationStateStatus,
   SPEAKER_CONDITION,
 } from '../api/status-kinds.ts'
-import { sameValue } from '../config/incremental/same.ts'
+import { keepIdentity, sameValue } from '../config/incremental/same.ts'
 import { listChange, SortedResults } from '../config/incremental/sorted-lists.ts'
 import { compareText, type Problem, printProblem } from '../config/problem.ts'
 import type { Layer2Plan } from '../reconciler/speaker/election/plan-layer2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
+import type { NodeCondition } from './node-conditions.ts'
 
 export interface WrittenStatus<Status> {
   readonly apiVersion: string
@@ -141,6 +142,9 @@ export interface ConfigurationReporter {
   readonly node?: string
 }
 
+export const stateNameOf = ({ node }: Pick<ConfigurationReporter, 'node'>): string =>
+  node === undefined ? 'controller' : shortName(`speaker-${node}`)
+
 export const reporterLabels = ({ node }: ConfigurationReporter): Record<string, string> =>
   node === undefined
     ? { [`${GROUP}/component-type`]: 'controller' }
@@ -170,7 +174,7 @@ export function configurationState(
     apiVersion,
     kind: 'ConfigurationState',
     metadata: {
-      name: reporter.node === undefined ? 'controller' : shortName(`speaker-${reporter.node}`),
+      name: stateNameOf(reporter),
       namespace: reporter.namespace,
       labels: reporterLabels(reporter),
     },
@@ -180,6 +184,22 @@ export function configurationState(
       conditions: [condition],
     },
   }
+}
+
+/** Adds conditions after the first one. Returns `before` while nothing differs. */
+export function withConditions(
+  state: ConfigurationState,
+  more: readonly NodeCondition[],
+  now: number,
+  before?: ConfigurationState,
+): ConfigurationState {
+  const timed = more.map((condition) => {
+    const was = before?.status.conditions?.find(({ type }) => type === condition.type)
+    const isSame = was?.status === condition.status
+    return { ...condition, lastTransitionTime: isSame ? was.lastTransitionTime : timeOf(now) }
+  })
+  const conditions = [...(state.status.conditions ?? []).slice(0, 1), ...timed]
+  return keepIdentity(before, { ...state, status: { ...state.status, conditions } })
 }
 
 const timeOf = (now: number): string => `${new Date(now).toISOString().slice(0, 19)}Z`

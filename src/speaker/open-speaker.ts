@@ -2,16 +2,18 @@
 import { openFrr } from '../frr/apply/apply.ts'
 import { NextHops } from '../frr/sessions/next-hops.ts'
 import { Observer } from '../frr/sessions/observer.ts'
+import { handoverKernel } from '../handover/kernel.ts'
 import type { AnswerRoute } from '../http/routes.ts'
 import { whyNoLayer2 } from '../l2/kernel/machine.ts'
 import { openL2 } from '../l2/responder.ts'
 import type { Metrics } from '../metrics/record.ts'
 import type { OpenedSource, SharedFlags } from '../process/object-source.ts'
 import { nodeFlags } from '../program/component-flags.ts'
-import type { FlagValues } from '../program/flags.ts'
+import { booleanFlag, durationFlag, type FlagValues } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
 import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
 import { LackWatch } from './bgp/lack-watch.ts'
+import { openHealthEdge } from './health/health-gate.ts'
 import {
   followExcludedInterfaces,
   l2ExcludeFile,
@@ -30,6 +32,13 @@ export const speakerFlags = {
   l2ExcludeFile,
   ...layer2Flags,
   ...gossipFlags,
+  handover: durationFlag(
+    'Time after a change in which nodes pass the packets of open TCP connections to the node that knows them. Then drains, restarts and failures of other nodes break no connection. Needs the gossip, the capability NET_ADMIN, and nodes in one subnet. 0: off.',
+    0,
+  ),
+  healthGate: booleanFlag(
+    'Avoid this node while it is not ready after a boot, or its kube-proxy is not healthy. Announce a Service with externalTrafficPolicy Local only when kube-proxy has confirmed its first Pod on this node, or after 5 seconds.',
+  ),
 }
 
 export interface OpenSpeakerOptions {
@@ -78,7 +87,17 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const ownership = stack.use(openOwnership({ flags, client, gossip, log }))
   if (gossip) metrics.observeGossip(gossip)
   const edges = { source, frr, observer, lacks, l2, gossip, ownership, log, metrics, record }
-  const component = new Speaker({ ...flags, node }, edges)
+  const { mlBindaddr: address, mlBindport: port, once } = flags
+  const durationMs = once ? 0 : flags.handover.ms
+  const component = new Speaker(
+    { ...flags, node },
+    {
+      ...edges,
+      handover:
+        durationMs > 0 ? { durationMs, kernel: handoverKernel, gossip, address, port } : undefined,
+      health: flags.healthGate && !once ? openHealthEdge() : undefined,
+    },
+  )
   const open = stack.move()
   return {
     component,

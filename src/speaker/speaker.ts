@@ -1,26 +1,30 @@
-// The running speaker: three loops that never wait for each other. Each reads the latest values and publishes one
-// immutable state. So layer 2 and the reports go on while FRR hangs.
+// The running speaker: three loops that never wait for each other, and a fourth with `--handover`. Each reads the latest
+// values and publishes one immutable state. So layer 2 and the reports go on while FRR hangs.
 //
-//             ┌─► BGP loop      plan → FRR        ─► BgpState    ─┐
-//   world ────┤                                                   ├─► report loop ─► statuses, events, log, metrics
-//             └─► layer 2 loop  elect → responder ─► Layer2State ─┘
+//                           ┌─► BGP loop      plan → FRR        ─► BgpState    ─┬─► hand-over loop ─┐
+//   world ─► health gate ───┤                                                   │                   ▼
+//                           └─► layer 2 loop  elect → responder ─► Layer2State ─┴─────────────► report loop
 import type { Accepted } from '../config/acceptance.ts'
 import { problemsOfNode } from '../config/concerned.ts'
 import { hasSameFields } from '../config/incremental/memoize.ts'
 import type { Problem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
-import type { PeerSession } from '../frr/sessions/sessions.ts'
+import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import type { ComponentLoops, ComponentProgress, ProcessComponent } from '../process/component.ts'
 import { PassLoop } from '../process/pass-loop.ts'
 import { type PlanFlags, planFlagsIn } from '../program/component-flags.ts'
 import type { SpeakerWorld } from '../reconciler/speaker/announce.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import { classesOf } from '../render/classes.ts'
 import type { SpeakerStatus } from '../report/process-status.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
 import type { LackWatch } from './bgp/lack-watch.ts'
 import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
+import { type HandoverEdge, HandoverLoop } from './handover/handover-loop.ts'
+import type { Announced } from './handover/own-groups.ts'
+import { type HealthEdge, HealthGate } from './health/health-gate.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
 import { type LoopStates, ReportLoop, type ReportLoopOptions } from './report/report-loop.ts'
 
@@ -33,6 +37,10 @@ export interface SpeakerEdges
     Layer2LoopOptions,
     Pick<ReportLoopOptions, 'source' | 'record'> {
   readonly lacks?: LackWatch | undefined
+  /** Undefined without `--handover`. */
+  readonly handover?: HandoverEdge | undefined
+  /** Undefined without `--health-gate`. */
+  readonly health?: HealthEdge | undefined
 }
 
 export class Speaker implements ProcessComponent, ComponentLoops {
@@ -43,8 +51,13 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   readonly #bgp: BgpLoop
   readonly #layer2: Layer2Loop
   readonly #report: ReportLoop
-  readonly #loops: Readonly<Record<'bgp' | 'layer2' | 'report', PassLoop>>
+  readonly #handover: HandoverLoop | undefined
+  readonly #gate: HealthGate | undefined
+  readonly #loops: Readonly<Record<'bgp' | 'layer2' | 'handover' | 'report', PassLoop>>
   #world: SpeakerWorld | undefined
+  /** The node attracts no traffic before it has asked its health and has the rules of the hand-over. */
+  #isPrepared: boolean
+  #preparing: Promise<void> | undefined
   /** The last input of the report loop. */
   #published: LoopStates & { readonly nodes?: number | undefined } = {}
   #onReport: () => void = () => {}
@@ -67,6 +80,11 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     this.#loops = {
       bgp: loopOf('bgp', (world) => this.#bgp.pass(world), this.#publish),
       layer2: loopOf('layer2', (world) => this.#layer2.pass(world), this.#publish),
+      handover: loopOf(
+        'handover',
+        (world) => this.#handover?.pass(world, this.#announced()),
+        this.#publish,
+      ),
       report: loopOf(
         'report',
         (world) => this.#report.pass(world, this.#published),
@@ -74,13 +92,29 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       ),
     }
     const areDecisive = edges.ownership !== undefined
-    const { bgp, layer2, report } = this.#loops
+    const { bgp, layer2, handover, report } = this.#loops
+    const { node } = options
+    const connections = edges.handover?.kernel.connections
     this.#options = options
     this.#sessions = sessions
     this.#starter = new SessionStarter({ frr, observer, log, sessions: () => sessions.sessions() })
     this.#bgp = new BgpLoop({ ...edges, sessions }, bgp.markDirty)
     this.#layer2 = new Layer2Loop(edges, layer2.markDirty)
-    this.#report = new ReportLoop({ ...options, ...edges, sessions, areDecisive }, report.markDirty)
+    this.#report = new ReportLoop(
+      { ...options, ...edges, sessions, areDecisive, connections },
+      () => {
+        report.markDirty()
+        // A session that comes or goes changes the paths of the routers.
+        handover.markDirty()
+      },
+    )
+    this.#handover =
+      edges.handover && new HandoverLoop({ ...edges.handover, node, log }, handover.markDirty)
+    this.#gate =
+      edges.health &&
+      new HealthGate({ ...edges, ...edges.health, node }, () => this.follow(this.#world!))
+    this.#isPrepared = !this.#handover && !this.#gate
+    if (this.#handover) metrics.observeHandover(this.#handover)
     metrics.observeLayer2(l2)
     metrics.observeSessions(sessions)
   }
@@ -91,7 +125,12 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   follow(world: World): void {
     const { node } = this.#options
-    this.#world = { ...world, ...planFlagsIn(this.#options), node, hostname: node }
+    const own = { ...world, ...planFlagsIn(this.#options), node, hostname: node }
+    this.#world = this.#gate ? { ...own, ...this.#gate.verdictOn(own) } : own
+    if (!this.#isPrepared) {
+      this.#preparing ??= this.#prepare()
+      return
+    }
     this.#loops.bgp.start()
     this.#loops.layer2.start()
   }
@@ -112,6 +151,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   async pass(world: World): Promise<void> {
     const { bgp, layer2, report } = this.#loops
     this.follow(world)
+    await this.#preparing
     await together([bgp.next(), layer2.next()]).finally(() => report.next())
   }
 
@@ -143,6 +183,8 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       frrVersion: sessions.frrVersion,
       nodes: this.#world?.nodes,
       speakers: this.#layer2.speakers,
+      conditions: this.#report.conditions,
+      passesTo: this.#published.handover?.passesTo,
     }
   }
 
@@ -159,20 +201,50 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   }
 
   async finish(): Promise<void> {
-    const { bgp, layer2, report } = this.#loops
+    const { bgp, layer2, handover, report } = this.#loops
+    await this.#preparing
+    this.#gate?.[Symbol.dispose]()
     this.#starter.finish()
     this.#report.stopFollowingSessions()
-    await together([bgp.stop(), layer2.stop()])
+    await together([bgp.stop(), layer2.stop(), handover.stop()])
+    this.#handover?.finish()
     this.#bgp.finish()
     if (this.#world) await report.next().finally(() => report.stop())
     await this.#report.finish()
   }
 
+  async #prepare(): Promise<void> {
+    await Promise.all([this.#gate?.start(), this.#handover && this.#loops.handover.next()])
+    this.#isPrepared = true
+    this.follow(this.#world!)
+  }
+
+  #announced(): Announced {
+    const { bgp, layer2 } = this.#published
+    const up = this.#sessions.sessions().filter(({ isUp }) => isUp)
+    const sessions = up.map((session) => `${placeKey(session)} ${session.established}`)
+    // An edited advertisement may make routers prefer other nodes. It gives routes another class.
+    const classes = bgp ? classesOf(bgp.plan.frr).map(({ key }) => key) : []
+    return {
+      bgp: bgp?.plan.services ?? [],
+      layer2: layer2?.plan.services ?? [],
+      paths: [...sessions, ...classes].join(),
+    }
+  }
+
   /** Starts a report if a loop has a new state. The number of nodes decides whether each Service gets a status. */
   readonly #publish = (): void => {
     const { nodes, apiWarnings } = this.#world!
-    const now = { bgp: this.#bgp.state, layer2: this.#layer2.state, nodes: nodes.size, apiWarnings }
-    if (hasSameFields(this.#published, now)) return
+    const states = {
+      bgp: this.#bgp.state,
+      layer2: this.#layer2.state,
+      handover: this.#handover?.state,
+    }
+    const now = { ...states, nodes: nodes.size, apiWarnings }
+    const isNew = !hasSameFields(this.#published, now)
+    if (isNew) this.#loops.handover.markDirty()
+    // Whether an avoided node is the last one for a Service also depends on the other nodes.
+    if (!isNew && !states.bgp?.plan.avoided) return
     this.#published = now
     this.#loops.report.start()
   }

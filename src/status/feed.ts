@@ -125,6 +125,8 @@ function isSameSpeaker(a: SpeakerStatus | undefined, b: SpeakerStatus | undefine
     a.hasPolled === b.hasPolled &&
     a.frrVersion === b.frrVersion &&
     a.speakers === b.speakers &&
+    a.conditions === b.conditions &&
+    a.passesTo === b.passesTo &&
     isDeepStrictEqual(a.plan.peers, b.plan.peers) &&
     hasSameItems(a.plan.problems, b.plan.problems)
   )

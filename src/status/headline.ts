@@ -2,6 +2,7 @@
 import { printRef } from '../config/problem.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import { wholeSentence } from '../ipam/decision.ts'
+import { isFaulty } from '../report/node-conditions.ts'
 import {
   type ControllerStatus,
   type SpeakerStatus,
@@ -81,7 +82,11 @@ function ofSpeaker(
     const share = `hears ${heard} of ${speakers.length} speakers`
     return { mood: 'warn', text: `${text}, but this speaker ${share}` }
   }
-  return { mood: 'well', text }
+  const faulty = speaker.conditions?.find(isFaulty)
+  if (faulty) {
+    return { mood: 'warn', text: `${text}, but ${faulty.type} is False`, because: faulty.message }
+  }
+  return { mood: 'well', text: plan.avoided ? `${text}, and this node is avoided` : text }
 }
 
 const NAMES_MAX = 3

@@ -34,7 +34,7 @@ export function speakerReport(
   memory: StatusMemory,
   query: ReportQuery,
 ): SpeakerReport | undefined {
-  const { node, plan, sessions } = status
+  const { node, plan, sessions, conditions = [], passesTo } = status
   if (!plan) return undefined
   const { audience, services, states, counts, addresses } = overviewOf(status, plan)
   const others = plan.peers.flatMap(({ name, because }) => (because ? [{ name, because }] : []))
@@ -44,6 +44,8 @@ export function speakerReport(
     asNumbers: [...new Set(plan.frr.routers.map(({ asn }) => asn))],
     ...(status.frrVersion === undefined ? {} : { frrVersion: status.frrVersion }),
     ...(status.speakers ? { speakers: speakerList(status, status.speakers, query) } : {}),
+    ...(conditions.length > 0 ? { conditions } : {}),
+    ...(passesTo ? { passesTo } : {}),
     addresses,
     states: counts,
     sessionsUp: sessions.filter(({ isUp }) => isUp).length,
@@ -185,6 +187,8 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   nodeNetworkUnavailable: 'fault',
   nodeLabeledExcludeBalancers: 'off',
   noLocalEndpoints: 'off',
+  waitingForProxy: 'waiting',
+  nodeAvoided: 'elsewhere',
   noEndpoints: 'waiting',
   sharedIPWithServiceSelector: 'fault',
   speakerNotAlive: 'fault',

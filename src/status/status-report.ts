@@ -2,6 +2,7 @@
 // names. This file has only types, because the scripts of the page are checked against it. Times are
 // milliseconds since 1970.
 import type { HoldTimeInUse, PendingSetting } from '../frr/sessions/settings-in-use.ts'
+import type { NodeCondition } from '../report/node-conditions.ts'
 
 /**
  * `warn`: all Services are served, but something needs attention. `idle`: nothing to do, or not ready yet.
@@ -89,6 +90,10 @@ export interface SpeakerReport {
     /** Number of speakers that this one hears, itself included. */
     readonly heard: number
   }
+  /** TrafficDrained and HandoverReady, as in the ConfigurationState. Absent without any. */
+  readonly conditions?: readonly NodeCondition[]
+  /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
+  readonly passesTo?: readonly string[]
   readonly sessionsUp: number
   /** Number of addresses that this node announces, by any protocol. */
   readonly addresses: number

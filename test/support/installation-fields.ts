@@ -191,6 +191,29 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--l2-skip-probe')],
   },
   {
+    field: 'speakerDrainOn',
+    where: 'Speaker: the flag `--drain-on`',
+    spec: { speakerDrainOn: ['cordon', 'taint:example.com/going'] },
+    shows: [
+      shown(SPEAKER, ['containers', 0, 'args', -1], '--drain-on=cordon,taint:example.com/going'),
+    ],
+  },
+  {
+    field: 'speakerHandover',
+    where: 'Speaker: the flag `--handover`, at most a week, and the capability NET_ADMIN',
+    spec: { speakerHandover: '10m' },
+    shows: [
+      shown(SPEAKER, ['containers', 0, 'args', -1], '--handover=600s'),
+      shown(SPEAKER, ['containers', 0, 'securityContext', 'capabilities', 'add', -1], 'NET_ADMIN'),
+    ],
+  },
+  {
+    field: 'speakerHealthGate',
+    where: 'Speaker: the flag `--health-gate`',
+    spec: { speakerHealthGate: true },
+    shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-gate')],
+  },
+  {
     field: 'speakerStateVolume',
     where:
       'Speaker: `emptyDir` removes [the folder on the node](install.md#without-a-folder-on-the-node), and `hostPath` adds it. Without the field, the DaemonSet keeps what it has',

@@ -160,6 +160,9 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   speakers = () => []
   unable = () => this.unableNodes
   lans = () => undefined
+  /** Undefined stands for speakers of an earlier version. */
+  avoidedNodes: ReadonlySet<string> | undefined
+  avoided = () => this.avoidedNodes
 
   joinElection(candidacy: Candidacy | undefined): void {
     this.candidacy = candidacy

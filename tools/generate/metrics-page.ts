@@ -33,6 +33,7 @@ const SECTIONS: Readonly<Record<MetricGroupName, { title: string; about: string 
     title: 'Layer 2',
     about: `${SPEAKER} One series for each address that this node answers for. Counters start when the node answers for its first address.`,
   },
+  TRAFFIC_METRICS: { title: 'Drain and hand-over', about: SPEAKER },
   GOSSIP_METRICS: { title: 'Gossip', about: `${SPEAKER} Absent if the speakers do not gossip.` },
   FRR_METRICS: { title: 'Changes of FRR', about: SPEAKER },
   API_METRICS: { title: 'API server', about: `${BOTH} Absent if objects come from files.` },

@@ -93,6 +93,18 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
+    package: 'nftables',
+    files: ['/usr/sbin/nft', '/sbin/nft'],
+    for: 'the rules of the hand-over',
+    purpose: 'test',
+  },
+  {
+    package: 'conntrack',
+    files: ['/usr/sbin/conntrack', '/sbin/conntrack'],
+    for: 'counting open connections',
+    purpose: 'test',
+  },
+  {
     package: 'debootstrap',
     files: ['/usr/sbin/debootstrap'],
     for: 'the base of the images when no registry is reachable',

@@ -121,13 +121,20 @@ const externalHasPlace: ObjectRule<{
     bgpBackend !== 'frr-k8s-external' || Boolean(frrk8sConfig?.namespace),
 }
 
-const intervalIsNotNegative: ObjectRule<{ speakerGratuitousARPInterval?: string | undefined }> = {
+type DurationField = 'speakerGratuitousARPInterval' | 'speakerHandover'
+
+const isNotNegative = (
+  field: DurationField,
+): ObjectRule<{ [Field in DurationField]?: string | undefined }> => ({
   code: 'invalid-duration',
-  message: 'speakerGratuitousARPInterval must not be negative',
-  cel: "!has(self.speakerGratuitousARPInterval) || !self.speakerGratuitousARPInterval.startsWith('-')",
-  at: 'speakerGratuitousARPInterval',
-  holds: ({ speakerGratuitousARPInterval = '' }) => !speakerGratuitousARPInterval.startsWith('-'),
-}
+  message: `${field} must not be negative`,
+  cel: `!has(self.${field}) || !self.${field}.startsWith('-')`,
+  at: field,
+  holds: (spec) => !spec[field]?.startsWith('-'),
+})
+
+/** One cause of `--drain-on`. */
+export const DRAIN_ENTRY = /^(cordon|lifecycle|taint:[A-Za-z0-9][A-Za-z0-9_./-]*)$/
 
 const Spec = z.strictObject({
   image: z.string().optional().meta({ description: 'Deprecated, without effect.' }),
@@ -169,12 +176,27 @@ const Spec = z.strictObject({
   speakerL2SkipProbe: z.boolean().optional().meta({
     description: 'Announce a new address on layer 2 without asking whether another machine has it.',
   }),
+  speakerDrainOn: z.array(z.string().max(323).regex(DRAIN_ENTRY)).max(32).optional().meta({
+    description:
+      'More causes than the label ferrule.dev/drain to avoid a node: cordon, lifecycle, taint:KEY.',
+  }),
+  speakerHandover: duration.optional().meta({
+    description:
+      'Time after a change in which nodes pass packets of open connections to each other, at most a week. Gives the speakers the capability NET_ADMIN. Default, and 0: off.',
+  }),
+  speakerHealthGate: z.boolean().optional().meta({
+    description: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',
+  }),
   speakerStateVolume: StateVolume.optional().meta({
     description:
       'Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists. Default: hostPath in a new installation, and an existing one keeps what it has.',
   }),
 })
-export const MetalLbSpec = withRules(Spec, [externalHasPlace, intervalIsNotNegative])
+export const MetalLbSpec = withRules(Spec, [
+  externalHasPlace,
+  isNotNegative('speakerGratuitousARPInterval'),
+  isNotNegative('speakerHandover'),
+])
 export type MetalLbSpec = z.output<typeof MetalLbSpec>
 
 export const MetalLbStatus = z.strictObject({

@@ -37,6 +37,8 @@ export interface BgpSession extends SessionPlace {
    * between attempts.
    */
   readonly answers?: number
+  /** Messages wait for the neighbor to read them. */
+  readonly isSending?: true
   /** Numbers of prefixes that the neighbor has from FRR, by IP family. */
   readonly sent: { readonly 4: number; readonly 6: number }
   /** Undefined while the session is not up. */

@@ -292,6 +292,11 @@ export class Cluster implements ObjectSource {
     },
   }
 
+  followAllEndpoints(): void {
+    this.#reportSlices(this.#slices.followAllNodes())
+    this.#reportDirty()
+  }
+
   #reportDirty(): void {
     if (this.#isReady) this.#dirty()
   }
@@ -308,7 +313,7 @@ export class Cluster implements ObjectSource {
       pools.mark(object.metadata.name)
     }
     if (kind === 'L2Advertisement' || kind === 'AddressPool') {
-      this.#reportSlices(this.#slices.noteLayer2())
+      this.#reportSlices(this.#slices.followAllNodes())
     }
     if (change && kind === 'EndpointSlice') this.#slices.noteSlice(change)
     if (change && kind === 'Service') {

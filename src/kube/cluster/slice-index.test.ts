@@ -32,7 +32,7 @@ function slicesWith(externalTrafficPolicy: string, hasLayer2 = false) {
   const services = new KindCopy(RESOURCES.Service, '')
   const spec = { type: 'LoadBalancer', externalTrafficPolicy }
   for (const name of ['web', 'other']) index.noteService(services.put(object(name, { spec }))!)
-  if (hasLayer2) index.noteLayer2()
+  if (hasLayer2) index.followAllNodes()
   return new KindCopy(RESOURCES.EndpointSlice, '', index)
 }
 

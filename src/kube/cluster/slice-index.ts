@@ -49,10 +49,10 @@ export class SliceIndex implements ChangeFilter {
   }
 
   /**
-   * Layer 2 elects one of all nodes that have a Pod. This lasts, because a deleted advertisement stays in force for a
-   * while. Returns the keys of the slices that passes need again.
+   * Layer 2 elects one of all nodes that have a Pod, and an avoided node asks which others serve. This lasts, because a
+   * deleted advertisement stays in force for a while. Returns the keys of the slices that passes need again.
    */
-  noteLayer2(): Iterable<string> {
+  followAllNodes(): Iterable<string> {
     if (this.#node === undefined) return []
     this.#node = undefined
     return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.#keysOf(key)] : []))

@@ -127,7 +127,7 @@ export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 2, 0)
 /** Whether a member reads the metadata of others and Ferrule's own messages. MetalLB's speakers do not. */
 export const isExtended = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 1
 
-/** Whether a member prefers the nodes in the LAN of an address. Ferrule does since 0.3.0. */
+/** Whether a member prefers the nodes in the LAN of an address, and those that are not avoided. Ferrule does since 0.3.0. */
 export const electsByLans = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 2
 
 /**

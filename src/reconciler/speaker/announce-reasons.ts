@@ -18,6 +18,8 @@ export const ANNOUNCE_REASONS = {
   nodeLabeledExcludeBalancers:
     'this node is labelled node.kubernetes.io/exclude-from-external-load-balancers',
   noLocalEndpoints: 'externalTrafficPolicy is Local and no usable endpoint is on this node',
+  waitingForProxy: 'kube-proxy has not confirmed its first Pod on this node yet',
+  nodeAvoided: 'this node is avoided, and another node can answer for it',
   noEndpoints: 'no usable endpoint anywhere',
   sharedIPWithServiceSelector:
     'it may share its address, and a layer 2 advertisement of its pool selects Services: two nodes could answer',

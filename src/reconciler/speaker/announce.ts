@@ -19,9 +19,10 @@ import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
+import type { AvoidanceWorld } from './avoidance.ts'
 import type { ServiceInput } from './decision-table.ts'
 
-export interface SpeakerWorld extends World, PlanFlags {
+export interface SpeakerWorld extends World, PlanFlags, Pick<AvoidanceWorld, 'knownCauses'> {
   /** The name of this node. */
   readonly node: string
   readonly hostname: string
@@ -31,7 +32,12 @@ export interface SpeakerWorld extends World, PlanFlags {
   readonly holdFallbacks?: ReadonlyMap<string, HoldFallback> | undefined
   /** Sessions whose interface has no IPv6 address, by `placeKey`. Commands do not know them. */
   readonly withoutIpv6?: ReadonlySet<string> | undefined
+  /** By key: the Services whose first Pod on this node kube-proxy has not confirmed yet. Only with the health gate. */
+  readonly unconfirmed?: ReadonlyMap<string, ProxyWait> | undefined
 }
+
+/** Layer 2 waits for a shorter time than BGP, because no other node answers meanwhile. */
+export type ProxyWait = 'both' | 'bgp'
 
 /** One prefix that one advertisement announces. */
 export interface AnnouncedRoute {
@@ -61,9 +67,11 @@ export interface AddressContext {
 export interface BgpContext extends AddressContext {
   readonly node: string
   readonly whyExcluded: ReturnType<typeof whyNodeExcluded>
+  readonly isAvoided?: boolean
 }
 
-export function decideBgp(context: BgpContext, { service, slices }: ServiceInput): BgpDecision {
+export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): BgpDecision {
+  const { service, slices, extra: proxyWait } = input
   const { node, whyExcluded } = context
   const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return no(found)
@@ -86,10 +94,27 @@ export function decideBgp(context: BgpContext, { service, slices }: ServiceInput
   if (isLocalOnly(service.spec) && !usable.onThisNode) {
     return no('noLocalEndpoints', pool)
   }
-  const routes = routesOf(addresses, ads).filter((route) => !isLinkLocal(route.prefix))
+  if (proxyWait) return no('waitingForProxy', pool)
+  const own = context.isAvoided ? ads.map((ad) => asAvoided(ad, selecting)) : ads
+  const routes = routesOf(addresses, own).filter((route) => !isLinkLocal(route.prefix))
   if (routes.length === 0) return no('linkLocal', pool)
   // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.
   return { announce: true, pool: pool.name, routes: routes.slice() }
+}
+
+/** A longer AS path reaches routers that ignore the community of RFC 8326. */
+const AVOIDING_PREPENDS = 3
+
+/** By the number of prepends. The route table knows an advertisement by its identity. */
+const AVOIDED_ADS = new WeakMap<BgpAd, BgpAd[]>()
+
+/** `selecting` are the advertisements of the Service on all nodes. The route must be worse than each of theirs. */
+function asAvoided(ad: BgpAd, selecting: readonly BgpAd[]): BgpAd {
+  const longest = Math.max(...selecting.map(({ asPathPrepend = 0 }) => asPathPrepend))
+  const known = AVOIDED_ADS.get(ad) ?? []
+  AVOIDED_ADS.set(ad, known)
+  known[longest] ??= { ...ad, asPathPrepend: longest + AVOIDING_PREPENDS, isAvoided: true }
+  return known[longest]
 }
 
 const isAdvertised = ({ bgp, l2 }: Pool, labels: Labels): boolean =>

@@ -20,9 +20,16 @@ import type { Prefix } from '../../net/prefix.ts'
 import { buildFrrModel, NetworkMemo } from '../../render/build.ts'
 import { classesOf } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
-import { type BgpContext, decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
+import {
+  type BgpContext,
+  decideBgp,
+  type ProxyWait,
+  type SpeakerWorld,
+  whyNodeExcluded,
+} from './announce.ts'
 import type { PeerReason } from './announce-reasons.ts'
 import { ingressOf, type ServiceAnnouncement } from './announcements.ts'
+import { type AvoidCause, whyAvoided } from './avoidance.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
 import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
@@ -35,6 +42,8 @@ export interface PeerDecision {
 
 export interface BgpPlan {
   readonly node: string
+  /** Absent unless the node is avoided. */
+  readonly avoided?: readonly AvoidCause[]
   /** Services of type LoadBalancer, sorted by key. */
   readonly services: readonly ServiceAnnouncement[]
   /** Every BGPPeer, with or without a session on this node, and the neighbors that only FRRConfigurations name. */
@@ -61,6 +70,7 @@ export interface BgpInput
   > {
   readonly services: readonly ServiceAnnouncement[]
   readonly ownNode: { readonly labels: Labels; readonly addresses: readonly Address[] }
+  readonly avoided: readonly AvoidCause[]
   readonly subnets: readonly Prefix[]
   readonly logLevel: string
 }
@@ -82,7 +92,9 @@ export class BgpPlanner {
   inputOf(world: SpeakerWorld): BgpInput {
     const { config, namespace, node, nodes, hostname, lbClass, alwaysBlock } = world
     const whyExcluded = whyNodeExcluded(world, nodes.get(node))
-    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded }
+    const avoided = keepIdentity(this.#input?.avoided, whyAvoided(world, node))
+    const isAvoided = avoided.length > 0
+    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded, isAvoided }
     const ownNode = {
       labels: labelsOfNode(nodes, node),
       addresses: addressesOfNode(nodes.get(node)),
@@ -94,7 +106,8 @@ export class BgpPlanner {
       hostname,
       alwaysBlock,
       problems: problemsOfNode(world, node),
-      services: this.#decisions.of(context, world),
+      services: this.#decisions.of(context, world, world.unconfirmed),
+      avoided,
       ownNode: keepIdentity(this.#input?.ownNode, ownNode),
       subnets: world.subnets ?? NO_SUBNETS,
       holdFallbacks: world.holdFallbacks,
@@ -145,6 +158,7 @@ export class BgpPlanner {
     })
     return {
       node,
+      ...(input.avoided.length > 0 && { avoided: input.avoided }),
       services,
       peers: [...peers, ...sessions.filter((session) => !isBgpPeer(session)).map(openSession)],
       frr,
@@ -154,7 +168,7 @@ export class BgpPlanner {
   }
 }
 
-const announce = (context: BgpContext, input: ServiceInput): ServiceAnnouncement => ({
+const announce = (context: BgpContext, input: ServiceInput<ProxyWait>): ServiceAnnouncement => ({
   key: input.key,
   addresses: ingressOf(input.service),
   bgp: decideBgp(context, input),

@@ -114,6 +114,11 @@ export class SessionMonitor {
     return this.#observer?.observed.silent ?? NOTHING_OBSERVED.silent
   }
 
+  /** Whether messages wait for a neighbor. */
+  isSending(): boolean {
+    return this.#observer?.observed.sessions.some(({ isSending }) => isSending) ?? false
+  }
+
   get isObserved(): boolean {
     return this.#observer !== undefined
   }

@@ -100,6 +100,7 @@ export interface GossipOptions {
 /** The gossip ring as the speaker, its metrics and `--l2-ownership` see it. */
 export interface Gossip
   extends Pick<Members, 'isCutOff' | 'isDead' | 'list' | 'counters' | 'hurry' | 'setOwner'>,
+    Pick<RingView, 'avoided' | 'offers' | 'setOffer'>,
     AsyncDisposable {
   /** False if this machine can never answer on layer 2. Then `stand` does nothing. */
   readonly isEligible: boolean
@@ -134,6 +135,9 @@ const NO_MEMBER: Gossip = {
   joinElection: () => {},
   unable: () => undefined,
   lans: () => undefined,
+  avoided: () => undefined,
+  offers: () => undefined,
+  setOffer: () => {},
   alive: () => NO_MEMBERS,
   speakers: () => [],
   list: () => [],
@@ -196,6 +200,9 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     speakers: () => view.speakers(),
     unable: () => view.unable(),
     lans: () => view.lans(),
+    avoided: () => view.avoided(),
+    offers: () => view.offers(),
+    setOffer: (offer) => view.setOffer(offer),
     isUnanimous: () => view.isUnanimous(),
     on: (event, listener) => view.on(event, listener),
     hurry: () => members.hurry(),

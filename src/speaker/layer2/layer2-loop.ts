@@ -7,7 +7,10 @@ import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
+import { parseAddress } from '../../net/address.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
+import { ingressOf } from '../../reconciler/speaker/announcements.ts'
+import { whyAvoided } from '../../reconciler/speaker/avoidance.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
@@ -21,7 +24,7 @@ import type { Gossip } from './gossip.ts'
 import { addLastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
 
-export interface Layer2State {
+export interface Layer2State extends Pick<L2World, 'members' | 'avoided'> {
   /** The Services that the plan decides about. */
   readonly services: World['services']
   readonly plan: Layer2Decisions
@@ -34,6 +37,7 @@ export interface Layer2State {
 export type GossipEdge = Pick<
   Gossip,
   | 'alive'
+  | 'avoided'
   | 'hurry'
   | 'isCutOff'
   | 'isDead'
@@ -55,6 +59,10 @@ export interface Layer2LoopOptions {
   readonly metrics: Metrics
 }
 
+interface OwnCandidacy extends Pick<L2World, 'config' | 'node'> {
+  readonly isAvoided: boolean
+}
+
 const NO_MEMBERS: ReadonlySet<string> = new Set()
 
 export class Layer2Loop {
@@ -65,7 +73,7 @@ export class Layer2Loop {
   /** The input of the last pass. Undefined after a failure, and after news from the responder or the gossip. */
   #done: object | undefined
   /** Undefined while this node is no candidate. */
-  #joined: Pick<L2World, 'config' | 'node'> | undefined
+  #joined: OwnCandidacy | undefined
   /** All Services at the last election that this node took part in. */
   #elected: Layer2Decisions['services'] | undefined
   #state: Layer2State | undefined
@@ -110,10 +118,14 @@ export class Layer2Loop {
     const { gossip, metrics } = this.#options
     const startFailure = usesLayer2(given) ? await this.#start() : undefined
     const interfaces = { links: this.#links, unable: gossip?.unable(), lans: gossip?.lans() }
-    const world = { ...given, ...interfaces, ...this.#electorate() }
+    // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
+    const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
+    const { config, node } = world
+    const isAvoided = whyAvoided(given, node).length > 0
     const plan = this.#planner.plan(world)
     const options = plan.l2 ? applyOptionsIn(world) : {}
-    const input = { plan, pools: world.config.pools, startFailure, ...options }
+    const waiting = plan.l2 ? waitingAddresses(world) : []
+    const input = { plan, pools: config.pools, startFailure, waiting, isAvoided, ...options }
     if (hasSameFields(this.#done, input)) return
     this.#done = input
     try {
@@ -127,7 +139,7 @@ export class Layer2Loop {
       throw error
     }
     if (!this.#joined) await this.#fillElections(world)
-    this.#joinElection(world)
+    this.#joinElection({ config, node, isAvoided })
     this.#publish(world, plan, true)
   }
 
@@ -145,12 +157,19 @@ export class Layer2Loop {
   }
 
   /** The nodes that may answer, and the rule by which one of them is chosen. */
-  #electorate(): Pick<L2World, 'members' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'> {
+  #electorate(): Pick<
+    L2World,
+    'members' | 'avoided' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'
+  > {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
     // The owners of addresses are not known yet. This node must not take an address from another one.
     if (ruling === 'unknown') return { members: NO_MEMBERS, areOwnersUnknown: true }
-    const ring = { members: gossip?.alive(), isCutOff: gossip?.isCutOff() }
+    const ring = {
+      members: gossip?.alive(),
+      avoided: gossip?.avoided(),
+      isCutOff: gossip?.isCutOff(),
+    }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }
 
@@ -160,8 +179,11 @@ export class Layer2Loop {
     const hasOthers = options.hasOtherCandidates ?? false
     const isDead = (name: string) => gossip?.isDead(name) ?? false
     const last = { before: this.#elected, hasOthers, isDead }
-    const addresses = plan.l2 ? addLastOwners(plan.l2, plan.services, last) : []
-    if (!members || members.has(node)) this.#elected = plan.services
+    const elected = plan.l2 ? addLastOwners(plan.l2, plan.services, last) : []
+    const waiting = new Set(waitingAddresses(world))
+    const addresses = elected.filter(({ address }) => !waiting.has(address.text))
+    const isWhole = addresses.length === elected.length
+    if (isWhole && (!members || members.has(node))) this.#elected = plan.services
     await l2.apply(addresses, options)
     gossip?.setOwner(addresses.length > 0)
   }
@@ -175,23 +197,34 @@ export class Layer2Loop {
   }
 
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
-  #joinElection({ config, node }: Pick<L2World, 'config' | 'node'>): void {
+  #joinElection(own: OwnCandidacy): void {
+    const { config, node, isAvoided } = own
     const { l2, gossip } = this.#options
     const links = l2.links()
-    this.#joined = { config, node }
+    this.#joined = own
     gossip?.joinElection({
       unable: unableLinksOf(config.pools, node, links),
       lans: printLanLinks(config.pools, node, links),
       isMute: isMute(config.pools, node, links),
+      ...(isAvoided && { isAvoided }),
     })
   }
 
-  #publish(world: World, plan: Layer2Decisions, isTaken: boolean): void {
+  #publish(world: L2World, plan: Layer2Decisions, isTaken: boolean): void {
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
-    this.#state = { services, plan, isTaken, conflicts: this.#options.l2.conflicts() }
+    const { members, avoided } = world
+    const conflicts = this.#options.l2.conflicts()
+    this.#state = { services, plan, isTaken, conflicts, members, avoided }
   }
 }
+
+/** The health gate holds them back for a moment. Meanwhile clients go on using the last owner. */
+const waitingAddresses = ({ unconfirmed, services }: L2World): string[] =>
+  [...(unconfirmed ?? [])].flatMap(([key, wait]) => {
+    const service = wait === 'both' ? services.get(key) : undefined
+    return service ? ingressOf(service).flatMap((text) => parseAddress(text)?.text ?? []) : []
+  })
 
 /** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
 function applyOptionsIn({ nodes, members }: L2World): L2ApplyOptions {

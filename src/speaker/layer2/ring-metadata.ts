@@ -1,6 +1,6 @@
-// Pure. A speaker's metadata in the gossip: the rule for owners, and then what the others must know of its interfaces.
-// `ferrule-l2=sticky off=eth1,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=` for a part of
-// the rule, and skip an item of `off=` that names no interface. So the LANs are such an item.
+// Pure. A speaker's metadata in the gossip: the rule for owners, and then what the others must know of its node.
+// `ferrule-l2=sticky off=eth1,avoid=1,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
+// for a part of the rule, and skip an item of `off=` that names no interface. So all later facts are such items.
 import { keepIdentity } from '../../config/incremental/same.ts'
 import {
   type LanLink,
@@ -15,21 +15,29 @@ import {
 } from '../../reconciler/speaker/election/unable-links.ts'
 
 const OFF = 'off='
+const AVOID = 'avoid=1'
+const PASS = 'pass='
 const LANS = 'lans='
-/** Metadata has at most 512 bytes, and a change of the key needs 23. A node whose LANs do not fit tells none of them. */
+/** Metadata has at most 512 bytes, and a change of the key needs 23. A node leaves out its LANs, and then its offer, if they do not fit. */
 const TEXT_MAX = 485
 
 export interface SpeakerMetadata {
   readonly rule: string
   readonly unable: UnableLinks
   readonly lans: string
+  readonly isAvoided?: boolean | undefined
+  /** See `printOffer`. */
+  readonly offer?: string | undefined
 }
 
 export function printMetadata(metadata: SpeakerMetadata): string {
-  const { rule, unable, lans } = metadata
-  const off = [printUnableLinks(unable), lans && LANS + lans].filter(Boolean).join()
+  const { rule, unable, lans, isAvoided, offer } = metadata
+  const facts = [isAvoided && AVOID, offer && PASS + offer, lans && LANS + lans]
+  const off = [printUnableLinks(unable), ...facts].filter(Boolean).join()
   const text = [rule, off && OFF + off].filter(Boolean).join(' ')
-  return text.length > TEXT_MAX && lans ? printMetadata({ ...metadata, lans: '' }) : text
+  if (text.length <= TEXT_MAX) return text
+  if (lans) return printMetadata({ ...metadata, lans: '' })
+  return offer ? printMetadata({ ...metadata, offer: '' }) : text
 }
 
 export const ruleIn = (meta: string): string =>
@@ -40,38 +48,50 @@ export const ruleIn = (meta: string): string =>
 
 type MemberRows = readonly { readonly name: string; readonly meta: string }[]
 
-interface Interfaces {
+interface NodeFacts {
   readonly unable: UnableNodes
   readonly lans: NodeLans
+  readonly avoided: ReadonlySet<string>
+  /** By node: the text of its offer for the hand-over. */
+  readonly offers: ReadonlyMap<string, string>
 }
 
 /** Reads the metadata of all members. Each result stays the same object until it changes. */
-export class RingInterfaces {
+export class RingFacts {
   #rows: MemberRows = []
-  #interfaces: Interfaces = { unable: new Map(), lans: new Map() }
+  #facts: NodeFacts = { unable: new Map(), lans: new Map(), avoided: new Set(), offers: new Map() }
   /** By their text, which most nodes have in common. */
   #links: ReadonlyMap<string, readonly LanLink[]> = new Map()
 
-  of(rows: MemberRows): Interfaces {
-    if (rows === this.#rows) return this.#interfaces
+  of(rows: MemberRows): NodeFacts {
+    if (rows === this.#rows) return this.#facts
     const unable = new Map<string, UnableLinks>()
     const lans = new Map<string, readonly LanLink[]>()
     const links = new Map<string, readonly LanLink[]>()
+    const avoided = new Set<string>()
+    const offers = new Map<string, string>()
     for (const { name, meta } of rows) {
       const word = meta.split(' ').find((some) => some.startsWith(OFF)) ?? ''
-      const [off, text] = word.slice(OFF.length).split(LANS)
+      const [head = '', text] = word.slice(OFF.length).split(LANS)
+      const items = head.split(',')
+      const off = items.filter((item) => !item.includes('=')).join()
+      const offer = items.find((item) => item.startsWith(PASS))
+      if (items.includes(AVOID)) avoided.add(name)
+      if (offer) offers.set(name, offer.slice(PASS.length))
       if (off) unable.set(name, parseUnableLinks(off))
       if (!text) continue
       links.set(text, links.get(text) ?? this.#links.get(text) ?? parseLanLinks(text))
       lans.set(name, links.get(text)!)
     }
-    const before = this.#interfaces
+    const before = this.#facts
     this.#rows = rows
     this.#links = links
-    this.#interfaces = {
+    this.#facts = {
       unable: keepIdentity(before.unable, unable),
       lans: keepIdentity(before.lans, lans),
+      avoided: keepIdentity(before.avoided, avoided),
+      offers: keepIdentity(before.offers, offers),
     }
-    return this.#interfaces
+    return this.#facts
   }
 }

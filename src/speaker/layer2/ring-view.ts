@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events'
 import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
 import type { UnableLinks, UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
 import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
-import { printMetadata, RingInterfaces, ruleIn } from './ring-metadata.ts'
+import { printMetadata, RingFacts, ruleIn } from './ring-metadata.ts'
 
 /** The part of `Members` that this file uses. */
 export interface SpeakerRing {
@@ -35,6 +35,15 @@ export interface Candidacy {
   readonly lans: string
   /** No interface of this node that may answer for any address can do so. */
   readonly isMute: boolean
+  readonly isAvoided?: boolean
+}
+
+/** A living speaker. */
+export interface OfferingSpeaker {
+  readonly name: string
+  readonly address: string
+  /** Undefined if it takes no part in the hand-over. */
+  readonly offer: string | undefined
 }
 
 const NO_MEMBERS: ReadonlySet<string> = new Set()
@@ -63,6 +72,7 @@ interface RingAnswers {
   readonly isUnanimous: boolean
   readonly unable: UnableNodes | undefined
   readonly lans: NodeLans | undefined
+  readonly avoided: ReadonlySet<string> | undefined
 }
 
 export class RingView extends EventEmitter<Events> implements Disposable {
@@ -73,6 +83,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #published: string
   /** Undefined while this speaker is no member. */
   #candidacy: Candidacy | undefined
+  #offer = ''
   #isMember = false
   /** The speakers to meet after joining. */
   #expected: readonly string[] | undefined
@@ -86,7 +97,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #living: readonly RingRow[] | undefined
   #contacts: readonly SpeakerContact[] = []
   #areContactsOld = true
-  readonly #interfaces = new RingInterfaces()
+  readonly #facts = new RingFacts()
   /** The answers at the moment when this speaker began to leave for good. They stay until its end. */
   #final: RingAnswers | undefined
 
@@ -128,16 +139,33 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   /** The same object until it changes. Undefined unless all living speakers read it. */
   unable(): UnableNodes | undefined {
     if (this.#final) return this.#final.unable
-    return this.#hasOldSpeakers() ? undefined : this.#interfaces.of(this.#livingRows()).unable
+    return this.#hasOldSpeakers() ? undefined : this.#facts.of(this.#livingRows()).unable
   }
 
   /** The same object until it changes. Undefined unless all living speakers elect by it. */
   lans(): NodeLans | undefined {
     if (this.#final) return this.#final.lans
+    return this.#hasEarlierElection() ? undefined : this.#facts.of(this.#livingRows()).lans
+  }
+
+  /** The same set until it changes. Undefined unless all living speakers elect by it. */
+  avoided(): ReadonlySet<string> | undefined {
+    if (this.#final) return this.#final.avoided
+    return this.#hasEarlierElection() ? undefined : this.#facts.of(this.#livingRows()).avoided
+  }
+
+  /** All living speakers. Undefined while this one cannot tell them its own offer. */
+  offers(): readonly OfferingSpeaker[] | undefined {
+    if (this.#hasOldSpeakers()) return undefined
     const living = this.#livingRows()
-    return living.every(({ electsByLans }) => electsByLans)
-      ? this.#interfaces.of(living).lans
-      : undefined
+    const { offers } = this.#facts.of(living)
+    return living.map(({ name, address }) => ({ name, address, offer: offers.get(name) }))
+  }
+
+  /** Empty: this speaker takes no part in the hand-over. */
+  setOffer(offer: string): void {
+    this.#offer = offer
+    if (!this.#final) this.#publish()
   }
 
   /**
@@ -189,6 +217,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
       isUnanimous: this.isUnanimous(),
       unable: this.unable(),
       lans: this.lans(),
+      avoided: this.avoided(),
     }
     this[Symbol.dispose]()
     if (this.#isMember) await this.#ring.leave()
@@ -215,11 +244,16 @@ export class RingView extends EventEmitter<Events> implements Disposable {
 
   /** Beside speakers of earlier versions the metadata stays as they know it, because they compare all of it. */
   #publish(): void {
-    const { unable = new Set<string>(), lans = '' } =
-      (!this.#hasOldSpeakers() && this.#candidacy) || {}
+    const candidacy = this.#hasOldSpeakers() ? undefined : this.#candidacy
     // Such a speaker may be among those not met yet. It would give up a rule for owners when it sees another text.
     const isSafe = this.#hasMet || this.#metadata === ''
-    const text = printMetadata({ rule: this.#metadata, unable, lans: isSafe ? lans : '' })
+    const text = printMetadata({
+      rule: this.#metadata,
+      unable: candidacy?.unable ?? new Set(),
+      isAvoided: candidacy?.isAvoided,
+      lans: (isSafe && candidacy?.lans) || '',
+      offer: isSafe && candidacy ? this.#offer : '',
+    })
     if (text === this.#published) return
     this.#published = text
     this.#ring.setMeta(Buffer.from(text))
@@ -269,6 +303,10 @@ export class RingView extends EventEmitter<Events> implements Disposable {
 
   #hasOldSpeakers(): boolean {
     return this.#livingRows().some(({ isExtended }) => !isExtended)
+  }
+
+  #hasEarlierElection(): boolean {
+    return this.#livingRows().some(({ electsByLans }) => !electsByLans)
   }
 
   #livingRows(): readonly RingRow[] {

@@ -1,7 +1,9 @@
 // The speaker's loop for reports: turns the states of the BGP loop and the layer 2 loop, and the sessions of FRR, into log
 // lines, events, status objects and metrics. It publishes their joined plan for the pages, and waits for neither loop.
 
+import { DRAIN_CONDITION } from '../../api/status-kinds.ts'
 import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import { type Problem, printProblem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectSource } from '../../kube/source.ts'
@@ -9,11 +11,17 @@ import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { Log } from '../../program/log.ts'
+import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { joinPlans, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
 import type { ServiceSentence } from '../../report/address-conflicts.ts'
 import { conflictProblem, serviceConflicts } from '../../report/address-conflicts.ts'
+import {
+  type HandoverState,
+  handoverCondition,
+  type NodeCondition,
+} from '../../report/node-conditions.ts'
 import { sessionWarnings } from '../../report/session-warnings.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
 import {
@@ -23,6 +31,7 @@ import {
   L2Statuses,
   nodeLabel,
   reporterLabels,
+  withConditions,
 } from '../../report/status-objects.ts'
 import { unansweredProblems } from '../../report/unanswered-addresses.ts'
 import { together } from '../../tasks/at-once.ts'
@@ -33,6 +42,7 @@ import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'
 import { BgpStatusLimit } from './bgp-status-limit.ts'
+import { type DrainInput, DrainWatch, type DrainWatchOptions } from './drain-watch.ts'
 import { NodeStates } from './node-states.ts'
 import { SessionReports } from './session-reports.ts'
 
@@ -50,12 +60,14 @@ export interface ReportLoopOptions {
   readonly metrics: Metrics
   /** Sends a Kubernetes event to the users of an object. */
   readonly record?: ((event: ObjectEvent) => void) | undefined
+  readonly connections?: DrainWatchOptions['connections']
 }
 
 /** A state is undefined until its loop has ended a pass. */
 export interface LoopStates {
   readonly bgp?: BgpState | undefined
   readonly layer2?: Layer2State | undefined
+  readonly handover?: HandoverState | undefined
   readonly apiWarnings?: World['apiWarnings']
 }
 
@@ -68,11 +80,15 @@ export class ReportLoop {
   readonly #bgpStatuses: BgpStatuses
   readonly #bgpStatusLimit: BgpStatusLimit
   readonly #l2Statuses: L2Statuses
+  readonly #drain: DrainWatch
   readonly #joined = new JoinedAnnouncements()
   readonly #unansweredOf = memoize(unansweredProblems)
   #reported: LoopStates = {}
   #plan: SpeakerPlan | undefined
   #configurationState: ConfigurationState | undefined
+  #conditions: readonly NodeCondition[] = []
+  /** The ConfigurationState with these conditions. */
+  #written: ConfigurationState | undefined
 
   /** Calls `wake` when a pass is needed although no state changed. */
   constructor(options: ReportLoopOptions, wake: () => void) {
@@ -85,6 +101,8 @@ export class ReportLoop {
     this.#bgpStatuses = new BgpStatuses(namespace)
     this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax, log)
     this.#l2Statuses = new L2Statuses(namespace)
+    const isSending = () => options.sessions.isSending()
+    this.#drain = new DrainWatch({ isSending, connections: options.connections }, wake)
   }
 
   /** Undefined until the BGP loop has a state. */
@@ -92,8 +110,13 @@ export class ReportLoop {
     return this.#plan
   }
 
+  /** Those about drain and hand-over. The same list until it changes. */
+  get conditions(): readonly NodeCondition[] {
+    return this.#conditions
+  }
+
   /** `world` is the latest one. The states may be behind it. */
-  pass(world: World, states: LoopStates): void {
+  pass(world: SpeakerWorld, states: LoopStates): void {
     const before = this.#reported
     this.#reported = states
     const { bgp, layer2 } = states
@@ -109,11 +132,13 @@ export class ReportLoop {
     this.#reportSessions(world, bgp, reportsEachService)
     const isSame = hasSameFields(before, states) && unplanned === this.#sessions.unplanned
     if (!isSame) this.#reportPlan(world, bgp, layer2)
+    this.#reportConditions(world, { plan: this.#plan!, bgp, layer2, handover: states.handover })
   }
 
   /** Reports no later change of a session: when a Pod ends, its FRR ends too, and that is no failure. */
   stopFollowingSessions(): void {
     this.#sessions.stop()
+    this.#drain[Symbol.dispose]()
   }
 
   /** Resolves when everything is reported and written. */
@@ -158,7 +183,7 @@ export class ReportLoop {
   }
 
   #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
-    const { node, namespace, metrics, source, log } = this.#options
+    const { node, namespace, metrics, log } = this.#options
     const plan = joinPlans(bgp.plan, layer2?.plan ?? NO_LAYER2_DECISIONS, this.#joined)
     const conflicts = layer2 ? this.#conflictsOfServices(world, layer2, layer2.conflicts) : []
     const { unplanned } = this.#sessions
@@ -184,8 +209,36 @@ export class ReportLoop {
       world.now,
       this.#configurationState,
     )
-    const objects = [this.#configurationState]
-    source.setStatusObjects('ConfigurationState', reporterLabels(reporter), objects)
+  }
+
+  #reportConditions(world: SpeakerWorld, input: DrainInput): void {
+    const { source, metrics, log } = this.#options
+    const drain = this.#drain.follow(world, input)
+    const before = this.#conditions.find(({ type }) => type === DRAIN_CONDITION)
+    if (drain && !before) source.followAllEndpoints?.()
+    if (drain?.reason !== before?.reason) {
+      const fields = {
+        op: 'drain',
+        event: drain ? 'nodeAvoided' : 'nodeReturned',
+        reason: drain?.reason,
+      }
+      log.info(fields, drain?.message ?? 'The node is no longer avoided')
+    }
+    const conditions = [drain, input.handover && handoverCondition(input.handover)]
+    this.#conditions = keepIdentity(
+      this.#conditions,
+      conditions.flatMap((some) => some ?? []),
+    )
+    metrics.recordConditions(this.#conditions)
+    const state = withConditions(
+      this.#configurationState!,
+      this.#conditions,
+      Date.now(),
+      this.#written,
+    )
+    if (state === this.#written) return
+    this.#written = state
+    source.setStatusObjects('ConfigurationState', reporterLabels(this.#options), [state])
   }
 
   #conflictsOfServices(

@@ -48,6 +48,29 @@ function troubleSection() {
   }
 }
 
+/** @returns {Section} */
+function trafficSection() {
+  const list = h('ul', { class: 'troubles' })
+  const { element } = frame('traffic', 'Drain and hand-over', list)
+  return {
+    id: 'traffic',
+    element,
+    count: () => undefined,
+    isShown: ({ speaker }) => speaker?.conditions !== undefined,
+    update: ({ speaker }) => {
+      const { conditions = [], passesTo = [] } = speaker ?? {}
+      const passing = `Packets of moved connections go to ${passesTo.join(', ')}`
+      list.replaceChildren(
+        ...conditions.map(({ type, status, reason, message }) => {
+          const mood = status === 'True' ? 'well' : 'warn'
+          return h('li', {}, icon(mood), ' ', h('b', {}, `${type}: ${reason}`), ` ${message}`)
+        }),
+        ...(passesTo.length > 0 ? [h('li', {}, passing)] : []),
+      )
+    },
+  }
+}
+
 function sessionSection() {
   const others = h('div', { class: 'others' })
   return tableSection({
@@ -237,6 +260,7 @@ function changeItem(change) {
 
 export const makeSections = () => [
   troubleSection(),
+  trafficSection(),
   problemSection(),
   warningSection(),
   sessionSection(),

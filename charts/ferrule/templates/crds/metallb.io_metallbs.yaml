@@ -1366,6 +1366,26 @@ spec:
                 speakerL2SkipProbe:
                   description: Announce a new address on layer 2 without asking whether another machine has it.
                   type: boolean
+                speakerDrainOn:
+                  description: "More causes than the label ferrule.dev/drain to avoid a node: cordon, lifecycle, taint:KEY."
+                  type: array
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: ^(cordon|lifecycle|taint:[A-Za-z0-9][A-Za-z0-9_./-]*)$
+                    maxLength: 323
+                speakerHandover:
+                  description: "Time after a change in which nodes pass packets of open connections to each other, at most a
+                    week. Gives the speakers the capability NET_ADMIN. Default, and 0: off."
+                  type: string
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
+                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'"
+                      rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
+                speakerHealthGate:
+                  description: Avoid a node while it is not ready, or its kube-proxy is not healthy.
+                  type: boolean
                 speakerStateVolume:
                   description: "Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists.
                     Default: hostPath in a new installation, and an existing one keeps what it has."
@@ -1381,6 +1401,9 @@ spec:
                 - message: speakerGratuitousARPInterval must not be negative
                   rule: "!has(self.speakerGratuitousARPInterval) || !self.speakerGratuitousARPInterval.startsWith('-')"
                   fieldPath: .speakerGratuitousARPInterval
+                - message: speakerHandover must not be negative
+                  rule: "!has(self.speakerHandover) || !self.speakerHandover.startsWith('-')"
+                  fieldPath: .speakerHandover
             status:
               description: What was observed.
               type: object

@@ -182,6 +182,15 @@ spec:
             {{- if (.Values.speaker).l2SkipProbe }}
             - --l2-skip-probe
             {{- end }}
+            {{- with (.Values.speaker).drainOn }}
+            - --drain-on={{ . }}
+            {{- end }}
+            {{- with (.Values.speaker).handover }}
+            - --handover={{ . }}
+            {{- end }}
+            {{- if (.Values.speaker).healthGate }}
+            - --health-gate
+            {{- end }}
             {{- if (.Values.speaker).wanConfig }}
             - --ml-wan-config
             {{- end }}
@@ -307,7 +316,7 @@ spec:
             capabilities:
               drop: [ALL]
               # The speaker answers ARP and neighbour discovery through packet sockets.
-              add: [NET_RAW]
+              add: [NET_RAW, (indent) => [`{{- ${testOf(setting)} }}`, ...lines(indent), '{{- end }}']]
           volumeMounts:
             - name: api-access
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount

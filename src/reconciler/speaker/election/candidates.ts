@@ -100,6 +100,8 @@ export interface CandidateList extends AdvertisedNodes {
   readonly able: readonly string[]
   /** Also those with interfaces that came back a short time ago. */
   readonly returned: readonly string[]
+  /** The first of these lists that has a node counts. */
+  readonly choices: readonly (readonly string[])[]
   /** The nodes that can win, unless `localNodes` excludes them. */
   readonly best: readonly string[]
 }
@@ -113,6 +115,7 @@ export class Candidates {
   readonly elections: Elections
   readonly #unable: UnableNodes
   readonly #lans: NodeLans
+  readonly avoided: ReadonlySet<string>
   readonly #subnetsOf: (address: Address) => string
   /** Keyed by the names of the advertisements, which are unique in a configuration. */
   readonly #byNames = new Map<string, AdvertisedNodes>()
@@ -130,7 +133,9 @@ export class Candidates {
     unable: UnableNodes,
     lans: NodeLans,
     elections: Elections,
+    avoided: ReadonlySet<string> = new Set(),
   ) {
+    this.avoided = avoided
     this.eligible = eligible
     this.elections = elections
     this.#unable = unable
@@ -154,10 +159,10 @@ export class Candidates {
     { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
     address: Address,
   ): readonly string[] {
-    const { best, able, returned, nodes, scores } = this.listFor(ads, address)
+    const { best, choices, scores } = this.listFor(ads, address)
     if (!localNodes) return best
     return bestOf(
-      [able, returned, nodes].map((some) => commonNodes(some, localNodes)),
+      choices.map((some) => commonNodes(some, localNodes)),
       scores,
     )
   }
@@ -215,8 +220,11 @@ export class Candidates {
       return found.length === nodes.length ? nodes : found.map(({ node }) => node)
     }
     const [able, returned] = [ableNodes(true), ableNodes(false)]
-    const best = able === nodes ? preferred : bestOf([able, returned, nodes], scores)
-    return { ...advertised, lan, able, returned, best }
+    const welcome = (some: readonly string[]) => some.filter((node) => !this.avoided.has(node))
+    const first = this.avoided.size > 0 ? [able, returned].map(welcome) : []
+    const choices = [...first, able, returned, nodes]
+    const best = choices[0] === nodes ? preferred : bestOf(choices, scores)
+    return { ...advertised, lan, able, returned, choices, best }
   }
 }
 

@@ -20,6 +20,8 @@ export interface L2World extends SpeakerWorld {
   readonly unable?: UnableNodes | undefined
   /** The same object until it changes. Absent: not all living speakers prefer the nodes in the LAN of an address. */
   readonly lans?: NodeLans | undefined
+  /** The members that say that they are avoided, the same set until it changes. Absent: not all members know that word. */
+  readonly avoided?: ReadonlySet<string> | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */
   readonly ownership?: Ownership | undefined
 }

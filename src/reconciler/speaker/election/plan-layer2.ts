@@ -1,12 +1,14 @@
 // Pure. Plans what this node answers for on layer 2: a decision for each Service, and from them the addresses for the
 // responder.
 import { memoize } from '../../../config/incremental/memoize.ts'
+import { keepIdentity } from '../../../config/incremental/same.ts'
 import type { World } from '../../../config/world.ts'
 import { indexPools } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses } from '../../../net/address.ts'
 import { whyNodeExcluded } from '../announce.ts'
 import { ingressOf, type Layer2Announcement } from '../announcements.ts'
+import { avoidedNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
 import { decideL2, type L2Context, type L2Decision } from './announce-l2.ts'
 import { Candidates, eligibleNodes, type ServiceContext, serviceOnL2 } from './candidates.ts'
@@ -30,6 +32,8 @@ export const NO_LAYER2_DECISIONS: Layer2Decisions = { services: [] }
 export const usesLayer2 = ({ config }: Pick<World, 'config'>): boolean =>
   config.pools.some(({ l2 }) => l2.length > 0)
 
+type AvoidanceInputs = [L2World['nodes'], L2World['drainOn'], L2World['knownCauses']]
+
 /** Some 20 ms. */
 const DIGESTS_AT_ONCE = 16_000
 
@@ -50,6 +54,10 @@ export class Layer2Planner {
     services,
     l2: planLayer2(services),
   }))
+  readonly #avoidedOf = memoize((...[nodes, drainOn, knownCauses]: AvoidanceInputs) =>
+    avoidedNodes({ nodes, drainOn, knownCauses }),
+  )
+  #avoided: ReadonlySet<string> | undefined
 
   constructor(elections = new Elections()) {
     this.#elections = elections
@@ -74,6 +82,11 @@ export class Layer2Planner {
   contextOf(world: L2World): L2Context {
     const { node, nodes, members, isCutOff, unable, lans } = world
     const eligible = this.#eligibleOf(members, nodes, node, world.ignoreExcludeLb)
+    // With gossip each speaker decides for its own node, so that speakers with different flags agree.
+    const avoided = members
+      ? world.avoided
+      : this.#avoidedOf(nodes, world.drainOn, world.knownCauses)
+    this.#avoided = keepIdentity(this.#avoided, avoided)
     return {
       ...this.#serviceContextOf(world),
       candidates: this.#candidatesOf(
@@ -82,6 +95,7 @@ export class Layer2Planner {
         unable ?? ALL_ABLE,
         lans ?? NO_LANS,
         this.#elections,
+        this.#avoided,
       ),
       node,
       whyNoCandidate: whyNoCandidate(world),

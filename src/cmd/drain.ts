@@ -1,0 +1,84 @@
+// `ferrule drain`: moves the traffic of a node to other nodes, and waits until the node can be switched off.
+import { DRAIN_LABEL } from '../api/annotations.ts'
+import { nodeIn, readWorld } from '../inspect/asked-world.ts'
+import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
+import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { planFlags } from '../program/component-flags.ts'
+import { booleanFlag, durationFlag, type FlagValues, parseFlags } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { print, warn } from '../program/print.ts'
+import { textTable } from '../program/table.ts'
+import { previewDrain } from '../reconciler/speaker/drain-outlook.ts'
+
+const flags = {
+  timeout: durationFlag(
+    'How long to wait. After that the node stays avoided, and the exit code is 1.',
+    600,
+  ),
+  strict: booleanFlag(
+    'Exit with 1 if a Service stays on the node, because no other node serves it.',
+  ),
+  dryRun: booleanFlag(
+    'Change nothing, and list the Services that would move or stay. Use the same --lb-class, --ignore-exclude-lb and --drain-on as the speakers.',
+  ),
+  ...objectsFlags,
+  ...planFlags,
+}
+
+export const help: CommandHelp = {
+  usage: `drain NODE [--timeout DURATION] [--strict] [--dry-run] ${OBJECTS_USAGE}`,
+  about: `Moves the traffic of a node to other nodes. Gives the Node the label ${DRAIN_LABEL}, and waits until its speaker reports the condition TrafficDrained. If the speakers have --handover, that includes the open connections through the node. A Service that no other node serves stays. The command evicts no Pod. It needs the permissions to patch the Node and to get ConfigurationStates. In a folder it edits the file of the Node.`,
+  flags,
+}
+
+const NO_REPORT =
+  'its speaker has not reported the drain; a speaker before version 0.3.0 never does'
+
+export async function run(args: string[], signal: AbortSignal): Promise<number> {
+  const { flags: given, rest } = parseFlags(flags, args)
+  const name = nodeArgument(rest)
+  if (given.dryRun) return await preview(given, name, signal)
+  using node = await openDrainedNode(given, name, signal)
+  await node.setLabel(true)
+  if (!(await node.state()) && (await node.lacksSpeaker())) {
+    print(`Node ${name} has no speaker, so it attracts no traffic.`)
+    return 0
+  }
+  let state = NO_REPORT
+  for await (const condition of drainConditions(node, { timeoutMs: given.timeout.ms, signal })) {
+    if (!condition) continue
+    const { status, reason, message } = condition
+    const now = message.slice(message.indexOf('; ') + 2)
+    if (status === 'True') {
+      print(`Node ${name} is drained${reason === 'LastNode' ? ', but' : ':'} ${now}.`)
+      return given.strict && reason === 'LastNode' ? 1 : 0
+    }
+    if (reason === 'MixedSpeakers') throw new Error(`node ${name} is not drained: ${now}`)
+    if (now !== state) warn(`waiting: ${now}`)
+    state = now
+  }
+  throw new Error(
+    `node ${name} is not drained after ${given.timeout}, and keeps its label: ${state}`,
+  )
+}
+
+async function preview(
+  given: FlagValues<typeof flags>,
+  name: string,
+  signal: AbortSignal,
+): Promise<number> {
+  const asked = { signal, reportsOf: { node: name } }
+  const { world, knownCauses, holders } = await readWorld({ ...given, nodeName: name }, asked)
+  const node = nodeIn(world, name)
+  const rows = previewDrain({ ...world, ...given, knownCauses, node, hostname: node }, holders)
+  const cells = rows.map(({ service, isStaying }) => [
+    service,
+    isStaying ? 'stays: no other node serves it' : 'moves',
+  ])
+  print(
+    rows.length === 0
+      ? `Node ${node} announces no Service.`
+      : textTable(['SERVICE', 'TRAFFIC'], cells),
+  )
+  return given.strict && rows.some(({ isStaying }) => isStaying) ? 1 : 0
+}

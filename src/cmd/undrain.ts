@@ -1,0 +1,37 @@
+// `ferrule undrain`: lets a drained node attract traffic again.
+import { DRAIN_LABEL } from '../api/annotations.ts'
+import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
+import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { durationFlag, parseFlags } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { print } from '../program/print.ts'
+import { AVOID_REASONS } from '../reconciler/speaker/avoidance.ts'
+
+const flags = {
+  timeout: durationFlag('How long to wait for the speaker. After that the exit code is 1.', 60),
+  ...objectsFlags,
+}
+
+export const help: CommandHelp = {
+  usage: `undrain NODE [--timeout DURATION] ${OBJECTS_USAGE}`,
+  about: `Removes the label ${DRAIN_LABEL} from a Node, and waits until its speaker has noticed. Names any other cause for which the node is still avoided. Needs the permissions to patch the Node and to get ConfigurationStates. In a folder it edits the file of the Node.`,
+  flags,
+}
+
+export async function run(args: string[], signal: AbortSignal): Promise<number> {
+  const { flags: given, rest } = parseFlags(flags, args)
+  const name = nodeArgument(rest)
+  using node = await openDrainedNode(given, name, signal)
+  await node.setLabel(false)
+  for await (const condition of drainConditions(node, { timeoutMs: given.timeout.ms, signal })) {
+    const [causes] = condition?.message.split('; ') ?? []
+    if (causes?.includes(AVOID_REASONS.drainLabel)) continue
+    print(
+      causes ? `Node ${name} has lost the label. ${causes}.` : `Node ${name} is no longer avoided.`,
+    )
+    return 0
+  }
+  throw new Error(
+    `node ${name} has lost the label, but its speaker has not reported that within ${given.timeout}; see whether it runs`,
+  )
+}

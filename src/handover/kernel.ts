@@ -1,0 +1,98 @@
+// Gives the kernel the rules of the hand-over, and reads its counters and connections. Runs the programs nft and conntrack,
+// which need the capability NET_ADMIN.
+import { connect } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import { ExecaError, execa } from 'execa'
+import { type Address, type Family, parseAddress } from '../net/address.ts'
+import { findHandoverLink, type HandoverLink } from './own-link.ts'
+import { type HandoverRules, handoverTables, PACKET_OUTCOMES, renderRuleset } from './ruleset.ts'
+
+export interface HandoverKernel {
+  link(own: Address): HandoverLink | string
+  apply(rules: HandoverRules): Promise<void>
+  /** Packets by outcome, since the node got its first rules. */
+  counters(rules: HandoverRules): Promise<Record<string, number>>
+  /** The number of open TCP connections through this node, for each wanted address that has any. */
+  connections(isWanted: (address: Address) => boolean): Promise<Map<string, number>>
+  /** Whether the machine is up, with or without a program on this port. */
+  isReachable(address: Address, port: number): Promise<boolean>
+}
+
+const NFT_TIMEOUT_MS = 5_000
+/** A million connections take some ten seconds. */
+const CONNTRACK_TIMEOUT_MS = 60_000
+/** TCP repeats a lost first packet after a second. */
+const REACH_TIMEOUT_MS = 1_500
+
+export const handoverKernel: HandoverKernel = {
+  link: (own) => findHandoverLink(networkInterfaces(), own),
+  async apply(rules) {
+    await nft(renderRuleset(rules))
+  },
+  async counters(rules) {
+    const text = await nft(
+      handoverTables(rules)
+        .map((table) => `list counters table ${table}\n`)
+        .join(''),
+    )
+    const counts: Record<string, number> = Object.fromEntries(
+      PACKET_OUTCOMES.map((name) => [name, 0]),
+    )
+    for (const [, name = '', packets] of text.matchAll(/counter (\w+) \{\s+packets (\d+)/g)) {
+      counts[name] = (counts[name] ?? 0) + Number(packets)
+    }
+    return counts
+  },
+  async connections(isWanted) {
+    const counts = new Map<string, number>()
+    for (const family of [4, 6] as const) {
+      for await (const address of destinations(family)) {
+        if (isWanted(address)) counts.set(address.text, (counts.get(address.text) ?? 0) + 1)
+      }
+    }
+    return counts
+  },
+  isReachable: ({ text: host }, port) =>
+    new Promise((resolve) => {
+      const socket = connect({ host, port, timeout: REACH_TIMEOUT_MS }).unref()
+      const end = (isUp: boolean) => {
+        socket.destroy()
+        resolve(isUp)
+      }
+      socket.on('connect', () => end(true)).on('timeout', () => end(false))
+      socket.on('error', ({ code }: NodeJS.ErrnoException) => end(code === 'ECONNREFUSED'))
+    }),
+}
+
+async function nft(input: string): Promise<string> {
+  try {
+    return (await execa('nft', ['--file', '-'], { input, timeout: NFT_TIMEOUT_MS })).stdout
+  } catch (error) {
+    throw explained('nft', error)
+  }
+}
+
+/** The first `dst` of a line is the address that the client used. */
+async function* destinations(family: Family): AsyncGenerator<Address> {
+  const args = ['--dump', '--family', `ipv${family}`, '--proto', 'tcp', '--state', 'ESTABLISHED']
+  const options = { buffer: { stdout: false }, timeout: CONNTRACK_TIMEOUT_MS }
+  try {
+    for await (const line of execa('conntrack', args, options)) {
+      const address = parseAddress(/ dst=(\S+)/.exec(line)?.[1] ?? '')
+      if (address) yield address
+    }
+  } catch (error) {
+    throw explained('conntrack', error)
+  }
+}
+
+/** Both programs print several lines about one cause. */
+function explained(program: string, error: unknown): unknown {
+  if (!(error instanceof ExecaError)) return error
+  if (error.code === 'ENOENT') return new Error(`the program ${program} is not installed`)
+  const [said = ''] = String(error.stderr ?? '').split('\n')
+  if (/not permitted|must be root/.test(said)) {
+    return new Error(`${program} needs the capability NET_ADMIN, and the speaker lacks it`)
+  }
+  return new Error(`${program}: ${said.slice(0, 300) || error.shortMessage}`)
+}

@@ -1,0 +1,40 @@
+// Pure. Finds the link on which this node passes packets: the one with the address of its gossip. The kernel can pass a
+// packet unchanged only to a neighbor.
+import type { NetworkInterfaceInfo } from 'node:os'
+import { type Address, compareAddresses, parseAddress } from '../net/address.ts'
+import { type Prefix, parseCidr } from '../net/prefix.ts'
+import type { HandoverOffer } from './offer.ts'
+
+export interface HandoverLink extends Pick<HandoverOffer, 'mac' | 'second'> {
+  readonly name: string
+  /** The speakers in this subnet are neighbors. */
+  readonly subnet: Prefix
+}
+
+type InterfaceRow = Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'mac'>
+
+/** Linux allows more characters, but the name goes into a text for nft. */
+const PLAIN_NAME = /^[\w.@+-]+$/
+const NO_MAC = '00:00:00:00:00:00'
+
+/** Returns a sentence if there is no such link. */
+export function findHandoverLink(
+  interfaces: NodeJS.Dict<readonly InterfaceRow[]>,
+  own: Address,
+): HandoverLink | string {
+  // An address with a label is listed as `eth0:label`.
+  const rows = Object.entries(interfaces).flatMap(([label, all = []]) =>
+    all.map((row) => ({ ...row, name: label.split(':')[0]!, at: parseAddress(row.address) })),
+  )
+  const found = rows.find(({ at, mac }) => at?.text === own.text && mac !== NO_MAC)
+  const subnet = parseCidr(found?.cidr ?? '')
+  if (!found || !subnet) {
+    return `${own.text}, the address of the gossip, is on no working Ethernet interface`
+  }
+  const { name, mac } = found
+  if (!PLAIN_NAME.test(name)) return `nft cannot name the interface ${JSON.stringify(name)}`
+  const others = rows.flatMap((row) => (row.name === name && row.at) || [])
+  // The highest IPv6 address is the link-local one, which stays while temporary ones come and go.
+  const second = others.filter(({ family }) => family !== own.family).sort(compareAddresses)
+  return { name, mac, subnet, second: second.at(own.family === 4 ? -1 : 0) }
+}

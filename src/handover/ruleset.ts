@@ -1,0 +1,126 @@
+// Pure. Renders the tables of the hand-over for `nft -f`. They see only packets that belong to no connection of this node
+// and begin none. ADR 18 has the reasons for each rule.
+import type { Address, Family } from '../net/address.ts'
+import type { Prefix } from '../net/prefix.ts'
+import { CIRCLE_MAX, type HandoverCircle } from './circles.ts'
+
+export const HANDOVER_TABLE = 'ferrule'
+/** Without the speaker, the tables stop matching after this time. */
+export const LEASE_SECONDS = 120
+/** Longer than the gossip needs to notice a death, plus the time for new rules. */
+const HOLD_SECONDS = 3
+/** Unknown connections of one IP family that a node begins to pass. As many more get a second chance. */
+export const ADMITTED = { perSecond: 1_000, burst: 10_000 } as const
+/** The hop limit of a packet that has visited all nodes. It leaves enough hops for the way to a Pod. */
+const FLOOR = 16
+
+export const PACKET_OUTCOMES = ['passed', 'held', 'limited'] as const
+
+export interface HandoverRules {
+  /** The prefixes of all pools. */
+  readonly prefixes: readonly Prefix[]
+  readonly interface: string
+  /** The hardware addresses of the other nodes. */
+  readonly macs: readonly string[]
+  readonly circles: readonly HandoverCircle[]
+}
+
+const WORDS = {
+  4: {
+    ip: 'ip',
+    ttl: 'ip ttl',
+    type: 'ipv4_addr',
+    icmp: 'icmp',
+    tooBig: 'icmp type destination-unreachable icmp code frag-needed',
+    lastByte: (byte: number) => `0.0.0.${byte}`,
+  },
+  6: {
+    ip: 'ip6',
+    ttl: 'ip6 hoplimit',
+    type: 'ipv6_addr',
+    icmp: 'ipv6-icmp',
+    tooBig: 'icmpv6 type packet-too-big',
+    lastByte: (byte: number) => `::${byte.toString(16)}`,
+  },
+} as const
+
+/** The name of the table of each IP family that has a pool. */
+export const handoverTables = ({ prefixes }: Pick<HandoverRules, 'prefixes'>): string[] =>
+  familiesOf(prefixes).map((family) => `${WORDS[family].ip} ${HANDOVER_TABLE}`)
+
+const familiesOf = (prefixes: readonly Prefix[]): Family[] =>
+  ([4, 6] as const).filter((family) => prefixes.some((prefix) => prefix.family === family))
+
+/** One transaction. It replaces all rules, and keeps the counters and what the tables have learned about connections. */
+export const renderRuleset = (rules: HandoverRules): string =>
+  familiesOf(rules.prefixes)
+    .map((family) => renderTable(rules, family))
+    .join('')
+
+function renderTable(rules: HandoverRules, family: Family): string {
+  const { ip, ttl, type, icmp, tooBig, lastByte } = WORDS[family]
+  const table = `${ip} ${HANDOVER_TABLE}`
+  const flow = `${ip} saddr . tcp sport . ${ip} daddr . tcp dport`
+  const flows = (name: string, seconds: number) =>
+    `set ${name} { type ${type} . inet_service . ${type} . inet_service; flags dynamic, timeout; timeout ${seconds}s; size 65535; }`
+  const pools = rules.prefixes.filter((prefix) => prefix.family === family).map(({ text }) => text)
+  const circles = rules.circles.filter((circle) => circle.family === family)
+  const targets = circles.flatMap(({ groups }, at) =>
+    groups.map((group) => `${lastByte(group)} : goto circle${at}`),
+  )
+  const toCircle = `${ip} daddr & ${lastByte(255)} vmap { ${targets.join(', ')} }`
+  const fromNode = `ether saddr { ${rules.macs.join(', ')} }`
+  const ifPassing = (line: string) => (circles.length > 0 ? line : '')
+  const ifNodes = (line: string) => (rules.macs.length > 0 ? line : '')
+  const limit = `limit rate ${ADMITTED.perSecond}/second burst ${ADMITTED.burst} packets`
+  const dup = ({ text }: Address) => `dup to ${text} device "${rules.interface}"`
+  // `dup` lowers the hop limit of its copy by one. So a packet is back at its first node when it has reached the floor.
+  const circleChain = ({ size, next, absent }: HandoverCircle, at: number) => `
+  chain circle${at} {
+    meta l4proto tcp jump admit
+    counter name "passed"
+    ${ttl} > ${FLOOR + size} ${ttl} set ${FLOOR + size}
+    ${absent.length > 0 ? `${ttl} ${FLOOR + 1} ${ttl} set ${FLOOR} ${absent.map(dup).join(' ')} drop` : ''}
+    ${size > 1 ? dup(next) : ''} drop
+  }`
+  const text = `add table ${table}
+flush table ${table}
+table ${table} {
+  set lease { type inet_proto; flags timeout; }
+  ${flows('admitted', 10)}
+  ${flows('postponed', HOLD_SECONDS)}
+  ${flows('held', HOLD_SECONDS)}
+  ${flows('seen', 120)}
+  ${PACKET_OUTCOMES.map((name) => `counter ${name} { }`).join('\n  ')}
+  chain remember {
+    ${ttl} > ${FLOOR + CIRCLE_MAX - 1} add @admitted { ${flow} }
+  }
+  chain admit {
+    ${ifNodes(`${fromNode} return`)}
+    ${flow} @admitted update @admitted { ${flow} } delete @seen { ${flow} } return
+    ${limit} goto remember
+    ${flow} @postponed ${limit} goto remember
+    add @postponed { ${flow} }
+    counter name "limited" drop
+  }${circles.map(circleChain).join('')}
+  chain segment {
+    ${ifNodes(`${fromNode} ${ttl} < ${FLOOR} drop`)}
+    ${ifPassing(`${ttl} > ${FLOOR} ${toCircle}`)}
+    delete @admitted { ${flow} }
+    ${flow} != @seen add @seen { ${flow} } add @held { ${flow} }
+    ${flow} @held counter name "held" drop
+  }
+  chain unknown {
+    tcp flags & syn == 0 goto segment
+    ${ifPassing(`${tooBig} ${ttl} > ${FLOOR} ${limit} ${toCircle}`)}
+  }
+  chain prerouting {
+    type filter hook prerouting priority -150; policy accept;
+    ct state new,invalid ${ip} daddr { ${pools.join(', ')} } meta l4proto @lease goto unknown
+  }
+}
+flush set ${table} lease
+add element ${table} lease { ${['tcp', icmp].map((name) => `${name} timeout ${LEASE_SECONDS}s`).join(', ')} }
+`
+  return text.replaceAll(/^ +\n/gm, '')
+}

@@ -1,0 +1,70 @@
+// Pure. Which Services leave an avoided node, and which stay because no other node serves them. The condition
+// TrafficDrained and `ferrule drain --dry-run` both say so.
+import { matchesAny } from '../../api/fields/selector.ts'
+import { includesNode } from '../../config/config.ts'
+import { labelsOfNode } from '../../config/world.ts'
+import { indexPools } from '../../ipam/pool-index.ts'
+import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
+import { avoidedNodes } from './avoidance.ts'
+import type { Holders } from './election/l2-world.ts'
+import { planSpeaker, type SpeakerPlan } from './plan.ts'
+
+export interface OutlookWorld
+  extends Pick<
+    SpeakerWorld,
+    'config' | 'services' | 'slices' | 'nodes' | 'lbClass' | 'ignoreExcludeLb'
+  > {
+  /** The nodes that are alive and not avoided. */
+  readonly heirs: readonly string[]
+}
+
+/** The keys of the Services that still get their traffic through the node. `plan` is that of the avoided node. */
+export function stayingServices(
+  world: OutlookWorld,
+  plan: Pick<SpeakerPlan, 'services' | 'bgpStatuses'>,
+): string[] {
+  const { config, nodes, lbClass } = world
+  const pools = indexPools(config.pools)
+  const peered = world.heirs.filter((node) =>
+    config.peers.some(({ nodeSelectors }) => matchesAny(nodeSelectors, labelsOfNode(nodes, node))),
+  )
+  const contexts = peered.map((node) => {
+    return { pools, lbClass, node, whyExcluded: whyNodeExcluded(world, nodes.get(node)) }
+  })
+  const byPool = new Map(
+    config.pools.map(({ name, bgp }) => [
+      name,
+      contexts.filter(({ node }) => bgp.some((ad) => includesNode(ad, node))),
+    ]),
+  )
+  const sent = new Set(plan.bgpStatuses.map(({ service }) => service))
+  const staying = plan.services.filter(({ key, bgp, l2 }) => {
+    if (l2?.announce) return true
+    const service = world.services.get(key)
+    if (!bgp.announce || !sent.has(key) || !service) return false
+    const input = { key, service, slices: world.slices.get(key) ?? [] }
+    return !byPool.get(bgp.pool)?.some((context) => decideBgp(context, input).announce)
+  })
+  return staying.map(({ key }) => key)
+}
+
+/** The Services that the node announces now. `holders` are the nodes that report that they answer on layer 2. */
+export function previewDrain(
+  world: SpeakerWorld,
+  holders: Holders | undefined,
+): { readonly service: string; readonly isStaying: boolean }[] {
+  const { node, nodes } = world
+  const knownCauses = new Map(world.knownCauses).set(node, [{ because: 'drainLabel' }])
+  const drained = { ...world, knownCauses }
+  const avoided = avoidedNodes(drained)
+  const heirs = [...nodes.keys().filter((name) => !avoided.has(name))]
+  const staying = new Set(stayingServices({ ...world, heirs }, planSpeaker(drained)))
+  const { services, bgpStatuses } = planSpeaker(world)
+  const sent = new Set(bgpStatuses.map(({ service }) => service))
+  return services
+    .filter(
+      ({ key, l2 }) =>
+        sent.has(key) || staying.has(key) || (holders ? holders.get(key)?.has(node) : l2?.announce),
+    )
+    .map(({ key }) => ({ service: key, isStaying: staying.has(key) }))
+}

@@ -1,0 +1,4 @@
+speaker:
+  drainOn: cordon,lifecycle
+  handover: 10m
+  healthGate: true
