@@ -41,9 +41,9 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
 
   test('all speakers are replaced', (t) => hardlyNoticed('Upgrade or restart Ferrule', t))
 
-  test('a node is taken out, drained and put back', (t) => hardlyNoticed('Reboot a node', t))
+  test('a node is drained and put back', (t) => hardlyNoticed('Reboot a node', t))
 
-  test('a node is drained without being taken out first', async (t) => {
+  test('the Pods of a node are evicted before its traffic has moved', async (t) => {
     const drain = () => served.kubectl('drain', 'n2', '--ignore-daemonsets', '--timeout=120s')
     assertHardlyNoticed(t, await served.during(drain))
   })

@@ -38,6 +38,8 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
       isBusy: true,
     },
     maintenance: { about: 'restarts, drains and failures under traffic, and modes of kube-proxy' },
+    'handover-iptables': { about: 'open connections on real kubelets, kube-proxy with iptables' },
+    'handover-nftables': { about: 'the same with nftables' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
     manual: { about: 'the commands of the pages at an API server, and the status page' },

@@ -6,7 +6,7 @@ export interface Figure {
   readonly what: string
   readonly value: number
   readonly limit: number
-  readonly unit: 'ms' | 'connections'
+  readonly unit: 'ms' | 'connections' | 'packets' | 'times'
 }
 
 export function assertWithinLimit(t: TestContext, { what, value, limit, unit }: Figure): void {

@@ -209,6 +209,7 @@ export interface StartOptions {
   readonly ownership?: FakeOwnership
   readonly observer?: FakeObserver
   readonly lacks?: SpeakerEdges['lacks']
+  readonly health?: SpeakerEdges['health']
   readonly node?: string
   readonly serviceBgpStatusMax?: number
 }
@@ -221,6 +222,7 @@ export function startSpeaker(
     ownership,
     observer,
     lacks,
+    health,
     node = 'n1',
     serviceBgpStatusMax = 100_000,
   }: StartOptions = {},
@@ -239,6 +241,7 @@ export function startSpeaker(
     frr,
     observer,
     lacks,
+    health,
     l2,
     log,
     metrics,

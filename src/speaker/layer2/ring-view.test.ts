@@ -276,3 +276,22 @@ test('a node whose LANs do not fit into the metadata tells none of them', () => 
   it.view.joinElection({ ...out('eth1/4'), lans: Array(16).fill(LANS).join(';') })
   assert.equal(it.ring.published, 'off=eth1/4')
 })
+
+test('a speaker tells that it is avoided, and its offer, in items that 0.2.0 skips', () => {
+  const ring = new FakeRing()
+  using view = new RingView(ring, { meetMs: NEVER_MS })
+  view.joinElection({ unable: new Set(['eth1/4']), lans: '', isMute: false, isAvoided: true })
+  view.setOffer('a|b')
+  assert.equal(ring.published, 'off=eth1/4,avoid=1,pass=a|b')
+  assert.deepEqual(
+    [view.avoided(), view.unable()?.get('n1')],
+    [new Set(['n1']), new Set(['eth1/4'])],
+  )
+  assert.deepEqual(view.offers(), [{ name: 'n1', address: '10.0.0.1', offer: 'a|b' }])
+  ring.withoutLans = ['n2']
+  ring.become({ n1: 'alive', n2: 'alive' })
+  assert.deepEqual([view.avoided(), view.offers()?.length], [undefined, 2])
+  ring.old = ['n2']
+  ring.become({ n1: 'alive', n2: 'alive' })
+  assert.deepEqual([ring.published, view.offers()], ['', undefined])
+})

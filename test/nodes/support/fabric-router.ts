@@ -1,12 +1,13 @@
 // The FRR router on the nodes' LAN. Reads the routes of its kernel, and from its log when sessions went up and down.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { address } from '../../../src/net/address.ts'
 import { startFrr } from '../../../tools/lab/frr.ts'
-import type { Netns } from '../../../tools/lab/netns.ts'
+import { macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { frrConfig } from '../../../tools/lab/router-config.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { addressesOf, NODES, type NodeName, networkWith, ROUTER_SPEC } from './network.ts'
+import { addressesOf, bothOf, NODES, type NodeName, networkWith, ROUTER_SPEC } from './network.ts'
 import { type SessionChange, sessionChanges } from './router-log.ts'
 
 const LOG = 'sessions.log'
@@ -14,6 +15,13 @@ const LOG = 'sessions.log'
 interface KernelRoute {
   readonly gateway?: string
   readonly nexthops?: readonly { readonly gateway: string }[]
+}
+
+/** FRR forwards IPv6 to this address, which the kernel derives from the hardware address (RFC 4291 appendix A). */
+function linkLocalOf(name: NodeName): string {
+  const [a = '', b, c, d, e, f] = macOf(name, 'eth0').split(':')
+  const first = (Number.parseInt(a, 16) ^ 2).toString(16)
+  return address(`fe80::${first}${b}:${c}ff:fe${d}:${e}${f}`).text
 }
 
 export class FabricRouter implements AsyncDisposable {
@@ -45,7 +53,9 @@ export class FabricRouter implements AsyncDisposable {
     const [route] = JSON.parse(text) as KernelRoute[]
     const hops = route?.nexthops ?? (route ? [route] : [])
     return NODES.filter((name) =>
-      hops.some(({ gateway }) => Object.values(addressesOf(name)).includes(gateway)),
+      hops.some(({ gateway = '' }) =>
+        [...bothOf(addressesOf(name)), linkLocalOf(name)].includes(gateway),
+      ),
     )
   }
 

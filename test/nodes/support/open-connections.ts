@@ -139,6 +139,31 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen, ({ node }) => node === 'n1')
       })
 
+      test(title('kube-proxy hangs while the first Pod of a node starts'), async () => {
+        const { n1 } = site.cluster.nodes
+        const warnings = () =>
+          kubectl('get', 'events', '--field-selector=reason=proxyNotReady', '-o', 'name')
+        await kubectl('label', 'node', 'n1', `${WITHOUT_POD}=`)
+        await kubectl(
+          'wait',
+          '--for=delete',
+          'pod',
+          '--field-selector=spec.nodeName=n1',
+          '--timeout=120s',
+        )
+        await kubectl('delete', 'events', '--field-selector=reason=proxyNotReady')
+        const pid = (await n1.exec('pidof', 'kube-proxy')).trim()
+        await n1.exec('kill', '-STOP', pid)
+        try {
+          await kubectl('label', 'node', 'n1', `${WITHOUT_POD}-`)
+          await routes(NODES)
+          // The gate sends this event when it gives up, just before the route.
+          await eventually(async () => assert.equal((await warnings()) !== '', isOn))
+        } finally {
+          await n1.exec('kill', '-CONT', pid)
+        }
+      })
+
       test(title('a node loses its power'), async (t) => {
         const { n3 } = site.cluster.nodes
         const through = new Set<string>()

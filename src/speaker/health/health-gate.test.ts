@@ -1,0 +1,99 @@
+// The health gate in a running speaker, with a kube-proxy that the test controls.
+import assert from 'node:assert/strict'
+import { type TestContext, test } from 'node:test'
+import {
+  bgpAd,
+  l2Ad,
+  node,
+  peer,
+  pool,
+  service,
+  slice,
+  world,
+} from '../../../test/support/build.ts'
+import { eventually } from '../../../test/support/eventually.ts'
+import { temporaryFolder } from '../../../test/support/folder.ts'
+import { startSpeaker } from '../../../test/support/start-speaker.ts'
+
+const CHECK = 'http://10.0.0.1:30001/healthz'
+const LIVEZ = 'http://127.0.0.1:10256/livez'
+const NEVER = { both: 600_000, bgp: 600_000 }
+const withPodOn = (nodeName: string) =>
+  world([
+    ...[pool('p', ['192.0.2.0/24']), bgpAd('all'), l2Ad('all'), peer('router'), node('n2')],
+    node('n1', {}, { addresses: [{ type: 'InternalIP', address: '10.0.0.1' }] }),
+    service(
+      'web',
+      { externalTrafficPolicy: 'Local', healthCheckNodePort: 30001 },
+      { ips: ['192.0.2.2'] },
+    ),
+    slice('web', [{ nodeName, addresses: ['10.1.0.1'] }]),
+  ])
+
+function start(t: TestContext, answers: Record<string, number>, waitMs = NEVER, text = '') {
+  const files = temporaryFolder()
+  const health = { bootId: 'now', everyMs: 5, waitMs, ask: async (url: string) => answers[url] }
+  const speaker = startSpeaker(files.dir, { health, text })
+  t.after(() => speaker.component.finish().finally(() => files[Symbol.dispose]()))
+  const announces = () => [
+    /network 192\.0\.2\.2/.test(speaker.texts.at(-1)!),
+    speaker.l2.answered.length > 0,
+  ]
+  return { ...speaker, announces }
+}
+
+test('the first Pod of a node attracts traffic when kube-proxy confirms it', async (t) => {
+  const answers = { [CHECK]: 503 }
+  const { component, announces } = start(t, answers)
+  await component.pass(withPodOn('n2'))
+  await component.pass(withPodOn('n1'))
+  assert.deepEqual(announces(), [false, false])
+  assert.deepEqual(component.plan()?.services[0]?.bgp, {
+    announce: false,
+    because: 'waitingForProxy',
+    pool: 'p',
+  })
+  answers[CHECK] = 200
+  await eventually(() => assert.deepEqual(announces(), [true, true]))
+  await component.pass(withPodOn('n2'))
+  assert.deepEqual(announces(), [false, false])
+})
+
+test('layer 2 gives up first', async (t) => {
+  const { component, announces } = start(t, {}, { ...NEVER, both: 1 })
+  await component.pass(withPodOn('n1'))
+  await eventually(() => assert.deepEqual(announces(), [false, true]))
+})
+
+test('without kube-proxy the route comes late, with an event', async (t) => {
+  const { component, announces, newEvents } = start(t, {}, { both: 1, bgp: 1 })
+  await component.pass(withPodOn('n1'))
+  await eventually(() => assert.deepEqual(announces(), [true, true]))
+  assert.match(newEvents().join(), /proxyNotReady web: kube-proxy on node "n1"/)
+})
+
+test('a restarted speaker keeps its route, and never sends the usual attributes of a sick node', async (t) => {
+  const first = start(t, { [CHECK]: 200 })
+  await first.component.pass(withPodOn('n1'))
+  await eventually(() => assert.deepEqual(first.announces(), [true, true]))
+  const { component, texts } = start(t, { [LIVEZ]: 503 }, NEVER, first.texts.at(-1))
+  await component.pass(withPodOn('n1'))
+  assert.deepEqual(
+    texts.map((text) => /network 192\.0\.2\.2/.test(text) && text.includes('65535:0')),
+    [true],
+  )
+})
+
+test('a node is avoided when kube-proxy keeps failing, and withdraws nothing', async (t) => {
+  const answers = { [CHECK]: 200, [LIVEZ]: 200 }
+  const { component, announces } = start(t, answers)
+  await component.pass(withPodOn('n1'))
+  assert.equal(component.plan()?.avoided, undefined)
+  answers[LIVEZ] = 503
+  await eventually(() =>
+    assert.deepEqual(
+      [component.plan()?.avoided, announces()],
+      [[{ because: 'proxyUnhealthy' }], [true, true]],
+    ),
+  )
+})

@@ -1,0 +1,1 @@
+drainOn: cordon,lifecycle,taint:example.com/going
