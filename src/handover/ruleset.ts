@@ -25,20 +25,19 @@ export interface HandoverRules {
   readonly circles: readonly HandoverCircle[]
 }
 
+/** Protocols are numbers, because the image has no /etc/protocols. */
 const WORDS = {
   4: {
     ip: 'ip',
     ttl: 'ip ttl',
-    type: 'ipv4_addr',
-    icmp: 'icmp',
+    icmp: 1,
     tooBig: 'icmp type destination-unreachable icmp code frag-needed',
     lastByte: (byte: number) => `0.0.0.${byte}`,
   },
   6: {
     ip: 'ip6',
     ttl: 'ip6 hoplimit',
-    type: 'ipv6_addr',
-    icmp: 'ipv6-icmp',
+    icmp: 58,
     tooBig: 'icmpv6 type packet-too-big',
     lastByte: (byte: number) => `::${byte.toString(16)}`,
   },
@@ -57,18 +56,22 @@ export const renderRuleset = (rules: HandoverRules): string =>
     .map((family) => renderTable(rules, family))
     .join('')
 
+/**
+ * Every set and map has a name and `typeof`, apart from plain lists. Otherwise nft 1.1.3 stores a description on which nft 1.0.6
+ * crashes, whatever table it is asked for. The node's firewall may use that version.
+ */
 function renderTable(rules: HandoverRules, family: Family): string {
-  const { ip, ttl, type, icmp, tooBig, lastByte } = WORDS[family]
+  const { ip, ttl, icmp, tooBig, lastByte } = WORDS[family]
   const table = `${ip} ${HANDOVER_TABLE}`
   const flow = `${ip} saddr . tcp sport . ${ip} daddr . tcp dport`
   const flows = (name: string, seconds: number) =>
-    `set ${name} { type ${type} . inet_service . ${type} . inet_service; flags dynamic, timeout; timeout ${seconds}s; size 65535; }`
+    `set ${name} { typeof ${flow}; flags dynamic, timeout; timeout ${seconds}s; size 65535; }`
   const pools = rules.prefixes.filter((prefix) => prefix.family === family).map(({ text }) => text)
   const circles = rules.circles.filter((circle) => circle.family === family)
   const targets = circles.flatMap(({ groups }, at) =>
     groups.map((group) => `${lastByte(group)} : goto circle${at}`),
   )
-  const toCircle = `${ip} daddr & ${lastByte(255)} vmap { ${targets.join(', ')} }`
+  const toCircle = `${ip} daddr & ${lastByte(255)} vmap @circles`
   const fromNode = `ether saddr { ${rules.macs.join(', ')} }`
   const ifPassing = (line: string) => (circles.length > 0 ? line : '')
   const ifNodes = (line: string) => (rules.macs.length > 0 ? line : '')
@@ -86,7 +89,8 @@ function renderTable(rules: HandoverRules, family: Family): string {
   const text = `add table ${table}
 flush table ${table}
 table ${table} {
-  set lease { type inet_proto; flags timeout; }
+  set lease { typeof meta l4proto; flags timeout; }
+  map circles { typeof ${ip} daddr : verdict; }
   ${flows('admitted', 10)}
   ${flows('postponed', HOLD_SECONDS)}
   ${flows('held', HOLD_SECONDS)}
@@ -119,8 +123,10 @@ table ${table} {
     ct state new,invalid ${ip} daddr { ${pools.join(', ')} } meta l4proto @lease goto unknown
   }
 }
+flush map ${table} circles
+${ifPassing(`add element ${table} circles { ${targets.join(', ')} }`)}
 flush set ${table} lease
 add element ${table} lease { ${['tcp', icmp].map((name) => `${name} timeout ${LEASE_SECONDS}s`).join(', ')} }
 `
-  return text.replaceAll(/^ +\n/gm, '')
+  return text.replaceAll(/^ *\n/gm, '')
 }

@@ -76,6 +76,8 @@ export async function addOutside(
   const outside = await net.addLan('outside')
   const client = await addMachine({ net, lan: outside, name: 'client', address: CLIENT })
   for (const gateway of bothOf(ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
+  // Nodes return invalid packets to the router. A Linux router then redirects the client to a node, which is not on its link.
+  await client.sysctl({ 'ipv6/conf/eth0/accept_redirects': 0 })
   const neighbor = await addMachine({ net, lan, name: 'neighbor', address: NEIGHBOR })
   const netns = await net.addNetns('router', { forwarding: true })
   await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(ROUTER)) })
