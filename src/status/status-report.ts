@@ -1,8 +1,8 @@
 // Pure. The format of `/status.json` and `/events`. Programs of users read it, too, so fields keep their
 // names. This file has only types, because the scripts of the page are checked against it. Times are
 // milliseconds since 1970.
+import type { Condition } from '../api/fields/condition.ts'
 import type { HoldTimeInUse, PendingSetting } from '../frr/sessions/settings-in-use.ts'
-import type { NodeCondition } from '../report/node-conditions.ts'
 
 /**
  * `warn`: all Services are served, but something needs attention. `idle`: nothing to do, or not ready yet.
@@ -91,7 +91,7 @@ export interface SpeakerReport {
     readonly heard: number
   }
   /** TrafficDrained and HandoverReady, as in the ConfigurationState. Absent without any. */
-  readonly conditions?: readonly NodeCondition[]
+  readonly conditions?: readonly Omit<Condition, 'lastTransitionTime'>[]
   /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
   readonly passesTo?: readonly string[]
   readonly sessionsUp: number

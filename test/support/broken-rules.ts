@@ -208,6 +208,12 @@ const INSTALLATION: readonly Row[] = [
     { speakerGratuitousARPInterval: '-5s' },
   ],
   [
+    'speakerHandover',
+    '"30" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms',
+    { speakerHandover: '30' },
+  ],
+  ['speakerHandover', 'speakerHandover must not be negative', { speakerHandover: '-5s' }],
+  [
     'frrk8sConfig.alwaysBlock[1]',
     '"192.0.2.1" is not a prefix like 192.0.2.0/24',
     { frrk8sConfig: { alwaysBlock: [' 192.0.2.0/24 ', '192.0.2.1'] } },

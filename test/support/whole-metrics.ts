@@ -38,6 +38,10 @@ function speakerMetrics(): Metrics {
     frames: () => ({ answered: 1 }),
     restarts: () => 1,
   })
+  metrics.recordConditions([
+    { type: 'HandoverReady', status: 'True', reason: 'Ready', message: '' },
+  ])
+  metrics.observeHandover({ counters: async () => ({ passed: 1 }) })
   metrics.observeGossip({
     list: () => [{ state: 'alive' }],
     counters: () => ({

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   bgpAd,
   type Given,
@@ -47,7 +46,7 @@ function watching(objects: Given[], ring: Omit<NonNullable<DrainInput['layer2']>
   async function at(second: number, more: Partial<DrainInput> = {}): Promise<string> {
     facts.now = second * 1000
     watch.follow(given, { ...input, ...more })
-    await nextTurn()
+    await new Promise(setImmediate)
     const { status, reason, message } = watch.follow(given, { ...input, ...more })!
     return `${status} ${reason}: ${message.split('; ')[1]}`
   }

@@ -34,7 +34,7 @@ export interface DrainInput {
 
 const SETTLE_MS = 5_000
 const COUNT_EVERY_MS = 3_000
-const LOOK_EVERY_MS = 250
+const LOOK_EVERY_MS = 500
 
 /** One period in which the same traffic stays away. */
 interface Move {

@@ -162,7 +162,7 @@ export async function openHandoverSite(
       const send = async (bytes = 1): Promise<number | string> => {
         child.stdin.write(`${bytes}\n`)
         const { value } = await lines.next()
-        return Number(value) || value
+        return Number(value) || String(value)
       }
       return { port, send, close: () => void child.stdin.end() }
     },

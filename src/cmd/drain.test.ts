@@ -1,0 +1,61 @@
+// `ferrule drain` and `undrain` on a folder, with reports that the test writes. test/net/handover.test.ts has real speakers.
+import assert from 'node:assert/strict'
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { execa } from 'execa'
+import { temporaryFolder } from '../../test/support/folder.ts'
+import { MAIN } from '../../test/support/program.ts'
+import { ROOT } from '../../test/support/source.ts'
+import { drainCondition } from '../report/node-conditions.ts'
+
+test('drain and undrain say what remains, and their exit codes follow', async () => {
+  using files = temporaryFolder()
+  const input = join(files.dir, 'input.yaml')
+  await cp(join(ROOT, 'test/cases/drained-node-layer-2/input.yaml'), input)
+  async function ferrule(...args: string[]): Promise<string> {
+    const argv = [MAIN, ...args, '--objects', files.dir]
+    const { exitCode, all } = await execa(process.execPath, argv, { reject: false, all: true })
+    return `${exitCode} ${all}`
+  }
+  assert.match(
+    await ferrule('drain', 'n1', '--dry-run'),
+    /^0 .*\ndefault\/only-here +stays.*\ndefault\/web +moves$/,
+  )
+  assert.match(await ferrule('drain', 'n9'), /^2 .*has a Node "n9"/)
+  assert.doesNotMatch(await readFile(input, 'utf8'), /ferrule\.dev\/drain/)
+  assert.match(
+    await ferrule('drain', 'n1', '--timeout=0'),
+    /^1 .*keeps its label: its speaker has not reported/,
+  )
+  assert.match(await readFile(input, 'utf8'), /ferrule\.dev\/drain/)
+
+  const condition = drainCondition({
+    causes: [{ because: 'cordon' }],
+    waitsFor: undefined,
+    isMixed: false,
+    staying: ['default/only-here'],
+    connections: 0,
+  })
+  const dir = join(files.dir, '.status/ConfigurationState/metallb-system')
+  const state = {
+    apiVersion: 'metallb.io/v1beta1',
+    kind: 'ConfigurationState',
+    metadata: { name: 'speaker-n1' },
+    status: { conditions: [condition] },
+  }
+  await mkdir(dir, { recursive: true })
+  await writeFile(join(dir, 'speaker-n1.yaml'), JSON.stringify(state))
+  assert.equal(
+    await ferrule('drain', 'n1', '--strict'),
+    '1 Node n1 is drained, but no other node serves default/only-here.',
+  )
+  assert.equal(
+    await ferrule('undrain', 'node/n1'),
+    '0 Node n1 has lost the label. The node is avoided, because it is cordoned.',
+  )
+  assert.match(
+    await ferrule('explain', 'web'),
+    /Layer 2: node n2 answers.*\n {2}Node n1: this node is avoided/,
+  )
+})
