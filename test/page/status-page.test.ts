@@ -446,3 +446,21 @@ page(
     assert.equal(await on.locator('table').count(), 0)
   },
 )
+
+const DRAINING = {
+  type: 'TrafficDrained',
+  status: 'False',
+  reason: 'Moving',
+  message: 'It moves',
+} as const
+
+page(
+  'a drain and the hand-over have a section',
+  { speaker: { ...speakerIn({}), conditions: [DRAINING], passesTo: ['node-b'] } },
+  async ({ page }) => {
+    assert.match(
+      await textOf(page, '#traffic'),
+      /TrafficDrained: Moving It moves\s+Packets .* go to node-b/,
+    )
+  },
+)

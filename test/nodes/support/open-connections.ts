@@ -173,6 +173,13 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
       test(title('a node loses its power'), async (t) => {
         const { n3 } = site.cluster.nodes
         const through = new Set<string>()
+        const podAddresses = await kubectl(
+          'get',
+          'pod',
+          '--field-selector=spec.nodeName=n3',
+          '-o',
+          'jsonpath={..podIPs[*].ip}',
+        )
         const seen = await site.during(async () => {
           const table = await n3.exec(
             'sh',
@@ -187,6 +194,12 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
           await kubectl('delete', 'node', 'n3')
           await kubectl('delete', 'pod', '-A', '--field-selector=spec.nodeName=n3', '--force')
         })
+        // kube-proxy keeps the connections to a dead Pod. A client that uses such a port again would fail in a later test.
+        for (const name of without('n3')) {
+          for (const address of podAddresses.split(' ')) {
+            await site.cluster.nodes[name].exec('conntrack', '--delete', '--reply-src', address)
+          }
+        }
         judge(
           t,
           seen,
