@@ -5,11 +5,17 @@ import { networkInterfaces } from 'node:os'
 import { ExecaError, execa } from 'execa'
 import { type Address, type Family, parseAddress } from '../net/address.ts'
 import { findHandoverLink, type HandoverLink } from './own-link.ts'
-import { type HandoverRules, handoverTables, PACKET_OUTCOMES, renderRuleset } from './ruleset.ts'
+import {
+  type HandoverRules,
+  handoverTables,
+  PACKET_OUTCOMES,
+  renderFreshGuard,
+  renderRuleset,
+} from './ruleset.ts'
 
 export interface HandoverKernel {
   link(own: Address): HandoverLink | string
-  apply(rules: HandoverRules): Promise<void>
+  apply(rules: HandoverRules, why: 'change' | 'renewal'): Promise<void>
   /** Packets by outcome, since the node got its first rules. */
   counters(rules: HandoverRules): Promise<Record<string, number>>
   /** The number of open TCP connections through this node, for each wanted address that has any. */
@@ -26,8 +32,8 @@ const REACH_TIMEOUT_MS = 1_500
 
 export const handoverKernel: HandoverKernel = {
   link: (own) => findHandoverLink(networkInterfaces(), own),
-  async apply(rules) {
-    await nft(renderRuleset(rules))
+  async apply(rules, why) {
+    await nft(renderRuleset(rules) + (why === 'change' ? renderFreshGuard(rules) : ''))
   },
   async counters(rules) {
     const text = await nft(

@@ -56,6 +56,12 @@ export const renderRuleset = (rules: HandoverRules): string =>
     .map((family) => renderTable(rules, family))
     .join('')
 
+/** After this, the guard holds each unknown connection once more. An earlier change must not use up the time for the next one. */
+export const renderFreshGuard = (rules: HandoverRules): string =>
+  handoverTables(rules)
+    .map((table) => `flush set ${table} seen\n`)
+    .join('')
+
 /**
  * Every set and map has a name and `typeof`, apart from plain lists. Otherwise nft 1.1.3 stores a description on which nft 1.0.6
  * crashes, whatever table it is asked for. The node's firewall may use that version.

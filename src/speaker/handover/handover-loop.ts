@@ -112,8 +112,9 @@ export class HandoverLoop {
     const { circles, crowded } = planCircles([self, ...others.nodes], name)
     const macs = [...new Set(others.nodes.map(({ mac }) => mac))].sort()
     const rules = { prefixes, interface: link.name, macs, circles }
-    if (!this.#applied || this.#applied.renewAt <= now || !sameValue(this.#applied.rules, rules)) {
-      await kernel.apply(rules)
+    const isChange = !sameValue(this.#applied?.rules, rules)
+    if (!this.#applied || isChange || this.#applied.renewAt <= now) {
+      await kernel.apply(rules, isChange ? 'change' : 'renewal')
       this.#applied = { rules, renewAt: now + RENEW_MS }
     }
     if (this.#inherited === 'unread' && prefixes.length > 0) void this.#inherit(prefixes)

@@ -2,6 +2,7 @@
 // Services wait for kube-proxy. The gate withdraws nothing, so traffic goes on if every node fails it.
 import { readFileSync } from 'node:fs'
 import { get } from 'node:http'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Service } from '../../api/core.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { observePrefixes } from '../../frr/syntax/running-config.ts'
@@ -22,6 +23,8 @@ export interface HealthEdge extends Pick<ProxyChecksOptions, 'ask' | 'waitMs'> {
 const LIVEZ = 'http://127.0.0.1:10256/livez'
 /** A stopped kube-proxy accepts a connection and never answers. Layer 2 must not wait much longer for that. */
 const ASK_TIMEOUT_MS = 250
+/** Layer 2 must start although FRR hangs. */
+const FRR_WAIT_MS = 3_000
 
 export const openHealthEdge = (): HealthEdge => ({
   bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(),
@@ -66,7 +69,8 @@ export class HealthGate implements Disposable {
   /** Await this before the first plan, so that a restarted speaker changes no route before it has asked. */
   async start(): Promise<void> {
     const { ask, everyMs } = this.#options
-    const [status, routes] = await Promise.all([ask(LIVEZ), this.#readRoutes()])
+    const known = Promise.race([this.#readRoutes(), delay(FRR_WAIT_MS, [], { ref: false })])
+    const [status, routes] = await Promise.all([ask(LIVEZ), known])
     // The last speaker may have seen the earlier failures.
     if (status === 503) this.#proxyFailures = PROXY_FAILURES_MAX
     this.#routes = routes

@@ -223,9 +223,10 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
           await routes(NODES)
         })
         // Opens 200 connections to each address.
-        assert.deepEqual((await site.during(async () => {})).failed, [])
+        const { failed } = await site.during(async () => {})
         await kubectl('label', 'node', '--all', 'ferrule.dev/drain-')
         for (const node of NODES) await reports('TrafficDrained', node, '')
+        assert.deepEqual(failed, [])
         if (isOn) judge(t, seen)
       })
     }
