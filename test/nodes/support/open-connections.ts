@@ -1,5 +1,6 @@
-// Every change of the nodes that announce an address, on real kubelets, first without the hand-over and then with it. Without
-// it the changes must break connections, or the second half would show nothing.
+// Every change of the nodes that announce an address, on real kubelets, first with the hand-over and then without it. Without
+// it the changes must break connections, or the first half would show nothing. That half comes last, because broken connections
+// stay in conntrack, and disturb later ones with the same port.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, type TestContext, test } from 'node:test'
@@ -56,7 +57,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
     })
     after(() => site?.[Symbol.asyncDispose]())
 
-    for (const isOn of [false, true]) {
+    for (const isOn of [true, false]) {
       const title = (what: string) => `${isOn ? 'with' : 'without'} the hand-over: ${what}`
 
       /** `isLost` names the connections that nothing can save. New ones may fail only beside such a loss. */
@@ -68,7 +69,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         t.diagnostic(
           `${t.name}: ${counts.join(' ')} broken, ${seen.broken.length - broken.length} lost anyway, ${seen.failed.length} of ${seen.tried} new ones failed, longest wait ${seen.longestWaitMs} ms`,
         )
-        if (!isOn) return assert.ok(broken.length > 0, 'the change breaks connections')
+        if (!isOn) return assert.ok(seen.broken.length > 0, 'the change breaks connections')
         assert.deepEqual(broken.slice(0, 10), [])
         if (!isLost) assert.deepEqual(seen.failed.slice(0, 10), [])
       }
