@@ -92,6 +92,15 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
               /dup to/,
             )
         })
+      } else {
+        test('the speakers lose the flags', async () => {
+          await kubectl(...OWN, 'rollout', 'undo', 'daemonset/speaker', '--to-revision=1')
+          await rolledOut()
+          // The tables would go on matching for two minutes.
+          for (const node of Object.values(site.cluster.nodes))
+            await node.exec('nft', 'delete table ip ferrule; delete table ip6 ferrule')
+          await routes(NODES)
+        })
       }
 
       test(title('each node is drained and undrained'), async (t) => {
@@ -227,7 +236,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         const { failed } = await site.during(async () => {})
         await kubectl('label', 'node', '--all', 'ferrule.dev/drain-')
         for (const node of NODES) await reports('TrafficDrained', node, '')
-        assert.deepEqual(failed, [])
+        if (isOn) assert.deepEqual(failed, [])
         if (isOn) judge(t, seen)
       })
     }
