@@ -197,7 +197,8 @@ spec:
             capabilities:
               drop: [ALL]
               # The speaker answers ARP and neighbour discovery through packet sockets.
-              add: [NET_RAW]
+              add:
+                - NET_RAW
           volumeMounts:
             - name: api-access
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount

@@ -61,9 +61,16 @@ function meaningOf(raw: RawObject): string {
     labels: object
   }
   const { 'kubernetes.io/hostname': _host, ...others } = labels as Record<string, string>
-  const { clusterIP: _ip, clusterIPs: _ips, ...fields } = (spec ?? {}) as Record<string, unknown>
+  const {
+    clusterIP: _ip,
+    clusterIPs: _ips,
+    healthCheckNodePort: _port,
+    taints: _taints,
+    ...fields
+  } = (spec ?? {}) as Record<string, unknown>
   const given =
     parsed.object.kind === 'Service' ? { ipFamilyPolicy: 'SingleStack', ...fields } : fields
+  if (parsed.object.kind === 'Node') delete (rest.status as Fields).nodeInfo
   const shown = { ...rest, name, namespace, annotations, labels: others, spec: given }
   return inspect(shown, { depth: 20, sorted: true })
 }

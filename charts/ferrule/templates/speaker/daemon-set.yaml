@@ -316,7 +316,11 @@ spec:
             capabilities:
               drop: [ALL]
               # The speaker answers ARP and neighbour discovery through packet sockets.
-              add: [NET_RAW, (indent) => [`{{- ${testOf(setting)} }}`, ...lines(indent), '{{- end }}']]
+              add:
+                - NET_RAW
+                {{- with (.Values.speaker).handover }}
+                - NET_ADMIN
+                {{- end }}
           volumeMounts:
             - name: api-access
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
