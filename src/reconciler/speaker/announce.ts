@@ -157,7 +157,7 @@ export function whyNodeExcluded(
 }
 
 /** The addresses in the Service's status. Undefined when an entry is no address, such as a host name. */
-function allocatedAddresses(service: Service): Address[] | undefined {
+export function allocatedAddresses(service: Service): Address[] | undefined {
   const addresses = service.status.loadBalancer.ingress.map(({ ip = '' }) => parseAddress(ip))
   return addresses.every((at) => at !== undefined) ? addresses : undefined
 }

@@ -4,14 +4,14 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { isLocalOnly, type Service } from '../../api/core.ts'
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { hasServedClass } from '../../config/world.ts'
-import { type Address, parseAddress } from '../../net/address.ts'
+import type { Address } from '../../net/address.ts'
 import { contains, type Prefix } from '../../net/prefix.ts'
 import {
+  allocatedAddresses,
   type ProxyWait,
   type SpeakerWorld,
   usableEndpoints,
 } from '../../reconciler/speaker/announce.ts'
-import { ingressOf } from '../../reconciler/speaker/announcements.ts'
 import { DecisionTable, type ServiceInput } from '../../reconciler/speaker/decision-table.ts'
 import { addressesOfNode } from '../../reconciler/speaker/plan-bgp.ts'
 
@@ -74,7 +74,7 @@ export class ProxyChecks implements Disposable {
     for (const key of were!.keys()) if (!are!.has(key)) this.#set(key, undefined)
     for (const [key, port] of are!) {
       const service = services.get(key)!
-      const addresses = ingressOf(service).flatMap((text) => parseAddress(text) ?? [])
+      const addresses = allocatedAddresses(service) ?? []
       if (were!.has(key) || addresses.some((at) => routes.some((route) => contains(route, at))))
         continue
       const urls = urlsOf(service, port, addressesOfNode(nodes.get(node)))

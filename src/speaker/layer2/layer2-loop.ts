@@ -7,9 +7,7 @@ import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
-import { parseAddress } from '../../net/address.ts'
-import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
-import { ingressOf } from '../../reconciler/speaker/announcements.ts'
+import { allocatedAddresses, type SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import { whyAvoided } from '../../reconciler/speaker/avoidance.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
@@ -223,7 +221,7 @@ export class Layer2Loop {
 const waitingAddresses = ({ unconfirmed, services }: L2World): string[] =>
   [...(unconfirmed ?? [])].flatMap(([key, wait]) => {
     const service = wait === 'both' ? services.get(key) : undefined
-    return service ? ingressOf(service).flatMap((text) => parseAddress(text)?.text ?? []) : []
+    return (service && allocatedAddresses(service)?.map(({ text }) => text)) ?? []
   })
 
 /** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
