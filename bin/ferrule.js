@@ -18,7 +18,7 @@ if (Number(process.versions.node.split('.')[0]) >= 24) {
 } else {
   const node = join(findNodePackage(), 'bin/node')
   const args = [...process.execArgv, entry, ...process.argv.slice(2)]
-  const child = spawn(node, args, { stdio: 'inherit' })
+  const child = spawn(node, args, { stdio: 'inherit', argv0: process.argv[1] })
   // The child handles signals. This process passes them on, and ends with the child's exit code.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT', 'SIGHUP']) {
     process.on(signal, () => child.kill(signal))

@@ -31,6 +31,10 @@ spec:
     listKind: BGPSessionStateList
     plural: bgpsessionstates
     singular: bgpsessionstate
+    shortNames:
+      - bgpsession
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -101,8 +105,19 @@ spec:
                   type: string
                   format: date-time
                 lastReset:
-                  description: "Why the session is down: FRR's words, or the VRF, interface or source address that the node
-                    lacks. Absent while it is up. frr-k8s does not write this field."
+                  description: Why the session went down last, in FRR's words. It may be older than the present fault. Absent
+                    while the session is up. frr-k8s does not write this field.
+                  type: string
+                cause:
+                  description: The likely cause why the session is down at present, or why its BFD or its prefixes are missing.
+                    Absent for the first seconds of a fault. frr-k8s does not write this field and the next
+                    two.
+                  type: string
+                remedy:
+                  description: What to do about the cause.
+                  type: string
+                reason:
+                  description: The cause as one word, such as `WrongPeerASN`.
                   type: string
       subresources:
         status: {}
@@ -128,6 +143,9 @@ spec:
         - name: Last Reset
           type: string
           jsonPath: .status.lastReset
+        - name: Cause
+          type: string
+          jsonPath: .status.cause
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -140,6 +158,10 @@ spec:
     listKind: FRRConfigurationList
     plural: frrconfigurations
     singular: frrconfiguration
+    shortNames:
+      - frrconf
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -946,6 +968,10 @@ spec:
     listKind: BFDProfileList
     plural: bfdprofiles
     singular: bfdprofile
+    shortNames:
+      - bfd
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -1035,6 +1061,10 @@ spec:
     listKind: BGPAdvertisementList
     plural: bgpadvertisements
     singular: bgpadvertisement
+    shortNames:
+      - bgpadv
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -1259,6 +1289,10 @@ spec:
     listKind: BGPPeerList
     plural: bgppeers
     singular: bgppeer
+    shortNames:
+      - lbpeer
+    categories:
+      - ferrule
   scope: Namespaced
   conversion:
     strategy: Webhook
@@ -1781,6 +1815,10 @@ spec:
     listKind: CommunityList
     plural: communities
     singular: community
+    shortNames:
+      - lbcommunity
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -1859,6 +1897,10 @@ spec:
     listKind: ConfigurationStateList
     plural: configurationstates
     singular: configurationstate
+    shortNames:
+      - lbstate
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -1964,6 +2006,10 @@ spec:
     listKind: IPAddressPoolList
     plural: ipaddresspools
     singular: ipaddresspool
+    shortNames:
+      - lbpool
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -2198,6 +2244,10 @@ spec:
     listKind: L2AdvertisementList
     plural: l2advertisements
     singular: l2advertisement
+    shortNames:
+      - l2adv
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -3788,6 +3838,9 @@ spec:
                 speakerHealthGate:
                   description: Avoid a node while it is not ready, or its kube-proxy is not healthy.
                   type: boolean
+                controllerServiceConditions:
+                  description: Write the conditions `ferrule.dev/AddressAssigned` and `ferrule.dev/Announced` to each Service.
+                  type: boolean
                 speakerStateVolume:
                   description: "Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists.
                     Default: hostPath in a new installation, and an existing one keeps what it has."
@@ -3887,6 +3940,8 @@ spec:
     listKind: ServiceBGPStatusList
     plural: servicebgpstatuses
     singular: servicebgpstatus
+    shortNames:
+      - bgpstatus
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -3966,6 +4021,8 @@ spec:
     listKind: ServiceL2StatusList
     plural: servicel2statuses
     singular: servicel2status
+    shortNames:
+      - l2status
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -4159,6 +4216,10 @@ rules:
   # Pools can select namespaces by label, and peers can select nodes by label.
   - apiGroups: [""]
     resources: [namespaces, nodes]
+    verbs: [list, watch]
+  # With --service-conditions: whether a Service lacks a ready endpoint.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
     verbs: [list, watch]
   # Records an event at a Service when it gets an address, or why it gets none. `create` writes the first
   # event, `patch` counts repeats of it. An event is in the namespace of its Service, so this needs every
@@ -4358,6 +4419,22 @@ rules:
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [list, delete]
+  # With --service-conditions: whether a speaker confirms that it announces a Service.
+  - apiGroups: [metallb.io]
+    resources: [servicebgpstatuses]
+    verbs: [watch]
+  # The same for layer 2.
+  - apiGroups: [metallb.io]
+    resources: [servicel2statuses]
+    verbs: [list, watch]
+  # With --service-conditions: whether the sessions for a Service are down.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [bgpsessionstates]
+    verbs: [list, watch]
+  # With --service-conditions: the reports of a speaker count only while its Pod is ready.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
 ---
 # Permissions of the speaker in its own namespace. Each rule says what needs it.
 apiVersion: rbac.authorization.k8s.io/v1

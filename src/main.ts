@@ -1,8 +1,9 @@
 // The entry point: finds the command, and runs it. Owns everything that belongs to the process: signals, the exit code,
 // and the message when a command fails.
-import { COMMANDS } from './cmd/commands.ts'
+import { COMMANDS, completeWords } from './cmd/commands.ts'
 import { nearest } from './config/nearest.ts'
 import { describe } from './net/describe.ts'
+import { isKubectlCompletion, PROGRAM } from './program/called-as.ts'
 import { versionAndCommit } from './program/commit.ts'
 import { UsageError } from './program/flags.ts'
 import { printHelp } from './program/help.ts'
@@ -12,7 +13,9 @@ const USAGE = 2
 const HELP = new Set(['--help', '-help', '-h'])
 
 async function main(args: readonly string[], signal: AbortSignal): Promise<number> {
-  const [name, ...rest] = args[0] === 'help' ? [args[1] ?? '--help', '--help'] : args
+  if (isKubectlCompletion || args[0] === '__complete') return await complete(args)
+  const [name, ...rest] =
+    args[0] === 'help' ? [args[1] ?? '--help', '--help'] : withCommandFirst(args)
   if (name === undefined) {
     process.stderr.write(overview())
     return USAGE
@@ -28,6 +31,21 @@ async function main(args: readonly string[], signal: AbortSignal): Promise<numbe
   return await command.run(rest, signal)
 }
 
+/** Users of kubectl also write flags before the command: `-n shop explain web`. */
+function withCommandFirst(args: readonly string[]): readonly string[] {
+  const isValue = (at: number) =>
+    /^--?(n|namespace|context|kubeconfig|o|output)$/.test(args[at - 1] ?? '')
+  const at = args.findIndex((arg, at) => !arg.startsWith('-') && !isValue(at))
+  return at > 0 && COMMANDS.has(args[at]!) ? [args[at]!, ...args.toSpliced(at, 1)] : args
+}
+
+async function complete(args: readonly string[]): Promise<number> {
+  const words = await completeWords(isKubectlCompletion ? args : args.slice(1))
+  // For kubectl, 4 in the last line means that no name of a file fits.
+  const last = isKubectlCompletion ? [words.length > 0 ? ':4' : ':0'] : []
+  return print([...words, ...last].map((word) => `${word}\n`).join(''))
+}
+
 function asksForHelp(args: readonly string[]): boolean {
   const end = args.indexOf('--')
   return (end < 0 ? args : args.slice(0, end)).some((arg) => HELP.has(arg))
@@ -37,11 +55,11 @@ function overview(): string {
   const width = Math.max(...[...COMMANDS.keys()].map((name) => name.length))
   const lines = [...COMMANDS].map(([name, { about }]) => `  ${name.padEnd(width)}  ${about}`)
   return [
-    'Usage: ferrule COMMAND [flags]',
+    `Usage: ${PROGRAM} COMMAND [flags]`,
     '',
     ...lines,
     '',
-    '"ferrule COMMAND --help" describes a command. "ferrule --version" prints the version.',
+    `"${PROGRAM} COMMAND --help" describes a command.`,
     '',
   ].join('\n')
 }

@@ -138,6 +138,8 @@ controller:
     timeoutSeconds: 3
     # Failures in a row before the kubelet acts.
     failureThreshold: 2
+  # Write the conditions ferrule.dev/AddressAssigned and ferrule.dev/Announced to each Service.
+  serviceConditions: false
   # Number of controllers. One leads; the others stand by and take over.
   replicas: 2
   # Whether the controller serves webhooks. If disabled, only logs, events and statuses report

@@ -23,6 +23,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, nodes]
     verbs: [list, watch]
+  # With --service-conditions: whether a Service lacks a ready endpoint.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
   # Records an event at a Service when it gets an address, or why it gets none. `create` writes the first
   # event, `patch` counts repeats of it. An event is in the namespace of its Service, so this needs every
   # namespace.

@@ -10,6 +10,10 @@ spec:
     listKind: BGPSessionStateList
     plural: bgpsessionstates
     singular: bgpsessionstate
+    shortNames:
+      - bgpsession
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1
@@ -80,8 +84,19 @@ spec:
                   type: string
                   format: date-time
                 lastReset:
-                  description: "Why the session is down: FRR's words, or the VRF, interface or source address that the
-                    node lacks. Absent while it is up. frr-k8s does not write this field."
+                  description: Why the session went down last, in FRR's words. It may be older than the present fault.
+                    Absent while the session is up. frr-k8s does not write this field.
+                  type: string
+                cause:
+                  description: The likely cause why the session is down at present, or why its BFD or its prefixes are
+                    missing. Absent for the first seconds of a fault. frr-k8s does not write this
+                    field and the next two.
+                  type: string
+                remedy:
+                  description: What to do about the cause.
+                  type: string
+                reason:
+                  description: The cause as one word, such as `WrongPeerASN`.
                   type: string
       subresources:
         status: {}
@@ -107,3 +122,6 @@ spec:
         - name: Last Reset
           type: string
           jsonPath: .status.lastReset
+        - name: Cause
+          type: string
+          jsonPath: .status.cause

@@ -10,6 +10,10 @@ spec:
     listKind: BGPPeerList
     plural: bgppeers
     singular: bgppeer
+    shortNames:
+      - lbpeer
+    categories:
+      - ferrule
   scope: Namespaced
   conversion:
     strategy: Webhook

@@ -10,6 +10,10 @@ spec:
     listKind: CommunityList
     plural: communities
     singular: community
+    shortNames:
+      - lbcommunity
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

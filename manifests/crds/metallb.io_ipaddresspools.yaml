@@ -10,6 +10,10 @@ spec:
     listKind: IPAddressPoolList
     plural: ipaddresspools
     singular: ipaddresspool
+    shortNames:
+      - lbpool
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

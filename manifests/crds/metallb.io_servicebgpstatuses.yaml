@@ -10,6 +10,8 @@ spec:
     listKind: ServiceBGPStatusList
     plural: servicebgpstatuses
     singular: servicebgpstatus
+    shortNames:
+      - bgpstatus
   scope: Namespaced
   versions:
     - name: v1beta1

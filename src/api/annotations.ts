@@ -90,3 +90,7 @@ export function deprecatedAnnotations(annotations: Labels): string[] {
     .filter((key) => key.startsWith(DEPRECATED_PREFIX))
     .sort()
 }
+
+/** The conditions of a Service, with `--service-conditions`. */
+export const ASSIGNED_CONDITION = `${OWN_PREFIX}AddressAssigned`
+export const ANNOUNCED_CONDITION = `${OWN_PREFIX}Announced`

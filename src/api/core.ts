@@ -2,7 +2,12 @@
 // object arrives, from a cluster or from a folder, because a cluster has thousands of these objects. To read
 // another field, add it to its schema here; nothing else has to change.
 import * as z from 'zod'
-import { SERVICE_NAME_LABEL, shortText } from './annotations.ts'
+import {
+  ANNOUNCED_CONDITION,
+  ASSIGNED_CONDITION,
+  SERVICE_NAME_LABEL,
+  shortText,
+} from './annotations.ts'
 import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
 import { Secret } from './fields/secret.ts'
 
@@ -34,6 +39,23 @@ const ingress = z.looseObject({
 })
 export type Ingress = z.output<typeof ingress>
 
+const text = z.string().catch('')
+const serviceCondition = z.object({
+  type: text,
+  status: text,
+  reason: text,
+  message: text,
+  lastTransitionTime: text,
+})
+export type ServiceCondition = z.output<typeof serviceCondition>
+
+/** Ferrule writes its own conditions by their type, so it keeps no others. */
+const ownConditions = z
+  .array(serviceCondition)
+  .transform((all) =>
+    all.filter(({ type }) => type === ASSIGNED_CONDITION || type === ANNOUNCED_CONDITION),
+  )
+
 const serviceSpec = z.object({
   type: z.string().default('ClusterIP'),
   clusterIP: z.string().default(''),
@@ -64,6 +86,7 @@ export const serviceSchema = z
     status: orDefaults(
       z.object({
         loadBalancer: z.object({ ingress: z.array(ingress).default([]) }).default({ ingress: [] }),
+        conditions: ownConditions.optional().catch(undefined),
       }),
     ),
   })

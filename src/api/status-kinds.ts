@@ -126,7 +126,15 @@ export const BgpSessionStateStatus = z.strictObject({
   }),
   lastReset: z.string().optional().meta({
     description:
-      "Why the session is down: FRR's words, or the VRF, interface or source address that the node lacks. Absent while it is up. frr-k8s does not write this field.",
+      "Why the session went down last, in FRR's words. It may be older than the present fault. Absent while the session is up. frr-k8s does not write this field.",
+  }),
+  cause: z.string().optional().meta({
+    description:
+      'The likely cause why the session is down at present, or why its BFD or its prefixes are missing. Absent for the first seconds of a fault. frr-k8s does not write this field and the next two.',
+  }),
+  remedy: z.string().optional().meta({ description: 'What to do about the cause.' }),
+  reason: z.string().optional().meta({
+    description: 'The cause as one word, such as `WrongPeerASN`.',
   }),
 })
 export type BgpSessionStateStatus = z.output<typeof BgpSessionStateStatus>

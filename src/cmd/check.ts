@@ -10,30 +10,33 @@ import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
 import { problemsOfGrammar } from '../frr/daemons/grammar-problems.ts'
-import { readObjects } from '../inspect/asked-world.ts'
 import { folderChanges } from '../inspect/folder-changes.ts'
-import { OBJECTS_USAGE, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
-import { remarksOnServices } from '../inspect/service-remarks.ts'
+import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
+import { filenameFlag, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
+import { formatOf, isData, outputFlags, printAs, watchFlag } from '../inspect/output.ts'
+import { remarksOnNodes, remarksOnServices } from '../inspect/service-remarks.ts'
 import type { ObjectChange } from '../kube/source.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { booleanFlag, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
-import { oneLine, print, printData, warn } from '../program/print.ts'
+import { oneLine, print, warn } from '../program/print.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 
 const FLAGS = {
   ...objectsFlags,
+  filename: filenameFlag,
   strict: booleanFlag('Exit with 1 for warnings, too.'),
-  json: booleanFlag(
-    'Print a list of {kind, namespace, name, path, code, message}. With --strict it has warnings, too, which also have severity.',
-  ),
-  watch: booleanFlag('Check a folder again whenever a file changes, until interrupted.'),
+  ...outputFlags({
+    json: 'Prints a list of {kind, namespace, name, path, code, message}. With --strict it has warnings, too, which also have severity.',
+    wide: 'also the code of each finding.',
+  }),
+  watch: watchFlag('Check a folder again whenever a file changes, until interrupted.'),
 }
 
 export const help: CommandHelp = {
-  usage: `check ${OBJECTS_USAGE} [flags]`,
+  usage: 'check [-f FILE | --objects DIR | --kubeconfig FILE] [flags]',
   about:
-    'Reads every object of a folder or a cluster, and prints what is wrong with it. A problem is refused or does not take effect as written: a wrong field, a missing Secret, objects that contradict each other, a kind that you may not read. A warning is allowed and probably not meant: a name or a selector that matches nothing, a Service that gets no address. A note is worth knowing and often right. Warnings and notes go to standard error. The exit code is 1 if there is a problem, with --strict also if there is a warning, and 2 if the command line is wrong.',
+    'Reads every object of files, a folder or a cluster, and prints what is wrong with it. A problem is refused or does not take effect as written: a wrong field, a missing Secret, objects that contradict each other, a kind that you may not read. A warning is allowed and probably not meant: a name or a selector that matches nothing, a Service that gets no address. A note is worth knowing and often right. Warnings and notes go to standard error. The exit code is 1 if there is a problem, with --strict also if there is a warning, and 2 if the command line is wrong.',
   flags: FLAGS,
 }
 
@@ -42,18 +45,22 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (flags.watch && flags.objects === '') {
     throw new UsageError('--watch needs a folder: --objects DIR')
   }
+  const format = formatOf(flags)
+  const isText = !isData(format)
+  using reader = await openReader(flags, signal)
   const check = async (): Promise<number> => {
-    const { findings, count } = await findingsIn(flags, signal)
+    const { findings: found, count } = await findingsIn(reader, flags)
+    const findings = format === 'wide' ? found.map(withCode) : found
     const problems = findings.filter(({ severity }) => !severity)
     const remarks = findings.filter(({ severity }) => severity)
     const warnings = remarks.filter(({ severity }) => severity === 'warning')
     // Standard output has problems alone: scripts take each entry and each line there for one.
     if (remarks.length > 0) warn(`${printGroups(remarks)}\n`)
-    if (flags.json) printData(printJson(flags.strict ? [...problems, ...warnings] : problems))
-    else print(printText(problems, count))
-    if (!flags.json && problems.length > 0 && hasSpeakers(flags)) warn(IN_FORCE)
+    if (isText) print(printText(problems, count))
+    else printAs(format, printJson(flags.strict ? [...problems, ...warnings] : problems))
+    if (isText && problems.length > 0 && (reader.isLive || hasSpeakers(flags))) warn(IN_FORCE)
     const elsewhere = problems.find(({ code }) => code === 'wrong-namespace')
-    if (!flags.json && elsewhere) warn(otherNamespace(elsewhere))
+    if (isText && elsewhere) warn(otherNamespace(elsewhere))
     // The last line, because a reader would believe "no problems" there.
     if (remarks.length > 0) warn(countRemarks(remarks))
     return problems.length > 0 || (flags.strict && warnings.length > 0) ? 1 : 0
@@ -62,9 +69,14 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return await again(check, { dir: flags.objects, signal })
 }
 
+const withCode = (finding: Problem): Problem => ({
+  ...finding,
+  message: `${finding.message} [${finding.code}]`,
+})
+
 /** The components that run on a folder write their statuses into it. */
 const hasSpeakers = ({ objects }: ObjectsFlags): boolean =>
-  objects === '' || existsSync(join(objects, '.status'))
+  objects !== '' && existsSync(join(objects, '.status'))
 
 const IN_FORCE =
   'Speakers that accepted an earlier version of such an object use it on, also after a restart.'
@@ -92,8 +104,8 @@ async function again(
   return last ?? 1
 }
 
-async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
-  const read = await readObjects(flags, { component: 'controller', signal })
+async function findingsIn(reader: ObjectReader, flags: ObjectsFlags) {
+  const read = await reader.objects({ component: 'controller' })
   const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
   snapshot.update(read.changes, read.problems)
   const world = snapshot.world(0)
@@ -103,6 +115,7 @@ async function findingsIn(flags: ObjectsFlags, signal: AbortSignal) {
     ...(world.remarks?.() ?? []),
     ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),
     ...remarksOnServices(world, planController(world).decisions),
+    ...(await remarksOnNodes(world, reader)),
     ...(flags.objects === '' ? [] : [...misnamedFiles(flags.objects), ...withoutEndpoints(world)]),
   ]
   return { findings: findings.sort(compareProblems), count: read.count }

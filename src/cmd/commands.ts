@@ -2,6 +2,7 @@
 // FRR's grammar.
 import { existsSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
+import { isBooleanFlag, spellingsOf } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { installedFile, isCheckout } from '../program/installed-file.ts'
 
@@ -34,7 +35,8 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
     'explain',
     entry('follow one Service from its pool to the routers', () => import('./explain.ts')),
   ],
-  ['status', entry('show the state of this node: sessions, layer 2', () => import('./status.ts'))],
+  ['status', entry('show the state of this node, or of all', () => import('./status.ts'))],
+  ['ui', entry('open the page of the cluster in a browser', () => import('./ui.ts'))],
   ['drain', entry('move the traffic of a node to other nodes', () => import('./drain.ts'))],
   ['undrain', entry('let a drained node attract traffic again', () => import('./undrain.ts'))],
   ['clear', entry('restart one BGP session of this node', () => import('./clear.ts'))],
@@ -46,11 +48,32 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
     'must-gather',
     entry('collect everything that helps to find a fault', () => import('./must-gather.ts')),
   ],
+  ['completion', entry('print the completion for a shell', () => import('./completion.ts'))],
+  ['version', entry('print the version', () => import('./version.ts'))],
   ['lab', entry('run routers and nodes in network namespaces', () => loadTool('lab'))],
   ['images', entry('build the container images', () => loadTool('images'))],
   ['setup', entry('install what the lab and the tests need', () => loadTool('setup'))],
   ['generate', entry('write the generated files of the repository', () => loadTool('generate'))],
 ])
+
+/** The words that may stand in place of the last one. None: the shell offers names of files. */
+export async function completeWords(words: readonly string[]): Promise<string[]> {
+  const [name = '', ...rest] = words
+  const fitting = (all: Iterable<string>) =>
+    [...all].filter((word) => word.startsWith(words.at(-1) ?? ''))
+  if (rest.length === 0 || name === 'help') return fitting(COMMANDS.keys())
+  const { help = '' } = (await COMMANDS.get(name)?.load()) ?? {}
+  if (typeof help === 'string') return []
+  const flags = new Map(
+    Object.entries(help.flags).flatMap(([key, flag]) =>
+      spellingsOf(key, flag).map((spelling) => [spelling, flag] as const),
+    ),
+  )
+  const choicesIn = (text = '') => (/^[a-z]+(\|[a-z]+)+$/.test(text) ? text.split('|') : [])
+  const before = flags.get(words.at(-2)!)
+  if (before && !isBooleanFlag(before)) return fitting(choicesIn(before.value))
+  return fitting(words.at(-1)!.startsWith('-') ? flags.keys() : choicesIn(help.usage.split(' ')[1]))
+}
 
 /** The commands in `tools/` come with a checkout and with the package. The container image leaves them out. */
 async function loadTool(name: string): Promise<Command> {

@@ -14,7 +14,7 @@ import {
   unusedControllerFlags,
   webhookFlags,
 } from '../program/component-flags.ts'
-import { type FlagValues, onlyFlags } from '../program/flags.ts'
+import { booleanFlag, type FlagValues, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { type Log, openLog } from '../program/log.ts'
 import type { AdmissionContext } from '../webhook/review.ts'
@@ -24,6 +24,9 @@ const FLAGS = {
   ...listeningFlags,
   ...webhookFlags,
   ...gossipKeyFlags,
+  serviceConditions: booleanFlag(
+    'Write the conditions ferrule.dev/AddressAssigned and ferrule.dev/Announced to each Service, and show all nodes on the status page of the leader. Needs a cluster. Without this flag the controller removes both.',
+  ),
   ...unusedControllerFlags,
 }
 
@@ -36,6 +39,9 @@ export const help: CommandHelp = {
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const flags = onlyFlags(FLAGS, args)
+  if (flags.serviceConditions && flags.objects !== '') {
+    throw new UsageError('--service-conditions needs a cluster, and cannot be used with --objects')
+  }
   const tls = tlsOf(flags)
   const log = openLog(flags.logLevel)
   const leads = flags.webhookMode !== 'onlywebhook'
@@ -53,9 +59,20 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (opened.traffic) metrics.observeApi(opened.traffic)
   // With `--once` no later pass would move the address.
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
+  await using watch = await openClusterWatch(flags, opened, log)
+  const conditions = client && (flags.serviceConditions ? 'write' : 'remove')
   const controller = ledBy(
     leadership,
-    new Controller({ source, log, metrics, record, leadership, gracePeriodMs }),
+    new Controller({
+      source,
+      log,
+      metrics,
+      record,
+      leadership,
+      gracePeriodMs,
+      conditions,
+      cluster: watch,
+    }),
   )
   const components = leads ? [controller] : []
   await using key = leads ? await openGossipKey(flags, opened, log) : undefined
@@ -88,6 +105,16 @@ function delayed(signal: AbortSignal, ms: number): AbortSignal {
   const end = new AbortController()
   signal.addEventListener('abort', () => setTimeout(() => end.abort(), ms), { once: true })
   return signal.aborted ? signal : end.signal
+}
+
+async function openClusterWatch(
+  { namespace, serviceConditions, once }: FlagValues<typeof FLAGS>,
+  { client }: OpenedSource,
+  log: Log,
+) {
+  if (!client || !serviceConditions || once) return undefined
+  const { ClusterWatch } = await import('../controller/cluster-watch.ts')
+  return new ClusterWatch({ client, namespace, log })
 }
 
 /** Removes what speakers have reported that are gone for good. */

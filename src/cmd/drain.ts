@@ -1,7 +1,8 @@
 // `ferrule drain`: moves the traffic of a node to other nodes, and waits until the node can be switched off.
 import { DRAIN_LABEL } from '../api/annotations.ts'
-import { nodeIn, readWorld } from '../inspect/asked-world.ts'
+import { nodeIn, readServiceReports, readWorld } from '../inspect/asked-world.ts'
 import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
+import { openReader } from '../inspect/object-reader.ts'
 import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { planFlags } from '../program/component-flags.ts'
 import { booleanFlag, durationFlag, type FlagValues, parseFlags } from '../program/flags.ts'
@@ -67,8 +68,9 @@ async function preview(
   name: string,
   signal: AbortSignal,
 ): Promise<number> {
-  const asked = { signal, reportsOf: { node: name } }
-  const { world, knownCauses, holders } = await readWorld({ ...given, nodeName: name }, asked)
+  using reader = await openReader(given, signal)
+  const { world } = await readWorld(reader, { ...given, nodeName: name })
+  const { knownCauses, holders } = await readServiceReports(reader, { node: name })
   const node = nodeIn(world, name)
   const rows = previewDrain({ ...world, ...given, knownCauses, node, hostname: node }, holders)
   const cells = rows.map(({ service, isStaying }) => [

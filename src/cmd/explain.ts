@@ -1,126 +1,173 @@
 // `ferrule explain`: follows one Service from its pool to every router, with the reason where the chain ends.
 // `explanation.ts` prints the result.
-import { nearest } from '../config/nearest.ts'
-import { nodeIn, readWorld, type WorldRead } from '../inspect/asked-world.ts'
-import { oldReports } from '../inspect/cluster-status.ts'
-import { printExplanation } from '../inspect/explanation.ts'
-import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { nodeIn, readServiceReports, readWorld, type WorldRead } from '../inspect/asked-world.ts'
+import { type ExplanationContext, printExplanation } from '../inspect/explanation.ts'
+import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
+import { filenameFlag, OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '../inspect/output.ts'
+import { findServices, parseServiceName, type ServiceQuestion } from '../inspect/service-choice.ts'
 import { API_REJECTS } from '../kube/source.ts'
-import { planFlags } from '../program/component-flags.ts'
-import { booleanFlag, parseFlags, textFlag, UsageError } from '../program/flags.ts'
+import { isKubectlPlugin } from '../program/called-as.ts'
+import { namespaceFlag, planFlags } from '../program/component-flags.ts'
+import { type FlagValues, parseFlags, textFlag } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
-import { print, printData } from '../program/print.ts'
+import { print, warn } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
 import { withConflicts } from '../report/address-conflicts.ts'
-import { explainService } from '../report/explain.ts'
-import { sessionsDownIn, withSessions } from '../report/sessions-down.ts'
+import { oldReports } from '../report/cluster-status.ts'
+import { type Explanation, explainService } from '../report/explain.ts'
+import { findUnreached } from '../report/reach.ts'
+import { faultySessionsIn, withSessions } from '../report/sessions-down.ts'
 import { CANNOT_ANSWER, withUnanswered } from '../report/unanswered-addresses.ts'
 
-// Not from the environment: in a speaker's Pod, too, the question is about all nodes.
-const nodeName = textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' })
-const json = booleanFlag('Print JSON.')
-const flags = { ...objectsFlags, nodeName, json, ...planFlags }
+const flags = {
+  ...objectsFlags,
+  namespace: namespaceFlag,
+  serviceNamespace: { ...textFlag('Namespace of the Service.', '', { value: 'NAME' }), short: 'n' },
+  filename: filenameFlag,
+  // Not from the environment: in a speaker's Pod, too, the question is about all nodes.
+  nodeName: textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' }),
+  ...outputFlags({
+    json: 'Services that share the address are one document each.',
+    wide: 'each node has a paragraph of its own.',
+  }),
+  watch: watchFlag('Print the answer again whenever it changes, until Ctrl-C.'),
+  ...planFlags,
+}
+type Given = FlagValues<typeof flags>
 
 export const help: CommandHelp = {
-  usage: `explain [service] NAMESPACE/NAME [--node NAME] [--json] ${OBJECTS_USAGE}`,
+  usage: `explain NAMESPACE/NAME | svc/NAME [-n NAMESPACE] | ADDRESS [--node NAME] [-o FORMAT] ${OBJECTS_USAGE}`,
   about:
-    'Follows a Service from its pool to every router. Prints its address and the reason for it, the peers that each node announces it to or the reason why not, and the node that answers on layer 2. --node shows one node only. In a cluster the command uses your permissions, and names the kinds that you may not read. Use the same --lb-class and --ignore-exclude-lb as the controller and the speakers.',
+    'Follows a Service from its pool to every router. Prints its address and the reason for it, the peers that each node announces it to or the reason why not, and the node that answers on layer 2. Without -n the Service is in the namespace default, or with "kubectl ferrule" in that of your context. In a cluster the command uses your permissions, and names the kinds that you may not read. Use the same --lb-class and --ignore-exclude-lb as the controller and the speakers.',
   flags,
 }
 
+const EVERY_MS = 2_000
+
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
-  const service = serviceOf(rest)
-  const within = service.slice(0, service.indexOf('/'))
-  const asked = { signal, within, reportsOf: { service: service.slice(within.length + 1) } }
-  const {
-    world,
-    allocation,
-    unread,
-    isLive,
-    holders,
-    servicePeers,
-    rejections: reported,
-    sessionReports,
-    speakers,
-    conditions: allConditions,
-    knownCauses,
-  } = await readWorld(given, asked)
-  if (!world.services.has(service)) throw new UsageError(noSuch(service, world.services))
+  const format = formatOf(given)
+  const question = parseServiceName(rest, given.serviceNamespace)
+  using reader = await openReader(given, signal)
+  const ask = () => answer(reader, given, question)
+  let last: string | undefined
+  for await (const texts of given.watch
+    ? repeatedly(ask, { everyMs: EVERY_MS, signal })
+    : [await ask()]) {
+    const text = texts.join('\n\n')
+    if (text === last) continue
+    if (isData(format)) for (const json of texts) printAs(format, json)
+    else
+      print(
+        last === undefined ? text : `\n--- ${new Date().toISOString().slice(11, 19)} UTC\n${text}`,
+      )
+    last = text
+  }
+  return 0
+}
+
+/** One text for each Service. */
+async function answer(
+  reader: ObjectReader,
+  given: Given,
+  question: ServiceQuestion,
+): Promise<string[]> {
+  const within = question.namespace ?? ((isKubectlPlugin && reader.namespace) || 'default')
+  const read = await readWorld(reader, given, { within })
+  const services = findServices(question, within, read.world)
+  const { namespace, config } = read.world
+  if (
+    config.pools.length === 0 &&
+    namespace !== namespaceFlag.fallback &&
+    namespace === services[0]!.split('/')[0]
+  ) {
+    warn(
+      `--namespace names the namespace of Ferrule, and ${namespace} has no pool. For that of the Service use -n.`,
+    )
+  }
+  const format = formatOf(given)
+  const explained = await Promise.all(
+    services.map((service) => explain(service, read, reader, given)),
+  )
+  return explained.map(([explanation, context]) =>
+    isData(format)
+      ? printJson(explanation, context)
+      : printExplanation(explanation, { ...context, isWide: format === 'wide' }),
+  )
+}
+
+async function explain(
+  service: string,
+  { world, allocation, unread }: WorldRead,
+  reader: ObjectReader,
+  given: Given,
+): Promise<[Explanation, ExplanationContext]> {
+  const reports = await readServiceReports(reader, { services: [service.split('/')[1]!] })
+  const { knownCauses, rejections: reported } = reports
+  const { decisions } = allocation
   const nodes = given.nodeName === '' ? [...world.nodes.keys()] : [nodeIn(world, given.nodeName)]
   const planned = explainService({
+    ...reports,
     world: { ...world, ...given, knownCauses },
-    decisions: allocation.decisions,
+    decisions,
     service,
     nodes,
-    holders,
-    servicePeers,
   })
   const ofService = reported.filter((line) => line.includes(`: Service ${service}: `))
   const { rejections = [], unanswered = [], conflicts = [] } = Object.groupBy(ofService, topicOf)
-  const frrRejections = reported.filter((line) => !line.includes(': Service '))
-  const sessionsDown = sessionsDownIn(planned, sessionReports)
+  const { sessionsDown = [], flawedSessions = [] } = Object.groupBy(
+    faultySessionsIn(planned, reports.sessionReports),
+    ({ state }) => (state === 'Established' ? 'flawedSessions' : 'sessionsDown'),
+  )
   const explanation = withUnanswered(
     withConflicts(withSessions(planned, sessionsDown), conflicts),
     unanswered,
   )
   const announcing = new Set(explanation.nodes.flatMap((node) => (node.announced ? node.node : [])))
-  const doubts = oldReports(speakers.filter(({ node }) => announcing.has(node)))
-  const problems = world.problems.filter((problem) => !unread.includes(problem))
-  const warnings = world.remarks?.().filter(({ severity }) => severity === 'warning') ?? []
-  const conditions = allConditions.filter(({ node }) => nodes.includes(node))
-  const text = given.json
-    ? printPlan({
-        ...explanation,
-        ...(unread.length > 0 ? { unread } : {}),
-        ...(frrRejections.length > 0 ? { refusedByFrr: frrRejections } : {}),
-        ...(sessionsDown.length > 0 ? { sessionsDown } : {}),
-        ...(doubts.length > 0 ? { doubts } : {}),
-        ...(conditions.length > 0 ? { conditions } : {}),
-        ...(conflicts.length > 0 ? { addressConflicts: conflicts } : {}),
-        ...(unanswered.length > 0 ? { unanswered } : {}),
-        ...(rejections.length > 0 ? { rejectedByApiServer: rejections } : {}),
-      })
-    : printExplanation(explanation, {
-        problems,
-        warnings,
-        unread,
-        frrRejections,
-        sessionsDown,
-        doubts,
-        conditions,
-        conflicts,
-        unanswered,
-        rejections,
-        isLive,
-        hasSlices:
-          world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
-      })
-  if (given.json) printData(text)
-  else print(text)
-  return 0
+  const services = new Map([[service, world.services.get(service)!]])
+  const [unreached] = findUnreached({ ...world, ...given, services, decisions: () => decisions })
+  const context = {
+    problems: world.problems.filter((problem) => !unread.includes(problem)),
+    warnings: world.remarks?.().filter(({ severity }) => severity === 'warning') ?? [],
+    unread,
+    frrRejections: reported.filter((line) => !line.includes(': Service ')),
+    sessionsDown,
+    flawedSessions,
+    doubts: oldReports(reports.speakers.filter(({ node }) => announcing.has(node))),
+    conditions: reports.conditions.filter(({ node }) => nodes.includes(node)),
+    conflicts,
+    unanswered,
+    rejections,
+    isLive: reader.isLive,
+    isRunning: reports.sessionReports.length > 0,
+    hasSlices: world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
+    unreached: world.nodes.size > 0 && world.problems.length === 0 ? unreached : undefined,
+  }
+  return [explanation, context]
+}
+
+/** Leaves out empty lists. */
+function printJson(explanation: Explanation, context: ExplanationContext): string {
+  const { unread, sessionsDown, doubts, conditions, unanswered } = context
+  const lists = {
+    unread,
+    refusedByFrr: context.frrRejections,
+    sessionsDown,
+    flawedSessions: context.flawedSessions,
+    doubts,
+    conditions,
+    addressConflicts: context.conflicts,
+    unanswered,
+    rejectedByApiServer: context.rejections,
+  }
+  return printPlan({
+    ...explanation,
+    ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list?.length)),
+  })
 }
 
 function topicOf(problem: string): 'rejections' | 'unanswered' | 'conflicts' {
   if (problem.includes(API_REJECTS)) return 'rejections'
   return problem.includes(CANNOT_ANSWER) ? 'unanswered' : 'conflicts'
-}
-
-/** The kind may precede the name, as in kubectl. */
-function serviceOf(rest: readonly string[]): string {
-  const [name, ...more] = rest[0] === 'service' ? rest.slice(1) : rest
-  if (name === undefined || more.length > 0) {
-    throw new UsageError('say what to explain: service NAMESPACE/NAME')
-  }
-  return name.includes('/') ? name : `default/${name}`
-}
-
-function noSuch(service: string, services: WorldRead['world']['services']): string {
-  const known = [...services.keys()]
-  const name = service.slice(service.indexOf('/') + 1)
-  const same = known.filter((key) => key.endsWith(`/${name}`))
-  const guess = nearest(service, known)
-  const asMeant = guess ? `; did you mean "${guess}"?` : ''
-  const hint = same.length > 0 ? `; there is ${same.join(', ')}` : asMeant
-  return `no Service "${service}" among the objects${hint}`
 }

@@ -1,12 +1,15 @@
 // `ferrule plan`: shows what a node would announce, to which peers, or why not. Changes nothing.
 import { printProblem } from '../config/problem.ts'
-import { nodeIn, readWorld, type WorldRead } from '../inspect/asked-world.ts'
-import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { nodeIn, readWorld, type WorldRead, warnOfLeftOut } from '../inspect/asked-world.ts'
+import { openReader } from '../inspect/object-reader.ts'
+import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
+import { formatOf, isData, outputFlags, printAs } from '../inspect/output.ts'
 import { wholeSentence } from '../ipam/decision.ts'
+import { peersIn, type ServiceReport } from '../kube/cluster/service-reports.ts'
 import { nodeFlags, planFlags } from '../program/component-flags.ts'
-import { booleanFlag, onlyFlags } from '../program/flags.ts'
+import { onlyFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
-import { oneLine, print, printData } from '../program/print.ts'
+import { oneLine, print } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
 import { ANNOUNCE_REASONS, explainReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
@@ -16,44 +19,71 @@ import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
 import { printPlan } from '../render/print.ts'
 
 const { nodeName } = nodeFlags
-const json = booleanFlag('Print the whole plan as JSON.')
-const flags = { ...objectsFlags, nodeName, json, ...planFlags }
+const output = outputFlags({
+  json: 'Prints the whole plan.',
+  wide: 'also the pool and the peers of each Service.',
+})
+const flags = {
+  ...objectsFlags,
+  filename: filenameFlag,
+  nodeName,
+  ...output,
+  strict: strictFlag,
+  ...planFlags,
+}
 
 export const help: CommandHelp = {
-  usage: `plan ${OBJECTS_USAGE} --node NAME [--json]`,
+  usage: `plan ${OBJECTS_USAGE} --node NAME [-o FORMAT]`,
   about:
-    'Shows the addresses of Services, what this node announces or why not, its BGP sessions, and the node that answers on layer 2 if all speakers are alive. Services in a folder get the addresses that the controller would give.',
+    'Shows the addresses of Services, what this node announces or why not, its BGP sessions, and the node that answers on layer 2 if all speakers are alive. Services in a folder get the addresses that the controller would give. Standard error names each object that is left out.',
   flags,
 }
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
-  const reportsOf = { node: given.nodeName }
-  const { world, allocation, servicePeers } = await readWorld(given, { signal, reportsOf })
+  const format = formatOf(given)
+  using reader = await openReader(given, signal)
+  const { world, allocation } = await readWorld(reader, given)
+  const isIncomplete = warnOfLeftOut(world.problems)
+  const exitCode = given.strict && isIncomplete ? 1 : 0
   const name = nodeIn(world, given.nodeName)
   const speaker = planSpeaker({ ...world, ...given, node: name, hostname: name })
-  if (given.json) {
-    printData(printPlan({ controller: allocation, speaker }))
-    return 0
+  if (isData(format)) {
+    printAs(format, printPlan({ controller: allocation, speaker }))
+    return exitCode
   }
+  const servicePeers = peersIn(
+    (await reader.reports<ServiceReport>('ServiceBGPStatus', { node: name })) ?? [],
+  )
+  const peersOf = new Map(
+    speaker.bgpStatuses.map(({ service, receivedBy }) => [service, receivedBy]),
+  )
   const pending = new Map(
     allocation.decisions.map((decision) => [decision.key, wholeSentence(decision)]),
   )
-  const services = speaker.services.map((service) =>
-    serviceRow(service, pending.get(service.key), servicePeers.get(service.key)?.get(name)),
-  )
+  const services = speaker.services.map((service) => {
+    const { key, bgp } = service
+    const wide = format === 'wide' ? [bgp.pool ?? '', peersOf.get(key)?.join(' ') ?? ''] : ['', '']
+    return serviceRow(service, pending.get(key), servicePeers.get(key)?.get(name)).toSpliced(
+      3,
+      0,
+      ...wide,
+    )
+  })
+  // A terminal shows standard error, too.
+  const problems = process.stdout.isTTY ? [] : world.problems
   const sections = [
     `Node ${name}`,
-    textTable(['SERVICE', 'ADDRESSES', 'ROUTES', 'WHY NOT'], services),
+    textTable(['SERVICE', 'ADDRESSES', 'ROUTES', 'POOL', 'PEERS', 'WHY NOT'], services),
     ...(speaker.l2 ? [layer2Table(speaker.services)] : []),
     textTable(
       ['PEER', 'SESSION', 'NEIGHBOR', 'AS', 'BFD'],
       speaker.peers.map(peerRow(world.config.peers)),
     ),
-    ...world.problems.map((problem) => `Problem: ${oneLine(printProblem(problem))}`),
+    ...problems.map((problem) => `Problem: ${oneLine(printProblem(problem))}`),
   ]
   print(sections.join('\n\n'))
-  return 0
+  return exitCode
 }
 
 /** `reported`: the peers that have the Service from this node, as its speaker reports it. */

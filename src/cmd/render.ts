@@ -1,33 +1,41 @@
 // `ferrule render`: prints the frr.conf that a node would get.
 
-import { nodeIn, readWorld } from '../inspect/asked-world.ts'
-import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { nodeIn, readWorld, warnOfLeftOut } from '../inspect/asked-world.ts'
+import { openReader } from '../inspect/object-reader.ts'
+import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
 import { nodeFlags, planFlags } from '../program/component-flags.ts'
 import { onlyFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
-import { warn, withoutControls } from '../program/print.ts'
+import { withoutControls } from '../program/print.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { numberClasses } from '../render/classes.ts'
 import { renderFrrConf } from '../render/templates.ts'
 
 const { nodeName } = nodeFlags
-const flags = { ...objectsFlags, nodeName, ...planFlags }
+const flags = {
+  ...objectsFlags,
+  filename: filenameFlag,
+  nodeName,
+  strict: strictFlag,
+  ...planFlags,
+}
 
 export const help: CommandHelp = {
   usage: `render ${OBJECTS_USAGE} --node NAME`,
   about:
-    'Prints the FRR configuration that this node would get. Services in a folder get the addresses that the controller would give. The output contains passwords, because FRR needs them. A password that you may not read is printed as <not-readable>. A running speaker may use other numbers for its route-maps.',
+    'Prints the FRR configuration that this node would get. Services in a folder get the addresses that the controller would give. The output contains passwords, because FRR needs them. A password that you may not read is printed as <not-readable>. A running speaker may use other numbers for its route-maps. Standard error names each object that is left out.',
   flags,
 }
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
-  const { world, unread } = await readWorld(given, { signal })
-  for (const { name, message } of unread) warn(`not read: ${name}: ${message}`)
+  using reader = await openReader(given, signal)
+  const { world } = await readWorld(reader, given)
+  const isIncomplete = warnOfLeftOut(world.problems)
   const name = nodeIn(world, given.nodeName)
   const { frr } = planSpeaker({ ...world, ...given, node: name, hostname: name })
   const text = renderFrrConf(frr, numberClasses(frr))
   // A file gets every byte.
   process.stdout.write(process.stdout.isTTY ? withoutControls(text) : text)
-  return 0
+  return given.strict && isIncomplete ? 1 : 0
 }

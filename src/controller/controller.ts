@@ -17,12 +17,18 @@ import {
   planController,
 } from '../reconciler/controller/plan.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
+import {
+  type ConditionWrites,
+  ServiceConditions,
+  withoutConditions,
+} from '../report/service-conditions.ts'
 import { serviceEvents } from '../report/service-events.ts'
 import {
   type ConfigurationState,
   configurationState,
   reporterLabels,
 } from '../report/status-objects.ts'
+import type { ClusterWatch } from './cluster-watch.ts'
 
 export interface ControllerEdges {
   readonly source: ObjectSource
@@ -35,6 +41,9 @@ export interface ControllerEdges {
   readonly leadership?: Pick<Leadership, 'onChange'>
   /** How long a Service keeps an address that no longer fits. Default: not at all. */
   readonly gracePeriodMs?: number
+  /** `write` with `--service-conditions`. Undefined for a folder, whose Services have no conditions. */
+  readonly conditions?: 'write' | 'remove' | undefined
+  readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
 }
 
 export class Controller implements ProcessComponent {
@@ -43,7 +52,8 @@ export class Controller implements ProcessComponent {
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
   #grace: GracePeriods
-  /** Calls for a pass when a grace period ends. */
+  #conditions = new ServiceConditions()
+  /** Calls for a pass when a grace period ends, or a condition is due. */
   #timer: NodeJS.Timeout | undefined
   #dirty = () => {}
   #plan: ControllerPlan | undefined
@@ -66,11 +76,13 @@ export class Controller implements ProcessComponent {
       decisions: this.#plan?.decisions.filter(({ fresh }) => fresh.length > 0) ?? [],
     }
     this.#last.forgetTimes()
+    this.#conditions = new ServiceConditions()
     this.#grace = new GracePeriods(this.#edges.gracePeriodMs ?? 0)
   }
 
   onChange(dirty: () => void): void {
     this.#dirty = dirty
+    this.#edges.cluster?.onChange(dirty)
   }
 
   plan(): ControllerPlan | undefined {
@@ -78,7 +90,14 @@ export class Controller implements ProcessComponent {
   }
 
   status(): ControllerStatus {
-    return { kind: 'controller', isLeading: true, plan: this.#plan, warnings: this.#warnings }
+    const cluster = this.#edges.cluster?.status
+    return {
+      kind: 'controller',
+      isLeading: true,
+      plan: this.#plan,
+      warnings: this.#warnings,
+      cluster,
+    }
   }
 
   problems(): readonly Problem[] {
@@ -97,9 +116,10 @@ export class Controller implements ProcessComponent {
       last: this.#last,
       grace: this.#grace,
     })
-    const { dueAt } = this.#grace
+    const { writes, dueAt: conditionsAt = Number.POSITIVE_INFINITY } = this.#writesOf(world, plan)
+    const dueAt = Math.min(this.#grace.dueAt ?? conditionsAt, conditionsAt)
     clearTimeout(this.#timer)
-    if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - world.now).unref()
+    if (Number.isFinite(dueAt)) this.#timer = setTimeout(this.#dirty, dueAt - world.now).unref()
     const previous = this.#plan
     this.#plan = plan
     this.#previous = plan
@@ -109,11 +129,18 @@ export class Controller implements ProcessComponent {
     this.#warn(world)
     this.#report(world)
     source.setPoolStatuses(plan.pools)
-    source.setServiceStatuses(plan.writes)
+    source.setServiceStatuses(writes)
     if (hasSpeaker && !previous) await source.settled()
     // The queue repeats the write. The failed pass puts it into the log, the metrics and the status page.
     const failure = source.writeFailure()
     if (failure) throw failure
+  }
+
+  #writesOf(world: World, plan: ControllerPlan): ConditionWrites {
+    const { conditions, cluster } = this.#edges
+    cluster?.follow(world, plan)
+    if (conditions === 'write') return this.#conditions.plan(world, plan, cluster?.verdicts)
+    return conditions ? withoutConditions(world, plan) : plan
   }
 
   #recordEvents(world: World, previous: ControllerPlan | undefined, plan: ControllerPlan): void {

@@ -96,3 +96,16 @@ export class FileSet {
     else this.#definers.delete(key)
   }
 }
+
+export function remarksOnFiles(files: FileSet): Pick<Problem, 'code' | 'message' | 'severity'>[] {
+  if (files.keys().next().done) {
+    const message =
+      'no file here has an object that Ferrule reads; it reads *.yaml, *.yml and *.json'
+    return [{ code: 'no-objects', message, severity: 'warning' }]
+  }
+  const [first, ...more] = files.passedOver()
+  if (first === undefined) return []
+  const others = more.length > 0 ? ` and ${more.length} more` : ''
+  const message = `passed over ${first}${others}: no object there that Ferrule reads`
+  return [{ code: 'other-file', message, severity: 'note' }]
+}

@@ -14,7 +14,7 @@ import type {
   Takeover,
 } from '../kube/source.ts'
 import type { FileObject } from './file-objects.ts'
-import type { FileSet } from './file-set.ts'
+import { remarksOnFiles } from './file-set.ts'
 import { FolderFiles } from './folder-files.ts'
 import { FolderWrites } from './folder-writes.ts'
 import { isHidden, ReadTree } from './read-tree.ts'
@@ -241,19 +241,6 @@ export class Folder implements ObjectSource {
     for (const key of keys) this.#dirtyStatus.add(key)
     return keys.length > 0
   }
-}
-
-function remarksOnFiles(files: FileSet): Pick<Problem, 'code' | 'message' | 'severity'>[] {
-  if (files.keys().next().done) {
-    const message =
-      'no file here has an object that Ferrule reads; it reads *.yaml, *.yml and *.json'
-    return [{ code: 'no-objects', message, severity: 'warning' }]
-  }
-  const [first, ...more] = files.passedOver()
-  if (first === undefined) return []
-  const others = more.length > 0 ? ` and ${more.length} more` : ''
-  const message = `passed over ${first}${others}: no object there that Ferrule reads`
-  return [{ code: 'other-file', message, severity: 'note' }]
 }
 
 function refOfKey(key: string): ObjectRef {

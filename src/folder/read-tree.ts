@@ -85,7 +85,7 @@ export class ReadTree {
     const size = statSync(this.#real(path), { throwIfNoEntry: false })?.size ?? 0
     if (size > FILE_MAX) throw new Error(tooLarge(size))
     try {
-      return decode(readFileSync(this.#real(path)))
+      return decodeText(readFileSync(this.#real(path)))
     } catch (error) {
       if (isGone(error)) return undefined
       throw new Error(`cannot read ${path}`, { cause: error })
@@ -112,7 +112,7 @@ export function isGone(error: unknown): boolean {
  * Editors on Windows write UTF-16, byte-order marks and lines that end with CR LF. Where files were joined, a mark also
  * stands in the middle.
  */
-function decode(bytes: Buffer): string {
+export function decodeText(bytes: Buffer): string {
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes)
   return /[\r\ufeff]/.test(text)
     ? text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff/gm, '')

@@ -5,12 +5,20 @@ import { reject, startFakeApiServer } from '../../test/support/fake-api-server.t
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { nodeFlags, sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags, UsageError } from '../program/flags.ts'
-import { nodeIn, type ReadWorldFlags, readObjects, readWorld } from './asked-world.ts'
+import { nodeIn, readServiceReports, readWorld as readWorldOf } from './asked-world.ts'
+import { openReader } from './object-reader.ts'
 import { accessTo, objectsFlags } from './objects-flags.ts'
 
 const { signal } = new AbortController()
 const table = { ...objectsFlags, nodeName: nodeFlags.nodeName, lbClass: sharedFlags.lbClass }
-const flagsOf = (args: string[], env = {}): ReadWorldFlags => onlyFlags(table, args, env)
+const flagsOf = (args: string[], env = {}) => onlyFlags(table, args, env)
+
+async function readWorld(flags: ReturnType<typeof flagsOf>, asked: { within?: string } = {}) {
+  using reader = await openReader(flags, signal)
+  const reports = await readServiceReports(reader, { services: ['web'] })
+  const { count } = await reader.objects({ component: 'controller' })
+  return { ...(await readWorldOf(reader, flags, asked)), ...reports, isLive: reader.isLive, count }
+}
 
 const kubeconfig = (server: string): string =>
   JSON.stringify({
@@ -54,7 +62,7 @@ const ingress = ({ world }: Awaited<ReturnType<typeof readWorld>>) =>
 
 test('a cluster is shown with its present addresses, and the plan has the ones to come', async () => {
   await using cluster = await startCluster()
-  const asked = await readWorld(cluster.flags, { signal })
+  const asked = await readWorld(cluster.flags)
   assert.ok(asked.isLive)
   assert.deepEqual(ingress(asked), [])
   assert.deepEqual(asked.allocation.decisions[0]?.fresh, ['192.0.2.0'])
@@ -68,7 +76,7 @@ test('a folder is shown with the addresses that the controller would give', asyn
   const pool = 'apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\n'
   const text = `${pool}spec: {addresses: [192.0.2.0/24]}\n${serviceYaml('web')}`
   using files = temporaryFolder({ 'a.yaml': text })
-  const asked = await readWorld(flagsOf(['--objects', files.dir]), { signal })
+  const asked = await readWorld(flagsOf(['--objects', files.dir]))
   assert.equal(asked.isLive, false)
   assert.deepEqual(ingress(asked), ['192.0.2.0'])
 })
@@ -82,19 +90,19 @@ test('an object of a folder with a mistake counts in its version in force, and o
     'b.yaml': serviceYaml('web'),
   })
   const flags = flagsOf(['--objects', files.dir])
-  const asked = await readWorld(flags, { signal })
+  const asked = await readWorld(flags)
   assert.deepEqual(ingress(asked), ['192.0.2.0'])
   assert.match(
     asked.world.problems[0]?.message ?? '',
     /; the version accepted last stays in force$/,
   )
-  assert.equal((await readObjects(flags, { component: 'controller', signal })).count, 2)
+  assert.equal(asked.count, 2)
 })
 
 test('a question changes nothing in a folder', async () => {
   const kept = '.status/.valid/a.yaml'
   using files = temporaryFolder({ 'a.yaml': serviceYaml('web'), [kept]: serviceYaml('old') })
-  await readWorld(flagsOf(['--objects', files.dir]), { signal })
+  await readWorld(flagsOf(['--objects', files.dir]))
   assert.ok(existsSync(files.path(kept)))
 })
 
@@ -132,7 +140,6 @@ const SESSION = {
   metadata: { name: 'n1', namespace: 'metallb-system' },
   status: { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active' },
 }
-const reportsOf = { service: 'web' }
 
 test('the reports of the speakers come from the folder or the cluster', async () => {
   await using cluster = await startCluster()
@@ -140,7 +147,7 @@ test('the reports of the speakers come from the folder or the cluster', async ()
   for (const one of REPORTS) cluster.server.put(statuses, one)
   const states = '/apis/frrk8s.metallb.io/v1beta1/namespaces/metallb-system/bgpsessionstates'
   cluster.server.put(states, SESSION)
-  const ofCluster = await readWorld(cluster.flags, { signal, reportsOf })
+  const ofCluster = await readWorld(cluster.flags)
   assert.deepEqual(ofCluster.servicePeers, REPORTED)
   assert.deepEqual(ofCluster.sessionReports[0]?.status, SESSION.status)
   using files = temporaryFolder({ 'a.yaml': serviceYaml('web') })
@@ -149,7 +156,7 @@ test('the reports of the speakers come from the folder or the cluster', async ()
     files.write(path, JSON.stringify(one))
   }
   files.write('.status/BGPSessionState/metallb-system/n1.yaml', JSON.stringify(SESSION))
-  const ofFolder = await readWorld(flagsOf(['--objects', files.dir]), { signal, reportsOf })
+  const ofFolder = await readWorld(flagsOf(['--objects', files.dir]))
   assert.deepEqual(ofFolder.servicePeers, REPORTED)
   assert.deepEqual(ofFolder.sessionReports[0]?.status, SESSION.status)
   assert.equal(ofFolder.holders, undefined)
@@ -162,7 +169,7 @@ test('a kind that the user may not read is listed as a problem', async () => {
     reject(response, 403, 'Forbidden', 'no')
     return true
   }
-  const { unread, world } = await readWorld(cluster.flags, { signal })
+  const { unread, world } = await readWorld(cluster.flags)
   assert.deepEqual(
     unread.map(({ kind, name, code }) => [kind, name, code]),
     [['API', 'secrets', 'forbidden']],
@@ -180,7 +187,7 @@ test('FRRConfigurations count in the namespace that a flag names, and are a warn
     spec: {},
   })
   const answer = async (frrk8sNamespace: string) => {
-    const { world } = await readWorld({ ...cluster.flags, frrk8sNamespace }, { signal })
+    const { world } = await readWorld({ ...cluster.flags, frrk8sNamespace })
     const warnings = world.remarks!().filter(({ code }) => code === 'wrong-namespace')
     return [world.config.frrConfigurations.length, warnings.length]
   }
@@ -196,7 +203,7 @@ test('the command fails when it cannot read Services', async () => {
     return true
   }
   await assert.rejects(
-    readWorld(cluster.flags, { signal, within: 'default' }),
+    readWorld(cluster.flags, { within: 'default' }),
     /^Error: Services cannot be read: .*403 Forbidden/,
   )
 })
@@ -246,14 +253,14 @@ test('--context needs a kubeconfig that has this context', async () => {
   await assert.rejects(accessTo(ofConfig), /has no context "gone"; there is lab/)
   await assert.rejects(accessTo(flagsOf(['--context', 'x']), '/nowhere'), UsageError)
   const ofFolder = flagsOf(['--objects', files.dir, '--context', 'x'])
-  await assert.rejects(readWorld(ofFolder, { signal }), /cannot be used with --objects/)
+  await assert.rejects(readWorld(ofFolder), /cannot be used with --objects/)
 })
 
 test('nodeIn() returns the only node or the named one, and suggests a similar name otherwise', async () => {
   await using cluster = await startCluster()
   const put = (name: string) =>
     cluster.server.put('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name } })
-  const read = async () => (await readWorld(cluster.flags, { signal })).world
+  const read = async () => (await readWorld(cluster.flags)).world
   assert.equal(nodeIn(await read(), 'any'), 'any')
   put('worker-a')
   assert.equal(nodeIn(await read(), ''), 'worker-a')

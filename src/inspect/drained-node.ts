@@ -55,7 +55,7 @@ async function inCluster(
 ): Promise<DrainedNode> {
   const { openClient } = await import('../kube/client/client.ts')
   const { pathOf, RESOURCES } = await import('../kube/client/resources.ts')
-  const { listSpeakers } = await import('./speaker-readiness.ts')
+  const { listSpeakers } = await import('../kube/cluster/speaker-pods.ts')
   const { namespace } = flags
   const client = openClient(await accessTo(flags))
   return {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import { withConflicts } from '../report/address-conflicts.ts'
+import { oldReports } from '../report/cluster-status.ts'
 import type { Explanation, NodeExplanation, PeerWithRoute } from '../report/explain.ts'
 import { withUnanswered } from '../report/unanswered-addresses.ts'
-import { oldReports } from './cluster-status.ts'
 import { type ExplanationContext, printExplanation } from './explanation.ts'
 
 const decision = (fields: Partial<ServiceDecision>): ServiceDecision => ({
@@ -196,10 +196,11 @@ test('the refusals of FRR stand below the nodes', () => {
 
 test('sessions that are down stand below the nodes, because the peer has no route', () => {
   const nodes = [announcing('n1', peerWithRoute('r1'))]
-  const down = { node: 'n1', peer: 'r1', neighbor: '10.0.0.1', state: 'Active' }
-  assert.deepEqual(print({ nodes }, { sessionsDown: [down] }).slice(-2), [
+  const cause = { reason: 'NobodyListens', text: 'nobody listens', remedy: 'start BGP' }
+  const down = { node: 'n1', peer: 'r1', neighbor: '10.0.0.1', state: 'Active', cause }
+  assert.deepEqual(print({ nodes }, { sessionsDown: [down, { ...down, node: 'n2' }] }).slice(-2), [
     'These BGP sessions are down, so the peer has no route of the node:',
-    '  node n1, peer r1 (10.0.0.1): Active',
+    '  nodes n1, n2, peer r1 (10.0.0.1): nobody listens. To fix: start BGP',
   ])
 })
 

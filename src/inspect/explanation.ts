@@ -6,6 +6,7 @@ import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
 import { wrapText } from '../program/help.ts'
 import { oneLine } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
+import { printCause } from '../program/words.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import type { AnnounceReason, PeerReason } from '../reconciler/speaker/announce-reasons.ts'
 import type {
@@ -17,7 +18,8 @@ import type {
   TakenAddress,
 } from '../report/explain.ts'
 import { conditionLines, type ReportedCondition } from '../report/node-conditions.ts'
-import type { SessionDown } from '../report/sessions-down.ts'
+import { type SessionDown, sessionDownLines } from '../report/sessions-down.ts'
+import type { UnreachedCause } from '../report/verdict.ts'
 
 const WIDTH = 100
 
@@ -32,6 +34,7 @@ export interface ExplanationContext {
   readonly frrRejections: readonly string[]
   /** Those that should carry a route of the Service. */
   readonly sessionsDown?: readonly SessionDown[]
+  readonly flawedSessions?: readonly SessionDown[]
   /** Reasons why the nodes above may announce less. */
   readonly doubts?: readonly string[]
   /** About drain and hand-over, as the speakers report them. */
@@ -46,6 +49,12 @@ export interface ExplanationContext {
   readonly isLive: boolean
   /** False when there is no EndpointSlice of the Service at all. */
   readonly hasSlices?: boolean
+  /** Speakers report their sessions. */
+  readonly isRunning?: boolean
+  /** Why the objects let no node announce the Service. */
+  readonly unreached?: UnreachedCause | undefined
+  /** Each node gets a paragraph of its own. */
+  readonly isWide?: boolean
 }
 
 export function printExplanation(
@@ -56,6 +65,7 @@ export function printExplanation(
     unread,
     frrRejections,
     sessionsDown = [],
+    flawedSessions = [],
     doubts = [],
     conditions = [],
     conflicts = [],
@@ -63,6 +73,9 @@ export function printExplanation(
     rejections = [],
     isLive,
     hasSlices = true,
+    isRunning = false,
+    unreached,
+    isWide = false,
   }: ExplanationContext,
 ): string {
   const doubt = doubtOf(unread)
@@ -71,7 +84,9 @@ export function printExplanation(
   if (layer2?.owner !== undefined && isUnused(nodes, doubt)) {
     lines.push('', 'BGP: not used, because no BGPAdvertisement of its pool includes a node')
   } else {
-    for (const alike of Map.groupBy(nodes, (node) => digestOf(node, doubt)).values()) {
+    for (const alike of Map.groupBy(nodes, (node) =>
+      isWide ? node.node : digestOf(node, doubt),
+    ).values()) {
       const not = layer2 ? 'not announced over BGP' : 'not announced'
       lines.push('', ...titleOf(alike, not, doubt), ...routeLines(alike[0]!, doubt))
     }
@@ -107,12 +122,27 @@ export function printExplanation(
     lines.push('', 'No node answers for an address of this Service:', ...unanswered.flatMap(item))
   }
   if (sessionsDown.length > 0) {
-    const states = sessionsDown.map(({ node, peer, neighbor, state }) => {
-      return `node ${node}, peer ${peer} (${neighbor}): ${state}`
-    })
     lines.push('', 'These BGP sessions are down, so the peer has no route of the node:')
-    lines.push(...states.flatMap(item))
+    lines.push(...sessionDownLines(sessionsDown).flatMap(item))
   }
+  if (flawedSessions.length > 0) {
+    lines.push(
+      '',
+      'These BGP sessions are up, but have a fault:',
+      ...sessionDownLines(flawedSessions).flatMap(item),
+    )
+  }
+  if (
+    unreached &&
+    unreached.reason !== 'NoAddress' &&
+    hasSlices &&
+    !mayFollowDeletion({ nodes, layer2 })
+  ) {
+    lines.push('', ...hanging(`Not announced: ${printCause(unreached)}`, 0))
+  }
+  const sent = nodes.find(({ announced }) => announced)?.routes[0]
+  if (isRunning && sent && sessionsDown.length + flawedSessions.length === 0)
+    lines.push('', ...hanging(mayBeFiltered(sent.prefix), 0))
   for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
   if (frrRejections.length > 0) {
     lines.push(
@@ -137,6 +167,9 @@ export function printExplanation(
   }
   return lines.join('\n')
 }
+
+const mayBeFiltered = (prefix: string): string =>
+  `Ferrule cannot see whether a router accepts a route. If clients get no answer, look for ${prefix} on the router, and check its inbound filter. FRR: "show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix}". BIRD: "show route ${prefix}".`
 
 /** Reasons that the deletion of a pool, an advertisement or a peer can cause. */
 const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { PLAN_FLAGS } from '../../test/support/build.ts'
+import { attempt } from '../../test/support/frr/attempt.ts'
+import { machine } from '../../test/support/machine.ts'
 import { worldOfFiles } from '../../test/support/world-of-files.ts'
 import { type BgpSession, placeKey } from '../frr/sessions/sessions.ts'
 import { planController, withAddressesGiven } from '../reconciler/controller/plan.ts'
@@ -152,16 +154,17 @@ test('a healthy node on a wide terminal', () => {
 test('a session that is down, on a narrow terminal', () => {
   const sessions = [{ ...DOWN, peer: ROUTERS[0]! }]
   const lines = drawn({ ...GUIDE, sessions, bfd: [bfd(ROUTERS[0]!, 'down')] }, 40)
-  assert.deepEqual(lines.slice(0, 8), [
-    'Node n1  09:55:05 UTC  4 things wrong',
-    '! session down: dc1-router-primary (192…',
-    '! session down: dc1-router-secondary (1…',
-    '! session down: dc2-router-primary (192…',
-    '! session down: dc2-router-secondary (1…',
-    '',
-    'Sessions: 0 of 4 up',
-    'PEER      NEIGHBOR  STATE   SENT    BFD…',
-  ])
+  assert.deepEqual(
+    [...lines.slice(0, 4), ...lines.filter((line) => /^(Sessions|PEER)/.test(line))],
+    [
+      'Node n1  09:55:05 UTC  4 things wrong',
+      '! session down: dc1-router-primary',
+      '  (192.168.1.1): Active, no cause is',
+      '  known yet. To fix: ask again in ten',
+      'Sessions: 0 of 4 up',
+      'PEER      NEIGHBOR  STATE   SENT    BFD…',
+    ],
+  )
 })
 
 for (const [what, sessions, because] of [
@@ -183,15 +186,20 @@ test('one session that is up is enough to announce a Service', () => {
   assert.ok(drawn({ ...GUIDE, sessions }, 80).includes('Services: 1 of 1 announced from here'))
 })
 
-test('only a session that is down has the reason of its last reset', () => {
-  const resets = new Map(GUIDE.sessions.map((one) => [placeKey(one), `${one.peer} went away`]))
+test('a session that is down has the cause that the speaker has found, and without the speaker that of FRR', () => {
   const [first, ...others] = GUIDE.sessions
   const sessions = [{ ...DOWN, peer: first!.peer }, ...others]
-  assert.deepEqual(wrong({ sessions, resets }), [
-    'session down: dc1-router-primary (192.168.1.1): Active, last reset: 192.168.1.1 went away',
+  const notification = { isSent: false, code: '0602', reason: 'Cease' }
+  const attempts = new Map([[placeKey(first!), attempt({ hasConnected: true, notification })]])
+  const seen = { sessions, attempts, machine: machine({}) }
+  const down = 'session down: dc1-router-primary (192.168.1.1): Active,'
+  const settings = new Map([
+    [placeKey(first!), { because: 'it rains', reason: 'Rain', remedy: 'wait' }],
   ])
-  assert.deepEqual(wrong({ sessions, resets: new Map() }), [
-    'session down: dc1-router-primary (192.168.1.1): Active',
+  assert.deepEqual(wrong({ ...seen, memory: { settings } }), [`${down} it rains. To fix: wait`])
+  assert.match(wrong({ ...seen, memory: { settings: new Map() } })[0]!, /no cause is known yet\./)
+  assert.deepEqual(wrong(seen), [
+    `${down} the session is shut down on the router. To fix: enable it on the router`,
   ])
 })
 
@@ -252,12 +260,12 @@ for (const [what, change, expected] of [
   [
     'a prefix that was not sent',
     { sessions: ROUTERS.map((peer) => session(peer, { sent: { 4: 0, 6: 0 } })) },
-    /^prefixes missing: dc1-router-primary \(192\.168\.1\.1\): 1 not sent/,
+    /^prefixes missing: dc1-router-primary \(192\.168\.1\.1\): FRR does not send all/,
   ],
   [
     'BFD that is down under a session that is up',
     { bfd: [] },
-    /^BFD down: dc1-router-primary \(192\.168\.1\.1\): unknown/,
+    /^BFD down: dc1-router-primary \(192\.168\.1\.1\): FRR does not report its BFD/,
   ],
   [
     'a running configuration that differs from frr.conf',
@@ -295,7 +303,7 @@ test('a Service that no advertisement selects is named in the first line, but no
   const speaker = { plan: planOf('advertisement-none') }
   const status = nodeStatus({ ...GUIDE, sessions: [session('10.2.2.254')], speaker })
   const lines = layoutStatus(status, 120).map((line) => paint(line, false))
-  assert.match(lines[0]!, / all is well, but default\/web is not announced$/)
+  assert.match(lines[0]!, /UTC {2}default\/web is not announced from here$/)
   assert.match(lines.at(-1)!, /^default\/web +172\.16\.1\.0 +its pool has no BGPAdvertisement/)
 })
 
@@ -383,3 +391,17 @@ for (const [ms, expected] of [
 ] as const) {
   test(`${ms} ms ago`, () => assert.equal(since(ms), expected))
 }
+
+test('a Service that no node announces is never well, and wrong unless it may be meant', () => {
+  const web = { service: 'default/web', addresses: [], text: 'it rains', remedy: 'wait' }
+  const seen = (reason: 'NoNode' | 'NoEndpoints') => ({
+    memory: { settings: new Map(), unreached: [{ ...web, reason }] },
+  })
+  const sentence = 'Service default/web is not announced: it rains. To fix: wait'
+  assert.deepEqual(wrong(seen('NoNode')), [sentence])
+  assert.deepEqual(wrong(seen('NoEndpoints')), [])
+  assert.deepEqual(drawn({ ...GUIDE, ...seen('NoEndpoints') }, 100).slice(0, 2), [
+    'Node n1  09:55:05 UTC  no node announces default/web',
+    `- ${sentence}`,
+  ])
+})

@@ -2,6 +2,8 @@
 // sessions from FRR itself, not from the speaker's `/status.json`, so that the command also works while the
 // speaker hangs. Then only Services and layer 2 are missing.
 import type { ConfSession, Drift } from '../frr/apply/drift.ts'
+import type { SessionAttempt } from '../frr/sessions/attempts.ts'
+import { decideCause, decideFlaw, unknownCause } from '../frr/sessions/causes.ts'
 import {
   type BfdSession,
   type BgpSession,
@@ -10,9 +12,12 @@ import {
   type ObservedSessions,
   type PeerSession,
   placeKey,
+  type SessionCause,
   type SessionPlace,
 } from '../frr/sessions/sessions.ts'
 import { type SettingsInUse, settingsInUse } from '../frr/sessions/settings-in-use.ts'
+import type { Machine } from '../net/machine.ts'
+import { printCause, someNames } from '../program/words.ts'
 import {
   ANNOUNCE_REASONS,
   type AnnounceReason,
@@ -22,6 +27,7 @@ import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-confl
 import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
 import { unansweredServicesIn } from '../report/unanswered-addresses.ts'
+import { mayBeMeant, unreachedLines } from '../report/verdict.ts'
 import {
   answeringOwnerOf,
   audienceOf,
@@ -41,8 +47,10 @@ import {
 export interface NodeObservation extends ObservedSessions {
   /** Milliseconds since 1970. */
   readonly at: number
-  /** `placeKey` of a session that is down → why it went down last. */
-  readonly resets?: ReadonlyMap<string, string>
+  /** By `placeKey`, for the sessions that are down. */
+  readonly attempts?: ReadonlyMap<string, SessionAttempt>
+  /** Read only if a session is down. */
+  readonly machine?: Machine
   /** Daemons of FRR that do not answer, each with the reason. */
   readonly silent: ReadonlyMap<string, string>
   /** The speaker's plan, or why the speaker does not answer. */
@@ -62,8 +70,11 @@ export interface NodeSession extends SessionPlace, Partial<SettingsInUse> {
   readonly isUp: boolean
   readonly upAt?: number
   readonly dropped: number
-  /** Only if the session is down: the reason in FRR's words. */
+  readonly port: number
+  /** Only if the session is down: why it went down last, in FRR's words. It may be older than `cause`. */
   readonly lastReset?: string
+  /** Absent while the session works. */
+  readonly cause?: SessionCause
   readonly sent: BgpSession['sent']
   /** Absent while the speaker does not answer. */
   readonly wanted?: BgpSession['sent']
@@ -91,7 +102,8 @@ export interface UnannouncedService {
 }
 
 /** The output of `ferrule status --json`. Programs of users read it, so fields keep their names. */
-export interface NodeStatusReport extends Pick<SpeakerMemory, 'conditions' | 'passesTo'> {
+export interface NodeStatusReport
+  extends Pick<SpeakerMemory, 'conditions' | 'passesTo' | 'exclusion' | 'unreached'> {
   readonly at: number
   readonly node?: string
   readonly sessions: readonly NodeSession[]
@@ -115,11 +127,22 @@ export interface NodeStatusReport extends Pick<SpeakerMemory, 'conditions' | 'pa
 export function nodeStatus(observation: NodeObservation): NodeStatusReport {
   const plan = 'plan' in observation.speaker ? observation.speaker.plan : undefined
   const found = plan ? sessionsOf(plan, observation) : confSessions(observation)
-  const { settings, speakers, conditions, passesTo } = observation.memory ?? {}
-  const sessions = withRemembered(withResets(found, observation.resets), settings)
+  const {
+    settings,
+    speakers,
+    conditions,
+    passesTo,
+    exclusion,
+    troubles = [],
+    unreached = [],
+  } = observation.memory ?? {}
+  const sessions = withRemembered(found, settings).map((session) => withCause(session, observation))
   const services = plan && servicesOf(plan, sessionsOf(plan, observation))
   const drift = 'drift' in observation.conf ? observation.conf.drift : []
-  const explained = new Set(unansweredServicesIn(plan?.problems ?? []))
+  const explained = new Set([
+    ...unansweredServicesIn(plan?.problems ?? []),
+    ...unreached.map(({ service }) => service),
+  ])
   return {
     at: observation.at,
     ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
@@ -130,13 +153,17 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     ...(speakers ? { speakers } : {}),
     ...(conditions ? { conditions } : {}),
     ...(passesTo ? { passesTo } : {}),
+    ...(exclusion ? { exclusion } : {}),
+    ...(unreached.length > 0 ? { unreached } : {}),
     ...(speakers && isListening(speakers.rows, observation.at) ? { isListening: true } : {}),
     wrong: [
       ...missingAnswers(observation, plan),
+      ...troubles,
       ...missingSpeakers(observation.at, speakers),
       ...(conditions ?? []).filter(isFaulty).map(({ message }) => message),
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
+      ...unreachedLines(unreached.filter((service) => !mayBeMeant(service))),
       ...(services?.unannounced ?? [])
         .filter(({ service, because }) => isProblem(because) && !explained.has(service))
         .map(({ service, sentence }) => `Service ${service} is not announced: ${sentence}`),
@@ -149,14 +176,27 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
 export const isNode = (observation: NodeObservation): boolean =>
   'plan' in observation.speaker || confSessions(observation).length > 0
 
-const withResets = (
-  sessions: readonly NodeSession[],
-  resets: NodeObservation['resets'] = new Map(),
-): NodeSession[] =>
-  sessions.map((session) => {
-    const lastReset = session.isUp ? '' : (resets.get(placeKey(session)) ?? '')
-    return lastReset === '' ? session : { ...session, lastReset }
-  })
+/** The speaker knows more: it has knocked at the router, and knows of edits. So FRR alone counts only without it. */
+function withCause(
+  session: NodeSession,
+  { attempts, machine, memory }: NodeObservation,
+): NodeSession {
+  if (session.isUp) {
+    const cause = decideFlaw(session)
+    return cause ? { ...session, cause } : session
+  }
+  const attempt = attempts?.get(placeKey(session))
+  const { because: text, reason, remedy } = memory?.settings.get(placeKey(session)) ?? {}
+  const found = memory
+    ? text && reason && remedy && { reason, text, remedy }
+    : attempt && machine && decideCause({ session, attempt, machine })
+  const { lastReset } = attempt ?? {}
+  return {
+    ...session,
+    ...(lastReset ? { lastReset } : {}),
+    cause: found || unknownCause(session.state),
+  }
+}
 
 /** FRR's port of a neighbor without a line about it. */
 const BGP_PORT = 179
@@ -198,6 +238,7 @@ function confSessions({ conf, sessions, bfd }: NodeObservation): NodeSession[] {
       vrf,
       peer,
       name,
+      port: peerPort,
       state,
       isUp,
       dropped,
@@ -312,23 +353,20 @@ function missingSpeakers(now: number, speakers: SpeakerContacts | undefined): st
   const { total, heard, rows } = speakers
   const missing = rows.filter((row) => isMissing(row, now))
   if (missing.length === 0) return []
-  const some = missing.slice(0, NAMED_MAX).map(({ node, address }) => node ?? address)
-  const more = total - heard - some.length
-  const names = [...some, ...(more > 0 ? [`${more} more`] : [])].join(', ')
+  const names = someNames(missing.map(({ node, address }) => node ?? address))
   return [`this speaker hears ${heard} of ${total} speakers, and not those of ${names}`]
 }
 
-const NAMED_MAX = 5
-
 function sessionProblems(session: NodeSession): string[] {
-  const { name, state, isUp, lastReset, sent, wanted, bfd } = session
-  const who = `${name} (${placeText(session)})`
-  const why = lastReset === undefined ? '' : `, last reset: ${lastReset}`
-  if (!isUp) return [`session down: ${who}: ${state}${why}`]
-  const missing = wanted ? Math.max(0, wanted[4] - sent[4]) + Math.max(0, wanted[6] - sent[6]) : 0
+  const { name, state, isUp, cause } = session
+  if (!cause) return []
+  const fault = !isUp
+    ? 'session down'
+    : cause.reason === 'PrefixesMissing'
+      ? 'prefixes missing'
+      : 'BFD down'
   return [
-    ...(missing > 0 ? [`prefixes missing: ${who}: ${missing} not sent`] : []),
-    ...(bfd && bfd.status !== 'up' ? [`BFD down: ${who}: ${bfd.status}`] : []),
+    `${fault}: ${name} (${placeText(session)}): ${isUp ? '' : `${state}, `}${printCause(cause)}`,
   ]
 }
 

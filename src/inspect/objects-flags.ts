@@ -4,8 +4,13 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Access } from '../kube/client/credentials.ts'
-import { frrk8sNamespaceFlag, namespaceFlag, sharedFlags } from '../program/component-flags.ts'
-import { type FlagValues, textFlag, UsageError } from '../program/flags.ts'
+import {
+  frrk8sNamespaceFlag,
+  namespaceFlag,
+  planFlags,
+  sharedFlags,
+} from '../program/component-flags.ts'
+import { booleanFlag, type Flag, type FlagValues, textFlag, UsageError } from '../program/flags.ts'
 import { warn } from '../program/print.ts'
 
 const { kubernetesHost, kubernetesPort, ignoreFrrConfigurations } = sharedFlags
@@ -22,7 +27,7 @@ export const accessFlags = {
   }),
   kubernetesHost,
   kubernetesPort,
-  namespace: namespaceFlag,
+  namespace: { ...namespaceFlag, short: 'n' },
 }
 
 export const objectsFlags = {
@@ -35,6 +40,28 @@ export const objectsFlags = {
   frrk8sNamespace: frrk8sNamespaceFlag,
   ignoreFrrConfigurations,
 }
+
+/** For commands that need no running speaker. */
+export const filenameFlag: Flag<readonly string[]> = {
+  about:
+    'File with objects, to use instead of a cluster; - is standard input. Repeat the flag for files that refer to each other.',
+  value: 'FILE',
+  fallback: [],
+  env: [],
+  short: 'f',
+  isRepeated: true,
+  parse: (name) => ({ value: [name] }),
+}
+
+/** The view of all nodes finds these in the Pods of the speakers, if it may read them. */
+export const speakerFlagsOfView = {
+  lbClass: planFlags.lbClass,
+  ignoreExcludeLb: planFlags.ignoreExcludeLb,
+}
+
+export const strictFlag = booleanFlag(
+  'Exit with 1 if an object is left out, or not used as written.',
+)
 
 export type ObjectsFlags = FlagValues<typeof objectsFlags>
 

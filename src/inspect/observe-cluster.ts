@@ -1,27 +1,75 @@
-// Reads for `ferrule status` what the speakers of a cluster report about their BGP sessions, what controller and speakers
-// report as invalid, and which speakers run.
-import type { Client } from '../kube/client/client.ts'
-import { listReports } from '../kube/cluster/layer2-holders.ts'
+// Reads everything for the view of all nodes: the objects, what controller and speakers report, and which speakers run. It
+// contacts no speaker.
+import type { Problem } from '../config/problem.ts'
+import { type ServiceReport, serviceClaimIn } from '../kube/cluster/service-reports.ts'
+import {
+  type ClusterObservation,
+  type ClusterStatusReport,
+  examineCluster,
+} from '../report/cluster-status.ts'
+import type { StateReport } from '../report/reported-problems.ts'
 import type { SessionReport } from '../report/sessions-down.ts'
-import type { ClusterObservation } from './cluster-status.ts'
-import { listReportedStates } from './reported-problems.ts'
-import { listSpeakers } from './speaker-readiness.ts'
+import { buildWorld, type ReadWorldFlags, type WorldRead } from './asked-world.ts'
+import type { ObjectReader } from './object-reader.ts'
 
-export async function observeCluster(place: {
-  readonly client: Client
-  readonly namespace: string
-  readonly signal: AbortSignal
-}): Promise<ClusterObservation> {
+export interface ClusterView {
+  readonly status: ClusterStatusReport
+  /** Undefined when a kind may not be read that the verdict on Services needs. */
+  readonly read?: WorldRead | undefined
+}
+
+/** The verdict on Services is right without these kinds. */
+const NOT_NEEDED = new Set([
+  'secrets',
+  'configmaps',
+  'metallbs',
+  'frrconfigurations',
+  'frrk8sconfigurations',
+])
+
+const isNeeded = ({ name }: Problem): boolean => !NOT_NEEDED.has(name.split(' ')[0]!)
+
+/** More names make the URL longer than some proxies allow. */
+const NAMES_MAX = 50
+
+export async function observeCluster(
+  reader: ObjectReader,
+  flags: ReadWorldFlags & { readonly ignoreExcludeLb: boolean },
+): Promise<ClusterView> {
   const at = Date.now()
-  const [sessions, states, speakers] = await Promise.all([
-    listReports<SessionReport>({ ...place, kind: 'BGPSessionState' }),
-    listReportedStates(place),
-    listSpeakers(place),
+  const [objects, sessions, states, speakers, layer2] = await Promise.all([
+    reader.objects({ component: 'speaker' }),
+    reader.reports<SessionReport>('BGPSessionState'),
+    reader.reports<StateReport>('ConfigurationState'),
+    reader.speakers(),
+    reader.reports<ServiceReport>('ServiceL2Status'),
   ])
   if (!sessions) {
     throw new Error(
-      `BGPSessionStates of namespace ${place.namespace} cannot be read: you need the permission to list them, and their CRD`,
+      `BGPSessionStates of namespace ${flags.namespace} cannot be read: you need the permission to list them, and their CRD`,
     )
   }
-  return { at, sessions, ...states, speakers }
+  const lbClass = flags.lbClass || (speakers?.[0]?.lbClass ?? '')
+  const built = buildWorld(objects, { ...flags, lbClass }, reader)
+  const read = built.unread.some(isNeeded) ? undefined : built
+  const observation: ClusterObservation = {
+    at,
+    sessions,
+    states,
+    speakers,
+    ignoreExcludeLb: flags.ignoreExcludeLb,
+    owners: layer2 && claimsIn(layer2),
+    objects: read && { world: read.world, plan: read.allocation },
+  }
+  const { status } = examineCluster(observation)
+  const hasMistakes = read?.world.problems.some((problem) => !built.unread.includes(problem))
+  if (!hasMistakes || !status.unreached?.length) return { status, read }
+  // Speakers may still announce these Services, with the last valid version of an object.
+  const services = [...new Set(status.unreached.map(({ service }) => service.split('/')[1]!))]
+  const filter = services.length > NAMES_MAX ? undefined : { services }
+  const routes = claimsIn((await reader.reports<ServiceReport>('ServiceBGPStatus', filter)) ?? [])
+  return { status: examineCluster({ ...observation, routes }).status, read }
 }
+
+const claimsIn = (reports: readonly ServiceReport[]) =>
+  reports.flatMap((report) => serviceClaimIn(report) ?? [])

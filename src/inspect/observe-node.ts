@@ -6,8 +6,8 @@ import { driftOf, sessionsOfConf } from '../frr/apply/drift.ts'
 import { DaemonLink } from '../frr/daemons/daemon-links.ts'
 import { readEffects } from '../frr/raw/effects-file.ts'
 import { SessionAgreements } from '../frr/sessions/agreements.ts'
-import { findLack } from '../frr/sessions/lacks.ts'
-import { readBfdSessions, readCounters, readSessions } from '../frr/sessions/parse.ts'
+import { readAttempt } from '../frr/sessions/attempts.ts'
+import { readBfdSessions, readSessions } from '../frr/sessions/parse.ts'
 import { type BgpSession, placeKey } from '../frr/sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../frr/syntax/grammar.ts'
 import type { ConfigTree } from '../frr/syntax/tree.ts'
@@ -53,8 +53,6 @@ const LARGE_EVERY_MS = 10_000
 
 const SESSIONS = { bgpd: 'show bgp vrf all summary json', bfdd: 'show bfd peers json' } as const
 
-const RESETS = 'show bgp vrf all neighbors json'
-
 export class NodeObserver implements AsyncDisposable {
   readonly #options: NodeObserverOptions
   readonly #links: ReadonlyMap<Daemon, DaemonLink>
@@ -86,7 +84,7 @@ export class NodeObserver implements AsyncDisposable {
       this.#readConf(),
       readEffects(this.#options.frrConfigDir),
     ])
-    const resets = await this.#resets(sessions, silent)
+    const attempts = await this.#attempts(sessions, silent)
     const running = new Map(
       [...this.#running]
         .filter(([daemon]) => !silent.has(daemon))
@@ -96,7 +94,8 @@ export class NodeObserver implements AsyncDisposable {
       at,
       sessions,
       bfd,
-      resets,
+      attempts,
+      ...(attempts.size > 0 ? { machine: readMachine() } : {}),
       silent,
       speaker,
       ...(memory ? { memory } : {}),
@@ -130,21 +129,15 @@ export class NodeObserver implements AsyncDisposable {
     }
   }
 
-  /** Asks only when a session is down, because the answer about many neighbors is large. */
-  async #resets(
+  async #attempts(
     sessions: readonly BgpSession[],
     silent: Map<Daemon, string>,
-  ): Promise<ReadonlyMap<string, string>> {
-    if (sessions.every(({ isUp }) => isUp)) return new Map()
+  ): Promise<NonNullable<NodeObservation['attempts']>> {
+    const show = (command: string) => this.#links.get('bgpd')!.show(command)
     try {
-      const counters = readCounters(await this.#links.get('bgpd')!.show(RESETS))
-      const machine = readMachine()
-      return new Map(
-        counters.map((session) => [
-          placeKey(session),
-          findLack(session, machine) ?? session.lastReset,
-        ]),
-      )
+      const down = sessions.filter(({ isUp }) => !isUp)
+      const attempts = await Promise.all(down.map((session) => readAttempt(session, show)))
+      return new Map(attempts.flatMap((attempt) => (attempt ? [[placeKey(attempt), attempt]] : [])))
     } catch (error) {
       silent.set('bgpd', describe(error))
       return new Map()

@@ -14,6 +14,7 @@ import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
+import type { UnreachedService } from '../report/verdict.ts'
 
 const reason = z.string().transform((word) => word as AnnounceReason)
 const Decision = z.discriminatedUnion('announce', [
@@ -90,6 +91,9 @@ const SessionSettings = z.object({
   peer: z.string(),
   vrf: z.string().default('default'),
   since: z.number().optional(),
+  because: z.string().optional(),
+  reason: z.string().optional(),
+  remedy: z.string().optional(),
   holdTime: z
     .object({
       seconds: z.number(),
@@ -112,25 +116,44 @@ const Speakers = z.object({
     }),
   ),
 })
+const Unreached = z.object({
+  service: z.string(),
+  addresses: z.array(z.string()),
+  reason: z.string().transform((word) => word as UnreachedService['reason']),
+  text: z.string(),
+  remedy: z.string(),
+})
 const Report = z.object({
+  troubles: z.array(z.object({ subject: z.string(), text: z.string() })).default([]),
+  unreached: z.object({ rows: z.array(Unreached) }).optional(),
   speaker: z.object({
     sessions: z.object({ rows: z.array(SessionSettings) }),
     speakers: Speakers.exactOptional(),
     conditions: z.array(Condition.omit({ lastTransitionTime: true })).exactOptional(),
     passesTo: z.array(z.string()).exactOptional(),
+    exclusion: z.string().exactOptional(),
   }),
 })
 
 /** Parses what only the speaker remembers, from its `/status.json`. */
 export function readSpeakerMemory(text: string): SpeakerMemory {
-  const { sessions, ...others } = Report.parse(JSON.parse(text)).speaker
-  const settings = new Map(sessions.rows.map((row) => [placeKey(row), row]))
-  return { settings, ...others }
+  const { speaker, troubles, unreached } = Report.parse(JSON.parse(text))
+  const { sessions, ...others } = speaker
+  return {
+    ...others,
+    settings: new Map(sessions.rows.map((row) => [placeKey(row), row])),
+    // The command asks FRR itself.
+    troubles: troubles.flatMap(({ subject, text }) =>
+      subject.startsWith('FRR') ? [] : `${subject} ${text}`,
+    ),
+    unreached: unreached?.rows ?? [],
+  }
 }
 
 export function sessionsOf({ frr }: ServedPlan, seen: ObservedSessions): PeerSession[] {
   // `peerSessions` reads only the fields of the model that the schemas above parse.
-  return peerSessions(frr as unknown as Pick<FrrModel, 'routers'>, seen)
+  const sessions = peerSessions(frr as unknown as Pick<FrrModel, 'routers'>, seen)
+  return sessions.map(({ settings: _, ...session }) => session)
 }
 
 /** The speaker alone knows this, neither FRR nor the plan. */
@@ -142,6 +165,12 @@ export interface SpeakerMemory {
   readonly conditions?: readonly NodeCondition[]
   /** The nodes that get packets of moved connections from this one. */
   readonly passesTo?: readonly string[]
+  /** Why this node announces nothing. */
+  readonly exclusion?: string
+  /** What keeps the speaker from its work. */
+  readonly troubles?: readonly string[]
+  /** The first thousand, faults first. */
+  readonly unreached?: readonly UnreachedService[]
 }
 
 /** The speakers that this one hears over the gossip, itself included, and those that it should hear. */
@@ -155,4 +184,8 @@ export interface SpeakerContacts {
 export interface RememberedSettings extends Partial<SettingsInUse> {
   /** When the session came up, in milliseconds since 1970. */
   readonly since?: number | undefined
+  /** The cause that the speaker has found. */
+  readonly because?: string | undefined
+  readonly reason?: string | undefined
+  readonly remedy?: string | undefined
 }

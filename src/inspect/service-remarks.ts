@@ -1,9 +1,11 @@
-// Pure. What `ferrule check` says about Services: those that get no address, and pools whose addresses nothing announces.
+// The remarks of `ferrule check` about Services: those that get no address, and pools whose addresses nothing announces.
 // A running controller says the first in events, in its log and on its status page.
-import type { Problem } from '../config/problem.ts'
+import { EXCLUDE_FROM_LB } from '../api/annotations.ts'
+import { type Problem, problemAt } from '../config/problem.ts'
 import { NOT_ANNOUNCED } from '../config/remarks.ts'
 import type { World } from '../config/world.ts'
 import { type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
+import type { ObjectReader } from './object-reader.ts'
 
 export function remarksOnServices(
   {
@@ -41,4 +43,22 @@ function remarkOnWaiting(decision: ServiceDecision): Problem[] {
   // A folder of applications has no pools.
   const severity = because === 'noPools' ? 'note' : 'warning'
   return [{ kind: 'Service', namespace, name, path: '', code: 'no-address', message, severity }]
+}
+
+/** kubeadm gives the label to the control plane, so a cluster of one node starts like this. */
+export async function remarksOnNodes({ nodes }: World, reader: ObjectReader): Promise<Problem[]> {
+  const [first] = nodes.keys()
+  const isExcluded = nodes.values().every(({ metadata }) => EXCLUDE_FROM_LB in metadata.labels)
+  if (first === undefined || !isExcluded) return []
+  const speakers = await reader.speakers()
+  if (speakers?.some(({ ignoreExcludeLb }) => ignoreExcludeLb)) return []
+  const message = `every Node has the label ${EXCLUDE_FROM_LB}, so none announces a Service; remove it from a Node, or give the speakers --ignore-exclude-lb`
+  const problem = problemAt(
+    { kind: 'Node', namespace: '', name: first },
+    '',
+    'all-nodes-excluded',
+    message,
+  )
+  // Without their Pods it is unknown whether the speakers of a cluster have the flag.
+  return [{ ...problem, severity: reader.isLive && !speakers ? 'note' : 'warning' }]
 }

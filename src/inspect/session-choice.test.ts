@@ -13,6 +13,7 @@ const session = (name: string, peer: string, more: Partial<NodeSession> = {}): N
   name,
   peer,
   vrf: 'default',
+  port: 179,
   state: 'Established',
   isUp: true,
   dropped: 0,

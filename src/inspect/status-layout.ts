@@ -3,13 +3,13 @@
 import { wrapText } from '../program/help.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { STILL_LISTENING } from '../report/speaker-contacts.ts'
+import { mayBeMeant, unreachedLines, unreachedVerdict } from '../report/verdict.ts'
 import {
   countText,
   type Layer2Address,
   type NodeSession,
   type NodeStatusReport,
   placeText,
-  type UnannouncedService,
 } from './node-status.ts'
 import {
   fitLine,
@@ -27,7 +27,7 @@ const DRIFT_MAX = 8
 export function layoutStatus(status: NodeStatusReport, width: number): TerminalLine[] {
   const name = status.node === undefined ? 'This node' : `Node ${status.node}`
   const sections = [
-    [titleLine(name, status), ...status.wrong.map((line) => toned('bad', `! ${line}`))],
+    verdictLines(name, status, width),
     trafficLines(status, width),
     sessionLines(status, width),
     fallbackLines(status),
@@ -49,39 +49,42 @@ export const noteLines = (notes: readonly string[], width: number): TerminalLine
   notes.flatMap((note) => wrapText(note, width)).map((text) => [{ text }])
 
 function trafficLines(
-  { conditions = [], passesTo = [] }: NodeStatusReport,
+  { conditions = [], passesTo = [], exclusion }: NodeStatusReport,
   width: number,
 ): TerminalLine[] {
   const notes = conditions.filter((some) => !isFaulty(some)).map(({ message }) => message)
+  if (exclusion) notes.push(exclusion)
   if (passesTo.length > 0) notes.push(`Packets of moved connections go to ${passesTo.join(', ')}`)
   return noteLines(notes, width)
 }
 
-export function titleLine(
-  name: string,
-  {
-    wrong,
-    at,
-    isListening,
-    services,
-  }: Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services'>,
-): TerminalLine {
+type Verdict = Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services' | 'unreached'>
+
+/** The title, and each fault. Wraps, because a sentence ends with its remedy. */
+export function verdictLines(name: string, status: Verdict, width: number): TerminalLine[] {
+  const { at, wrong, unreached = [] } = status
   const clock = new Date(at).toISOString().slice(11, 19)
-  const silent = silentText(services?.unannounced ?? [])
-  const well: TextSpan = silent
-    ? { text: `all is well, but ${silent}` }
-    : { text: 'all is well', tone: 'good' }
-  const calm: TextSpan = isListening ? { text: STILL_LISTENING } : well
-  const verdict: TextSpan =
-    wrong.length === 0 ? calm : { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
-  return [{ text: name, tone: 'title' }, { text: `  ${clock} UTC  ` }, verdict]
+  const marked = (mark: string, tone?: TextTone) => (sentence: string) =>
+    wrapText(sentence, width - 2).map((text, at) => [
+      { text: `${at === 0 ? mark : ' '} ${text}`, tone },
+    ])
+  return [
+    [{ text: name, tone: 'title' }, { text: `  ${clock} UTC  ` }, verdictOf(status)],
+    ...wrong.flatMap(marked('!', 'bad')),
+    ...unreachedLines(unreached.filter(mayBeMeant)).flatMap(marked('-')),
+  ]
 }
 
-/** The list of these Services is at the end, where a small terminal may cut it. */
-function silentText([first, ...more]: readonly UnannouncedService[]): string {
-  if (!first) return ''
-  const are = more.length === 0 ? 'is' : `and ${more.length} more are`
-  return `${first.service} ${are} not announced`
+function verdictOf({ wrong, isListening, services, unreached = [] }: Verdict): TextSpan {
+  if (wrong.length > 0) return { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
+  if (unreached.length > 0) return { text: unreachedVerdict(unreached) }
+  if (isListening) return { text: STILL_LISTENING }
+  // The list of these Services is at the end, where a small terminal may cut it.
+  const [first, ...more] = services?.unannounced ?? []
+  if (!first) return { text: 'all is well', tone: 'good' }
+  return {
+    text: `${first.service} ${more.length === 0 ? 'is' : `and ${more.length} more are`} not announced from here`,
+  }
 }
 
 function sessionLines({ sessions, at }: NodeStatusReport, width: number): TerminalLine[] {

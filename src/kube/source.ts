@@ -1,6 +1,7 @@
 // Pure. The interface between the components and the place where objects come from and statuses go: the Kubernetes
 // API (`cluster.ts`) or a folder of YAML files (`src/folder`). The components do not know which of the two it is.
 
+import type { EndpointSlice, ServiceCondition } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
@@ -17,7 +18,10 @@ export interface ObjectChange {
 }
 
 /** A status that the controller planned. Other annotations of the Service stay as they are. */
-export type ServiceWrite = Pick<StatusWrite, 'key' | 'ingress' | 'annotation'>
+export interface ServiceWrite extends Pick<StatusWrite, 'key' | 'ingress' | 'annotation'> {
+  /** All of Ferrule's own. Undefined: they stay as they are. */
+  readonly conditions?: readonly ServiceCondition[] | undefined
+}
 
 /** A whole status object that Ferrule writes, like a ServiceBGPStatus. */
 export interface StatusObject {
@@ -89,6 +93,8 @@ export interface ObjectSource extends AsyncDisposable {
   outage?(kind?: string): string | undefined
   /** From now on, changes of Pods on other nodes count, too. A speaker with BGP alone does not get them otherwise. */
   followAllEndpoints?(): void
+  /** Those of a Service, with the changes on other nodes that the passes did not get. */
+  latestSlices?(service: string): readonly EndpointSlice[]
   /**
    * Replaces the desired statuses of Services. Like the two methods below, it returns at once. A queue writes what differs,
    * and repeats what fails. A status that the API server rejects becomes one of the `problems`.

@@ -1,4 +1,6 @@
 // Pure. The addresses and VRFs of a machine's interfaces. interfaces.ts reads them.
+import type { Address } from './address.ts'
+import { contains, parseCidr } from './prefix.ts'
 
 /** FRR's name for the main routing table. */
 export const DEFAULT_VRF = 'default'
@@ -31,3 +33,12 @@ export function addressesByInterface({ interfaces }: Machine): Map<string, strin
 /** The names of the interfaces with this address, in any VRF. */
 export const interfacesWith = (address: string, machine: Machine): string[] =>
   [...addressesByInterface(machine)].flatMap(([name, all]) => (all.includes(address) ? name : []))
+
+/** Whether the address is in a network of one of the interfaces. */
+export const isOnLink = (address: Address, { interfaces }: Machine): boolean =>
+  Object.values(interfaces).some((list = []) =>
+    list.some(({ cidr }) => {
+      const network = parseCidr(cidr ?? '')
+      return network !== undefined && contains(network, address)
+    }),
+  )

@@ -53,6 +53,7 @@ export function settingsOf(
       nodeSelector: spec.controllerNodeSelector ?? {},
       tolerations: spec.controllerTolerations ?? [],
       livenessProbe: probe,
+      serviceConditions: spec.controllerServiceConditions ?? false,
     },
     speaker: {
       image: imageOf(given.speakerImage),

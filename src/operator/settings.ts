@@ -149,6 +149,12 @@ export const InstallSettings = z.strictObject({
   prometheus: prometheusSettings,
   controller: settingGroup({
     ...componentSettings('controller'),
+    serviceConditions: setting(z.boolean(), {
+      about:
+        'Write the conditions ferrule.dev/AddressAssigned and ferrule.dev/Announced to each Service.',
+      initial: false,
+      edits: [insertAt(within(CONTAINER.controller, 'args'), () => '--service-conditions')],
+    }),
     replicas: setting(z.int().min(1).max(10), {
       about: 'Number of controllers. One leads; the others stand by and take over.',
       initial: 2,

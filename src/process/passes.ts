@@ -160,10 +160,12 @@ export class Passes {
   status(serving?: SideServer): ProcessStatus {
     const { components, source } = this.#running
     const statuses = components.flatMap((component) => component.status?.() ?? [])
+    const controller = statuses.find((status) => status.kind === 'controller')
     return {
       version: this.#version,
       speaker: statuses.find((status) => status.kind === 'speaker'),
-      controller: statuses.find((status) => status.kind === 'controller'),
+      controller,
+      cluster: controller?.isLeading ? controller.cluster : undefined,
       unready: this.#unready(serving),
       failure: this.#failure,
       outage: source.outage?.(),

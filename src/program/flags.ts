@@ -13,6 +13,10 @@ export interface Flag<T> {
   readonly env: readonly string[]
   /** A second name on the command line. */
   readonly alias?: string
+  /** One letter, as in kubectl. The value may follow it without a blank: `-ojson`. */
+  readonly short?: string
+  /** The flag may be given several times. Its values are lists, which are joined. */
+  readonly isRepeated?: true
   /** `rejection` completes the sentence `--flag: "value" …`. */
   readonly parse: (text: string) => { readonly value: T } | { readonly rejection: string }
 }
@@ -48,17 +52,36 @@ export function parseFlags<Table extends FlagTable>(
       rest.push(arg)
       continue
     }
-    const written = /^--?([^=]*)(?:=(.*))?$/s.exec(arg)!
-    const name = byName.get(written[1]!)
-    if (!name) throw new UsageError(unknownFlag(written[1]!, [...byName.keys()]))
+    const written = splitFlag(arg, table, byName)
+    const name = byName.get(written.name)
+    if (!name) throw new UsageError(unknownFlag(written.name, [...byName.keys()]))
     const flag = table[name]!
     // As in Go, a boolean takes a value only after "=". In `-x v` the v is an argument.
-    const text = written[2] ?? (isBooleanFlag(flag) ? 'true' : args[++at])
+    const text = written.value ?? (isBooleanFlag(flag) ? 'true' : args[++at])
     if (text === undefined) throw new UsageError(`flag --${flagName(name)} needs a value`)
-    values.set(name, readValue(flag, text, `--${flagName(name)}`))
+    const value = readValue(flag, text, `--${flagName(name)}`)
+    values.set(name, flag.isRepeated ? [values.get(name), value].flat() : value)
   }
   return { flags: Object.fromEntries(values) as FlagValues<Table>, rest }
 }
+
+/** Go writes long names with one dash, too, so a whole name counts before a letter with its value. */
+function splitFlag(arg: string, table: FlagTable, byName: ReadonlyMap<string, string>) {
+  const [, name = '', value] = /^--?([^=]*)(?:=(.*))?$/s.exec(arg)!
+  const letter = arg[1]!
+  const flag = table[byName.get(letter) ?? '']
+  const hasValue = flag && !isBooleanFlag(flag) && !byName.has(name)
+  // `-object` is a mistake in `-objects`.
+  const isMistyped = hasValue && name.length > 5 && nearest(name, [...byName.keys()]) !== undefined
+  return hasValue && !isMistyped ? { name: letter, value: arg.slice(2) } : { name, value }
+}
+
+/** The spellings of a flag for people. */
+export const spellingsOf = (name: string, { alias, short }: Flag<unknown>): string[] => [
+  ...(short ? [`-${short}`] : []),
+  `--${flagName(name)}`,
+  ...(alias ? [`--${alias}`] : []),
+]
 
 /** For commands that take no arguments besides flags. */
 export function onlyFlags<Table extends FlagTable>(
@@ -191,14 +214,19 @@ function readValue(flag: Flag<unknown>, written: string, where: string): unknown
 
 function namesOf(table: FlagTable): Map<string, string> {
   const names = new Map<string, string>()
-  for (const [name, { alias }] of Object.entries(table)) {
+  for (const [name, { alias, short }] of Object.entries(table)) {
     names.set(flagName(name), name)
     if (alias) names.set(alias, name)
+    if (short) names.set(short, name)
   }
   return names
 }
 
 function unknownFlag(written: string, known: readonly string[]): string {
-  const guess = nearest(written, known)
+  if (written.length === 1) return `unknown flag -${written}`
+  const guess = nearest(
+    written,
+    known.filter(({ length }) => length > 1),
+  )
   return `unknown flag --${written}${guess ? `; did you mean --${guess}?` : ''}`
 }

@@ -1,5 +1,6 @@
 // Prints `--help` from the same tables that parse the flags, so that the two always agree.
-import { type Flag, type FlagTable, flagName, isBooleanFlag } from './flags.ts'
+import { PROGRAM } from './called-as.ts'
+import { type Flag, type FlagTable, isBooleanFlag, spellingsOf } from './flags.ts'
 
 /** A command's description of itself. */
 export interface CommandHelp {
@@ -14,16 +15,14 @@ const WIDTH = 96
 const INDENT = 6
 
 export function printHelp({ usage, about, flags }: CommandHelp): string {
-  const lines = [`Usage: ferrule ${usage}`, '', ...wrapText(about, WIDTH)]
+  const lines = [`Usage: ${PROGRAM} ${usage}`, '', ...wrapText(about, WIDTH)]
   if (Object.keys(flags).length > 0) lines.push('', 'Flags:')
   for (const [name, flag] of Object.entries(flags)) lines.push(...printFlag(name, flag))
   return `${lines.join('\n')}\n`
 }
 
 function printFlag(name: string, flag: Flag<unknown>): string[] {
-  const names = [flagName(name), ...(flag.alias ? [flag.alias] : [])].map(
-    (spelling) => `--${spelling}`,
-  )
+  const names = spellingsOf(name, flag)
   const sentence = [flag.about, defaultText(flag)].filter(Boolean).join(' ')
   const body = wrapText(sentence, WIDTH - INDENT).map((line) => ' '.repeat(INDENT) + line)
   return [`  ${names.join(', ')}${isBooleanFlag(flag) ? '' : ` ${flag.value}`}`, ...body]

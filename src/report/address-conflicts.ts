@@ -152,3 +152,11 @@ function sentenceOf(conflict: L2Conflict, { node, nodes }: ConflictWorld): strin
   if (isSpeaker) return `${result}: ${GOSSIP_BLOCKED}`
   return other ? `${result}: ${KERNEL_ANSWERS}` : result
 }
+
+/** The addresses for which no node answers, because a machine outside the cluster has them. */
+export function lostAddressesIn(texts: readonly string[]): ReadonlySet<string> {
+  const lost = takenAddressesIn(texts).filter(
+    ({ by, answersOn }) => by === 'another machine' && !answersOn,
+  )
+  return new Set(lost.map(({ address }) => address))
+}

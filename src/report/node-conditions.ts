@@ -3,6 +3,7 @@
 import { printDuration } from '../api/fields/duration.ts'
 import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
 import { CIRCLE_MAX } from '../handover/circles.ts'
+import { someNames } from '../program/words.ts'
 import { type AvoidCause, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 
 export interface NodeCondition {
@@ -60,12 +61,9 @@ export function drainCondition(facts: DrainFacts): NodeCondition {
     return as('False', 'ConnectionsOpen', `${connections} ${are} still open through it`)
   }
   if (staying.length > 0)
-    return as('True', 'LastNode', `no other node serves ${someNames(staying)}`)
+    return as('True', 'LastNode', `no other node serves ${someNames(staying, 20)}`)
   return as('True', 'Drained', 'all traffic has moved to other nodes')
 }
-
-const someNames = (names: readonly (string | number)[], max = 20): string =>
-  names.slice(0, max).join(', ') + (names.length > max ? ` and ${names.length - max} more` : '')
 
 export interface HandoverState {
   readonly durationMs: number
@@ -89,7 +87,7 @@ export function handoverCondition(state: HandoverState): NodeCondition {
   if (failure !== undefined)
     return as('False', 'NoRules', `The hand-over does not work, so ${effect}: ${failure}`)
   if (crowded.length > 0) {
-    const which = `addresses with the last byte ${someNames(crowded)}`
+    const which = `addresses with the last byte ${someNames(crowded, 20)}`
     return as(
       'False',
       'TooManyNodes',
@@ -136,11 +134,7 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
 /** One line for all nodes that report the same. */
 export const conditionLines = (conditions: readonly ReportedCondition[]): string[] =>
   [...Map.groupBy(conditions, ({ message }) => message)].map(
-    ([message, alike]) =>
-      `${someNames(
-        alike.map(({ node }) => node),
-        5,
-      )}: ${message}`,
+    ([message, alike]) => `${someNames(alike.map(({ node }) => node))}: ${message}`,
   )
 
 /** An administrator has to act. A drain that is under way, or a node without neighbors, is no fault. */

@@ -6,8 +6,10 @@ import type { LateSetting } from '../frr/diff/resets.ts'
 import type { PeerSession, SessionFall } from '../frr/sessions/sessions.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { ClusterStatusReport } from './cluster-status.ts'
 import type { NodeCondition } from './node-conditions.ts'
 import type { SpeakerContact } from './speaker-contacts.ts'
+import type { UnreachedService } from './verdict.ts'
 
 export interface SpeakerStatus {
   readonly kind: 'speaker'
@@ -32,6 +34,10 @@ export interface SpeakerStatus {
   readonly conditions?: readonly NodeCondition[] | undefined
   /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
   readonly passesTo?: readonly string[] | undefined
+  /** The Services that no node announces, as far as the objects show it. Looks at all Services, so call it only for a reader. */
+  readonly unreached?: (() => readonly UnreachedService[]) | undefined
+  /** Why this node announces nothing. */
+  readonly exclusion?: string | undefined
 }
 
 /** One change of the configuration that FRR runs. */
@@ -54,6 +60,8 @@ export interface ControllerStatus {
   readonly plan?: ControllerPlan | undefined
   /** Of the configuration, see `config/remarks.ts`. */
   readonly warnings?: readonly Problem[] | undefined
+  /** With `--service-conditions`. */
+  readonly cluster?: ClusterStatusReport | undefined
 }
 
 export type ComponentStatus = SpeakerStatus | ControllerStatus
@@ -63,6 +71,8 @@ export interface ProcessStatus {
   readonly version?: string | undefined
   readonly speaker?: SpeakerStatus | undefined
   readonly controller?: ControllerStatus | undefined
+  /** Of the leader, or of `ferrule ui`. */
+  readonly cluster?: ClusterStatusReport | undefined
   /** Why the process is not ready yet. */
   readonly unready?: string | undefined
   /** Why the last pass failed, completely or in part. */

@@ -13,6 +13,7 @@ import {
 import { RESOURCES } from '../kube/client/resources.ts'
 import type { InvolvedObject, ObjectEvent } from '../kube/write/event-book.ts'
 import type { Log } from '../program/log.ts'
+import { printCause } from '../program/words.ts'
 import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
 import { inVrf, ownerOfSession } from './session-warnings.ts'
 
@@ -58,7 +59,8 @@ export function sessionChanges(
     if (!last) changes.push({ kind: 'peerAdded', session })
     if (isFirst && session.isUp) changes.push({ kind: 'sessionStands', session })
     else if (now.hasPolled && !isFirst) changes.push(...transitionsOf(last, session))
-    if (session.lack && session.lack !== last?.lack) changes.push({ kind: 'sessionFault', session })
+    const isNewCause = session.cause && session.cause.text !== last?.cause?.text
+    if (isNewCause) changes.push({ kind: 'sessionFault', session })
   }
   const removed = [...known.values()].map((session) => {
     const reason = removalReason(session, peers)
@@ -142,7 +144,7 @@ export class SessionNews {
   #reportOne(change: SessionChange, reason: string, context: SessionNewsContext): void {
     const { log } = this.#options
     const { kind: event, session } = change
-    const { vrf, name, state, upAt, bfd, lack } = session
+    const { vrf, name, state, upAt, bfd, cause } = session
     const fields = { op: 'session', event, peer: endpointOf(session), vrf, name }
     switch (change.kind) {
       case 'peerAdded':
@@ -162,10 +164,12 @@ export class SessionNews {
         log.warn({ ...fields, state, reason }, 'BGP session went down')
         this.#record(change, `went down: ${reason}`, context)
         return
-      case 'sessionFault':
-        log.warn({ ...fields, reason: lack }, 'BGP session cannot start')
-        this.#record(change, `cannot start: ${lack}`, context)
+      case 'sessionFault': {
+        const fails = session.isUp ? 'has a fault' : 'cannot start'
+        log.warn({ ...fields, reason: cause!.text, remedy: cause!.remedy }, `BGP session ${fails}`)
+        this.#record(change, `${fails}: ${printCause(cause!)}`, context)
         return
+      }
       case 'bfdUp':
         log.info({ ...fields, ...bfd }, 'BFD session is up')
         return

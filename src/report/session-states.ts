@@ -80,7 +80,7 @@ export class SessionStates {
 
 function statusOf(
   node: string,
-  { peer, vrf, state, isUp, bfd, holdTime, pending }: PeerSession,
+  { peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
   reset: SessionFall | undefined,
 ): BgpSessionStateStatus {
   const { because = '', at } = (isUp ? undefined : reset) ?? {}
@@ -94,6 +94,7 @@ function statusOf(
     ...(pending ? { pendingSettings: [...pending] } : {}),
     ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),
     ...(because === '' ? {} : { lastReset: because }),
+    ...(cause ? { reason: cause.reason, cause: cause.text, remedy: cause.remedy } : {}),
   }
 }
 
@@ -125,10 +126,10 @@ function isHeld(
   status: BgpSessionStateStatus,
   now: number,
 ) {
-  const { bfdStatus, lastReset } = known.object.status
+  const { bfdStatus, lastReset, cause } = known.object.status
   const isBfdSame = bfdStatus === status.bfdStatus
   // FRR says a moment later why a session went down.
   const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
-  const isNews = isReason || (session.lack !== undefined && session.lack !== lastReset)
+  const isNews = isReason || cause !== status.cause
   return !known.isUp && !session.isUp && isBfdSame && !isNews && now < known.at + HOLD_MS
 }

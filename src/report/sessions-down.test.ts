@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { unknownCause } from '../frr/sessions/causes.ts'
 import type { NodeExplanation, PeerWithRoute } from './explain.ts'
-import { describeSessionDown, sessionsDownIn, withSessions } from './sessions-down.ts'
+import { faultySessionsIn, sessionDownLines, withSessions } from './sessions-down.ts'
 
 const peerWithRoute = (peer: string, neighbor: string, vrf?: string): PeerWithRoute => ({
   peer,
@@ -23,29 +24,37 @@ test('finds each session once, on its node and in its VRF', () => {
   const nodes = [announcing('n1', ...peers), announcing('n2', ...peers)]
   const r6 = { node: 'n2', peer: '2001-0db8-0000-0000-0000-0000-0000-0002' }
   const down = [
-    { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active' },
-    { ...r6, vrf: 'red', bgpStatus: 'Connect', lastReset: 'this node has no VRF red' },
+    { node: 'n1', peer: '10.0.0.1', vrf: '', bgpStatus: 'Active', lastReset: 'BFD down' },
+    {
+      ...r6,
+      vrf: 'red',
+      bgpStatus: 'Connect',
+      lastReset: 'Hold Timer Expired',
+      cause: 'no VRF red',
+      remedy: 'add it',
+    },
     { ...r6, vrf: '', bgpStatus: 'Idle' },
     { node: 'n2', peer: '10.0.0.9', vrf: '', bgpStatus: 'Idle' },
     { node: 'n2', peer: '10.0.0.1', vrf: '', bgpStatus: 'Established' },
   ]
   const reports = down.map((status) => ({ status }))
-  const found = sessionsDownIn({ nodes }, reports)
-  const lastReset = 'this node has no VRF red'
-  assert.deepEqual(found, [
-    { node: 'n1', peer: 'r4', neighbor: '10.0.0.1', state: 'Active' },
-    { node: 'n2', peer: 'r6', neighbor: '2001:db8::2', vrf: 'red', state: 'Connect', lastReset },
+  const found = faultySessionsIn({ nodes }, reports)
+  assert.deepEqual(sessionDownLines(found), [
+    'node n1, peer r4 (10.0.0.1): no cause is known yet; earlier, FRR said "BFD down". To fix: ask again in ten seconds, then read the log of the router',
+    'node n2, peer r6 (2001:db8::2 vrf red): no VRF red. To fix: add it',
   ])
-  assert.equal(
-    describeSessionDown(found[1]!),
-    `node n2, peer r6 (2001:db8::2 vrf red): Connect, last reset: ${lastReset}`,
-  )
 })
 
 test('a node without any session that is up announces nothing', () => {
   const peers = [peerWithRoute('r4', '10.0.0.1'), peerWithRoute('r5', '10.0.0.2')]
   const explanation = { service: 'a/b', nodes: [announcing('n1', ...peers)] }
-  const down = (neighbor: string, state = 'Active') => ({ node: 'n1', peer: '', neighbor, state })
+  const down = (neighbor: string) => ({
+    node: 'n1',
+    peer: '',
+    neighbor,
+    state: 'Active',
+    cause: unknownCause('Active'),
+  })
   const [first, second] = [down('10.0.0.1'), down('10.0.0.2')]
   assert.deepEqual(withSessions(explanation, [first]), explanation)
   const [node] = withSessions(explanation, [first, second]).nodes

@@ -1,5 +1,8 @@
 // Pure. Finds the sessions that are down among those that should carry the routes of a Service.
 import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
+import { unknownCause } from '../frr/sessions/causes.ts'
+import type { SessionCause } from '../frr/sessions/sessions.ts'
+import { printCause, someNames } from '../program/words.ts'
 import { ANNOUNCE_REASONS, unheardBecause } from '../reconciler/speaker/announce-reasons.ts'
 import type { Explanation, NodeExplanation } from './explain.ts'
 import { peerInState } from './session-states.ts'
@@ -17,19 +20,29 @@ export interface SessionDown {
   readonly vrf?: string
   /** FRR's word, such as `Active`. */
   readonly state: string
-  /** Why the session is down, if its speaker has said so. */
+  /** In FRR's words, if its speaker has reported it. It may be older than `cause`. */
   readonly lastReset?: string
+  readonly cause: SessionCause
 }
 
-export function sessionsDownIn(
+export const causeIn = ({
+  reason = '',
+  cause: text,
+  remedy = '',
+}: BgpSessionStateStatus): SessionCause | undefined =>
+  text === undefined ? undefined : { reason, text, remedy }
+
+/** Those that are down, and those that are up with a fault. */
+export function faultySessionsIn(
   { nodes }: Pick<Explanation, 'nodes'>,
   reports: readonly SessionReport[],
 ): SessionDown[] {
   const states = new Map(
     reports.flatMap(({ status }) => {
       const { node, peer, vrf, bgpStatus: state = 'Unknown', lastReset } = status ?? {}
-      const fall = { state, ...(lastReset ? { lastReset } : {}) }
-      return state === 'Established' ? [] : [[keyOf(node, peer, vrf), fall]]
+      const cause = causeIn(status ?? {}) ?? unknownCause(state, lastReset)
+      const fall = { state, ...(lastReset ? { lastReset } : {}), cause }
+      return state === 'Established' && !status?.cause ? [] : [[keyOf(node, peer, vrf), fall]]
     }),
   )
   // An IPv4 and an IPv6 route may take the same session.
@@ -44,12 +57,13 @@ export function sessionsDownIn(
   return [...found.values()]
 }
 
-export function describeSessionDown(session: SessionDown): string {
-  const { node, peer, neighbor, vrf, state, lastReset } = session
-  const place = vrf ? `${neighbor} vrf ${vrf}` : neighbor
-  const why = lastReset ? `, last reset: ${lastReset}` : ''
-  return `node ${node}, peer ${peer} (${place}): ${state}${why}`
-}
+/** One line for all nodes whose sessions with a peer have the same cause. */
+export const sessionDownLines = (sessions: readonly SessionDown[]): string[] =>
+  [...Map.groupBy(sessions, ({ peer, cause }) => `${peer} ${cause.text}`).values()].map((alike) => {
+    const { peer, neighbor, vrf, cause } = alike[0]!
+    const nodes = `${alike.length > 1 ? 'nodes' : 'node'} ${someNames(alike.map(({ node }) => node))}`
+    return `${nodes}, peer ${peer} (${vrf ? `${neighbor} vrf ${vrf}` : neighbor}): ${printCause(cause)}`
+  })
 
 /** A node without any session that is up announces its routes to no router. */
 export function withSessions(

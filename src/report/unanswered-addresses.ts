@@ -31,7 +31,9 @@ export const unansweredProblems = (
 
 const REPORTED = new RegExp(`Service (\\S+): node "([^"]+)" ${CANNOT_ANSWER} "([^"]+)"`)
 
-const parseUnanswered = (lines: readonly string[]) =>
+export const parseUnanswered = (
+  lines: readonly string[],
+): { service: string; node: string; address: string }[] =>
   lines.flatMap((line) => {
     const [, service, node, address] = REPORTED.exec(line) ?? []
     return service && node && address ? { service, node, address } : []

@@ -12,7 +12,7 @@ import { nodeFlags } from '../program/component-flags.ts'
 import { booleanFlag, durationFlag, type FlagValues } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
 import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
-import { LackWatch } from './bgp/lack-watch.ts'
+import { CauseWatch } from './bgp/cause-watch.ts'
 import { openHealthEdge } from './health/health-gate.ts'
 import {
   followExcludedInterfaces,
@@ -67,7 +67,8 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const frr = stack.use(await openFrr({ runDir, configDir, stateDir, log }))
   // With `--once` the pass ends before a session can be up.
   const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
-  const lacks = observer && stack.use(new LackWatch())
+  const causes =
+    observer && stack.use(new CauseWatch({ attempt: (place) => observer.attempt(place) }))
   if (!flags.once) stack.use(new NextHops({ runDir, log }))
   const l2 = stack.use(await openL2({ excluded, log, ...l2OptionsOf(flags) }))
   const { l2ExcludeFile: path } = flags
@@ -86,7 +87,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   )
   const ownership = stack.use(openOwnership({ flags, client, gossip, log }))
   if (gossip) metrics.observeGossip(gossip)
-  const edges = { source, frr, observer, lacks, l2, gossip, ownership, log, metrics, record }
+  const edges = { source, frr, observer, causes, l2, gossip, ownership, log, metrics, record }
   const { mlBindaddr: address, mlBindport: port, once } = flags
   const durationMs = once ? 0 : flags.handover.ms
   const component = new Speaker(

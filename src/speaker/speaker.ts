@@ -6,20 +6,24 @@
 //                           └─► layer 2 loop  elect → responder ─► Layer2State ─┴─────────────► report loop
 import type { Accepted } from '../config/acceptance.ts'
 import { problemsOfNode } from '../config/concerned.ts'
-import { hasSameFields } from '../config/incremental/memoize.ts'
+import { hasSameFields, memoize } from '../config/incremental/memoize.ts'
 import type { Problem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import type { ComponentLoops, ComponentProgress, ProcessComponent } from '../process/component.ts'
 import { PassLoop } from '../process/pass-loop.ts'
 import { type PlanFlags, planFlagsIn } from '../program/component-flags.ts'
+import { planController } from '../reconciler/controller/plan.ts'
 import type { SpeakerWorld } from '../reconciler/speaker/announce.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { classesOf } from '../render/classes.ts'
+import { lostAddressesIn } from '../report/address-conflicts.ts'
 import type { SpeakerStatus } from '../report/process-status.ts'
+import { exclusionOf, findUnreached } from '../report/reach.ts'
+import type { UnreachedService } from '../report/verdict.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
-import type { LackWatch } from './bgp/lack-watch.ts'
+import type { CauseWatch } from './bgp/cause-watch.ts'
 import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
 import { type HandoverEdge, HandoverLoop } from './handover/handover-loop.ts'
@@ -36,7 +40,7 @@ export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
     Pick<ReportLoopOptions, 'source' | 'record'> {
-  readonly lacks?: LackWatch | undefined
+  readonly causes?: CauseWatch | undefined
   /** Undefined without `--handover`. */
   readonly handover?: HandoverEdge | undefined
   /** Undefined without `--health-gate`. */
@@ -46,6 +50,7 @@ export interface SpeakerEdges
 export class Speaker implements ProcessComponent, ComponentLoops {
   readonly name = 'speaker'
   readonly #options: SpeakerOptions
+  readonly #source: SpeakerEdges['source']
   readonly #sessions: SessionMonitor
   readonly #starter: SessionStarter
   readonly #bgp: BgpLoop
@@ -60,11 +65,13 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   #preparing: Promise<void> | undefined
   /** The last input of the report loop. */
   #published: LoopStates & { readonly nodes?: number | undefined } = {}
+  /** Only the controller's plan says why a Service has no address. */
+  readonly #allocationOf = memoize((world: World) => planController(world))
   #onReport: () => void = () => {}
 
   constructor(options: SpeakerOptions, edges: SpeakerEdges) {
     const { frr, observer, l2, log, metrics } = edges
-    const sessions = new SessionMonitor(observer, edges.lacks)
+    const sessions = new SessionMonitor(observer, edges.causes)
     // No loop runs before `follow` has set the world.
     const loopOf = (
       name: string,
@@ -78,7 +85,14 @@ export class Speaker implements ProcessComponent, ComponentLoops {
         onEnd,
       })
     this.#loops = {
-      bgp: loopOf('bgp', (world) => this.#bgp.pass(world), this.#publish),
+      bgp: loopOf(
+        'bgp',
+        (world) => this.#bgp.pass(world),
+        () => {
+          this.#starter.look()
+          this.#publish()
+        },
+      ),
       layer2: loopOf('layer2', (world) => this.#layer2.pass(world), this.#publish),
       handover: loopOf(
         'handover',
@@ -96,6 +110,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     const { node } = options
     const connections = edges.handover?.kernel.connections
     this.#options = options
+    this.#source = edges.source
     this.#sessions = sessions
     this.#starter = new SessionStarter({ frr, observer, log, sessions: () => sessions.sessions() })
     this.#bgp = new BgpLoop({ ...edges, sessions }, bgp.markDirty)
@@ -185,7 +200,25 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       speakers: this.#layer2.speakers,
       conditions: this.#report.conditions,
       passesTo: this.#published.handover?.passesTo,
+      unreached: this.#unreached,
+      exclusion: this.#world && exclusionOf(this.#world, this.#world.nodes.get(this.#world.node)),
     }
+  }
+
+  readonly #unreached = (): readonly UnreachedService[] => {
+    const world = this.#world
+    // Without Node objects the nodes are not known.
+    if (!world?.nodes.has(world.node)) return []
+    const source = this.#source
+    const slices = source.latestSlices ? { get: source.latestSlices.bind(source) } : world.slices
+    const lost = lostAddressesIn(this.plan()?.problems.map(({ message }) => message) ?? [])
+    const reports = { isTaken: (address: string) => lost.has(address) }
+    return findUnreached({
+      ...world,
+      slices,
+      reports,
+      decisions: () => this.#allocationOf(world).decisions,
+    })
   }
 
   problems(): readonly Problem[] {

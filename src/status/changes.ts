@@ -3,6 +3,7 @@
 
 import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
+import { countedNoun } from '../program/words.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
@@ -14,7 +15,6 @@ import {
 import { serviceEvents } from '../report/service-events.ts'
 import { type SessionChange, type SessionsSeen, sessionChanges } from '../report/session-news.ts'
 import { announcementChanges } from '../report/speaker-news.ts'
-import { countedNoun } from './report-list.ts'
 import type { StatusChange } from './status-report.ts'
 
 /** A change without its time. */
@@ -77,7 +77,12 @@ function peerChanges(
   const changes = sessionChanges(sessionsSeen(before), sessionsSeen(after), after.plan?.peers ?? [])
   return groupAlike(
     changes.flatMap(({ kind, session }) => {
-      const words = SESSION_WORDS[kind]
+      const words =
+        kind === 'sessionFault'
+          ? { tone: 'bad' as const, text: `has a fault: ${session.cause!.text}` }
+          : SESSION_WORDS[kind]
+      // A session that is down has a line of its own.
+      if (kind === 'bfdDown' && !session.isUp) return []
       return words ? [{ topic: 'session', subject: session.name, ...words } as const] : []
     }),
   )
@@ -95,6 +100,7 @@ const SESSION_WORDS: Partial<Record<SessionChange['kind'], Pick<StatusChange, 't
   peerRemoved: { tone: 'plain', text: 'removed' },
   sessionUp: { tone: 'good', text: 'up' },
   sessionDown: { tone: 'bad', text: SESSION_DOWN },
+  bfdDown: { tone: 'bad', text: 'BFD down' },
 }
 
 function configChanges(

@@ -2,8 +2,8 @@
 // having none.
 import { printProblem } from '../config/problem.ts'
 import type { ServiceDecision } from '../ipam/decision.ts'
-import type { PoolStatus } from '../ipam/pool-status.ts'
 import { controllerSentence } from '../ipam/reasons.ts'
+import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type { AddressRow, ControllerReport, PoolRow } from './status-report.ts'
@@ -16,10 +16,10 @@ export function controllerReport(
   return {
     isLeading,
     waiting: services.filter(isWaiting).length,
-    pools: listRows([...(plan?.pools ?? [])], query, {
-      textOf: ([name]) => name,
-      states: { order: ['full', 'free'], of: ([, status]) => (isFull(status) ? 'full' : 'free') },
-      rowOf: ([name, status]) => poolRow(name, status),
+    pools: listRows(plan ? poolRows(plan) : [], query, {
+      textOf: ({ name }) => name,
+      states: { order: ['full', 'free'], of: (pool) => (isFull(pool) ? 'full' : 'free') },
+      rowOf: (pool) => pool,
     }),
     services: listRows(services, query, {
       textOf: ({ key, addresses, pool, because }) => [key, ...addresses, pool, because].join(' '),
@@ -70,14 +70,31 @@ function addressRow(decision: ServiceDecision): AddressRow {
   }
 }
 
-const poolRow = (name: string, { services, capacity, ...status }: PoolStatus): PoolRow => ({
-  name,
-  services,
-  assigned: { 4: Number(status.assignedIPv4), 6: Number(status.assignedIPv6) },
-  capacity: { 4: Number(capacity[4]), 6: Number(capacity[6]) },
-})
+const NAMESPACES_MAX = 20
+
+export function poolRows({
+  pools,
+  decisions,
+}: Pick<ControllerPlan, 'pools' | 'decisions'>): PoolRow[] {
+  const served = Map.groupBy(decisions, ({ pool }) => pool)
+  return [...pools].map(([name, { services, capacity, assignedIPv4, assignedIPv6 }]) => {
+    const byNamespace = Map.groupBy(served.get(name) ?? [], ({ key }) =>
+      key.slice(0, key.indexOf('/')),
+    )
+    const namespaces = [...byNamespace].map(([namespace, { length }]) => ({
+      namespace,
+      services: length,
+    }))
+    return {
+      name,
+      services,
+      assigned: { 4: Number(assignedIPv4), 6: Number(assignedIPv6) },
+      capacity: { 4: Number(capacity[4]), 6: Number(capacity[6]) },
+      namespaces: namespaces.sort((a, b) => b.services - a.services).slice(0, NAMESPACES_MAX),
+    }
+  })
+}
 
 /** Whether a family with addresses has none left. */
-const isFull = ({ capacity, ...status }: PoolStatus): boolean =>
-  (capacity[4] > 0n && status.availableIPv4 === 0n) ||
-  (capacity[6] > 0n && status.availableIPv6 === 0n)
+const isFull = ({ capacity, assigned }: PoolRow): boolean =>
+  ([4, 6] as const).some((family) => capacity[family] > 0 && assigned[family] >= capacity[family])

@@ -1,6 +1,7 @@
 // Serves the status report of a process and tells open pages when it changes. The event stream carries only
 // a short summary; a page fetches the report itself. So a slow connection gets fewer reports, not older
 // ones.
+import { once } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { hasSameItems } from '../config/incremental/sorted-lists.ts'
 import type { EventListener, HttpRoute } from '../http/routes.ts'
@@ -26,6 +27,7 @@ export class StatusFeed implements Disposable {
   readonly #options: FeedOptions
   readonly #startedAt: number
   readonly #listeners = new Set<EventListener>()
+  readonly #arrivals = new EventTarget()
   readonly #alive: NodeJS.Timeout
   #soon: NodeJS.Timeout | undefined
   #sentAt = Number.NEGATIVE_INFINITY
@@ -56,6 +58,11 @@ export class StatusFeed implements Disposable {
     this.#soon ??= setTimeout(() => this.#sendSummary(), delayMs).unref()
   }
 
+  /** Resolves as soon as a page is open. */
+  async listened(signal: AbortSignal): Promise<void> {
+    if (this.#listeners.size === 0) await once(this.#arrivals, 'listener', { signal })
+  }
+
   routes(): (readonly [string, HttpRoute])[] {
     return [
       ['/status.json', { answer: (query) => ({ type: JSON_TYPE, text: this.#report(query) }) }],
@@ -75,6 +82,7 @@ export class StatusFeed implements Disposable {
 
   #listen(listener: EventListener): void {
     this.#listeners.add(listener)
+    this.#arrivals.dispatchEvent(new Event('listener'))
     listener.signal.addEventListener('abort', () => this.#listeners.delete(listener))
     listener.send(this.#summary())
   }
@@ -109,6 +117,7 @@ function isSameStatus(a: ProcessStatus, b: ProcessStatus): boolean {
     a.unready === b.unready &&
     a.failure === b.failure &&
     a.outage === b.outage &&
+    a.cluster === b.cluster &&
     isSameSpeaker(a.speaker, b.speaker) &&
     isSameController(a.controller, b.controller)
   )
@@ -125,6 +134,7 @@ function isSameSpeaker(a: SpeakerStatus | undefined, b: SpeakerStatus | undefine
     a.hasPolled === b.hasPolled &&
     a.frrVersion === b.frrVersion &&
     a.speakers === b.speakers &&
+    a.nodes === b.nodes &&
     a.conditions === b.conditions &&
     a.passesTo === b.passesTo &&
     isDeepStrictEqual(a.plan.peers, b.plan.peers) &&

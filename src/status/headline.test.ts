@@ -49,7 +49,7 @@ for (const [status, expected] of [
     { speaker: speakerIn({ world: world([node('node-a')]) }) },
     'well: All is well: no address announced',
   ],
-  [{ controller: given }, 'well: All is well: 11 of 11 Services have an address'],
+  [{ controller: given }, 'well: 11 of 11 Services have an address'],
   [
     { controller: controllerIn(asking) },
     'warn: 1 of 12 Services waits for an address: shop/asks (no pool contains the address: 203.0.113.9)',

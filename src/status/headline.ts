@@ -2,6 +2,7 @@
 import { printRef } from '../config/problem.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import { wholeSentence } from '../ipam/decision.ts'
+import { countedNoun } from '../program/words.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import {
   type ControllerStatus,
@@ -9,18 +10,31 @@ import {
   statusProblems,
 } from '../report/process-status.ts'
 import { isListening, isMissing, STILL_LISTENING } from '../report/speaker-contacts.ts'
+import { mayBeMeant, type UnreachedService, unreachedVerdict } from '../report/verdict.ts'
+import { clusterHeadline } from './cluster-report.ts'
 import { isWaiting, servedDecisions } from './controller-report.ts'
 import type { StatusMemory } from './memory.ts'
-import { countedNoun } from './report-list.ts'
 import { overviewOf } from './speaker-report.ts'
 import type { Headline, Mood } from './status-report.ts'
 
-export function headlineOf(memory: StatusMemory, now: number): Headline {
+export const unreachedIn = ({
+  speaker,
+  cluster,
+}: StatusMemory['status']): readonly UnreachedService[] | undefined =>
+  cluster?.unreached ?? speaker?.unreached?.()
+
+export function headlineOf(
+  memory: StatusMemory,
+  now: number,
+  unreached = unreachedIn(memory.status) ?? [],
+): Headline {
   const { status, troubles, problems } = memory
-  const { unready, speaker, controller } = status
+  const { unready, speaker, controller, cluster } = status
   const [trouble] = troubles
   if (unready !== undefined && !trouble) return { mood: 'idle', text: `Starting: ${unready}` }
   const components = [
+    ...(unreached.length > 0 ? [ofUnreached(unreached)] : []),
+    ...(cluster ? [clusterHeadline(cluster)] : []),
     ...(speaker ? [ofSpeaker(speaker, memory, now)] : []),
     ...(controller ? [ofController(controller)] : []),
   ]
@@ -40,10 +54,18 @@ export function headlineOf(memory: StatusMemory, now: number): Headline {
   if (!worst) return { mood: 'idle', text: 'This process only serves webhooks' }
   if (components.every(({ mood }) => mood === 'idle'))
     return { mood: 'idle', text: joinTexts(components) }
+  if (cluster && !cluster.unreached) return clusterHeadline(cluster)
+  // The controller alone does not know whether a node announces the addresses.
+  if (!speaker && !cluster) return worst
   if (speaker?.speakers && isListening(speaker.speakers, now)) {
     return { mood: 'idle', text: `${joinTexts(components)}, ${STILL_LISTENING}` }
   }
-  return { mood: 'well', text: `All is well: ${joinTexts(components)}` }
+  const because = components.find((part) => part.because)?.because
+  return {
+    mood: 'well',
+    text: `All is well: ${joinTexts(components)}`,
+    ...(because ? { because } : {}),
+  }
 }
 
 /** The worst first. */
@@ -51,6 +73,12 @@ const MOODS: readonly Mood[] = ['bad', 'warn', 'well', 'idle']
 
 const joinTexts = (components: readonly Headline[]): string =>
   components.map(({ text }) => text).join(', ')
+
+function ofUnreached(unreached: readonly UnreachedService[]): Headline {
+  const fault = unreached.find((service) => !mayBeMeant(service))
+  const text = unreachedVerdict(unreached).replace(/^n/, 'N')
+  return { mood: fault ? 'bad' : 'warn', text, because: (fault ?? unreached[0]!).text }
+}
 
 function ofSpeaker(
   speaker: SpeakerStatus,
@@ -77,6 +105,13 @@ function ofSpeaker(
     const faults = fault === 1 ? '1 Service has' : `${fault} Services have`
     return { mood: 'warn', text: `${text}, but ${faults} a problem here` }
   }
+  const flawed = sessions.find(({ cause }) => cause)
+  if (flawed)
+    return {
+      mood: 'warn',
+      text: `${text}, but ${flawed.name} has a fault`,
+      because: flawed.cause!.text,
+    }
   if (speakers.some((speaker) => isMissing(speaker, now))) {
     const heard = speakers.filter(({ isHeard }) => isHeard).length
     const share = `hears ${heard} of ${speakers.length} speakers`
@@ -86,6 +121,7 @@ function ofSpeaker(
   if (faulty) {
     return { mood: 'warn', text: `${text}, but ${faulty.type} is False`, because: faulty.message }
   }
+  if (speaker.exclusion) return { mood: 'well', text, because: speaker.exclusion }
   return { mood: 'well', text: plan.avoided ? `${text}, and this node is avoided` : text }
 }
 
@@ -102,7 +138,9 @@ function downText(
   const some = more > 0 ? [...names.slice(0, NAMES_MAX), `${more} more`] : names
   const list = some.length > 1 ? `${some.slice(0, -1).join(', ')} and ${some.at(-1)}` : some[0]
   const text = `${share}: ${list} ${names.length === 1 ? 'is' : 'are'} down`
-  if (down.length > 1) return { text }
+  const causes = new Set(down.map(({ cause }) => cause?.text))
+  const [common] = causes
+  if (down.length > 1) return causes.size === 1 && common ? { text, because: common } : { text }
   const { since, because } = known.get(placeKey(down[0]!)) ?? {}
   return {
     text,

@@ -22,9 +22,13 @@ export interface SessionMemory {
   readonly since?: number
   /** Why the session is down. */
   readonly because?: string
+  /** The speaker has found a cause since the session went down, so FRR's last reset may be out of date. */
+  readonly isExamined?: true
 }
 
 const CHANGES_MAX = 50
+/** For so long FRR's last reset is the present reason. */
+const FRESH_MS = 15_000
 
 export function startMemory(now: number): StatusMemory {
   return {
@@ -65,11 +69,19 @@ function rememberSessions(
       const { isUp } = session
       const key = placeKey(session)
       const last = before.get(key)
-      const { because, at } = (isUp ? undefined : speaker?.resets?.get(key)) ?? {}
+      const { because: reset, at } = (isUp ? undefined : speaker?.resets?.get(key)) ?? {}
       const since = last && last.isUp !== isUp ? now : (last?.since ?? at)
+      const isExamined = !isUp && (session.cause !== undefined || last?.isExamined === true)
+      const isFresh = !isExamined && session.dropped > 0 && now - (since ?? now) < FRESH_MS
+      const because = session.cause?.text ?? (isFresh ? reset : undefined)
       return [
         key,
-        { isUp, ...(since === undefined ? {} : { since }), ...(because ? { because } : {}) },
+        {
+          isUp,
+          ...(since === undefined ? {} : { since }),
+          ...(because ? { because } : {}),
+          ...(isExamined ? { isExamined } : {}),
+        },
       ]
     }),
   )

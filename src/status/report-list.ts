@@ -61,11 +61,3 @@ export function matchesTerms(text: string, terms: ReportQuery['terms']): boolean
   const lower = text.toLowerCase()
   return terms.every((term) => lower.includes(term))
 }
-
-/** Such as `1,200 Services`. Not with `function toLocaleString() { [native code] }`: it loads megabytes of Unicode tables. */
-export function countedNoun(number: number, singular: string, many = `${singular}s`): string {
-  return `${withCommas(String(number))} ${number === 1 ? singular : many}`
-}
-
-const withCommas = (digits: string): string =>
-  digits.length > 3 ? `${withCommas(digits.slice(0, -3))},${digits.slice(-3)}` : digits

@@ -218,7 +218,11 @@ test('troubles of the process are separate from problems of objects', () => {
 test('the controller reports usage of pools, and waiting Services first', () => {
   const wanting = service('asks', { loadBalancerIP: '203.0.113.9' }, { namespace: 'shop' })
   const { controller } = reportIn({ controller: controllerIn(worldOf([wanting])) })
-  assert.deepEqual(controller!.pools.rows, [
+  assert.deepEqual(controller!.pools.rows[1]!.namespaces.slice(0, 2), [
+    { namespace: 'shop', services: 5 },
+    { namespace: 'build', services: 1 },
+  ])
+  assert.partialDeepStrictEqual(controller!.pools.rows, [
     { name: 'office', services: 3, assigned: { 4: 3, 6: 0 }, capacity: { 4: 16, 6: 0 } },
     {
       name: 'public',

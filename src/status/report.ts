@@ -3,8 +3,10 @@ import { IN_FORCE } from '../config/acceptance.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { statusProblems } from '../report/process-status.ts'
+import { mayBeMeant, type UnreachedService } from '../report/verdict.ts'
+import { clusterReport } from './cluster-report.ts'
 import { controllerReport } from './controller-report.ts'
-import { headlineOf } from './headline.ts'
+import { headlineOf, unreachedIn } from './headline.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, matchesTerms, type ReportQuery } from './report-list.ts'
 import { speakerReport } from './speaker-report.ts'
@@ -25,8 +27,10 @@ export function reportOf(
   const { status, troubles, changes } = memory
   const speaker = status.speaker && speakerReport(status.speaker, memory, query)
   const controller = status.controller && controllerReport(status.controller, query)
+  const unreached = unreachedIn(status)
   return {
-    ...summaryOf(memory, moment),
+    ...moment,
+    headline: headlineOf(memory, moment.now, unreached),
     who: roleNames(status),
     ...(status.version === undefined ? {} : { version: status.version }),
     troubles,
@@ -35,12 +39,27 @@ export function reportOf(
       rowOf: (problem) => problemRow(problem, memory, moment.now),
     }),
     changes: changes.filter(({ subject, text }) => matchesTerms(`${subject} ${text}`, query.terms)),
+    ...(unreached ? { unreached: unreachedList(unreached, query) } : {}),
+    ...(status.cluster ? { cluster: clusterReport(status.cluster, query) } : {}),
     ...(speaker ? { speaker } : {}),
     ...(controller ? { controller } : {}),
   }
 }
 
-function roleNames({ speaker, controller }: StatusMemory['status']): string {
+/** Faults first. */
+const unreachedList = (all: readonly UnreachedService[], query: ReportQuery) =>
+  listRows(
+    all.toSorted((a, b) => Number(mayBeMeant(a)) - Number(mayBeMeant(b))),
+    query,
+    {
+      textOf: ({ service, addresses, reason, text }) =>
+        [service, ...addresses, reason, text].join(' '),
+      rowOf: (row) => row,
+    },
+  )
+
+function roleNames({ speaker, controller, cluster }: StatusMemory['status']): string {
+  if (cluster) return 'all nodes'
   if (speaker) return `${controller ? 'standalone' : 'speaker'} of ${speaker.node}`
   return controller ? 'controller' : 'webhook'
 }

@@ -34,7 +34,7 @@ export function speakerReport(
   memory: StatusMemory,
   query: ReportQuery,
 ): SpeakerReport | undefined {
-  const { node, plan, sessions, conditions = [], passesTo } = status
+  const { node, plan, sessions, conditions = [], passesTo, exclusion } = status
   if (!plan) return undefined
   const { audience, services, states, counts, addresses } = overviewOf(status, plan)
   const others = plan.peers.flatMap(({ name, because }) => (because ? [{ name, because }] : []))
@@ -46,6 +46,7 @@ export function speakerReport(
     ...(status.speakers ? { speakers: speakerList(status, status.speakers, query) } : {}),
     ...(conditions.length > 0 ? { conditions } : {}),
     ...(passesTo ? { passesTo } : {}),
+    ...(exclusion ? { exclusion } : {}),
     addresses,
     states: counts,
     sessionsUp: sessions.filter(({ isUp }) => isUp).length,
@@ -92,10 +93,10 @@ function speakerList(
 
 function sessionRow(session: PeerSession, { sessions }: StatusMemory): SessionRow {
   const { name, peer, vrf, state, isUp, upAt, dropped, sent, wanted, bfd } = session
-  const { holdTime, pending } = session
+  const { holdTime, pending, cause } = session
   const known = sessions.get(placeKey(session))
   const since = upAt ?? known?.since
-  const because = isUp ? undefined : known?.because
+  const because = known?.because
   return {
     name,
     peer,
@@ -107,6 +108,7 @@ function sessionRow(session: PeerSession, { sessions }: StatusMemory): SessionRo
     ...(vrf === 'default' ? {} : { vrf }),
     ...(since === undefined ? {} : { since }),
     ...(because === undefined || because === '' ? {} : { because }),
+    ...(cause ? { reason: cause.reason, remedy: cause.remedy } : {}),
     ...(bfd ? { bfd } : {}),
     ...(holdTime ? { holdTime } : {}),
     ...(pending ? { pending } : {}),

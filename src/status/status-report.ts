@@ -3,6 +3,7 @@
 // milliseconds since 1970.
 import type { Condition } from '../api/fields/condition.ts'
 import type { HoldTimeInUse, PendingSetting } from '../frr/sessions/settings-in-use.ts'
+import type { ClusterNode, UnreachedService } from '../report/verdict.ts'
 
 /**
  * `warn`: all Services are served, but something needs attention. `idle`: nothing to do, or not ready yet.
@@ -38,6 +39,9 @@ export interface StatusReport extends StatusSummary {
   readonly problems: ListedRows<ProblemRow>
   /** Newest first. */
   readonly changes: readonly StatusChange[]
+  /** Services that no node announces. Absent where the process does not know. */
+  readonly unreached?: ListedRows<UnreachedService>
+  readonly cluster?: ClusterReport
   readonly speaker?: SpeakerReport
   readonly controller?: ControllerReport
 }
@@ -78,6 +82,18 @@ export interface StatusChange {
   readonly text: string
 }
 
+/** All nodes, as they report to the API server. */
+export interface ClusterReport {
+  /** One sentence for each fault, as `ferrule status --cluster` prints it. */
+  readonly wrong: ListedRows<string>
+  readonly sessions: number
+  readonly sessionsUp: number
+  readonly speakers: number
+  readonly speakersReady: number
+  /** Those that need attention come first. */
+  readonly nodes: ListedRows<ClusterNode>
+}
+
 export interface SpeakerReport {
   readonly node: string
   /** Of the Node object: internal addresses first. */
@@ -94,6 +110,8 @@ export interface SpeakerReport {
   readonly conditions?: readonly Omit<Condition, 'lastTransitionTime'>[]
   /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
   readonly passesTo?: readonly string[]
+  /** Why this node announces nothing. */
+  readonly exclusion?: string
   readonly sessionsUp: number
   /** Number of addresses that this node announces, by any protocol. */
   readonly addresses: number
@@ -124,8 +142,11 @@ export interface SessionRow {
   readonly isUp: boolean
   /** When the session came up or went down; absent if unknown. */
   readonly since?: number
-  /** Why the session is down, in FRR's words. */
+  /** The likely cause of its fault. In the first seconds after it went down, FRR's words. */
   readonly because?: string
+  /** The cause as one word, and what to do about it. */
+  readonly reason?: string
+  readonly remedy?: string
   readonly dropped: number
   /** Number of prefixes announced to the peer. */
   readonly sent: ByFamily
@@ -217,6 +238,8 @@ export interface PoolRow {
   readonly assigned: ByFamily
   /** Like in the status of the pool, 2^63-1 stands for all larger numbers. */
   readonly capacity: ByFamily
+  /** Those with the most Services first, at most 20. */
+  readonly namespaces: readonly { readonly namespace: string; readonly services: number }[]
 }
 
 export interface AddressRow {

@@ -41,6 +41,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-iptables': { about: 'open connections on real kubelets, kube-proxy with iptables' },
     'handover-nftables': { about: 'the same with nftables' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
+    answers: { about: '25 everyday faults, and what commands, log and page say about each' },
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
     manual: { about: 'the commands of the pages at an API server, and the status page' },
     random: {

@@ -214,6 +214,12 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-gate')],
   },
   {
+    field: 'controllerServiceConditions',
+    where: 'Controller: the flag `--service-conditions`',
+    spec: { controllerServiceConditions: true },
+    shows: [shown(CONTROLLER, ['containers', 0, 'args', -1], '--service-conditions')],
+  },
+  {
     field: 'speakerStateVolume',
     where:
       'Speaker: `emptyDir` removes [the folder on the node](install.md#without-a-folder-on-the-node), and `hostPath` adds it. Without the field, the DaemonSet keeps what it has',

@@ -208,7 +208,7 @@ export interface StartOptions {
   readonly members?: FakeMembers
   readonly ownership?: FakeOwnership
   readonly observer?: FakeObserver
-  readonly lacks?: SpeakerEdges['lacks']
+  readonly causes?: SpeakerEdges['causes']
   readonly health?: SpeakerEdges['health']
   readonly node?: string
   readonly serviceBgpStatusMax?: number
@@ -221,7 +221,7 @@ export function startSpeaker(
     members,
     ownership,
     observer,
-    lacks,
+    causes,
     health,
     node = 'n1',
     serviceBgpStatusMax = 100_000,
@@ -240,7 +240,7 @@ export function startSpeaker(
     source,
     frr,
     observer,
-    lacks,
+    causes,
     health,
     l2,
     log,

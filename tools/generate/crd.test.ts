@@ -77,7 +77,7 @@ for (const [kind, name, singular, versions] of [
     const { metadata, spec } = crdOf(kind)
     assert.equal(metadata.name, name)
     const plural = name.split('.')[0]!
-    assert.deepEqual(spec.names, {
+    assert.partialDeepStrictEqual(spec.names, {
       kind,
       listKind: `${kind}List`,
       plural,
@@ -189,7 +189,8 @@ VRF:string:.status.vrf
 BGP:string:.status.bgpStatus
 BFD:string:.status.bfdStatus
 Down For:date:.status.downSince
-Last Reset:string:.status.lastReset`,
+Last Reset:string:.status.lastReset
+Cause:string:.status.cause`,
   ],
   [
     'ConfigurationState',

@@ -13,6 +13,12 @@ import type { CrdDefinition, CrdVersionDefinition, PrinterColumn } from './defin
 const WEBHOOK_NAMESPACE = 'metallb-system'
 const WEBHOOK_SERVICE = 'metallb-webhook-service'
 
+/**
+ * For `kubectl get ferrule`. Leaves out the kinds with an object for each Service. A category `metallb` would change what
+ * `kubectl get metallb` prints.
+ */
+const CATEGORY = 'ferrule'
+
 export interface CustomResourceDefinition {
   readonly apiVersion: 'apiextensions.k8s.io/v1'
   readonly kind: 'CustomResourceDefinition'
@@ -24,6 +30,8 @@ export interface CustomResourceDefinition {
       readonly listKind: string
       readonly plural: string
       readonly singular: string
+      readonly shortNames?: readonly string[]
+      readonly categories?: readonly string[]
     }
     readonly scope: 'Namespaced' | 'Cluster'
     readonly conversion?: object
@@ -43,14 +51,21 @@ export interface CrdVersion {
 }
 
 export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
-  const { kind, plural, versions, group, scope } = definition
+  const { kind, plural, versions, group, scope, shortName } = definition
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
     metadata: { name: `${plural}.${group}` },
     spec: {
       group,
-      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase() },
+      names: {
+        kind,
+        listKind: `${kind}List`,
+        plural,
+        singular: kind.toLowerCase(),
+        ...(shortName ? { shortNames: [shortName] } : {}),
+        ...(shortName && !kind.startsWith('Service') ? { categories: [CATEGORY] } : {}),
+      },
       scope,
       ...(versions.length > 1 ? { conversion: conversion() } : {}),
       versions: versions.map((version) => buildVersion(definition, version)),

@@ -19,6 +19,8 @@ export type CustomKind = KindWithRole<'configuration' | 'settings' | 'status'>
 
 interface CrdDetails {
   readonly description: string
+  /** With `lb` in front where network plugins have kinds of similar names. */
+  readonly shortName?: string
   readonly columns: readonly PrinterColumn[]
   /** Rules for the whole object. Only these can use `metadata.name`. */
   readonly rules?: readonly ServerRule[]
@@ -28,7 +30,8 @@ interface CrdDetails {
   readonly hasEmptySpec?: true
 }
 
-export interface CrdDefinition extends Pick<CrdDetails, 'description' | 'columns' | 'rules'> {
+export interface CrdDefinition
+  extends Pick<CrdDetails, 'description' | 'shortName' | 'columns' | 'rules'> {
   readonly group: string
   readonly scope: 'Namespaced' | 'Cluster'
   readonly kind: CustomKind
@@ -81,6 +84,7 @@ const phase = (type: string, description: string): PrinterColumn => ({
 /** In the order of the index of the reference pages. */
 const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
   IPAddressPool: {
+    shortName: 'lbpool',
     description: 'Addresses that may be given to Services of type LoadBalancer.',
     status: IpAddressPoolStatus,
     columns: [
@@ -93,6 +97,7 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
     ],
   },
   BGPPeer: {
+    shortName: 'lbpeer',
     description: 'A BGP neighbour of the nodes, and the session with it.',
     columns: [
       column('Address', 'string', '.spec.peerAddress'),
@@ -102,14 +107,17 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
     ],
   },
   BGPAdvertisement: {
+    shortName: 'bgpadv',
     description: 'Announces addresses of some pools to BGP neighbours.',
     columns: [...selectedPools, column('Peers', 'string', '.spec.peers'), selectedNodes],
   },
   L2Advertisement: {
+    shortName: 'l2adv',
     description: 'Announces addresses of some pools on the local network, by ARP and NDP.',
     columns: [...selectedPools, column('Interfaces', 'string', '.spec.interfaces'), selectedNodes],
   },
   BFDProfile: {
+    shortName: 'bfd',
     description: 'Timers of the BFD sessions that watch over BGP sessions.',
     columns: [
       column('Passive Mode', 'boolean', '.spec.passiveMode'),
@@ -119,22 +127,26 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
     ],
   },
   Community: {
+    shortName: 'lbcommunity',
     description: 'Names for BGP communities, for use in BGPAdvertisements.',
     columns: [],
   },
   ServiceL2Status: {
+    shortName: 'l2status',
     description: 'The node that answers ARP and NDP for a Service. Written by the speakers.',
     hasEmptySpec: true,
     status: ServiceL2StatusStatus,
     columns: [column('Allocated Node', 'string', '.status.node'), ...service],
   },
   ServiceBGPStatus: {
+    shortName: 'bgpstatus',
     description: 'The neighbours to which a node announces a Service. Written by the speakers.',
     hasEmptySpec: true,
     status: ServiceBgpStatusStatus,
     columns: [column('Node', 'string', '.status.node'), ...service],
   },
   FRRConfiguration: {
+    shortName: 'frrconf',
     description:
       'A part of the BGP configuration of nodes: sessions, prefixes to announce, and routes to learn. All that select a node count there, beside the BGPPeers.',
     columns: [],
@@ -144,6 +156,7 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
     columns: [],
   },
   BGPSessionState: {
+    shortName: 'bgpsession',
     description: 'One BGP session of a node, as FRR sees it. Written by the speakers.',
     hasEmptySpec: true,
     status: BgpSessionStateStatus,
@@ -155,6 +168,7 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
       column('BFD', 'string', '.status.bfdStatus'),
       column('Down For', 'date', '.status.downSince'),
       column('Last Reset', 'string', '.status.lastReset'),
+      column('Cause', 'string', '.status.cause'),
     ],
   },
   FRRNodeState: {
@@ -165,6 +179,7 @@ const DETAILS: { readonly [Kind in CustomKind]: CrdDetails } = {
     columns: [],
   },
   ConfigurationState: {
+    shortName: 'lbstate',
     description:
       'Whether the controller, or one speaker, accepts the configuration. Written by the controller and the speakers.',
     status: ConfigurationStateStatus,

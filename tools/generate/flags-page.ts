@@ -1,7 +1,7 @@
 // Renders docs/reference/flags.md from the tables that parse the flags, so that the page cannot differ from `--help`.
 
 import { COMMANDS } from '../../src/cmd/commands.ts'
-import { type Flag, flagName, isBooleanFlag } from '../../src/program/flags.ts'
+import { type Flag, isBooleanFlag, spellingsOf } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
 import { markdownTable, type TableRow } from './page-table.ts'
 
@@ -56,11 +56,12 @@ function groupsOf(helps: readonly (readonly [string, string | CommandHelp])[]): 
 }
 
 function rowOf(key: string, flag: Flag<unknown>): TableRow {
-  const names = [flagName(key), ...(flag.alias ? [flag.alias] : [])]
   const value = isBooleanFlag(flag) ? '' : ` ${flag.value}`
   const initial = flag.fallback === false ? '' : String(flag.fallback)
   return [
-    names.map((name) => `\`--${name}${value}\``).join(', '),
+    spellingsOf(key, flag)
+      .map((name) => `\`${name}${value}\``)
+      .join(', '),
     initial === '' ? '' : `\`${initial}\``,
     flag.env.map((name) => `\`${name}\``).join(', '),
     flag.about,

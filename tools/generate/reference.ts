@@ -20,15 +20,16 @@ export function renderReference(definition: CrdDefinition): string {
 }
 
 export function renderReferenceIndex(definitions: readonly CrdDefinition[]): string {
-  const rows = definitions.map(({ kind, description, versions, group }) => [
+  const rows = definitions.map(({ kind, shortName, description, versions, group }) => [
     `[${kind}](${pageOf(kind)})`,
+    shortName ? `\`${shortName}\`` : '',
     versions.map(({ name }) => (group === GROUP ? name : `${group}/${name}`)).join(', '),
     description,
   ])
   return paragraphs([
     '# Reference',
     `Kinds of the API group \`${GROUP}\`. A field that its page does not name is a problem that \`ferrule check\` reports; an API server drops it with a warning.`,
-    renderTable(['Kind', 'Versions', 'Meaning'], rows),
+    renderTable(['Kind', 'Short name', 'Versions', 'Meaning'], rows),
   ])
 }
 

@@ -187,6 +187,10 @@ const Spec = z.strictObject({
   speakerHealthGate: z.boolean().optional().meta({
     description: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',
   }),
+  controllerServiceConditions: z.boolean().optional().meta({
+    description:
+      'Write the conditions `ferrule.dev/AddressAssigned` and `ferrule.dev/Announced` to each Service.',
+  }),
   speakerStateVolume: StateVolume.optional().meta({
     description:
       'Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists. Default: hostPath in a new installation, and an existing one keeps what it has.',

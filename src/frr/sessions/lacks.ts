@@ -4,13 +4,10 @@ import { isLoopback, parseAddress } from '../../net/address.ts'
 import { DEFAULT_VRF, interfacesWith, type Machine } from '../../net/machine.ts'
 import type { SessionPlace } from './sessions.ts'
 
-export interface SessionNeeds extends SessionPlace {
+interface SessionNeeds extends SessionPlace {
   /** The address or interface of `update-source`. */
   readonly source?: string | undefined
 }
-
-export const needsAnything = ({ vrf, peer, source }: SessionNeeds): boolean =>
-  vrf !== DEFAULT_VRF || source !== undefined || !parseAddress(peer)
 
 /** A sentence, or undefined when the node has everything. */
 export function findLack(needs: SessionNeeds, machine: Machine): string | undefined {

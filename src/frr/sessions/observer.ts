@@ -8,6 +8,7 @@ import { DaemonLink } from '../daemons/daemon-links.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import { isOlderThan } from '../syntax/old-versions.ts'
 import { bgpIn, SessionAgreements } from './agreements.ts'
+import { readAttempt, type SessionAttempt } from './attempts.ts'
 import {
   readAdvertised,
   readBfdCounters,
@@ -147,6 +148,13 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     return { sessions: sessions ?? [], bfd: bfd ?? [] }
   }
 
+  /** Undefined when bgpd does not answer, or has lost the neighbor. */
+  async attempt(place: SessionPlace): Promise<SessionAttempt | undefined> {
+    return await this.#unlessSilent('bgpd', `neighbor ${place.peer}`, (link) =>
+      readAttempt(place, (command) => link.show(command)),
+    )
+  }
+
   /**
    * The prefixes that bgpd announces to this neighbor; undefined when they cannot be read. Their origins may cost a second long
    * answer, so they are right only `withOrigins`.
@@ -183,16 +191,20 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     await this.#look
   }
 
+  #read<T>(daemon: Daemon, command: string, read: (text: string) => T[]): Promise<T[] | undefined> {
+    return this.#unlessSilent(daemon, command, async (link) => read(await link.show(command)))
+  }
+
   /** Returns undefined, and logs why, when the answer cannot be read. */
-  async #read<T>(
+  async #unlessSilent<T>(
     daemon: Daemon,
     command: string,
-    read: (text: string) => T[],
-  ): Promise<T[] | undefined> {
+    ask: (link: DaemonLink) => Promise<T>,
+  ): Promise<T | undefined> {
     // A silent daemon is logged already, and would make a scrape wait for the timeout.
     if (this.#observed.silent.has(daemon)) return undefined
     try {
-      return read(await this.#watched.get(daemon)!.link.show(command))
+      return await ask(this.#watched.get(daemon)!.link)
     } catch (error) {
       if (!this.#disposed)
         this.#log.warn({ op: 'frr', daemon, command, error }, 'cannot read from FRR')

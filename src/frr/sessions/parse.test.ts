@@ -106,25 +106,25 @@ test('a number that this version of FRR does not report is 0', () => {
   assert.deepEqual([one!.established, one!.dropped, one!.sent], [0, 0, { 4: 0, 6: 0 }])
 })
 
-const NO_PATH = { lastResetDueTo: 'No path to specified Neighbor', externalBgpNbrMaxHopsAway: 1 }
 const ENDED = {
+  bgpState: 'Idle',
   lastResetDueTo: 'BGP Notification send',
   lastNotificationReason: 'Neighbor Events Error/Unspecific',
   nexthopGlobal: '::',
 }
-for (const [name, peer, row, reason] of [
-  ['a loopback address', '127.0.0.1', ENDED, /Unspecific; .*loopback/],
-  ['the loopback address of IPv6', '::1', NO_PATH, /Neighbor; .*loopback/],
-  ['a far router', '10.9.9.9', NO_PATH, /Neighbor; .*ebgpMultiHop/],
-  ['a far router with FRR 8', '10.9.9.9', { ...NO_PATH, lastResetDueTo: 'Waiting for NHT' }, /Hop/],
-  ['no route at all', '10.9.9.9', { ...NO_PATH, externalBgpNbrMaxHopsAway: 255 }, /Neighbor$/],
-  ['a lost link', '10.9.0.2', { ...NO_PATH, connectionsEstablished: 1 }, /Neighbor$/],
-  ['no IPv6', '10.9.0.2', { ...ENDED, addressFamilyInfo: { ipv6Unicast: {} } }, /no IPv6/],
-  ['no IPv6 for an unnumbered neighbor', 'eth1', ENDED, /no IPv6/],
-  ['a session that needs no IPv6', '10.9.0.2', ENDED, /Unspecific$/],
+for (const [name, peer, row, isEnded] of [
+  [
+    'a session for both families',
+    '10.9.0.2',
+    { ...ENDED, addressFamilyInfo: { ipv6Unicast: {} } },
+    true,
+  ],
+  ['an unnumbered neighbor', 'eth1', ENDED, true],
+  ['a session that needs no IPv6', '10.9.0.2', ENDED, false],
 ] as const) {
-  test(`the reason of a session that is down: ${name}`, () => {
-    const text = JSON.stringify({ default: { [peer]: { bgpState: 'Active', ...row } } })
-    assert.match(readCounters(text)[0]!.lastReset, reason)
-  })
+  test(`FRR ends a session for want of an IPv6 address: ${name}`, () =>
+    assert.equal(
+      readCounters(JSON.stringify({ default: { [peer]: row } }))[0]!.isEndedForIpv6,
+      isEnded,
+    ))
 }

@@ -1,7 +1,7 @@
 // Pure. Parses the JSON that bgpd and bfdd print about their sessions. Fields come and go with FRR's
 // versions, so a schema names only the fields Ferrule reads, and a missing number is 0.
 import * as z from 'zod'
-import { isLoopback, parseAddress } from '../../net/address.ts'
+import { parseAddress } from '../../net/address.ts'
 import {
   type BfdCounters,
   type BfdSession,
@@ -92,13 +92,11 @@ export function readAgreed(text: string, peer: string): AgreedSettings | undefin
 }
 
 const PrefixCounts = z.object({ sentPrefixCounter: count, acceptedPrefixCounter: count })
-const Neighbor = z.object({
+export const Neighbor = z.object({
   bgpState: z.string(),
   lastResetDueTo: z.string().default(''),
   lastResetTimerMsecs: z.number().optional(),
   lastNotificationReason: z.string().default(''),
-  connectionsEstablished: count,
-  externalBgpNbrMaxHopsAway: count,
   hostLocal: z.string().optional(),
   updateSource: z.string().optional(),
   nexthopGlobal: z.string().optional(),
@@ -137,15 +135,13 @@ function countersOf(place: SessionPlace, row: CountedNeighbor): SessionCounters 
   const { messageStats: stats, addressFamilyInfo: families } = row
   const sumOf = (name: keyof z.output<typeof PrefixCounts>) =>
     Object.values(families).reduce((sum, family) => sum + family[name], 0)
-  const cause = row.bgpState === UP ? undefined : causeOf(place, row)
   return {
     ...place,
     isUp: row.bgpState === UP,
     localAddress: row.hostLocal,
-    source: row.updateSource,
     carriesIpv6: 'ipv6Unicast' in families,
-    isEndedForIpv6: cause === CAUSES.noIpv6,
-    lastReset: [resetOf(row), cause].filter(Boolean).join('; '),
+    isEndedForIpv6: row.bgpState !== UP && wasEndedForIpv6(place.peer, row),
+    lastReset: lastResetOf(row),
     sinceResetMs: row.lastResetTimerMsecs,
     sentPrefixes: sumOf('sentPrefixCounter'),
     receivedPrefixes: sumOf('acceptedPrefixCounter'),
@@ -182,28 +178,17 @@ const Table = z.object({ routes: z.record(z.string(), z.unknown()).default({}) }
 export const readOriginated = (text: string): string[] => Object.keys(parse(Table, text).routes)
 
 /** Without "Notification" in the cause, the notification FRR lists belongs to an earlier reset. */
-const resetOf = ({ lastResetDueTo: due, lastNotificationReason: reason }: CountedNeighbor) =>
-  due.includes('Notification') && reason !== '' ? `${due}: ${reason}` : due
+export function lastResetOf(row: CountedNeighbor): string {
+  const { lastResetDueTo: due, lastNotificationReason: reason } = row
+  return due.includes('Notification') && reason !== '' ? `${due}: ${reason}` : due
+}
 
-const CAUSES = {
-  loopback: "FRR opens no session with a loopback address: use the node's own address",
-  farRouter: 'a router behind another router needs ebgpMultiHop',
-  noIpv6: 'the interface of the session has no IPv6 address',
-} as const
-
-/** FRR has the same few words for many causes. */
-function causeOf({ peer }: SessionPlace, row: CountedNeighbor): string | undefined {
-  const address = parseAddress(peer)
-  const reset = resetOf(row)
-  if (isLoopback(peer)) return CAUSES.loopback
+/** FRR has no words for this cause. */
+export function wasEndedForIpv6(peer: string, row: CountedNeighbor): boolean {
   // An unnumbered session needs a link-local address for any IP family.
-  const needsIpv6 = !address || 'ipv6Unicast' in row.addressFamilyInfo
-  const isEnded = /send: (Cease|Neighbor Events Error)\/Unspecific$/.test(reset)
-  if (isEnded && needsIpv6 && row.nexthopGlobal === '::') return CAUSES.noIpv6
-  // FRR 10.7 keeps these words while it connects to a neighbor that does not answer.
-  const hasNoPath = row.bgpState === 'Active' && /^(Waiting for NHT|No path to)/.test(reset)
-  const isNew = address && row.connectionsEstablished === 0
-  return hasNoPath && isNew && row.externalBgpNbrMaxHopsAway === 1 ? CAUSES.farRouter : undefined
+  const needsIpv6 = !parseAddress(peer) || 'ipv6Unicast' in row.addressFamilyInfo
+  const isEnded = /send: (Cease|Neighbor Events Error)\/Unspecific$/.test(lastResetOf(row))
+  return isEnded && needsIpv6 && row.nexthopGlobal === '::'
 }
 
 const bfdPlace = {

@@ -2,6 +2,7 @@
 // asks FRR, and `parse.ts` parses the answers.
 import type { SessionTimers } from '../../api/specs/bgp-peer-rules.ts'
 import type { Peer } from '../../config/config.ts'
+import { sameValue } from '../../config/incremental/same.ts'
 import type { Family } from '../../net/address.ts'
 import { DEFAULT_VRF } from '../../net/machine.ts'
 import { countsOf } from '../../render/classes.ts'
@@ -90,12 +91,10 @@ export interface SessionCounters extends SessionPlace {
   readonly totalReceived: number
   /** The node's address in the last connection, as long as FRR knows it. */
   readonly localAddress?: string | undefined
-  /** The address or interface of `update-source`. */
-  readonly source?: string | undefined
   readonly carriesIpv6?: boolean
   /** FRR ended the last attempt, because it found no IPv6 address for the next hop. */
   readonly isEndedForIpv6?: boolean
-  /** Why the session went down last, in FRR's words, with the cause where they hide it. Empty when it never went down. */
+  /** Why the session went down last, in FRR's words. Empty when it never went down. */
   readonly lastReset: string
   /** Milliseconds since then. If the session was never up, since FRR got the neighbor. */
   readonly sinceResetMs?: number | undefined
@@ -103,10 +102,18 @@ export interface SessionCounters extends SessionPlace {
 
 /** Why and when a session went down last. */
 export interface SessionFall {
-  /** In FRR's words, unless the node lacks something that the session needs. */
+  /** In FRR's words. */
   readonly because: string
   /** Milliseconds since 1970. If the session was never up, the time when FRR got the neighbor. */
   readonly at?: number | undefined
+}
+
+/** Why a session does not work at present, see `causes.ts`. */
+export interface SessionCause {
+  /** One word in CamelCase. */
+  readonly reason: string
+  readonly text: string
+  readonly remedy: string
 }
 
 export interface BfdCounters extends SessionPlace {
@@ -143,8 +150,10 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   /** Numbers of prefixes that FRR sent, and that it should send. */
   readonly sent: BgpSession['sent']
   readonly wanted: BgpSession['sent']
-  /** The session is down, and the node lacks its VRF, interface or source address: a sentence that says so. */
-  readonly lack?: string
+  /** The values that can keep the session down. See `wasEdited`. */
+  readonly settings?: readonly unknown[]
+  /** Undefined while the session works, and for the first seconds of a fault. */
+  readonly cause?: SessionCause
   /** Undefined when the peer has no BFD profile. */
   readonly bfd?: { readonly profile: string; readonly status: string }
 }
@@ -198,11 +207,8 @@ export const placeOfPeer = ({ vrf, peerAddress, interface: link = '' }: Peer): S
   peer: peerAddress?.text ?? link,
 })
 
-function viewOf(
-  place: SessionPlace,
-  { peer, connectSeconds }: BgpNeighbor,
-  session: BgpSession | undefined,
-) {
+function viewOf(place: SessionPlace, neighbor: BgpNeighbor, session: BgpSession | undefined) {
+  const { peer, connectSeconds } = neighbor
   const {
     state = UNKNOWN,
     isUp = false,
@@ -218,6 +224,7 @@ function viewOf(
     port: peer.peerPort,
     connectSeconds,
     timers: peer.timers,
+    settings: settingsOf(neighbor),
     state,
     isUp,
     ...(upAt === undefined ? {} : { upAt }),
@@ -228,6 +235,15 @@ function viewOf(
     sent: session?.sent ?? { 4: 0, 6: 0 },
   }
 }
+
+function settingsOf({ remoteAs, localAs, families, allowMultihop, peer }: BgpNeighbor): unknown[] {
+  const { myASN, routerID, peerPort, sourceAddress, timers, password, bfd } = peer
+  const written = [myASN, routerID, peerPort, sourceAddress, timers, password, bfd?.name]
+  return [remoteAs, localAs, families, allowMultihop, ...written]
+}
+
+export const wasEdited = (before: PeerSession | undefined, now: PeerSession): boolean =>
+  before !== undefined && !sameValue(before.settings, now.settings)
 
 /** Counts the prefixes that a neighbor should get, also from imported VRFs. Counts by class, because there are few classes. */
 function wantedOf(routers: readonly BgpRouter[]): (neighbor: BgpNeighbor) => BgpSession['sent'] {

@@ -18,7 +18,7 @@ export interface ApiRequest {
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>
   readonly body?: unknown
   /** The kind of PATCH. `apply` needs `fieldManager` in the query. */
-  readonly patch?: 'merge' | 'apply' | 'json'
+  readonly patch?: keyof typeof CONTENT_TYPES
   readonly timeoutMs?: number
   /** The limit for opening a connection, if the request needs a new one. */
   readonly connectMs?: number
@@ -57,6 +57,7 @@ export interface Client extends Disposable {
 
 const CONTENT_TYPES = {
   merge: 'application/merge-patch+json',
+  strategic: 'application/strategic-merge-patch+json',
   apply: 'application/apply-patch+yaml',
   json: 'application/json-patch+json',
 }

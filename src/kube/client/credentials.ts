@@ -6,6 +6,8 @@ export interface Access {
   readonly server: URL
   /** The context that was selected in the kubeconfig. */
   readonly context?: string
+  /** The namespace of that context. */
+  readonly namespace?: string | undefined
   credentials(): Promise<Credentials>
   /**
    * Call this when the server rejects the credentials, or cannot be reached: its address or its CA may have changed. Then

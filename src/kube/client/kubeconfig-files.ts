@@ -8,6 +8,7 @@ import type { CredentialPlugin } from './credential-plugin.ts'
 /** The entries of one context. The paths in them are absolute. */
 export interface KubeconfigContext {
   readonly name: string
+  readonly namespace?: string | undefined
   readonly cluster: KubeconfigCluster
   readonly userName: string
   /** Empty when the context has no user. */
@@ -43,7 +44,9 @@ interface KubeconfigFile {
   /** Paths in the file are relative to this folder. */
   readonly dir: string
   readonly 'current-context'?: string
-  readonly contexts?: Entries<{ context: { cluster?: string; user?: string } | null }>
+  readonly contexts?: Entries<{
+    context: { cluster?: string; user?: string; namespace?: string } | null
+  }>
   readonly clusters?: Entries<{ cluster: KubeconfigCluster | null }>
   readonly users?: Entries<{ user: KubeconfigUser | null }>
 }
@@ -58,10 +61,16 @@ export function readKubeconfig(paths: string, wanted: string): KubeconfigContext
     const known = [...new Set(contexts.map((context) => context.name))].join(', ')
     throw new Error(`${paths} has no context "${name}"; there is ${known || 'none'}`)
   }
-  const { cluster: clusterName = '', user: userName = '' } = entry?.context ?? {}
+  const { cluster: clusterName = '', user: userName = '', namespace } = entry?.context ?? {}
   const cluster = clusterIn(files, clusterName)
   if (!cluster?.server) throw new Error(`${paths} has no cluster for its context "${name}"`)
-  return { name, cluster, userName, user: userIn(files, userName) }
+  return {
+    name,
+    ...(namespace ? { namespace } : {}),
+    cluster,
+    userName,
+    user: userIn(files, userName),
+  }
 }
 
 /** Skips the missing files of a list. If all are missing, the read fails and names them. */

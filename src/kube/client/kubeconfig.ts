@@ -22,6 +22,7 @@ const KEPT_MS = 5_000
 export class KubeconfigAccess implements Access {
   server: URL
   readonly context: string
+  readonly namespace: string | undefined
   readonly #file: string
   #loaded: KubeconfigContext
   /** Why to read the kubeconfig again. */
@@ -36,6 +37,7 @@ export class KubeconfigAccess implements Access {
     this.#loaded = readKubeconfig(file, context)
     this.server = new URL(this.#loaded.cluster.server)
     this.context = this.#loaded.name
+    this.namespace = this.#loaded.namespace
   }
 
   // Arrow functions, so that a copy of the object (`{ ...access, server }`) still has them.

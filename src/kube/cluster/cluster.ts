@@ -1,7 +1,7 @@
 // The objects of a Kubernetes cluster as an `ObjectSource`: one watch for each kind that the component reads.
 // `cluster-writes.ts` writes the statuses. During an outage of the API server, known objects stay in force.
 import assert from 'node:assert/strict'
-import type { Node } from '../../api/core.ts'
+import type { EndpointSlice, Node } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { ObjectRef, Problem } from '../../config/problem.ts'
@@ -295,6 +295,13 @@ export class Cluster implements ObjectSource {
   followAllEndpoints(): void {
     this.#reportSlices(this.#slices.followAllNodes())
     this.#reportDirty()
+  }
+
+  latestSlices(service: string): EndpointSlice[] {
+    const copy = this.#copy('EndpointSlice')
+    return [...this.#slices.keysOf(service)].flatMap(
+      (key) => (copy.object(key) as EndpointSlice | undefined) ?? [],
+    )
   }
 
   #reportDirty(): void {

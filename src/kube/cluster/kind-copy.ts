@@ -184,7 +184,9 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
   if (object === undefined) return true
   const { spec, status, metadata } = object as Service
   const hasTrace =
-    status.loadBalancer.ingress.length > 0 || ALLOCATED_FROM_POOL in metadata.annotations
+    status.loadBalancer.ingress.length > 0 ||
+    ALLOCATED_FROM_POOL in metadata.annotations ||
+    Boolean(status.conditions?.length)
   return spec.type === 'LoadBalancer' || hasTrace
 }
 

@@ -46,15 +46,25 @@ export function holdersIn(claims: Iterable<Claim>): Holders {
 /** By Service and node: the BGPPeers whose routers have its routes from this node. */
 export type ReportedPeers = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>
 
+/** A node that announces a Service. */
+export interface ServiceClaim extends Pick<Claim, 'service' | 'node'> {
+  /** The BGPPeers whose routers have its routes. Empty on layer 2. */
+  readonly receivedBy: readonly string[]
+}
+
+export function serviceClaimIn(report: ServiceReport): ServiceClaim | undefined {
+  const claim = claimIn(report)
+  // Speakers of MetalLB do not write `receivedBy`.
+  const { peers = [], receivedBy = peers } = report.status ?? {}
+  return claim && { service: claim.service, node: claim.node, receivedBy }
+}
+
 export function peersIn(reports: readonly ServiceReport[]): ReportedPeers {
   const found = new Map<string, Map<string, readonly string[]>>()
-  for (const report of reports) {
-    const claim = claimIn(report)
-    // Speakers of MetalLB do not write `receivedBy`.
-    const { peers = [], receivedBy = peers } = report.status ?? {}
-    if (!claim || receivedBy.length === 0) continue
+  for (const claim of reports.map(serviceClaimIn)) {
+    if (!claim?.receivedBy.length) continue
     const nodes = found.get(claim.service) ?? new Map<string, readonly string[]>()
-    found.set(claim.service, nodes.set(claim.node, receivedBy))
+    found.set(claim.service, nodes.set(claim.node, claim.receivedBy))
   }
   return found
 }

@@ -21,14 +21,14 @@ export class SliceIndex implements ChangeFilter {
   noteSlice({ ref, object }: ObjectChange): void {
     if (!object) return
     const service = serviceKeyOfSlice(object)
-    const keys = this.#keysOf(service).add(keyInKind(ref))
+    const keys = this.keysOf(service).add(keyInKind(ref))
     this.#slices.set(service, keys.size > 1 ? keys : keyInKind(ref))
   }
 
   /** Takes the last state of a removed slice. */
   forgetSlice({ ref, object }: ObjectChange): void {
     if (!object) return
-    const keys = this.#keysOf(serviceKeyOfSlice(object))
+    const keys = this.keysOf(serviceKeyOfSlice(object))
     keys.delete(keyInKind(ref))
     if (keys.size === 0) this.#slices.delete(serviceKeyOfSlice(object))
   }
@@ -45,7 +45,7 @@ export class SliceIndex implements ChangeFilter {
     }
     if (this.#needed.get(key) === isLocalOnly(spec)) return []
     this.#needed.set(key, isLocalOnly(spec))
-    return this.#keysOf(key)
+    return this.keysOf(key)
   }
 
   /**
@@ -55,7 +55,7 @@ export class SliceIndex implements ChangeFilter {
   followAllNodes(): Iterable<string> {
     if (this.#node === undefined) return []
     this.#node = undefined
-    return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.#keysOf(key)] : []))
+    return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.keysOf(key)] : []))
   }
 
   /** Passes need the slices of LoadBalancer Services, and those that their schema rejects, to report the problems. */
@@ -74,7 +74,7 @@ export class SliceIndex implements ChangeFilter {
     return node !== undefined && hasReadyPod(before, node) === hasReadyPod(now, node)
   }
 
-  #keysOf(service: string): Set<string> {
+  keysOf(service: string): Set<string> {
     const keys = this.#slices.get(service) ?? new Set()
     return typeof keys === 'string' ? new Set([keys]) : keys
   }

@@ -1,4 +1,4 @@
-// Watches a few objects of one kind and keeps a map from their names to the part that the caller needs:
+// Watches a few objects of one kind and keeps a map from their keys to the part that the caller needs:
 // the Pods of other speakers, one Secret, the statuses of other nodes. `cluster.ts` holds the objects that
 // passes plan on.
 import { isDeepStrictEqual } from 'node:util'
@@ -58,10 +58,10 @@ export async function watchCollection<T>({
       listed = new Set()
     },
     put: (object) => {
-      listed.add(object.metadata.name)
-      set(object.metadata.name, keep(object))
+      listed.add(keyOf(object))
+      set(keyOf(object), keep(object))
     },
-    remove: ({ metadata }) => set(metadata.name, undefined),
+    remove: (object) => set(keyOf(object), undefined),
     sweep: () => {
       for (const name of kept.keys()) if (!listed.has(name)) set(name, undefined)
     },
@@ -80,11 +80,14 @@ export async function watchCollection<T>({
       if (isRejected && !wasRejected) onRejected(new Error(message), status!)
     },
     recovered: () => {
+      isReported &&= !isRejected
       isRejected = false
     },
   }
   await watch({ client, selection, sink, signal, mayBeOld })
 }
+
+const keyOf = ({ metadata }: VersionedObject): string => `${metadata.namespace}/${metadata.name}`
 
 export interface OneObject {
   readonly resource: Pick<Resource, 'apiVersion' | 'plural'>
@@ -110,7 +113,7 @@ export async function watchOne({
     ...options,
     selection: { path: pathOf(resource, { namespace }), fieldSelector: `metadata.name=${name}` },
     keep: (object) => object,
-    onChange: (kept) => onChange(kept.get(name)),
+    onChange: (kept) => onChange(kept.values().next().value),
   })
 }
 

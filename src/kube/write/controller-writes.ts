@@ -72,13 +72,10 @@ export class ControllerWrites {
     this.services = new WriteQueue<PlannedWrite>({
       write: (key, planned) => this.#writeService(key, planned),
       atOnce: SERVICES_AT_ONCE,
-      contentOf: ({ write }) => JSON.stringify(write),
+      contentOf: ({ write }) => JSON.stringify(write, withoutTime),
       isSame: (a, b) => a.service === b.service && isDeepStrictEqual(a.write, b.write),
       isRival: hasWritten('f:loadBalancer'),
-      fieldOf: ({ write, service }) =>
-        isDeepStrictEqual(write.ingress, service.status.loadBalancer.ingress)
-          ? ALLOCATED_FROM_POOL
-          : undefined,
+      fieldOf,
       onDrained: (hasNews) => {
         if (hasNews || this.#isPassDue) this.noteServices()
       },
@@ -202,6 +199,19 @@ export class ControllerWrites {
   }
 }
 
+const withoutTime = (key: string, value: unknown): unknown =>
+  key === 'lastTransitionTime' ? undefined : value
+
+const CONDITIONS = 'conditions'
+
+/** The only part of a Service that a write changes. Undefined if it changes the addresses. */
+function fieldOf({ write, service }: PlannedWrite): string | undefined {
+  if (!isDeepStrictEqual(write.ingress, service.status.loadBalancer.ingress)) return undefined
+  const isAnnotated =
+    (service.metadata.annotations[ALLOCATED_FROM_POOL] ?? null) === write.annotation
+  return isAnnotated ? CONDITIONS : ALLOCATED_FROM_POOL
+}
+
 const REPLACES =
   'keeps replacing the address in its status; turn off the other load balancer, or give the Service a loadBalancerClass that only one of them serves'
 
@@ -212,6 +222,7 @@ function statusProblems(ref: ObjectRef, { rejection, rival, field }: WriteProble
   const problem = (message: string) => [problemAt(ref, '', STATUS_REFUSED, message)]
   const isService = ref.kind === 'Service'
   if (field === ALLOCATED_FROM_POOL) return problem(REMOVES)
+  if (field === CONDITIONS) return problem(keepsChanging('another program'))
   if (rival) return problem(isService ? `${rival} ${REPLACES}` : keepsChanging(rival))
   if (!rejection) return []
   return problem(`${API_REJECTS} ${isService ? 'its address' : 'its status'}: ${rejection}`)

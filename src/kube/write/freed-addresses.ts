@@ -32,7 +32,7 @@ export function safeWrites(
     if (!freedBy(write).some(({ ip }) => gained.has(ip))) return []
     // Another write waits for this one, as in a swap. So the Service gives up its address first.
     const ingress = without(write.ingress, news)
-    return { ...write, ingress, annotation: ingress.length > 0 ? write.annotation : null }
+    return { key: write.key, ingress, annotation: ingress.length > 0 ? write.annotation : null }
   })
 }
 

@@ -2,7 +2,7 @@
 // apply. Each write asks the fence first, so that a controller that has lost its Lease writes nothing more.
 import { isDeepStrictEqual } from 'node:util'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
-import type { Ingress } from '../../api/core.ts'
+import type { Ingress, ServiceCondition } from '../../api/core.ts'
 import type { RawObject } from '../../api/kinds.ts'
 import { abortWith } from '../../tasks/time-limit.ts'
 import { isStatus } from '../client/api-error.ts'
@@ -85,31 +85,41 @@ export interface CurrentService {
     readonly resourceVersion?: string | undefined
     readonly annotations: Readonly<Record<string, string>>
   }
-  readonly status: { readonly loadBalancer: { readonly ingress: readonly Ingress[] } }
+  readonly status: {
+    readonly loadBalancer: { readonly ingress: readonly Ingress[] }
+    readonly conditions?: readonly ServiceCondition[] | undefined
+  }
 }
 
 /** Resolves with undefined when the Service needs no write, or has changed since the plan. */
 export async function writeService(
   writing: Writing,
   current: CurrentService,
-  { key, ingress, annotation }: ServiceWrite,
+  { key, ingress, annotation, conditions }: ServiceWrite,
 ): Promise<RawObject | undefined> {
   const { resourceVersion, annotations: existing } = current.metadata
   const changed = Object.entries({ [ALLOCATED_FROM_POOL]: annotation }).filter(
     ([name, value]) => (existing[name] ?? null) !== value,
   )
   const isSame = isDeepStrictEqual(ingress, current.status.loadBalancer.ingress)
-  if (isSame && changed.length === 0) return undefined
+  if (isSame && changed.length === 0 && !conditions) return undefined
+  const removed = (current.status.conditions ?? [])
+    .filter(({ type }) => !conditions?.some((condition) => condition.type === type))
+    .map(({ type }) => ({ type, $patch: 'delete' }))
   const [namespace, name = ''] = key.split('/')
   try {
     return await sendWrite<RawObject>(writing, {
       method: 'PATCH',
       path: pathOf(RESOURCES.Service, { namespace, name, subresource: 'status' }),
-      patch: 'merge',
+      // A strategic patch merges conditions by their type, and so keeps those of other programs.
+      patch: conditions ? 'strategic' : 'merge',
       body: {
         // The version makes the server reject an address that was planned for an older Service.
         metadata: { resourceVersion, annotations: Object.fromEntries(changed) },
-        status: { loadBalancer: { ingress } },
+        status: {
+          loadBalancer: { ingress },
+          conditions: conditions && [...conditions, ...removed],
+        },
       },
     })
   } catch (error) {

@@ -86,7 +86,7 @@ export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): 
     if (isAdvertised(pool, labels)) return no(because, pool)
     return { announce: false, because, pool: pool.name, isUnadvertised: true }
   }
-  if (conflicts(pool, ads)) return no('conflictingAdvertisements', pool)
+  if (haveConflict(pool, ads)) return no('conflictingAdvertisements', pool)
 
   if (whyExcluded) return no(whyExcluded, pool)
   const usable = usableEndpoints(slices, node)
@@ -171,7 +171,7 @@ function routesOf(addresses: readonly Address[], ads: readonly BgpAd[]): Announc
   )
 }
 
-function conflicts(pool: Pool, ads: readonly BgpAd[]): boolean {
+export function haveConflict(pool: Pool, ads: readonly BgpAd[]): boolean {
   return ads.some((a, i) => ads.slice(i + 1).some((b) => contradictions(pool, a, b).length > 0))
 }
 

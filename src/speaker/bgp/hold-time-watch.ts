@@ -9,7 +9,7 @@ import { FALLBACK_SENTENCES, type HoldOffers, stepHoldOffers, TRIAL_MS } from '.
 import type { ObserverEdge, SessionMonitor } from './session-monitor.ts'
 
 export interface HoldTimeWatchOptions {
-  readonly frr: Pick<FrrEdge, 'storedSessions' | 'startSession'>
+  readonly frr: Pick<FrrEdge, 'storedSessions'>
   readonly observer?: Pick<ObserverEdge, 'on'> | undefined
   readonly sessions: Pick<SessionMonitor, 'sessions' | 'latestResets'>
   readonly log: Log
@@ -81,7 +81,7 @@ export class HoldTimeWatch {
   }
 
   #act(session: PeerSession, before: HoldOffers): void {
-    const { frr, log } = this.#options
+    const { log } = this.#options
     const { vrf, name, isUp } = session
     const was = before.get(placeKey(session))
     const { fallback, seconds } = this.#offers!.get(placeKey(session))!
@@ -94,11 +94,7 @@ export class HoldTimeWatch {
       }
       this.#wake()
     }
-    if (!fallback || seconds === was?.seconds || isUp) return
-    if (fallback === 'trial') setTimeout(() => this.#look(), TRIAL_MS + 1).unref()
-    // FRR doubles its pause after each rejection, up to two minutes.
-    frr.startSession(session).catch((error: unknown) => {
-      log.warn({ ...fields, error }, 'cannot start the BGP session with the longer hold time')
-    })
+    const hasTrialBegun = fallback === 'trial' && seconds !== was?.seconds && !isUp
+    if (hasTrialBegun) setTimeout(() => this.#look(), TRIAL_MS + 1).unref()
   }
 }

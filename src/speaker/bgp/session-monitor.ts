@@ -4,7 +4,6 @@
 
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { LateSetting } from '../../frr/diff/resets.ts'
-import type { SessionNeeds } from '../../frr/sessions/lacks.ts'
 import {
   addLateSettings,
   lateSettingsOf,
@@ -15,13 +14,11 @@ import {
   type PeerSession,
   peerSessions,
   placeKey,
-  placeOfPeer,
   type SentPrefixes,
   type SessionFall,
 } from '../../frr/sessions/sessions.ts'
 import type { FrrModel } from '../../render/model.ts'
-import { updateSourceOf } from '../../render/neighbor.ts'
-import type { LackWatch } from './lack-watch.ts'
+import type { CauseWatch } from './cause-watch.ts'
 
 /** The part of `Observer` that the speaker uses. */
 export interface ObserverEdge {
@@ -41,7 +38,7 @@ export interface ObserverEdge {
 
 export class SessionMonitor {
   readonly #observer: ObserverEdge | undefined
-  readonly #lacks: LackWatch | undefined
+  readonly #causes: CauseWatch | undefined
   readonly #resets: SessionResets
   #frr: FrrModel | undefined
   /** The inputs of `#sessions`. */
@@ -52,16 +49,16 @@ export class SessionMonitor {
   /** The digest at the last report, see `#digest`. */
   #reported = ''
 
-  constructor(observer: ObserverEdge | undefined, lacks?: LackWatch) {
+  constructor(observer: ObserverEdge | undefined, causes?: CauseWatch) {
     this.#observer = observer
-    this.#lacks = lacks
+    this.#causes = causes
     this.#resets = new SessionResets(() => this.counters())
   }
 
   /** Calls back when a session changed in a way that users can see, and when FRR has said why one went down. */
   onChange(listener: () => void): void {
     this.#resets.onChange(listener)
-    this.#lacks?.onChange(listener)
+    this.#causes?.onChange(listener)
     this.#observer?.on('change', () => {
       const digest = this.#digest()
       if (digest === this.#reported) return
@@ -87,20 +84,20 @@ export class SessionMonitor {
     if (!frr) return []
     const observed = this.#observer?.observed ?? NOTHING_OBSERVED
     const late = this.#late
-    const known = { frr, observed, late, lacks: this.#lacks?.found }
-    if (hasSameFields(this.#known, known)) return this.#sessions
-    this.#known = known
+    const inputs = () => ({ frr, observed, late, causes: this.#causes?.found })
+    if (hasSameFields(this.#known, inputs())) return this.#sessions
     const sessions = peerSessions(frr, observed, (session) => {
       const taken = lateSettingsOf(late, session)
       // Another speaker may have changed settings of an older session.
       return (session.startedAt ?? 0) > this.#startedAt || taken.length > 0 ? taken : undefined
     })
-    this.#sessions = sessions.map((session) => {
-      const lack = !session.isUp && known.lacks?.get(placeKey(session))
-      return lack ? { ...session, lack } : session
-    })
     this.#resets.follow(sessions)
-    this.#lacks?.follow(needsOfDown(frr, sessions))
+    this.#causes?.follow(sessions)
+    this.#known = inputs()
+    this.#sessions = sessions.map((session) => {
+      const cause = this.#causes?.found.get(placeKey(session))
+      return cause ? { ...session, cause } : session
+    })
     return this.#sessions
   }
 
@@ -142,18 +139,12 @@ export class SessionMonitor {
     return (await this.#observer?.counters()) ?? { sessions: [], bfd: [] }
   }
 
-  /** Why sessions went down, by place, as far as FRR has answered. A lack of the node replaces FRR's words. */
+  /** Why sessions went down, by place, as far as FRR has answered. */
   resets(): ReadonlyMap<string, SessionFall> {
-    const sessions = this.sessions()
-    const resets = new Map(this.#resets.known(sessions))
-    for (const session of sessions) {
-      const key = placeKey(session)
-      if (session.lack) resets.set(key, { ...resets.get(key), because: session.lack })
-    }
-    return resets
+    return this.#resets.known(this.sessions())
   }
 
-  /** FRR's own words, after it has answered for every session that went down until now. */
+  /** The same, after FRR has answered for every session that went down until now. */
   latestResets(): Promise<ReadonlyMap<string, SessionFall>> {
     return this.#resets.latest(this.sessions())
   }
@@ -163,14 +154,6 @@ export class SessionMonitor {
     const sessions = this.sessions().map(digestOf)
     return JSON.stringify([this.#observer?.hasPolled, ...this.silent().keys(), ...sessions])
   }
-}
-
-function needsOfDown({ routers }: FrrModel, sessions: readonly PeerSession[]): SessionNeeds[] {
-  const up = new Set(sessions.filter(({ isUp }) => isUp).map(placeKey))
-  return routers
-    .flatMap(({ neighbors }) => neighbors)
-    .map(({ peer }) => ({ ...placeOfPeer(peer), source: updateSourceOf(peer) }))
-    .filter((needs) => !up.has(placeKey(needs)))
 }
 
 function digestOf(session: PeerSession) {

@@ -170,7 +170,6 @@ for (const [what, between] of [
   ['the session was up', session('Established', 'down')],
   ['FRR did not show the session for a moment', session('Unknown', 'unknown')],
   ['an administrator shut it down', session('Idle (Admin)', 'down')],
-  ['the session has no BFD', session('Idle', undefined)],
 ] as const) {
   test(`the waiting time of an idle session starts again: ${what}`, () => {
     const held = session('Idle', 'down')
@@ -195,7 +194,7 @@ test('the waiting time is longer for a router that had BFD, until its session is
     [100 + HELD_MS, held],
   ]
   assert.deepEqual(follow(...lost), { started: [], nextAt: 100 + GONE_MS })
-  const back: Look[] = [...lost, [9_000, session('Idle', 'up')], [9_100, held]]
+  const back: Look[] = [...lost, [9_000, session('Connect', 'up')], [9_100, held]]
   assert.deepEqual(follow(...back), { started: [], nextAt: 9_100 + GONE_MS })
   assert.deepEqual(follow(...back, [9_100 + GONE_MS, held]).started.length, 1)
   // After a restart of FRR the router still counts as one that had BFD.
@@ -205,13 +204,11 @@ test('the waiting time is longer for a router that had BFD, until its session is
 })
 
 for (const [what, state, bfd] of [
-  ['the session has no BFD', 'Idle', undefined],
   ['the session is up', 'Established', 'down'],
   ['an administrator shut it down', 'Idle (Admin)', 'down'],
   ['the router sent too many prefixes', 'Idle (PfxCt)', 'down'],
   ['FRR is connecting, and BFD is down', 'Active', 'down'],
   ['FRR is connecting, and BFD is up', 'Active', 'up'],
-  ['BFD is up, so FRR is about to connect', 'Idle', 'up'],
   ['FRR is opening the session', 'OpenSent', 'up'],
   ['FRR does not answer', 'Unknown', 'unknown'],
 ] as const) {
@@ -230,4 +227,23 @@ test('each session has its own waiting time, even with the same address in two V
   assert.equal(follow(...looks).nextAt, HELD_MS)
   const { started, nextAt } = follow(...looks, [HELD_MS, one, two])
   assert.deepEqual([started.length, nextAt], [1, HELD_MS + 1_000])
+})
+
+test('FRR pauses for at most half a minute after rejected attempts, because the router may be corrected', () => {
+  const idle = session('Idle', undefined)
+  assert.deepEqual(follow([0, idle], [GONE_MS - 1, idle], [GONE_MS, idle]).started, [
+    `${GONE_MS} 192.0.2.1`,
+  ])
+})
+
+test('an edited peer is tried at once if its session is down', () => {
+  const edited = (state: string) =>
+    follow(
+      ...[1, 2, 2].map((asn, at): Look => [at, session(state, undefined, { settings: [asn] })]),
+    ).started
+  assert.deepEqual(['Idle', 'Active', 'Established'].map(edited), [
+    ['1 192.0.2.1'],
+    ['1 192.0.2.1'],
+    [],
+  ])
 })

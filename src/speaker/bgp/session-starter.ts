@@ -1,26 +1,27 @@
-// Makes FRR start the sessions that it would otherwise leave down. FRR 10.2 and 10.3 keep a neighbor `Idle`,
-// without any timer, while its BFD session is down, both at first and after a loss. Without this file a router
-// that has no BFD, or no longer has it, would never get a session. See docs/adr/0012.
+// Makes FRR start the sessions that it would otherwise leave down. FRR doubles its pause after each rejected attempt, up to
+// two minutes, also if the peer or the router is corrected meanwhile. FRR 10.2 and 10.3 keep a neighbor `Idle` without any timer
+// while its BFD session is down, so a router without BFD would never get a session. See docs/adr/0012.
 
-import { endpointOf, type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'
+import { endpointOf, type PeerSession, placeKey, wasEdited } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
 import type { FrrEdge } from './conf-sender.ts'
 import type { ObserverEdge } from './session-monitor.ts'
 
 /**
- * For a router that had BFD, and between two starts. When the router is back, so is BFD, and FRR starts the session sooner
- * by itself.
+ * The longest pause of an idle session, unless `connectTime` is longer. When a router with BFD is back, so is BFD, and FRR
+ * starts the session sooner by itself.
  */
 export const GONE_MS = 30_000
 
 interface WatchedSession {
+  readonly session: PeerSession
   readonly hadBfd: boolean
-  /** The time since when BFD keeps the session idle, or of the last start; undefined when it does not. */
+  /** The time since when the session is idle, or of the last start; undefined in other states. */
   readonly since: number | undefined
   readonly isStarted: boolean
 }
 
-/** Sessions with BFD, by place. */
+/** By place. */
 export type WatchedSessions = ReadonlyMap<string, WatchedSession>
 
 export interface SessionStarts {
@@ -44,25 +45,30 @@ export function planSessionStarts(
   let nextAt: number | undefined
   for (const session of sessions) {
     const { state, bfd, connectSeconds } = session
-    if (!bfd) continue
     const last = before.get(placeKey(session))
-    const isBfdUp = bfd.status === 'up'
+    const isBfdUp = bfd?.status === 'up'
     const hadBfd = isBfdUp || (last?.hadBfd ?? false)
-    const since = state === 'Idle' && !isBfdUp ? (last?.since ?? now) : undefined
+    const since = state === 'Idle' ? (last?.since ?? now) : undefined
     const wasStarted = since !== undefined && (last?.isStarted ?? false)
     // As long as FRR waits between two attempts to connect.
     const connectMs = connectSeconds * 1000
     const againMs = Math.max(GONE_MS, connectMs)
-    const firstMs = hadBfd ? GONE_MS : connectMs
+    const firstMs = hadBfd ? GONE_MS : bfd ? connectMs : againMs
     const delayMs = wasStarted ? againMs : firstMs
-    const isDue = since !== undefined && since + delayMs <= now
+    const isCorrected = !session.isUp && wasEdited(last?.session, session)
+    const isDue = isCorrected || (since !== undefined && since + delayMs <= now)
     if (isDue) start.push(session)
     if (since !== undefined) {
       const dueAt = isDue ? now + againMs : since + delayMs
       nextAt = Math.min(nextAt ?? dueAt, dueAt)
     }
     const isStarted = wasStarted || isDue
-    watched.set(placeKey(session), { hadBfd, since: isDue ? now : since, isStarted })
+    watched.set(placeKey(session), {
+      session,
+      hadBfd,
+      since: isDue && since !== undefined ? now : since,
+      isStarted,
+    })
   }
   return { watched, start, nextAt }
 }
@@ -84,7 +90,7 @@ export class SessionStarter {
 
   constructor(options: SessionStarterOptions) {
     this.#options = options
-    options.observer?.on('change', () => this.#look())
+    options.observer?.on('change', () => this.look())
   }
 
   finish(): void {
@@ -92,7 +98,8 @@ export class SessionStarter {
     clearTimeout(this.#timer)
   }
 
-  #look(): void {
+  /** Call this after each plan, too. */
+  look(): void {
     if (this.#isFinished) return
     const now = performance.now()
     const { watched } = this.#starts
@@ -103,7 +110,7 @@ export class SessionStarter {
     const { nextAt } = this.#starts
     clearTimeout(this.#timer)
     if (nextAt !== undefined) {
-      this.#timer = setTimeout(() => this.#look(), nextAt - now + 1).unref()
+      this.#timer = setTimeout(() => this.look(), nextAt - now + 1).unref()
     }
   }
 

@@ -16,12 +16,13 @@ import {
 } from '../../../test/support/build.ts'
 import { eventually } from '../../../test/support/eventually.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
+import { attempt } from '../../../test/support/frr/attempt.ts'
 import { machine } from '../../../test/support/machine.ts'
 import { FakeObserver, startSpeaker } from '../../../test/support/start-speaker.ts'
 import type { BgpSession, SessionCounters } from '../../frr/sessions/sessions.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { InterfaceWatchOptions } from '../../net/interfaces.ts'
-import { LackWatch } from '../bgp/lack-watch.ts'
+import { CauseWatch } from '../bgp/cause-watch.ts'
 
 const AT = '10.0.0.1'
 const place = { vrf: 'default', peer: AT }
@@ -237,28 +238,32 @@ for (const [object, session] of [
   test(`log, event and statuses say once that the node lacks the VRF of a ${object.kind}`, async () => {
     using files = temporaryFolder()
     let watch: InterfaceWatchOptions | undefined
-    const lacks = new LackWatch((options) => {
-      watch = options
-      return { [Symbol.dispose]: () => (watch = undefined) }
+    let now = 0
+    const causes = new CauseWatch({
+      clock: () => now,
+      attempt: async (place) => attempt(place),
+      watchMachine: (options) => {
+        watch = options
+        return { [Symbol.dispose]: () => (watch = undefined) }
+      },
     })
     const observer = new FakeObserver()
-    const speaker = startSpeaker(files.dir, { observer, lacks })
+    const speaker = startSpeaker(files.dir, { observer, causes })
     const { component } = speaker
     observer.see({ sessions: [{ ...down, vrf: 'green', established: 0, dropped: 0 }] })
     await component.pass(given(object))
     speaker.newEvents()
     for (let look = 0; look < 2; look++) {
+      now += 10_000
       watch?.onRead(machine({}))
+      await new Promise(setImmediate)
       await component.pass(given(object))
     }
     const lack = 'this node has no VRF green'
-    assert.equal(component.status().resets?.get(`green ${AT}`)?.because, lack)
+    assert.equal(component.status().sessions[0]?.cause?.text, lack)
     await eventually(() => {
       const dir = files.path('.status/BGPSessionState/m')
-      assert.equal(
-        parse(readFileSync(`${dir}/${readdirSync(dir)[0]}`, 'utf8')).status.lastReset,
-        lack,
-      )
+      assert.equal(parse(readFileSync(`${dir}/${readdirSync(dir)[0]}`, 'utf8')).status.cause, lack)
     })
     observer.see({ sessions: [{ ...up, vrf: 'green' }] })
     assert.equal(watch, undefined, 'the watch ends when all sessions are up')
@@ -267,7 +272,7 @@ for (const [object, session] of [
     assert.deepEqual(
       speaker.newEvents().filter((event) => event.startsWith('sessionFault')),
       [
-        `sessionFault tor: BGP session of node "n1" with ${AT}:179 in VRF "green" cannot start: ${lack}`,
+        `sessionFault tor: BGP session of node "n1" with ${AT}:179 in VRF "green" cannot start: ${lack}. To fix: correct vrf, interface or sourceAddress of the peer, set up the node, or leave the node out with nodeSelectors`,
       ],
     )
     assert.partialDeepStrictEqual(speaker.involved().at(-1), { kind: object.kind, uid: 'tor-uid' })

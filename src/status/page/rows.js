@@ -9,6 +9,7 @@ import { amount, ZONE } from './words.js'
  *   AddressRow, AnnouncedRow, AnnouncedState, Layer2Announced, NotAnnounced, PoolRow, ProblemRow, SessionRow,
  *   BgpAnnounced, SpeakerContactRow, WarningRow,
  * } from '../status-report.ts'
+ * @import { ClusterNode, UnreachedService } from '../../report/verdict.ts'
  * @import { HoldTimeInUse, PendingSetting } from '../../frr/sessions/settings-in-use.ts'
  */
 
@@ -31,8 +32,14 @@ const poolName = (pool) => (pool === undefined ? [] : [finder(pool, `Search for 
 
 /** @param {{ because?: string, sentence?: string }} reason */
 const why = ({ because = '', sentence = '' }) => [
-  h('span', { class: 'why' }, sentence, ' ', h('code', {}, because)),
+  h('span', { class: 'why', title: because }, sentence),
 ]
+
+/** @param {string | undefined} remedy */
+const toFix = (remedy) =>
+  remedy === undefined
+    ? []
+    : [h('span', { class: 'line-of-its-own' }, h('b', {}, 'To fix: '), remedy)]
 
 /** MetalLB's word for "no advertisement". */
 const NOT_ASKED = 'notOwner'
@@ -44,7 +51,7 @@ const NOT_ASKED = 'notOwner'
 const inShort = ({ because, sentence }) =>
   because === NOT_ASKED
     ? [h('span', { class: 'quiet', title: sentence }, '–')]
-    : [h('code', { class: 'quiet', title: sentence }, because)]
+    : [h('span', { class: 'quiet', title: because }, sentence)]
 
 /** @param {HoldTimeInUse} holdTime @returns {Child[]} */
 function holdTimeIn({ seconds, configuredSeconds, isOfNeighbor }) {
@@ -82,16 +89,18 @@ export const SESSION_COLUMNS = [
   },
   {
     head: 'Session',
-    cell: ({ isUp, state: word, because }) => {
+    cell: ({ isUp, state: word }) => {
       if (isUp) return [state('well', 'up')]
       // FRR does not answer, or does not have the session yet.
       if (word === UNKNOWN) return [state('idle', 'unknown')]
-      return [
-        state('bad', 'down'),
-        ' ',
-        quiet(because === undefined ? word : `${word}; ${because}`),
-      ]
+      return [state('bad', 'down'), ' ', quiet(word)]
     },
+  },
+  {
+    head: 'Likely cause',
+    isUsed: (rows) => rows.some(({ because }) => because),
+    cell: ({ because, remedy }) =>
+      because === undefined ? [] : [h('span', { class: 'why' }, because), ...toFix(remedy)],
   },
   {
     head: SINCE,
@@ -148,7 +157,7 @@ function prefixes(sent, wanted) {
 
 /** @type {Readonly<Record<AnnouncedState, readonly [Shape, string]>>} */
 export const STATE_WORDS = {
-  fault: ['warn', 'problem'],
+  fault: ['warn', 'faulty'],
   degraded: ['warn', 'partly'],
   waiting: ['idle', 'waiting'],
   announced: ['well', 'announced'],
@@ -231,6 +240,15 @@ export const POOL_COLUMNS = [
         cell: ({ assigned, capacity }) => usage(assigned[family], capacity[family], family),
       }),
   ),
+  {
+    head: 'Services by namespace',
+    cell: ({ namespaces }) => [
+      ...joined(
+        namespaces.slice(0, 5).map(({ namespace, services }) => `${namespace} ${amount(services)}`),
+      ),
+      ...(namespaces.length > 5 ? [quiet(' and more')] : []),
+    ],
+  },
 ]
 
 /** Nobody runs out of so many addresses. */
@@ -317,4 +335,45 @@ export const SPEAKER_COLUMNS = [
     cell: ({ isHeard }) => [isHeard ? state('well', 'heard') : state('warn', 'not heard')],
   },
   { head: SINCE, cell: ({ since }, now) => [time(since), ' ', age(since, now)] },
+]
+
+/** @type {readonly Column<UnreachedService>[]} */
+export const UNREACHED_COLUMNS = [
+  { head: 'Service', cell: ({ service }) => serviceName(service) },
+  { head: 'Addresses', cell: ({ addresses }) => addressList(addresses) },
+  { head: 'Cause', cell: ({ text, remedy }) => [text, ...toFix(remedy)] },
+]
+
+/** @type {Readonly<Record<ClusterNode['speaker'], readonly [Shape, string]>>} */
+const SPEAKER_WORDS = {
+  ready: ['well', 'ready'],
+  notReady: ['bad', 'not ready'],
+  none: ['plain', 'none'],
+  unknown: ['idle', 'unknown'],
+}
+
+/** @type {readonly Column<ClusterNode>[]} */
+export const NODE_COLUMNS = [
+  { head: 'Node', cell: ({ node }) => [h('b', {}, node)] },
+  {
+    head: 'Speaker',
+    isUsed: (rows) => rows.some(({ speaker }) => speaker !== 'unknown'),
+    cell: ({ speaker }) => [state(...SPEAKER_WORDS[speaker])],
+  },
+  {
+    head: 'Version',
+    isUsed: (rows) => rows.some(({ version }) => version),
+    cell: ({ version = '' }) => [version],
+  },
+  {
+    head: 'Sessions up',
+    kind: 'number',
+    cell: ({ sessionsUp, sessions }) => prefixes(sessionsUp, sessions),
+  },
+  { head: 'Layer 2 addresses', kind: 'number', cell: ({ layer2 }) => [amount(layer2)] },
+  {
+    head: 'Avoided',
+    isUsed: (rows) => rows.some(({ avoided }) => avoided),
+    cell: ({ avoided }) => (avoided === undefined ? [] : [icon('away'), ' ', avoided]),
+  },
 ]

@@ -3,11 +3,13 @@ import { age, h, icon, joined, time } from './element.js'
 import {
   ADDRESS_COLUMNS,
   ANNOUNCED_COLUMNS,
+  NODE_COLUMNS,
   POOL_COLUMNS,
   PROBLEM_COLUMNS,
   SESSION_COLUMNS,
   SPEAKER_COLUMNS,
   STATE_WORDS,
+  UNREACHED_COLUMNS,
   WARNING_COLUMNS,
 } from './rows.js'
 import { frame, tableSection } from './section.js'
@@ -27,8 +29,8 @@ function troubleSection() {
     id: 'troubles',
     element,
     count: () => undefined,
-    isShown: ({ troubles }) => troubles.length > 0,
-    update: ({ troubles, now }) => {
+    isShown: ({ troubles, cluster }) => troubles.length + (cluster?.wrong.matching ?? 0) > 0,
+    update: ({ troubles, cluster, now }) => {
       list.replaceChildren(
         ...troubles.map(({ subject, text, since }) =>
           h(
@@ -43,6 +45,7 @@ function troubleSection() {
             age(since, now),
           ),
         ),
+        ...(cluster?.wrong.rows ?? []).map((line) => h('li', {}, icon('bad'), ` ${line}`)),
       )
     },
   }
@@ -71,6 +74,39 @@ function trafficSection() {
   }
 }
 
+const unreachedSection = () =>
+  tableSection({
+    id: 'unreached',
+    title: 'Services that no node announces',
+    noun: 'Service',
+    columns: UNREACHED_COLUMNS,
+    keyOf: ({ service }) => service,
+    list: ({ unreached }) => unreached,
+    count: ({ unreached, headline }) => {
+      if (!unreached?.total) return undefined
+      const mood = headline.mood === 'bad' ? 'bad' : 'warn'
+      return { word: 'not announced', number: count(unreached.total, 'Service'), mood }
+    },
+    none: '',
+  })
+
+const nodeSection = () =>
+  tableSection({
+    id: 'nodes',
+    title: 'Nodes',
+    noun: 'node',
+    columns: NODE_COLUMNS,
+    keyOf: ({ node }) => node,
+    list: ({ cluster }) => cluster?.nodes,
+    count: ({ cluster }) => {
+      if (!cluster?.speakers) return undefined
+      const { speakers, speakersReady } = cluster
+      const number = `${amount(speakersReady)} of ${count(speakers, 'speaker')}`
+      return { word: 'ready', number, mood: speakersReady === speakers ? 'well' : 'bad' }
+    },
+    none: '',
+  })
+
 function sessionSection() {
   const others = h('div', { class: 'others' })
   return tableSection({
@@ -80,7 +116,12 @@ function sessionSection() {
     columns: SESSION_COLUMNS,
     keyOf: ({ vrf, peer }) => `${vrf ?? ''} ${peer}`,
     list: ({ speaker }) => speaker?.sessions,
-    count: () => undefined,
+    count: ({ cluster }) => {
+      if (!cluster?.sessions) return undefined
+      const { sessions, sessionsUp } = cluster
+      const number = `${amount(sessionsUp)} of ${count(sessions, 'session')}`
+      return { word: 'up', number, mood: sessionsUp === sessions ? 'well' : 'bad' }
+    },
     none: 'No BGP session on this node.',
     below: [others],
     also: ({ speaker }) => {
@@ -174,7 +215,7 @@ const addressSection = () =>
 const problemSection = () =>
   tableSection({
     id: 'problems',
-    title: 'Invalid configuration',
+    title: 'Problems',
     noun: 'problem',
     columns: PROBLEM_COLUMNS,
     keyOf: ({ kind, namespace, name, path, message }) =>
@@ -182,7 +223,7 @@ const problemSection = () =>
     list: ({ problems }) => problems,
     count: ({ problems: { total } }) => {
       if (total === 0) return { word: 'valid', number: 'Configuration', mood: 'well' }
-      return { word: 'in the configuration', number: count(total, 'problem'), mood: 'warn' }
+      return { word: 'to fix', number: count(total, 'problem'), mood: 'warn' }
     },
     none: '',
   })
@@ -260,6 +301,7 @@ function changeItem(change) {
 
 export const makeSections = () => [
   troubleSection(),
+  unreachedSection(),
   trafficSection(),
   problemSection(),
   warningSection(),
@@ -267,6 +309,7 @@ export const makeSections = () => [
   announcedSection(),
   speakerSection(),
   poolSection(),
+  nodeSection(),
   addressSection(),
   changeSection(),
 ]

@@ -118,6 +118,9 @@ spec:
             {{- with (.Values.controller).extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+            {{- if (.Values.controller).serviceConditions }}
+            - --service-conditions
+            {{- end }}
           env:
             - name: METALLB_POD_NAME
               valueFrom:

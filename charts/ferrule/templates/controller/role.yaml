@@ -91,6 +91,22 @@ rules:
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [list, delete]
+  # With --service-conditions: whether a speaker confirms that it announces a Service.
+  - apiGroups: [metallb.io]
+    resources: [servicebgpstatuses]
+    verbs: [watch]
+  # The same for layer 2.
+  - apiGroups: [metallb.io]
+    resources: [servicel2statuses]
+    verbs: [list, watch]
+  # With --service-conditions: whether the sessions for a Service are down.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [bgpsessionstates]
+    verbs: [list, watch]
+  # With --service-conditions: the reports of a speaker count only while its Pod is ready.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -14,6 +14,10 @@ spec:
     listKind: FRRConfigurationList
     plural: frrconfigurations
     singular: frrconfiguration
+    shortNames:
+      - frrconf
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

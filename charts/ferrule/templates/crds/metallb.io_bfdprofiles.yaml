@@ -13,6 +13,10 @@ spec:
     listKind: BFDProfileList
     plural: bfdprofiles
     singular: bfdprofile
+    shortNames:
+      - bfd
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

@@ -13,6 +13,10 @@ spec:
     listKind: BGPAdvertisementList
     plural: bgpadvertisements
     singular: bgpadvertisement
+    shortNames:
+      - bgpadv
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

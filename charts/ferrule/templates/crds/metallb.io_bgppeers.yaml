@@ -13,6 +13,10 @@ spec:
     listKind: BGPPeerList
     plural: bgppeers
     singular: bgppeer
+    shortNames:
+      - lbpeer
+    categories:
+      - ferrule
   scope: Namespaced
   conversion:
     strategy: Webhook

@@ -13,6 +13,10 @@ spec:
     listKind: ConfigurationStateList
     plural: configurationstates
     singular: configurationstate
+    shortNames:
+      - lbstate
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

@@ -13,6 +13,10 @@ spec:
     listKind: L2AdvertisementList
     plural: l2advertisements
     singular: l2advertisement
+    shortNames:
+      - l2adv
+    categories:
+      - ferrule
   scope: Namespaced
   versions:
     - name: v1beta1

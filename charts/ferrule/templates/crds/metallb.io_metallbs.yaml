@@ -1386,6 +1386,9 @@ spec:
                 speakerHealthGate:
                   description: Avoid a node while it is not ready, or its kube-proxy is not healthy.
                   type: boolean
+                controllerServiceConditions:
+                  description: Write the conditions `ferrule.dev/AddressAssigned` and `ferrule.dev/Announced` to each Service.
+                  type: boolean
                 speakerStateVolume:
                   description: "Where a speaker keeps the last accepted objects: on the node, or only as long as its Pod exists.
                     Default: hostPath in a new installation, and an existing one keeps what it has."

@@ -13,6 +13,8 @@ spec:
     listKind: ServiceL2StatusList
     plural: servicel2statuses
     singular: servicel2status
+    shortNames:
+      - l2status
   scope: Namespaced
   versions:
     - name: v1beta1

@@ -60,9 +60,7 @@ export function serviceOnL2(
   if (pool.l2.length === 0) return { because: 'notOwner', pool }
   const ads = adsFor(pool, service)
   if (ads.length === 0) return { because: 'noMatchingAdvertisement', pool }
-  // Services that share an address must elect the same node. If an advertisement selects only some of them,
-  // their candidates could differ.
-  if (mayShareAddress(service) && ads.some((ad) => ad.serviceSelectors.length > 0)) {
+  if (mayElectTwo(service, ads)) {
     return { because: 'sharedIPWithServiceSelector', pool }
   }
   if (!hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
@@ -80,8 +78,10 @@ function adsFor({ l2 }: Pool, { metadata }: Service): readonly L2Ad[] {
   return l2.every(selects) ? l2 : l2.filter(selects)
 }
 
-const mayShareAddress = ({ metadata }: Service): boolean =>
-  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined
+/** Services that share an address must elect the same node. If an advertisement selects only some, their candidates could differ. */
+export const mayElectTwo = ({ metadata }: Service, ads: readonly L2Ad[]): boolean =>
+  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined &&
+  ads.some((ad) => ad.serviceSelectors.length > 0)
 
 /** The candidates for all Services that the same advertisements select. */
 interface AdvertisedNodes {

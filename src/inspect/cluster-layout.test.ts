@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
-import { type ClusterObservation, clusterStatus, layoutClusterStatus } from './cluster-status.ts'
+import { type ClusterObservation, examineCluster } from '../report/cluster-status.ts'
+import { layoutClusterStatus } from './cluster-layout.ts'
 import { paint } from './terminal.ts'
 
 const NOW = Date.UTC(2026, 4, 17, 3, 24, 10)
@@ -12,9 +13,13 @@ const ready = (...nodes: string[]) => nodes.map((node) => ({ node, isReady: true
 const HEALTHY: ClusterObservation = {
   at: NOW,
   sessions: ['n1', 'n2', 'n3'].map((node) => session(node, '203.0.113.9')),
-  problems: [],
+  states: [],
   speakers: ready('n1', 'n2', 'n3'),
 }
+const clusterStatus = (observation: ClusterObservation) => ({
+  ...examineCluster(observation).status,
+  unreached: [],
+})
 const drawn = (change: Partial<ClusterObservation>) =>
   layoutClusterStatus(clusterStatus({ ...HEALTHY, ...change }), 100).map((one) => paint(one, false))
 
@@ -28,16 +33,24 @@ test('sessions that are down are listed with their node, since when and why', ()
   const peer = '2001-0db8-0000-0000-0000-0000-0000-0001'
   const down = [
     session('n3', peer, { vrf: 'red', bgpStatus: 'Unknown' }),
-    session('n2', '203.0.113.9', { bgpStatus: 'Active', downSince, lastReset }),
+    session('n2', '203.0.113.9', {
+      bgpStatus: 'Active',
+      downSince,
+      lastReset,
+      cause: 'nobody listens',
+      remedy: 'start BGP',
+    }),
   ]
   assert.deepEqual(drawn({ sessions: [...down, ...HEALTHY.sessions] }), [
-    'All nodes  03:24:10 UTC  1 thing wrong',
-    '! 2 BGP sessions are down',
+    'All nodes  03:24:10 UTC  2 things wrong',
+    '! 1 BGP session is down (n2 with 203.0.113.9): nobody listens. To fix: start BGP',
+    '! 1 BGP session is down (n3 with 2001:db8::1): FRR does not report the session. To fix: read the log',
+    '  of the container frr on the node',
     '',
     'Sessions: 3 of 5 up',
-    'NODE  NEIGHBOR             STATE    DOWN FOR  LAST RESET',
-    'n2    203.0.113.9          Active   12m5s     Hold Timer Expired',
-    'n3    2001:db8::1 vrf red  Unknown',
+    'NODE  NEIGHBOR             STATE    DOWN FOR  CAUSE',
+    'n2    203.0.113.9          Active   12m5s     nobody listens',
+    'n3    2001:db8::1 vrf red  Unknown            FRR does not report the session',
   ])
 })
 
@@ -48,27 +61,18 @@ test('problems that controller and speakers report are listed once, with those t
     'controller',
     ...['n3', 'n1', 'n2', 'n4', 'n5'].map((node) => `speaker-${node}`),
   ]
-  const problems = [
-    { reporter: 'speaker-n3', message: conflict },
-    ...reporters.map((reporter) => ({ reporter, message: invalid })),
-  ]
-  assert.deepEqual(
-    drawn({ problems }).map((line) => line.slice(0, 66)),
-    [
-      'All nodes  03:24:10 UTC  2 things wrong',
-      `! node n3: ${conflict}`,
-      '! controller, node n1, node n2, node n3, node n4, 1 more: BGPPeer ',
-      '',
-      'Sessions: 3 of 3 up',
-    ],
-  )
+  const states = reporters.map((name) => ({
+    metadata: { name },
+    status: { errorSummary: name === 'speaker-n3' ? `${invalid}\n${conflict}` : invalid },
+  }))
+  assert.deepEqual(clusterStatus({ ...HEALTHY, states }).wrong, [
+    `node n1, node n2, node n3, node n4, node n5 and 1 more: ${invalid}`,
+    `node n3: ${conflict}`,
+  ])
 })
 
 test('without the permission to read these problems, nobody can say that all is well', () =>
-  assert.match(
-    drawn({ problems: undefined }).join('\n'),
-    /1 thing wrong\n! the ConfigurationStates/,
-  ))
+  assert.match(drawn({ states: undefined }).join('\n'), /1 thing wrong\n! the ConfigurationStates/))
 
 for (const [what, speakers, expected] of [
   ['may not be read', undefined, []],

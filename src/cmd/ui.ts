@@ -1,0 +1,86 @@
+// `ferrule ui`: serves the page of the whole cluster on this machine, and opens it in the browser. It reads the API server
+// with the user's own permissions, so it needs no forwarded port, and works while no controller does.
+import { execa } from 'execa'
+import { onlyLocal } from '../http/gate.ts'
+import { openServer } from '../http/server.ts'
+import { openReader } from '../inspect/object-reader.ts'
+import { OBJECTS_USAGE, objectsFlags, speakerFlagsOfView } from '../inspect/objects-flags.ts'
+import { type ClusterView, observeCluster } from '../inspect/observe-cluster.ts'
+import { repeatedly } from '../inspect/output.ts'
+import { describe } from '../net/describe.ts'
+import { onlyFlags, portFlag, textFlag } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { version } from '../program/installed-file.ts'
+import { print, warn } from '../program/print.ts'
+import type { ProcessStatus } from '../report/process-status.ts'
+import { StatusFeed } from '../status/feed.ts'
+import { pageRoutes } from '../status/page-files.ts'
+
+const flags = {
+  ...objectsFlags,
+  ...speakerFlagsOfView,
+  port: portFlag('Port of the page on loopback. 0: a free one.', 0),
+  browser: textFlag('Program that opens the page, or none. By default that of your desktop.', '', {
+    env: 'BROWSER',
+    value: 'PROGRAM',
+  }),
+}
+
+export const help: CommandHelp = {
+  usage: `ui ${OBJECTS_USAGE} [--port PORT]`,
+  about:
+    'Opens a page in your browser that shows all nodes, pools and Services, faults first. Reads the API server with your permissions while the page is open, until Ctrl-C. Every user of this machine can open the page.',
+  flags,
+}
+
+const EVERY_MS = 3_000
+
+export async function run(args: string[], signal: AbortSignal): Promise<number> {
+  const given = onlyFlags(flags, args)
+  using reader = await openReader(given, signal)
+  // A failure of the first attempt ends the command.
+  let status = statusOf(await observeCluster(reader, given))
+  using feed = new StatusFeed({ look: () => status })
+  const routes = new Map([...pageRoutes(), ...feed.routes()])
+  const onError = (error: unknown) => warn(`ferrule: ${describe(error)}`)
+  await using server = await openServer({
+    host: '127.0.0.1',
+    port: given.port,
+    routes,
+    gate: onlyLocal,
+    onError,
+  })
+  const url = `http://127.0.0.1:${server.port}/`
+  print(url)
+  void openBrowser(given.browser, url)
+  const look = async (): Promise<ProcessStatus> => {
+    await feed.listened(signal)
+    return await observeCluster(reader, given).then(statusOf, (error) => ({
+      ...status,
+      outage: describe(error),
+    }))
+  }
+  for await (status of repeatedly(look, { everyMs: EVERY_MS, signal })) feed.look()
+  return 0
+}
+
+const statusOf = ({ status: cluster, read }: ClusterView): ProcessStatus => ({
+  version: version(),
+  cluster,
+  controller: read && {
+    kind: 'controller',
+    isLeading: true,
+    plan: read.allocation,
+    warnings: read.world.remarks?.().filter(({ severity }) => severity === 'warning'),
+  },
+})
+
+async function openBrowser(named: string, url: string): Promise<void> {
+  if (named === 'none') return
+  const program = named || (process.platform === 'darwin' ? 'open' : 'xdg-open')
+  // The browser stays when this command ends.
+  const browser = execa(program, [url], { stdio: 'ignore', detached: true, reject: false })
+  browser.unref()
+  if ((await browser).failed)
+    warn(`${program} did not open a browser; open the address above yourself`)
+}

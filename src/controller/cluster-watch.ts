@@ -1,0 +1,183 @@
+// Follows what the speakers report, for the conditions of Services and the page of the leader. Runs beside the passes: a
+// missing permission or thousands of statuses must not delay an address.
+import { type EndpointSlice, endpointSliceSchema } from '../api/core.ts'
+import { DESCRIPTORS } from '../api/kinds.ts'
+import { serviceKeyOfSlice, type World } from '../config/world.ts'
+import type { Client } from '../kube/client/client.ts'
+import {
+  type ObjectSelection,
+  pathOf,
+  RESOURCES,
+  type StatusKind,
+  selectionOf,
+  type VersionedObject,
+} from '../kube/client/resources.ts'
+import { type ServiceClaim, serviceClaimIn } from '../kube/cluster/service-reports.ts'
+import { type SpeakerPod, speakerIn, speakerPodsIn } from '../kube/cluster/speaker-pods.ts'
+import { watchCollection } from '../kube/watch/collection.ts'
+import type { Log } from '../program/log.ts'
+import type { ControllerPlan } from '../reconciler/controller/plan.ts'
+import {
+  type ClusterObjects,
+  type ClusterStatusReport,
+  examineCluster,
+} from '../report/cluster-status.ts'
+import type { StateReport } from '../report/reported-problems.ts'
+import type { ServiceVerdicts } from '../report/service-conditions.ts'
+import type { SessionReport } from '../report/sessions-down.ts'
+
+export interface ClusterWatchOptions {
+  readonly client: Client
+  readonly namespace: string
+  readonly log: Log
+}
+
+interface Kept {
+  sessions: SessionReport
+  states: StateReport
+  speakers: SpeakerPod
+  owners: ServiceClaim
+  routes: ServiceClaim
+  slices: EndpointSlice
+}
+type Collections = { [Name in keyof Kept]?: ReadonlyMap<string, Kept[Name]> }
+
+/** Each examination looks at all Services, so the pause after it is so many times as long. */
+const PAUSE_FACTOR = 10
+const PAUSE_MIN_MS = 50
+
+export class ClusterWatch implements AsyncDisposable {
+  readonly #options: ClusterWatchOptions
+  readonly #stop = new AbortController()
+  readonly #collections: Collections = {}
+  #watches: Promise<void>[] = []
+  #objects: { readonly world: World; readonly plan: ControllerPlan } | undefined
+  #timer: NodeJS.Timeout | undefined
+  #nextAt = 0
+  #listener: () => void = () => {}
+  #status: ClusterStatusReport | undefined
+  #verdicts: ServiceVerdicts | undefined
+
+  constructor(options: ClusterWatchOptions) {
+    this.#options = options
+  }
+
+  /** Undefined until all reports are read, like `verdicts`. */
+  get status(): ClusterStatusReport | undefined {
+    return this.#status
+  }
+
+  get verdicts(): ServiceVerdicts | undefined {
+    return this.#verdicts
+  }
+
+  onChange(listener: () => void): void {
+    this.#listener = listener
+  }
+
+  /** The first call starts the watches, so a controller that never leads has none. */
+  follow(world: World, plan: ControllerPlan): void {
+    const before = this.#objects?.world
+    this.#objects = { world, plan }
+    if (!before) this.#start()
+    const isSame =
+      before?.services === world.services &&
+      before.config === world.config &&
+      before.nodes === world.nodes
+    if (!isSame) this.#examineSoon()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort()
+    clearTimeout(this.#timer)
+    await Promise.all(this.#watches)
+  }
+
+  #start(): void {
+    const { namespace } = this.#options
+    const statuses = (kind: StatusKind) => ({ path: pathOf(RESOURCES[kind], { namespace }) })
+    const statusOf = <Report>({
+      metadata: { name },
+      status,
+    }: VersionedObject & { status?: unknown }) => ({ metadata: { name }, status }) as Report
+    const { apiVersion, kind } = DESCRIPTORS.EndpointSlice
+    this.#watches = [
+      this.#watch('sessions', statuses('BGPSessionState'), statusOf),
+      this.#watch('states', statuses('ConfigurationState'), statusOf),
+      this.#watch('owners', statuses('ServiceL2Status'), serviceClaimIn),
+      this.#watch('routes', statuses('ServiceBGPStatus'), serviceClaimIn),
+      this.#watch('speakers', speakerPodsIn(namespace), speakerIn),
+      this.#watch(
+        'slices',
+        selectionOf([kind, namespace]),
+        (slice) => endpointSliceSchema.safeParse({ ...slice, apiVersion, kind }).data,
+      ),
+    ]
+  }
+
+  #watch<Name extends keyof Kept>(
+    name: Name,
+    selection: ObjectSelection,
+    keep: (object: VersionedObject) => Kept[Name] | undefined,
+  ): Promise<void> {
+    const { client, log } = this.#options
+    const set = (kept: ReadonlyMap<string, Kept[Name]> | undefined) => {
+      Object.assign(this.#collections, { [name]: kept })
+      this.#examineSoon()
+    }
+    const onRejected = (error: Error) => {
+      log.warn(
+        { op: 'conditions', error },
+        'cannot read the reports; the condition Announced stays as it is',
+      )
+      set(undefined)
+    }
+    return watchCollection({
+      client,
+      selection,
+      keep,
+      onRejected,
+      onChange: set,
+      signal: this.#stop.signal,
+    })
+  }
+
+  #examineSoon(): void {
+    if (this.#stop.signal.aborted) return
+    this.#timer ??= setTimeout(
+      () => {
+        const before = performance.now()
+        this.#timer = undefined
+        this.#examine()
+        this.#nextAt =
+          performance.now() + Math.max(PAUSE_MIN_MS, (performance.now() - before) * PAUSE_FACTOR)
+        this.#listener()
+      },
+      Math.max(0, this.#nextAt - performance.now()),
+    ).unref()
+  }
+
+  #examine(): void {
+    const { sessions, states, speakers, owners, routes, slices } = this.#collections
+    this.#status = undefined
+    this.#verdicts = undefined
+    if (!sessions || !states || !speakers || !owners || !routes || !slices) return
+    const { world, plan } = this.#objects!
+    const objects: ClusterObjects = {
+      world: { ...world, slices: Map.groupBy(slices.values(), serviceKeyOfSlice) },
+      plan,
+    }
+    const { status, confirmed } = examineCluster({
+      at: Date.now(),
+      sessions: [...sessions.values()],
+      states: [...states.values()],
+      speakers: [...speakers.values()],
+      owners: [...owners.values()],
+      routes: routes.values(),
+      objects,
+    })
+    const unreached = new Map(status.unreached?.map((found) => [found.service, found]))
+    this.#status = status
+    this.#verdicts = { services: world.services, confirmed, unreached }
+  }
+}

@@ -1,0 +1,46 @@
+// Reads the files that a user names with `-f`, or standard input, by the same rules as a folder.
+import { readFileSync, statSync } from 'node:fs'
+import { parseObject } from '../config/parse.ts'
+import type { Problem } from '../config/problem.ts'
+import type { ObjectChange } from '../kube/source.ts'
+import { UsageError } from '../program/flags.ts'
+import { FileSet, remarksOnFiles } from './file-set.ts'
+import { decodeText, ReadTree } from './read-tree.ts'
+import { readYamlFile } from './yaml-file.ts'
+
+/** Standard input can be read only once. */
+let input: string | undefined
+
+/** `-` is standard input. A folder stands for its files. */
+export function readNamedFiles(
+  names: readonly string[],
+  namespace: string,
+): { readonly all: ObjectChange[]; readonly problems: Problem[] } {
+  const files = new FileSet()
+  for (const [path, text] of names.flatMap(textsOf)) files.set(path, readYamlFile(text, namespace))
+  const all = [...files.keys()].map((key) => {
+    const { ref, raw } = files.entry(key)!
+    return { ref, ...parseObject(raw, namespace) }
+  })
+  const problems = files.problems()
+  const ref = {
+    kind: 'File',
+    namespace: '',
+    name: files.paths.join(', ') || names.join(', '),
+    path: '',
+  }
+  const remarks = problems.length > 0 ? [] : remarksOnFiles(files)
+  return { all, problems: [...problems, ...remarks.map((remark) => ({ ...ref, ...remark }))] }
+}
+
+function textsOf(name: string): [path: string, text: string][] {
+  if (name === '-') {
+    input ??= decodeText(readFileSync(0))
+    return [['standard input', input]]
+  }
+  const stats = statSync(name, { throwIfNoEntry: false })
+  if (!stats) throw new UsageError(`-f: the file ${name} does not exist`)
+  const tree = new ReadTree(name)
+  const paths = stats.isDirectory() ? [...tree.list(name).keys()] : [name]
+  return paths.map((path) => [path, tree.text(path) ?? ''])
+}

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { attempt } from '../../../test/support/frr/attempt.ts'
+import { machine } from '../../../test/support/machine.ts'
+import type { SessionAttempt } from './attempts.ts'
+import { type CauseEvidence, decideCause } from './causes.ts'
+
+const NODE = {
+  ...machine({}),
+  interfaces: { eth0: [{ address: '192.0.2.11', cidr: '192.0.2.11/24' }] },
+}
+const ALIVE = { session: { port: 179, bfd: { profile: 'fast', status: 'up' } } }
+const NO_PATH = { state: 'Active', lastReset: 'No path to specified Neighbor' }
+const told = (code: string, more = {}) => ({
+  hasConnected: true,
+  notification: { isSent: false, code, reason: '', ...more },
+})
+
+const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | undefined][] = [
+  [
+    'the node rejects the AS number',
+    told('0202', { isSent: true, routerAs: 1 }),
+    {},
+    'WrongPeerASN',
+  ],
+  ['that number is corrected', told('0202', { isSent: true, routerAs: 64512 }), {}, 'RouterCloses'],
+  ['the router rejects the AS number', told('0202'), {}, 'WrongMyASN'],
+  ['the router ID', told('0203'), {}, 'SameRouterID'],
+  ['the hold time', told('0206'), {}, 'HoldTimeRejected'],
+  ['the prefix limit', told('0601'), {}, 'PrefixLimit'],
+  ['a change on the router says nothing about the next attempt', told('0606'), {}, 'RouterCloses'],
+  [
+    'an old notification, and no connection now',
+    { ...told('0601'), hasConnected: false },
+    { knock: 'refused' },
+    'NobodyListens',
+  ],
+  [
+    'a router that has dropped the password with the session',
+    { ...told('0601'), hasConnected: false },
+    { knock: 'closed' },
+    'PrefixLimit',
+  ],
+  ['no route', {}, { knock: 'noRoute' }, 'NoRoute'],
+  [
+    'a far router behind the default route',
+    { ...NO_PATH, peer: '10.9.9.9' },
+    { knock: 'open' },
+    'NoRoute',
+  ],
+  ['FRR 10.7 says the same of a missing neighbor', NO_PATH, { knock: 'noMachine' }, 'NoMachine'],
+  ['a password only on the node', { hasPassword: true }, { knock: 'open' }, 'Password'],
+  [
+    'the router is back, and FRR has not tried yet',
+    { state: 'Active' },
+    { knock: 'open' },
+    undefined,
+  ],
+  ['a machine that ignores TCP', {}, { knock: 'silent' }, 'Password'],
+  ['the same in a VRF, where BFD shows it', {}, ALIVE, 'Password'],
+  [
+    'a router that has just died',
+    { lastReset: 'BFD down received' },
+    { knock: 'silent' },
+    'NoAnswer',
+  ],
+  [
+    'the same after an edit',
+    { lastReset: 'BFD down received' },
+    { knock: 'silent', isEdited: true },
+    'Password',
+  ],
+  [
+    'BFD goes on, and keepalives have stopped',
+    { lastReset: 'Hold Timer Expired' },
+    { ...ALIVE, knock: 'silent' },
+    'PortFiltered',
+  ],
+  ['a missing VRF', { vrf: 'red' }, {}, 'NodeLacksDevice'],
+  ['a loopback address', { peer: '127.0.0.1' }, {}, 'LoopbackPeer'],
+  ['no IPv6', { isEndedForIpv6: true }, {}, 'NoIPv6'],
+  ['raw text', { state: 'Idle (Admin)' }, {}, 'ShutDownHere'],
+]
+
+for (const [what, facts, evidence, reason] of ROWS) {
+  test(`${reason ?? 'no cause'}: ${what}`, () =>
+    assert.equal(
+      decideCause({ session: { port: 179 }, machine: NODE, attempt: attempt(facts), ...evidence })
+        ?.reason,
+      reason,
+    ))
+}

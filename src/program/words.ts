@@ -1,0 +1,21 @@
+// Pure. Parts of sentences that commands, pages and statuses share.
+
+/** `a, b and 3 more` */
+export const someNames = (names: readonly (string | number)[], max = 5): string =>
+  names.slice(0, max).join(', ') + (names.length > max ? ` and ${names.length - max} more` : '')
+
+export const printCause = ({
+  text,
+  remedy,
+}: {
+  readonly text: string
+  readonly remedy: string
+}): string => `${text}. To fix: ${remedy}`
+
+/** Such as `1,200 Services`. Not with `toLocaleString`: it loads megabytes of Unicode tables. */
+export function countedNoun(number: number, singular: string, many = `${singular}s`): string {
+  return `${withCommas(String(number))} ${number === 1 ? singular : many}`
+}
+
+const withCommas = (digits: string): string =>
+  digits.length > 3 ? `${withCommas(digits.slice(0, -3))},${digits.slice(-3)}` : digits
