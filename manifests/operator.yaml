@@ -4239,14 +4239,18 @@ metadata:
   labels:
     app.kubernetes.io/name: metallb-operator
 rules:
-  # The only object without a namespace that the operator manages. An apply is a `patch`, or a `create` if the
-  # object does not exist. The operator restores the object when someone edits it, and deletes it with the
-  # installation.
+  # An apply is a `patch`, or a `create` if the object does not exist. The operator restores the object when
+  # someone edits it, and deletes it with the installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: [metallb-webhook-configuration]
     verbs: [list, watch, create, patch, delete]
-  # The namespace owns that object, so Kubernetes deletes them together, even when no operator is running.
+  # On OpenShift, these constraints admit the Pods of the speaker.
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [ferrule-speaker]
+    verbs: [create, patch, delete]
+  # The namespace owns these objects, so Kubernetes deletes them together, even when no operator is running.
   - apiGroups: [""]
     resources: [namespaces]
     resourceNames: [metallb-system]
@@ -4570,6 +4574,21 @@ rules:
     resourceNames: [controller]
     verbs: [delete]
 ---
+# Has no effect outside OpenShift.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ferrule-nonroot
+  namespace: metallb-system
+  labels:
+    app.kubernetes.io/name: metallb-operator
+rules:
+  # Both Pods run as user 65534. The default constraints admit only users from a range that OpenShift chooses.
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [nonroot-v2]
+    verbs: [use]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
@@ -4618,6 +4637,25 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: metallb-operator
+    namespace: metallb-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ferrule-nonroot
+  namespace: metallb-system
+  labels:
+    app.kubernetes.io/name: metallb-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ferrule-nonroot
+subjects:
+  - kind: ServiceAccount
+    name: metallb-operator
+    namespace: metallb-system
+  - kind: ServiceAccount
+    name: controller
     namespace: metallb-system
 ---
 # The operator installs the controller and the speakers as the MetalLB object named "metallb" in its namespace

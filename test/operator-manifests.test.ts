@@ -25,7 +25,7 @@ const [container] = pod.containers
 
 test('every RBAC rule has a comment and no wildcard', () => {
   const roles = OWN.filter(({ kind }) => kind.endsWith('Role'))
-  assert.equal(roles.length, 2)
+  assert.equal(roles.length, 3)
   assert.deepEqual(PATHS.flatMap(silentRules), [])
   for (const rule of roles.flatMap(({ rules }) => rules as V1PolicyRule[])) {
     const { apiGroups = [], resources = [], verbs } = rule
@@ -50,7 +50,8 @@ test('the operator may create and change only the objects that it installs', () 
   const made = INSTALLED.filter(isOperated).map(
     ({ kind, metadata }) => `${kind.toLowerCase()}s/${metadata.name}`,
   )
-  assert.deepEqual(named.toSorted(), made.toSorted())
+  const onOpenShift = 'securitycontextconstraints/ferrule-speaker'
+  assert.deepEqual(named.toSorted(), [...made, onOpenShift].toSorted())
 })
 
 test('the operator runs as the user nobody and cannot change its image', () => {

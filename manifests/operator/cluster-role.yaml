@@ -8,14 +8,18 @@ metadata:
   labels:
     app.kubernetes.io/name: metallb-operator
 rules:
-  # The only object without a namespace that the operator manages. An apply is a `patch`, or a `create` if the
-  # object does not exist. The operator restores the object when someone edits it, and deletes it with the
-  # installation.
+  # An apply is a `patch`, or a `create` if the object does not exist. The operator restores the object when
+  # someone edits it, and deletes it with the installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: [metallb-webhook-configuration]
     verbs: [list, watch, create, patch, delete]
-  # The namespace owns that object, so Kubernetes deletes them together, even when no operator is running.
+  # On OpenShift, these constraints admit the Pods of the speaker.
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [ferrule-speaker]
+    verbs: [create, patch, delete]
+  # The namespace owns these objects, so Kubernetes deletes them together, even when no operator is running.
   - apiGroups: [""]
     resources: [namespaces]
     resourceNames: [metallb-system]

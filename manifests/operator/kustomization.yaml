@@ -9,6 +9,7 @@ resources:
   - service-account.yaml
   - cluster-role.yaml
   - role.yaml
+  - nonroot-role.yaml
   - deployment.yaml
   - ../controller
   - ../speaker

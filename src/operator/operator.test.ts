@@ -8,6 +8,7 @@ import type { ObjectEvent } from '../kube/write/event-book.ts'
 import { describe } from '../net/describe.ts'
 import { readBase } from './base.ts'
 import type { OperatorEnvironment } from './installation.ts'
+import type { KubeObject } from './kube-object.ts'
 import { Operator } from './operator.ts'
 
 const OWN = 'metallb-system'
@@ -37,6 +38,9 @@ interface ConditionLike {
   readonly message: string
 }
 
+const answerWith = (status: number): ApiError =>
+  new ApiError('request', { status, reason: 'Reason', detail: '', causes: [] })
+
 /** A cluster that accepts every request but those that `reject` rejects. */
 class Cluster {
   readonly objects = new Map<string, StoredObject>()
@@ -44,6 +48,7 @@ class Cluster {
   readonly events: ObjectEvent[] = []
   readonly later: number[] = []
   leftMs = 1_000
+  isOpenShift = false
   reject: (request: ApiRequest) => Error | undefined = () => undefined
   #version = 0
 
@@ -88,6 +93,7 @@ class Cluster {
     this.asked.push(request)
     const error = this.reject(request)
     if (error) throw error
+    if (request.path.includes('openshift') && !this.isOpenShift) throw answerWith(404)
     const resourceVersion = `${++this.#version}`
     if (request.path.endsWith('/status')) {
       const [, name = ''] = /metallbs\/(.+)\/status$/.exec(request.path) ?? []
@@ -296,4 +302,61 @@ test('without a MetalLB object the webhooks are removed, and the Lease once no c
   cluster.objects.delete('Pod/controller-a')
   assert.deepEqual(await cluster.pass(), ['DELETE leases/controller'])
   assert.deepEqual(await cluster.pass(), [])
+})
+
+const CONSTRAINTS = 'securitycontextconstraints/ferrule-speaker'
+
+function onOpenShift(spec: object = {}): Cluster {
+  const cluster = new Cluster()
+  cluster.isOpenShift = true
+  cluster.put('metallb', spec)
+  return cluster
+}
+
+test('on OpenShift, constraints come before the speakers, again with each new status, and go with them', async () => {
+  const cluster = onOpenShift()
+  const patches = (await cluster.pass()).filter((one) => one.startsWith('PATCH'))
+  assert.equal(patches[0], `PATCH ${CONSTRAINTS}`)
+  assert.deepEqual(await cluster.pass(), [])
+  const speakers = cluster.objects.get('DaemonSet/speaker')!
+  cluster.objects.set('DaemonSet/speaker', { ...speakers, status: {} })
+  assert.ok((await cluster.pass()).includes(`PATCH ${CONSTRAINTS}`))
+  cluster.objects.delete('MetalLB/metallb')
+  assert.ok((await cluster.pass()).includes(`DELETE ${CONSTRAINTS}`))
+})
+
+for (const [speakerStateVolume, hostPath] of [
+  ['hostPath', ['hostPath']],
+  ['emptyDir', []],
+] as const) {
+  test(`the constraints allow only what a speaker with ${speakerStateVolume} needs`, async () => {
+    const cluster = onOpenShift({ speakerStateVolume })
+    await cluster.pass()
+    const { body } = cluster.asked.find(({ path }) => path.endsWith(CONSTRAINTS))!
+    const { users, volumes, allowHostDirVolumePlugin, allowedCapabilities } = body as KubeObject
+    assert.deepEqual(
+      [users, volumes, allowHostDirVolumePlugin, allowedCapabilities],
+      [
+        ['system:serviceaccount:metallb-system:speaker'],
+        ['configMap', 'emptyDir', ...hostPath, 'projected', 'secret'],
+        hostPath.length > 0,
+        ['NET_ADMIN', 'NET_BIND_SERVICE', 'NET_RAW', 'SETGID', 'SETUID', 'SYS_ADMIN'],
+      ],
+    )
+  })
+}
+
+test('an operator without the permission for constraints installs everything else', async () => {
+  const cluster = onOpenShift()
+  cluster.reject = ({ path }) => (path.endsWith(CONSTRAINTS) ? answerWith(403) : undefined)
+  await cluster.pass()
+  assert.equal(cluster.conditions().Progressing?.status, 'True')
+})
+
+test('the status names constraints that the API server rejects, and the other objects are applied', async () => {
+  const cluster = onOpenShift()
+  cluster.reject = ({ path }) => (path.endsWith(CONSTRAINTS) ? answerWith(422) : undefined)
+  await failing(cluster, /cannot apply SecurityContextConstraints ferrule-speaker/)
+  assert.equal(cluster.conditions().Degraded?.reason, 'NotApplied')
+  assert.ok(cluster.objects.has('DaemonSet/speaker'))
 })

@@ -14,7 +14,9 @@ import type { ObjectEvent } from '../kube/write/event-book.ts'
 import { removeObject, type Writing, writeConditions } from '../kube/write/write.ts'
 import { describe } from '../net/describe.ts'
 import type { Log } from '../program/log.ts'
+import { forEachAtOnce } from '../tasks/at-once.ts'
 import { conditionsOf, type InstallResult, resultOf, transitionOf } from './conditions.ts'
+import { buildConstraints, SpeakerConstraints } from './constraints.ts'
 import {
   fieldsWithoutEffect,
   type OperatorEnvironment,
@@ -62,6 +64,7 @@ type MetalLbObject = InstalledObject & { readonly status?: { readonly conditions
 export class Operator {
   readonly #options: OperatorOptions
   readonly #installer: Installer
+  readonly #constraints: SpeakerConstraints
   #namespace: ObjectOwner | undefined
   #failedPasses = 0
   /** When the present row of failed passes began. */
@@ -72,6 +75,7 @@ export class Operator {
   constructor(options: OperatorOptions) {
     this.#options = options
     this.#installer = new Installer(options)
+    this.#constraints = new SpeakerConstraints(options)
   }
 
   async pass(): Promise<void> {
@@ -94,6 +98,7 @@ export class Operator {
     if (!metallb) {
       await this.#installer.install([], this.#installedObjects(), undefined)
       await this.#removeControllerLease()
+      await this.#constraints.remove()
       return
     }
     this.#isInstalled = true
@@ -122,12 +127,17 @@ export class Operator {
     const { given, base } = this.#options
     const owners = await this.#owners(metallb)
     const installed = this.#installedObjects()
-    const speakers = installed.find((object) => installKey(object) === 'DaemonSet/speaker')
+    const speakers = installed.find(isSpeakers)
     const wanted = buildObjects(base, settingsOf(spec, given, speakers))
       .filter(isOperated)
       .map((object) => withOwner(object, owners))
+    const constraints = withOwner(buildConstraints(wanted.find(isSpeakers)!), owners)
+    const steps = [
+      () => this.#constraints.apply(constraints, speakers),
+      () => this.#installer.install(wanted, installed, metallb),
+    ]
     try {
-      await this.#installer.install(wanted, installed, metallb)
+      await forEachAtOnce(steps, 1, (step) => step())
       this.#failedPasses = 0
     } catch (error) {
       const now = performance.now()
@@ -251,6 +261,8 @@ export class Operator {
     })
   }
 }
+
+const isSpeakers = (object: KubeObject): boolean => installKey(object) === 'DaemonSet/speaker'
 
 /** Puts keys into the order of `conditionsOf`, so that equal conditions have equal texts. */
 const inWrittenOrder = (condition: Condition): Condition => {

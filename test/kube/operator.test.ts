@@ -439,6 +439,8 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     const requests = await operatorRequests(cluster.server)
     const unused = roles
       .flatMap(({ rules }) => rules.flatMap(permissionsIn))
+      // This cluster lacks the API. olm.test.ts has it.
+      .filter(({ group }: OperatorRequest) => group !== 'security.openshift.io')
       // The operator never deletes these. Some API servers ask for this permission when it becomes their owner.
       .filter(
         ({ verb, resource }: OperatorRequest) => verb !== 'delete' || !OWNED.includes(resource),

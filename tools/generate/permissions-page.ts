@@ -19,6 +19,7 @@ const ACCOUNTS: Readonly<Record<string, string>> = {
   controller: 'The controller',
   speaker: 'Each speaker',
   operator: 'The operator, if you use it',
+  nonroot: 'The operator and its controller, on OpenShift',
   'prometheus-k8s': 'Prometheus, with `manifests/monitoring`',
   'metrics-reader': 'Prometheus, with `manifests/monitoring`',
 }

@@ -105,6 +105,8 @@ export async function operatorRequests(server: ApiServer): Promise<OperatorReque
   const lines = (await readFile(join(server.dir, AUDIT_LOG), 'utf8')).split('\n').filter(Boolean)
   return lines.flatMap((line): OperatorRequest[] => {
     const { verb, objectRef, responseStatus } = JSON.parse(line)
+    // A question about the groups of the API names no resource.
+    if (!objectRef) return []
     const { apiGroup = '', resource, subresource, name = '' } = objectRef
     const whole = subresource ? `${resource}/${subresource}` : resource
     const asked = { verb, group: apiGroup, resource: whole, name }
