@@ -1,6 +1,6 @@
 # Names the npm scripts; nothing is decided here. `make` alone prints what there is.
 .DEFAULT_GOAL := help
-.PHONY: help demo test drills test-fast images bench clean
+.PHONY: help demo test drills test-fast images release bench clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -19,6 +19,9 @@ test-fast: node_modules ## types, lint, units and cases: offline, no root
 
 images: node_modules ## build both container images
 	@npm run --silent images
+
+release: node_modules ## push the images of a tagged commit to REGISTRY=…, and write its files to build/release
+	@npm run --silent release -- --push "$$REGISTRY"
 
 bench: node_modules ## measure against the budgets, as ratios within one run
 	@npm run --silent bench

@@ -30,7 +30,7 @@ test('the package renders a configuration with the pinned Node and with the Node
   }
   const ferrule = (...args: string[]) =>
     execa(folder.path('package/bin/ferrule.js'), args, { reject: false })
-  for (const tool of ['lab', 'images', 'setup', 'generate']) {
+  for (const tool of ['lab', 'images', 'release', 'setup', 'generate']) {
     assert.match((await ferrule(tool, '--help')).stdout, new RegExp(`^Usage: ferrule ${tool}`))
   }
   assert.equal((await ferrule('images', '--no-such-flag')).exitCode, 2)

@@ -5,6 +5,7 @@ import type { Command } from '../src/cmd/commands.ts'
 export const TOOLS: Readonly<Record<string, () => Promise<Command>>> = {
   lab: () => import('./lab/command.ts'),
   images: () => import('./images/command.ts'),
+  release: () => import('./release/command.ts'),
   setup: () => import('./setup/command.ts'),
   generate: () => import('./generate/command.ts'),
 }

@@ -52,6 +52,7 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
   ['version', entry('print the version', () => import('./version.ts'))],
   ['lab', entry('run routers and nodes in network namespaces', () => loadTool('lab'))],
   ['images', entry('build the container images', () => loadTool('images'))],
+  ['release', entry('push and pack everything of a release', () => loadTool('release'))],
   ['setup', entry('install what the lab and the tests need', () => loadTool('setup'))],
   ['generate', entry('write the generated files of the repository', () => loadTool('generate'))],
 ])

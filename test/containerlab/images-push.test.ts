@@ -2,9 +2,9 @@
 // compares the files to install from with what the registry has. The first run builds the images for the other
 // architecture.
 import assert from 'node:assert/strict'
-import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { createServer, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
@@ -13,47 +13,34 @@ import { parse, parseAllDocuments } from 'yaml'
 import { ARCHITECTURES, type Architecture, localName } from '../../tools/images/architecture.ts'
 import { run } from '../../tools/images/command.ts'
 import { type Docker, openDocker } from '../../tools/images/docker.ts'
-import { anyExists } from '../../tools/setup/packages.ts'
-import { eventually } from '../support/eventually.ts'
 import { freePort } from '../support/free-port.ts'
-import { skipOutsideCi } from '../support/skip.ts'
-import { skipWithoutDocker } from './support/container-images.ts'
 import { type Program, readProgram } from './support/elf.ts'
-
-const REGISTRY = '/usr/bin/docker-registry'
-
-async function skip(): Promise<string | false> {
-  const why = !(await anyExists([REGISTRY])) && 'there is no docker-registry: run npm run setup'
-  return (await skipWithoutDocker()) || skipOutsideCi(why)
-}
+import { openRegistry, skipWithoutRegistry, type TestRegistry } from './support/registry.ts'
 
 /** Of its own, because other tests may build `dev` of other sources at the same time. */
 const TAG = 'push-test'
 const REPOSITORIES = ['ferrule', 'ferrule-frr'] as const
 const MACHINES: Readonly<Record<Architecture, Program['machine']>> = { amd64: 62, arm64: 183 }
 
-suite('ferrule images --push', { skip: await skip() }, () => {
+suite('ferrule images --push', { skip: await skipWithoutRegistry() }, () => {
   let dir: string
   let host: string
-  let registry: ChildProcess
+  let registry: TestRegistry
   let docker: Docker
   const digests = new Map<string, string>()
   const push = async (...args: string[]) => await run(args, new AbortController().signal)
 
   before(async () => {
     dir = await mkdtemp(join(tmpdir(), 'images-push-'))
-    host = `127.0.0.1:${await freePort()}`
-    registry = await startRegistry(host, dir)
+    registry = await openRegistry(join(dir, 'registry'))
+    host = registry.host
     docker = await openDocker((line) => console.log(line))
-    process.env.DOCKER_CONFIG = join(dir, 'client')
-    await writeCredentials(host, process.env.DOCKER_CONFIG)
     const folders = ['--installation', join(dir, 'installation'), '--sbom', join(dir, 'sbom')]
     assert.equal(await push('--tag', TAG, '--push', `${host}/team`, ...folders), 0)
-    for (const name of REPOSITORIES) digests.set(name, await digestOf(host, `team/${name}`, TAG))
+    for (const name of REPOSITORIES) digests.set(name, await registry.digestOf(`team/${name}`, TAG))
   })
   after(async () => {
-    delete process.env.DOCKER_CONFIG
-    if (registry?.kill()) await once(registry, 'exit')
+    await registry?.[Symbol.asyncDispose]()
     await docker?.[Symbol.asyncDispose]()
     await rm(dir, { recursive: true, force: true })
   })
@@ -122,6 +109,30 @@ suite('ferrule images --push', { skip: await skip() }, () => {
     })
   })
 
+  test('olm.yaml names the pushed catalogue', async () => {
+    const digest = await registry.digestOf('team/ferrule-operator-catalog', TAG)
+    const text = await readFile(join(dir, 'installation/olm.yaml'), 'utf8')
+    assert.deepEqual(imagesIn(text), [`${host}/team/ferrule-operator-catalog@${digest}`])
+  })
+
+  test('a registry that accepts only the two images is enough, and the old olm.yaml goes', async () => {
+    await using guard = createServer((asked, answer) => {
+      const { method, headers, url = '' } = asked
+      if (url.includes('operator')) return void answer.writeHead(403).end()
+      const passed = request(`http://${host}${url}`, { method, headers }, (response) => {
+        response.pipe(answer.writeHead(response.statusCode!, response.headers))
+      })
+      asked.pipe(passed)
+    })
+    const port = await freePort()
+    await once(guard.listen(port, '127.0.0.1'), 'listening')
+    await registry.logIn(`127.0.0.1:${port}`)
+    const installation = join(dir, 'installation')
+    const folders = ['--installation', installation, '--sbom', join(dir, 'sbom')]
+    assert.equal(await push('--tag', TAG, '--push', `127.0.0.1:${port}/team`, ...folders), 0)
+    assert.deepEqual(await readdir(installation), ['install.yaml', 'operator.yaml', 'values.yaml'])
+  })
+
   test('without credentials the error says how to log in', async () => {
     const known = process.env.DOCKER_CONFIG
     process.env.DOCKER_CONFIG = join(dir, 'stranger')
@@ -142,49 +153,6 @@ suite('ferrule images --push', { skip: await skip() }, () => {
     assert.equal(await docker.run(['image', 'ls', '--quiet', 'ferrule:never-built']), '')
   })
 })
-
-const USER = 'tester:password'
-/** The password as bcrypt hashes it. */
-const HASHED = 'tester:$2b$05$abcdefghijklmnopqrstuuWG29KuyeAicPCJODk1zjyGvyQUU2awu'
-
-async function startRegistry(host: string, dir: string): Promise<ChildProcess> {
-  await writeFile(join(dir, 'passwords'), `${HASHED}\n`)
-  const config = {
-    version: '0.1',
-    storage: { filesystem: { rootdirectory: join(dir, 'registry') } },
-    http: { addr: host },
-    auth: { htpasswd: { realm: 'test', path: join(dir, 'passwords') } },
-  }
-  // JSON is YAML too.
-  await writeFile(join(dir, 'registry.json'), JSON.stringify(config))
-  const registry = spawn(REGISTRY, ['serve', join(dir, 'registry.json')], { stdio: 'ignore' })
-  await eventually(async () => assert.equal((await fetch(`http://${host}/v2/`)).status, 401))
-  return registry
-}
-
-/** Writes what `docker login` writes. */
-async function writeCredentials(host: string, dir: string): Promise<void> {
-  await mkdir(dir)
-  const auths = { [host]: { auth: Buffer.from(USER).toString('base64') } }
-  await writeFile(join(dir, 'config.json'), JSON.stringify({ auths }))
-}
-
-/** The digest of the list of architectures, from the registry itself. */
-async function digestOf(host: string, repository: string, tag: string): Promise<string> {
-  const answer = await fetch(`http://${host}/v2/${repository}/manifests/${tag}`, {
-    headers: {
-      Accept: 'application/vnd.docker.distribution.manifest.list.v2+json',
-      Authorization: `Basic ${Buffer.from(USER).toString('base64')}`,
-    },
-  })
-  assert.equal(answer.status, 200)
-  const { manifests } = (await answer.json()) as {
-    readonly manifests: readonly { readonly platform: { readonly architecture: string } }[]
-  }
-  const architectures = manifests.map(({ platform }) => platform.architecture)
-  assert.deepEqual(architectures.sort(), [...ARCHITECTURES].sort())
-  return answer.headers.get('docker-content-digest')!
-}
 
 function imagesIn(text: string): string[] {
   const found = parseAllDocuments(text)

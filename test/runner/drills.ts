@@ -32,6 +32,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     install: {
       about: 'install, upgrade and remove with kubectl, kustomize, Helm and the operator',
     },
+    release: { about: 'a release to a registry on this machine, and its OLM bundle' },
     topologies: { about: 'networks of several routers, the production guide and the lab' },
     kernel: {
       about: 'VLANs, bonds, VRFs, IPVS, lossy links and arm64, on user-mode Linux',

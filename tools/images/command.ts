@@ -2,13 +2,15 @@
 // nodes through a registry (--push), or as files (--save).
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { describe } from '../../src/net/describe.ts'
 import { booleanFlag, onlyFlags, textFlag, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
 import { ARCHITECTURES, type Architecture, HOST } from './architecture.ts'
-import { openDocker, whyNoDocker } from './docker.ts'
+import { type Docker, openDocker, whyNoDocker } from './docker.ts'
 import { compressedBytes, saveImage, writeSbom } from './files.ts'
 import { ensureImagesFor } from './images.ts'
 import { writeInstallation } from './installation.ts'
+import { type OlmTarget, pushOlm } from './olm-push.ts'
 import { checkRegistry, type PushedImages, pushImages } from './push.ts'
 import { parseRegistry } from './registry.ts'
 
@@ -29,12 +31,12 @@ const flags = {
     { value: 'ARCH' },
   ),
   push: textFlag(
-    'Registry to push both images to, with the credentials of your Docker client. For example registry.example/team.',
+    'Registry to push both images, an OLM bundle and a catalogue to, with the credentials of your Docker client. For example registry.example/team.',
     '',
     { value: 'REGISTRY' },
   ),
   installation: textFlag(
-    'With --push: folder for install.yaml, operator.yaml and values.yaml, which name the pushed images.',
+    'With --push: folder for install.yaml, operator.yaml, olm.yaml and values.yaml, which name the pushed images.',
     'installation',
     { value: 'DIR' },
   ),
@@ -92,6 +94,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (registry) {
     const pushed = await pushImages(docker, built, { registry, tag }, say)
     await reportInstallation(pushed, installation)
+    const path = join(installation, 'olm.yaml')
+    await reportOlm(docker, pushed, { registry, tag, architectures: [...built.keys()], path })
   }
   return 0
 }
@@ -115,4 +119,14 @@ async function reportInstallation(pushed: PushedImages, dir: string): Promise<vo
   kubectl apply --server-side -f ${operator}
   helm install ferrule charts/ferrule -n metallb-system --create-namespace --values ${values}
 `)
+}
+
+/** A failure is only a warning: a registry may accept no other repositories than the two that 0.2.0 pushed to. */
+async function reportOlm(docker: Docker, pushed: PushedImages, target: OlmTarget): Promise<void> {
+  try {
+    await pushOlm(docker, pushed, target, say)
+    process.stdout.write(`Or with OLM:\n  kubectl apply --server-side -f ${target.path}\n`)
+  } catch (error) {
+    say(`warning: the images are pushed, but there is no ${target.path}: ${describe(error)}`)
+  }
 }

@@ -16,12 +16,17 @@ const SOURCES = 'ferrule.sources'
 const VERSION = 'org.opencontainers.image.version'
 const BASE_NAME = 'org.opencontainers.image.base.name'
 
+/** BuildKit would wrap the image in a list with a description of the build, which `docker manifest` does not take. */
+export const BUILD_ENV = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', BUILDKIT_PROGRESS: 'plain' }
+
 export interface ImageOptions {
   readonly tag?: string
   /** An image with apt that provides the packages. Default: see base.ts. */
   readonly base?: string
   /** Builds without any cache, to get today's packages of Debian. */
   readonly fresh?: boolean
+  /** Builds also if the sources have not changed. */
+  readonly rebuild?: boolean
 }
 
 export interface Images {
@@ -44,7 +49,7 @@ export async function ensureImagesFor(
   architectures: readonly Architecture[],
   docker: Docker,
   say: Say,
-  { tag = 'dev', base, fresh = false }: ImageOptions = {},
+  { tag = 'dev', base, fresh = false, rebuild = false }: ImageOptions = {},
 ): Promise<ReadonlyMap<Architecture, Images>> {
   const built = new Map<Architecture, Images>()
   await using _ = await holdBuildLock(say)
@@ -60,7 +65,7 @@ export async function ensureImagesFor(
     ]
     for (const [name, image] of builds) {
       const sources = await fingerprint(name, architecture)
-      const asked = fresh || base !== undefined
+      const asked = fresh || rebuild || base !== undefined
       const isSame = async (label: string, value: string) =>
         (await labelOf(docker, image, label)) === value
       if (!asked && (await isSame(SOURCES, sources)) && (await isSame(VERSION, version()))) continue
@@ -130,9 +135,7 @@ async function build(
     ...(fresh ? ['--no-cache'] : []),
     dir,
   ]
-  // BuildKit would wrap the image in a list with a description of the build, which `docker manifest` does not take.
-  const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', BUILDKIT_PROGRESS: 'plain' }
-  await docker.run(args, { env, onLine: (line) => sayStep(say, line) })
+  await docker.run(args, { env: BUILD_ENV, onLine: (line) => sayStep(say, line) })
   if (architecture !== HOST) await setArchitecture(docker, image, architecture)
   // Removes the earlier image, which has lost its name to the new one.
   await docker.run(['image', 'prune', '--force', `--filter=label=${SOURCES}`])

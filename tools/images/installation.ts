@@ -19,14 +19,17 @@ export async function writeInstallation(
     await writeFile(join(dir, name), text)
     return join(dir, name)
   }
-  const copy = async (name: string) =>
-    await write(name, named(await readFile(join(ROOT, 'manifests', name), 'utf8'), images))
+  const copy = async (name: string) => await write(name, await manifestWith(name, images))
   return {
     install: await copy('install.yaml'),
     operator: await copy('operator.yaml'),
     values: await write('values.yaml', values),
   }
 }
+
+/** The text of a file in manifests/, with the pushed images. */
+export const manifestWith = async (name: string, images: PushedImages): Promise<string> =>
+  named(await readFile(join(ROOT, 'manifests', name), 'utf8'), images)
 
 /** The digest counts, and the tag is for people who read it. */
 const referenceTo = ({ name, digest }: PushedImage): string => `${name}@${digest}`
@@ -45,17 +48,19 @@ function named(text: string, { ferrule, frr }: PushedImages): string {
 const NEW_VALUES =
   '# Values for charts/ferrule. Add your own: `ferrule images --push` changes only the images.\n'
 
+/** The places of the images in the chart's values. */
+export const imageValues = ({ ferrule, frr }: PushedImages): [string[], PushedImage][] => [
+  [['controller', 'image'], ferrule],
+  [['speaker', 'image'], ferrule],
+  [['speaker', 'frr', 'image'], frr],
+]
+
 /** Sets the three images, and keeps the user's other values and comments. */
-function withImages(text: string, { ferrule, frr }: PushedImages): string {
+function withImages(text: string, images: PushedImages): string {
   const values = parseDocument(text)
   const [error] = values.errors
   if (error) throw error
-  for (const [owner, { name, digest }] of [
-    [['controller'], ferrule],
-    [['speaker'], ferrule],
-    [['speaker', 'frr'], frr],
-  ] as const) {
-    const path = [...owner, 'image']
+  for (const [path, { name, digest }] of imageValues(images)) {
     // A key without a value takes no fields.
     for (const length of [1, 2, 3]) {
       const above = path.slice(0, length)

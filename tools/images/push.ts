@@ -39,32 +39,49 @@ export async function checkRegistry(docker: Docker, { host, prefix }: Registry):
 export async function pushImages(
   docker: Docker,
   built: ReadonlyMap<Architecture, Images>,
-  { registry, tag }: PushTarget,
+  target: PushTarget,
   say: (line: string) => void,
 ): Promise<PushedImages> {
-  const push = async (which: keyof Images, repository: string): Promise<PushedImage> => {
-    const name = `${registry.prefix}/${repository}:${tag}`
-    const parts = [...built].map(([architecture, images]) => ({
-      local: images[which],
-      remote: `${name}-${architecture}`,
-    }))
-    for (const { local, remote } of parts) {
-      say(`pushing ${remote}`)
-      await docker.run(['tag', local, remote])
-      await explained(registry, docker.run(['push', '--quiet', remote]))
-      await docker.run(['rmi', remote])
-    }
-    // Parts of an earlier push that failed stay in the client's folder.
-    await docker.run(['manifest', 'rm', name]).catch(() => '')
-    const create = ['create', name, ...parts.map(({ remote }) => remote)]
-    await explained(registry, manifest(docker, registry, create))
-    const digest = await explained(registry, manifest(docker, registry, ['push', '--purge', name]))
-    return { name, digest }
+  const push = (which: keyof Images, repository: string): Promise<PushedImage> => {
+    const parts = new Map([...built].map(([architecture, images]) => [architecture, images[which]]))
+    return pushImage(docker, { repository, parts }, target, say)
   }
   return {
     ferrule: await push('ferrule', 'ferrule'),
     frr: await push('frr', 'ferrule-frr'),
   }
+}
+
+export interface ImageParts {
+  readonly repository: string
+  /** The local name of the image for each architecture. */
+  readonly parts: ReadonlyMap<Architecture, string>
+}
+
+export async function pushImage(
+  docker: Docker,
+  { repository, parts }: ImageParts,
+  { registry, tag }: PushTarget,
+  say: (line: string) => void,
+): Promise<PushedImage> {
+  const name = `${registry.prefix}/${repository}:${tag}`
+  const remotes: string[] = []
+  for (const [architecture, local] of parts) {
+    const remote = `${name}-${architecture}`
+    say(`pushing ${remote}`)
+    await docker.run(['tag', local, remote])
+    try {
+      await explained(registry, docker.run(['push', '--quiet', remote]))
+    } finally {
+      await docker.run(['rmi', remote])
+    }
+    remotes.push(remote)
+  }
+  // Parts of an earlier push that failed stay in the client's folder.
+  await docker.run(['manifest', 'rm', name]).catch(() => '')
+  await explained(registry, manifest(docker, registry, ['create', name, ...remotes]))
+  const digest = await explained(registry, manifest(docker, registry, ['push', '--purge', name]))
+  return { name, digest }
 }
 
 /** `docker manifest` does not ask the engine which registries may speak plain HTTP. */

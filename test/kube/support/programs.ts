@@ -65,14 +65,24 @@ export async function installProgram(name: ProgramName, env: Env = process.env):
   if (whyNotGo === undefined) await buildCommand(release.go)
 }
 
+/** Installs a program that a single drill needs, from the package of its name. Returns its path. */
+export async function condaProgram(name: string, minor: string): Promise<string> {
+  const wanted = { condaPackage: name, minor }
+  const whyNot = await installFromConda(wanted, process.env)
+  if (whyNot !== undefined) throw new Error(whyNot)
+  return join(condaPrefix(wanted, process.env), 'bin', name)
+}
+
+type CondaPackage = Pick<Release, 'condaPackage' | 'minor'>
+
 /** Marks an environment whose installation has ended. Environments contain their own path, so none can be renamed. */
 const COMPLETE = 'complete'
 
-const condaPrefix = ({ condaPackage, minor }: Release, env: Env): string =>
+const condaPrefix = ({ condaPackage, minor }: CondaPackage, env: Env): string =>
   join(cacheDir(env), 'conda', `${condaPackage}-${minor}`)
 
 /** Returns why that failed. */
-async function installFromConda(release: Release, env: Env): Promise<string | undefined> {
+async function installFromConda(release: CondaPackage, env: Env): Promise<string | undefined> {
   const root = join(cacheDir(env), 'conda')
   const prefix = condaPrefix(release, env)
   await mkdir(root, { recursive: true })

@@ -74,9 +74,15 @@ export class ServedCluster implements AsyncDisposable {
 
 export const isOnLan = ({ name }: Target): boolean => name.startsWith('layer 2')
 
+export interface ServedOptions extends ClusterOptions {
+  /** Another way to install Ferrule than install.yaml. */
+  readonly install?: (cluster: Cluster) => Promise<void>
+}
+
 /** Installs Ferrule, and gives the six addresses to the Pods with the label `app: web`. */
-export async function installServices({ server }: Cluster, options: ClusterOptions): Promise<void> {
-  await server.apply(read('manifests/install.yaml'))
+export async function installServices(cluster: Cluster, options: ServedOptions): Promise<void> {
+  const { server } = cluster
+  await (options.install?.(cluster) ?? server.apply(read('manifests/install.yaml')))
   const own = ['-n', 'metallb-system']
   await server.kubectl(...own, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
   // The webhook answers a moment after its Pod is ready.
@@ -85,7 +91,7 @@ export async function installServices({ server }: Cluster, options: ClusterOptio
 }
 
 /** Returns when every address answers. */
-export async function openServedCluster(options: ClusterOptions = {}): Promise<ServedCluster> {
+export async function openServedCluster(options: ServedOptions = {}): Promise<ServedCluster> {
   await using stack = new AsyncDisposableStack()
   const cluster = stack.use(await openCluster(options))
   const { server, client, neighbor } = cluster

@@ -1,0 +1,107 @@
+// Drill: release. The Operator Framework's validators judge the bundle, and an API server with OLM's CRDs judges the
+// objects for OLM. Then the API server gets the kind of OpenShift's constraints, without its admission.
+import assert from 'node:assert/strict'
+import { after, before, suite, test } from 'node:test'
+import { renderBundle, renderSubscription } from '../../tools/images/olm.ts'
+import { writeImageFiles } from '../../tools/images/olm-push.ts'
+import { eventually } from '../support/eventually.ts'
+import { temporaryFolder } from '../support/folder.ts'
+import { bundleSource, isCsv, listOf, manifestsOf, pushedAs } from '../support/olm-bundle.ts'
+import { runOlmTool, skipWithoutOlmTool } from './support/olm.ts'
+import {
+  INSTALLATION,
+  NAMESPACE,
+  type OperatedCluster,
+  startOperatedCluster,
+} from './support/operated-cluster.ts'
+import { skipWithoutControllers } from './support/programs.ts'
+
+const SOURCE = bundleSource()
+const BUNDLE = renderBundle(SOURCE)
+const CONSTRAINTS = 'securitycontextconstraints/ferrule-speaker'
+const CONSTRAINTS_CRD = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: securitycontextconstraints.security.openshift.io }
+spec:
+  group: security.openshift.io
+  scope: Cluster
+  names: { kind: SecurityContextConstraints, plural: securitycontextconstraints }
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true }
+`
+
+const skip = (await skipWithoutOlmTool()) || (await skipWithoutControllers())
+
+suite('OLM and OpenShift', { skip }, () => {
+  const folder = temporaryFolder()
+  let cluster: OperatedCluster
+
+  before(async () => {
+    const crds = listOf(JSON.parse(await runOlmTool('crds')))
+    cluster = await startOperatedCluster(folder.path('cluster'))
+    await cluster.server.apply(crds)
+    await cluster.server.apply(CONSTRAINTS_CRD)
+    await cluster.server.crdsEstablished()
+  })
+  after(async () => {
+    await cluster?.[Symbol.asyncDispose]()
+    folder[Symbol.dispose]()
+  })
+
+  test('the validators find no error, and warn only that old versions have no examples', async () => {
+    await writeImageFiles(BUNDLE, folder.path('bundle'))
+    const findings = await runOlmTool('validate', folder.path('bundle'))
+    assert.deepEqual(
+      findings.split('\n').sort(),
+      ['v1alpha1, Kind=AddressPool', 'v1beta1, Kind=BGPPeer'].map(
+        (old) => `Warning: Value metallb.io/${old}: provided API should have an example annotation`,
+      ),
+    )
+  })
+
+  test('the validators find a missing CRD', async () => {
+    await writeImageFiles(BUNDLE, folder.path('broken'))
+    folder.remove('broken/manifests/communities.metallb.io.customresourcedefinition.yaml')
+    assert.match(await runOlmTool('validate', folder.path('broken')), /^Error: .*Community/m)
+  })
+
+  test('the API server knows every field of olm.yaml and of the ClusterServiceVersion', async () => {
+    const strict = ['-n', NAMESPACE, '--validate=strict']
+    await cluster.server.apply(renderSubscription(SOURCE, pushedAs('catalog', 'd')), ...strict)
+    await cluster.server.apply(listOf(manifestsOf(BUNDLE).filter(isCsv)), ...strict)
+    const kinds = 'catalogsources,operatorgroups,subscriptions,clusterserviceversions'
+    assert.equal((await cluster.get(kinds)).items.length, 4)
+  })
+
+  const constraintsExist = () =>
+    eventually(async () => {
+      const { users } = await cluster.get(CONSTRAINTS)
+      assert.deepEqual(users, [`system:serviceaccount:${NAMESPACE}:speaker`])
+    })
+
+  test('the operator creates the constraints, with the permissions of its account', async () => {
+    await cluster.start('operator')
+    await cluster.server.apply(JSON.stringify(INSTALLATION))
+    await constraintsExist()
+  })
+
+  test('deleted constraints return when Kubernetes replaces a speaker', async () => {
+    const inNamespace = (...args: string[]) => cluster.server.kubectl('-n', NAMESPACE, ...args)
+    await inNamespace('wait', 'metallb/metallb', '--for=condition=Available', '--timeout=120s')
+    await inNamespace('delete', CONSTRAINTS)
+    await inNamespace('delete', 'pods', '-l', 'component=speaker')
+    await constraintsExist()
+  })
+
+  test('the constraints go with the MetalLB object', async () => {
+    await cluster.server.delete(JSON.stringify(INSTALLATION))
+    await eventually(async () => {
+      assert.deepEqual((await cluster.get('securitycontextconstraints')).items, [])
+    })
+  })
+})

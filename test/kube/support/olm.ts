@@ -1,0 +1,24 @@
+// Builds and runs test/kube/olm, which has the validators and the CRDs of the Operator Framework.
+import { hash } from 'node:crypto'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { cacheDir } from '../../../tools/setup/cache-dir.ts'
+import { whyNoGo } from '../../../tools/setup/packages.ts'
+import { buildCommand } from '../../support/go-build.ts'
+import { skipOutsideCi } from '../../support/skip.ts'
+import { ROOT, read } from '../../support/source.ts'
+
+const MODULE = 'test/kube/olm'
+
+export const skipWithoutOlmTool = async (): Promise<string | false> =>
+  skipOutsideCi((await whyNoGo()) ?? false)
+
+export async function runOlmTool(...args: ['crds'] | ['validate', string]): Promise<string> {
+  const sources = hash('sha256', read(`${MODULE}/go.mod`) + read(`${MODULE}/main.go`))
+  const program = await buildCommand({
+    modFile: join(ROOT, MODULE, 'go.mod'),
+    package: '.',
+    path: join(cacheDir(process.env), `olm-${sources.slice(0, 12)}`, 'olm'),
+  })
+  return (await execa(program, args)).stdout
+}
