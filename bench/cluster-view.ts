@@ -165,17 +165,18 @@ async function measure(what: string, work: () => Promise<unknown>): Promise<void
 
 const browser = await openBrowser()
 stack.defer(() => browser.close())
+const seen = await visit(browser, 'about:blank', { viewport: { width: 1440, height: 800 } })
 
 /** From the start of the command to the rows in the browser. */
 async function openPage(headline: string, picture?: string): Promise<void> {
   const serving = execa(ferrule, ['ui', ...access, '--browser', 'none'], { reject: false })
   try {
-    await using seen = await visit(browser, 'about:blank', {
-      viewport: { width: 1440, height: 1000 },
-    })
     await seen.page.goto((await serving[Symbol.asyncIterator]().next()).value)
-    await seen.page.getByRole('status').filter({ hasText: headline }).waitFor()
-    await seen.page.getByRole('rowheader', { name: 'node-100' }).waitFor()
+    await seen.page.locator('#words').filter({ hasText: headline }).waitFor()
+    await seen.page
+      .locator('#nodes tbody tr')
+      .nth(NODES.length - 1)
+      .waitFor()
     if (!picture) return
     const path = join(import.meta.dirname, `../docs/screenshots/${picture}.png`)
     await writeFile(path, shrinkPng(await seen.page.screenshot({ animations: 'disabled' })))

@@ -29,38 +29,38 @@ const flags = {
 export const help: CommandHelp = {
   usage: `ui ${OBJECTS_USAGE} [--port PORT]`,
   about:
-    'Opens a page in your browser that shows all nodes, pools and Services, faults first. Reads the API server with your permissions while the page is open, until Ctrl-C. Every user of this machine can open the page.',
+    'Opens a page in your browser that shows all nodes, pools and Services, faults first. Reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
   flags,
 }
 
+const LOOPBACK = '127.0.0.1'
 const EVERY_MS = 3_000
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
   using reader = await openReader(given, signal)
-  // A failure of the first attempt ends the command.
-  let status = statusOf(await observeCluster(reader, given))
-  using feed = new StatusFeed({ look: () => status })
-  const routes = new Map([...pageRoutes(), ...feed.routes()])
-  const onError = (error: unknown) => warn(`ferrule: ${describe(error)}`)
-  await using server = await openServer({
-    host: '127.0.0.1',
-    port: given.port,
-    routes,
-    gate: onlyLocal,
-    onError,
-  })
-  const url = `http://127.0.0.1:${server.port}/`
-  print(url)
-  void openBrowser(given.browser, url)
-  const look = async (): Promise<ProcessStatus> => {
-    await feed.listened(signal)
-    return await observeCluster(reader, given).then(statusOf, (error) => ({
-      ...status,
-      outage: describe(error),
-    }))
+  let status: ProcessStatus | undefined
+  // Only a failure of the first attempt ends the command.
+  const look = () =>
+    observeCluster(reader, given).then(statusOf, (error: unknown) => {
+      if (!status) throw error
+      return { ...status, outage: describe(error) }
+    })
+  await using stack = new AsyncDisposableStack()
+  let feed: StatusFeed | undefined
+  for await (status of repeatedly(look, { everyMs: EVERY_MS, signal })) {
+    feed?.look()
+    if (feed) continue
+    feed = stack.use(new StatusFeed({ look: () => status! }))
+    const routes = new Map([...pageRoutes(), ...feed.routes()])
+    const onError = (error: unknown) => warn(`ferrule: ${describe(error)}`)
+    const { port } = stack.use(
+      await openServer({ host: LOOPBACK, port: given.port, routes, gate: onlyLocal, onError }),
+    )
+    const url = `http://${LOOPBACK}:${port}/`
+    print(url)
+    void openBrowser(given.browser, url)
   }
-  for await (status of repeatedly(look, { everyMs: EVERY_MS, signal })) feed.look()
   return 0
 }
 

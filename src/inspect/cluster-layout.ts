@@ -93,7 +93,7 @@ function poolLines(pools: readonly PoolRow[], width: number): TerminalLine[] {
         free > 2 ** 32 ? `2^${Math.round(Math.log2(free))}` : String(free),
       ]
     }),
-    someNames(namespaces.map(({ namespace, services }) => `${namespace} ${services}`)),
+    someNames(namespaces.map(({ namespace, services }) => `${namespace} (${services})`)),
   ])
   const columns = titles.map((title) => ({ title, least: 10 }))
   return [toned('title', `Pools: ${pools.length}`), ...fitTable(columns, rows, width)]

@@ -19,3 +19,5 @@ export function countedNoun(number: number, singular: string, many = `${singular
 
 const withCommas = (digits: string): string =>
   digits.length > 3 ? `${withCommas(digits.slice(0, -3))},${digits.slice(-3)}` : digits
+
+export const withoutRemedy = (sentence: string): string => sentence.split('. To fix: ')[0]!

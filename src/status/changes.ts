@@ -3,7 +3,7 @@
 
 import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
-import { countedNoun } from '../program/words.ts'
+import { countedNoun, withoutRemedy } from '../program/words.ts'
 import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
@@ -23,6 +23,7 @@ export type UntimedChange = Omit<StatusChange, 'at'>
 export function statusChanges(before: ProcessStatus, after: ProcessStatus): UntimedChange[] {
   return [
     ...troubleChanges(before, after),
+    ...clusterChanges(before.cluster, after.cluster),
     ...peerChanges(before.speaker, after.speaker),
     ...configChanges(before.speaker, after.speaker),
     ...problemChanges(before, after),
@@ -44,6 +45,26 @@ function troubleChanges(before: ProcessStatus, after: ProcessStatus): UntimedCha
     ...onlyIn(old, now).map(
       ({ subject, over }): UntimedChange => ({ topic, tone: 'good', subject, text: over }),
     ),
+  ]
+}
+
+function clusterChanges(
+  before: ProcessStatus['cluster'],
+  after: ProcessStatus['cluster'],
+): UntimedChange[] {
+  if (!before || !after) return []
+  const [old, now] = [new Set(before.wrong), new Set(after.wrong)]
+  const change =
+    (tone: StatusChange['tone'], subject: string) =>
+    (line: string): UntimedChange => ({
+      topic: 'trouble',
+      tone,
+      subject,
+      text: withoutRemedy(line),
+    })
+  return [
+    ...[...now.difference(old)].map(change('bad', 'New:')),
+    ...[...old.difference(now)].map(change('good', 'Over:')),
   ]
 }
 

@@ -1,17 +1,22 @@
 // Pure. The part of the report about all nodes, and its headline.
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
-import { countedNoun } from '../program/words.ts'
+import { countedNoun, withoutRemedy } from '../program/words.ts'
 import type { ClusterStatusReport } from '../report/cluster-status.ts'
-import type { ClusterNode } from '../report/verdict.ts'
+import { type ClusterNode, unreachedLines } from '../report/verdict.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type { ClusterReport, Headline } from './status-report.ts'
 
 export function clusterReport(
-  { wrong, nodes }: ClusterStatusReport,
+  { wrong, nodes, unreached = [] }: ClusterStatusReport,
   query: ReportQuery,
 ): ClusterReport {
+  const ofServices = new Set(unreachedLines(unreached))
   return {
-    wrong: listRows(wrong, query, { textOf: (line) => line, rowOf: (line) => line }),
+    wrong: listRows(
+      wrong.filter((line) => !ofServices.has(line)),
+      query,
+      { textOf: (line) => line, rowOf: (line) => line },
+    ),
     ...countsOf(nodes),
     nodes: listRows(nodes, query, {
       textOf: ({ node, version, avoided }) => [node, version, avoided].join(' '),
@@ -50,7 +55,7 @@ export function clusterHeadline({
     return {
       mood: 'bad',
       text: `${countedNoun(wrong.length, 'thing')} wrong`,
-      because: first.split('. To fix: ')[0]!,
+      because: withoutRemedy(first),
     }
   if (!unreached)
     return {

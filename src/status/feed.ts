@@ -1,7 +1,6 @@
 // Serves the status report of a process and tells open pages when it changes. The event stream carries only
 // a short summary; a page fetches the report itself. So a slow connection gets fewer reports, not older
 // ones.
-import { once } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { hasSameItems } from '../config/incremental/sorted-lists.ts'
 import type { EventListener, HttpRoute } from '../http/routes.ts'
@@ -27,7 +26,6 @@ export class StatusFeed implements Disposable {
   readonly #options: FeedOptions
   readonly #startedAt: number
   readonly #listeners = new Set<EventListener>()
-  readonly #arrivals = new EventTarget()
   readonly #alive: NodeJS.Timeout
   #soon: NodeJS.Timeout | undefined
   #sentAt = Number.NEGATIVE_INFINITY
@@ -58,11 +56,6 @@ export class StatusFeed implements Disposable {
     this.#soon ??= setTimeout(() => this.#sendSummary(), delayMs).unref()
   }
 
-  /** Resolves as soon as a page is open. */
-  async listened(signal: AbortSignal): Promise<void> {
-    if (this.#listeners.size === 0) await once(this.#arrivals, 'listener', { signal })
-  }
-
   routes(): (readonly [string, HttpRoute])[] {
     return [
       ['/status.json', { answer: (query) => ({ type: JSON_TYPE, text: this.#report(query) }) }],
@@ -82,7 +75,6 @@ export class StatusFeed implements Disposable {
 
   #listen(listener: EventListener): void {
     this.#listeners.add(listener)
-    this.#arrivals.dispatchEvent(new Event('listener'))
     listener.signal.addEventListener('abort', () => this.#listeners.delete(listener))
     listener.send(this.#summary())
   }

@@ -36,7 +36,7 @@ export function headlineOf(
     ...(unreached.length > 0 ? [ofUnreached(unreached)] : []),
     ...(cluster ? [clusterHeadline(cluster)] : []),
     ...(speaker ? [ofSpeaker(speaker, memory, now)] : []),
-    ...(controller ? [ofController(controller)] : []),
+    ...(controller ? [ofController(controller, cluster?.unreached?.length === 0)] : []),
   ]
   const [worst] = components.toSorted((a, b) => MOODS.indexOf(a.mood) - MOODS.indexOf(b.mood))
   if (worst?.mood === 'bad') return worst
@@ -149,13 +149,16 @@ function downText(
   }
 }
 
-function ofController({ isLeading, plan }: ControllerStatus): Headline {
+function ofController({ isLeading, plan }: ControllerStatus, areAnnounced: boolean): Headline {
   if (!isLeading) return { mood: 'idle', text: 'Standby: another controller leads' }
   const services = servedDecisions(plan?.decisions ?? [])
   const waiting = services.filter(isWaiting)
   const [first] = waiting
   if (!first) {
-    const text = `${services.length} of ${services.length} Services have an address`
+    const { length } = services
+    const text = areAnnounced
+      ? `${countedNoun(length, 'Service')} announced`
+      : `${length} of ${length} Services have an address`
     return { mood: 'well', text: services.length === 0 ? 'no Service asks for an address' : text }
   }
   const share = `${waiting.length} of ${services.length} Services ${waiting.length === 1 ? 'waits' : 'wait'} for an address`

@@ -84,7 +84,7 @@ export interface StatusChange {
 
 /** All nodes, as they report to the API server. */
 export interface ClusterReport {
-  /** One sentence for each fault, as `ferrule status --cluster` prints it. */
+  /** One sentence for each fault, as `ferrule status --cluster` prints it. Those of Services are in `unreached`. */
   readonly wrong: ListedRows<string>
   readonly sessions: number
   readonly sessionsUp: number

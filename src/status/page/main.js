@@ -72,6 +72,8 @@ function showTitle() {
 function showReport(report) {
   who = report.who
   at('who').textContent = who
+  // `ferrule ui` has neither.
+  at('of-process').hidden = report.cluster !== undefined
   at('facts').textContent = factsIn(report).join(' · ')
   showHeadline(report.headline)
   const shown = sections.filter(

@@ -244,7 +244,9 @@ export const POOL_COLUMNS = [
     head: 'Services by namespace',
     cell: ({ namespaces }) => [
       ...joined(
-        namespaces.slice(0, 5).map(({ namespace, services }) => `${namespace} ${amount(services)}`),
+        namespaces
+          .slice(0, 5)
+          .map(({ namespace, services }) => `${namespace} (${amount(services)})`),
       ),
       ...(namespaces.length > 5 ? [quiet(' and more')] : []),
     ],
