@@ -26,7 +26,7 @@ async function main(args: readonly string[], signal: AbortSignal): Promise<numbe
   if (!entry) throw new UsageError(unknownCommand(name))
   const command = await entry.load()
   if (asksForHelp(rest)) {
-    return print(typeof command.help === 'string' ? command.help : printHelp(command.help))
+    return print(typeof command.help === 'string' ? command.help : printHelp(command.help, PROGRAM))
   }
   return await command.run(rest, signal)
 }

@@ -59,3 +59,14 @@ const UNNAMED = [
   'runbooks/FerruleRoutesNotPlanned.md',
   'runbooks/FerruleServicesPending.md',
 ]
+
+test('the page has a row for each cause of a session', () => {
+  const reasons = [...read('src/frr/sessions/causes.ts').matchAll(/cause\(\s*'(\w+)'/g)].map(
+    ([, word]) => word,
+  )
+  assert.ok(reasons.length > 20)
+  assert.deepEqual(
+    reasons.filter((word) => !WORDS.includes(`\`${word}\``)),
+    ['NotKnownYet'],
+  )
+})

@@ -74,7 +74,7 @@ export function buildWorld(
   return { allocation, unread, world: isLive ? world : withAddressesGiven(world, allocation) }
 }
 
-/** What controller and speakers report. A list that could not be read is empty. */
+/** The reports of controller and speakers. A list that could not be read is empty. */
 export interface ReportsRead {
   /** The nodes that answer for each Service on layer 2. Undefined when this is not known. */
   readonly holders?: Holders | undefined

@@ -196,7 +196,7 @@ test('the refusals of FRR stand below the nodes', () => {
 
 test('sessions that are down stand below the nodes, because the peer has no route', () => {
   const nodes = [announcing('n1', peerWithRoute('r1'))]
-  const cause = { reason: 'NobodyListens', text: 'nobody listens', remedy: 'start BGP' }
+  const cause = { reason: 'PortClosed', text: 'nobody listens', remedy: 'start BGP' }
   const down = { node: 'n1', peer: 'r1', neighbor: '10.0.0.1', state: 'Active', cause }
   assert.deepEqual(print({ nodes }, { sessionsDown: [down, { ...down, node: 'n2' }] }).slice(-2), [
     'These BGP sessions are down, so the peer has no route of the node:',

@@ -167,7 +167,7 @@ export interface SpeakerMemory {
   readonly passesTo?: readonly string[]
   /** Why this node announces nothing. */
   readonly exclusion?: string
-  /** What keeps the speaker from its work. */
+  /** The causes that keep the speaker from its work. */
   readonly troubles?: readonly string[]
   /** The first thousand, faults first. */
   readonly unreached?: readonly UnreachedService[]

@@ -1,5 +1,4 @@
 // Prints `--help` from the same tables that parse the flags, so that the two always agree.
-import { PROGRAM } from './called-as.ts'
 import { type Flag, type FlagTable, isBooleanFlag, spellingsOf } from './flags.ts'
 
 /** A command's description of itself. */
@@ -14,8 +13,8 @@ export interface CommandHelp {
 const WIDTH = 96
 const INDENT = 6
 
-export function printHelp({ usage, about, flags }: CommandHelp): string {
-  const lines = [`Usage: ${PROGRAM} ${usage}`, '', ...wrapText(about, WIDTH)]
+export function printHelp({ usage, about, flags }: CommandHelp, program = 'ferrule'): string {
+  const lines = [`Usage: ${program} ${usage}`, '', ...wrapText(about, WIDTH)]
   if (Object.keys(flags).length > 0) lines.push('', 'Flags:')
   for (const [name, flag] of Object.entries(flags)) lines.push(...printFlag(name, flag))
   return `${lines.join('\n')}\n`

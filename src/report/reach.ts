@@ -36,7 +36,7 @@ export interface ReachWorld extends Pick<World, 'config' | 'services' | 'nodes' 
   readonly reports?: Partial<ReachReports>
 }
 
-/** What the speakers of a cluster report. */
+/** The reports of the speakers of a cluster. */
 export interface ReachReports {
   isReady(node: string): boolean
   isUp(node: string, peer: Peer): boolean

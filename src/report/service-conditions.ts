@@ -10,7 +10,7 @@ import { printCause } from '../program/words.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { UnreachedService } from './verdict.ts'
 
-/** What the speakers report about the Services of one world. */
+/** The speakers' word on the Services of one world. */
 export interface ServiceVerdicts {
   readonly services: World['services']
   readonly confirmed: ReadonlySet<string>

@@ -85,7 +85,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     )
     assert.match(
       shown,
-      /^NAME +NODE +PEER +VRF +BGP +BFD +DOWN FOR +LAST RESET *\nn2-[0-9a-f]+ +n2 .* Established +N\/A/,
+      /^NAME +NODE +PEER +VRF +BGP +BFD +DOWN FOR +LAST RESET +CAUSE *\nn2-[0-9a-f]+ +n2 .* Established +N\/A/,
     )
   })
 

@@ -101,7 +101,7 @@ suite('conditions of Services, over BGP', { skip }, () => {
     await cluster.apply(peerText().replace('spec:\n', 'spec:\n  peerPort: 1790\n'))
     await has(cluster, 'late', 'False SessionsDown')
     const returned = returnsWithRoute('late')
-    const cause = /nobody listens on TCP port 1790/
+    const cause = /no program listens on TCP port 1790/
     await eventually(async () =>
       assert.match(await cluster.server.kubectl('get', 'bgpsession', '-n', NAMESPACE), cause),
     )

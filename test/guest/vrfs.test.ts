@@ -110,10 +110,7 @@ test('a peer in a missing VRF says so, and holds up no other peer', async () => 
   const lack = 'this node has no VRF green'
   lab.putPeer('green')
   await logs(lack)
-  assert.match(
-    await lab.ferrule('status'),
-    /vrf green\): \w+, last reset: this node has no VRF green/,
-  )
+  assert.match(await lab.ferrule('status'), /vrf green\): \w+, this node has no VRF green/)
   await soon(async () => {
     assert.equal((await lab.speaker.status()).headline.because, lack)
     const dir = lab.site.folder.path('objects/.status/BGPSessionState/metallb-system')

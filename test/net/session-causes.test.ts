@@ -1,18 +1,21 @@
-// Creates each cause for a session that is down, with a real router, and checks that FRR reports the text
-// that docs/troubleshooting.md gives for it.
+// Creates causes for a session that is down, with a real router, and checks the conclusion from the answers of this FRR.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { readAttempt } from '../../src/frr/sessions/attempts.ts'
+import { decideCause } from '../../src/frr/sessions/causes.ts'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/eventually.ts'
-import { read } from '../support/source.ts'
 import { openDemoPair } from './support/demo-pair.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 
-const PAGE = 'docs/troubleshooting.md'
 const ROUTER = '192.0.2.1'
 const NODE = '192.0.2.11'
 /** The router's peer group with all nodes. */
 const NODES = 'NODES'
+const MACHINE = {
+  interfaces: { eth0: [{ address: NODE, cidr: `${NODE}/24` }] },
+  vrfOf: () => 'default',
+}
 
 interface Cause {
   readonly what: string
@@ -20,9 +23,7 @@ interface Cause {
   readonly node?: readonly string[]
   readonly router?: readonly string[]
   readonly peer: string
-  readonly states: RegExp
-  /** The text after `Last reset`, as the page quotes it. */
-  readonly messages: readonly string[]
+  readonly says: RegExp
 }
 
 const neighbor = (address: string, ...lines: string[]): string[] =>
@@ -39,44 +40,34 @@ const CAUSES: readonly Cause[] = [
     what: 'the session is shut down on the router',
     peer: ROUTER,
     router: neighbor(NODE, 'shutdown'),
-    states: /Active|Idle|Connect/,
     // The router ends BFD at the same time, and that message may arrive first.
-    messages: [
-      'Notification received (Cease/Administrative Shutdown)',
-      'Notification received (Cease/BFD Down)',
-    ],
+    says: /shut down on the router|accepts the TCP connection and closes it/,
   },
   {
     what: 'the node has no route to the peer',
     peer: '203.0.113.9',
     node: newNeighbor('203.0.113.9'),
-    states: /Active|Idle/,
-    // The newer version of FRR words it differently.
-    messages: ['Waiting for NHT', 'No path to specified Neighbor'],
+    says: /203.0.113.9 is in no network of this node/,
   },
   {
     what: 'no machine has the address',
     peer: '192.0.2.77',
     node: newNeighbor('192.0.2.77'),
-    states: /Active|Connect/,
-    // FRR 10.7 keeps what it said before it knew the way.
-    messages: ['Waiting for peer OPEN', 'No path to specified Neighbor'],
+    says: /does not answer on TCP port 179/,
   },
   {
     what: 'the node expects another AS number of the router',
     peer: ROUTER,
     node: neighbor(ROUTER, 'remote-as 64999', 'timers connect 1'),
     router: [`no neighbor ${NODE} shutdown`],
-    states: /Idle|Active|Connect/,
-    messages: ['Notification sent (OPEN Message Error/Bad Peer AS)'],
+    says: /the router has AS 64512, but the peer expects AS 64999/,
   },
   {
     what: 'the router expects another AS number of the node',
     peer: ROUTER,
     node: neighbor(ROUTER, 'remote-as 64512', 'timers connect 1'),
     router: neighbor(NODES, 'remote-as 64999'),
-    states: /Idle|Active|Connect/,
-    messages: ['Notification received (OPEN Message Error/Bad Peer AS)'],
+    says: /expects another AS number than 64513/,
   },
 ]
 
@@ -101,39 +92,16 @@ for (const version of await frrVersions()) {
     test('before: the session is up', () =>
       eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established')))
 
-    for (const { what, peer, states, messages, ...lines } of CAUSES) {
-      test(`${what}: ${messages.join(', or ')}`, async () => {
+    for (const { what, peer, says, ...lines } of CAUSES) {
+      test(what, async () => {
         await configure(router, 64512, lines.router ?? [])
         await configure(node, 64513, lines.node ?? [])
         await eventually(async () => {
-          const text = await show(peer)
-          assert.match(stateOf(text), states)
-          // Some messages end in "/Hard Reset)" instead.
-          assert.ok(
-            messages.some((one) => text.includes(one.replace(/\)$/, ''))),
-            text,
-          )
+          const attempt = (await readAttempt({ vrf: 'default', peer }, (line) => node.vtysh(line)))!
+          const cause = decideCause({ session: { port: 179 }, attempt, machine: MACHINE })
+          assert.match(cause?.text ?? '', says, JSON.stringify(attempt))
         })
       })
     }
-
-    test('another password: the session stays in Connect, and FRR gives no reason', async () => {
-      const lines = [...neighbor(NODES, 'remote-as 64513'), ...neighbor(NODES, 'password another')]
-      await configure(router, 64512, lines)
-      await eventually(async () => {
-        const text = await show(ROUTER)
-        assert.match(stateOf(text), /Connect/)
-        assert.match(text, /Peer Authentication Enabled/)
-      })
-    })
   })
 }
-
-test('the page quotes each of these texts', () => {
-  const page = read(PAGE)
-  const texts = CAUSES.flatMap(({ messages }) => messages)
-  assert.deepEqual(
-    texts.filter((one) => !page.includes(`\`${one}\``)),
-    [],
-  )
-})

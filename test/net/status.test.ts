@@ -99,11 +99,11 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
-    test('a session that is down is shown with the reason of its last reset', async () => {
+    test('a session that is down is shown with its cause and a remedy', async () => {
       await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
       await eventually(async () => {
         const { text, exitCode } = await status()
-        assert.match(text, /^! session down: router \(.*\): \w+, last reset: .*Bad Peer AS$/m)
+        assert.match(text, /^! session down: router \(.*\): \w+, the router .*AS.*\. To fix: /m)
         assert.match(text, /^Services: 0 of 2 announced from here$/m)
         assert.equal(exitCode, 1)
       })

@@ -402,7 +402,7 @@ page('every part of the page has a name for screen readers', bad, async ({ page:
     assert.equal(await on.getByRole(role).count(), 1, role)
   }
   assert.equal(await on.getByRole('heading', { level: 1 }).count(), 1)
-  for (const name of ['BGP sessions', 'Announcements of this node', 'Invalid configuration']) {
+  for (const name of ['BGP sessions', 'Announcements of this node', 'Problems']) {
     await on.getByRole('table', { name }).waitFor()
     await on.getByRole('region', { name }).waitFor()
   }

@@ -33,7 +33,7 @@ const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | u
     'an old notification, and no connection now',
     { ...told('0601'), hasConnected: false },
     { knock: 'refused' },
-    'NobodyListens',
+    'PortClosed',
   ],
   [
     'a router that has dropped the password with the session',

@@ -188,8 +188,8 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
   }
   if (knock === 'refused') {
     return cause(
-      'NobodyListens',
-      `nobody listens on ${port} of the router`,
+      'PortClosed',
+      `no program listens on ${port} of the router`,
       'start BGP on the router, or correct peerAddress or peerPort',
     )
   }

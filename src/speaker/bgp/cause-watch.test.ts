@@ -77,7 +77,7 @@ test('a notification from before the router was away does not come back', async 
   const { causes, reasonAfter, router } = watch()
   router.attempt = { ...REJECTED, hasConnected: false }
   causes.follow([DOWN])
-  assert.equal(await reasonAfter(DOWN_SETTLES_MS), 'NobodyListens')
+  assert.equal(await reasonAfter(DOWN_SETTLES_MS), 'PortClosed')
   router.attempt = REJECTED
   assert.equal(await reasonAfter(AGAIN_MS), 'RouterCloses')
 })

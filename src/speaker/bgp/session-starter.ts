@@ -55,7 +55,7 @@ export function planSessionStarts(
     const againMs = Math.max(GONE_MS, connectMs)
     const firstMs = hadBfd ? GONE_MS : bfd ? connectMs : againMs
     const delayMs = wasStarted ? againMs : firstMs
-    const isCorrected = !session.isUp && wasEdited(last?.session, session)
+    const isCorrected = /^(Idle|Connect|Active)$/.test(state) && wasEdited(last?.session, session)
     const isDue = isCorrected || (since !== undefined && since + delayMs <= now)
     if (isDue) start.push(session)
     if (since !== undefined) {

@@ -207,7 +207,7 @@ export const FAULTS: readonly Fault[] = [
   {
     what: 'BGP does not run on the router',
     cause: (site) => site.stopRouter(),
-    says: /nobody listens on TCP port 179.*start BGP on the router/,
+    says: /no program listens on TCP port 179.*start BGP on the router/,
     by: SESSION,
   },
   {

@@ -43,7 +43,8 @@ const CHECKS: Readonly<
   npm: wrongNpm,
   make: wrongMake,
   node: ([path = '']) => missing(path, []),
-  kubectl: wrongKubectl,
+  kubectl: (args, files) =>
+    args[0] === 'ferrule' ? wrongFerrule(args.slice(1)) : wrongKubectl(args, files),
   helm: wrongHelm,
   docker: (args, files) => wrongFiles(args, ['-f', '--file'], files),
   // The tests in test/net run these commands.
