@@ -52,11 +52,18 @@ function assertReadsExactly(
 const rolesOf = (user: KindUser): Manifest[] =>
   manifestsIn(`manifests/${user}/*.yaml`).filter(({ kind }) => kind.endsWith('Role'))
 
+/** The controller reads these kinds of the speaker only with `--service-conditions`. */
+const FOR_CONDITIONS = ['EndpointSlice', 'ServiceBGPStatus', 'ServiceL2Status', 'BGPSessionState']
+
 for (const component of ['controller', 'speaker'] as const) {
   const isRead = ({ readers }: KindDescriptor) => readers.includes(component)
 
   test(`the ${component} may list and watch the kinds that it reads, and no others`, () => {
-    assertReadsExactly(rolesOf(component), KINDS, isRead)
+    assertReadsExactly(
+      rolesOf(component),
+      KINDS,
+      (kind) => isRead(kind) || FOR_CONDITIONS.includes(kind.kind),
+    )
   })
 
   test(`the ${component} may write its status kinds`, () => {

@@ -6,6 +6,7 @@ import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '../inspect/output.ts'
 import { findServices, parseServiceName, type ServiceQuestion } from '../inspect/service-choice.ts'
+import { isNeededForVerdict } from '../inspect/unread.ts'
 import { API_REJECTS } from '../kube/source.ts'
 import { isKubectlPlugin } from '../program/called-as.ts'
 import { namespaceFlag, planFlags } from '../program/component-flags.ts'
@@ -127,8 +128,11 @@ async function explain(
   const announcing = new Set(explanation.nodes.flatMap((node) => (node.announced ? node.node : [])))
   const services = new Map([[service, world.services.get(service)!]])
   const [unreached] = findUnreached({ ...world, ...given, services, decisions: () => decisions })
+  const problems = world.problems.filter((problem) => !unread.includes(problem))
+  const isCertain =
+    world.nodes.size > 0 && problems.length === 0 && !unread.some(isNeededForVerdict)
   const context = {
-    problems: world.problems.filter((problem) => !unread.includes(problem)),
+    problems,
     warnings: world.remarks?.().filter(({ severity }) => severity === 'warning') ?? [],
     unread,
     frrRejections: reported.filter((line) => !line.includes(': Service ')),
@@ -142,7 +146,7 @@ async function explain(
     isLive: reader.isLive,
     isRunning: reports.sessionReports.length > 0,
     hasSlices: world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
-    unreached: world.nodes.size > 0 && world.problems.length === 0 ? unreached : undefined,
+    unreached: isCertain ? unreached : undefined,
   }
   return [explanation, context]
 }

@@ -96,8 +96,8 @@ for (const [args, expected] of [
     'ferrule: say where the objects are: --objects DIR for a folder, --kubeconfig FILE for a cluster (there is no ~/.kube/config)',
   ],
   [['check', '--watch'], 'ferrule: --watch needs a folder: --objects DIR'],
-  [['explain', 'a', 'b'], 'ferrule: say what to explain: service NAMESPACE/NAME'],
-  [['explain', 'service'], 'ferrule: say what to explain: service NAMESPACE/NAME'],
+  [['explain', 'a', 'b'], 'ferrule: say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
+  [['explain', 'service'], 'ferrule: say what to explain: NAMESPACE/NAME, svc/NAME or an address'],
   [['speaker', '--objects', '/tmp'], 'ferrule: say which node this is: --node-name NAME'],
 ] as const) {
   test(`the error names the mistake on the command line: ${args.join(' ')}`, async () => {

@@ -53,6 +53,8 @@ export class Controller implements ProcessComponent {
   readonly #last = new LastAddresses()
   #grace: GracePeriods
   #conditions = new ServiceConditions()
+  /** Only another leader can have written any, so later passes of a term need not look at all Services. */
+  #areConditionsGone = false
   /** Calls for a pass when a grace period ends, or a condition is due. */
   #timer: NodeJS.Timeout | undefined
   #dirty = () => {}
@@ -77,6 +79,7 @@ export class Controller implements ProcessComponent {
     }
     this.#last.forgetTimes()
     this.#conditions = new ServiceConditions()
+    this.#areConditionsGone = false
     this.#grace = new GracePeriods(this.#edges.gracePeriodMs ?? 0)
   }
 
@@ -140,7 +143,10 @@ export class Controller implements ProcessComponent {
     const { conditions, cluster } = this.#edges
     cluster?.follow(world, plan)
     if (conditions === 'write') return this.#conditions.plan(world, plan, cluster?.verdicts)
-    return conditions ? withoutConditions(world, plan) : plan
+    if (!conditions || this.#areConditionsGone) return plan
+    const removal = withoutConditions(world, plan)
+    this.#areConditionsGone = removal.writes.every((write) => !write.conditions)
+    return removal
   }
 
   #recordEvents(world: World, previous: ControllerPlan | undefined, plan: ControllerPlan): void {

@@ -1,6 +1,5 @@
 // Reads everything for the view of all nodes: the objects, what controller and speakers report, and which speakers run. It
 // contacts no speaker.
-import type { Problem } from '../config/problem.ts'
 import { type ServiceReport, serviceClaimIn } from '../kube/cluster/service-reports.ts'
 import {
   type ClusterObservation,
@@ -11,23 +10,13 @@ import type { StateReport } from '../report/reported-problems.ts'
 import type { SessionReport } from '../report/sessions-down.ts'
 import { buildWorld, type ReadWorldFlags, type WorldRead } from './asked-world.ts'
 import type { ObjectReader } from './object-reader.ts'
+import { isNeededForVerdict } from './unread.ts'
 
 export interface ClusterView {
   readonly status: ClusterStatusReport
   /** Undefined when a kind may not be read that the verdict on Services needs. */
   readonly read?: WorldRead | undefined
 }
-
-/** The verdict on Services is right without these kinds. */
-const NOT_NEEDED = new Set([
-  'secrets',
-  'configmaps',
-  'metallbs',
-  'frrconfigurations',
-  'frrk8sconfigurations',
-])
-
-const isNeeded = ({ name }: Problem): boolean => !NOT_NEEDED.has(name.split(' ')[0]!)
 
 /** More names make the URL longer than some proxies allow. */
 const NAMES_MAX = 50
@@ -51,7 +40,7 @@ export async function observeCluster(
   }
   const lbClass = flags.lbClass || (speakers?.[0]?.lbClass ?? '')
   const built = buildWorld(objects, { ...flags, lbClass }, reader)
-  const read = built.unread.some(isNeeded) ? undefined : built
+  const read = built.unread.some(isNeededForVerdict) ? undefined : built
   const observation: ClusterObservation = {
     at,
     sessions,

@@ -129,3 +129,15 @@ function endpointsOf({ metadata }: AnyObject, nodes: readonly string[]): AnyObje
     endpoints: nodes.map((nodeName) => ({ ...READY, nodeName })),
   }
 }
+
+/** The verdict on Services is right without these kinds. */
+const NOT_NEEDED = new Set([
+  'secrets',
+  'configmaps',
+  'metallbs',
+  'frrconfigurations',
+  'frrk8sconfigurations',
+])
+
+export const isNeededForVerdict = ({ name }: Problem): boolean =>
+  !NOT_NEEDED.has(name.split(' ')[0]!)

@@ -33,8 +33,8 @@ for (const argv of [
     const { stdout, stderr } = await execa(process.execPath, [...all, ...options], {
       reject: false,
     })
-    // `check` prints warnings there.
-    if (argv[0] !== 'check') assert.equal(stderr, '')
+    // `check` prints warnings there, and `plan` the objects that it leaves out.
+    if (argv[0] === 'explain') assert.equal(stderr, '')
     assert.match(stdout, /x\\u001b\[2J\\u009b1m\\u202e/)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they must not be there
     assert.doesNotMatch(stdout + stderr, /[\u001b\u009b\u202e]|^no problems/m)

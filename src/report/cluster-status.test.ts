@@ -97,6 +97,27 @@ const ROWS: [
     undefined,
     true,
   ],
+  [
+    'a speaker of MetalLB has it, and reports no session',
+    LOCAL,
+    { sessions: [] },
+    undefined,
+    false,
+  ],
+  [
+    'a speaker with other labels answers',
+    LAYER2,
+    { owners: claim('n2'), speakers: pods(true) },
+    undefined,
+    true,
+  ],
+  [
+    'the speaker that had the route is gone',
+    BGP,
+    { routes: claim('n2', 'r1'), speakers: pods(true) },
+    undefined,
+    false,
+  ],
   ['a node answers', LAYER2, { owners: claim('n1') }, undefined, true],
   [
     'that node is dead',

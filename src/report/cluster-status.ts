@@ -125,10 +125,24 @@ const UP = 'Established'
 const UNREAD_PROBLEMS =
   'the ConfigurationStates cannot be read, so invalid objects and conflicts of addresses would not be shown'
 
+/** During a migration, Pods of MetalLB may have other labels. Their reports go when they do, so a report stands for the Pod. */
+function readyNodesOf({
+  speakers = [],
+  states = [],
+  owners = [],
+}: ClusterObservation): ReadonlySet<string> {
+  const reporting = [
+    ...states.map(({ metadata }) => metadata.name.replace(/^speaker-/, '')),
+    ...owners.map(({ node }) => node),
+  ]
+  const withoutPod = new Set(reporting).difference(new Set(speakers.map(({ node }) => node)))
+  return withoutPod.union(new Set(speakers.flatMap(({ node, isReady }) => (isReady ? node : []))))
+}
+
 /** Only the reports of speakers that are ready count. */
 class SpeakerReports implements ReachReports {
   readonly #ready: ReadonlySet<string> | undefined
-  readonly #up: ReadonlySet<string>
+  readonly #down: ReadonlySet<string>
   readonly #taken: ReadonlySet<string>
   readonly #unanswered: ReadonlySet<string>
   readonly #owned: ReadonlySet<string> | undefined
@@ -137,11 +151,10 @@ class SpeakerReports implements ReachReports {
   constructor(observation: ClusterObservation, problems: readonly ReportedProblem[]) {
     const { speakers, sessions, owners, routes = [] } = observation
     const messages = problems.map(({ message }) => message)
-    const up = sessions.flatMap(({ status }) => (status?.bgpStatus === UP ? status : []))
-    this.#ready =
-      speakers && new Set(speakers.flatMap(({ node, isReady }) => (isReady ? node : [])))
-    this.#up = new Set(
-      up.map(({ node, vrf, peer = '' }) => `${node} ${vrf || 'default'} ${peerFromState(peer)}`),
+    const down = sessions.flatMap(({ status }) => (status?.bgpStatus === UP ? [] : (status ?? [])))
+    this.#ready = speakers && readyNodesOf(observation)
+    this.#down = new Set(
+      down.map(({ node, vrf, peer = '' }) => `${node} ${vrf || 'default'} ${peerFromState(peer)}`),
     )
     this.#taken = lostAddressesIn(messages)
     this.#unanswered = new Set(parseUnanswered(messages).map(({ address }) => address))
@@ -154,9 +167,10 @@ class SpeakerReports implements ReachReports {
     return this.#ready?.has(node) ?? true
   }
 
+  /** Speakers of MetalLB may report no sessions. */
   isUp(node: string, peer: Peer): boolean {
     const place = placeOfPeer(peer)
-    return this.#up.has(`${node} ${place.vrf} ${place.peer}`)
+    return !this.#down.has(`${node} ${place.vrf} ${place.peer}`)
   }
 
   isTaken(address: string): boolean {

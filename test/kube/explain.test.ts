@@ -212,7 +212,10 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     const patch = ['--subresource=status', '--type=merge', '-p', JSON.stringify({ status })]
     await server.kubectl('patch', kind, 'n1', '-n', NAMESPACE, ...patch)
     const { stdout, exitCode } = await ferrule(['status', '--cluster'], SPEAKER)
-    assert.match(stdout, /^n1 +10\.0\.0\.1 +Active +\w+ +Bad Peer AS$/m)
+    assert.match(
+      stdout,
+      /^n1 +10\.0\.0\.1 +Active +\w+ +no cause is known yet; earlier, FRR said "Bad Peer AS"$/m,
+    )
     assert.doesNotMatch(stdout, /cannot be read/)
     assert.equal(exitCode, 1)
     await server.kubectl('delete', kind, 'n1', '-n', NAMESPACE)

@@ -28,7 +28,7 @@ const TABLE = [
   ['nodes', '', READ, READ],
   ['nodes/status', '', '', ''],
   ['namespaces', '', READ, READ],
-  ['endpointslices.discovery.k8s.io', OTHER, '', READ],
+  ['endpointslices.discovery.k8s.io', OTHER, READ, READ],
   ['endpoints', OTHER, '', ''],
   ['events', OTHER, 'create patch', 'create patch'],
 
@@ -46,12 +46,12 @@ const TABLE = [
 
   ['configurationstates.metallb.io', NAMESPACE, MIRROR, MIRROR],
   ['configurationstates.metallb.io/status', NAMESPACE, 'patch', 'patch'],
-  ['servicebgpstatuses.metallb.io', NAMESPACE, 'list delete', MIRROR],
+  ['servicebgpstatuses.metallb.io', NAMESPACE, 'list watch delete', MIRROR],
   ['servicebgpstatuses.metallb.io/status', NAMESPACE, '', 'patch'],
-  ['servicel2statuses.metallb.io', NAMESPACE, '', MIRROR],
+  ['servicel2statuses.metallb.io', NAMESPACE, READ, MIRROR],
   ['servicel2statuses.metallb.io/status', NAMESPACE, '', 'patch'],
   ['servicel2statuses.metallb.io', OTHER, '', ''],
-  ['bgpsessionstates.frrk8s.metallb.io', NAMESPACE, '', MIRROR],
+  ['bgpsessionstates.frrk8s.metallb.io', NAMESPACE, READ, MIRROR],
   ['bgpsessionstates.frrk8s.metallb.io/status', NAMESPACE, '', 'patch'],
   ['bgpsessionstates.frrk8s.metallb.io', OTHER, '', ''],
 
@@ -73,7 +73,7 @@ const TABLE = [
   ['secrets', OTHER, '', ''],
   ['secrets', OF_FRR_K8S, READ, READ],
   ['configmaps', OF_FRR_K8S, '', ''],
-  ['pods', NAMESPACE, 'get', 'get list watch'],
+  ['pods', NAMESPACE, 'get list watch', 'get list watch'],
   ['pods', OTHER, '', ''],
   ['pods/exec', NAMESPACE, '', ''],
   ['deployments.apps', `${NAMESPACE}/controller`, 'get', ''],

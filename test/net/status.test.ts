@@ -180,7 +180,7 @@ for (const version of await frrVersions()) {
 
     test('`ferrule clear` says why a session does not come up', async () => {
       await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
-      await eventually(async () => assert.match((await status()).text, /Bad Peer AS/))
+      await eventually(async () => assert.match((await status()).text, /the peer expects AS 64599/))
       const { stdout, exitCode } = await clear(PEER, '--yes', '--wait-seconds', '1')
       assert.match(stdout, /^router .* is not up after 1 s: FRR says \w+, last reset: /)
       assert.equal(exitCode, 1)

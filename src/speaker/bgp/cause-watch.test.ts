@@ -90,3 +90,12 @@ test('BFD gets time to come up after BGP', async () => {
     [undefined, 'BFDOneSided'],
   )
 })
+
+test('no prefixes are missing as long as FRR sends more', async () => {
+  const { causes, reasonAfter } = watch()
+  for (const sent of [1, 2]) {
+    causes.follow([{ ...DOWN, isUp: true, sent: { 4: sent, 6: 0 }, wanted: { 4: 3, 6: 0 } }])
+    assert.equal(await reasonAfter(UP_SETTLES_MS - 1), undefined)
+  }
+  assert.equal(await reasonAfter(1), 'PrefixesMissing')
+})

@@ -1,6 +1,6 @@
 // Finds out why sessions do not work, as long as one does not: asks FRR about its attempts, reads the node's interfaces, and
 // knocks at a router that FRR cannot connect to. Separate from session-monitor.ts, because FRR's summary shows none of this.
-import { keepIdentity } from '../../config/incremental/same.ts'
+import { keepIdentity, sameValue } from '../../config/incremental/same.ts'
 import type { SessionAttempt } from '../../frr/sessions/attempts.ts'
 import { decideCause, decideFlaw } from '../../frr/sessions/causes.ts'
 import {
@@ -96,6 +96,8 @@ export class CauseWatch implements Disposable {
     const isEdited = wasEdited(this.#last.get(key), session)
     const isSame = known?.session.isUp === session.isUp
     if (known && isSame && !isEdited) {
+      const isSending = session.isUp && !sameValue(session.sent, known.session.sent)
+      if (isSending) known.dueAt = this.#now() + UP_SETTLES_MS
       known.session = session
       // A knock must not compete with a connection of FRR.
       if (session.state.startsWith('Open')) known.running?.abort()

@@ -44,7 +44,9 @@ const CHECKS: Readonly<
   make: wrongMake,
   node: ([path = '']) => missing(path, []),
   kubectl: (args, files) =>
-    args[0] === 'ferrule' ? wrongFerrule(args.slice(1)) : wrongKubectl(args, files),
+    args[0] === 'ferrule'
+      ? wrongFerrule([args[1] ?? '--help', ...args.slice(2)])
+      : wrongKubectl(args, files),
   helm: wrongHelm,
   docker: (args, files) => wrongFiles(args, ['-f', '--file'], files),
   // The tests in test/net run these commands.
