@@ -1,4 +1,5 @@
-# Publishes the release of a tag: the images to GitHub's registry, and the files to the page of the release.
+# Publishes the release of a tag: the images to a registry, and the files to the page of the release. The repository needs
+# the variables REGISTRY and REGISTRY_USER, and the secret REGISTRY_PASSWORD.
 name: release
 
 on:
@@ -7,12 +8,13 @@ on:
 
 permissions:
   contents: write
-  packages: write
 
 jobs:
   release:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    env:
+      REGISTRY: ${{ vars.REGISTRY }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,10 +26,10 @@ jobs:
       - run: make test-fast
       - name: Log in to the registry
         env:
-          TOKEN: ${{ github.token }}
-        run: printenv TOKEN | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-      # A registry accepts only names in lower case.
-      - run: make release REGISTRY="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
+          REGISTRY_USER: ${{ vars.REGISTRY_USER }}
+          PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+        run: printenv PASSWORD | docker login "${REGISTRY%%/*}" --username "$REGISTRY_USER" --password-stdin
+      - run: make release REGISTRY="$REGISTRY"
       - name: Publish the files
         env:
           GH_TOKEN: ${{ github.token }}

@@ -2,8 +2,11 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import { decideCause } from '../../src/frr/sessions/causes.ts'
 import { version } from '../../src/program/installed-file.ts'
 import type { ProcessStatus } from '../../src/report/process-status.ts'
+import { attempt } from '../support/frr/attempt.ts'
+import { machine } from '../support/machine.ts'
 import {
   BAD_EDIT,
   BAD_POOL,
@@ -32,7 +35,17 @@ interface Picture {
 }
 
 const well = speakerIn({ upAt: UP_AT })
-const down = speakerIn({ upAt: UP_AT, down: { 'tor-b': 'Hold Timer Expired' } })
+const fallen = speakerIn({ upAt: UP_AT, down: { 'tor-b': 'Hold Timer Expired' } })
+const cause = decideCause({
+  session: { port: 179 },
+  attempt: attempt(),
+  machine: machine({}),
+  knock: 'refused',
+})!
+const down = {
+  ...fallen,
+  sessions: fallen.sessions.map((session) => (session.isUp ? session : { ...session, cause })),
+}
 const bad = worldOf([...BAD_POOL, ...BAD_EDIT, ...WAITING])
 const crowd = crowdedWorld(1000)
 

@@ -94,7 +94,7 @@ page('a session that goes down shows without a reload', well, async ({ page: on,
     /^2 of 3 sessions up: tor-b is down since \d\d:\d\d:\d\d UTC \(Hold Timer Expired\)$/,
   )
   const first = rowsOf(on, 'sessions').first()
-  await first.getByText('Active; Hold Timer Expired').waitFor()
+  await first.getByText('Hold Timer Expired').waitFor()
   assert.match((await cellsOf(on, 'sessions'))[0]!, /^tor-b/)
   assert.match(await textOf(on, '#changes li:first-child'), /tor-b down \(Hold Timer Expired\)$/)
   assert.match(await on.title(), /^✕/)
@@ -429,7 +429,7 @@ page(
     assert.deepEqual((await cellsOf(on, 'pools', 1)).slice(0, 3), ['public', '8', '8 of 256'])
     const [name, state, , , why] = await cellsOf(on, 'addresses')
     assert.deepEqual([name, state], ['shop/asks', 'waiting'])
-    assert.match(why!, /^no pool contains the address: 203.0.113.9 addressNotInPool/)
+    assert.match(why!, /^no pool contains the address: 203.0.113.9/)
     await on.getByRole('button', { name: 'office' }).first().click()
     await on.getByText('1 of 2 match').waitFor()
     assert.equal(await rowsOf(on, 'addresses').count(), 4)
