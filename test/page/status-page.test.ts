@@ -111,7 +111,7 @@ page(
   async ({ page: on }) => {
     const [, here, , , bgp] = await cellsOf(on, 'announced')
     const sentence = ANNOUNCE_REASONS.sessionsDown
-    assert.deepEqual([here, bgp], ['problem', `${sentence}: tor-a, tor-b, tor-c`])
+    assert.deepEqual([here, bgp], ['faulty', `${sentence}: tor-a, tor-b, tor-c`])
   },
 )
 
@@ -462,5 +462,41 @@ page(
       await textOf(page, '#traffic'),
       /TrafficDrained: Moving It moves\s+Packets .* go to node-b/,
     )
+  },
+)
+
+const row = { speaker: 'ready', version: '0.3.0', sessions: 2, sessionsUp: 2, layer2: 1 } as const
+const cluster = {
+  at: 0,
+  sessions: 4,
+  down: [],
+  wrong: ['n2 is not ready'],
+  nodes: [
+    { ...row, node: 'n1' },
+    { ...row, node: 'n2', speaker: 'notReady', sessionsUp: 0, layer2: 0 },
+  ],
+  unreached: [
+    {
+      service: 'shop/web',
+      addresses: ['192.0.2.1'],
+      reason: 'NoNode',
+      text: 'it rains',
+      remedy: 'wait',
+    },
+  ],
+} as const
+
+page(
+  'all nodes: faults come first, each Service with its remedy',
+  { cluster },
+  async ({ page: on }) => {
+    assert.equal(await headline(on), 'No node announces shop/web (it rains)')
+    assert.equal(await textOf(on, '#troubles li'), 'n2 is not ready')
+    assert.deepEqual(await cellsOf(on, 'unreached'), [
+      'shop/web',
+      '192.0.2.1',
+      'it rains To fix: wait',
+    ])
+    assert.deepEqual(await cellsOf(on, 'nodes'), ['n2', 'not ready', '0.3.0', '0 of 2', '0'])
   },
 )
