@@ -58,6 +58,8 @@ for (const version of await frrVersions()) {
               FAULT_MS,
             )
           }
+          // The one cause that the speaker guesses must not appear for a moment, either.
+          if (!/password/.test(what)) assert.doesNotMatch(await ask.log(), /passwords differ/)
         } finally {
           if (process.env.ANSWERS) await keep(process.env.ANSWERS, `${at + 1}. ${what}`, ask)
         }

@@ -125,7 +125,7 @@ function whyNodeRejects(
   { remoteAs }: SessionAttempt,
 ): SessionCause | undefined {
   if (code === BAD_PEER_AS) {
-    if (routerAs === remoteAs) return undefined
+    if (routerAs === remoteAs) return PAUSES
     const has = routerAs === undefined ? 'another AS number' : `AS ${routerAs}`
     const remedy = routerAs === undefined ? 'correct peerASN' : `set peerASN: ${routerAs}`
     const expected = remoteAs === 0 ? 'another one' : `AS ${remoteAs}`
@@ -202,8 +202,9 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
         )
       : undefined
   }
-  if (state === 'Idle' && knock !== 'silent') return undefined
-  return whySilent(evidence, port)
+  // A router with a password ignores every knock, so only FRR's own attempt shows that it is silent.
+  const isUnanswered = hasPassword ? state === 'Connect' : state !== 'Idle' || knock === 'silent'
+  return isUnanswered ? whySilent(evidence, port) : undefined
 }
 
 /** A wrong password and a firewall look the same from here, so the way in which the session ended decides the order. */

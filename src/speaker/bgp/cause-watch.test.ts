@@ -31,12 +31,18 @@ const REJECTED = attempt({
 function watch() {
   let now = 0
   let reading: InterfaceWatchOptions | undefined
-  const router = { attempt: REJECTED, answer: 'refused' as KnockAnswer, knocks: 0 }
+  const router = {
+    attempt: REJECTED,
+    answer: 'refused' as KnockAnswer,
+    knocks: 0,
+    afterKnock: undefined as typeof REJECTED | undefined,
+  }
   const causes = new CauseWatch({
     clock: () => now,
     attempt: async () => router.attempt,
     knock: async () => {
       router.knocks++
+      router.attempt = router.afterKnock ?? router.attempt
       return router.answer
     },
     watchMachine: (options) => {
@@ -98,4 +104,15 @@ test('no prefixes are missing as long as FRR sends more', async () => {
     assert.equal(await reasonAfter(UP_SETTLES_MS - 1), undefined)
   }
   assert.equal(await reasonAfter(1), 'PrefixesMissing')
+})
+
+test('silence after a knock does not count if FRR has connected meanwhile', async () => {
+  const { causes, reasonAfter, router } = watch()
+  Object.assign(router, {
+    attempt: attempt({ hasPassword: true }),
+    answer: 'silent',
+    afterKnock: REJECTED,
+  })
+  causes.follow([DOWN])
+  assert.equal(await reasonAfter(DOWN_SETTLES_MS), 'WrongMyASN')
 })

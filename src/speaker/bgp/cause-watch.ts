@@ -145,9 +145,12 @@ export class CauseWatch implements Disposable {
     signal: AbortSignal,
   ): Promise<SessionCause | undefined> {
     const { session, isEdited } = suspect
-    const read = await this.#edges.attempt(session)
+    const first = await this.#edges.attempt(session)
+    if (!first || first.state === 'Established') return undefined
+    const answer = first.hasConnected ? undefined : await this.#knock(session, first, signal)
+    // FRR may have connected during the seconds of silence.
+    const read = answer === 'silent' ? await this.#edges.attempt(session) : first
     if (!read || read.state === 'Established') return undefined
-    const answer = read.hasConnected ? undefined : await this.#knock(session, read, signal)
     const isOutdated = read.notifications === suspect.outdatedAt
     const attempt = isOutdated ? { ...read, notification: undefined } : read
     suspect.notifications = read.notifications
