@@ -37,7 +37,7 @@ export const ELSEWHERE: readonly Elsewhere[] = [
     says: "const UPGRADE_PAGE = 'docs/upgrade.md'",
   },
   {
-    lines: /^kubectl /,
+    lines: /^(?:kubectl|npx ferrule drain) /,
     page: 'docs/maintenance.md',
     test: 'test/nodes/planned-changes.test.ts',
     says: "const PAGE = 'docs/maintenance.md'",
