@@ -1,6 +1,6 @@
 // The habits of kubectl's users, with the program as they start it.
 import assert from 'node:assert/strict'
-import { symlinkSync } from 'node:fs'
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { after, test } from 'node:test'
 import { execa } from 'execa'
 import { parse } from 'yaml'
@@ -60,9 +60,11 @@ test('explain -w prints the answer again when it changes', async () => {
   assert.equal((await watching).exitCode, 0)
 })
 
-test('ui prints the address of a page with the verdict of status', async () => {
-  const serving = start(['ui', '--objects', files.dir, '--browser', 'none'])
+test('ui opens a page with the verdict of status', async () => {
+  writeFileSync(files.path('browser'), '#!/bin/sh\necho "$1" > opened\n', { mode: 0o755 })
+  const serving = start(['ui', '--objects', files.dir, '--browser', './browser'])
   const { value: url } = await serving[Symbol.asyncIterator]().next()
+  await eventually(() => assert.equal(readFileSync(files.path('opened'), 'utf8'), `${url}\n`))
   const { headline } = (await (await fetch(`${url}status.json`)).json()) as {
     headline: { text: string }
   }

@@ -80,8 +80,11 @@ export async function watchCollection<T>({
       if (isRejected && !wasRejected) onRejected(new Error(message), status!)
     },
     recovered: () => {
-      isReported &&= !isRejected
+      if (!isRejected) return
       isRejected = false
+      // The caller may have dropped its copy, and no event need follow.
+      isReported = false
+      sink.flush()
     },
   }
   await watch({ client, selection, sink, signal, mayBeOld })
