@@ -81,7 +81,7 @@ test('a page that fails answers 500 and reports the error', async () => {
 test('the error for a used port names the port', async () => {
   await using server = await open()
   const again = open([], { host: '127.0.0.1', port: server.port })
-  await assert.rejects(again, new RegExp(`cannot serve metrics on 127.0.0.1:${server.port}`))
+  await assert.rejects(again, new RegExp(`cannot serve HTTP on 127.0.0.1:${server.port}`))
 })
 
 test('an open connection does not delay the shutdown', async () => {

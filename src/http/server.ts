@@ -55,7 +55,7 @@ export async function openServer(options: ServerOptions): Promise<StatusServer> 
   const opened = new StatusServer(server, options)
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause) => {
-      reject(new Error(`cannot serve metrics on ${host}:${port}`, { cause }))
+      reject(new Error(`cannot serve HTTP on ${host}:${port}`, { cause }))
     })
     server.listen({ port, ...(host === '' ? {} : { host }) }, resolve)
   })
