@@ -141,9 +141,10 @@ suite('within the duration', { skip }, () => {
     assert.notEqual(await ownerIn(site), owner)
     await assertAlive(talks)
     assert.match((await site.ferrule('explain', 'lan')).all, /2\s+connections\s+are\s+still\s+open/)
-    assert.match(
-      await site.nodes[owner].netns.exec([process.execPath, 'src/main.ts', 'status']),
-      /The node is avoided/,
+    // The command fails, because static routes stand for the BGP peers of this site.
+    await assert.rejects(
+      site.nodes[owner].netns.exec([process.execPath, 'src/main.ts', 'status']),
+      /1 thing wrong.*has a BGP peer.*The node is avoided/s,
     )
     for (const { close } of talks) close()
     const { exitCode, stdout } = await draining
