@@ -2179,6 +2179,94 @@ spec:
                                 - operator
                             x-kubernetes-list-type: atomic
                         x-kubernetes-map-type: atomic
+                reservations:
+                  description: Addresses that only certain Services get. A reservation never moves an address in use.
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    properties:
+                      addresses:
+                        description: Addresses of this pool. A selected Service takes the first free ones.
+                        type: array
+                        minItems: 1
+                        maxItems: 64
+                        items:
+                          type: string
+                          maxLength: 64
+                      namespace:
+                        description: The namespace of the Services.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - message: '"…" is not the name of a namespace; write lower-case letters, digits and dashes'
+                            messageExpression: "'\"' + self + '\" is not the name of a namespace; write lower-case letters, digits and
+                              dashes'"
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                      serviceName:
+                        description: One Service by name.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - message: '"…" is not the name of a Service; write lower-case letters, digits and dashes'
+                            messageExpression: "'\"' + self + '\" is not the name of a Service; write lower-case letters, digits and
+                              dashes'"
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                      serviceSelector:
+                        description: Services by label.
+                        type: object
+                        properties:
+                          matchLabels:
+                            description: Labels with exactly these values.
+                            type: object
+                            additionalProperties:
+                              type: string
+                          matchExpressions:
+                            description: Conditions on labels; all must hold.
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  description: Label key.
+                                  type: string
+                                operator:
+                                  description: In, NotIn, Exists or DoesNotExist.
+                                  type: string
+                                values:
+                                  description: Label values, for In and NotIn.
+                                  type: array
+                                  items:
+                                    type: string
+                                  x-kubernetes-list-type: atomic
+                              required:
+                                - key
+                                - operator
+                            x-kubernetes-list-type: atomic
+                        x-kubernetes-map-type: atomic
+                    required:
+                      - addresses
+                      - namespace
+                    x-kubernetes-validations:
+                      - message: a reservation needs either serviceName or serviceSelector
+                        rule: has(self.serviceName) != has(self.serviceSelector)
+                retainFor:
+                  description: "How long the address of a deleted Service waits for a Service of the same namespace and name.
+                    Default: 0s."
+                  type: string
+                  x-kubernetes-validations:
+                    - message: '"…" is negative; write a time like 24h, or 0s to retain nothing'
+                      messageExpression: "'\"' + self + '\" is negative; write a time like 24h, or 0s to retain nothing'"
+                      rule: "!self.startsWith('-')"
+                disabled:
+                  description: The pool gives no new address. Its Services keep theirs, and stay announced.
+                  type: boolean
+                maxAddressesPerService:
+                  description: "The most addresses of each IP family that one Service gets, with `ferrule.dev/address-count` or
+                    a list. Default: 1."
+                  type: integer
+                  minimum: 1
+                  maximum: 16
               required:
                 - addresses
             status:
@@ -2194,13 +2282,37 @@ spec:
                   type: integer
                   format: int64
                 availableIPv4:
-                  description: IPv4 addresses of the pool still free.
+                  description: IPv4 addresses of the pool that are neither in use, reserved nor retained.
                   type: integer
                   format: int64
                 availableIPv6:
-                  description: IPv6 addresses of the pool still free; counts no further than 2^63-1.
+                  description: The same for IPv6; counts no further than 2^63-1.
                   type: integer
                   format: int64
+                retained:
+                  description: The addresses that wait for their Services because of `retainFor`, newest first.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      address:
+                        description: The address.
+                        type: string
+                      namespace:
+                        description: The namespace of the Service that had it last.
+                        type: string
+                      serviceName:
+                        description: The name of that Service.
+                        type: string
+                      since:
+                        description: When the Service went away.
+                        type: string
+                        format: date-time
+                    required:
+                      - address
+                      - namespace
+                      - serviceName
+                      - since
               required:
                 - assignedIPv4
                 - assignedIPv6

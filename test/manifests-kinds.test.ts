@@ -123,5 +123,8 @@ test('the API server sends every configuration kind to its path of the webhook',
       },
     ])
   }
-  assert.equal(webhooks.length, CONFIGURATION_KINDS.length)
+  assert.deepEqual(
+    webhooks.slice(CONFIGURATION_KINDS.length).map(({ rules }) => rules?.[0]?.operations),
+    [['DELETE']],
+  )
 })

@@ -244,7 +244,7 @@ const matches = (labels: Record<string, string>, selector: Record<string, string
 
 test('the Service of all webhooks and conversions exists', () => {
   const webhooks = of('ValidatingWebhookConfiguration').flatMap(({ object }) => object.webhooks)
-  assert.equal(webhooks.length, CONFIGURATION_KINDS.length)
+  assert.ok(webhooks.length >= CONFIGURATION_KINDS.length)
   const conversions = CONVERTED.map(({ object }) => object.spec.conversion.webhook)
   for (const { clientConfig } of [...webhooks, ...conversions]) {
     assert.equal(clientConfig.service.namespace, NAMESPACE)

@@ -132,3 +132,20 @@ webhooks:
         apiVersions: [v1beta1]
         resources: [frrconfigurations]
         operations: [CREATE, UPDATE]
+  # Only warns of Services that would lose an address. So it keeps Ignore when the others have Fail: users
+  # must be able to delete a pool without a running controller.
+  - name: pooldeletionwarning.ferrule.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    clientConfig:
+      service:
+        name: metallb-webhook-service
+        namespace: metallb-system
+        path: /validate-metallb-io-v1beta1-ipaddresspool
+    rules:
+      - apiGroups: [metallb.io]
+        apiVersions: [v1beta1]
+        resources: [ipaddresspools, addresspools]
+        operations: [DELETE]

@@ -19,11 +19,15 @@ export const CONVERTED_FIELDS = `${PREFIX}bgppeer-v1beta2-fields`
 export const LEADER_ADDRESS = `${PREFIX}leader-address`
 export const LEADER_WATCH = `${PREFIX}leader-watch`
 
-/** Of the labels that MetalLB has no name for. */
+/** Of the labels and annotations that MetalLB has no name for. */
 const OWN_PREFIX = 'ferrule.dev/'
 
 /** On a Node, with any value: the speakers avoid the node. */
 export const DRAIN_LABEL = `${OWN_PREFIX}drain`
+
+/** On a Service: so many addresses of each of its IP families. */
+export const ADDRESS_COUNT = `${OWN_PREFIX}address-count`
+export const ADDRESSES_PER_SERVICE_MAX = 16
 
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
@@ -31,18 +35,19 @@ export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
 const NAMES = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP, 'ip-allocated-from-pool']
 
 /** Ferrule reads no other annotation of an object that it keeps in memory. */
-const READ = NAMES.flatMap((name) => [PREFIX + name, DEPRECATED_PREFIX + name])
+const READ = [...NAMES.flatMap((name) => [PREFIX + name, DEPRECATED_PREFIX + name]), ADDRESS_COUNT]
 
 /** Annotations of a Service that are meant for Ferrule, and that it does not know. */
 export const unknownAnnotations = (annotations: Labels): string[] =>
   Object.keys(annotations).filter(
-    (key) => /^metallb\.(?:io|universe\.tf)\//.test(key) && !READ.includes(key),
+    (key) =>
+      /^(?:metallb\.io|metallb\.universe\.tf|ferrule\.dev)\//.test(key) && !READ.includes(key),
   )
 
 /** The annotations that users write: value and meaning, for docs/service-annotations.md. */
 export const USER_ANNOTATIONS: Readonly<Record<string, readonly [value: string, about: string]>> = {
   [PREFIX + LOAD_BALANCER_IPS]: [
-    'an IP address, or an IPv4 and an IPv6 address with a comma between them',
+    'IP addresses with commas between them: one of each IP family of the Service, or as many as the pool allows',
     'The Service gets exactly these addresses, or none.',
   ],
   [PREFIX + ADDRESS_POOL]: [
@@ -52,6 +57,10 @@ export const USER_ANNOTATIONS: Readonly<Record<string, readonly [value: string, 
   [PREFIX + ALLOW_SHARED_IP]: [
     'any text',
     'Services with the same text may have the same address, if their ports differ.',
+  ],
+  [ADDRESS_COUNT]: [
+    `a number from 1 to ${ADDRESSES_PER_SERVICE_MAX}`,
+    'The Service gets so many addresses of each of its IP families, if the pool has `maxAddressesPerService`.',
   ],
 }
 

@@ -66,6 +66,12 @@ const serviceSpec = z.object({
   healthCheckNodePort: z.int().min(0).max(65535).optional(),
   loadBalancerIP: z.string().default('').transform(shortText),
   loadBalancerClass: z.string().optional(),
+  /** Only for a warning of `ferrule check`, which the first few are enough for. */
+  externalIPs: z
+    .array(z.string().transform(shortText))
+    .transform((all) => all.slice(0, 16))
+    .optional()
+    .catch(undefined),
   selector: z.record(z.string(), z.string()).default({}),
   ports: z
     .array(
@@ -91,13 +97,13 @@ export const serviceSchema = z
     ),
   })
   .transform((service) => {
-    const { type, loadBalancerClass } = service.spec
+    const { type, loadBalancerClass, externalIPs } = service.spec
     if (type === 'LoadBalancer') return service
     // Most Services get no address. Ferrule only needs to know whether it has to take one back.
     return {
       ...service,
       metadata: { ...service.metadata, labels: {} },
-      spec: { ...NO_SPEC, type, loadBalancerClass },
+      spec: { ...NO_SPEC, type, loadBalancerClass, ...(externalIPs && { externalIPs }) },
     }
   })
 export type Service = z.output<typeof serviceSchema>

@@ -10,6 +10,7 @@ import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
 import { problemsOfGrammar } from '../frr/daemons/grammar-problems.ts'
+import { remarksOnAddresses } from '../inspect/address-remarks.ts'
 import { folderChanges } from '../inspect/folder-changes.ts'
 import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
@@ -108,13 +109,15 @@ async function findingsIn(reader: ObjectReader, flags: ObjectsFlags) {
   const read = await reader.objects({ component: 'controller' })
   const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
   snapshot.update(read.changes, read.problems)
-  const world = snapshot.world(0)
+  const world = snapshot.world(Date.now())
+  const { decisions } = planController(world)
   const findings = [
     ...world.problems,
     ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),
     ...(world.remarks?.() ?? []),
     ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),
-    ...remarksOnServices(world, planController(world).decisions),
+    ...remarksOnServices(world, decisions),
+    ...remarksOnAddresses(world, decisions),
     ...(await remarksOnNodes(world, reader)),
     ...(flags.objects === '' ? [] : [...misnamedFiles(flags.objects), ...withoutEndpoints(world)]),
   ]

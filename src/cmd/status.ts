@@ -118,8 +118,9 @@ async function observerOf(
   const observe = async (): Promise<Shown> => {
     const { status, read } = await observeCluster(reader, given)
     const isAll = given.all || given.output === 'wide'
-    const report = isAll ? { ...status, pools: read ? poolRows(read.allocation) : [] } : status
-    return { report, layout: (columns) => layoutClusterStatus(report, columns) }
+    const pools = read ? poolRows(read.allocation) : []
+    const report = isAll ? { ...status, pools } : status
+    return { report, layout: (columns) => layoutClusterStatus(report, columns, pools) }
   }
   return { everyMs: CLUSTER_EVERY_MS, observe }
 }

@@ -4,7 +4,7 @@
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
-import type { AnyObject, ObjectsByKind } from '../api/kinds.ts'
+import type { AnyObject, IpAddressPool, ObjectsByKind } from '../api/kinds.ts'
 import { FRR_K8S_CONFIGURATION_NAME } from '../api/specs/frr-k8s-configuration.ts'
 import { type LogLevel, METALLB_NAME } from '../api/specs/metallb.ts'
 import type { Accepted } from './acceptance.ts'
@@ -26,6 +26,8 @@ export interface World extends HomeNamespaces {
   readonly acceptedBefore?: (() => Accepted) | undefined
   /** Names of the pools in `config` that are deleted and in their grace period. They keep their Services and give no new address. */
   readonly deletedPools?: ReadonlySet<string> | undefined
+  /** By `namespace/name`, for their statuses. `config` may have earlier versions. */
+  readonly storedPools: ReadonlyMap<string, IpAddressPool>
   /** Sorted by object. */
   readonly problems: readonly Problem[]
   /** Warnings about the permissions of this process. A speaker reports them too, because it has its own. */

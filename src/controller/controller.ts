@@ -4,6 +4,7 @@ import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { GracePeriods } from '../ipam/grace-periods.ts'
 import { LastAddresses } from '../ipam/last-addresses.ts'
+import { Retention } from '../ipam/retention.ts'
 import { type ObjectSource, STATUS_REFUSED } from '../kube/source.ts'
 import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
 import type { Metrics } from '../metrics/record.ts'
@@ -46,16 +47,20 @@ export interface ControllerEdges {
   readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
 }
 
+/** A timer cannot wait for more than 24 days, and does not follow the clock of the day. */
+const WAIT_MS_MAX = 3_600_000
+
 export class Controller implements ProcessComponent {
   readonly name = 'controller'
   readonly #edges: ControllerEdges
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
+  readonly #retention = new Retention()
   #grace: GracePeriods
   #conditions = new ServiceConditions()
   /** Only another leader can have written any, so later passes of a term need not look at all Services. */
   #areConditionsGone = false
-  /** Calls for a pass when a grace period ends, or a condition is due. */
+  /** Calls for a pass when a grace period or a retention ends, or a condition is due. */
   #timer: NodeJS.Timeout | undefined
   #dirty = () => {}
   #plan: ControllerPlan | undefined
@@ -111,6 +116,11 @@ export class Controller implements ProcessComponent {
     return problemsOfController(world)
   }
 
+  /** The leader may end before it has written the addresses that it retains. */
+  standBy(world: World): void {
+    this.#retention.follow(world, this.#memo.indexOf(world.config.pools))
+  }
+
   async pass(world: World): Promise<void> {
     const { source, metrics, hasSpeaker } = this.#edges
     const plan = planController(world, {
@@ -118,11 +128,14 @@ export class Controller implements ProcessComponent {
       memo: this.#memo,
       last: this.#last,
       grace: this.#grace,
+      retention: this.#retention,
     })
-    const { writes, dueAt: conditionsAt = Number.POSITIVE_INFINITY } = this.#writesOf(world, plan)
-    const dueAt = Math.min(this.#grace.dueAt ?? conditionsAt, conditionsAt)
+    const { writes, dueAt } = this.#writesOf(world, plan)
+    const waits = [dueAt, this.#grace.dueAt, this.#retention.dueAt].flatMap((at) =>
+      at === undefined ? [] : Math.min(at - world.now, WAIT_MS_MAX),
+    )
     clearTimeout(this.#timer)
-    if (Number.isFinite(dueAt)) this.#timer = setTimeout(this.#dirty, dueAt - world.now).unref()
+    if (waits.length > 0) this.#timer = setTimeout(this.#dirty, Math.min(...waits)).unref()
     const previous = this.#plan
     this.#plan = plan
     this.#previous = plan

@@ -13,6 +13,7 @@ export function ledBy(leadership: Leadership, component: ProcessComponent): Proc
     name: component.name,
     pass: async (world: World) => {
       if (leadership.isLeading) await component.pass(world)
+      else component.standBy?.(world)
     },
     plan: () => component.plan(),
     problems: () => component.problems?.() ?? [],

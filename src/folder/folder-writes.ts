@@ -7,12 +7,12 @@ import type { ObjectRef } from '../config/problem.ts'
 import {
   isRival,
   type ObjectChange,
-  POOL_COUNTERS,
   type PoolCounters,
   type ServiceWrite,
   type StatusObject,
   type Takeover,
   WRITE_EVERY_MS,
+  writtenPoolStatus,
 } from '../kube/source.ts'
 import { ControllerWrites } from '../kube/write/controller-writes.ts'
 import { WriteQueue } from '../kube/write/write-queue.ts'
@@ -183,7 +183,7 @@ export class FolderWrites {
     this.#assertPresent()
     const entry = this.#options.user.files.entry(key)
     if (!entry) return false
-    const status = Object.fromEntries(POOL_COUNTERS.map((name) => [name, counters[name]]))
+    const status = writtenPoolStatus(counters)
     return await this.#options.status.write(key, { ...entry.raw, status })
   }
 

@@ -18,7 +18,7 @@ import { remarksOnFiles } from './file-set.ts'
 import { FolderFiles } from './folder-files.ts'
 import { FolderWrites } from './folder-writes.ts'
 import { isHidden, ReadTree } from './read-tree.ts'
-import { StatusFolder } from './status-folder.ts'
+import { KINDS_READ_BACK, StatusFolder } from './status-folder.ts'
 import { TreeWatch } from './watch-tree.ts'
 
 export interface FolderOptions {
@@ -172,7 +172,7 @@ export class Folder implements ObjectSource {
   }
 
   #changeTo({ key, ref, raw }: FileObject): ObjectChange {
-    const whole = ref.kind === 'Service' ? this.#status.complete(key, raw) : raw
+    const whole = KINDS_READ_BACK.includes(ref.kind) ? this.#status.complete(key, raw) : raw
     return { ref, ...parseObject(whole, this.#options.namespace) }
   }
 

@@ -14,6 +14,9 @@ import { writeWhole } from './write-file.ts'
 /** Annotations that only Ferrule sets. Their values in the user's file do not count. */
 const OWNED = [ALLOCATED_FROM_POOL]
 
+/** Passes read the addresses of Services, and the retained addresses of pools. */
+export const KINDS_READ_BACK: readonly string[] = ['Service', 'IPAddressPool']
+
 /** The part of a file to keep in memory. The text of all files would be most of the memory. */
 interface Saved {
   readonly digest: string
@@ -42,7 +45,7 @@ export class StatusFolder {
   constructor(root: string, tree: ReadTree) {
     this.root = root
     this.#tree = tree
-    for (const path of tree.list(join(root, 'Service')).keys()) this.read(path)
+    for (const kind of KINDS_READ_BACK) this.readKind(kind)
   }
 
   /** Returns `Service/namespace/name` for a status file, and undefined for any other path. */
@@ -137,6 +140,7 @@ export class StatusFolder {
     const saved = savedFrom(object, text)
     const isNew = this.#saved.get(key)?.digest !== saved.digest || this.#missing.has(key)
     if (isNew) await writeWhole(this.pathOf(key), text, dirname(this.root))
+    if (isNew) this.#unreadable.delete(key)
     this.#missing.delete(key)
     this.#saved.set(key, saved)
     return isNew

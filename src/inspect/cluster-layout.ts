@@ -8,10 +8,11 @@ import { placeText } from './node-status.ts'
 import { noteLines, section, since, toned, verdictLines } from './status-layout.ts'
 import { fitLine, fitTable, type TableCell, type TerminalLine } from './terminal.ts'
 
-/** With `pools`, prints each node and each pool, too. */
+/** With `pools` in the status, prints each node and each pool, too. A disabled pool among `known` gets a note. */
 export function layoutClusterStatus(
   status: ClusterStatusReport & { readonly pools?: readonly PoolRow[] },
   width: number,
+  known: readonly PoolRow[] = [],
 ): TerminalLine[] {
   const { conditions = [], unreached, nodes, pools } = status
   const notes = [
@@ -21,6 +22,7 @@ export function layoutClusterStatus(
           'You may not read all Services or their configuration, so this says nothing about Services.',
         ]),
     ...(pools ? [] : conditionLines(conditions.filter((some) => !isFaulty(some)))),
+    ...known.flatMap(noteOnDisabled),
   ]
   const lines = [
     ...verdictLines('All nodes', status, width),
@@ -30,6 +32,14 @@ export function layoutClusterStatus(
     ...(pools ? [[], ...nodeLines(nodes, width), [], ...poolLines(pools, width)] : []),
   ]
   return lines.map((line) => fitLine(line, width))
+}
+
+function noteOnDisabled({ name, services, disabledUsers }: PoolRow): string[] {
+  if (!disabledUsers) return []
+  const more = services > disabledUsers.length ? ` and ${services - disabledUsers.length} more` : ''
+  const users =
+    services > 0 ? `still used by ${disabledUsers.join(', ')}${more}` : 'no Service uses it'
+  return [`Pool ${name} is disabled, and ${users}.`]
 }
 
 function sessionLines({ at, sessions, down }: ClusterStatusReport, width: number): TerminalLine[] {
@@ -81,18 +91,22 @@ function poolLines(pools: readonly PoolRow[], width: number): TerminalLine[] {
     'IPV4 FREE',
     'IPV6 USED',
     'IPV6 FREE',
+    'RESERVED',
+    'RETAINED',
     'SERVICES BY NAMESPACE',
   ]
-  const rows = pools.map(({ name, assigned, capacity, namespaces }) => [
+  const rows = pools.map(({ name, assigned, capacity, available, namespaces, ...aside }) => [
     name,
     ...([4, 6] as const).flatMap((family) => {
-      const free = capacity[family] - assigned[family]
+      const free = available[family]
       if (capacity[family] === 0) return ['', '']
       return [
         String(assigned[family]),
         free > 2 ** 32 ? `2^${Math.round(Math.log2(free))}` : String(free),
       ]
     }),
+    String(aside.reserved ?? ''),
+    String(aside.retained ?? ''),
     someNames(namespaces.map(({ namespace, services }) => `${namespace} (${services})`)),
   ])
   const columns = titles.map((title) => ({ title, least: 10 }))

@@ -3,7 +3,7 @@
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import { hasServedClass } from '../config/world.ts'
-import { type Address, parseAddress, sameAddresses } from '../net/address.ts'
+import { type Address, sameAddresses } from '../net/address.ts'
 import {
   type PoolIndex,
   poolHolding,
@@ -12,7 +12,14 @@ import {
   whyPoolRejects,
 } from './pool-index.ts'
 import type { AddressCause, ControllerReason } from './reasons.ts'
-import { type AddressRequest, familiesOfAddresses, sameFamilies } from './request.ts'
+import {
+  type AddressRequest,
+  areDistinct,
+  hasSeveral,
+  heldAddresses,
+  ofFamily,
+  statusAddresses,
+} from './request.ts'
 
 /** Addresses in the Service's status that it loses, and why. */
 export interface AddressLoss extends AddressCause {
@@ -31,7 +38,8 @@ export type AddressState =
       readonly pool: string | undefined
       /** A problem that does not cost the Service its addresses. */
       readonly cause?: AddressCause
-      readonly wants: 'nothing' | 'other-family' | 'both-families'
+      /** With `more` it keeps its addresses until it gets all that it asks for. */
+      readonly wants: 'nothing' | 'more' | 'both-families'
     }
   | { readonly kind: 'seeker'; readonly loss?: AddressLoss }
 
@@ -68,7 +76,10 @@ export function addressStateOf(
   }
   if (!hasServedClass(context, service)) return { kind: 'ignored' }
   const texts = statusAddresses(service)
-  const held = texts.flatMap((text) => parseAddress(text) ?? [])
+  const held = heldAddresses(service)
+  // Several addresses of a family come from Ferrule if it has served the Service, or the Service asks for them.
+  const mayHaveSeveral = ALLOCATED_FROM_POOL in annotations || request.count > 1
+  const isValid = held.length > 0 && (!hasSeveral(held) || (mayHaveSeveral && areDistinct(held)))
   if (keepsUnchecked(service, held, context)) {
     const pool = annotations[ALLOCATED_FROM_POOL]
     const cause = because('poolRefused', `"${pool}"`)
@@ -77,7 +88,7 @@ export function addressStateOf(
   if (context.index.byName.size === 0) {
     const cause = whyNoPools(context)
     // As a seeker it may keep its addresses for the grace period.
-    return familiesOfAddresses(held)
+    return isValid
       ? seeker(
           held.map((at) => at.text),
           cause,
@@ -89,7 +100,7 @@ export function addressStateOf(
     return release('notEnoughClusterIPs')
   }
   if (texts.length === 0) return { kind: 'seeker' }
-  if (held.length < texts.length || !familiesOfAddresses(held)) {
+  if (held.length < texts.length || !isValid) {
     return seeker(texts, because('invalidStatus', texts.join(', ')))
   }
   return holding(request, held, context.index, annotations[ALLOCATED_FROM_POOL])
@@ -101,10 +112,6 @@ export const whyNoPools = ({
   const [name] = rejectedPools
   return name === undefined ? because('noPools') : because('poolInvalid', `"${name}"`)
 }
-
-/** The addresses in the status. Entries with a host name only do not come from Ferrule. */
-export const statusAddresses = (service: Service): string[] =>
-  service.status.loadBalancer.ingress.flatMap(({ ip }) => ip || [])
 
 /** The user may soon repair a rejected pool: until then its Services keep their addresses unchecked. */
 function keepsUnchecked(
@@ -136,12 +143,19 @@ function holding(
     const cause = because('unknownFamily')
     return { kind: 'holder', addresses: held, pool, cause, wants: 'nothing' }
   }
-  const addresses = held.filter((at) => request.families?.some((family) => family === at.family))
+  const { families, count, wanted } = request
+  const isCounted = !('because' in wanted) && wanted.length === 0
+  // A lower count drops the last addresses of each family.
+  const addresses = held.filter(
+    (at) =>
+      families.some((family) => family === at.family) &&
+      (!isCounted || ofFamily(held, at.family).indexOf(at) < count),
+  )
   if (addresses.length === 0) return lose('otherFamily')
   const pool = poolHoldingAll(index, addresses)
   // The wishes of the Service come first, because they need no grace period.
-  const { wanted } = request
-  if (!('because' in wanted) && wanted.length > 0 && !sameAddresses(wanted, addresses)) {
+  const isUnmet = !('because' in wanted) && wanted.length > 0 && !sameAddresses(wanted, addresses)
+  if (isUnmet && count === 1 && !hasSeveral(addresses)) {
     return lose('otherAddressWanted', wanted.map((at) => at.text).join(', '))
   }
   const namesOtherPool = request.pool !== '' && request.pool !== pool?.name
@@ -154,9 +168,9 @@ function holding(
   if (namesOtherPool) return lose('otherPool', `"${request.pool}" instead of "${pool.name}"`)
   const holder = { kind: 'holder', addresses, pool: pool.name, wants: 'nothing' } as const
   if ('because' in wanted) return { ...holder, cause: wanted }
-  if (wanted.length > 0) return holder
-  const given = familiesOfAddresses(addresses)
-  if (!given || sameFamilies(given, request.families)) return holder
-  const enough = request.policy === 'PreferDualStack'
-  return { ...holder, wants: enough ? 'other-family' : 'both-families' }
+  if (!isCounted) return isUnmet ? { ...holder, wants: 'more' } : holder
+  if (addresses.length === families.length * count) return holder
+  const lacksFamily = families.some((family) => ofFamily(addresses, family).length === 0)
+  const needsBoth = lacksFamily && request.policy !== 'PreferDualStack'
+  return { ...holder, wants: needsBoth ? 'both-families' : 'more' }
 }

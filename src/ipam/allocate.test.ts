@@ -6,12 +6,16 @@ import { type AddressInventory, allocate, allocateExactly, isAllocation } from '
 import { claim, emptyLedger } from './ledger.ts'
 import { indexPools } from './pool-index.ts'
 import { type AddressRequest, addressRequestOf } from './request.ts'
+import { SetAside } from './set-aside.ts'
+
+const NO_POOLS = indexPools([])
 
 const inventoryOf = (...pools: IpAddressPool[]): AddressInventory => ({
   index: indexPools(world(pools).config.pools),
   ledger: emptyLedger(),
   rejectedPools: new Set(),
   deletedPools: new Set(),
+  aside: new SetAside(NO_POOLS),
 })
 
 interface Given {
@@ -37,7 +41,7 @@ function request(given: Given = {}): AddressRequest {
   }
   const ipFamilies = given.families ?? []
   const spec = { clusterIPs, ports, ipFamilies, ...(policy ? { ipFamilyPolicy: policy } : {}) }
-  return addressRequestOf(service(name, spec, { annotations, labels, namespace }))
+  return addressRequestOf(service(name, spec, { annotations, labels, namespace }), NO_POOLS)
 }
 const BOTH = ['10.96.0.1', 'fd99::1']
 

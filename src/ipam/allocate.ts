@@ -2,7 +2,8 @@
 // `claim` the answer in the ledger before the next Service asks.
 import type { Pool } from '../config/config.ts'
 import { didYouMean } from '../config/nearest.ts'
-import type { Address, Family } from '../net/address.ts'
+import { type Address, type Family, withoutAddresses } from '../net/address.ts'
+import { someNames } from '../program/words.ts'
 import { whyNoPools } from './address-state.ts'
 import {
   type AddressConflict,
@@ -26,18 +27,26 @@ import {
   type AddressRequest,
   type Families,
   familiesOfAddresses,
+  ofFamily,
   printFamilies,
   sameFamilies,
 } from './request.ts'
+import type { OwnAddresses, SetAside } from './set-aside.ts'
+
+/** Why a pool gives no new address, while its Services keep theirs. */
+type PoolClosure = 'poolDeleted' | 'poolDisabled' | 'tooManyAddresses'
 
 /** Why one pool gives no address. */
 export type PoolReason =
   | PoolMisfit
   | 'notAutomatic'
   | 'poolInvalid'
-  | 'poolDeleted'
+  | PoolClosure
   | 'noSuchFamily'
   | 'exhausted'
+  | 'tooFewAddresses'
+  | 'onlySetAside'
+  | 'reservationInUse'
   | 'allExcluded'
   | 'onlyOneFamily'
 
@@ -85,17 +94,25 @@ export interface AddressInventory {
   readonly rejectedPools: ReadonlySet<string>
   /** Names of pools in the index that give no new address. */
   readonly deletedPools: ReadonlySet<string>
+  readonly aside: SetAside
 }
 
+/** `held` are addresses that the Service has, and has claimed. */
 export function allocate(
   inventory: AddressInventory,
   request: AddressRequest,
+  held: readonly Address[] = [],
 ): Allocation | AllocationRejection {
   const { families, wanted } = request
   if (inventory.index.byName.size === 0) return { ...whyNoPools(inventory), considered: [] }
   if (!families) return reject('unknownFamily')
   if ('because' in wanted) return reject(wanted.because, wanted.detail)
-  if (wanted.length > 0) return takeWanted(inventory, request, families, wanted)
+  if (wanted.length > 0) return takeWanted(inventory, request, { families, wanted, held })
+  if (held.length > 0) return addMissing(inventory, request, held)
+  const own = inventory.aside.ownOf(request)
+  const fromOwn = own && fromOwnPool(inventory, request, families, own)
+  // A Service waits for its reservation, because a reservation never moves an address in use.
+  if (fromOwn && (own.isReserved || isAllocation(fromOwn))) return fromOwn
   if (request.pool !== '') return fromNamedPool(inventory, request, families)
   return fromAnyPool(inventory, request, families)
 }
@@ -103,8 +120,11 @@ export function allocate(
 function takeWanted(
   inventory: AddressInventory,
   request: AddressRequest,
-  families: Families,
-  wanted: readonly Address[],
+  {
+    families,
+    wanted,
+    held,
+  }: { families: Families } & Record<'wanted' | 'held', readonly Address[]>,
 ): Allocation | AllocationRejection {
   const list = wanted.map((at) => at.text).join(', ')
   const given = familiesOfAddresses(wanted)
@@ -117,24 +137,30 @@ function takeWanted(
     const detail = `${list} belongs to pool "${owner}", the annotation says "${request.pool}"`
     return reject('otherPool', detail)
   }
-  return allocateExactly(inventory, request, wanted)
+  return allocateExactly(inventory, request, wanted, held)
 }
 
 /** Exactly these addresses, or the reason why the Service cannot have them. */
 export function allocateExactly(
-  { index, ledger, deletedPools }: AddressInventory,
+  inventory: AddressInventory,
   request: AddressRequest,
   addresses: readonly Address[],
+  held: readonly Address[] = [],
 ): Allocation | AllocationRejection {
+  const { index, ledger, aside } = inventory
   const pool = poolHoldingAll(index, addresses)
   const list = addresses.map((at) => at.text).join(', ')
   if (!pool) return { ...whyNotHeld(index, addresses), considered: [] }
-  const misfit = deletedPools.has(pool.name) ? 'poolDeleted' : whyPoolRejects(pool, request)
+  const missing = withoutAddresses(addresses, held)
+  const closure = missing.length > 0 ? whyClosed(inventory, pool, request) : undefined
+  const misfit = closure ?? whyPoolRejects(pool, request)
   if (misfit) {
     const considered: ConsideredPool[] = [{ pool: pool.name, because: misfit }]
     return reject(misfit, `pool "${pool.name}" holds ${list}`, considered)
   }
-  for (const at of addresses) {
+  for (const at of missing) {
+    const setAside = aside.whyNot(at, request)
+    if (setAside) return { ...setAside, considered: [] }
     const conflict = findConflict(ledger, at, request)
     if (conflict) return { ...addressInUse(conflict), subject: list, considered: [] }
   }
@@ -151,11 +177,19 @@ export function allocateAgain(
   const given = familiesOfAddresses(addresses)
   if (!families || !given || !sameFamilies(given, families)) return undefined
   if ('because' in wanted || wanted.length > 0) return undefined
+  if (families.some((family) => ofFamily(addresses, family).length !== request.count))
+    return undefined
   const pool = poolHoldingAll(inventory.index, addresses)
-  const isMeant = request.pool === '' ? pool?.autoAssign : request.pool === pool?.name
+  const own = inventory.aside.ownOf(request)
+  const isOfMeantPool = request.pool === '' ? pool?.autoAssign : request.pool === pool?.name
+  const isMeant = own ? pool === own.pool && !passesOver(own, addresses) : isOfMeantPool
   const answer = isMeant ? allocateExactly(inventory, request, addresses) : undefined
   return answer && isAllocation(answer) ? answer : undefined
 }
+
+/** Whether one of the addresses takes the place of one that is set aside for the Service. */
+const passesOver = ({ addresses: own }: OwnAddresses, addresses: readonly Address[]): boolean =>
+  withoutAddresses(addresses, own).some(({ family }) => ofFamily(own, family).length > 0)
 
 function fromNamedPool(
   inventory: AddressInventory,
@@ -169,11 +203,30 @@ function fromNamedPool(
     const detail = `"${request.pool}"${didYouMean(request.pool, names)}`
     return { ...reject('unknownPool', detail), subject: `"${request.pool}"` }
   }
+  return fromPool(inventory, request, families, pool, `${printFamilies(families)} in`)
+}
+
+function fromOwnPool(
+  inventory: AddressInventory,
+  request: AddressRequest,
+  families: Families,
+  { pool, addresses }: OwnAddresses,
+): Allocation | AllocationRejection {
+  const list = someNames(addresses.map(({ text }) => text))
+  return fromPool(inventory, request, families, pool, `${list}, reserved for it in`)
+}
+
+/** `what` precedes the pool's name in the sentence of a rejection. */
+function fromPool(
+  inventory: AddressInventory,
+  request: AddressRequest,
+  families: Families,
+  pool: Pool,
+  what: string,
+): Allocation | AllocationRejection {
   const misfit = whyPoolRejects(pool, request)
   const named = (because: PoolReason) =>
-    reject(because, `${printFamilies(families)} in pool "${pool.name}"`, [
-      { pool: pool.name, because },
-    ])
+    reject(because, `${what} pool "${pool.name}"`, [{ pool: pool.name, because }])
   if (misfit) return named(misfit)
   const best = bestOf(inventory, request, families, [pool])
   return isAllocation(best) ? best : named(best.considered[0]?.because ?? 'exhausted')
@@ -204,7 +257,10 @@ function fromAnyPool(
     if (pool.autoAssign) continue
     // Naming the pool helps only if nothing else is against it.
     const lacksFamily = !families.some((family) => hasFamily(pool, family))
-    const because = whyPoolRejects(pool, request) ?? (lacksFamily ? 'noSuchFamily' : 'notAutomatic')
+    const because =
+      whyPoolRejects(pool, request) ??
+      whyClosed(inventory, pool, request) ??
+      (lacksFamily ? 'noSuchFamily' : 'notAutomatic')
     considered.push({ pool: pool.name, because })
   }
   for (const pool of inventory.rejectedPools) considered.push({ pool, because: 'poolInvalid' })
@@ -228,8 +284,8 @@ function sharersFirst(
 }
 
 /**
- * The first pool with an address of every family. A Service with PreferDualStack also accepts one
- * address: from the first pool with its primary family, else from the first with the other. The two
+ * The first pool with the addresses of every family. A Service with PreferDualStack also accepts one
+ * family: from the first pool with its primary family, else from the first with the other. The
  * addresses of a Service never come from two pools.
  */
 function bestOf(
@@ -242,8 +298,8 @@ function bestOf(
   let primary: Allocation | undefined
   let secondary: Allocation | undefined
   for (const pool of pools) {
-    const addresses = families.flatMap((family) => find(inventory, pool, family, request) ?? [])
-    if (addresses.length === families.length) return { pool: pool.name, addresses }
+    const addresses = families.flatMap((family) => fill(inventory, pool, family, request))
+    if (addresses.length === families.length * request.count) return { pool: pool.name, addresses }
     considered.push({
       pool: pool.name,
       because: whyMissing(inventory, pool, families, addresses, request),
@@ -257,47 +313,89 @@ function bestOf(
   return single ?? reject('noPoolFits', '', considered)
 }
 
-function find(
-  { ledger, deletedPools }: AddressInventory,
+function whyClosed(
+  { deletedPools }: AddressInventory,
+  { name, disabled, maxAddressesPerService = 1 }: Pool,
+  { count }: AddressRequest,
+): PoolClosure | undefined {
+  if (deletedPools.has(name)) return 'poolDeleted'
+  if (disabled) return 'poolDisabled'
+  return count > maxAddressesPerService ? 'tooManyAddresses' : undefined
+}
+
+/** All addresses of one family that the Service asks for, the `held` ones first. None if the pool has too few. */
+function fill(
+  inventory: AddressInventory,
   pool: Pool,
   family: Family,
-  { terms }: AddressRequest,
-): Address | undefined {
-  if (deletedPools.has(pool.name)) return undefined
-  return findShared(ledger, pool, family, terms) ?? findFree(ledger, pool, family)
+  request: AddressRequest,
+  held: readonly Address[] = [],
+): Address[] {
+  const { ledger } = inventory
+  const { count, terms } = request
+  const kept = ofFamily(held, family)
+  if (kept.length === count) return kept
+  if (whyClosed(inventory, pool, request)) return []
+  const { addresses: own, isReserved } = ownIn(inventory, pool, family, request)
+  const shared = isReserved ? undefined : findShared(ledger, pool, family, terms)
+  const found = [
+    ...own.filter((at) => !findConflict(ledger, at, request)),
+    ...(shared ? [shared] : isReserved ? [] : findFree(ledger, pool, family, count)),
+  ]
+  const all = [...kept, ...withoutAddresses(found, kept)]
+  return all.length < count ? [] : all.slice(0, count)
+}
+
+/** A reservation with addresses of one family leaves the other family open. */
+function ownIn({ aside }: AddressInventory, pool: Pool, family: Family, request: AddressRequest) {
+  const own = aside.ownOf(request)
+  const addresses = own?.pool === pool ? ofFamily(own.addresses, family) : []
+  return { addresses, isReserved: own?.isReserved === true && addresses.length > 0 }
 }
 
 function whyMissing(
-  { index, deletedPools }: AddressInventory,
+  inventory: AddressInventory,
   pool: Pool,
-  families: Families,
+  families: readonly Family[],
   found: readonly Address[],
-  { policy }: AddressRequest,
+  request: AddressRequest,
 ): PoolReason {
-  if (deletedPools.has(pool.name)) return 'poolDeleted'
+  const closure = whyClosed(inventory, pool, request)
+  if (closure) return closure
   const missing = families.filter((family) => !found.some((at) => at.family === family))
   const has = (family: Family) => hasFamily(pool, family)
-  // One address is enough with PreferDualStack, so a pool of one family could have served it.
-  if (policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)) {
-    const isEmpty = missing.every((family) => index.capacity.get(pool.name)?.[family] === 0n)
-    return isEmpty ? 'allExcluded' : 'exhausted'
-  }
-  return families.length === 2 && families.some(has) ? 'onlyOneFamily' : 'noSuchFamily'
+  // One family is enough with PreferDualStack, so a pool of one family could have served it.
+  if (!(request.policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)))
+    return families.length === 2 && families.some(has) ? 'onlyOneFamily' : 'noSuchFamily'
+  if (missing.some((family) => ownIn(inventory, pool, family, request).isReserved))
+    return 'reservationInUse'
+  const { index, ledger } = inventory
+  const capacity = index.capacity.get(pool.name)!
+  if (missing.every((family) => capacity[family] === 0n)) return 'allExcluded'
+  if (request.count > 1) return 'tooFewAddresses'
+  const usage = ledger.usage.get(pool.name)
+  const isFull = missing.every((family) => capacity[family] <= (usage?.[family] ?? 0))
+  return isFull ? 'exhausted' : 'onlySetAside'
 }
 
-/** Adds the missing family of a dual-stack Service, from the pool of the address it has. */
-export function addFamily(
+/**
+ * Adds what a Service lacks, from the pool of the addresses it has: a second family, or a higher count. With
+ * PreferDualStack its present family may grow alone.
+ */
+export function addMissing(
   inventory: AddressInventory,
   request: AddressRequest,
-  held: Address,
+  held: readonly Address[],
 ): Allocation | AllocationRejection {
-  const pool = poolHolding(inventory.index, held)
-  if (!pool) return reject('addressNotInPool', held.text)
-  const family: Family = held.family === 4 ? 6 : 4
-  const other = find(inventory, pool, family, request)
-  if (other) {
-    return { pool: pool.name, addresses: family === 6 ? [held, other] : [other, held] }
-  }
-  const because = whyMissing(inventory, pool, [family], [], request)
-  return reject(because, `IPv${family} in pool "${pool.name}"`, [{ pool: pool.name, because }])
+  const pool = poolHolding(inventory.index, held[0]!)
+  if (!pool) return reject('addressNotInPool', held[0]!.text)
+  const { families = [], count, policy } = request
+  const addresses = families.flatMap((family) => fill(inventory, pool, family, request, held))
+  const hasGrown = addresses.length > held.length && withoutAddresses(held, addresses).length === 0
+  if (addresses.length === families.length * count || (hasGrown && policy === 'PreferDualStack'))
+    return { pool: pool.name, addresses }
+  const missing = families.filter((family) => ofFamily(addresses, family).length === 0)
+  const because = whyMissing(inventory, pool, missing, [], request)
+  const detail = `${printFamilies(missing)} in pool "${pool.name}"`
+  return reject(because, detail, [{ pool: pool.name, because }])
 }

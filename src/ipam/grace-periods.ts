@@ -38,7 +38,10 @@ export class GracePeriods {
   }
 
   /** Call this once in each pass, before `keep`. `previous` are the decisions of the last plan. */
-  begin({ now, deletedPools }: World, previous: readonly ServiceDecision[]): void {
+  begin(
+    { now, deletedPools }: Pick<World, 'now' | 'deletedPools'>,
+    previous: readonly ServiceDecision[],
+  ): void {
     this.#passes++
     this.#now = now
     this.#previous = previous

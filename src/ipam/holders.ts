@@ -3,10 +3,10 @@
 import { compareText } from '../config/problem.ts'
 import type { Address } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
-import { type AddressInventory, addressInUse } from './allocate.ts'
+import { addressInUse } from './allocate.ts'
 import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
 import type { LastAddresses } from './last-addresses.ts'
-import { claim, findConflict } from './ledger.ts'
+import { type AddressLedger, claim, findConflict } from './ledger.ts'
 import {
   type ServiceCase,
   type ServiceOutcome,
@@ -18,7 +18,7 @@ import { printSharingTerms } from './sharing.ts'
 
 export type HolderState = Extract<AddressState, { kind: 'holder' }>
 
-/** A Service that still needs an address, or a second one. */
+/** A Service that still needs an address, or more of them. */
 export interface WaitingService {
   readonly serviceCase: ServiceCase
   /** Addresses that the Service keeps in any case. They are claimed already. */
@@ -40,7 +40,7 @@ type Table = Pick<ServiceTable, 'open' | 'contested'>
 
 /** Settles who keeps an address that several Services hold. Returns the Services that still need one, the oldest first. */
 export function settleHolders(
-  inventory: AddressInventory,
+  ledger: AddressLedger,
   table: Table,
   history: ClaimHistory,
   outcomes: ServiceOutcomes,
@@ -54,7 +54,7 @@ export function settleHolders(
     else waiting.push({ serviceCase, kept: keptBy(state as HolderState) })
   }
   for (const dispute of inClaimOrder(disputes, table, history)) {
-    const lost = settleDispute(inventory, dispute, outcomes)
+    const lost = settleDispute(ledger, dispute, outcomes)
     if (lost) waiting.push(lost)
   }
   return waiting.sort((a, b) => bySeniority(a.serviceCase, b.serviceCase))
@@ -66,14 +66,12 @@ const keptBy = ({ wants, addresses }: HolderState): readonly Address[] =>
 
 /** Must be called in claim order: a Service loses an address that an earlier claim does not share. */
 function settleDispute(
-  inventory: AddressInventory,
+  ledger: AddressLedger,
   serviceCase: ServiceCase,
   outcomes: ServiceOutcomes,
 ): WaitingService | undefined {
   const state = serviceCase.state as HolderState
-  const found = state.addresses.map((address) =>
-    findConflict(inventory.ledger, address, serviceCase.request),
-  )
+  const found = state.addresses.map((address) => findConflict(ledger, address, serviceCase.request))
   const conflict = found.find((each) => each !== undefined)
   if (conflict) {
     const addresses = textsOfAddresses(state.addresses)
@@ -84,7 +82,7 @@ function settleDispute(
     }
   }
   const kept = keptBy(state)
-  claim(inventory.ledger, state.pool, kept, serviceCase.request)
+  claim(ledger, state.pool, kept, serviceCase.request)
   if (state.wants !== 'nothing') return { serviceCase, kept }
   outcomes.set(serviceCase, undisputed(serviceCase))
   return undefined

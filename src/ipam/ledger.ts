@@ -3,9 +3,9 @@
 import type { AddressBlock } from '../api/fields/address-block.ts'
 import type { Pool } from '../config/config.ts'
 import { compareText } from '../config/problem.ts'
-import { type Address, addressOf, type Family } from '../net/address.ts'
+import { type Address, addressOf, type Family, isBuggy } from '../net/address.ts'
 import { lastBits } from '../net/prefix.ts'
-import { isBuggy } from './pool-index.ts'
+import type { SetAside } from './set-aside.ts'
 import { type SharingObstacle, type SharingTerms, whyNotShared } from './sharing.ts'
 
 export interface AddressUser {
@@ -33,12 +33,14 @@ export interface AddressLedger {
   readonly usage: Map<string, Usage>
   /** Addresses in the order in which they were claimed, by pool, family and sharing terms. */
   readonly shared: Map<string, UsedAddress[]>
-  /** Where the next search for a free address starts. Every address before it is taken. */
+  /** Where the next search for a free address starts. Every address before it is taken or set aside. */
   readonly cursors: Map<AddressBlock, bigint>
   /** Where the next search for an address to share starts, by sharing terms and ports. */
   readonly sharedCursors: Map<string, number>
   /** The claims that `undoClaims` takes back, in their order. */
   readonly recent: Claim[]
+  /** The searches skip these addresses. */
+  aside?: SetAside
 }
 
 interface Claim {
@@ -56,6 +58,17 @@ export const emptyLedger = (): AddressLedger => ({
   sharedCursors: new Map(),
   recent: [],
 })
+
+/** The searches begin again when other addresses are set aside. */
+export function skipInSearches(ledger: AddressLedger, aside: SetAside): void {
+  if (ledger.aside === aside) return
+  ledger.aside = aside
+  ledger.cursors.clear()
+  ledger.sharedCursors.clear()
+}
+
+export const isInUse = (ledger: AddressLedger, { family, bits }: Address): boolean =>
+  ledger[family].has(bits)
 
 export interface AddressConflict {
   readonly address: Address
@@ -185,31 +198,33 @@ export function findShared(
   const list = ledger.shared.get(group) ?? []
   const search = `${group}${terms.ports.join()}`
   let at = ledger.sharedCursors.get(search) ?? 0
-  while (at < list.length && !fits(list[at]!, terms)) at++
+  const isOpen = (used: UsedAddress) => fits(used, terms) && !ledger.aside?.isReserved(used.address)
+  while (at < list.length && !isOpen(list[at]!)) at++
   ledger.sharedCursors.set(search, at)
   return list[at]?.address
 }
 
-/** The first unused address, in the order of the pool's blocks. */
-export function findFree(ledger: AddressLedger, pool: Pool, family: Family): Address | undefined {
+/** The first `count` unused addresses, in the order of the pool's blocks. Fewer if the pool has no more. */
+export function findFree(
+  ledger: AddressLedger,
+  pool: Pool,
+  family: Family,
+  count: number,
+): Address[] {
+  const isFree = (bits: bigint) =>
+    !ledger[family].has(bits) &&
+    !ledger.aside?.has(family, bits) &&
+    !(pool.avoidBuggyIPs && isBuggy({ family, bits }))
+  const found: Address[] = []
   for (const block of pool.blocks) {
     if (block.prefixes[0]?.family !== family) continue
-    const bits = nextFree(ledger, block, pool.avoidBuggyIPs)
-    if (bits !== undefined) return addressOf(family, bits)
+    const last = lastBits(block.prefixes.at(-1)!)
+    let bits = ledger.cursors.get(block) ?? block.prefixes[0].bits
+    while (bits <= last && !isFree(bits)) bits++
+    ledger.cursors.set(block, bits)
+    for (; bits <= last; bits++) {
+      if (isFree(bits) && found.push(addressOf(family, bits)) === count) return found
+    }
   }
-  return undefined
-}
-
-function nextFree(
-  ledger: AddressLedger,
-  block: AddressBlock,
-  avoidsBuggy: boolean,
-): bigint | undefined {
-  const { family, bits: first } = block.prefixes[0]!
-  const last = lastBits(block.prefixes.at(-1)!)
-  const taken = ledger[family]
-  let bits = ledger.cursors.get(block) ?? first
-  while (bits <= last && (taken.has(bits) || (avoidsBuggy && isBuggy({ family, bits })))) bits++
-  ledger.cursors.set(block, bits)
-  return bits <= last ? bits : undefined
+  return found
 }

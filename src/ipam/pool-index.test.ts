@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { pool, world } from '../../test/support/build.ts'
-import { addressOf } from '../net/address.ts'
-import { capacityOf, isBuggy, MAX_COUNT } from './pool-index.ts'
+import { addressOf, isBuggy } from '../net/address.ts'
+import { capacityOf, MAX_COUNT } from './pool-index.ts'
 
 const capacity = (addresses: string[], avoidBuggyIPs = false) => {
   const [one] = world([pool('p', { addresses, avoidBuggyIPs })]).config.pools

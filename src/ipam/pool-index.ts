@@ -1,11 +1,10 @@
 // Pure. Finds pools by name, by address and by priority, and counts their addresses. Built once for a list
 // of pools, because every Service of a pass asks.
-import { matchesAny } from '../api/fields/selector.ts'
+import { type Labels, matchesAny } from '../api/fields/selector.ts'
 import type { Pool, PoolPinning } from '../config/config.ts'
-import { type Address, type Family, widthOf } from '../net/address.ts'
+import { type Address, type Family, isBuggy, widthOf } from '../net/address.ts'
 import { lastBits, type Prefix } from '../net/prefix.ts'
 import type { AddressCause } from './reasons.ts'
-import type { AddressRequest } from './request.ts'
 
 interface Span {
   readonly first: bigint
@@ -20,6 +19,8 @@ export interface PoolIndex {
   readonly capacity: ReadonlyMap<string, PoolCapacity>
   /** Pools with autoAssign: pinned pools by priority, then pools open to all Services; then by name. */
   readonly automatic: readonly Pool[]
+  /** Whether a pool has `maxAddressesPerService`. Otherwise a list with two addresses of a family is a mistake. */
+  readonly allowsSeveral: boolean
 }
 
 export function indexPools(pools: readonly Pool[]): PoolIndex {
@@ -36,6 +37,7 @@ export function indexPools(pools: readonly Pool[]): PoolIndex {
     spans,
     capacity: new Map(pools.map((pool) => [pool.name, capacityOf(pool)])),
     automatic: pools.filter((pool) => pool.autoAssign).sort(byPriority),
+    allowsSeveral: pools.some((pool) => pool.maxAddressesPerService !== undefined),
   }
 }
 
@@ -96,7 +98,7 @@ export type PoolMisfit = 'namespaceNotSelected' | 'serviceNotSelected'
 /** Why a pinned pool is not for this Service. The rule also holds when the Service names the pool. */
 export function whyPoolRejects(
   pool: { readonly pinned?: PoolPinning },
-  request: Pick<AddressRequest, 'namespace' | 'labels'>,
+  request: { readonly namespace: string; readonly labels: Labels },
 ): PoolMisfit | undefined {
   const { pinned } = pool
   if (pinned?.namespaces && !pinned.namespaces.has(request.namespace)) return 'namespaceNotSelected'
@@ -128,14 +130,5 @@ function sizeOf(prefix: Prefix, avoidsBuggy: boolean): bigint {
   if (!avoidsBuggy || prefix.family === 6) return all
   if (prefix.length <= 24) return all - (all >> 8n) * 2n
   const ends = new Set([prefix.bits, lastBits(prefix)])
-  return all - BigInt([...ends].filter(endsBuggy).length)
+  return all - BigInt([...ends].filter((bits) => isBuggy({ family: 4, bits })).length)
 }
-
-const endsBuggy = (bits: bigint): boolean => {
-  const octet = bits & 255n
-  return octet === 0n || octet === 255n
-}
-
-/** Some old equipment takes .0 and .255 for network and broadcast addresses, whatever the prefix. */
-export const isBuggy = (at: Pick<Address, 'family' | 'bits'>): boolean =>
-  at.family === 4 && endsBuggy(at.bits)

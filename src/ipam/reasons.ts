@@ -1,5 +1,6 @@
 // Pure. Every reason why a Service has no address, has fewer than it asked for, or lost one. Events, status
 // page, log and `explain` all take their sentences from this list.
+import { ADDRESS_COUNT } from '../api/annotations.ts'
 
 export const CONTROLLER_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
@@ -7,6 +8,7 @@ export const CONTROLLER_REASONS = {
   poolRefused: 'its pool is invalid at the moment; the Service keeps its address',
   poolInvalid: 'the pool is invalid; "ferrule check" shows its mistake',
   poolDeleted: 'the pool is deleted, and gives no new address',
+  poolDisabled: 'the pool is disabled, and gives no new address',
   gracePeriod: 'the Service keeps its address for the grace period',
   noClusterIP: 'the Service has no cluster address yet',
   notEnoughClusterIPs:
@@ -19,12 +21,18 @@ export const CONTROLLER_REASONS = {
   otherAddressWanted: 'the Service asks for another address',
   otherPoolWanted: 'the Service asks for another pool',
   invalidRequest: 'the requested address is not valid',
+  invalidCount: `the annotation ${ADDRESS_COUNT} is not valid`,
+  tooManyAddresses:
+    'the Service asks for more addresses than maxAddressesPerService of the pool allows',
   requestedTwice: 'the Service requests its address in two places',
   requestedFamily: 'the requested addresses are not of the IP families of the Service',
   addressNotInPool: 'no pool contains the address',
   addressExcluded: 'the pool leaves the address out',
   addressesOfTwoPools: 'the two addresses belong to different pools',
   addressInUse: 'the address is in use',
+  addressReserved: 'the address is reserved for another Service',
+  addressRetained: 'the address is retained for a Service of another namespace',
+  reservationInUse: 'too few addresses of its reservation are free',
   sharedPortInUse: 'Services with a common port cannot share the address',
   sharedPolicyDiffers: 'Services whose traffic goes to different nodes cannot share the address',
   unknownPool: 'the pool that the annotation names does not exist',
@@ -36,6 +44,8 @@ export const CONTROLLER_REASONS = {
   noSuchFamily: 'the pool has no addresses of the IP family',
   onlyOneFamily: 'the pool cannot give an address of both IP families',
   exhausted: 'all addresses of the pool are in use',
+  tooFewAddresses: 'the pool has fewer available addresses than the Service asks for',
+  onlySetAside: 'all unused addresses of the pool are reserved or retained',
   allExcluded: 'avoidBuggyIPs excludes every address of the pool',
 } as const satisfies Record<string, string>
 

@@ -1,9 +1,16 @@
 // Pure. Reads what a Service asks for from its fields and annotations: families, addresses, pool, sharing.
 // The other files of this folder use this request and never parse the Service's text themselves.
-import { ADDRESS_POOL, LOAD_BALANCER_IPS, userAnnotation } from '../api/annotations.ts'
+import {
+  ADDRESS_COUNT,
+  ADDRESS_POOL,
+  ADDRESSES_PER_SERVICE_MAX,
+  LOAD_BALANCER_IPS,
+  userAnnotation,
+} from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
-import { type Address, compareAddresses, type Family, parseAddress } from '../net/address.ts'
+import { type Address, type Family, parseAddress } from '../net/address.ts'
+import type { PoolIndex } from './pool-index.ts'
 import type { AddressCause } from './reasons.ts'
 import { type SharingTerms, sharingTermsOf } from './sharing.ts'
 
@@ -25,14 +32,17 @@ export interface AddressRequest {
   /** The family to prefer when a pool has only one of two. */
   readonly primary: Family
   readonly terms: SharingTerms
-  /** The requested addresses, or the reason why no Service can have them. Empty: any address. */
+  /** The number of addresses of each family. */
+  readonly count: number
+  /** The requested addresses, IPv4 first, or the mistake in the request. Empty: any address. */
   readonly wanted: readonly Address[] | AddressCause
   /** The requested pool; empty: any pool. */
   readonly pool: string
 }
 
-export function addressRequestOf(service: Service): AddressRequest {
+export function addressRequestOf(service: Service, { allowsSeveral }: PoolIndex): AddressRequest {
   const { metadata, spec } = service
+  const terms = sharingTermsOf(service)
   const clusterIPs = spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP].filter(Boolean)
   // Services from a folder have no cluster addresses, because no API server gave them any.
   const hasClusterIPs = clusterIPs.length > 0
@@ -44,23 +54,40 @@ export function addressRequestOf(service: Service): AddressRequest {
     clusterIPs: hasClusterIPs ? clusterIPs.length : spec.ipFamilies.length,
     policy: spec.ipFamilyPolicy ?? 'SingleStack',
     primary: spec.ipFamilies[0] === 'IPv6' ? 6 : 4,
-    terms: sharingTermsOf(service),
-    wanted: wantedAddresses(service),
+    // Each Service elects the nodes for its several addresses alone, so none of them can be shared.
+    terms: terms.sharing && hasSeveral(heldAddresses(service)) ? { ...terms, sharing: '' } : terms,
+    ...countAndWanted(service, wantedAddresses(service, allowsSeveral), terms),
     pool: userAnnotation(metadata.annotations, ADDRESS_POOL) ?? '',
   }
 }
 
-/** Undefined unless there is one address, or one of each family: a Service can have nothing else. */
-export function familiesOfAddresses(addresses: readonly Address[]): Families | undefined {
-  const [first, second] = addresses
-  if (!first || addresses.length > 2) return undefined
-  if (!second) return [first.family]
-  return first.family === second.family ? undefined : [4, 6]
+/** The addresses in the status. Entries with a host name only do not come from Ferrule. */
+export const statusAddresses = (service: Service): string[] =>
+  service.status.loadBalancer.ingress.flatMap(({ ip }) => ip || [])
+
+export const heldAddresses = (service: Service): Address[] =>
+  statusAddresses(service).flatMap((text) => parseAddress(text) ?? [])
+
+export const ofFamily = (addresses: readonly Address[], family: Family): Address[] =>
+  addresses.filter((at) => at.family === family)
+
+/** Whether a family has more than one address. */
+export const hasSeveral = ([first, second, third]: readonly Address[]): boolean =>
+  third !== undefined || (second !== undefined && second.family === first?.family)
+
+export const areDistinct = (addresses: readonly Address[]): boolean =>
+  new Set(addresses.map(({ text }) => text)).size === addresses.length
+
+/** Undefined without an address. */
+export function familiesOfAddresses([first, ...rest]: readonly Address[]): Families | undefined {
+  if (!first) return undefined
+  return rest.every(({ family }) => family === first.family) ? [first.family] : [4, 6]
 }
 
 function familiesOfTexts(texts: readonly string[]): Families | undefined {
   const parsed = texts.map(parseAddress)
-  return parsed.every((at) => at !== undefined) ? familiesOfAddresses(parsed) : undefined
+  const isValid = parsed.every((at) => at !== undefined) && !hasSeveral(parsed)
+  return isValid ? familiesOfAddresses(parsed) : undefined
 }
 
 function parseFamilies(names: Service['spec']['ipFamilies']): Families | undefined {
@@ -76,7 +103,10 @@ export const printFamilies = (families: readonly Family[]): string =>
 
 const invalid = (detail: string): AddressCause => ({ because: 'invalidRequest', detail })
 
-function wantedAddresses({ metadata, spec }: Service): readonly Address[] | AddressCause {
+function wantedAddresses(
+  { metadata, spec }: Service,
+  allowsSeveral: boolean,
+): AddressRequest['wanted'] {
   const annotated = userAnnotation(metadata.annotations, LOAD_BALANCER_IPS) ?? ''
   if (annotated !== '' && spec.loadBalancerIP !== '') {
     const detail =
@@ -89,7 +119,38 @@ function wantedAddresses({ metadata, spec }: Service): readonly Address[] | Addr
   const addresses = texts.flatMap((text) => parseAddress(text) ?? [])
   const bad = texts.find((text) => !parseAddress(text))
   if (bad !== undefined) return invalid(`"${bad}" is not an IP address`)
-  if (!familiesOfAddresses(addresses))
+  if (hasSeveral(addresses) && !allowsSeveral)
     return invalid(`"${written}" is not one address, or one of each family`)
-  return addresses.sort(compareAddresses)
+  if (!areDistinct(addresses)) return invalid(`"${written}" has an address twice`)
+  const [v4, v6] = [ofFamily(addresses, 4), ofFamily(addresses, 6)]
+  if (v4.length > 0 && v6.length > 0 && v4.length !== v6.length)
+    return invalid(`"${written}" needs as many IPv4 as IPv6 addresses`)
+  return [...v4, ...v6]
 }
+
+const NOT_SHARED = 'cannot be combined with allow-shared-ip; remove one of them'
+
+function countAndWanted(
+  { metadata }: Service,
+  wanted: AddressRequest['wanted'],
+  { sharing }: SharingTerms,
+): Pick<AddressRequest, 'count' | 'wanted'> {
+  const reject = (cause: AddressCause) => ({ count: 1, wanted: cause })
+  if ('because' in wanted) return reject(wanted)
+  const written = metadata.annotations[ADDRESS_COUNT]
+  if (written === undefined) {
+    const count = wanted[0] ? ofFamily(wanted, wanted[0].family).length : 1
+    if (count === 1 || sharing === '') return { count, wanted }
+    return reject(invalid(`several addresses of one family ${NOT_SHARED}`))
+  }
+  const wrong = (detail: string) => reject({ because: 'invalidCount', detail })
+  const count = /^\s*\d+\s*$/.test(written) ? Number(written) : 0
+  if (count < 1 || count > ADDRESSES_PER_SERVICE_MAX)
+    return wrong(`"${written}" is not a number from 1 to ${ADDRESSES_PER_SERVICE_MAX}`)
+  if (wanted.length > 0) return wrong('the Service also names its addresses; remove one of the two')
+  return sharing === '' ? { count, wanted } : wrong(`it ${NOT_SHARED}`)
+}
+
+/** The addresses that the Service names. */
+export const wantedBy = ({ wanted }: AddressRequest): readonly Address[] =>
+  'because' in wanted ? [] : wanted

@@ -4,14 +4,9 @@
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress, Service } from '../api/core.ts'
 import { type Address, parseAddress } from '../net/address.ts'
-import {
-  type AddressState,
-  type AllocationContext,
-  addressStateOf,
-  statusAddresses,
-} from './address-state.ts'
+import { type AddressState, type AllocationContext, addressStateOf } from './address-state.ts'
 import { type AddressOutcome, decisionOf, type ServiceDecision } from './decision.ts'
-import { type AddressRequest, addressRequestOf } from './request.ts'
+import { type AddressRequest, addressRequestOf, statusAddresses } from './request.ts'
 
 export interface ServiceCase {
   readonly service: Service
@@ -37,7 +32,7 @@ export interface StatusWrite {
 }
 
 export function serviceCaseOf(service: Service, context: AllocationContext): ServiceCase {
-  const request = addressRequestOf(service)
+  const request = addressRequestOf(service, context.index)
   return { service, request, state: addressStateOf(service, request, context) }
 }
 

@@ -35,7 +35,7 @@ export function serveInBestOrder(
 
 /** The number of pools that could serve the Service. With PreferDualStack, each IP family of a pool is a choice. */
 function choiceOf({ index }: AddressInventory, { serviceCase, kept }: WaitingService): number {
-  // It only seeks a second address.
+  // It only seeks more addresses.
   if (kept.length > 0) return Number.MAX_SAFE_INTEGER
   const { request } = serviceCase
   const { families = [], policy } = request

@@ -1,8 +1,10 @@
 // Changes the memberlist key in its Secret. The previous key stays beside the new one for a while, because
 // Kubernetes updates the files of the nodes within some minutes, and speakers without a common key do not hear each
 // other.
+
 import { randomBytes } from 'node:crypto'
 import { KEY_FILES } from '../membership/keys.ts'
+import { printTime } from '../program/words.ts'
 import { isStatus } from './client/api-error.ts'
 import type { Client } from './client/client.ts'
 import { pathOf, RESOURCES } from './client/resources.ts'
@@ -52,7 +54,7 @@ export async function changeGossipKey(change: GossipKeyChange): Promise<string> 
       `the key is being changed already: speakers accept the previous one ${end}, and a third key would divide them until all have the present one. If a key has leaked, add --force`,
     )
   }
-  const until = `${new Date(now + previousForMs).toISOString().slice(0, 19)}Z`
+  const until = printTime(now + previousForMs)
   const { resourceVersion } = metadata
   const next = {
     [KEY_FILES.current]: newGossipKey(),

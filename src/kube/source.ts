@@ -5,6 +5,7 @@ import type { EndpointSlice, ServiceCondition } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
+import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
 import type { StatusWrite } from '../ipam/service-case.ts'
 
@@ -63,7 +64,15 @@ export const POOL_COUNTERS = [
 ] as const
 
 /** The status of an IPAddressPool. An IPv6 pool can have more addresses than a JavaScript number can count. */
-export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>>
+export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>> & {
+  readonly retained?: readonly RetainedAddress[]
+}
+
+/** The fields that Ferrule writes. */
+export const writtenPoolStatus = (pool: PoolCounters): object => ({
+  ...Object.fromEntries(POOL_COUNTERS.map((name) => [name, pool[name]])),
+  ...(pool.retained?.length ? { retained: pool.retained } : {}),
+})
 
 export interface ObjectSource extends AsyncDisposable {
   /** Resolves when every object has been read once. Call `takeChanges` only after that. */

@@ -86,6 +86,11 @@ export const CONTROLLER_METRICS = {
   inUse4: ofPool('ipv4_addresses_in_use_total', 'IPv4 addresses of the pool that Services use.'),
   inUse6: ofPool('ipv6_addresses_in_use_total', 'IPv6 addresses of the pool that Services use.'),
   services: ofPool('services_allocated_total', 'Services with an address of the pool.'),
+  setAside: gauge(
+    'ferrule_allocator_addresses_set_aside',
+    'Unused addresses of the pool that are "reserved" or "retained". Only for pools with these settings.',
+    ['pool', 'reason'],
+  ),
 } as const satisfies MetricGroup
 
 export const SPEAKER_METRICS = {

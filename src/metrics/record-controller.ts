@@ -53,6 +53,14 @@ export class ControllerMetrics {
     each(CONTROLLER_METRICS.inUse4, (pool) => pool.assignedIPv4)
     each(CONTROLLER_METRICS.inUse6, (pool) => pool.assignedIPv6)
     each(CONTROLLER_METRICS.services, ({ services }) => services)
+    series.sampled(CONTROLLER_METRICS.setAside, () =>
+      [...(this.#currentPlan()?.pools ?? [])].flatMap(([pool, { reserved, retained }]) =>
+        Object.entries({ reserved, retained: retained?.length }).flatMap(
+          ([reason, count]): MetricSample[] =>
+            count === undefined ? [] : [[{ pool, reason }, count]],
+        ),
+      ),
+    )
   }
 }
 

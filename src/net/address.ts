@@ -41,6 +41,13 @@ export function compareAddresses(a: Address, b: Address): number {
 export const sameAddresses = (a: readonly Address[], b: readonly Address[]): boolean =>
   a.length === b.length && a.every((address) => b.some((other) => other.text === address.text))
 
+export const withoutAddresses = (all: readonly Address[], others: readonly Address[]): Address[] =>
+  all.filter(({ text }) => !others.some((other) => other.text === text))
+
+/** Some old equipment takes .0 and .255 for network and broadcast addresses, whatever the prefix. */
+export const isBuggy = ({ family, bits }: Pick<Address, 'family' | 'bits'>): boolean =>
+  family === 4 && ((bits & 255n) === 0n || (bits & 255n) === 255n)
+
 function bitsOfV4(text: string): bigint {
   let value = 0
   for (const octet of text.split('.')) value = value * 256 + Number(octet)

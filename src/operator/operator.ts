@@ -1,5 +1,6 @@
 // One pass of the operator: reads the MetalLB object, makes the installation match it, and writes the
 // result into the status of the object.
+
 import type { Condition } from '../api/fields/condition.ts'
 import type { MetalLb, RawObject } from '../api/kinds.ts'
 import { METALLB_NAME } from '../api/specs/metallb.ts'
@@ -14,6 +15,7 @@ import type { ObjectEvent } from '../kube/write/event-book.ts'
 import { removeObject, type Writing, writeConditions } from '../kube/write/write.ts'
 import { describe } from '../net/describe.ts'
 import type { Log } from '../program/log.ts'
+import { printTime } from '../program/words.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import { conditionsOf, type InstallResult, resultOf, transitionOf } from './conditions.ts'
 import { buildConstraints, SpeakerConstraints } from './constraints.ts'
@@ -212,7 +214,7 @@ export class Operator {
     const { copies, writing } = this.#options
     const before = metallb.status?.conditions ?? []
     const after = conditionsOf(result, before, {
-      now: `${new Date().toISOString().slice(0, 19)}Z`,
+      now: printTime(Date.now()),
       generation: metallb.metadata.generation ?? 0,
     })
     if (JSON.stringify(after) === JSON.stringify(before.map(inWrittenOrder))) return

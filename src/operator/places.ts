@@ -56,12 +56,13 @@ export const keepAt = (at: Spot, unless?: string): ObjectEdit => ({
 })
 export const imageAt = (at: Spot): ObjectEdit => ({ do: 'image', at })
 
-/** Whether a step to the item `name` of a list means this value. */
+/** Whether a step to the item `name` of a list means this value. A leading `*` stands for any beginning. */
 export function isItemNamed(value: unknown, name: string): boolean {
   if (name === '*') return true
   if (typeof value === 'string') return value.startsWith(name)
   if (typeof value !== 'object' || value === null) return false
   const { name: named, alert, key, kind, port } = value as Record<string, unknown>
+  if (name.startsWith('*')) return String(named).endsWith(name.slice(1))
   return [named, alert, key, kind, String(port)].includes(name)
 }
 

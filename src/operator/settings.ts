@@ -209,7 +209,7 @@ export const InstallSettings = z.strictObject({
       about:
         'While no controller answers the webhook, the API server accepts every change (Ignore; Ferrule reports problems later), or rejects it (Fail).',
       initial: 'Ignore',
-      edits: [setAt(within(WEBHOOKS, 'webhooks', itemNamed('*'), 'failurePolicy'))],
+      edits: [setAt(within(WEBHOOKS, 'webhooks', itemNamed('*.metallb.io'), 'failurePolicy'))],
     }),
   }),
 })

@@ -8,6 +8,8 @@ export interface ProcessComponent {
   readonly name: string
   /** Plans and makes the world match the plan. Throws when the loop has to try again. */
   pass(world: World): Promise<void>
+  /** Gets each world while another process leads. */
+  standBy?(world: World): void
   /** A component with loops of its own. A running process gives them each world, and calls `pass` only with `--once`. */
   readonly loops?: ComponentLoops
   /** The last plan, for `/plan.json`. */

@@ -142,7 +142,7 @@ export class Passes {
 
   /** The configuration at the last look. An admission request must not wait for a pass. */
   admissionContext() {
-    return this.#snapshot.admissionContext()
+    return { ...this.#snapshot.admissionContext(), world: this.#world }
   }
 
   #unready(serving?: SideServer): string | undefined {

@@ -145,6 +145,7 @@ export class WorldSnapshot {
       accepted,
       acceptedBefore: this.#acceptedBefore,
       deletedPools: this.#deletedPools,
+      storedPools: this.#all('IPAddressPool'),
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
       remarks: () => [...warnings, ...(this.#remarks ??= remarksOn(this.#configObjects()))],

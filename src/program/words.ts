@@ -20,4 +20,7 @@ export function countedNoun(number: number, singular: string, many = `${singular
 const withCommas = (digits: string): string =>
   digits.length > 3 ? `${withCommas(digits.slice(0, -3))},${digits.slice(-3)}` : digits
 
+/** A time as Kubernetes writes it: RFC 3339 in whole seconds. */
+export const printTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
+
 export const withoutRemedy = (sentence: string): string => sentence.split('. To fix: ')[0]!

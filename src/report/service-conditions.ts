@@ -6,7 +6,7 @@ import { hasServedClass, type World } from '../config/world.ts'
 import type { ServiceDecision } from '../ipam/decision.ts'
 import { CONTROLLER_REASONS } from '../ipam/reasons.ts'
 import type { ServiceWrite } from '../kube/source.ts'
-import { printCause } from '../program/words.ts'
+import { printCause, printTime } from '../program/words.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { UnreachedService } from './verdict.ts'
 
@@ -176,8 +176,6 @@ function timed(condition: Untimed, service: Service, now: number): ServiceCondit
   const present = conditionOf(service, condition.type)
   if (present && isSame(present, condition)) return present
   const lastTransitionTime =
-    present?.status === condition.status
-      ? present.lastTransitionTime
-      : `${new Date(now).toISOString().slice(0, 19)}Z`
+    present?.status === condition.status ? present.lastTransitionTime : printTime(now)
   return { ...condition, lastTransitionTime }
 }

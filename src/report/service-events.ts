@@ -86,6 +86,8 @@ const EVENT_BESIDE_ADDRESS: Partial<Record<ControllerReason, string>> = {
   unknownFamily: 'noclusterIPsIPFamily',
   invalidRequest: 'LoadBalancerFailed',
   requestedTwice: 'LoadBalancerFailed',
+  invalidCount: 'LoadBalancerFailed',
+  tooManyAddresses: 'LoadBalancerFailed',
 }
 
 function causeEvents(decision: ServiceDecision): EventWithCause[] {

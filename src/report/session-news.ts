@@ -13,7 +13,7 @@ import {
 import { RESOURCES } from '../kube/client/resources.ts'
 import type { InvolvedObject, ObjectEvent } from '../kube/write/event-book.ts'
 import type { Log } from '../program/log.ts'
-import { printCause } from '../program/words.ts'
+import { printCause, printTime } from '../program/words.ts'
 import type { PeerDecision } from '../reconciler/speaker/plan-bgp.ts'
 import { inVrf, ownerOfSession } from './session-warnings.ts'
 
@@ -189,8 +189,7 @@ export class SessionNews {
   }
 }
 
-const sinceOf = (upAt: number | undefined) =>
-  upAt === undefined ? {} : { since: `${new Date(upAt).toISOString().slice(0, 19)}Z` }
+const sinceOf = (upAt: number | undefined) => (upAt === undefined ? {} : { since: printTime(upAt) })
 
 function involvedIn({ name }: PeerSession, context: SessionNewsContext): InvolvedObject {
   const peer = context.peers.get(name)!

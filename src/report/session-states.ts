@@ -1,10 +1,12 @@
 // Pure. Builds one BGPSessionState for each session of a node, in frr-k8s's format. A session that stays down
 // changes between `Idle`, `Connect` and `Active` every few seconds, on every node of a cluster, so its state is
 // written once a minute at most.
+
 import { nameWithHash, shortLabel } from '../api/short-name.ts'
 import { type BgpSessionStateStatus, FRR_K8S_GROUP, NO_BFD } from '../api/status-kinds.ts'
 import { type PeerSession, placeKey, type SessionFall } from '../frr/sessions/sessions.ts'
 import { parseAddress } from '../net/address.ts'
+import { printTime } from '../program/words.ts'
 import { nodeLabel, type WrittenStatus } from './status-objects.ts'
 
 export type SessionState = WrittenStatus<BgpSessionStateStatus>
@@ -92,7 +94,7 @@ function statusOf(
     vrf: vrf === 'default' ? '' : vrf,
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
-    ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),
+    ...(at === undefined ? {} : { downSince: printTime(at) }),
     ...(because === '' ? {} : { lastReset: because }),
     ...(cause ? { reason: cause.reason, cause: cause.text, remedy: cause.remedy } : {}),
   }

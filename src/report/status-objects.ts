@@ -1,5 +1,6 @@
 // Pure. Builds the status objects of controller and speaker: ServiceBGPStatus, ServiceL2Status and ConfigurationState.
 // An unchanged status stays the same object, so that it is not written again.
+
 import { hash } from 'node:crypto'
 import { MESSAGE_MAX } from '../api/fields/condition.ts'
 import { GROUP } from '../api/kinds.ts'
@@ -12,6 +13,7 @@ import {
 import { keepIdentity, sameValue } from '../config/incremental/same.ts'
 import { listChange, SortedResults } from '../config/incremental/sorted-lists.ts'
 import { compareText, type Problem, printProblem } from '../config/problem.ts'
+import { printTime } from '../program/words.ts'
 import type { Layer2Plan } from '../reconciler/speaker/election/plan-layer2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
@@ -168,7 +170,7 @@ export function configurationState(
     status,
     reason: isValid ? 'Reconciled' : 'ConfigurationError',
     message,
-    lastTransitionTime: was?.status === status ? was.lastTransitionTime : timeOf(now),
+    lastTransitionTime: was?.status === status ? was.lastTransitionTime : printTime(now),
   } as const
   return {
     apiVersion,
@@ -196,13 +198,11 @@ export function withConditions(
   const timed = more.map((condition) => {
     const was = before?.status.conditions?.find(({ type }) => type === condition.type)
     const isSame = was?.status === condition.status
-    return { ...condition, lastTransitionTime: isSame ? was.lastTransitionTime : timeOf(now) }
+    return { ...condition, lastTransitionTime: isSame ? was.lastTransitionTime : printTime(now) }
   })
   const conditions = [...(state.status.conditions ?? []).slice(0, 1), ...timed]
   return keepIdentity(before, { ...state, status: { ...state.status, conditions } })
 }
-
-const timeOf = (now: number): string => `${new Date(now).toISOString().slice(0, 19)}Z`
 
 /** The maximum for one problem. A field can have a megabyte, and the sentence repeats it. */
 const LINE_MAX = 1_024

@@ -70,17 +70,17 @@ function addressRow(decision: ServiceDecision): AddressRow {
   }
 }
 
-const NAMESPACES_MAX = 20
+const NAMES_MAX = 20
 
 export function poolRows({
   pools,
   decisions,
 }: Pick<ControllerPlan, 'pools' | 'decisions'>): PoolRow[] {
   const served = Map.groupBy(decisions, ({ pool }) => pool)
-  return [...pools].map(([name, { services, capacity, assignedIPv4, assignedIPv6 }]) => {
-    const byNamespace = Map.groupBy(served.get(name) ?? [], ({ key }) =>
-      key.slice(0, key.indexOf('/')),
-    )
+  return [...pools].map(([name, pool]) => {
+    const { services, capacity, assignedIPv4, assignedIPv6, reserved, retained } = pool
+    const users = (served.get(name) ?? []).map(({ key }) => key)
+    const byNamespace = Map.groupBy(users, (key) => key.slice(0, key.indexOf('/')))
     const namespaces = [...byNamespace].map(([namespace, { length }]) => ({
       namespace,
       services: length,
@@ -90,11 +90,15 @@ export function poolRows({
       services,
       assigned: { 4: Number(assignedIPv4), 6: Number(assignedIPv6) },
       capacity: { 4: Number(capacity[4]), 6: Number(capacity[6]) },
-      namespaces: namespaces.sort((a, b) => b.services - a.services).slice(0, NAMESPACES_MAX),
+      available: { 4: Number(pool.availableIPv4), 6: Number(pool.availableIPv6) },
+      ...(reserved !== undefined && { reserved }),
+      ...(retained && { retained: retained.length }),
+      ...(pool.isDisabled && { disabledUsers: users.slice(0, NAMES_MAX) }),
+      namespaces: namespaces.sort((a, b) => b.services - a.services).slice(0, NAMES_MAX),
     }
   })
 }
 
 /** Whether a family with addresses has none left. */
-const isFull = ({ capacity, assigned }: PoolRow): boolean =>
-  ([4, 6] as const).some((family) => capacity[family] > 0 && assigned[family] >= capacity[family])
+const isFull = ({ capacity, available }: PoolRow): boolean =>
+  ([4, 6] as const).some((family) => capacity[family] > 0 && available[family] === 0)

@@ -238,6 +238,13 @@ export interface PoolRow {
   readonly assigned: ByFamily
   /** Like in the status of the pool, 2^63-1 stands for all larger numbers. */
   readonly capacity: ByFamily
+  /** Neither in use, reserved nor retained. */
+  readonly available: ByFamily
+  /** Addresses without a Service. Each is absent for a pool that lacks the setting. */
+  readonly reserved?: number
+  readonly retained?: number
+  /** Only of a disabled pool: the first 20 Services that still use it. */
+  readonly disabledUsers?: readonly string[]
   /** Those with the most Services first, at most 20. */
   readonly namespaces: readonly { readonly namespace: string; readonly services: number }[]
 }

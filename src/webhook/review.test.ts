@@ -16,6 +16,8 @@ import {
   pool,
   raw,
   secret,
+  service,
+  world,
 } from '../../test/support/build.ts'
 import type { KindName, RawObject } from '../api/kinds.ts'
 import { resolveConfig } from '../config/resolve.ts'
@@ -540,19 +542,43 @@ test('both writes that move a range to another pool say what to do', () => {
   const early = create('IPAddressPool', { addresses: ['192.0.2.0/25'] }, old)
   assertDenied(early, /overlaps/)
   assert.match(early.warnings?.join() ?? '', /remove them from their present pool first/)
-  const edit = (addresses: string[], assignedIPv4: number) => {
-    const oldObject = {
-      ...written('IPAddressPool', 'old', { addresses: ['192.0.2.0/24'] }),
-      status: { assignedIPv4 },
-    }
-    const request = asked('UPDATE', written('IPAddressPool', 'old', { addresses }), { oldObject })
-    return answerTo(request, contextOf(old))
-  }
-  const shrunk = edit(['192.0.2.128/25'], 1)
-  assert.equal(shrunk.allowed, true)
-  assert.match(shrunk.warnings?.join() ?? '', /loses addresses of "192.0.2.0\/24"/)
-  assert.deepEqual(edit(['192.0.2.128/25'], 0), ALLOWED)
-  assert.deepEqual(edit(['192.0.2.128-192.0.3.9', '192.0.2.0/25'], 1), ALLOWED)
+})
+
+test('an edit or a deletion of a pool is allowed, with a warning that names the Services which would lose an address', () => {
+  const annotations = { 'metallb.io/ip-allocated-from-pool': 'web' }
+  const users = [1, 2, 3, 4, 5, 6, 200].map((at) =>
+    service(`s${at}`, {}, { ips: [`192.0.2.${at}`], annotations }),
+  )
+  const given = [web, pool('spare', ['198.51.100.0/24']), ...users, service('waiting')]
+  const context = { ...contextOf(...given), world: world(given) }
+  const answer = (operation: Operation, name: string, spec: Fields = {}) =>
+    answerTo(asked(operation, written('IPAddressPool', name, spec)), context)
+  const warning = (text: string) => ({ ...ALLOWED, warnings: [text] })
+  assert.deepEqual(
+    answer('UPDATE', 'web', { addresses: ['192.0.2.0/25'] }),
+    warning('1 Service would lose an address after the grace period: default/s200'),
+  )
+  const all = warning(
+    '7 Services would lose an address after the grace period: default/s1, default/s2, default/s200, default/s3, default/s4 and 2 more',
+  )
+  assert.deepEqual(answer('DELETE', 'web'), all)
+  assert.deepEqual(
+    answer('UPDATE', 'web', {
+      addresses: ['192.0.2.0/24'],
+      serviceAllocation: { namespaces: ['shop'] },
+    }),
+    all,
+  )
+  assert.deepEqual(answer('DELETE', 'spare'), ALLOWED)
+  assert.deepEqual(
+    answer('UPDATE', 'web', { addresses: ['192.0.2.128-192.0.3.9', '192.0.2.0/25'] }),
+    ALLOWED,
+  )
+  const reservations = [{ addresses: ['192.0.2.1'], namespace: 'shop', serviceName: 'web' }]
+  assert.deepEqual(
+    answer('UPDATE', 'web', { addresses: ['192.0.2.0/24'], disabled: true, reservations }),
+    ALLOWED,
+  )
 })
 
 test('a raw text that breaks a rule is denied, and one that another object decides gives a warning', () => {

@@ -25,14 +25,17 @@ import { problemsOfReferences } from '../config/raw-text/references.ts'
 import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import { NOT_ANNOUNCED, remarksOn } from '../config/remarks.ts'
 import { type Accepted, resolveConfig } from '../config/resolve.ts'
+import type { ControllerWorld } from '../reconciler/controller/plan.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
-import { adviceOnOverlap, warningsOnShrinking } from './moved-ranges.ts'
+import { adviceOnOverlap, warningsOnLosses } from './pool-edits.ts'
 
 /** The objects that exist before the write. */
 export interface AdmissionContext {
   readonly objects: ConfigObjects
   /** The result of the last `resolve`. Without it, `objects` are resolved first. */
   readonly accepted?: Accepted | undefined
+  /** For the warning about Services that would lose an address. */
+  readonly world?: ControllerWorld | undefined
 }
 
 const Kind = z.looseObject({ group: z.string(), version: z.string(), kind: z.string() })
@@ -116,7 +119,8 @@ function judge(request: Request, context: AdmissionContext): Judgement {
     case 'UPDATE':
       return judgeWrite(request, kind, context)
     case 'DELETE':
-      return kind === 'BFDProfile' ? judgeDelete(request, context.objects) : { allowed: true }
+      if (kind === 'BFDProfile') return judgeDelete(request, context.objects)
+      return { allowed: true, ...asWarnings(lossesAfter(request, kind, context)) }
     case 'CONNECT':
       return { allowed: true }
   }
@@ -155,7 +159,7 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
       ...warnings,
       ...elsewhere,
       ...remarks,
-      ...warningsOnShrinking(request.oldObject, object, context.objects),
+      ...lossesAfter(object.metadata, kind, context, object),
     ]),
   }
 }
@@ -215,16 +219,34 @@ function warningsOn(object: AnyObject, kind: OwnKind, objects: ConfigObjects): s
   ]
 }
 
-function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): ConfigObjects {
+type ObjectPlace = Pick<AnyObject['metadata'], 'name' | 'namespace'>
+
+/** Without `written`, the object is deleted. */
+function lossesAfter(
+  place: ObjectPlace,
+  kind: OwnKind,
+  { objects, accepted, world }: AdmissionContext,
+  written?: AnyObject,
+): string[] {
+  const isPool = kind === 'IPAddressPool' || kind === 'AddressPool'
+  if (!world || !isPool || place.namespace !== objects.namespace) return []
+  const after = written ? replaced(objects, kind, written) : without(objects, kind, place)
+  return warningsOnLosses(place.name, world, resolveConfig(after, accepted))
+}
+
+function without(objects: ConfigObjects, kind: OwnKind, place: ObjectPlace): ConfigObjects {
   const others = ((objects[kind] ?? []) as ObjectsByKind[OwnKind][]).filter(
-    ({ metadata }) =>
-      metadata.name !== candidate.metadata.name ||
-      metadata.namespace !== candidate.metadata.namespace,
+    ({ metadata }) => metadata.name !== place.name || metadata.namespace !== place.namespace,
   )
   const rejected = (objects.rejected ?? []).filter(
-    (problem) => problem.kind !== kind || problem.name !== candidate.metadata.name,
+    (problem) => problem.kind !== kind || problem.name !== place.name,
   )
-  return { ...objects, rejected, [kind]: [...others, candidate] }
+  return { ...objects, rejected, [kind]: others }
+}
+
+function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): ConfigObjects {
+  const rest = without(objects, kind, candidate.metadata)
+  return { ...rest, [kind]: [...(rest[kind] ?? []), candidate] }
 }
 
 /** Objects outside Ferrule's namespace have no effect. Users may not create them, but may clean them up. */

@@ -9,6 +9,7 @@ import type { Service } from '../../src/api/core.ts'
 import { CLUSTER_SCOPED, type RawObject } from '../../src/api/kinds.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { readYamlFile } from '../../src/folder/yaml-file.ts'
+import { indexPools } from '../../src/ipam/pool-index.ts'
 import { addressRequestOf } from '../../src/ipam/request.ts'
 import { kubeconfigAccess } from '../../src/kube/client/access.ts'
 import { ApiError } from '../../src/kube/client/api-error.ts'
@@ -115,7 +116,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
   test('the families of a Service that asks for two, and names one', async () => {
     const familiesOf = (raw: RawObject) => {
       const { object } = parseObject(raw, NAMESPACE) as { object: Service }
-      const { families, primary, clusterIPs } = addressRequestOf(object)
+      const { families, primary, clusterIPs } = addressRequestOf(object, indexPools([]))
       return { families, primary, clusterIPs }
     }
     for (const ipFamilyPolicy of ['SingleStack', 'PreferDualStack', 'RequireDualStack']) {

@@ -29,6 +29,37 @@ const rows = (kind: string, version: string, good: Row[2], list: readonly Row[])
 const WRITE = 'write a prefix like 192.0.2.0/24 or a range like 192.0.2.1-192.0.2.9'
 const only = (...addresses: string[]) => ({ addresses })
 
+const reserved = (fields: object) => ({
+  reservations: [{ addresses: ['192.0.2.1'], namespace: 'shop', ...fields }],
+})
+const LETTERS = 'write lower-case letters, digits and dashes'
+const EITHER = 'a reservation needs either serviceName or serviceSelector'
+
+const SET_ASIDE: readonly Row[] = [
+  ['reservations[0]', EITHER, reserved({})],
+  ['reservations[0]', EITHER, reserved({ serviceName: 'web', serviceSelector: {} })],
+  [
+    'reservations[0].serviceName',
+    `"shop/web" is not the name of a Service; ${LETTERS}`,
+    reserved({ serviceName: 'shop/web' }),
+  ],
+  [
+    'reservations[0].namespace',
+    `"Shop" is not the name of a namespace; ${LETTERS}`,
+    reserved({ namespace: 'Shop', serviceName: 'web' }),
+  ],
+  [
+    'retainFor',
+    '"1d" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms',
+    { retainFor: '1d' },
+  ],
+  [
+    'retainFor',
+    '"-1h" is negative; write a time like 24h, or 0s to retain nothing',
+    { retainFor: '-1h' },
+  ],
+]
+
 const ADDRESSES: readonly Row[] = [
   ['addresses', 'a pool needs at least one address range', { addresses: [] }],
   ['addresses[0]', `invalid CIDR "10.0.0.0/33": ${WRITE}`, only('10.0.0.0/33')],
@@ -232,6 +263,7 @@ const INSTALLATION: readonly Row[] = [
 
 export const BROKEN_RULES: readonly BrokenRule[] = [
   ...rows('IPAddressPool', 'v1beta1', {}, ADDRESSES),
+  ...rows('IPAddressPool', 'v1beta1', only('192.0.2.0/24'), SET_ASIDE),
   ...rows('AddressPool', 'v1alpha1', legacyPool, LEGACY_POOL),
   ...rows('AddressPool', 'v1beta1', legacyPool, LEGACY_POOL),
   ...rows('BGPPeer', 'v1beta1', peer, PEER),

@@ -181,6 +181,9 @@ export function world(given: readonly Given[], options: WorldGiven = {}): World 
     slices: Map.groupBy(of('EndpointSlice'), ({ metadata }) => {
       return `${metadata.namespace}/${metadata.labels[SERVICE_NAME_LABEL]}`
     }),
+    storedPools: new Map(
+      of('IPAddressPool').map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]),
+    ),
     nodes: byName<Node>(of('Node')),
     namespaces: byName<Namespace>(of('Namespace')),
   }

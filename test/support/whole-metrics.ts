@@ -7,7 +7,7 @@ import { planController } from '../../src/reconciler/controller/plan.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
 import { bgpAd, l2Ad, node, PLAN_FLAGS, peer, pool, service, slice, world } from './build.ts'
 
-const POOL = pool('p', ['192.0.2.1/32', '2001:db8::/126'])
+const POOL = pool('p', { addresses: ['192.0.2.1/32', '2001:db8::/126'], retainFor: '1h' })
 const PROBLEM = { kind: 'BGPPeer', namespace: '', name: '', path: '', code: '', message: '' }
 
 export async function wholeMetrics(): Promise<{ controller: string; speaker: string }> {

@@ -1,7 +1,11 @@
 // Pure. IPAddressPool: addresses for Services, and the Services that may use them.
 import * as z from 'zod'
+import { type Address, parseAddress } from '../../net/address.ts'
+import { ADDRESS_COUNT, ADDRESSES_PER_SERVICE_MAX } from '../annotations.ts'
 import { addressBlocks } from '../fields/address-block.ts'
-import { nameList, selectors } from '../fields/fields.ts'
+import { parseDuration } from '../fields/duration.ts'
+import { duration, nameList, selector, selectors } from '../fields/fields.ts'
+import { addIssue, withRules } from '../fields/rules.ts'
 
 const ServiceAllocation = z.strictObject({
   priority: z.int().default(0).meta({
@@ -17,6 +21,62 @@ const ServiceAllocation = z.strictObject({
     .default([])
     .meta({ description: 'Services by label; any of the selectors may match.' }),
 })
+
+/** Only Ferrule's parser checks the text: a CEL rule for each address of each reservation exceeds the API server's limit on cost. */
+const reservedAddress = z
+  .string()
+  .max(64)
+  .transform((written, ctx): Address => {
+    const address = parseAddress(written)
+    if (address) return address
+    const message = `"${written}" is not an IP address; write single addresses like 192.0.2.10`
+    addIssue(ctx, { code: 'invalid-address', message, input: written })
+    return z.NEVER
+  })
+  .meta({ title: 'IP address' })
+
+const LABEL = '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'
+
+/** A reservation with any other text would select nothing, and say nothing. */
+const nameOf = (what: string) =>
+  withRules(z.string().max(63), [
+    {
+      code: 'invalid-name',
+      message: `"{}" is not the name of a ${what}; write lower-case letters, digits and dashes`,
+      cel: `self.matches('${LABEL}')`,
+      holds: (text) => new RegExp(LABEL).test(text),
+    },
+  ])
+
+const Reservation = withRules(
+  z.strictObject({
+    addresses: z.array(reservedAddress).min(1).max(64).meta({
+      description: 'Addresses of this pool. A selected Service takes the first free ones.',
+    }),
+    namespace: nameOf('namespace').meta({ description: 'The namespace of the Services.' }),
+    serviceName: nameOf('Service').optional().meta({ description: 'One Service by name.' }),
+    serviceSelector: selector.optional().meta({ description: 'Services by label.' }),
+  }),
+  [
+    {
+      code: 'name-or-selector',
+      message: 'a reservation needs either serviceName or serviceSelector',
+      cel: 'has(self.serviceName) != has(self.serviceSelector)',
+      holds: ({ serviceName, serviceSelector }) =>
+        (serviceName === undefined) !== (serviceSelector === undefined),
+    },
+  ],
+)
+export type Reservation = z.output<typeof Reservation>
+
+const retainFor = withRules(z.string().pipe(duration), [
+  {
+    code: 'too-small',
+    message: '"{}" is negative; write a time like 24h, or 0s to retain nothing',
+    cel: `!self.startsWith('-')`,
+    holds: (text) => !text.startsWith('-'),
+  },
+])
 
 export const IpAddressPoolSpec = z.strictObject({
   addresses: addressBlocks.meta({
@@ -37,18 +97,59 @@ export const IpAddressPoolSpec = z.strictObject({
     description:
       'Pins the pool to some namespaces and Services; matching Services use it before other pools.',
   }),
+  reservations: z.array(Reservation).max(1000).optional().meta({
+    description:
+      'Addresses that only certain Services get. A reservation never moves an address in use.',
+  }),
+  retainFor: retainFor
+    .transform((text) => parseDuration(text)!)
+    .optional()
+    .meta({
+      description:
+        'How long the address of a deleted Service waits for a Service of the same namespace and name. Default: 0s.',
+    }),
+  disabled: z.boolean().optional().meta({
+    description: 'The pool gives no new address. Its Services keep theirs, and stay announced.',
+  }),
+  maxAddressesPerService: z
+    .int()
+    .min(1)
+    .max(ADDRESSES_PER_SERVICE_MAX)
+    .optional()
+    .meta({
+      description: `The most addresses of each IP family that one Service gets, with \`${ADDRESS_COUNT}\` or a list. Default: 1.`,
+    }),
 })
 export type IpAddressPoolSpec = z.output<typeof IpAddressPoolSpec>
 
 // An IPv6 pool may have more addresses than an int64 can count: 2^63-1 means "at least that many".
 const count = z.bigint().meta({ type: 'integer', format: 'int64' })
 
+const RetainedAddress = z.strictObject({
+  address: z.string().meta({ description: 'The address.' }),
+  namespace: z.string().meta({ description: 'The namespace of the Service that had it last.' }),
+  serviceName: z.string().meta({ description: 'The name of that Service.' }),
+  since: z.string().meta({ description: 'When the Service went away.', format: 'date-time' }),
+})
+export type RetainedAddress = z.output<typeof RetainedAddress>
+
+/** A status with another shape has no entries, and the controller's next write corrects it. */
+const WithRetained = z.object({ retained: z.array(RetainedAddress).optional() }).catch({})
+
+export const retainedIn = (status: unknown): RetainedAddress[] =>
+  WithRetained.parse(status).retained ?? []
+
 export const IpAddressPoolStatus = z.strictObject({
   assignedIPv4: count.meta({ description: 'IPv4 addresses of the pool in use.' }),
   assignedIPv6: count.meta({ description: 'IPv6 addresses of the pool in use.' }),
-  availableIPv4: count.meta({ description: 'IPv4 addresses of the pool still free.' }),
+  availableIPv4: count.meta({
+    description: 'IPv4 addresses of the pool that are neither in use, reserved nor retained.',
+  }),
   availableIPv6: count.meta({
-    description: 'IPv6 addresses of the pool still free; counts no further than 2^63-1.',
+    description: 'The same for IPv6; counts no further than 2^63-1.',
+  }),
+  retained: z.array(RetainedAddress).optional().meta({
+    description: 'The addresses that wait for their Services because of `retainFor`, newest first.',
   }),
 })
 export type IpAddressPoolStatus = z.output<typeof IpAddressPoolStatus>

@@ -10,6 +10,7 @@ import {
   type WrittenSelector,
 } from '../../api/fields/selector.ts'
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
+import { retainedIn } from '../../api/specs/ip-address-pool.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { parseObject, refOf } from '../../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../../config/problem.ts'
@@ -174,8 +175,10 @@ function isSameToPasses(before: ObjectChange, now: ObjectChange): boolean {
 function readByPasses({ object, problems }: ObjectChange): unknown {
   if (!object) return problems
   const { metadata, ...fields } = object
-  // Ferrule itself writes the status of its own kinds, and no pass reads that.
-  const status = object.kind === 'Node' && 'status' in object ? object.status : undefined
+  const written = 'status' in object ? object.status : undefined
+  // Ferrule itself writes the status of its own kinds, and passes read only the retained addresses from it.
+  const status =
+    object.kind === 'Node' ? written : object.kind === 'IPAddressPool' && retainedIn(written)
   return { ...fields, status, metadata: { ...metadata, resourceVersion: '', generation: 0 } }
 }
 
@@ -187,7 +190,7 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
     status.loadBalancer.ingress.length > 0 ||
     ALLOCATED_FROM_POOL in metadata.annotations ||
     Boolean(status.conditions?.length)
-  return spec.type === 'LoadBalancer' || hasTrace
+  return spec.type === 'LoadBalancer' || hasTrace || Boolean(spec.externalIPs?.length)
 }
 
 /** Whether a FRRConfiguration selects a node with these labels. True when its selector is invalid, so that this is reported. */

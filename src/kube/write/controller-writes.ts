@@ -85,7 +85,8 @@ export class ControllerWrites {
       write: (name, pool) => writePool(name, pool?.[1]),
       atOnce: POOLS_AT_ONCE,
       everyMs: WRITE_EVERY_MS.IPAddressPool,
-      contentOf: ([, counters]) => POOL_COUNTERS.map((name) => counters[name]).join(),
+      contentOf: ([, counters]) =>
+        POOL_COUNTERS.map((name) => counters[name]).join() + JSON.stringify(counters.retained),
       isRival: hasWritten('f:status'),
       onDrained: (hasNews) => {
         if (hasNews) onChange()

@@ -1,7 +1,9 @@
 // Sends events about objects, for `kubectl describe`, one after the other and without holding up a pass. When
 // the API server is slow or cannot be reached, the queue drops the oldest events.
+
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { printTime } from '../../program/words.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
 import { pathOf } from '../client/resources.ts'
@@ -118,7 +120,7 @@ export class Events implements AsyncDisposable {
       return
     }
     const { count, message } = event
-    const body = { count, message, lastTimestamp: timeOf(event.last) }
+    const body = { count, message, lastTimestamp: printTime(event.last) }
     const path = pathOf(RESOURCE, { namespace, name: event.name })
     try {
       await client.request({ method: 'PATCH', path, patch: 'merge', body, ...limits })
@@ -143,8 +145,8 @@ export class Events implements AsyncDisposable {
       source: { component, ...(host ? { host } : {}) },
       reportingComponent: component,
       reportingInstance: host ?? '',
-      firstTimestamp: timeOf(first),
-      lastTimestamp: timeOf(last),
+      firstTimestamp: printTime(first),
+      lastTimestamp: printTime(last),
     }
   }
 
@@ -176,4 +178,3 @@ function ignore(error: unknown, status: number): void {
 }
 
 /** The format of Kubernetes' Time, with whole seconds. */
-const timeOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`

@@ -4,11 +4,17 @@ import { isDeepStrictEqual } from 'node:util'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Ingress, ServiceCondition } from '../../api/core.ts'
 import type { RawObject } from '../../api/kinds.ts'
+import { retainedIn } from '../../api/specs/ip-address-pool.ts'
 import { abortWith } from '../../tasks/time-limit.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { ApiRequest, Client } from '../client/client.ts'
 import { pathOf, RESOURCES, type Resource, type VersionedObject } from '../client/resources.ts'
-import { POOL_COUNTERS, type PoolCounters, type ServiceWrite } from '../source.ts'
+import {
+  POOL_COUNTERS,
+  type PoolCounters,
+  type ServiceWrite,
+  writtenPoolStatus,
+} from '../source.ts'
 
 export interface Fence {
   /** How long this process may still write; 0: not at all. Until then the time is usually extended. */
@@ -136,9 +142,15 @@ export async function writePool(
   counters: PoolCounters,
 ): Promise<RawObject | undefined> {
   const current = (pool.status ?? {}) as Readonly<Record<string, number | bigint>>
-  if (POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])))
-    return undefined
-  const status = Object.fromEntries(POOL_COUNTERS.map((counter) => [counter, counters[counter]]))
+  const isSame =
+    POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])) &&
+    isDeepStrictEqual(retainedIn(current), counters.retained ?? [])
+  if (isSame) return undefined
+  // A merge patch removes a field with null.
+  const status = {
+    ...('retained' in current && { retained: null }),
+    ...writtenPoolStatus(counters),
+  }
   const { namespace, name } = pool
   try {
     return await sendWrite<RawObject>(writing, {

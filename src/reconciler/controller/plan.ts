@@ -7,11 +7,11 @@ import type { Service } from '../../api/core.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
-import type { AddressLoss, AllocationContext } from '../../ipam/address-state.ts'
+import type { AllocationContext } from '../../ipam/address-state.ts'
 import {
   type AddressInventory,
   type Allocation,
-  addFamily,
+  addMissing,
   addressInUse,
   allocate,
   allocateAgain,
@@ -27,9 +27,11 @@ import {
   type WaitingService,
 } from '../../ipam/holders.ts'
 import type { LastAddresses } from '../../ipam/last-addresses.ts'
-import { claim, findConflict } from '../../ipam/ledger.ts'
+import { claim, findConflict, isInUse, skipInSearches } from '../../ipam/ledger.ts'
 import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
 import { type PoolStatus, poolStatuses } from '../../ipam/pool-status.ts'
+import { wantedBy } from '../../ipam/request.ts'
+import { Retention, type RetentionWorld } from '../../ipam/retention.ts'
 import {
   type ServiceCase,
   type ServiceOutcome,
@@ -39,7 +41,8 @@ import {
 } from '../../ipam/service-case.ts'
 import { ServiceTable } from '../../ipam/service-table.ts'
 import { serveInBestOrder } from '../../ipam/serving-order.ts'
-import { type Address, parseAddress } from '../../net/address.ts'
+import { type RetainedEntry, SetAside } from '../../ipam/set-aside.ts'
+import { type Address, parseAddress, withoutAddresses } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
 export { identityOf } from '../../ipam/decision.ts'
@@ -65,28 +68,45 @@ export interface PreviousPass {
   readonly last?: LastAddresses
   /** Without it, a Service loses an address at once, so the plan shows the final result. */
   readonly grace?: GracePeriods
+  /** Without it, only the addresses in the statuses of the pools are retained. */
+  readonly retention?: Retention
 }
+
+export type ControllerWorld = RetentionWorld & Pick<World, 'config' | 'problems' | 'deletedPools'>
 
 /** Keeps results from pass to pass. */
 export class ControllerMemo {
   readonly table = new ServiceTable()
   readonly indexOf = memoize(indexPools)
   readonly setOf = memoize((names: readonly string[]) => new Set(names))
+  readonly asideOf = memoize(
+    (index: PoolIndex, retained: readonly RetainedEntry[]) => new SetAside(index, retained),
+  )
 }
 
 export function planController(
-  world: World,
-  { previous, memo = new ControllerMemo(), last, grace }: PreviousPass = {},
+  world: ControllerWorld,
+  {
+    previous,
+    memo = new ControllerMemo(),
+    last,
+    grace,
+    retention = new Retention(),
+  }: PreviousPass = {},
 ): ControllerPlan {
   const { table } = memo
   const index = memo.indexOf(world.config.pools)
   const context = allocationContextOf(world, index, memo)
   table.update(world.services, context)
   const { deletedPools = new Set() } = world
-  const inventory: AddressInventory = { ...context, ledger: table.ledger, deletedPools }
+  const { ledger } = table
   const outcomes: ServiceOutcomes = new Map()
   const history = { previous: previous?.decisions ?? [], last, now: world.now }
-  const waiting = settleHolders(inventory, table, history, outcomes)
+  const waiting = settleHolders(ledger, table, history, outcomes)
+  const isHeld = ({ address }: RetainedEntry) => isInUse(ledger, address)
+  const aside = memo.asideOf(index, retention.follow(world, index, { ...history, isHeld }))
+  skipInSearches(ledger, aside)
+  const inventory: AddressInventory = { ...context, ledger, deletedPools, aside }
   grace?.begin(world, history.previous)
   serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
@@ -96,7 +116,7 @@ export function planController(
 
 /** `ServiceTable` starts again when a field is another object, so each must stay the same while its content does. */
 function allocationContextOf(
-  world: World,
+  world: ControllerWorld,
   index: PoolIndex,
   memo: ControllerMemo,
 ): AllocationContext {
@@ -133,12 +153,14 @@ function serveWaiting(
   const isWriting = ({ serviceCase }: WaitingService) =>
     decisionAt(previous, serviceCase.request.key)?.fresh.length
   const namesOneOf = ({ serviceCase }: WaitingService, addresses: readonly string[]) =>
-    wantedBy(serviceCase).some(({ text }) => addresses.includes(text))
+    wantedBy(serviceCase.request).some(({ text }) => addresses.includes(text))
   // The address of a Service that needs a second one is not claimed yet, so that others can get it when there is none.
   const unclaimed = waiting
     .filter(needsBoth)
     .flatMap(({ serviceCase }) => textsOfAddresses(heldBy(serviceCase)))
-  const named = (service: WaitingService) => serveNamed(inventory, service)
+  const namesAny = ({ serviceCase }: WaitingService) => wantedBy(serviceCase.request).length > 0
+  const named = (service: WaitingService) => namesAny(service) && serveIfAble(inventory, service)
+  const hasOwn = ({ serviceCase }: WaitingService) => inventory.aside.ownOf(serviceCase.request)
   const namedEarly = (service: WaitingService) => !namesOneOf(service, unclaimed) && named(service)
 
   step(({ serviceCase, loss }) => loss && grace?.keep(inventory, serviceCase, loss))
@@ -151,7 +173,9 @@ function serveWaiting(
   step(named)
   // Return previous addresses first, or a new Service could take them.
   step(again)
-  const takingAny = left.filter(({ serviceCase }) => wantedBy(serviceCase).length === 0)
+  // Another Service may share such an address only after its owner has it.
+  step((service) => hasOwn(service) && serveIfAble(inventory, service))
+  const takingAny = left.filter((service) => !namesAny(service))
   const served = serveInBestOrder(inventory, takingAny, (service) => serve(inventory, service))
   // The reason against a named address comes last, so that the next pass finds the same one.
   step((service) => served.get(service) ?? serve(inventory, service))
@@ -162,105 +186,80 @@ const needsBoth = ({ serviceCase, loss }: WaitingService): boolean =>
 
 const heldBy = ({ state }: ServiceCase): readonly Address[] => (state as HolderState).addresses
 
-const wantedBy = ({ request: { wanted } }: ServiceCase): readonly Address[] =>
-  'because' in wanted ? [] : wanted
-
 /** Gives a Service the addresses that it had last. Undefined when it cannot have them. */
 function serveAgain(
   inventory: AddressInventory,
   waiting: WaitingService,
   before: readonly string[],
 ): ServiceOutcome | undefined {
-  const { serviceCase, kept, loss } = waiting
+  const { serviceCase, kept } = waiting
   if (kept.length > 0 || needsBoth(waiting)) return undefined
   const addresses = before.flatMap((text) => parseAddress(text) ?? [])
   const answer = allocateAgain(inventory, serviceCase.request, addresses)
-  return answer && give(inventory, serviceCase, answer, loss)
+  return answer && give(inventory, waiting, answer)
 }
 
-/** Gives a Service the addresses that it names. Undefined when it names none, or cannot have them. */
-function serveNamed(
+/** Undefined when the Service cannot have what it asks for. */
+function serveIfAble(
   inventory: AddressInventory,
-  { serviceCase, loss }: WaitingService,
+  waiting: WaitingService,
 ): ServiceOutcome | undefined {
-  if (wantedBy(serviceCase).length === 0) return undefined
-  const answer = allocate(inventory, serviceCase.request)
-  return isAllocation(answer) ? give(inventory, serviceCase, answer, loss) : undefined
+  const answer = allocate(inventory, waiting.serviceCase.request, waiting.kept)
+  return isAllocation(answer) ? give(inventory, waiting, answer) : undefined
 }
 
-/** Finds and claims addresses for a Service, or finds the reason why there are none. */
-function serve(
-  inventory: AddressInventory,
-  { serviceCase, kept, loss }: WaitingService,
-): ServiceOutcome {
-  if (kept.length > 0) return serveSecond(inventory, serviceCase, kept)
-  const answer = allocate(inventory, serviceCase.request)
-  if (isAllocation(answer)) return give(inventory, serviceCase, answer, loss)
-  return settleService(serviceCase, { addresses: [], cause: answer, loss })
+/** Finds and claims addresses for a Service, or finds the reason why it gets no more than it has. */
+function serve(inventory: AddressInventory, waiting: WaitingService): ServiceOutcome {
+  const { serviceCase, kept, loss } = waiting
+  const answer = allocate(inventory, serviceCase.request, kept)
+  if (isAllocation(answer)) return give(inventory, waiting, answer)
+  const pool = kept.length > 0 ? (serviceCase.state as HolderState).pool : undefined
+  return settleService(serviceCase, {
+    addresses: textsOfAddresses(kept),
+    pool,
+    cause: answer,
+    loss,
+  })
 }
 
 function give(
   inventory: AddressInventory,
-  serviceCase: ServiceCase,
+  { serviceCase, kept, loss }: WaitingService,
   answer: Allocation,
-  loss: AddressLoss | undefined,
 ): ServiceOutcome {
-  claim(inventory.ledger, answer.pool, answer.addresses, serviceCase.request)
-  const addresses = textsOfAddresses(answer.addresses)
-  return settleService(serviceCase, {
-    addresses,
-    pool: answer.pool,
-    loss,
-    cause: whyOnlyOne(inventory, serviceCase, answer),
-  })
+  const { pool, addresses } = answer
+  claim(inventory.ledger, pool, withoutAddresses(addresses, kept), serviceCase.request)
+  const cause = whyOnlyOne(inventory, serviceCase, answer)
+  return settleService(serviceCase, { addresses: textsOfAddresses(addresses), pool, loss, cause })
 }
 
 /** The reason why a Service with PreferDualStack got one IP family only. The next pass finds the same reason. */
 function whyOnlyOne(
   inventory: AddressInventory,
-  serviceCase: ServiceCase,
+  { request }: ServiceCase,
   { addresses }: Allocation,
 ) {
-  const { request } = serviceCase
-  if (addresses.length === (request.families?.length ?? 1) || wantedBy(serviceCase).length > 0)
-    return undefined
-  const second = addFamily(inventory, request, addresses[0]!)
+  if (addresses.length === (request.families?.length ?? 1) * request.count) return undefined
+  const second = addMissing(inventory, request, addresses)
   return isAllocation(second) ? undefined : second
 }
 
-/** The Service keeps its address, whether or not there is one of the second IP family. */
-function serveSecond(
-  inventory: AddressInventory,
-  serviceCase: ServiceCase,
-  kept: readonly Address[],
-): ServiceOutcome {
-  const answer = addFamily(inventory, serviceCase.request, kept[0]!)
-  const { pool } = serviceCase.state as HolderState
-  if (!isAllocation(answer))
-    return settleService(serviceCase, { addresses: textsOfAddresses(kept), pool, cause: answer })
-  const second = answer.addresses.filter((at) => !kept.includes(at))
-  claim(inventory.ledger, answer.pool, second, serviceCase.request)
-  return settleService(serviceCase, {
-    addresses: textsOfAddresses(answer.addresses),
-    pool: answer.pool,
-  })
-}
-
-/** Finds addresses of both IP families. Keeps the present address if its pool has one of the other family. */
+/** Finds addresses of both IP families. Keeps the present ones if their pool has those of the other family. */
 function serveBoth(
   inventory: AddressInventory,
   serviceCase: ServiceCase,
   grace: GracePeriods | undefined,
 ): ServiceOutcome {
   const { request } = serviceCase
-  const held = heldBy(serviceCase)[0]!
-  const conflict = findConflict(inventory.ledger, held, request)
-  const both = conflict ? undefined : addFamily(inventory, request, held)
-  if (both && isAllocation(both)) return give(inventory, serviceCase, both, undefined)
+  const held = heldBy(serviceCase)
+  const [conflict] = held.flatMap((at) => findConflict(inventory.ledger, at, request) ?? [])
+  const both = conflict ? undefined : addMissing(inventory, request, held)
+  if (both && isAllocation(both)) return give(inventory, { serviceCase, kept: [] }, both)
+  const addresses = textsOfAddresses(held)
   const cause = conflict
     ? addressInUse(conflict)
-    : ({ because: 'needsBothFamilies', detail: held.text } as const)
-  const loss = { ...cause, addresses: [held.text] }
+    : ({ because: 'needsBothFamilies', detail: addresses.join(', ') } as const)
+  const loss = { ...cause, addresses }
   return (
     grace?.keep(inventory, serviceCase, loss) ?? serve(inventory, { serviceCase, kept: [], loss })
   )

@@ -230,14 +230,29 @@ function answeredBy(layer2) {
 
 /** @type {readonly Column<PoolRow>[]} */
 export const POOL_COLUMNS = [
-  { head: 'Pool', cell: ({ name }) => poolName(name) },
+  {
+    head: 'Pool',
+    cell: ({ name, disabledUsers }) => [
+      ...poolName(name),
+      ...(disabledUsers ? [' ', state('warn', 'disabled')] : []),
+    ],
+  },
   { head: 'Services', kind: 'number', cell: ({ services }) => [amount(services)] },
   ...[/** @type {const} */ (4), /** @type {const} */ (6)].map(
     (family) =>
       /** @type {Column<PoolRow>} */ ({
         head: `IPv${family} in use`,
         isUsed: (rows) => rows.some(({ capacity }) => capacity[family] > 0),
-        cell: ({ assigned, capacity }) => usage(assigned[family], capacity[family], family),
+        cell: (pool) => usage(pool, family),
+      }),
+  ),
+  ...[/** @type {const} */ ('reserved'), /** @type {const} */ ('retained')].map(
+    (field) =>
+      /** @type {Column<PoolRow>} */ ({
+        head: field === 'reserved' ? 'Reserved' : 'Retained',
+        kind: 'number',
+        isUsed: (rows) => rows.some((pool) => field in pool),
+        cell: (pool) => (pool[field] === undefined ? [] : [amount(pool[field])]),
       }),
   ),
   {
@@ -256,15 +271,16 @@ export const POOL_COLUMNS = [
 /** Nobody runs out of so many addresses. */
 const ENDLESS = 2 ** 32
 
-/** @param {number} used @param {number} all @param {number} family @returns {Child[]} */
-function usage(used, all, family) {
+/** @param {PoolRow} pool @param {4 | 6} family @returns {Child[]} */
+function usage({ assigned, capacity, available }, family) {
+  const [used, all] = [assigned[family], capacity[family]]
   if (all === 0) return []
   if (all > ENDLESS) return [amount(used)]
   const max = String(all)
   const label = `IPv${family} addresses in use`
   const bar = { max, high: String(all * 0.9), value: String(used), 'aria-label': label }
   return [
-    ...(used >= all ? [state('warn', 'full'), ' '] : []),
+    ...(available[family] === 0 ? [state('warn', 'full'), ' '] : []),
     h('span', { class: 'share' }, amount(used), quiet(` of ${amount(all)}`)),
     h('meter', bar),
   ]

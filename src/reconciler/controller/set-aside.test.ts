@@ -1,0 +1,387 @@
+// Reservations, retention and disabled pools, step by step with a clock of the test's own.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { pool, service } from '../../../test/support/build.ts'
+import { ControllerRun } from '../../../test/support/controller-run.ts'
+import { indexPools } from '../../ipam/pool-index.ts'
+import { Retention } from '../../ipam/retention.ts'
+import { planController } from './plan.ts'
+
+const HOUR = 3_600_000
+const RANGE = ['10.0.0.0/30']
+const DUAL = { clusterIPs: ['10.96.0.1', 'fd00::1'], ipFamilyPolicy: 'RequireDualStack' }
+const wants = (list: string, more = {}) => ({
+  annotations: { 'metallb.io/loadBalancerIPs': list },
+  ...more,
+})
+const inPool = (name: string) => ({ annotations: { 'metallb.io/address-pool': name } })
+const sharer = (name: string, port: number, more = {}) =>
+  service(name, { ports: [port] }, { annotations: { 'metallb.io/allow-shared-ip': 'k' }, ...more })
+const forName = (serviceName: string, ...addresses: string[]) => ({
+  namespace: 'default',
+  serviceName,
+  addresses,
+})
+const forGateways = (...addresses: string[]) => ({
+  namespace: 'default',
+  serviceSelector: { matchLabels: { app: 'gateway' } },
+  addresses,
+})
+const gateway = (name: string, more = {}) =>
+  service(name, {}, { labels: { app: 'gateway' }, ...more })
+const reserving = (reservations: object[], more = {}) =>
+  pool('a', { addresses: RANGE, reservations, ...more })
+const retaining = (more = {}) => pool('a', { addresses: RANGE, retainFor: '24h', ...more })
+
+for (const [title, given, expected] of [
+  [
+    'other Services skip a reserved address, and its Service takes it',
+    [reserving([forName('web', '10.0.0.0')]), service('other'), service('web')],
+    { other: '10.0.0.1', web: '10.0.0.0' },
+  ],
+  [
+    'another Service cannot ask for a reserved address',
+    [reserving([forName('web', '10.0.0.0')]), service('other', {}, wants('10.0.0.0'))],
+    { other: 'addressReserved' },
+  ],
+  [
+    'the same name or labels in another namespace do not count',
+    [
+      reserving([forName('web', '10.0.0.0'), forGateways('10.0.0.1')]),
+      gateway('web', { namespace: 'shop' }),
+    ],
+    { 'shop/web': '10.0.0.2' },
+  ],
+  [
+    'a reservation works without autoAssign',
+    [
+      reserving([forName('web', '10.0.0.2')], { autoAssign: false }),
+      pool('b', ['10.1.0.0/30']),
+      service('web'),
+    ],
+    { web: '10.0.0.2' },
+  ],
+  [
+    'a Service waits when its reservation is in use',
+    [reserving([forGateways('10.0.0.2')]), gateway('a'), gateway('b')],
+    { a: '10.0.0.2', b: 'reservationInUse' },
+  ],
+  [
+    'a Service that names another address ignores its reservation',
+    [reserving([forName('web', '10.0.0.2')]), service('web', {}, wants('10.0.0.1'))],
+    { web: '10.0.0.1' },
+  ],
+  [
+    'a Service may name an address of its reservation',
+    [reserving([forName('web', '10.0.0.2', '10.0.0.3')]), service('web', {}, wants('10.0.0.3'))],
+    { web: '10.0.0.3' },
+  ],
+  [
+    'a Service that names another pool ignores its reservation',
+    [
+      reserving([forName('web', '10.0.0.2')]),
+      pool('b', ['10.1.0.0/30']),
+      service('web', {}, inPool('b')),
+    ],
+    { web: '10.1.0.0' },
+  ],
+  [
+    'serviceAllocation still applies',
+    [
+      reserving([forName('web', '10.0.0.2')], { serviceAllocation: { namespaces: ['shop'] } }),
+      pool('b', ['10.1.0.0/30']),
+      service('web'),
+    ],
+    { web: 'namespaceNotSelected' },
+  ],
+  [
+    'the first entry counts, in the order of the pools',
+    [
+      pool('b', { addresses: ['10.1.0.0/30'], reservations: [forName('web', '10.1.0.1')] }),
+      reserving([forGateways('10.0.0.3'), forName('web', '10.0.0.2')]),
+      gateway('web'),
+    ],
+    { web: '10.0.0.3' },
+  ],
+  [
+    'a reservation moves no address in use',
+    [
+      reserving([forName('web', '10.0.0.2'), forName('late', '10.0.0.3')]),
+      service('web', {}, { ips: ['10.0.0.1'] }),
+      service('other', {}, { ips: ['10.0.0.3'] }),
+      service('late'),
+    ],
+    { web: '10.0.0.1', other: '10.0.0.3', late: 'reservationInUse' },
+  ],
+  [
+    'a reservation of one family leaves the other one open',
+    [
+      reserving([forName('web', '10.0.0.2')], { addresses: [...RANGE, 'fd00:1::/126'] }),
+      service('web', DUAL),
+    ],
+    { web: '10.0.0.2 fd00:1::' },
+  ],
+  [
+    'a reservation of another family does not apply',
+    [
+      reserving([forName('web', 'fd00:1::1')], { addresses: [...RANGE, 'fd00:1::/126'] }),
+      service('web'),
+    ],
+    { web: '10.0.0.0' },
+  ],
+  [
+    'only selected Services share a reserved address',
+    [
+      reserving([forGateways('10.0.0.2')]),
+      sharer('a', 1, { labels: { app: 'gateway' } }),
+      sharer('b', 2),
+      sharer('c', 3, { labels: { app: 'gateway' } }),
+    ],
+    { a: '10.0.0.2', b: '10.0.0.0', c: '10.0.0.2' },
+  ],
+  [
+    'a pool says when only reserved addresses are left',
+    [
+      reserving([forName('web', '10.0.0.0', '10.0.0.1', '10.0.0.2', '10.0.0.3')]),
+      service('other', {}, inPool('a')),
+    ],
+    { other: 'onlySetAside' },
+  ],
+] as const) {
+  test(title, () => assert.deepEqual(new ControllerRun(...given).pass(), expected))
+}
+
+test('a new gateway takes over the reserved address as soon as the old one is deleted', () => {
+  const run = new ControllerRun(
+    reserving([forGateways('10.0.0.2')], { retainFor: '24h' }),
+    gateway('old'),
+  )
+  assert.deepEqual(run.apply(gateway('new')), { new: 'reservationInUse', old: '10.0.0.2' })
+  assert.deepEqual(run.delete(gateway('old')), { new: '10.0.0.2' })
+})
+
+test('one edit of ranges and reservations renumbers the Services as reserved', () => {
+  const run = new ControllerRun(
+    reserving([forName('a', '10.0.0.3'), forName('b', '10.0.0.1')]),
+    service('a'),
+    service('b'),
+  )
+  const moved = reserving([forName('a', '10.5.0.3'), forName('b', '10.5.0.1')], {
+    addresses: ['10.5.0.0/30'],
+  })
+  assert.deepEqual(run.apply(moved), { a: '10.5.0.3', b: '10.5.0.1' })
+})
+
+test('a reservation comes before the address that a Service had last', () => {
+  const run = new ControllerRun(reserving([]), service('web'))
+  run.delete(service('web'))
+  assert.deepEqual(run.apply(reserving([forName('web', '10.0.0.3')]), service('web')), {
+    web: '10.0.0.3',
+  })
+})
+
+test('an address is given again when its reservation is removed', () => {
+  const run = new ControllerRun(reserving([forName('web', '10.0.0.0')]), service('a'))
+  assert.deepEqual(run.apply(reserving([]), service('b')), { a: '10.0.0.1', b: '10.0.0.0' })
+})
+
+test('reserved and retained addresses do not count as available', () => {
+  const run = new ControllerRun(
+    retaining({ reservations: [forName('web', '10.0.0.2'), forName('later', '10.0.0.3')] }),
+    service('web'),
+    service('gone'),
+  )
+  run.delete(service('gone'))
+  const retained = [
+    {
+      address: '10.0.0.0',
+      namespace: 'default',
+      serviceName: 'gone',
+      since: '2026-01-02T00:00:00Z',
+    },
+  ]
+  assert.partialDeepStrictEqual(run.pool('a'), {
+    assignedIPv4: 1n,
+    availableIPv4: 1n,
+    reserved: 1,
+    retained,
+  })
+})
+
+/** `web` had the only address of the pool. */
+function afterDeletion() {
+  const run = new ControllerRun(
+    retaining({ addresses: ['10.0.0.0/32'] }),
+    service('web', {}, { uid: 'first' }),
+  )
+  run.delete(service('web'))
+  return run
+}
+
+test('nobody gets a retained address of a full pool, until its time is over', () => {
+  const run = afterDeletion()
+  assert.deepEqual(run.apply(service('other', {}, inPool('a'))), { other: 'onlySetAside' })
+  assert.equal(run.memory.retention.dueAt, run.now + 24 * HOUR)
+  assert.deepEqual(run.after(24 * HOUR - 1), { other: 'onlySetAside' })
+  assert.deepEqual(run.after(1), { other: '10.0.0.0' })
+  assert.deepEqual(run.pool('a').retained, [])
+  assert.equal(run.memory.retention.dueAt, undefined)
+})
+
+test('a Service of the same name gets its address back, also from a new controller', () => {
+  const run = afterDeletion()
+  run.restart()
+  assert.deepEqual(
+    run.apply(service('older', {}, { created: 0 }), service('web', {}, { created: 1 })),
+    { older: 'noPoolFits', web: '10.0.0.0' },
+  )
+  assert.deepEqual(run.pool('a').retained, [])
+})
+
+test('a retained address comes before other pools and needs no autoAssign, unless the Service names another pool', () => {
+  const run = new ControllerRun(
+    retaining({ autoAssign: false }),
+    pool('b', ['10.1.0.0/30']),
+    service('web', {}, wants('10.0.0.2')),
+  )
+  run.delete(service('web'))
+  run.restart()
+  assert.deepEqual(run.apply(service('web', {}, inPool('b'))), { web: '10.1.0.0' })
+  run.delete(service('web'))
+  assert.deepEqual(run.apply(service('web')), { web: '10.0.0.2' })
+})
+
+test('only a Service of the same namespace gets a retained address by asking for it', () => {
+  const run = afterDeletion()
+  assert.deepEqual(run.apply(service('web', {}, wants('10.0.0.0', { namespace: 'shop' }))), {
+    'shop/web': 'addressRetained',
+  })
+  assert.match(
+    run.decision('shop/web').sentence!,
+    /10.0.0.0 for default\/web, until 2026-01-03T00:00:00/,
+  )
+  assert.equal(run.apply(service('next', {}, wants('10.0.0.0'))).next, '10.0.0.0')
+})
+
+test('an earlier user of an address does not get it while it is retained for a later one', () => {
+  const run = new ControllerRun(pool('a', RANGE), service('early'))
+  run.delete(service('early'))
+  run.apply(retaining(), service('late'))
+  run.delete(service('late'))
+  assert.deepEqual(run.apply(service('early')), { early: '10.0.0.1' })
+})
+
+test('a shorter retainFor, none, or a reservation releases an address early', () => {
+  for (const edit of [
+    { retainFor: '1h' },
+    { retainFor: undefined },
+    { reservations: [forName('other', '10.0.0.0')] },
+  ]) {
+    const run = afterDeletion()
+    run.after(2 * HOUR)
+    assert.deepEqual(
+      run.apply(retaining({ addresses: ['10.0.0.0/32'], ...edit }), service('other')),
+      { other: '10.0.0.0' },
+    )
+    assert.deepEqual(run.pool('a').retained ?? [], [])
+  }
+})
+
+test('a change of the type retains the address, and a wish for another address does not', () => {
+  const run = new ControllerRun(retaining(), service('a'), service('b'))
+  run.apply(service('a', { type: 'ClusterIP' }), service('b', {}, wants('10.0.0.3')))
+  assert.deepEqual(
+    run.pool('a').retained?.map(({ address }) => address),
+    ['10.0.0.0'],
+  )
+})
+
+test('a Service that is replaced between two passes keeps its address', () => {
+  const run = new ControllerRun(
+    retaining(),
+    service('web', {}, { uid: '1', created: 0, ips: ['10.0.0.2'] }),
+  )
+  assert.deepEqual(
+    run.apply(
+      service('web', {}, { uid: '2', created: 2 }),
+      service('thief', {}, wants('10.0.0.2', { namespace: 'shop', created: 1 })),
+    ),
+    { web: '10.0.0.2', 'shop/thief': 'addressInUse' },
+  )
+})
+
+test('a shared address is retained for its last Service, and the others may join it again', () => {
+  const run = new ControllerRun(retaining(), sharer('a', 1), sharer('b', 2))
+  run.delete(sharer('a', 1))
+  assert.deepEqual(run.pool('a').retained, [])
+  run.delete(sharer('b', 2))
+  run.restart()
+  assert.deepEqual(run.apply(sharer('a', 1), sharer('b', 2)), { a: '10.0.0.0', b: '10.0.0.0' })
+})
+
+test('a retained address follows its range to another pool', () => {
+  const run = afterDeletion()
+  run.apply(retaining({ addresses: ['10.9.0.0/32'] }))
+  run.apply(pool('b', { addresses: RANGE, retainFor: '24h' }))
+  assert.deepEqual([run.pool('a').retained?.length, run.pool('b').retained?.length], [0, 1])
+})
+
+test('a pool keeps the newest 1,000 entries', () => {
+  const many = Array.from({ length: 1000 }, (_, at) => service(`s${at}`))
+  const run = new ControllerRun(
+    retaining({ addresses: ['10.0.0.0/16'] }),
+    service('first'),
+    ...many,
+  )
+  run.delete(service('first'))
+  run.now += 1000
+  run.delete(...many)
+  const names = run.pool('a').retained!.map(({ serviceName }) => serviceName)
+  assert.equal(names.length, 1000)
+  assert.ok(!names.includes('first'))
+})
+
+test('a stand-by retains an address that the leader has not written', () => {
+  const { snapshot, now } = new ControllerRun(retaining(), service('web'))
+  const retention = new Retention()
+  const follow = () =>
+    retention.follow(snapshot.world(now), indexPools(snapshot.world(now).config.pools))
+  follow()
+  snapshot.update([{ ref: { kind: 'Service', namespace: 'default', name: 'web' } }])
+  follow()
+  assert.equal(
+    planController(snapshot.world(now), { retention }).pools.get('a')?.retained?.length,
+    1,
+  )
+  assert.equal(planController(snapshot.world(now)).pools.get('a')?.retained?.length, 0)
+})
+
+test('a disabled pool keeps its Services, and gives no address by any rule', () => {
+  const spec = {
+    addresses: ['10.0.0.0/29', 'fd00:1::/126'],
+    retainFor: '24h',
+    reservations: [forName('reserved', '10.0.0.7')],
+  }
+  const run = new ControllerRun(pool('a', spec), sharer('present', 1), service('retained'))
+  run.delete(service('retained'))
+  const answers = run.apply(
+    pool('a', { ...spec, disabled: true }),
+    ...[service('any'), service('reserved'), service('retained'), sharer('sharer', 2)],
+    ...[service('by-pool', {}, inPool('a')), service('by-address', {}, wants('10.0.0.5'))],
+    service(
+      'present',
+      { ...DUAL, ipFamilyPolicy: 'PreferDualStack', ports: [1] },
+      { annotations: { 'metallb.io/allow-shared-ip': 'k' } },
+    ),
+  )
+  assert.deepEqual(answers, {
+    any: 'noPoolFits',
+    'by-address': 'poolDisabled',
+    'by-pool': 'poolDisabled',
+    present: '10.0.0.0 poolDisabled',
+    reserved: 'poolDisabled',
+    retained: 'noPoolFits',
+    sharer: 'noPoolFits',
+  })
+  assert.deepEqual(run.decision('default/any').considered, [{ pool: 'a', because: 'poolDisabled' }])
+})

@@ -1,0 +1,14 @@
+# expect: IPAddressPool metallb-system/wrong spec.reservations[0].addresses[0] invalid-reservation
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: wrong
+  namespace: metallb-system
+spec:
+  addresses:
+    - 198.51.100.0/24
+  avoidBuggyIPs: true
+  reservations:
+    - addresses: [198.51.100.255]
+      namespace: shop
+      serviceName: web-0

@@ -1,0 +1,13 @@
+# expect: IPAddressPool metallb-system/wrong spec.reservations[0].addresses[0] invalid-reservation
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: wrong
+  namespace: metallb-system
+spec:
+  addresses:
+    - 198.51.100.0/24
+  reservations:
+    - addresses: [203.0.113.1]
+      namespace: shop
+      serviceName: web-0

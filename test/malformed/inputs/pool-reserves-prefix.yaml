@@ -1,0 +1,13 @@
+# expect: IPAddressPool metallb-system/wrong spec.reservations[0].addresses[0] invalid-address
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: wrong
+  namespace: metallb-system
+spec:
+  addresses:
+    - 198.51.100.0/24
+  reservations:
+    - addresses: [198.51.100.0/30]
+      namespace: shop
+      serviceName: web-0

@@ -1,0 +1,114 @@
+// A controller with all its memory and a clock that the test sets. Its writes arrive at once, also those to pools.
+import type { AnyObject } from '../../src/api/kinds.ts'
+import { refOf } from '../../src/config/parse.ts'
+import { GracePeriods } from '../../src/ipam/grace-periods.ts'
+import { LastAddresses } from '../../src/ipam/last-addresses.ts'
+import { Retention } from '../../src/ipam/retention.ts'
+import { writtenPoolStatus } from '../../src/kube/source.ts'
+import { WorldSnapshot } from '../../src/process/snapshot.ts'
+import {
+  ControllerMemo,
+  type ControllerPlan,
+  planController,
+  withAddressesGiven,
+} from '../../src/reconciler/controller/plan.ts'
+import { NAMESPACE } from './build.ts'
+
+const newMemory = () => ({
+  memo: new ControllerMemo(),
+  last: new LastAddresses(),
+  grace: new GracePeriods(0),
+  retention: new Retention(),
+})
+
+export class ControllerRun {
+  now = Date.UTC(2026, 0, 2)
+  memory = newMemory()
+  plan: ControllerPlan | undefined
+  readonly snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
+
+  constructor(...objects: AnyObject[]) {
+    this.apply(...objects)
+  }
+
+  /** Like `kubectl apply`: an object keeps its status, and a Service the annotation of its pool. */
+  apply(...objects: AnyObject[]) {
+    this.snapshot.update(
+      objects.map((object) => ({ ref: refOf(object), object: this.#withStatus(object) })),
+    )
+    return this.pass()
+  }
+
+  delete(...objects: AnyObject[]) {
+    this.snapshot.update(objects.map((object) => ({ ref: refOf(object) })))
+    return this.pass()
+  }
+
+  /** A new process knows only the objects. */
+  restart() {
+    this.memory = newMemory()
+    this.plan = undefined
+    return this.pass()
+  }
+
+  after(ms: number) {
+    this.now += ms
+    return this.pass()
+  }
+
+  /** For each Service its addresses and its reason, without the namespace `default`. */
+  pass(): Record<string, string> {
+    let hasWritten = true
+    while (hasWritten) {
+      const world = this.snapshot.world(this.now)
+      const plan = planController(world, { ...this.memory, previous: this.plan })
+      this.plan = plan
+      const { services } = withAddressesGiven(world, plan)
+      const pools = [...plan.pools].map(([name, status]) => ({
+        ...world.storedPools.get(`${NAMESPACE}/${name}`)!,
+        status: writtenPoolStatus(status),
+      }))
+      this.snapshot.update(
+        [...plan.writes.map(({ key }) => services.get(key)!), ...pools].map((object) => ({
+          ref: refOf(object),
+          object,
+        })),
+      )
+      hasWritten = plan.writes.length > 0
+    }
+    return Object.fromEntries(
+      this.plan!.decisions.map(({ key, addresses, because }) => [
+        key.replace('default/', ''),
+        [...addresses, because ?? []].flat().join(' '),
+      ]),
+    )
+  }
+
+  decision(key: string) {
+    return this.plan!.decisions.find((decision) => decision.key === key)!
+  }
+
+  pool(name: string) {
+    return this.plan!.pools.get(name)!
+  }
+
+  #withStatus(object: AnyObject): AnyObject {
+    const { services, storedPools } = this.snapshot.world(this.now)
+    const key = `${object.metadata.namespace}/${object.metadata.name}`
+    if (object.kind === 'IPAddressPool') return { ...storedPools.get(key), ...object }
+    const before = object.kind === 'Service' ? services.get(key) : undefined
+    const service = object as NonNullable<typeof before>
+    if (!before || before.metadata.uid !== service.metadata.uid) return object
+    const own = Object.entries(before.metadata.annotations).filter(([name]) =>
+      name.endsWith('ip-allocated-from-pool'),
+    )
+    return {
+      ...service,
+      metadata: {
+        ...service.metadata,
+        annotations: { ...service.metadata.annotations, ...Object.fromEntries(own) },
+      },
+      status: before.status,
+    }
+  }
+}
