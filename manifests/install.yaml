@@ -2254,12 +2254,16 @@ spec:
                   description: "How long the address of a deleted Service waits for a Service of the same namespace and name.
                     Default: 0s."
                   type: string
+                  maxLength: 64
                   x-kubernetes-validations:
+                    - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
+                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'"
+                      rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
                     - message: '"…" is negative; write a time like 24h, or 0s to retain nothing'
                       messageExpression: "'\"' + self + '\" is negative; write a time like 24h, or 0s to retain nothing'"
                       rule: "!self.startsWith('-')"
                 disabled:
-                  description: The pool gives no new address. Its Services keep theirs, and stay announced.
+                  description: The pool gives no new address. Its Services keep their addresses, and stay announced.
                   type: boolean
                 maxAddressesPerService:
                   description: "The most addresses of each IP family that one Service gets, with `ferrule.dev/address-count` or
@@ -4187,6 +4191,12 @@ spec:
                       name:
                         description: Name of the interface.
                         type: string
+                addresses:
+                  description: The addresses that this node answers for. Only for a Service whose addresses are spread over
+                    nodes.
+                  type: array
+                  items:
+                    type: string
       subresources:
         status: {}
       additionalPrinterColumns:

@@ -57,6 +57,10 @@ export const ServiceL2StatusStatus = z.strictObject({
     )
     .optional()
     .meta({ description: 'Interfaces that answer. Absent when all do.' }),
+  addresses: z.array(z.string()).optional().meta({
+    description:
+      'The addresses that this node answers for. Only for a Service whose addresses are spread over nodes.',
+  }),
 })
 export type ServiceL2StatusStatus = z.output<typeof ServiceL2StatusStatus>
 

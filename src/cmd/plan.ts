@@ -101,7 +101,10 @@ function serviceRow(
 }
 
 function layer2Table(services: readonly ServiceAnnouncement[]): string {
-  const rows = services.flatMap(({ key, l2 }) => (l2 ? [layer2Row(key, l2)] : []))
+  const rows = services.flatMap(({ key, l2 }) => {
+    if (!l2?.slots) return l2 ? [layer2Row(key, l2)] : []
+    return l2.slots.map((slot) => layer2Row(`${key} ${slot.addresses.join(' ')}`, slot.l2))
+  })
   return textTable(['SERVICE', 'LAYER 2', 'INTERFACES', 'WHY NOT HERE'], rows)
 }
 

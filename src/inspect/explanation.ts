@@ -303,30 +303,34 @@ function namesOf(nodes: readonly { readonly node: string }[]): string {
 }
 
 function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
-  const { owner, isAssumed, nodes, answering = [], taken, partlyTaken = [] } = explanation
-  const here = nodes.find(({ answers }) => answers)
+  const { owner, isAssumed, nodes, taken, slots } = explanation
+  const lines = slots
+    ? slots.flatMap((slot) => ownerLines(`Layer 2, ${slot.addresses.join(' and ')}`, slot))
+    : ownerLines('Layer 2', explanation)
   const others = nodes.filter(({ answers }) => !answers)
-  const isByEarlierObjects = owner === undefined && answering.length > 0
-  const lines = isByEarlierObjects
-    ? [
-        ...hanging(
-          `Layer 2: node ${answering.join(', ')} answers, as it reports (ServiceL2Status)`,
-          0,
-        ),
-        ...item(`${AS_WRITTEN} no node answers`),
-      ]
-    : taken
-      ? taken.flatMap((address) => hanging(`Layer 2: ${whyTaken(address)}`, 0))
-      : [...hanging(`Layer 2: ${whoAnswers(here, owner)}`, 0), ...saidLines(explanation)]
-  for (const { address, interface: link, by } of partlyTaken) {
-    lines.push(...item(`Not on ${link}, because ${by} has ${address}`))
-  }
   for (const alike of Map.groupBy(others, ({ because }) => because).values()) {
     const { because, sentence = '' } = alike[0]!
     lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
   }
   const isElected = owner !== undefined && isAssumed && !taken
   return isElected ? [...lines, ...item(ASSUMED)] : lines
+}
+
+function ownerLines(title: string, explanation: Layer2Explanation): string[] {
+  const { owner, nodes, answering = [], taken, partlyTaken = [] } = explanation
+  if (owner === undefined && answering.length > 0) {
+    const who = `node ${answering.join(', ')} answers, as it reports (ServiceL2Status)`
+    return [...hanging(`${title}: ${who}`, 0), ...item(`${AS_WRITTEN} no node answers`)]
+  }
+  if (taken) return taken.flatMap((address) => hanging(`${title}: ${whyTaken(address)}`, 0))
+  const here = nodes.find(({ answers }) => answers)
+  return [
+    ...hanging(`${title}: ${whoAnswers(here, owner)}`, 0),
+    ...saidLines(explanation),
+    ...partlyTaken.flatMap(({ address, interface: link, by }) =>
+      item(`Not on ${link}, because ${by} has ${address}`),
+    ),
+  ]
 }
 
 /** Only printed when other nodes answer than the hash elects. */

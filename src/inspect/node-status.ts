@@ -23,6 +23,7 @@ import {
   type AnnounceReason,
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
+import { bySlot } from '../reconciler/speaker/announcements.ts'
 import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-conflicts.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
@@ -122,6 +123,8 @@ export interface NodeStatusReport
   readonly wrong: readonly string[]
   /** True while the speaker does not know yet whether it hears all others; absent otherwise. */
   readonly isListening?: true
+  /** The Services whose several addresses one node answers for, because a speaker cannot spread them. */
+  readonly unspread?: readonly string[]
 }
 
 export function nodeStatus(observation: NodeObservation): NodeStatusReport {
@@ -143,6 +146,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     ...unansweredServicesIn(plan?.problems ?? []),
     ...unreached.map(({ service }) => service),
   ])
+  const unspread = plan?.services.flatMap(({ key, l2 }) => (l2?.isUnspread ? key : [])) ?? []
   return {
     at: observation.at,
     ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
@@ -154,6 +158,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     ...(conditions ? { conditions } : {}),
     ...(passesTo ? { passesTo } : {}),
     ...(exclusion ? { exclusion } : {}),
+    ...(unspread.length > 0 ? { unspread } : {}),
     ...(unreached.length > 0 ? { unreached } : {}),
     ...(speakers && isListening(speakers.rows, observation.at) ? { isListening: true } : {}),
     wrong: [
@@ -252,7 +257,7 @@ function confSessions({ conf, sessions, bfd }: NodeObservation): NodeSession[] {
 
 function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
   const taken = takenAddressesIn(problems)
-  return services.flatMap(({ key: service, addresses, l2 }) => {
+  return services.flatMap(bySlot).flatMap(({ key: service, addresses, l2 }) => {
     if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
     const owner = l2.announce ? node : answeringOwnerOf(l2)
     return addresses.map((address) => {

@@ -31,11 +31,15 @@ const Decision = z.discriminatedUnion('announce', [
     isUnadvertised: z.literal(true).exactOptional(),
   }),
 ])
+const Spread = z.object({
+  slots: z.array(z.object({ addresses: z.array(z.string()), l2: Decision })).exactOptional(),
+  isUnspread: z.literal(true).exactOptional(),
+})
 const Service = z.object({
   key: z.string(),
   addresses: z.array(z.string()),
   bgp: Decision,
-  l2: Decision.optional(),
+  l2: z.intersection(Decision, Spread).optional(),
 })
 const family = z.union([z.literal(4), z.literal(6)])
 const Neighbor = z.object({

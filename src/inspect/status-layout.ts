@@ -1,6 +1,7 @@
 // Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
 // terminal cuts the end.
 import { wrapText } from '../program/help.ts'
+import { someNames } from '../program/words.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { STILL_LISTENING } from '../report/speaker-contacts.ts'
 import { mayBeMeant, unreachedLines, unreachedVerdict } from '../report/verdict.ts'
@@ -49,11 +50,16 @@ export const noteLines = (notes: readonly string[], width: number): TerminalLine
   notes.flatMap((note) => wrapText(note, width)).map((text) => [{ text }])
 
 function trafficLines(
-  { conditions = [], passesTo = [], exclusion }: NodeStatusReport,
+  { conditions = [], passesTo = [], exclusion, unspread }: NodeStatusReport,
   width: number,
 ): TerminalLine[] {
   const notes = conditions.filter((some) => !isFaulty(some)).map(({ message }) => message)
   if (exclusion) notes.push(exclusion)
+  if (unspread) {
+    const why =
+      'because a speaker of MetalLB, or of Ferrule before 0.3.0, takes part in the election'
+    notes.push(`One node answers for all addresses of ${someNames(unspread)}, ${why}`)
+  }
   if (passesTo.length > 0) notes.push(`Packets of moved connections go to ${passesTo.join(', ')}`)
   return noteLines(notes, width)
 }

@@ -134,11 +134,14 @@ export interface Takeover {
   readonly node: string
   /** `namespace/name` of each Service. */
   readonly services: ReadonlySet<string>
+  /** By Service: the nodes that answer for its other addresses. */
+  readonly partners?: ReadonlyMap<string, readonly string[]>
 }
 
 /** Whether a status with these labels belongs to another node and to a Service of the takeover. */
-export function isRival(labels: Labels, { node, services }: Takeover): boolean {
+export function isRival(labels: Labels, { node, services, partners }: Takeover): boolean {
   const owner = labels[`${GROUP}/node`]
   const service = `${labels[`${GROUP}/service-namespace`]}/${labels[`${GROUP}/service-name`]}`
-  return owner !== undefined && owner !== shortLabel(node) && services.has(service)
+  const rightful = [node, ...(partners?.get(service) ?? [])].map(shortLabel)
+  return owner !== undefined && !rightful.includes(owner) && services.has(service)
 }

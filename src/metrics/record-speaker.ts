@@ -2,7 +2,11 @@
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
-import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import {
+  type AnnounceProtocol,
+  answeredAddresses,
+  type ServiceAnnouncement,
+} from '../reconciler/speaker/announcements.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
 import type { FrrReload } from '../report/process-status.ts'
@@ -47,7 +51,7 @@ function announcedSamples(announcement: ServiceAnnouncement, node: string): Metr
   const protocols = decisionsOf(announcement).filter(([, { announce }]) => announce)
   const unanswered = announcement.l2?.unanswered?.map(({ address }) => address) ?? []
   return protocols.flatMap(([protocol]) =>
-    announcement.addresses
+    (protocol === 'bgp' ? announcement.addresses : answeredAddresses(announcement))
       .filter((ip) => protocol === 'bgp' || !unanswered.includes(ip))
       .map((ip): MetricSample => [{ service: announcement.key, protocol, node, ip }, 1]),
   )

@@ -5,8 +5,8 @@ import { type Problem, problemAt } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { L2Conflict } from '../l2/layer2.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
-import type { Layer2Announcement } from '../reconciler/speaker/announcements.ts'
-import type { Explanation, Layer2OnNode, TakenAddress } from './explain.ts'
+import { answeredAddresses, type Layer2Announcement } from '../reconciler/speaker/announcements.ts'
+import type { Explanation, Layer2Explanation, Layer2OnNode, TakenAddress } from './explain.ts'
 
 export interface ServiceSentence {
   /** `namespace/name` of the Service. */
@@ -110,9 +110,9 @@ export function withoutTaken<Service extends Layer2Plan>(
   const taken = takenAddressesIn(problems)
   if (taken.length === 0) return services
   return services.map((service) => {
-    const { l2, addresses } = service
+    const { l2 } = service
     if (!l2?.announce) return service
-    const interfaces = interfacesLeft(addresses, l2.interfaces, taken)
+    const interfaces = interfacesLeft(answeredAddresses(service), l2.interfaces, taken)
     if (interfaces === l2.interfaces) return service
     return { ...service, l2: interfaces ? { ...l2, interfaces } : LEFT }
   })
@@ -122,8 +122,21 @@ export function withoutTaken<Service extends Layer2Plan>(
 export function withConflicts(explanation: Explanation, conflicts: readonly string[]): Explanation {
   const { layer2, allocation } = explanation
   const taken = takenAddressesIn(conflicts)
-  const addresses = allocation?.addresses ?? []
-  if (!layer2 || taken.length === 0) return explanation
+  if (!layer2) return explanation
+  const slots = layer2.slots?.map((slot) => {
+    const own = taken.filter(({ address }) => slot.addresses.includes(address))
+    return withTaken(slot, slot.addresses, own)
+  })
+  const whole = withTaken(layer2, allocation?.addresses ?? [], taken)
+  return { ...explanation, layer2: { ...whole, ...(slots && { slots }) } }
+}
+
+function withTaken<Explained extends Layer2Explanation>(
+  layer2: Explained,
+  addresses: readonly string[],
+  taken: readonly TakenAddress[],
+): Explained {
+  if (taken.length === 0) return layer2
   const because = 'addressTaken'
   const nodes = layer2.nodes.map((node): Layer2OnNode => {
     if (!node.answers) return node
@@ -132,10 +145,7 @@ export function withConflicts(explanation: Explanation, conflicts: readonly stri
     return { ...node, answers: false, interfaces: [], because, sentence: ANNOUNCE_REASONS[because] }
   })
   const isSilent = !nodes.some(({ answers }) => answers)
-  return {
-    ...explanation,
-    layer2: { ...layer2, nodes, ...(isSilent ? { taken } : { partlyTaken: taken }) },
-  }
+  return { ...layer2, nodes, ...(isSilent ? { taken } : { partlyTaken: taken }) }
 }
 
 function sentenceOf(conflict: L2Conflict, { node, nodes }: ConflictWorld): string {

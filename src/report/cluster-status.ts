@@ -5,7 +5,7 @@ import type { Peer } from '../config/config.ts'
 import type { World } from '../config/world.ts'
 import { unknownCause } from '../frr/sessions/causes.ts'
 import { placeOfPeer, type SessionCause } from '../frr/sessions/sessions.ts'
-import type { ServiceClaim } from '../kube/cluster/service-reports.ts'
+import { coversAddress, type ServiceClaim } from '../kube/cluster/service-reports.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { Address } from '../net/address.ts'
 import { countedNoun, printCause, someNames } from '../program/words.ts'
@@ -145,7 +145,7 @@ class SpeakerReports implements ReachReports {
   readonly #down: ReadonlySet<string>
   readonly #taken: ReadonlySet<string>
   readonly #unanswered: ReadonlySet<string>
-  readonly #owned: ReadonlySet<string> | undefined
+  readonly #owned: ReadonlyMap<string, readonly ServiceClaim[]> | undefined
   readonly #routes: Iterable<ServiceClaim>
 
   constructor(observation: ClusterObservation, problems: readonly ReportedProblem[]) {
@@ -159,7 +159,11 @@ class SpeakerReports implements ReachReports {
     this.#taken = lostAddressesIn(messages)
     this.#unanswered = new Set(parseUnanswered(messages).map(({ address }) => address))
     this.#owned =
-      owners && new Set(owners.flatMap(({ node, service }) => (this.isReady(node) ? service : [])))
+      owners &&
+      Map.groupBy(
+        owners.filter(({ node }) => this.isReady(node)),
+        ({ service }) => service,
+      )
     this.#routes = routes
   }
 
@@ -178,7 +182,10 @@ class SpeakerReports implements ReachReports {
   }
 
   isAnswered(service: string, { text }: Address): boolean {
-    return !this.#unanswered.has(text) && (this.#owned?.has(service) ?? true)
+    if (this.#unanswered.has(text)) return false
+    return (
+      !this.#owned || (this.#owned.get(service) ?? []).some((claim) => coversAddress(claim, text))
+    )
   }
 
   *confirmedOf({ config, services }: ClusterObjects['world']): Generator<string> {
@@ -190,7 +197,7 @@ class SpeakerReports implements ReachReports {
       for (const name of receivedBy)
         for (const family of families.get(name) ?? ([4, 6] as const)) routed[family].add(service)
     }
-    for (const key of routed[4].union(routed[6]).union(this.#owned ?? new Set<string>())) {
+    for (const key of routed[4].union(routed[6]).union(new Set(this.#owned?.keys()))) {
       const service = services.get(key)
       const addresses = (service && allocatedAddresses(service)) ?? []
       const isAnswered = (address: Address) =>
@@ -223,8 +230,10 @@ function nodesOf(
     const isHeard = speaker === 'ready' || speaker === 'unknown'
     const all = sessionsOf.get(node) ?? []
     const addresses = (ownersOf.get(node) ?? []).flatMap(
-      ({ service }) =>
-        services?.get(service)?.status.loadBalancer.ingress.map(({ ip }) => ip) ?? service,
+      ({ service, addresses }) =>
+        addresses ??
+        services?.get(service)?.status.loadBalancer.ingress.map(({ ip }) => ip) ??
+        service,
     )
     return {
       node,

@@ -56,8 +56,8 @@ test('the explanation lists the nodes that report to answer, when these are know
   const given = { ...world([...OBJECTS, l2Ad('a')]), ...options }
   const layer2With = (holders?: Holders) => explainService({ ...ask, world: given, holders }).layer2
   const both = new Map([
-    ['n3', 2],
-    ['n1', 1],
+    ['n3', { since: 2 }],
+    ['n1', { since: 1 }],
   ])
   assert.deepEqual(layer2With(new Map([['default/web', both]]))?.answering, ['n1', 'n3'])
   assert.deepEqual(layer2With(new Map())?.answering, [])

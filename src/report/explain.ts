@@ -3,7 +3,7 @@
 // controller and speakers make from the same world.
 
 import { type BgpAd, includesPeer } from '../config/config.ts'
-import type { ReportedPeers } from '../kube/cluster/service-reports.ts'
+import { coversAddress, type ReportedPeers } from '../kube/cluster/service-reports.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import {
   ANNOUNCE_REASONS,
@@ -14,7 +14,7 @@ import {
 } from '../reconciler/speaker/announce-reasons.ts'
 import { explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
-import type { Holders, L2World } from '../reconciler/speaker/election/l2-world.ts'
+import type { Holders, Holding, L2World } from '../reconciler/speaker/election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { HeardAttributes } from '../render/model.ts'
 
@@ -41,6 +41,12 @@ export interface Layer2Explanation {
   /** The same, if a node still answers on other interfaces, or for the other address. */
   readonly partlyTaken?: readonly TakenAddress[]
   readonly nodes: readonly Layer2OnNode[]
+  /** The same for each group of addresses that has an owner of its own. Absent when there is one group. */
+  readonly slots?: readonly SlotExplanation[]
+}
+
+export interface SlotExplanation extends Layer2Explanation {
+  readonly addresses: readonly string[]
 }
 
 export interface Layer2OnNode {
@@ -110,7 +116,10 @@ export function explainService({
   const allocation = decisions.find((decision) => decision.key === service)
   const plans = nodes.map((node) => planSpeaker({ ...world, node, hostname: node }))
   const isAssumed = world.members === undefined
-  const said = holders && { answering: [...(holders.get(service)?.keys() ?? [])].sort() }
+  const holdings = holders && [...(holders.get(service) ?? [])]
+  const decided = plans.map(({ node, services }) => {
+    return { node, l2: services.find(({ key }) => key === service)?.l2 ?? NO_LOAD_BALANCER }
+  })
   const peersOf = servicePeers?.get(service)
   return {
     service,
@@ -121,26 +130,29 @@ export function explainService({
       return still ? { ...explained, stillAnnouncedTo: still } : explained
     }),
     // An L2Advertisement with a mistake may be in force all the same.
-    ...(plans.some(({ l2 }) => l2) || (said?.answering.length ?? 0) > 0
-      ? { layer2: { ...explainLayer2(plans, service, isAssumed), ...said } }
+    ...(plans.some(({ l2 }) => l2) || holdings?.length
+      ? { layer2: explainLayer2(decided, holdings, isAssumed) }
       : {}),
   }
 }
 
 function explainLayer2(
-  plans: readonly SpeakerPlan[],
-  service: string,
+  found: readonly { readonly node: string; readonly l2: L2Decision }[],
+  holdings: readonly (readonly [node: string, Holding])[] | undefined,
   isAssumed: boolean,
 ): Layer2Explanation {
-  const found = plans.map(({ node, services }) => {
-    const l2 = services.find(({ key }) => key === service)?.l2 ?? NO_LOAD_BALANCER
-    return { node, l2 }
-  })
   const owner = found.flatMap(({ node, l2 }) => (l2.announce ? node : (l2.owner ?? [])))[0]
+  const slots = found[0]?.l2.slots?.map(({ addresses }, at) => {
+    const ofSlot = found.map(({ node, l2 }) => ({ node, l2: l2.slots?.[at]?.l2 ?? l2 }))
+    const holding = holdings?.filter(([, some]) => coversAddress(some, addresses[0]!))
+    return { addresses, ...explainLayer2(ofSlot, holding, isAssumed) }
+  })
   return {
     ...(owner === undefined ? {} : { owner }),
     isAssumed,
     nodes: found.map(({ node, l2 }) => layer2On(node, l2)),
+    ...(holdings && { answering: holdings.map(([node]) => node).sort() }),
+    ...(slots && { slots }),
   }
 }
 

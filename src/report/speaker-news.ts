@@ -12,7 +12,11 @@ import {
   type AnnounceReason,
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
-import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import {
+  type AnnounceProtocol,
+  answeredAddresses,
+  type ServiceAnnouncement,
+} from '../reconciler/speaker/announcements.ts'
 import type { ServiceSentence } from './address-conflicts.ts'
 import { unansweredIn } from './unanswered-addresses.ts'
 
@@ -251,7 +255,8 @@ function stateOf(
   if (!announcement || !decision) return NOT_ANNOUNCED
   const { addresses } = announcement
   if (decision.announce) {
-    return { addresses, pool: decision.pool, digest: `announced ${addresses.join()}` }
+    const own = protocol === 'bgp' ? addresses : answeredAddresses(announcement)
+    return { addresses: own, pool: decision.pool, digest: `announced ${own.join()}` }
   }
   const { because } = decision
   const isFailure = FAILURES.some((failure) => failure === because)

@@ -14,7 +14,7 @@ import { keepIdentity, sameValue } from '../config/incremental/same.ts'
 import { listChange, SortedResults } from '../config/incremental/sorted-lists.ts'
 import { compareText, type Problem, printProblem } from '../config/problem.ts'
 import { printTime } from '../program/words.ts'
-import type { Layer2Plan } from '../reconciler/speaker/election/plan-layer2.ts'
+import type { AnsweredService } from '../reconciler/speaker/election/plan-layer2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
 import type { NodeCondition } from './node-conditions.ts'
@@ -45,6 +45,7 @@ export interface BgpStatus extends ServiceOnNode, Omit<ServicePeers, 'service'> 
 export interface L2Status extends ServiceOnNode {
   /** Undefined means all interfaces. */
   readonly interfaces?: readonly { readonly name: string }[]
+  readonly addresses?: readonly string[]
 }
 
 type BgpStatusesOf = Pick<SpeakerPlan, 'node' | 'bgpStatuses'>
@@ -66,13 +67,14 @@ export class BgpStatuses {
 
 /** One ServiceL2Status for each Service that this node answers for. */
 export class L2Statuses {
-  readonly #statuses: ServiceStatuses<Layer2Plan['statuses'][number], Pick<L2Status, 'interfaces'>>
+  readonly #statuses: ServiceStatuses<AnsweredService, Omit<L2Status, keyof ServiceOnNode>>
 
   constructor(namespace: string) {
     const place = { kind: 'ServiceL2Status', prefix: 'l2', namespace }
-    this.#statuses = new ServiceStatuses(place, ({ interfaces }) =>
-      interfaces.length > 0 ? { interfaces: interfaces.map((name) => ({ name })) } : {},
-    )
+    this.#statuses = new ServiceStatuses(place, ({ interfaces, addresses }) => ({
+      ...(interfaces.length > 0 && { interfaces: interfaces.map((name) => ({ name })) }),
+      ...(addresses && { addresses }),
+    }))
   }
 
   of({ node, l2 }: Pick<SpeakerPlan, 'node' | 'l2'>): readonly WrittenStatus<L2Status>[] {

@@ -4,7 +4,7 @@
 import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
 import { countedNoun, withoutRemedy } from '../program/words.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import { bySlot, type ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
   type ProcessStatus,
@@ -187,9 +187,10 @@ function layer2Moves(
   after: readonly ServiceAnnouncement[],
 ): UntimedChange[] {
   const { gone, fresh } = listChange(before, after)
-  const known = new Map(gone.map((announcement) => [announcement.key, announcement]))
-  return fresh.flatMap((announcement): UntimedChange[] => {
-    const last = known.get(announcement.key)
+  const slotOf = ({ key, addresses }: ServiceAnnouncement) => `${key} ${addresses[0]}`
+  const known = new Map(gone.flatMap(bySlot).map((slot) => [slotOf(slot), slot]))
+  return fresh.flatMap(bySlot).flatMap((announcement): UntimedChange[] => {
+    const last = known.get(slotOf(announcement))
     const [from, to] = [ownerOf(last), ownerOf(announcement)]
     if (from === undefined || to === undefined || from === to) return []
     const text = `moved on layer 2 from ${from} to ${to} (${announcement.addresses.join(', ')})`

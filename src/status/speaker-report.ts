@@ -9,7 +9,7 @@ import {
   PEER_REASONS,
   unheardBecause,
 } from '../reconciler/speaker/announce-reasons.ts'
-import type { ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
+import { bySlot, type ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { addressesOfNode } from '../reconciler/speaker/plan-bgp.ts'
@@ -153,7 +153,7 @@ function countAnnounced(
   { peersOf }: BgpAudience,
 ): number {
   const announced = new Set<string>()
-  for (const { key, addresses, l2 } of services) {
+  for (const { key, addresses, l2 } of services.flatMap(bySlot)) {
     if (!peersOf.get(key)?.length && !l2?.announce) continue
     const missing = peersOf.get(key)?.length ? [] : (l2?.announce && l2.unanswered) || []
     for (const address of addresses) {
@@ -289,6 +289,9 @@ function announcedRow(announcement: ServiceAnnouncement, audience: BgpAudience):
     ...(pool === undefined ? {} : { pool }),
     bgp: bgpCell(announcement, audience),
     ...(l2 ? { layer2: layer2Cell(l2) } : {}),
+    ...(l2?.slots && {
+      slots: l2.slots.map((slot) => ({ addresses: slot.addresses, layer2: layer2Cell(slot.l2) })),
+    }),
   }
 }
 

@@ -189,6 +189,8 @@ export interface AnnouncedRow {
   readonly bgp: BgpAnnounced | NotAnnounced
   /** Absent in a configuration without an L2Advertisement. */
   readonly layer2?: Layer2Announced | NotAnnounced
+  /** Only of a Service whose addresses are spread over nodes. */
+  readonly slots?: readonly Required<Pick<AnnouncedRow, 'addresses' | 'layer2'>>[]
 }
 
 export interface BgpAnnounced {

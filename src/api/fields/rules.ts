@@ -39,7 +39,8 @@ export function withRules<Schema extends z.ZodType>(
       addIssue(ctx, { code: rule.code, message: ruleSentence(rule, value), path, input: value })
     }
   })
-  return kept.meta({ 'x-kubernetes-validations': rules.map(celRuleOf) })
+  const earlier = (schema.meta()?.['x-kubernetes-validations'] ?? []) as readonly unknown[]
+  return kept.meta({ 'x-kubernetes-validations': [...earlier, ...rules.map(celRuleOf)] })
 }
 
 /** Adds an issue with a code for `config/problem.ts`, because zod has no code for rules of Ferrule. */

@@ -69,7 +69,7 @@ const Reservation = withRules(
 )
 export type Reservation = z.output<typeof Reservation>
 
-const retainFor = withRules(z.string().pipe(duration), [
+const retainFor = withRules(duration, [
   {
     code: 'too-small',
     message: '"{}" is negative; write a time like 24h, or 0s to retain nothing',
@@ -109,7 +109,8 @@ export const IpAddressPoolSpec = z.strictObject({
         'How long the address of a deleted Service waits for a Service of the same namespace and name. Default: 0s.',
     }),
   disabled: z.boolean().optional().meta({
-    description: 'The pool gives no new address. Its Services keep theirs, and stay announced.',
+    description:
+      'The pool gives no new address. Its Services keep their addresses, and stay announced.',
   }),
   maxAddressesPerService: z
     .int()

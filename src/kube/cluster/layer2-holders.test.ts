@@ -29,9 +29,9 @@ function statusOf(name: string, service: string, node: string) {
 }
 
 /** The oldest claim comes first. */
-const print = (nodes: ReadonlyMap<string, number>) =>
+const print = (nodes: ReadonlyMap<string, { since: number }>) =>
   [...nodes]
-    .sort(([, a], [, b]) => a - b)
+    .sort(([, a], [, b]) => a.since - b.since)
     .map(([node]) => node)
     .join(' ')
 

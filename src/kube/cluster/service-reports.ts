@@ -1,8 +1,8 @@
 // Pure. Reads the reports of the speakers about each Service: the node that answers on layer 2 (ServiceL2Status), and the peers
 // that each node announces it to (ServiceBGPStatus).
 import { GROUP } from '../../api/kinds.ts'
-import type { ServiceBgpStatusStatus } from '../../api/status-kinds.ts'
-import type { Holders } from '../../reconciler/speaker/election/l2-world.ts'
+import type { ServiceBgpStatusStatus, ServiceL2StatusStatus } from '../../api/status-kinds.ts'
+import type { Holders, Holding } from '../../reconciler/speaker/election/l2-world.ts'
 
 /** A ServiceL2Status or a ServiceBGPStatus. */
 export interface ServiceReport {
@@ -10,15 +10,14 @@ export interface ServiceReport {
     readonly resourceVersion?: string
     readonly labels?: Readonly<Record<string, string>>
   }
-  readonly status?: Omit<ServiceBgpStatusStatus, 'interfaces'>
+  readonly status?: ServiceBgpStatusStatus & Pick<ServiceL2StatusStatus, 'addresses'>
 }
 
-export interface Claim {
+/** `since` is the status' resourceVersion. It orders claims better than the creation time, which has whole seconds. */
+export interface Claim extends Holding {
   /** `namespace/name` */
   readonly service: string
   readonly node: string
-  /** The status' resourceVersion. It orders claims better than the creation time, which has whole seconds. */
-  readonly since: number
 }
 
 export function claimIn({ metadata, status = {} }: ServiceReport): Claim | undefined {
@@ -30,15 +29,21 @@ export function claimIn({ metadata, status = {} }: ServiceReport): Claim | undef
   const namespace = labels[`${GROUP}/service-namespace`] ?? status.serviceNamespace
   if (!node || !name || !namespace) return undefined
   const since = Number(metadata.resourceVersion ?? 0)
-  return { service: `${namespace}/${name}`, node, since: Number.isNaN(since) ? 0 : since }
+  const addresses = status.node === undefined ? [] : status.addresses
+  return {
+    service: `${namespace}/${name}`,
+    node,
+    since: Number.isNaN(since) ? 0 : since,
+    ...(addresses && { addresses }),
+  }
 }
 
 export function holdersIn(claims: Iterable<Claim>): Holders {
-  const holders = new Map<string, Map<string, number>>()
-  for (const { service, node, since } of claims) {
-    const nodes = holders.get(service) ?? new Map<string, number>()
+  const holders = new Map<string, Map<string, Holding>>()
+  for (const { service, node, ...holding } of claims) {
+    const nodes = holders.get(service) ?? new Map<string, Holding>()
     holders.set(service, nodes)
-    nodes.set(node, Math.min(since, nodes.get(node) ?? since))
+    if (holding.since < (nodes.get(node)?.since ?? Infinity)) nodes.set(node, holding)
   }
   return holders
 }
@@ -47,7 +52,7 @@ export function holdersIn(claims: Iterable<Claim>): Holders {
 export type ReportedPeers = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>
 
 /** A node that announces a Service. */
-export interface ServiceClaim extends Pick<Claim, 'service' | 'node'> {
+export interface ServiceClaim extends Pick<Claim, 'service' | 'node' | 'addresses'> {
   /** The BGPPeers whose routers have its routes. Empty on layer 2. */
   readonly receivedBy: readonly string[]
 }
@@ -55,9 +60,20 @@ export interface ServiceClaim extends Pick<Claim, 'service' | 'node'> {
 export function serviceClaimIn(report: ServiceReport): ServiceClaim | undefined {
   const claim = claimIn(report)
   // Speakers of MetalLB do not write `receivedBy`.
-  const { peers = [], receivedBy = peers } = report.status ?? {}
-  return claim && { service: claim.service, node: claim.node, receivedBy }
+  const { peers = [], receivedBy = peers, addresses } = report.status ?? {}
+  return (
+    claim && {
+      service: claim.service,
+      node: claim.node,
+      receivedBy,
+      ...(addresses && { addresses }),
+    }
+  )
 }
+
+/** A status without addresses is about all addresses of its Service. */
+export const coversAddress = ({ addresses }: Pick<Holding, 'addresses'>, text: string): boolean =>
+  !addresses?.length || addresses.includes(text)
 
 export function peersIn(reports: readonly ServiceReport[]): ReportedPeers {
   const found = new Map<string, Map<string, readonly string[]>>()

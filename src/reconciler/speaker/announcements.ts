@@ -21,6 +21,20 @@ export type Layer2Announcement = Omit<ServiceAnnouncement, 'bgp'>
 export const ingressOf = ({ status }: Service): string[] =>
   status.loadBalancer.ingress.map(({ ip, hostname }) => ip ?? hostname ?? '')
 
+/** A Service, or one of its slots, with the decision for layer 2. */
+interface OnLayer2 {
+  readonly addresses: readonly string[]
+  readonly l2?: { readonly announce: boolean; readonly slots?: readonly OnLayer2[] } | undefined
+}
+
+/** One row for each slot, with its addresses and its decision. Reports about layer 2 treat these rows like Services. */
+export const bySlot = <Row extends OnLayer2>(row: Row): Row[] =>
+  row.l2?.slots?.map((slot) => ({ ...row, ...slot })) ?? [row]
+
+/** The addresses that this node answers for on layer 2, or is to answer for. */
+export const answeredAddresses = (row: OnLayer2): string[] =>
+  bySlot(row).flatMap(({ addresses, l2 }) => (l2?.announce ? addresses : []))
+
 const WAITING: BgpDecision = { announce: false, because: 'waitingForFrr' }
 
 /** Joins the decisions of both protocols. One of them may be ahead of the other, for example while FRR hangs. */

@@ -3,9 +3,10 @@
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { groupOf, groupsWith, type HandoverOffer } from '../../handover/offer.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
-import type {
-  AnnounceProtocol,
-  ServiceAnnouncement,
+import {
+  type AnnounceProtocol,
+  answeredAddresses,
+  type ServiceAnnouncement,
 } from '../../reconciler/speaker/announcements.ts'
 
 type Announcement = Pick<ServiceAnnouncement, 'addresses'> & Partial<ServiceAnnouncement>
@@ -65,5 +66,8 @@ export class OwnGroups {
   }
 }
 
-const addressesOf = ({ addresses, bgp, l2 }: Announcement): readonly string[] =>
-  (bgp ?? l2)?.announce ? addresses : []
+function addressesOf(announcement: Announcement): readonly string[] {
+  const { addresses, bgp } = announcement
+  if (!bgp) return answeredAddresses(announcement)
+  return bgp.announce ? addresses : []
+}

@@ -3,7 +3,7 @@
 
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import type { L2Address, LastOwner } from '../../l2/layer2.ts'
-import type { Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
+import { bySlot, type Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import type { Layer2Plan } from '../../reconciler/speaker/election/plan-layer2.ts'
 
 export interface LastElection {
@@ -35,15 +35,16 @@ export function addLastOwners(
   }))
 }
 
-/** The Services that this node answers for now and did not before, with their last owner and this node's last reason. */
+/** The slots that this node answers for now and did not before, with their last owner and this node's last reason. */
 export function takeoversIn(
   before: readonly Layer2Announcement[],
   now: readonly Layer2Announcement[],
 ) {
   const { gone, fresh } = listChange(before, now)
-  const last = new Map(gone.map(({ key, l2 }) => [key, l2]))
-  return fresh.flatMap(({ key, l2 }) => {
-    const was = last.get(key)
+  const last = Map.groupBy(gone.flatMap(bySlot), ({ key }) => key)
+  return fresh.flatMap(bySlot).flatMap(({ key, addresses, l2 }) => {
+    const slots = last.get(key) ?? []
+    const was = slots.find((slot) => slot.addresses.some((text) => addresses.includes(text)))?.l2
     if (!l2?.announce || !was || was.announce || was.owner === undefined) return []
     return [{ key, addresses: l2.addresses, owner: was.owner, because: was.because }]
   })

@@ -149,7 +149,7 @@ test('without Node objects, layer 2 does not assume that all nodes are alive', a
 const sticky = (holding: Readonly<Record<string, string>>) => ({
   mode: 'sticky' as const,
   holders: new Map(
-    Object.entries(holding).map(([name, of]) => [`default/${name}`, new Map([[of, 0]])]),
+    Object.entries(holding).map(([name, of]) => [`default/${name}`, new Map([[of, { since: 0 }]])]),
   ),
 })
 

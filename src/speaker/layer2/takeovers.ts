@@ -2,7 +2,7 @@
 // remove its own.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ObjectSource } from '../../kube/source.ts'
+import type { ObjectSource, Takeover } from '../../kube/source.ts'
 import { WriteQueue } from '../../kube/write/write-queue.ts'
 import { logWriteError } from '../../process/object-source.ts'
 import type { Log } from '../../program/log.ts'
@@ -60,9 +60,10 @@ export class Takeovers {
     // A late write means that this node may have been cut off, and that the others are alive. The gossip gets time to
     // find out, before this node removes statuses that decide about owners.
     if (areDecisive && this.#now() - since > PROMPT_MS) await delay(REUNION_MS)
-    const own = new Set(this.#latestPlan()?.l2?.statuses.map(({ service }) => service))
+    const plan = this.#latestPlan()
+    const own = new Set(plan?.l2?.statuses.map(({ service }) => service))
     const services = own.intersection(taken)
-    if (services.size > 0) await source.removeRivals(KIND, { node, services })
+    if (services.size > 0) await source.removeRivals(KIND, { node, services, ...partnersIn(plan) })
     for (const [key, at] of taken) if (this.#taken.get(key) === at) this.#taken.delete(key)
     // The queue would take the next takeover for a correction of this one.
     return false
@@ -72,6 +73,15 @@ export class Takeovers {
     const { clock = performance.now.bind(performance) } = this.#options
     return clock()
   }
+}
+
+/** The owners of the other slots of a Service keep their statuses, and correct them. */
+function partnersIn(plan: Layer2Decisions | undefined): Pick<Takeover, 'partners'> {
+  const rows = (plan?.services ?? []).flatMap(({ key, l2 }) => {
+    const owners = l2?.slots?.flatMap(({ l2 }) => (l2.announce ? [] : (l2.owner ?? [])))
+    return owners ? [[key, owners] as const] : []
+  })
+  return rows.length > 0 ? { partners: new Map(rows) } : {}
 }
 
 /** The Services that another node answered for before. After a start of the speaker this can be any of them. */

@@ -181,8 +181,13 @@ export const ANNOUNCED_COLUMNS = [
   {
     head: 'Layer 2',
     isUsed: (rows) => rows.some(({ layer2 }) => layer2),
-    cell: ({ bgp, layer2 }) => {
+    cell: ({ bgp, layer2, slots }) => {
       if (layer2 === undefined) return []
+      if (slots) {
+        return slots.map((slot) =>
+          h('div', {}, quiet(`${slot.addresses.join(', ')}: `), ...answeredBy(slot.layer2)),
+        )
+      }
       const isShort = !layer2.announced && layer2.owner === undefined && saysMore(bgp, layer2)
       return isShort ? inShort(layer2) : answeredBy(layer2)
     },

@@ -67,6 +67,12 @@ spec:
                       name:
                         description: Name of the interface.
                         type: string
+                addresses:
+                  description: The addresses that this node answers for. Only for a Service whose addresses are spread over
+                    nodes.
+                  type: array
+                  items:
+                    type: string
       subresources:
         status: {}
       additionalPrinterColumns:

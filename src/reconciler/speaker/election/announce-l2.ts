@@ -2,6 +2,7 @@
 // not, why not and which node does.
 
 import { includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
+import { hasSeveral } from '../../../ipam/request.ts'
 import { RANK_BYTES } from '../../../l2/layer2.ts'
 import type { Address } from '../../../net/address.ts'
 import type { AnnounceReason } from '../announce-reasons.ts'
@@ -13,7 +14,8 @@ import type { L2World } from './l2-world.ts'
 import type { LanQuestion } from './node-lans.ts'
 import { isAmong } from './node-lists.ts'
 import { faultsOf, type OwnLinks, whyNoAnswer } from './own-faults.ts'
-import type { OwnerPriority } from './ownership.ts'
+import type { OwnerPriority, SlotPriorities } from './ownership.ts'
+import { electSlots } from './slots.ts'
 import { interfacesOf } from './unable-links.ts'
 
 /** The input of the responder for one Service. */
@@ -49,11 +51,23 @@ export type L2Decision = (
   readonly insteadOf?: string
   /** Only on the elected node. A dual-stack Service counts as announced if the node answers for one of its addresses. */
   readonly unanswered?: readonly UnansweredAddress[]
+  /** Only of a Service with several slots. The other fields then sum up those that this node answers for; see `bySlot`. */
+  readonly slots?: readonly L2Slot[]
+  /** One node answers for several slots, because a living speaker cannot spread them. */
+  readonly isUnspread?: true
+}
+
+export interface L2Slot {
+  readonly addresses: readonly string[]
+  readonly l2: L2Decision
 }
 
 /** The inputs that are the same for every Service. */
 export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
   readonly candidates: Candidates
+  /** For the homes of slots: the same among all nodes, and among those that may announce, living or not. */
+  readonly known: Candidates
+  readonly allowed: Candidates
   /** Undefined until layer 2 has read them. */
   readonly links: OwnLinks | undefined
   /** Why this node takes part in no election. */
@@ -71,16 +85,70 @@ const no = (because: AnnounceReason, pool?: Pool, owner?: string) => ({
   ...(owner === undefined ? {} : { owner }),
 })
 
-export function decideL2(context: L2Context, input: ServiceInput<OwnerPriority>): L2Decision {
-  const { candidates, links } = context
-  const { extra: priority } = input
+export function decideL2(context: L2Context, input: ServiceInput<SlotPriorities>): L2Decision {
+  const { candidates } = context
+  const { extra: priorities = [] } = input
   const found = serviceOnL2(context, input)
   if ('because' in found) return no(found.because, found.pool)
-  const { pool, addresses, ads } = found
+  if (found.slots.length > 1) return decideSlots(context, found, priorities)
   // The first address decides for all, so that the two addresses of a dual-stack Service have one owner.
-  const address = addresses[0]!
+  const address = found.addresses[0]!
+  const [priority] = priorities
   const owner = candidates.owner(found, address, priority?.nodes)
   const passedOver = priority?.isHeld ? undefined : candidates.passedOver(found, address, owner)
+  const decision = decideSlot(context, found, { owner, priority, passedOver })
+  return hasSeveral(found.addresses) ? { ...decision, isUnspread: true } : decision
+}
+
+function decideSlots(
+  context: L2Context,
+  found: ServiceOnL2,
+  priorities: SlotPriorities,
+): L2Decision {
+  const { candidates, known, allowed } = context
+  const choices = found.slots.map(([first], at) => {
+    const address = first!
+    const holders = priorities[at]?.nodes
+    const stages = [
+      known.ableToWin({ ads: found.ads, localNodes: undefined }, address),
+      allowed.ableToWin(found, address),
+      candidates.ableToWin(found, address),
+    ]
+    return { address, stages, holder: holders && candidates.owner(found, address, holders) }
+  })
+  const owners = electSlots(choices, candidates.elections)
+  const slots = found.slots.map((addresses, at) => ({
+    addresses: addresses.map(({ text }) => text),
+    l2: decideSlot(
+      context,
+      { ...found, addresses },
+      { owner: owners[at], priority: priorities[at] },
+    ),
+  }))
+  const all = slots.map(({ l2 }) => l2)
+  const answers = all.filter((l2) => l2.announce)
+  const unanswered = all.flatMap((l2) => l2.unanswered ?? [])
+  const sum = answers[0]
+    ? { ...answers[0], addresses: answers.flatMap(({ addresses }) => addresses) }
+    : (all.find((_, at) => owners[at] === context.node) ?? all[0]!)
+  return { ...sum, ...(unanswered.length > 0 && { unanswered }), slots }
+}
+
+interface SlotElection {
+  readonly owner: string | undefined
+  readonly priority: OwnerPriority | undefined
+  readonly passedOver?: string | undefined
+}
+
+/** `found` has the addresses of one slot. */
+function decideSlot(
+  context: L2Context,
+  found: ServiceOnL2,
+  { owner, priority, passedOver }: SlotElection,
+): L2Decision {
+  const { candidates, links } = context
+  const { pool, addresses, ads } = found
+  const address = addresses[0]!
   const insteadOf = passedOver === undefined ? {} : { insteadOf: passedOver }
   if (owner !== context.node) {
     const isHeld = priority?.isHeld === true && owner !== undefined && priority.nodes.has(owner)

@@ -6,6 +6,7 @@ import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
 import type { World } from '../../../config/world.ts'
+import { hasSeveral } from '../../../ipam/request.ts'
 import type { Address } from '../../../net/address.ts'
 import type { AddressContext } from '../announce.ts'
 import {
@@ -29,10 +30,13 @@ import {
   subnetFinder,
 } from './node-lans.ts'
 import { commonNodes, isAmong } from './node-lists.ts'
+import { slotsOf } from './slots.ts'
 import { answersFor, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
 
 /** A Service that layer 2 can announce, with its pool and addresses. */
 export interface ServiceOnL2 extends PoolAndAddresses {
+  /** The groups of addresses that have one owner each. Most Services have one. */
+  readonly slots: readonly (readonly Address[])[]
   /** The advertisements of the pool that select the Service. */
   readonly ads: readonly L2Ad[]
   /** With externalTrafficPolicy Local only nodes with a serving endpoint can win. Undefined: any node can. */
@@ -48,6 +52,8 @@ export interface NotOnL2 {
 export interface ServiceContext extends AddressContext {
   /** All living speakers know what this node knows, see `unable` of `L2World`. Otherwise the rules are MetalLB's. */
   readonly isFerruleOnly: boolean
+  /** False beside speakers that elect one node for all addresses of a Service. */
+  readonly spreadsSlots: boolean
 }
 
 export function serviceOnL2(
@@ -56,7 +62,7 @@ export function serviceOnL2(
 ): ServiceOnL2 | NotOnL2 {
   const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return { because: found }
-  const { pool } = found
+  const { pool, addresses } = found
   if (pool.l2.length === 0) return { because: 'notOwner', pool }
   const ads = adsFor(pool, service)
   if (ads.length === 0) return { because: 'noMatchingAdvertisement', pool }
@@ -67,6 +73,7 @@ export function serviceOnL2(
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
   return {
     ...found,
+    slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
     ads,
     localNodes: isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined,
   }

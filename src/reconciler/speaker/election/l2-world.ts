@@ -33,7 +33,14 @@ export interface Ownership {
 
 export type OwnershipMode = (typeof OWNERSHIP_MODES)[number]
 
-/** `namespace/name` of a Service → the nodes that say that they answer for it → since when. */
-export type Holders = ReadonlyMap<string, ReadonlyMap<string, number>>
+/** `namespace/name` of a Service → the nodes that say that they answer for it. */
+export type Holders = ReadonlyMap<string, ReadonlyMap<string, Holding>>
+
+export interface Holding {
+  /** The lower, the longer the node has answered. */
+  readonly since: number
+  /** Only of a Service with several slots. Empty while the status of a new object is not written yet. */
+  readonly addresses?: readonly string[] | undefined
+}
 
 export const OWNERSHIP_MODES = ['hash', 'sticky', 'spread'] as const

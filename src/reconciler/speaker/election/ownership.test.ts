@@ -43,7 +43,7 @@ const heldBy = (holding: Readonly<Record<string, readonly string[]>>): Holders =
     Object.entries(holding).map(([name, nodes]) => {
       const since = nodes
         .map((text) => text.split('@'))
-        .map(([of = '', at = 0]) => [of, +at] as const)
+        .map(([of = '', at = 0]) => [of, { since: +at }] as const)
       return [`default/${name}`, new Map(since)]
     }),
   )

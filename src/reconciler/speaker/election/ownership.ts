@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict'
 import { type Address, compareAddresses } from '../../../net/address.ts'
 import type { Candidates, NotOnL2, ServiceOnL2 } from './candidates.ts'
-import type { Holders, OwnershipMode } from './l2-world.ts'
+import type { Holders, Holding, OwnershipMode } from './l2-world.ts'
 import { isAmong } from './node-lists.ts'
 
 /** The nodes that win an address before other candidates. */
@@ -18,8 +18,11 @@ export interface OwnerPriority {
   readonly heldSince: number
 }
 
-/** By `namespace/name` of the Service. Services that share an address share one object. */
-export type OwnerPriorities = ReadonlyMap<string, OwnerPriority>
+/** One for each slot of a Service. */
+export type SlotPriorities = readonly (OwnerPriority | undefined)[]
+
+/** By `namespace/name` of the Service. */
+export type OwnerPriorities = ReadonlyMap<string, SlotPriorities>
 
 interface FoundService {
   readonly key: string
@@ -33,11 +36,14 @@ export function ownerPrioritiesOf(
   holders: Holders,
 ): OwnerPriorities {
   const owned = ownedAddressesIn(services, holders, candidates)
-  const assigned = mode === 'spread' ? spread(owned, candidates) : NOTHING_ASSIGNED
-  const priorities = new Map<string, OwnerPriority>()
+  // The slots of a Service spread by their own rule.
+  const single = owned.filter(({ isSingle }) => isSingle)
+  const assigned = mode === 'spread' ? spread(single, candidates) : NOTHING_ASSIGNED
+  const priorities = new Map<string, SlotPriorities>()
   for (const address of owned) {
     const priority = priorityFor(address, assigned.get(address))
-    if (priority) for (const service of address.services) priorities.set(service, priority)
+    for (const service of address.services)
+      priorities.set(service, [...(priorities.get(service) ?? []), priority])
   }
   return priorities
 }
@@ -46,6 +52,8 @@ export function ownerPrioritiesOf(
 interface OwnedAddress {
   readonly address: Address
   readonly services: string[]
+  /** False for one of several slots. */
+  readonly isSingle: boolean
   readonly ableToWin: readonly string[]
   /**
    * The nodes that have answered for the address longest. A node that was cut off and comes back claims it,
@@ -63,18 +71,31 @@ function ownedAddressesIn(
   const byAddress = new Map<string, OwnedAddress>()
   for (const { key: service, found } of services) {
     if ('because' in found) continue
-    const { ads, addresses, localNodes } = found
-    const address = addresses[0]!
-    let owned = byAddress.get(address.text)
-    if (!owned) {
-      const ableToWin = candidates.ableToWin({ ads, localNodes }, address)
-      owned = { address, services: [], ableToWin, holders: new Set(), heldSince: Infinity }
-      byAddress.set(address.text, owned)
+    const isSingle = found.slots.length === 1
+    for (const [slot, addresses] of found.slots.entries()) {
+      const address = addresses[0]!
+      const key = isSingle ? address.text : `${service} ${slot}`
+      const owned = byAddress.get(key) ?? {
+        address,
+        isSingle,
+        services: [],
+        ableToWin: candidates.ableToWin(found, address),
+        holders: new Set<string>(),
+        heldSince: Infinity,
+      }
+      byAddress.set(key, owned)
+      owned.services.push(service)
+      for (const [node, holding] of holders.get(service) ?? [])
+        if (isHoldingOf(holding, owned, slot)) addHolder(owned, node, holding.since)
     }
-    owned.services.push(service)
-    for (const [node, since] of holders.get(service) ?? []) addHolder(owned, node, since)
   }
   return [...byAddress.values()]
+}
+
+/** A status without addresses is from the time when the Service had one slot. */
+function isHoldingOf({ addresses }: Holding, owned: OwnedAddress, slot: number): boolean {
+  if (!addresses) return slot === 0
+  return addresses.length === 0 ? owned.isSingle : addresses.includes(owned.address.text)
 }
 
 function addHolder(owned: OwnedAddress, node: string, since: number): void {

@@ -7,16 +7,16 @@ import { indexPools } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses } from '../../../net/address.ts'
 import { whyNodeExcluded } from '../announce.ts'
-import { ingressOf, type Layer2Announcement } from '../announcements.ts'
+import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
-import { decideL2, type L2Context, type L2Decision } from './announce-l2.ts'
+import { decideL2, type L2Context } from './announce-l2.ts'
 import { Candidates, eligibleNodes, type ServiceContext, serviceOnL2 } from './candidates.ts'
 import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
 import { ownLinksOf } from './own-faults.ts'
-import { type OwnerPriority, ownerPrioritiesOf } from './ownership.ts'
+import { ownerPrioritiesOf, type SlotPriorities } from './ownership.ts'
 import { ALL_ABLE } from './unable-links.ts'
 
 export interface Layer2Decisions {
@@ -43,6 +43,10 @@ export class Layer2Planner {
   readonly #indexOf = memoize(indexPools)
   readonly #eligibleOf = memoize(eligibleNodes)
   readonly #candidatesOf = memoize(Candidates.of)
+  readonly #namesOf = memoize((nodes: L2World['nodes']) => [...nodes.keys()].sort())
+  readonly #allowedNodesOf = memoize(eligibleNodes)
+  readonly #knownOf = memoize(Candidates.of)
+  readonly #allowedOf = memoize(Candidates.of)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -87,16 +91,25 @@ export class Layer2Planner {
       ? world.avoided
       : this.#avoidedOf(nodes, world.drainOn, world.knownCauses)
     this.#avoided = keepIdentity(this.#avoided, avoided)
+    // Without Node objects, each speaker knows only the living nodes.
+    const allowed =
+      nodes.size > 0
+        ? this.#allowedNodesOf(undefined, nodes, node, world.ignoreExcludeLb)
+        : eligible
+    const { pools } = world.config
+    const byObjects = [ALL_ABLE, NO_LANS, this.#elections] as const
     return {
       ...this.#serviceContextOf(world),
       candidates: this.#candidatesOf(
-        world.config.pools,
+        pools,
         eligible,
         unable ?? ALL_ABLE,
         lans ?? NO_LANS,
         this.#elections,
         this.#avoided,
       ),
+      known: this.#knownOf(pools, this.#namesOf(nodes), ...byObjects),
+      allowed: this.#allowedOf(pools, allowed, ...byObjects),
       node,
       whyNoCandidate: whyNoCandidate(world),
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
@@ -118,20 +131,26 @@ export class Layer2Planner {
     for (const [key, service] of world.services) {
       const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
       if ('because' in found || found.localNodes) continue
-      candidates.owner(found, found.addresses[0]!)
-      digests += all.length
+      for (const [first] of found.slots) candidates.owner(found, first!)
+      digests += all.length * found.slots.length
       if (digests < DIGESTS_AT_ONCE) continue
       digests = 0
       yield
     }
   }
 
-  #serviceContextOf({ config, lbClass, unable }: L2World): ServiceContext {
-    return { pools: this.#indexOf(config.pools), lbClass, isFerruleOnly: unable !== undefined }
+  #serviceContextOf({ config, lbClass, unable, members, avoided }: L2World): ServiceContext {
+    return {
+      pools: this.#indexOf(config.pools),
+      lbClass,
+      isFerruleOnly: unable !== undefined,
+      // The speakers that know of avoided nodes also know of slots.
+      spreadsSlots: !members || avoided !== undefined,
+    }
   }
 }
 
-const announce = (context: L2Context, input: ServiceInput<OwnerPriority>): Layer2Announcement => ({
+const announce = (context: L2Context, input: ServiceInput<SlotPriorities>): Layer2Announcement => ({
   key: input.key,
   addresses: ingressOf(input.service),
   l2: decideL2(context, input),
@@ -148,21 +167,29 @@ function whyNoCandidate(world: L2World): L2Context['whyNoCandidate'] {
 export interface Layer2Plan {
   /** The addresses that the responder answers for, sorted. Services that share an address share its entry. */
   readonly addresses: readonly L2Address[]
-  /** For the status of each announced Service: the interfaces that answer for it. Empty: all interfaces. */
-  readonly statuses: readonly { readonly service: string; readonly interfaces: readonly string[] }[]
+  readonly statuses: readonly AnsweredService[]
 }
 
-/** `key` is `namespace/name` of the Service. */
-export function planLayer2(
-  services: readonly { readonly key: string; readonly l2?: L2Decision }[],
-): Layer2Plan {
-  const statuses: { service: string; interfaces: readonly string[] }[] = []
+export interface AnsweredService {
+  readonly service: string
+  /** Empty: all interfaces. */
+  readonly interfaces: readonly string[]
+  /** Only of a Service with several slots: the addresses that this node answers for. */
+  readonly addresses?: readonly string[]
+}
+
+export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan {
+  const statuses: AnsweredService[] = []
+  for (const { key: service, l2 } of services) {
+    if (!l2?.announce) continue
+    const own = l2.slots && { addresses: l2.addresses.map(({ text }) => text) }
+    statuses.push({ service, interfaces: l2.interfaces, ...own })
+  }
   const answered = new Map<string, L2Address>()
-  for (const { key, l2 } of services) {
+  for (const { l2 } of services.flatMap(bySlot)) {
     const answer = l2?.announce ? l2 : l2?.standby
     if (!answer) continue
     const { interfaces, rank } = answer
-    if (l2?.announce) statuses.push({ service: key, interfaces })
     for (const address of answer.addresses) {
       const other = answered.get(address.text)
       const all = other ? unionOf(other.interfaces, interfaces) : interfaces
