@@ -75,6 +75,9 @@ spec:
                 vrf:
                   description: The VRF. Empty for the default VRF.
                   type: string
+                bgpPeer:
+                  description: Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.
+                  type: string
                 holdTime:
                   description: "The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is
                     down. frr-k8s does not write this field."
@@ -1682,6 +1685,155 @@ spec:
                   description: Carry IPv4 and IPv6 routes over this session.
                   type: boolean
                   default: false
+                fromNode:
+                  description: Fields that each node takes from its Node or its default route. The ordinary field is the
+                    fallback.
+                  type: object
+                  properties:
+                    peerAddress:
+                      description: Address of the neighbour. A label cannot hold an IPv6 address.
+                      type: object
+                      properties:
+                        label:
+                          description: Key of the label of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        annotation:
+                          description: Key of the annotation of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        defaultGateway:
+                          description: The gateway of the default route with the lowest metric, in the main routing table or that of
+                            `vrf`. Routes from BGP do not count.
+                          type: object
+                          properties:
+                            family:
+                              description: IP family of the default route.
+                              type: string
+                              enum:
+                                - IPv4
+                                - IPv6
+                            interface:
+                              description: Only default routes on this interface count.
+                              type: string
+                              x-kubernetes-validations:
+                                - message: an interface name must be at most 15 printable ASCII characters without blanks
+                                  rule: self.matches('^[!-~]{0,15}$')
+                          required:
+                            - family
+                      x-kubernetes-validations:
+                        - message: set exactly one of label, annotation and defaultGateway
+                          rule: "(has(self.label) ? 1 : 0) + (has(self.annotation) ? 1 : 0) + (has(self.defaultGateway) ? 1 : 0) == 1"
+                    peerASN:
+                      description: AS number of the neighbour.
+                      type: object
+                      properties:
+                        label:
+                          description: Key of the label of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        annotation:
+                          description: Key of the annotation of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                      x-kubernetes-validations:
+                        - message: set exactly one of label and annotation
+                          rule: "(has(self.label) ? 1 : 0) + (has(self.annotation) ? 1 : 0) == 1"
+                    myASN:
+                      description: AS number of the node.
+                      type: object
+                      properties:
+                        label:
+                          description: Key of the label of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        annotation:
+                          description: Key of the annotation of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                      x-kubernetes-validations:
+                        - message: set exactly one of label and annotation
+                          rule: "(has(self.label) ? 1 : 0) + (has(self.annotation) ? 1 : 0) == 1"
+                    sourceAddress:
+                      description: Local address of the session.
+                      type: object
+                      properties:
+                        label:
+                          description: Key of the label of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        annotation:
+                          description: Key of the annotation of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                      x-kubernetes-validations:
+                        - message: set exactly one of label and annotation
+                          rule: "(has(self.label) ? 1 : 0) + (has(self.annotation) ? 1 : 0) == 1"
+                    routerID:
+                      description: BGP identifier of the node.
+                      type: object
+                      properties:
+                        label:
+                          description: Key of the label of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                        annotation:
+                          description: Key of the annotation of the Node with the value.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - message: '"…" is not the key of a label or an annotation; write one like example.com/asn'
+                              messageExpression: "'\"' + self + '\" is not the key of a label or an annotation; write one like
+                                example.com/asn'"
+                              rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                      x-kubernetes-validations:
+                        - message: set exactly one of label and annotation
+                          rule: "(has(self.label) ? 1 : 0) + (has(self.annotation) ? 1 : 0) == 1"
               required:
                 - myASN
               x-kubernetes-validations:
@@ -1752,13 +1904,15 @@ spec:
                     (has(self.localASN) && self.localASN != self.myASN)"
                   fieldPath: .ebgpMultiHop
                 - message: set peerASN or dynamicASN
-                  rule: (has(self.peerASN) && self.peerASN != 0) || has(self.dynamicASN)
+                  rule: (has(self.peerASN) && self.peerASN != 0) || has(self.dynamicASN) || (has(self.fromNode) &&
+                    has(self.fromNode.peerASN))
                   fieldPath: .peerASN
                 - message: set either peerASN or dynamicASN, not both
                   rule: "!has(self.peerASN) || self.peerASN == 0 || !has(self.dynamicASN)"
                   fieldPath: .dynamicASN
                 - message: set peerAddress or interface
-                  rule: (has(self.peerAddress) && self.peerAddress != '') || (has(self.interface) && self.interface != '')
+                  rule: (has(self.peerAddress) && self.peerAddress != '') || (has(self.interface) && self.interface != '') ||
+                    (has(self.fromNode) && has(self.fromNode.peerAddress))
                   fieldPath: .peerAddress
                 - message: set either peerAddress or interface, not both
                   rule: "!(has(self.peerAddress) && self.peerAddress != '') || !(has(self.interface) && self.interface != '')"

@@ -10,6 +10,7 @@ import {
 } from './annotations.ts'
 import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
 import { Secret } from './fields/secret.ts'
+import type { Labels } from './fields/selector.ts'
 
 const typeFields = { apiVersion: z.string(), kind: z.string() }
 
@@ -17,15 +18,20 @@ const typeFields = { apiVersion: z.string(), kind: z.string() }
  * For kinds that are numerous or that others rewrite all the time. A change of a field that is not kept is no
  * change to Ferrule: it starts no pass.
  */
-const shortMetadata = metadata.transform(
-  ({ name, namespace, labels, uid, resourceVersion }): ShortMetadata => ({
-    name,
-    namespace,
-    labels,
-    uid,
-    resourceVersion,
-  }),
-)
+const shortened = ({
+  name,
+  namespace,
+  labels,
+  uid,
+  resourceVersion,
+}: ShortMetadata): ShortMetadata => ({
+  name,
+  namespace,
+  labels,
+  uid,
+  resourceVersion,
+})
+const shortMetadata = metadata.transform(shortened)
 export type ShortMetadata = Pick<
   Metadata,
   'name' | 'namespace' | 'labels' | 'uid' | 'resourceVersion'
@@ -169,9 +175,17 @@ export const endpointSliceSchema = z.object({
 })
 export type EndpointSlice = z.output<typeof endpointSliceSchema>
 
+/** `spec.fromNode` of a BGPPeer may name any annotation. In a cluster, only a speaker's own Node arrives here with them. */
+const nodeMetadata = metadata
+  .extend({ annotations: z.record(z.string(), z.string()).optional() })
+  .transform(({ annotations, ...rest }): ShortMetadata & { readonly annotations?: Labels } => ({
+    ...shortened(rest),
+    ...(annotations && { annotations }),
+  }))
+
 export const nodeSchema = z.object({
   ...typeFields,
-  metadata: shortMetadata,
+  metadata: nodeMetadata,
   spec: z
     .object({
       unschedulable: z.boolean().nullish(),

@@ -100,6 +100,9 @@ export const BgpSessionStateStatus = z.strictObject({
       'Address of the neighbour (IPv6 with dashes), or the interface of an unnumbered session.',
   }),
   vrf: z.string().optional().meta({ description: 'The VRF. Empty for the default VRF.' }),
+  bgpPeer: z.string().optional().meta({
+    description: 'Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.',
+  }),
   holdTime: z.string().optional().meta({
     description:
       'The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is down. frr-k8s does not write this field.',

@@ -5,6 +5,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { FrrConfiguration } from '../api/kinds.ts'
 import { isOfMetalLB } from '../config/frr-configurations/resolve.ts'
+import { problemsWithNodes } from '../config/node-world.ts'
 import { compareProblems, type Problem, printRef, problemAt, refKey } from '../config/problem.ts'
 import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import type { World } from '../config/world.ts'
@@ -110,7 +111,7 @@ async function findingsIn(reader: ObjectReader, flags: ObjectsFlags) {
   snapshot.update(read.changes, read.problems)
   const world = snapshot.world(0)
   const findings = [
-    ...world.problems,
+    ...problemsWithNodes(world, world.nodes.keys()),
     ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),
     ...(world.remarks?.() ?? []),
     ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),

@@ -1,5 +1,6 @@
 // `ferrule explain`: follows one Service from its pool to every router, with the reason where the chain ends.
 // `explanation.ts` prints the result.
+import { problemsWithNodes } from '../config/node-world.ts'
 import { nodeIn, readServiceReports, readWorld, type WorldRead } from '../inspect/asked-world.ts'
 import { type ExplanationContext, printExplanation } from '../inspect/explanation.ts'
 import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
@@ -128,7 +129,7 @@ async function explain(
   const announcing = new Set(explanation.nodes.flatMap((node) => (node.announced ? node.node : [])))
   const services = new Map([[service, world.services.get(service)!]])
   const [unreached] = findUnreached({ ...world, ...given, services, decisions: () => decisions })
-  const problems = world.problems.filter((problem) => !unread.includes(problem))
+  const problems = problemsWithNodes(world, nodes).filter((problem) => !unread.includes(problem))
   const isCertain =
     world.nodes.size > 0 && problems.length === 0 && !unread.some(isNeededForVerdict)
   const context = {

@@ -1,6 +1,6 @@
 // `ferrule plan`: shows what a node would announce, to which peers, or why not. Changes nothing.
 import { printProblem } from '../config/problem.ts'
-import { nodeIn, readWorld, type WorldRead, warnOfLeftOut } from '../inspect/asked-world.ts'
+import { askedNode, readWorld, type WorldRead } from '../inspect/asked-world.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
 import { formatOf, isData, outputFlags, printAs } from '../inspect/output.ts'
@@ -43,10 +43,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const given = onlyFlags(flags, args)
   const format = formatOf(given)
   using reader = await openReader(given, signal)
-  const { world, allocation } = await readWorld(reader, given)
-  const isIncomplete = warnOfLeftOut(world.problems)
+  const { world: all, allocation } = await readWorld(reader, given)
+  const { name, world, isIncomplete } = askedNode(all, given.nodeName)
   const exitCode = given.strict && isIncomplete ? 1 : 0
-  const name = nodeIn(world, given.nodeName)
   const speaker = planSpeaker({ ...world, ...given, node: name, hostname: name })
   if (isData(format)) {
     printAs(format, printPlan({ controller: allocation, speaker }))
@@ -110,7 +109,11 @@ function layer2Row(key: string, l2: L2Decision): string[] {
   return [key, 'this node', l2.interfaces.join(' ') || 'all', '']
 }
 
-const SESSION = { nodeNotSelected: 'no: not for this node', refusedByFrr: 'no: FRR refused it' }
+const SESSION = {
+  nodeNotSelected: 'no: not for this node',
+  nodeValueMissing: 'no: this node lacks a value',
+  refusedByFrr: 'no: FRR refused it',
+}
 
 const peerRow =
   (peers: WorldRead['world']['config']['peers']) =>
@@ -122,7 +125,7 @@ const peerRow =
       decision.name,
       session,
       peer?.vrf ? `${neighbor} vrf ${peer.vrf}` : neighbor,
-      String(peer?.dynamicASN ?? peer?.peerASN ?? ''),
+      String(peer?.dynamicASN ?? (peer?.peerASN || '')),
       peer?.bfd?.name ?? '',
     ]
   }

@@ -1,6 +1,6 @@
 // `ferrule render`: prints the frr.conf that a node would get.
 
-import { nodeIn, readWorld, warnOfLeftOut } from '../inspect/asked-world.ts'
+import { askedNode, readWorld } from '../inspect/asked-world.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
 import { nodeFlags, planFlags } from '../program/component-flags.ts'
@@ -30,9 +30,8 @@ export const help: CommandHelp = {
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const given = onlyFlags(flags, args)
   using reader = await openReader(given, signal)
-  const { world } = await readWorld(reader, given)
-  const isIncomplete = warnOfLeftOut(world.problems)
-  const name = nodeIn(world, given.nodeName)
+  const read = await readWorld(reader, given)
+  const { name, world, isIncomplete } = askedNode(read.world, given.nodeName)
   const { frr } = planSpeaker({ ...world, ...given, node: name, hostname: name })
   const text = renderFrrConf(frr, numberClasses(frr))
   // A file gets every byte.

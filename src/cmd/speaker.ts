@@ -53,6 +53,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     signal,
     livez,
     accepted,
+    node,
     cluster,
   })
 }

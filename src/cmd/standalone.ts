@@ -37,5 +37,15 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const controller = new Controller({ source, log, metrics, hasSpeaker: true, gracePeriodMs })
   const components = [controller, speaker.component]
   const { livez } = speaker
-  return await runComponents({ source, flags, log, metrics, components, signal, livez, accepted })
+  return await runComponents({
+    source,
+    flags,
+    log,
+    metrics,
+    components,
+    signal,
+    livez,
+    accepted,
+    node,
+  })
 }

@@ -21,6 +21,8 @@ import type { PoolDraft } from './pools.ts'
 import {
   compareText,
   isOfRawText,
+  NODE_VALUE_INVALID,
+  NODE_VALUE_MISSING,
   type ObjectRef,
   type Problem,
   problemAt,
@@ -74,7 +76,8 @@ export function withForce(
     const isOwn =
       problem.namespace === homeNamespaceOf(kind, namespaces) && path !== 'metadata.name'
     const inForce = isOwn ? accepted[kind as OwnKind]?.get(name) : undefined
-    if (!inForce) return problem
+    // A problem with the value of a node has its effect in its own sentence.
+    if (!inForce || [NODE_VALUE_MISSING, NODE_VALUE_INVALID].includes(problem.code)) return problem
     // A raw text gives way alone.
     if (isOfRawText(problem) || isPartly(inForce.draft))
       return { ...problem, isPartlyInForce: true }

@@ -4,6 +4,7 @@ import type { SecretObject, ShortMetadata } from '../api/core.ts'
 import { type Labels, matchesAny, type Selector } from '../api/fields/selector.ts'
 import { CONFIGURATION_KINDS, KINDS, type KindWithRole, type ObjectsByKind } from '../api/kinds.ts'
 import { FRR_K8S_GROUP } from '../api/status-kinds.ts'
+import type { Gateway, GatewayQuery } from '../net/default-routes.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
 
 /** Ferrule's configuration kinds. Each object of them is accepted or rejected by itself. */
@@ -47,7 +48,16 @@ export interface GracePeriod {
   readonly rejectedBefore: ReadonlySet<string>
 }
 
+/** The node whose values go into BGPPeers with `spec.fromNode`. */
+export interface OwnNode {
+  readonly name: string
+  /** `peer` is the name of the BGPPeer that asks. */
+  gatewaysOf(query: GatewayQuery, peer: string): readonly Gateway[]
+}
+
 export type ConfigObjects = HomeNamespaces & {
+  /** Absent in the controller and the webhook. */
+  readonly ownNode?: OwnNode | undefined
   /** Problems that the schemas found. Their objects are missing in the lists below. */
   readonly rejected?: readonly Problem[]
   /** Absent while no deletion is held back. */

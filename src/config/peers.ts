@@ -231,10 +231,15 @@ export function peerConflictsOnNodes(
     const router = places.routers.get(routerKey(node, peer))
     if (twin) {
       const path = peer.peerAddress ? 'spec.peerAddress' : 'spec.interface'
+      // FRR names a neighbor by its address alone.
+      const remedy =
+        peer.filledFor?.link === twin.filledFor?.link
+          ? 'choose other nodes or remove one of them'
+          : 'FRR takes a link-local address on one interface only, so use unnumbered peers with spec.interface'
       say(
         path,
         'duplicate',
-        `peer ${farEnd(peer)} already exists${where}: BGPPeer "${twin.name}"; choose other nodes or remove one of them`,
+        `peer ${farEnd(peer)} already exists${where}: BGPPeer "${twin.name}"; ${remedy}`,
       )
     }
     if (router && router.routerID?.text !== peer.routerID?.text) {

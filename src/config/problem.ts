@@ -40,6 +40,9 @@ export function problemAt(ref: ObjectRef, path: string, code: string, message: s
 /** The rules of `raw-text` have such codes. */
 export const isOfRawText = ({ code }: Problem): boolean => code.startsWith('raw-')
 
+export const NODE_VALUE_MISSING = 'node-value-missing'
+export const NODE_VALUE_INVALID = 'node-value-invalid'
+
 /** Sorts by object, then by field, so that equal sets of problems print equally. */
 export function compareProblems(a: Problem, b: Problem): number {
   return (

@@ -70,13 +70,16 @@ const NO_ROUTER = ['0.0.0.0/32', '::/128', '224.0.0.0/4', 'ff00::/8', '255.255.2
   cidr,
 )
 
+export const isLinkLocal = (at: Address): boolean => contains(LINK_LOCAL, at)
+export const isOfNoRouter = (at: Address): boolean => NO_ROUTER.some((range) => contains(range, at))
+
 function unreachable(path: string, at: Address | undefined, known: KnownObjects): Remark[] {
   if (!at) return []
-  if (NO_ROUTER.some((range) => contains(range, at))) {
+  if (isOfNoRouter(at)) {
     const message = `${at.text} is not the address of one router, so the session stays down`
     return [remark('unreachable-peer', path, message)]
   }
-  if (!contains(LINK_LOCAL, at) || known.withLink.has(at.text)) return []
+  if (!isLinkLocal(at) || known.withLink.has(at.text)) return []
   const message = `${at.text} is link-local, so FRR does not know its link, and the session stays down; set interface instead of an address`
   return [remark('link-local-peer', path, message)]
 }

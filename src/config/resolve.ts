@@ -21,6 +21,7 @@ import {
   withoutObjectsOfMetalLB,
 } from './frr-configurations/resolve.ts'
 import { keepIdentity } from './incremental/same.ts'
+import { withNodeValues } from './node-values.ts'
 import {
   type ConfigObjects,
   extrasOf,
@@ -66,8 +67,10 @@ export interface Resolution {
  * change are the same objects as before.
  */
 export function resolveConfig(written: ConfigObjects, previous?: Accepted): Resolution {
-  const objects = withoutObjectsOfMetalLB(written)
-  const first = admitAll(objects, previous?.objects ?? noAcceptedObjects())
+  const before = previous?.objects ?? noAcceptedObjects()
+  const filled = withNodeValues(withoutObjectsOfMetalLB(written), before)
+  const { objects } = filled
+  const first = admitAll(objects, filled.previous)
   // A rejected object was compared only with the objects admitted before it. Compare it with all objects in
   // service too, so that its problems are complete and the next call reports the same.
   const last = first.problems.length > 0 ? admitAll(objects, first.accepted) : first
@@ -76,6 +79,7 @@ export function resolveConfig(written: ConfigObjects, previous?: Accepted): Reso
   const problems = [
     ...(objects.rejected ?? []),
     ...wrongNamespaces(objects),
+    ...filled.problems,
     ...last.problems,
     ...problemsOfTexts(last, objects),
   ]

@@ -43,6 +43,7 @@ import {
   poolOverlaps,
 } from './pools.ts'
 import { type ObjectRef, type Problem, problemAt } from './problem.ts'
+import { labelsOrHostname } from './world.ts'
 
 export interface ServedObjects {
   readonly nodes: readonly Labelled[]
@@ -75,7 +76,13 @@ export function noServedObjects(
   { objects, previous }: Pick<Round, 'objects' | 'previous'>,
 ): ServedObjects {
   const { BGPPeer: peers = [], FRRConfiguration: parts = [] } = objects
-  const peerNodes = nodes.length > 0 ? nodes : imaginedNodes([...peers, ...parts])
+  const known = nodes.length > 0 ? nodes : imaginedNodes([...peers, ...parts])
+  // A folder may lack the Node of its speaker.
+  const own = peers.find(({ spec }) => spec.filledFor)?.spec.filledFor?.node
+  const isKnown = own === undefined || known.some(({ name }) => name === own)
+  const peerNodes = isKnown
+    ? known
+    : [...known, { name: own, labels: labelsOrHostname(undefined, own) }]
   return {
     nodes,
     peerNodes,
@@ -190,9 +197,10 @@ export function peerConflicts(
   { peer }: PeerDraft,
   ref: ObjectRef,
 ): Problem[] {
+  const peerNodes = nodesKnownFor(peer, served.peerNodes)
   const problems = [
-    ...peerConflictsOnNodes(served.peersByNode, peer, ref, served.peerNodes),
-    ...conflictsOf(served, claimsOfPeer(peer), ref).problems,
+    ...peerConflictsOnNodes(served.peersByNode, peer, ref, peerNodes),
+    ...conflictsOf({ ...served, peerNodes }, claimsOfPeer(peer), ref).problems,
   ]
   if (!peer.bfd?.echoMode) return problems
   const echo = [...served.pools.values()].flatMap((pool) =>
@@ -205,8 +213,18 @@ export function peerConflicts(
 
 export function addPeer(served: ServedObjects, draft: PeerDraft): void {
   served.peers.set(draft.peer.name, draft)
-  addToNodes(served.peersByNode, draft.peer, served.peerNodes)
-  if (served.partsByNode) addPeerToParts(served.partsByNode, draft.peer, served.peerNodes)
+  const nodes = nodesKnownFor(draft.peer, served.peerNodes)
+  addToNodes(served.peersByNode, draft.peer, nodes)
+  if (served.partsByNode) addPeerToParts(served.partsByNode, draft.peer, nodes)
+}
+
+/** The values of a peer with `spec.fromNode` differ from node to node, so only the speaker of each node finds its conflicts. */
+function nodesKnownFor(
+  { fromNode, filledFor }: Peer,
+  nodes: readonly Labelled[],
+): readonly Labelled[] {
+  if (fromNode) return []
+  return filledFor ? nodes.filter(({ name }) => name === filledFor.node) : nodes
 }
 
 export const partConflicts = (

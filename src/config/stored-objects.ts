@@ -6,10 +6,12 @@ import type { ApiObject } from '../api/fields/fields.ts'
 import { type Labels, matchesAny } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP, type RawObject } from '../api/kinds.ts'
 import type { CommunityValue } from '../api/specs/community.ts'
+import { FilledFor } from '../api/specs/from-node.ts'
 import type { Accepted } from './acceptance.ts'
 import { addCommunity, noCommunityNames, resolveCommunities } from './communities.ts'
 import { sessionsOfFrrConfiguration } from './frr-configurations/resolve.ts'
 import { sameValue } from './incremental/same.ts'
+import { parseFilled } from './node-values.ts'
 import { type ConfigObjects, nodeSelectorsOf, OWN_KINDS, refOfKind } from './objects.ts'
 import { parseObject, refOf, writtenSpec } from './parse.ts'
 import type { PeerDraft } from './peers.ts'
@@ -75,6 +77,11 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
     if (rawConfig !== object.spec.raw.rawConfig)
       store(rawOf(object, { raw: { priority, rawConfig } }))
   }
+  for (const { object } of objects.BGPPeer.values()) {
+    const { filledFor } = object.spec
+    // The spec has the values of this node, so they outlast a route that is gone and a label with a mistake.
+    if (filledFor) store({ ...rawOf(object), ...{ filledFor } })
+  }
   for (const kind of OWN_KINDS) {
     for (const { object } of objects[kind].values()) store(rawOf(object))
   }
@@ -111,7 +118,8 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
 /** Leaves out objects that this version does not accept. */
 export function parseStored(stored: readonly RawObject[], namespace: string): ConfigObjects {
   const objects = stored.flatMap((raw) => {
-    const parsed = parseObject(raw, namespace)
+    const filledFor = FilledFor.safeParse((raw as { filledFor?: unknown }).filledFor).data
+    const parsed = filledFor ? parseFilled(raw, filledFor, namespace) : parseObject(raw, namespace)
     return 'object' in parsed ? [parsed.object] : []
   })
   return { ...Object.groupBy(objects, ({ kind }) => kind), namespace } as ConfigObjects

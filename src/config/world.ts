@@ -2,11 +2,12 @@
 // `process/snapshot.ts` builds it.
 
 import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
-import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
+import type { EndpointSlice, Namespace, Node, SecretObject, Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
 import type { AnyObject, ObjectsByKind } from '../api/kinds.ts'
 import { FRR_K8S_CONFIGURATION_NAME } from '../api/specs/frr-k8s-configuration.ts'
 import { type LogLevel, METALLB_NAME } from '../api/specs/metallb.ts'
+import type { Address } from '../net/address.ts'
 import type { Accepted } from './acceptance.ts'
 import type { Config } from './config.ts'
 import { type HomeNamespaces, homeNamespaceOf } from './objects.ts'
@@ -32,6 +33,10 @@ export interface World extends HomeNamespaces {
   readonly apiWarnings?: readonly Problem[]
   /** Warnings and notes, see `config/remarks.ts`. Computed on request, because speakers do not need it. */
   readonly remarks?: () => readonly Problem[]
+  /** For `worldOfNode`. Absent in a world that has the values of one node already. */
+  readonly secrets?: (() => readonly SecretObject[]) | undefined
+  /** For `worldOfNode`, by `NODE BGPPEER`: the address that the speaker reports, or its sentence why it has none. */
+  readonly reportedNeighbors?: ReadonlyMap<string, Address | string>
   /** By `namespace/name`, sorted by that key. Some are no load balancers. */
   readonly services: ReadonlyMap<string, Service>
   /** By the `namespace/name` of their Service. */
@@ -44,7 +49,10 @@ export interface World extends HomeNamespaces {
 
 /** A folder may lack the Node that a command asks about. The kubelet gives every Node this label. */
 export const labelsOfNode = (nodes: World['nodes'], name: string): Labels =>
-  nodes.get(name)?.metadata.labels ?? { 'kubernetes.io/hostname': name }
+  labelsOrHostname(nodes.get(name), name)
+
+export const labelsOrHostname = (node: Node | undefined, name: string): Labels =>
+  node?.metadata.labels ?? { 'kubernetes.io/hostname': name }
 
 /** The objects that may have a log level, each with its only name that counts. The first one comes first. */
 const WITH_LOG_LEVEL = [

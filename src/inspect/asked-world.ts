@@ -2,6 +2,7 @@
 // would give. For a cluster, Services stay as they are, and some may still wait for an address.
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { nearest } from '../config/nearest.ts'
+import { hasNodeValues, worldOfNode } from '../config/node-world.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import {
@@ -28,6 +29,7 @@ import { frrRejectionsIn, type StateReport } from '../report/reported-problems.t
 import type { SessionReport } from '../report/sessions-down.ts'
 import type { ObjectReader, ObjectsRead, ReportFilter } from './object-reader.ts'
 import type { ObjectsFlags } from './objects-flags.ts'
+import { reportedNeighborsIn } from './reported-neighbors.ts'
 import { isUnread } from './unread.ts'
 
 export interface WorldRead {
@@ -52,7 +54,31 @@ export async function readWorld(
   if (services && !read.changes.some(({ ref }) => ref.kind === 'Service')) {
     throw new Error(`Services cannot be read: ${services.message}`)
   }
-  return buildWorld(read, flags, reader)
+  const built = buildWorld(read, flags, reader)
+  if (!hasNodeValues(built.world)) return built
+  const [sessions = [], states = []] = await Promise.all([
+    reader.reports<SessionReport>('BGPSessionState'),
+    reader.reports<StateReport>('ConfigurationState'),
+  ])
+  const reportedNeighbors = reportedNeighborsIn(sessions, states)
+  return { ...built, world: { ...built.world, reportedNeighbors } }
+}
+
+export interface AskedNode {
+  readonly name: string
+  readonly world: World
+  readonly isIncomplete: boolean
+}
+
+/** The world of the named node, or of the only one. Prints on standard error what it lacks. */
+export function askedNode(all: World, asked: string): AskedNode {
+  const lacksObjects = warnOfLeftOut(all.problems)
+  const name = nodeIn(all, asked)
+  const world = worldOfNode(all, name)
+  const lacksValues = warnOfLeftOut(
+    world.problems.filter((problem) => !all.problems.includes(problem)),
+  )
+  return { name, world, isIncomplete: lacksObjects || lacksValues }
 }
 
 export function buildWorld(
@@ -118,7 +144,7 @@ export async function readServiceReports(
 }
 
 /** Prints on standard error what the answer of a command lacks. Returns whether it lacks anything. */
-export function warnOfLeftOut(problems: readonly Problem[]): boolean {
+function warnOfLeftOut(problems: readonly Problem[]): boolean {
   for (const problem of problems) {
     const { name, message, isInForce, isPartlyInForce } = problem
     const effect = isInForce || isPartlyInForce ? 'not as written' : 'left out'

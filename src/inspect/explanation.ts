@@ -219,6 +219,7 @@ const ADVERTISEMENTS = 'advertisements'
 /** The kinds that each reason depends on. Without them the reason may be wrong. */
 const NEEDED: { readonly [R in AnyReason]?: readonly string[] } = {
   nodeNotSelected: ['nodes'],
+  nodeValueMissing: ['nodes'],
   notOwner: ['nodes', ADVERTISEMENTS],
   noMatchingAdvertisement: ['nodes', ADVERTISEMENTS],
   nodeNotInAdvertisement: ['nodes', ADVERTISEMENTS],

@@ -15,6 +15,7 @@ import { printPlan } from '../render/print.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import type { AcceptedFile } from './accepted-file.ts'
 import type { ComponentProgress, ProcessComponent } from './component.ts'
+import { GatewayWatch } from './gateway-watch.ts'
 import { HeldDeletions } from './held-deletions.ts'
 import { type ComponentPages, componentRoutes } from './listening.ts'
 import type { SharedFlags } from './object-source.ts'
@@ -26,6 +27,8 @@ export interface PassesOptions {
   readonly log: RootLog
   readonly metrics: Metrics
   readonly components: readonly ProcessComponent[]
+  /** The node of a speaker. */
+  readonly node?: string
   /** Keeps the accepted version of every object for the next start. */
   readonly accepted?: AcceptedFile
   /** Work beside the passes. The world has its problems, like those of the source. */
@@ -41,7 +44,7 @@ export interface SideServer extends AsyncDisposable {
 /** The API server's words (apiextensions-apiserver, webhook_converter.go) when it cannot convert stored objects. */
 const CONVERSION_FAILED = 'conversion webhook for'
 
-export class Passes {
+export class Passes implements Disposable {
   readonly #running: PassesOptions
   readonly #snapshot: WorldSnapshot
   readonly #version = version()
@@ -56,6 +59,7 @@ export class Passes {
   #logLevel: LogLevel
   #loggedProblems: ReadonlySet<string> = new Set()
   readonly #deletions: HeldDeletions
+  readonly #gateways: GatewayWatch
   readonly #dirty: () => void
   /** Calls for a pass when a deletion is due. */
   #timer: NodeJS.Timeout | undefined
@@ -64,26 +68,35 @@ export class Passes {
     this.#running = running
     this.#dirty = dirty
     this.#logLevel = running.flags.logLevel
-    const { flags, source, accepted } = running
+    const { flags, source, accepted, node } = running
+    this.#gateways = new GatewayWatch(dirty)
     this.#deletions = new HeldDeletions(flags.gracePeriodMs)
     const isUnread = (ref: ObjectRef) => source.isUnread?.(ref) ?? false
     const stored = accepted && {
       stored: accepted.objects,
       isOfOtherCluster: (found: ConfigObjects) => accepted.isOfOtherCluster(found),
     }
-    this.#snapshot = new WorldSnapshot({ ...flags, ...stored, isUnread })
+    this.#snapshot = new WorldSnapshot({ ...flags, ...stored, isUnread, node })
+  }
+
+  [Symbol.dispose](): void {
+    this.#gateways[Symbol.dispose]()
   }
 
   async run(): Promise<void> {
     const { components, metrics, flags } = this.#running
     const errors: unknown[] = []
-    let world = this.#look()
     for (const component of components) {
-      // Looks again, so that the speaker sees what the controller has just written.
-      if (component !== components[0]) world = this.#look()
+      // Looks for each, so that the speaker sees what the controller has just written.
+      this.#takeChanges()
+      const queries = this.#snapshot.gatewayQueries()
+      if (queries.length > 0) await this.#gateways.load()
+      this.#snapshot.setGateways(this.#gateways.of(queries, performance.now()))
+      const world = this.#look()
       if (component.loops && !flags.once) component.loops.follow(world)
       else await component.pass(world).catch((error: unknown) => errors.push(error))
     }
+    const world = this.#world!
     const { problems } = world
     const concerning = components.flatMap((component) => component.problemsIn?.(world) ?? problems)
     metrics.recordProblems(problems, concerning)
@@ -186,7 +199,7 @@ export class Passes {
     })
   }
 
-  #look(): World {
+  #takeChanges(): void {
     const { source, metrics, background } = this.#running
     const taken = source.takeChanges()
     metrics.recordChanges(taken.length)
@@ -204,6 +217,9 @@ export class Passes {
       [...source.problems(), ...(background?.problems() ?? [])],
       deleted,
     )
+  }
+
+  #look(): World {
     const world = this.#snapshot.world(Date.now())
     this.#world = world
     this.#followLogLevel(world)

@@ -29,7 +29,8 @@ const FINISH_MS = 5_000
 
 /** Returns the exit code. */
 export async function runComponents(running: ProcessOptions): Promise<number> {
-  const passes = new Passes(running, () => loop.markDirty())
+  // With `--once` there is no loop.
+  using passes = new Passes(running, () => running.flags.once || loop.markDirty())
   const { flags, components, signal, log, source, metrics } = running
   if (flags.once) {
     await Promise.race([source.ready, aborted(signal)])

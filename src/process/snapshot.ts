@@ -1,10 +1,13 @@
 // Pure. Turns changes of objects into a World, the input of every plan. Keeps all objects, the last valid version of
 // each, and the resolved configuration, so that a pass costs time for each change and not for each object.
 import type { EndpointSlice, Namespace, Node, Service } from '../api/core.ts'
-import type { AnyObject, KindName, ObjectsByKind, RawObject } from '../api/kinds.ts'
+import type { Labels } from '../api/fields/selector.ts'
+import type { AnyObject, BgpPeer, KindName, ObjectsByKind, RawObject } from '../api/kinds.ts'
 import { hasSameText, withForce } from '../config/acceptance.ts'
+import { memoize } from '../config/incremental/memoize.ts'
 import { keepIdentity, sameValue } from '../config/incremental/same.ts'
 import { SortedMap } from '../config/incremental/sorted-map.ts'
+import { gatewayQueryOf, needsValues } from '../config/node-values.ts'
 import {
   type ConfigKind,
   type ConfigObjects,
@@ -25,8 +28,15 @@ import {
 import { remarksOn } from '../config/remarks.ts'
 import { type Accepted, type Resolution, resolveConfig } from '../config/resolve.ts'
 import { acceptedBefore, parseStored, withUnread } from '../config/stored-objects.ts'
-import { installedLogLevelIn, serviceKeyOfSlice, type World } from '../config/world.ts'
+import {
+  installedLogLevelIn,
+  labelsOfNode,
+  serviceKeyOfSlice,
+  type World,
+} from '../config/world.ts'
 import type { ObjectChange } from '../kube/source.ts'
+import { type GatewayQuery, printGatewayQuery } from '../net/default-routes.ts'
+import type { GatewaysByQuery } from './gateway-watch.ts'
 
 const CONFIG_KINDS: ReadonlySet<string> = new Set<ConfigKind>([
   ...OWN_KINDS,
@@ -45,6 +55,8 @@ export interface SnapshotOptions extends HomeNamespaces, IgnoredKinds {
   readonly stored?: readonly RawObject[] | undefined
   /** Asked once, with the first objects. If true, `stored` does not count. */
   readonly isOfOtherCluster?: ((found: ConfigObjects) => boolean) | undefined
+  /** The node of a speaker. */
+  readonly node?: string | undefined
   /** Whether the object may exist although the source reports none. */
   readonly isUnread?: ((ref: ObjectRef) => boolean) | undefined
 }
@@ -67,6 +79,12 @@ export class WorldSnapshot {
   #deletedPools: ReadonlySet<string> | undefined
   #resolution: Resolution | undefined
   #isStale = true
+  readonly #node: string | undefined
+  readonly #needingValues = memoize(
+    (peers: SortedMap<BgpPeer>, namespace: string, labels: Labels) =>
+      [...peers.values()].filter((peer) => needsValues(peer, namespace, labels)),
+  )
+  #gateways: GatewaysByQuery = new Map()
   /** The same list until one of them changes, because a speaker plans again for each new one. */
   #problems: readonly Problem[] | undefined
   #remarks: readonly Problem[] | undefined
@@ -79,11 +97,13 @@ export class WorldSnapshot {
     stored: all,
     isOfOtherCluster,
     isUnread = () => false,
+    node,
   }: SnapshotOptions) {
     this.#options = { namespace, frrk8sNamespace, lbClass }
     this.#ignored = { ignoreFrrConfigurations }
     const stored = all?.filter(({ kind }) => !isIgnored(kind, this.#ignored))
     this.#isUnread = isUnread
+    this.#node = node
     this.#isOfOtherCluster = isOfOtherCluster
     this.#stored = stored && parseStored(stored, namespace)
     this.#acceptedBefore =
@@ -123,6 +143,22 @@ export class WorldSnapshot {
     if (this.#stored) this.#isStale = true
   }
 
+  /** The default gateways that the BGPPeers of the speaker's node ask for. */
+  gatewayQueries(): GatewayQuery[] {
+    return this.#peersWithValues().flatMap(({ spec }) => gatewayQueryOf(spec) ?? [])
+  }
+
+  setGateways(gateways: GatewaysByQuery): void {
+    if (!sameValue(gateways, this.#gateways)) this.#isStale = true
+    this.#gateways = gateways
+  }
+
+  #peersWithValues(): readonly BgpPeer[] {
+    if (this.#node === undefined) return []
+    const labels = labelsOfNode(this.#all('Node'), this.#node)
+    return this.#needingValues(this.#all('BGPPeer'), this.#options.namespace, labels)
+  }
+
   world(now: number): World {
     const { config, problems, accepted } = this.#resolve()
     // A namespace of frr-k8s that cannot be read is only a warning, unless objects from there are in force.
@@ -148,6 +184,7 @@ export class WorldSnapshot {
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
       remarks: () => [...warnings, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
+      secrets: this.#node === undefined ? () => [...this.#all('Secret').values()] : undefined,
       services: this.#all('Service') as ReadonlyMap<string, Service>,
       slices: this.#slices,
       nodes: this.#all('Node') as ReadonlyMap<string, Node>,
@@ -165,9 +202,12 @@ export class WorldSnapshot {
     if (!CONFIG_KINDS.has(ref.kind)) return false
     if (this.#rejectedBefore.has(key) && this.#isEdit(change)) this.#rejectedBefore.delete(key)
     if (ref.kind !== 'Node' && ref.kind !== 'Namespace') return true
-    // Kubernetes writes Nodes all the time, but the configuration depends only on their labels.
+    // Kubernetes writes Nodes all the time, but the configuration depends only on their labels, and on the annotations
+    // of the speaker's own.
     const before = this.#all(ref.kind).get(ref.name)
-    return !before || !object || labelsOf(before) !== labelsOf(object)
+    if (!before || !object || labelsOf(before) !== labelsOf(object)) return true
+    const isOwn = ref.kind === 'Node' && ref.name === this.#node
+    return isOwn && this.#peersWithValues().length > 0
   }
 
   #isEdit({ ref, object }: ObjectChange): boolean {
@@ -216,8 +256,10 @@ export class WorldSnapshot {
     const deleted = this.#deleted
     const gracePeriod =
       deleted.size > 0 ? { deleted, rejectedBefore: this.#rejectedBefore } : undefined
+    const gatewaysOf = (query: GatewayQuery) => this.#gateways.get(printGatewayQuery(query)) ?? []
+    const ownNode = this.#node === undefined ? undefined : { name: this.#node, gatewaysOf }
     this.#resolution = resolveConfig(
-      { ...objects, gracePeriod },
+      { ...objects, gracePeriod, ownNode },
       this.#resolution?.accepted ?? (stored && acceptedBefore(stored, found)),
     )
     this.#rejectedBefore = new Set(this.#resolution.problems.map(refKey))

@@ -1,6 +1,7 @@
 // Pure. The settings of one BGP session in FRR's terms. Separate from build.ts, which is about routers and their routes.
 import type { Peer } from '../config/config.ts'
 import type { Session } from '../config/frr-configurations/joined-sessions.ts'
+import { gatewayQueryOf } from '../config/node-values.ts'
 import type { Family } from '../net/address.ts'
 import { filterOf, type RouteFilter, type Unlearned } from './learned-routes.ts'
 
@@ -59,8 +60,10 @@ export function buildNeighbor(peer: Session, unlearned: Unlearned): BgpNeighbor 
 
 /** The IP families whose routes the session with this peer carries. */
 export function sessionFamilies(peer: Peer): Family[] {
-  if (!peer.peerAddress || peer.dualStackAddressFamily) return [4, 6]
-  return [peer.peerAddress.family]
+  const family = peer.fromNode?.peerAddress
+    ? gatewayQueryOf(peer)?.family
+    : peer.peerAddress?.family
+  return family === undefined || peer.dualStackAddressFamily ? [4, 6] : [family]
 }
 
 /** The address or interface of `update-source`. */

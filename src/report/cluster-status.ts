@@ -154,7 +154,10 @@ class SpeakerReports implements ReachReports {
     const down = sessions.flatMap(({ status }) => (status?.bgpStatus === UP ? [] : (status ?? [])))
     this.#ready = speakers && readyNodesOf(observation)
     this.#down = new Set(
-      down.map(({ node, vrf, peer = '' }) => `${node} ${vrf || 'default'} ${peerFromState(peer)}`),
+      down.flatMap(({ node, vrf, peer = '', bgpPeer }) => [
+        `${node} ${vrf || 'default'} ${peerFromState(peer)}`,
+        ...(bgpPeer ? [`${node} ${bgpPeer}`] : []),
+      ]),
     )
     this.#taken = lostAddressesIn(messages)
     this.#unanswered = new Set(parseUnanswered(messages).map(({ address }) => address))
@@ -169,6 +172,7 @@ class SpeakerReports implements ReachReports {
 
   /** Speakers of MetalLB may report no sessions. */
   isUp(node: string, peer: Peer): boolean {
+    if (peer.fromNode) return !this.#down.has(`${node} ${peer.name}`)
     const place = placeOfPeer(peer)
     return !this.#down.has(`${node} ${place.vrf} ${place.peer}`)
   }

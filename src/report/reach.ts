@@ -10,6 +10,7 @@ import {
   type Peer,
   type Pool,
 } from '../config/config.ts'
+import { mayHaveSession } from '../config/node-values.ts'
 import { labelsOfNode, type World } from '../config/world.ts'
 import { decisionAt, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
 import { indexPools } from '../ipam/pool-index.ts'
@@ -246,7 +247,7 @@ class Reach {
       ? config.peers.filter(
           (peer) =>
             includesPeer(ad, peer) &&
-            matchesAny(peer.nodeSelectors, labels) &&
+            mayHaveSession(peer, labels) &&
             sessionFamilies(peer).includes(family),
         )
       : undefined

@@ -41,8 +41,12 @@ export type SessionChange = { readonly session: PeerSession } & (
   | { readonly kind: 'sessionStands' }
 )
 
-/** MetalLB's words, except for `refusedByFrr`. */
-export type RemovalReason = 'removedFromConfig' | 'filteredByNodeSelector' | 'refusedByFrr'
+/** MetalLB's words, except for the last two. */
+export type RemovalReason =
+  | 'removedFromConfig'
+  | 'filteredByNodeSelector'
+  | 'refusedByFrr'
+  | 'nodeValueMissing'
 
 /** Compares two moments, so that each transition is reported once, however often a pass runs. */
 export function sessionChanges(

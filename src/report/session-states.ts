@@ -80,7 +80,7 @@ export class SessionStates {
 
 function statusOf(
   node: string,
-  { peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
+  { name, hasNodeValues, peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
   reset: SessionFall | undefined,
 ): BgpSessionStateStatus {
   const { because = '', at } = (isUp ? undefined : reset) ?? {}
@@ -90,6 +90,7 @@ function statusOf(
     node,
     peer: peerInState(peer),
     vrf: vrf === 'default' ? '' : vrf,
+    ...(hasNodeValues ? { bgpPeer: name } : {}),
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
     ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),

@@ -173,6 +173,7 @@ export function world(given: readonly Given[], options: WorldGiven = {}): World 
     config,
     accepted,
     problems,
+    secrets: () => of('Secret'),
     services: new Map(
       of('Service')
         .map((one) => [keyIn(one), one] as const)

@@ -118,7 +118,11 @@ const unknownOperator = (operator: string) =>
 const NAME = /^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/
 const DNS_PREFIX = /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*$/
 
-function isLabelKey(key: string): boolean {
+/** Leaves the length of the prefix to the parser. */
+export const isLabelKeyInCel = (cel: string): string =>
+  `${cel}.matches(r'^(?:${DNS_PREFIX.source.slice(1, -1)}/)?${NAME.source.slice(1)}')`
+
+export function isLabelKey(key: string): boolean {
   const slash = key.indexOf('/')
   if (slash < 0) return NAME.test(key)
   const dns = key.slice(0, slash)

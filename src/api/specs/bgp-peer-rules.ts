@@ -5,6 +5,7 @@ import { areOneFamilyInCel, isAddressInCel, isIpv4InCel } from '../fields/addres
 import { parseDuration } from '../fields/duration.ts'
 import { isDurationInCel } from '../fields/fields.ts'
 import { isGivenInCel, type ObjectRule, type ShownValue } from '../fields/rules.ts'
+import type { FromNode } from './from-node.ts'
 
 /** The fields that have rules, as the user wrote them. */
 export interface PeerFields {
@@ -22,6 +23,7 @@ export interface PeerFields {
   readonly ebgpMultiHop: boolean
   readonly password?: string | undefined
   readonly passwordSecret?: { readonly name?: string | undefined } | undefined
+  readonly fromNode?: FromNode | undefined
 }
 type PeerRule = ObjectRule<PeerFields>
 
@@ -180,6 +182,8 @@ export const SHARED_PEER_RULES: readonly PeerRule[] = [
   ...TIMER_RULES,
 ]
 
+const isFromNodeInCel = (field: string) => `(has(self.fromNode) && has(self.fromNode.${field}))`
+
 /** For v1beta2 only: each involves a field that v1beta1 lacks. */
 export const PEER_RULES: readonly PeerRule[] = [
   {
@@ -192,8 +196,8 @@ export const PEER_RULES: readonly PeerRule[] = [
     code: 'missing-peer-asn',
     at: 'peerASN',
     message: 'set peerASN or dynamicASN',
-    cel: '(has(self.peerASN) && self.peerASN != 0) || has(self.dynamicASN)',
-    holds: ({ peerASN, dynamicASN }) => Boolean(peerASN || dynamicASN),
+    cel: `(has(self.peerASN) && self.peerASN != 0) || has(self.dynamicASN) || ${isFromNodeInCel('peerASN')}`,
+    holds: (peer) => Boolean(peer.peerASN || peer.dynamicASN || peer.fromNode?.peerASN),
   },
   {
     code: 'two-peer-asns',
@@ -206,8 +210,8 @@ export const PEER_RULES: readonly PeerRule[] = [
     code: 'missing-address',
     at: 'peerAddress',
     message: 'set peerAddress or interface',
-    cel: `${isGivenInCel('peerAddress')} || ${isGivenInCel('interface')}`,
-    holds: (peer) => Boolean(peer.peerAddress || peer.interface),
+    cel: `${isGivenInCel('peerAddress')} || ${isGivenInCel('interface')} || ${isFromNodeInCel('peerAddress')}`,
+    holds: (peer) => Boolean(peer.peerAddress || peer.interface || peer.fromNode?.peerAddress),
   },
   {
     code: 'two-addresses',

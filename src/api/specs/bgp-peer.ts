@@ -13,6 +13,7 @@ import {
 import { withRules } from '../fields/rules.ts'
 import { Secret } from '../fields/secret.ts'
 import { PEER_RULES, SHARED_PEER_RULES, timersOf } from './bgp-peer-rules.ts'
+import { type FilledFor, FromNode } from './from-node.ts'
 
 /** Of BGP, RFC 4271. */
 export const DEFAULT_PORT = 179
@@ -109,7 +110,14 @@ const Fields = z.strictObject({
       description: 'Carry IPv4 and IPv6 routes over this session.',
       crd: { default: false },
     }),
+  fromNode: FromNode.optional().meta({
+    description:
+      'Fields that each node takes from its Node or its default route. The ordinary field is the fallback.',
+  }),
 })
+
+/** Only `config/node-values.ts` sets the field. */
+const NOT_FILLED: { readonly filledFor?: FilledFor } = {}
 
 /** The strict template fails on an unknown name, so missing fields are given to it as undefined. */
 export const BGP_PEER_FIELDS: readonly string[] = Object.keys(Fields.shape)
@@ -117,6 +125,8 @@ export const BGP_PEER_FIELDS: readonly string[] = Object.keys(Fields.shape)
 export const BgpPeerSpec = withRules(Fields, [...SHARED_PEER_RULES, ...PEER_RULES]).transform(
   ({ holdTime, keepaliveTime, connectTime, ...written }) => ({
     ...written,
+    ...NOT_FILLED,
+    ...(written.fromNode && Object.keys(written.fromNode).length === 0 && { fromNode: undefined }),
     connectTime: secondsIn(connectTime),
     peerASN: written.peerASN ?? 0,
     peerAddress: parseOptionalAddress(written.peerAddress),

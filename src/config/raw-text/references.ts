@@ -32,7 +32,8 @@ export function problemsOfReferences(objects: ConfigObjects): Problem[] {
   const hasUnknown = objects.rejected?.some(
     ({ kind }) => kind === 'BGPPeer' || kind === 'FRRConfiguration',
   )
-  if (texts.length === 0 || hasUnknown) return []
+  const differsByNode = objects.BGPPeer?.some(({ spec }) => spec.fromNode)
+  if (texts.length === 0 || hasUnknown || differsByNode) return []
   const peers = (objects.BGPPeer ?? []).filter((peer) => isInNamespace(peer, objects.namespace))
   const parts = ownFrrConfigurations(objects)
   const all: Declared[] = [

@@ -134,6 +134,8 @@ export const placeKey = ({ vrf, peer }: SessionPlace): string => `${vrf} ${peer}
 export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   /** The name of the BGPPeer. */
   readonly name: string
+  /** The BGPPeer has `spec.fromNode`, so others cannot tell its address. */
+  readonly hasNodeValues?: true
   /** The configured port. FRR reports the port of the connection, which changes. */
   readonly port: number
   /** The time between two attempts to connect. */
@@ -191,7 +193,14 @@ export function peerSessions(
       const found = neighbor.peer.bfd && bfdOfPeer(place, seen.bfd, places)
       const bfd = bfdOf(neighbor.peer, found)
       const inUse = session?.agreed && settingsInUse(session.agreed, neighbor.peer, lateOf(session))
-      return { ...viewOf(place, neighbor, session), wanted: wanted(neighbor), ...bfd, ...inUse }
+      const filled = neighbor.peer.filledFor && { hasNodeValues: true as const }
+      return {
+        ...viewOf(place, neighbor, session),
+        ...filled,
+        wanted: wanted(neighbor),
+        ...bfd,
+        ...inUse,
+      }
     })
   })
   return all.sort((a, b) => (placeKey(a) < placeKey(b) ? -1 : 1))

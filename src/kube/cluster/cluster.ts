@@ -29,7 +29,7 @@ import { Outages } from '../watch/outages.ts'
 import { type Sink, Watcher } from '../watch/watch.ts'
 import { type Fence, NO_FENCE } from '../write/write.ts'
 import { ClusterWrites } from './cluster-writes.ts'
-import { type ChangeFilter, isServiceNeeded, KindCopy } from './kind-copy.ts'
+import { type ChangeFilter, isServiceNeeded, KindCopy, nodeFilter } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { OwnFrrConfigurations } from './own-frr-configurations.ts'
 import { SliceIndex } from './slice-index.ts'
@@ -214,6 +214,7 @@ export class Cluster implements ObjectSource {
     const filters: Partial<Record<ServedKind, ChangeFilter>> = {
       EndpointSlice: this.#slices,
       Service: { isNeeded: isServiceNeeded },
+      Node: nodeFilter(this.#options.node),
     }
     const copy = new KindCopy(RESOURCES[kind], namespace, filters[kind])
     this.#copies.push(copy)

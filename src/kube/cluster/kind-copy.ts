@@ -18,6 +18,8 @@ import type { ObjectChange } from '../source.ts'
 import { Store } from '../watch/store.ts'
 
 export interface ChangeFilter {
+  /** Drops fields that only some objects of the kind need. */
+  slim?(object: VersionedObject): VersionedObject
   /** An object for which this is false is stored, but does not exist for the passes. */
   isNeeded(change: ObjectChange): boolean
   /** True when every plan is the same with both versions. The passes keep the one that they have, until `report`. */
@@ -124,7 +126,7 @@ export class KindCopy {
   ): ObjectChange | undefined {
     const { apiVersion, kind } = this.resource
     // The items of a list lack their apiVersion and kind.
-    const whole = { ...object, apiVersion, kind }
+    const whole = { ...(this.#filter.slim?.(object) ?? object), apiVersion, kind }
     const ref = this.#refOf(whole)
     const key = keyInKind(ref)
     const version = object.metadata.resourceVersion ?? ''
@@ -189,6 +191,17 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
     Boolean(status.conditions?.length)
   return spec.type === 'LoadBalancer' || hasTrace
 }
+
+/** A speaker reads annotations of its own Node only, for `spec.fromNode` of BGPPeers, and the controller reads none. */
+export const nodeFilter = (own: string | undefined): ChangeFilter => ({
+  isNeeded: () => true,
+  slim(node) {
+    const { annotations: _dropped, ...metadata } = node.metadata as VersionedObject['metadata'] & {
+      readonly annotations?: Labels
+    }
+    return metadata.name === own ? node : { ...node, metadata }
+  },
+})
 
 /** Whether a FRRConfiguration selects a node with these labels. True when its selector is invalid, so that this is reported. */
 export function selectsLabels(object: VersionedObject, labels: Labels): boolean {

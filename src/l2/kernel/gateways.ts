@@ -3,13 +3,10 @@
 import type { AddressEntry } from '../table.ts'
 import type { Mac } from '../wire/bytes.ts'
 import { encodeGatewayDump, Gateways } from '../wire/gateway-dumps.ts'
-import { closeSocket, memoryOf, memoryWith, receiveBytes, sendBytes } from './libc.ts'
-import { openDumpSocket } from './socket.ts'
+import { readDump } from './socket.ts'
 import { lacksStrictArp } from './strict-arp.ts'
 
 const READ_AGAIN_MS = 1_000
-/** The kernel makes no longer datagram of a dump. */
-const RECEIVE_BYTES = 32 * 1024
 
 /**
  * Returns a function that says whether the answer of a machine leaves open that the address is in use. That holds for
@@ -32,18 +29,8 @@ export function openProxyCheck(): (mac: Mac, entry: AddressEntry) => boolean {
 
 function readGateways(): Gateways {
   const gateways = new Gateways()
-  const buffer = memoryOf(RECEIVE_BYTES)
-  const fd = openDumpSocket()
-  try {
-    for (const what of ['routes', 'neighbors'] as const) {
-      sendBytes(fd, memoryWith(encodeGatewayDump(what)))
-      // The kernel queues the next datagram during each call, so the socket is empty only at the end of the dump.
-      for (let length = receiveBytes(fd, buffer); length; length = receiveBytes(fd, buffer)) {
-        gateways.read(buffer.bytes.subarray(0, length))
-      }
-    }
-  } finally {
-    closeSocket(fd)
+  for (const what of ['routes', 'neighbors'] as const) {
+    for (const datagram of readDump(encodeGatewayDump(what))) gateways.read(datagram)
   }
   return gateways
 }

@@ -9,6 +9,8 @@ import {
   memoryOf,
   memoryWith,
   openSocket,
+  receiveBytes,
+  sendBytes,
   setOption,
 } from './libc.ts'
 import { WITHOUT_NET_RAW } from './machine.ts'
@@ -21,6 +23,8 @@ const SOCK_RAW = 3
 const NETLINK_ROUTE = 0
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const LINKS_AND_ADDRESSES = 0x1 | 0x10 | 0x100
+/** RTMGRP_IPV4_ROUTE and RTMGRP_IPV6_ROUTE. */
+const ROUTES = 0x40 | 0x400
 
 const SOL_SOCKET = 1
 const SO_ATTACH_FILTER = 26
@@ -90,17 +94,35 @@ export function openRawSocket(): number {
 }
 
 /** Opens an rtnetlink socket that receives only the answers to its requests. */
-export const openDumpSocket = (): number =>
+const openDumpSocket = (): number =>
   openSocket({ domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK_ROUTE })
 
-/** Opens a socket that receives every change of a link or of an address. */
-export function openRouteSocket(): number {
+/** The kernel makes no longer datagram of a dump. */
+export const DUMP_BYTES = 32 * 1024
+
+/** Sends the request for a dump, and yields the datagrams of the answer. Each overwrites the one before. */
+export function* readDump(request: Uint8Array): Generator<Uint8Array> {
+  const buffer = memoryOf(DUMP_BYTES)
+  const fd = openDumpSocket()
+  try {
+    sendBytes(fd, memoryWith(request))
+    // The kernel queues the next datagram during each call, so the socket is empty only at the end of the dump.
+    for (let length = receiveBytes(fd, buffer); length; length = receiveBytes(fd, buffer)) {
+      yield buffer.bytes.subarray(0, length)
+    }
+  } finally {
+    closeSocket(fd)
+  }
+}
+
+/** Opens a socket that receives every change of a link or of an address, and on request of a route. */
+export function openRouteSocket({ withRoutes = false } = {}): number {
   return setUpOrClose(openDumpSocket(), (fd) => {
     growBuffer(fd, 'receive')
     // struct sockaddr_nl
     const name = memoryOf(12)
     name.view.setUint16(0, AF_NETLINK, true)
-    name.view.setUint32(8, LINKS_AND_ADDRESSES, true)
+    name.view.setUint32(8, LINKS_AND_ADDRESSES | (withRoutes ? ROUTES : 0), true)
     bindSocket(fd, name)
   })
 }

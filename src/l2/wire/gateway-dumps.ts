@@ -1,20 +1,30 @@
 // Pure. Bytes ↔ the dumps of rtnetlink that show the gateways: routes and neighbors (linux/rtnetlink.h, neighbour.h).
 // Separate from rtnetlink.ts because a node may have a million routes, of which only the gateways are kept.
+import { addressOf } from '../../net/address.ts'
+import type { DefaultRoute } from '../../net/default-routes.ts'
 import { type Mac, readMac } from './bytes.ts'
+import { type LinkMessage, numberOf } from './rtnetlink.ts'
 
 /** RTM_GETROUTE and RTM_GETNEIGH. */
 const REQUESTS = { routes: 26, neighbors: 30 } as const
 export type GatewayDump = keyof typeof REQUESTS
 
 const RTM_NEWROUTE = 24
+const RTM_DELROUTE = 25
 const RTM_NEWNEIGH = 28
 /** `struct nlmsghdr`, and `struct rtmsg` or `struct ndmsg`. */
 const HEAD_BYTES = 16 + 12
 /** `struct rtnexthop`. */
 const NEXT_HOP_BYTES = 8
+const RTA_OIF = 4
 const RTA_GATEWAY = 5
+const RTA_PRIORITY = 6
 const RTA_MULTIPATH = 9
+const RTA_TABLE = 15
 const RTA_VIA = 18
+const RT_TABLE_MAIN = 254
+const RTPROT_BGP = 186
+const RTNH_F_DEAD = 1
 const NDA_DST = 1
 const NDA_LLADDR = 2
 
@@ -59,6 +69,54 @@ export class Gateways {
     if (address && mac?.length === 6 && this.hasAddress(address)) this.#macs.add(readMac(mac, 0))
   }
 }
+
+/**
+ * The default routes of the main table and of VRFs in a datagram. Leaves out next hops that the kernel does not use, and those
+ * without a gateway of the route's own family.
+ */
+export function decodeDefaultRoutes(
+  datagram: Uint8Array,
+  links: readonly Pick<LinkMessage, 'index' | 'name' | 'routingTable'>[],
+): DefaultRoute[] {
+  return recordsIn(datagram).flatMap((message) => {
+    if (message[4] !== RTM_NEWROUTE || !isDefault(message)) return []
+    const attributes = recordsIn(message.subarray(HEAD_BYTES))
+    const table = numberOf(findValue(attributes, RTA_TABLE))
+    const vrf = links.find(({ routingTable }) => routingTable === table)?.name
+    if (table !== RT_TABLE_MAIN && vrf === undefined) return []
+    const metric = numberOf(findValue(attributes, RTA_PRIORITY)) ?? 0
+    const route = { vrf, metric, isFromBgp: message[21] === RTPROT_BGP }
+    const several = findValue(attributes, RTA_MULTIPATH)
+    const hops = several
+      ? recordsIn(several).map((hop) => ({
+          flags: hop[2]!,
+          index: numberOf(hop.subarray(4)),
+          attributes: recordsIn(hop.subarray(NEXT_HOP_BYTES)),
+        }))
+      : [{ flags: message[24]!, index: numberOf(findValue(attributes, RTA_OIF)), attributes }]
+    return hops.flatMap((hop) => {
+      const bytes = findValue(hop.attributes, RTA_GATEWAY)
+      const link = links.find(({ index }) => index === hop.index)
+      if (!bytes || !link || hop.flags & RTNH_F_DEAD) return []
+      const bits = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n)
+      return {
+        ...route,
+        address: addressOf(bytes.length === 4 ? 4 : 6, bits),
+        interface: link.name,
+      }
+    })
+  })
+}
+
+/** For notifications. The kernel sends none for an IPv4 route that goes with its link or address, so those count, too. */
+export const mayChangeDefault = (datagram: Uint8Array): boolean =>
+  recordsIn(datagram).some(
+    (message) => (message[4] !== RTM_NEWROUTE && message[4] !== RTM_DELROUTE) || isDefault(message),
+  )
+
+/** `rtm_dst_len`, `rtm_src_len` and `rtm_tos` are 0: the route is for all packets. */
+const isDefault = (message: Uint8Array): boolean =>
+  message[17] === 0 && message[18] === 0 && message[19] === 0
 
 /** Messages, attributes and next hops all begin with their length, and are padded to four bytes. */
 function recordsIn(bytes: Uint8Array): Uint8Array[] {

@@ -21,6 +21,8 @@ export interface LinkMessage {
   readonly lower: number | undefined
   /** Only a VLAN interface has one. */
   readonly vlanId?: number
+  /** Only the device of a VRF has one. */
+  readonly routingTable?: number
 }
 
 export interface AddressMessage {
@@ -70,6 +72,7 @@ const IFLA_LINKINFO = 18
 const IFLA_INFO_KIND = 1
 const IFLA_INFO_DATA = 2
 const IFLA_VLAN_ID = 1
+const IFLA_VRF_TABLE = 1
 const IFLA_INFO_SLAVE_KIND = 4
 const IFLA_EXT_MASK = 29
 const IFLA_LINK_NETNSID = 37
@@ -171,8 +174,12 @@ function decodeLink(body: Uint8Array): LinkMessage | undefined {
   // With this attribute, IFLA_LINK is an index of another network namespace.
   const isLowerElsewhere = attributes.has(IFLA_LINK_NETNSID)
   const type = textOf(info.get(IFLA_INFO_KIND))
-  const data = type === 'vlan' ? info.get(IFLA_INFO_DATA) : undefined
-  const vlanId = data && attributesOf(data).get(IFLA_VLAN_ID)
+  const dataOf = (kind: string, attribute: number) =>
+    type === kind
+      ? attributesOf(info.get(IFLA_INFO_DATA) ?? new Uint8Array()).get(attribute)
+      : undefined
+  const vlanId = dataOf('vlan', IFLA_VLAN_ID)
+  const routingTable = numberOf(dataOf('vrf', IFLA_VRF_TABLE))
   return {
     kind: 'link',
     index: view.getInt32(4, true),
@@ -184,6 +191,7 @@ function decodeLink(body: Uint8Array): LinkMessage | undefined {
     type,
     lower: isLowerElsewhere ? undefined : numberOf(attributes.get(IFLA_LINK)),
     ...(vlanId?.length === 2 && { vlanId: viewOf(vlanId).getUint16(0, true) }),
+    ...(routingTable !== undefined && { routingTable }),
   }
 }
 
@@ -224,7 +232,7 @@ const aligned = (length: number) => (length + 3) & ~3
 
 const viewOf = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
-const numberOf = (bytes: Uint8Array | undefined) =>
+export const numberOf = (bytes: Uint8Array | undefined) =>
   bytes && bytes.length >= 4 ? viewOf(bytes).getUint32(0, true) : undefined
 
 /** Texts of the kernel end with a zero byte. */

@@ -69,6 +69,7 @@ export function explainReason({ because, detail, insteadOf }: ReasonInCase): str
 /** The reasons why a peer does not get a route that this node announces. */
 export const PEER_REASONS = {
   nodeNotSelected: 'its nodeSelectors leave this node out',
+  nodeValueMissing: 'this node has no valid value for a field in its fromNode',
   refusedByFrr: 'FRR refused its configuration',
   notInAdvertisement: 'no advertisement of the route names it',
   familyNotCarried: 'its session does not carry this IP family',

@@ -1,7 +1,8 @@
 // Pure. Which Services leave an avoided node, and which stay because no other node serves them. The condition
 // TrafficDrained and `ferrule drain --dry-run` both say so.
-import { matchesAny } from '../../api/fields/selector.ts'
+
 import { includesNode } from '../../config/config.ts'
+import { mayHaveSession } from '../../config/node-values.ts'
 import { labelsOfNode } from '../../config/world.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
@@ -26,7 +27,7 @@ export function stayingServices(
   const { config, nodes, lbClass } = world
   const pools = indexPools(config.pools)
   const peered = world.heirs.filter((node) =>
-    config.peers.some(({ nodeSelectors }) => matchesAny(nodeSelectors, labelsOfNode(nodes, node))),
+    config.peers.some((peer) => mayHaveSession(peer, labelsOfNode(nodes, node))),
   )
   const contexts = peered.map((node) => {
     return { pools, lbClass, node, whyExcluded: whyNodeExcluded(world, nodes.get(node)) }

@@ -37,7 +37,7 @@ import { RouteTable, type ServicePeers } from './route-table.ts'
 export interface PeerDecision {
   readonly name: string
   readonly session: boolean
-  readonly because?: Extract<PeerReason, 'nodeNotSelected' | 'refusedByFrr'>
+  readonly because?: Extract<PeerReason, 'nodeNotSelected' | 'nodeValueMissing' | 'refusedByFrr'>
 }
 
 export interface BgpPlan {
@@ -249,6 +249,7 @@ function decidePeer(peer: Peer, labels: Labels): PeerDecision {
   if (!matchesAny(peer.nodeSelectors, labels)) {
     return { name, session: false, because: 'nodeNotSelected' }
   }
+  if (peer.fromNode) return { name, session: false, because: 'nodeValueMissing' }
   return { name, session: true }
 }
 

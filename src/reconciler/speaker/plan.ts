@@ -1,5 +1,6 @@
 // Pure. Everything that a node announces, over BGP and on layer 2. A running speaker plans the two in separate loops, and
 // joins them for its reports. Commands and tests plan both at once.
+import { worldOfNode } from '../../config/node-world.ts'
 import { JoinedAnnouncements } from './announcements.ts'
 import type { L2World } from './election/l2-world.ts'
 import { type Layer2Decisions, type Layer2Plan, Layer2Planner } from './election/plan-layer2.ts'
@@ -11,7 +12,7 @@ export interface SpeakerPlan extends BgpPlan {
 }
 
 export const planSpeaker = (world: L2World): SpeakerPlan =>
-  joinPlans(new BgpPlanner().plan(world), new Layer2Planner().plan(world))
+  joinPlans(new BgpPlanner().plan(worldOfNode(world, world.node)), new Layer2Planner().plan(world))
 
 export function joinPlans(
   { problems, ...bgp }: BgpPlan,

@@ -63,6 +63,7 @@ const PLACING_FIELDS = [
   'vrf',
   'nodeSelectors',
   'passwordSecret',
+  'fromNode',
 ]
 
 const ROUTERS: readonly Record<string, unknown>[] = [

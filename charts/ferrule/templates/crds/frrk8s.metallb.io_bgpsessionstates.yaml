@@ -58,6 +58,9 @@ spec:
                 vrf:
                   description: The VRF. Empty for the default VRF.
                   type: string
+                bgpPeer:
+                  description: Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.
+                  type: string
                 holdTime:
                   description: "The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is
                     down. frr-k8s does not write this field."

@@ -1,0 +1,38 @@
+// Reads the default routes of this machine from the kernel, and reports when they may have changed. For BGPPeers whose
+// address is the default gateway; layer 2 does not use it.
+import type { DefaultRoute } from '../../net/default-routes.ts'
+import { decodeDefaultRoutes, encodeGatewayDump, mayChangeDefault } from '../wire/gateway-dumps.ts'
+import { decodeRoute, encodeDump, type LinkMessage } from '../wire/rtnetlink.ts'
+import { closeSocket, isSystemError, memoryOf, receiveBytes, watchSocket } from './libc.ts'
+import { DUMP_BYTES, openRouteSocket, readDump } from './socket.ts'
+
+export function readDefaultRoutes(): DefaultRoute[] {
+  const links: LinkMessage[] = []
+  for (const datagram of readDump(encodeDump('links', 1))) {
+    links.push(...decodeRoute(datagram).filter((message) => message.kind === 'link'))
+  }
+  const datagrams = readDump(encodeGatewayDump('routes'))
+  return datagrams.flatMap((datagram) => decodeDefaultRoutes(datagram, links)).toArray()
+}
+
+export function watchDefaultRoutes(onChange: () => void): Disposable {
+  const buffer = memoryOf(DUMP_BYTES)
+  const fd = openRouteSocket({ withRoutes: true })
+  // The event loop calls again while messages wait, so a flood of routes does not block it.
+  const watch = watchSocket(fd, () => {
+    try {
+      const length = receiveBytes(fd, buffer) ?? 0
+      if (mayChangeDefault(buffer.bytes.subarray(0, length))) onChange()
+    } catch (error) {
+      if (!isSystemError(error, 'ENOBUFS')) throw error
+      // The kernel has dropped messages.
+      onChange()
+    }
+  })
+  return {
+    [Symbol.dispose]() {
+      watch[Symbol.dispose]()
+      closeSocket(fd)
+    },
+  }
+}
