@@ -236,3 +236,9 @@ for (const [what, body, rejected] of [
 ] as const) {
   test(`a body that is no review: ${what}`, () => assert.deepEqual(convert(body), { rejected }))
 }
+
+test('fromNode outlasts a client of v1beta1', () => {
+  const fromNode = { peerAddress: { defaultGateway: { family: 'IPv4' } }, peerASN: { label: 'as' } }
+  const spec = { myASN: 64500, fromNode }
+  assert.deepEqual(specOf(to(V1BETA2, ...to(V1BETA1, object(V1BETA2, spec)))[0]), spec)
+})

@@ -239,3 +239,16 @@ test('all is well in the end, and the speaker has logged no error but the restar
     [],
   )
 })
+
+test('a peer takes the default gateway of its own VRF', async () => {
+  using _ = keepsUp('default', 'red')
+  await lab.site.ip(
+    'n1',
+    'route add default via 10.0.0.254',
+    'route add default via 10.1.0.9 vrf red',
+  )
+  await lab.startRouterOf('blue')
+  const fromNode = { peerAddress: { defaultGateway: { family: 'IPv4' } } }
+  lab.putPeer('blue', { peerAddress: undefined, fromNode })
+  await lab.isServed('blue', ALL)
+})

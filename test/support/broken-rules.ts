@@ -1,6 +1,7 @@
 // One row for each CEL rule of the CRDs: an object that breaks the rule, the field to blame, and the expected
 // message. Tests of Ferrule's own parser and of a real API server share this table, so that both reject the
 // same objects.
+import { NODE_FIELDS } from '../../src/api/specs/from-node.ts'
 
 export interface BrokenRule {
   readonly kind: string
@@ -136,8 +137,29 @@ const PEER: readonly Row[] = [
   ],
 ]
 
+const FROM_NODE: readonly Row[] = NODE_FIELDS.flatMap((field): Row[] => [
+  [
+    `fromNode.${field}`,
+    `set exactly one of ${field === 'peerAddress' ? 'label, annotation and defaultGateway' : 'label and annotation'}`,
+    { fromNode: { [field]: field === 'myASN' ? {} : { label: 'a', annotation: 'a' } } },
+  ],
+  ...['label', 'annotation'].map(
+    (source): Row => [
+      `fromNode.${field}.${source}`,
+      '"a/b/c" is not the key of a label or an annotation; write one like example.com/asn',
+      { fromNode: { [field]: { [source]: 'a/b/c' } } },
+    ],
+  ),
+])
+
 const NEW_PEER: readonly Row[] = [
   ...PEER,
+  ...FROM_NODE,
+  [
+    'fromNode.peerAddress.defaultGateway.interface',
+    'an interface name must be at most 15 printable ASCII characters without blanks',
+    { fromNode: { peerAddress: { defaultGateway: { family: 'IPv4', interface: 'eth 0' } } } },
+  ],
   [
     'peerAddress',
     'invalid BGPPeer address: "router" is not an IP address',

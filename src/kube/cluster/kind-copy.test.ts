@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RawObject } from '../../api/kinds.ts'
 import { RESOURCES, type ServedKind } from '../client/resources.ts'
-import { isServiceNeeded, KindCopy } from './kind-copy.ts'
+import { isServiceNeeded, KindCopy, nodeFilter } from './kind-copy.ts'
 
 let version = 0
 const object = (kind: string, fields: object = {}, labels = {}): RawObject => {
@@ -76,4 +76,14 @@ test('the late answer to a write does not bring a deleted Service back', () => {
   copy.remove(deleted)
   copy.wrote(written)
   assert.deepEqual(copy.take(), [])
+})
+
+test('a speaker keeps the annotations of its own Node only, and the controller none', () => {
+  const kept = ['x', 'y', undefined].map((own) => {
+    const node = object('Node')
+    const annotated = { ...node, metadata: { ...node.metadata, annotations: { a: 'b' } } }
+    const change = new KindCopy(RESOURCES.Node, 'default', nodeFilter(own)).put(annotated)
+    return 'annotations' in change!.object!.metadata
+  })
+  assert.deepEqual(kept, [true, false, false])
 })

@@ -1,0 +1,116 @@
+// Drill: frr.
+// A host without Kubernetes peers with its default gateway, which is link-local, with BFD. Both of its links have a router
+// at the same address, so only the line with the interface tells FRR which one is meant.
+import assert from 'node:assert/strict'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
+import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { objectText, poolText } from '../cluster/support/objects.ts'
+import { eventually } from '../support/eventually.ts'
+import { Component } from './support/component-process.ts'
+import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { linkLocalOf } from './support/network.ts'
+
+const PATIENCE_MS = 120_000
+
+const PEER = {
+  myASN: 64513,
+  dynamicASN: 'external',
+  bfdProfile: 'fast',
+  fromNode: { peerAddress: { defaultGateway: { family: 'IPv6' } } },
+}
+const OBJECTS =
+  poolText('all', '2001:db8:100::/120') +
+  objectText('BGPAdvertisement', 'all', {}) +
+  objectText('BFDProfile', 'fast', {}) +
+  objectText('BGPPeer', 'gateway', PEER, 'v1beta2')
+
+const serviceText = (name: string): string => `---
+{apiVersion: v1, kind: Service, metadata: {name: ${name}}, spec: {type: LoadBalancer, clusterIPs: ["fd00::1"], ports: [{port: 80}]}}
+---
+{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: ${name}, labels: {kubernetes.io/service-name: ${name}}}, endpoints: [{addresses: ["fd00::2"]}]}
+`
+
+const routerConf = (node: string): string => `router bgp 64512
+ bgp router-id 192.0.2.1
+ no bgp ebgp-requires-policy
+ no bgp default ipv4-unicast
+ neighbor ${node} remote-as 64513
+ neighbor ${node} interface eth0
+ neighbor ${node} bfd
+ neighbor ${node} passive
+ address-family ipv6 unicast
+  neighbor ${node} activate
+ exit-address-family
+exit
+`
+
+interface ShownSession {
+  readonly bgpState: string
+  readonly connectionsEstablished: number
+  readonly addressFamilyInfo: { readonly ipv6Unicast: { readonly acceptedPrefixCounter: number } }
+}
+
+async function seenBy(router: LabFrr) {
+  const [session] = Object.values(
+    await router.show<Record<string, ShownSession>>('show bgp neighbors'),
+  )
+  const [bfd] = await router.show<{ status: string }[]>('show bfd peers')
+  const routes = session!.addressFamilyInfo.ipv6Unicast.acceptedPrefixCounter
+  return { routes, starts: session!.connectionsEstablished, hasBfd: bfd?.status === 'up' }
+}
+
+for (const version of await frrVersions()) {
+  test(`a link-local default gateway is a peer with BFD, with ${version.name}`, {
+    skip: skipOf(version),
+  }, async () => {
+    assertThere(version)
+    await using stack = new AsyncDisposableStack()
+    const dir = await mkdtemp(join(tmpdir(), 'ferrule-gateway-'))
+    stack.defer(() => rm(dir, { recursive: true, force: true }))
+    const net = stack.use(await openNet(uniquePrefix('gw')))
+    const netns = await net.addNetns('node')
+    await netns.addAddresses('lo', ['192.0.2.11/32'])
+    const addRouter = async (ifname: string) => {
+      const far = await net.addNetns(`router-${ifname}`)
+      await net.link({ netns, ifname }, { netns: far, ifname: 'eth0' })
+      await far.ip('address flush dev eth0', 'address add fe80::1/64 dev eth0 nodad')
+      const config = routerConf(await linkLocalOf(netns, ifname))
+      return stack.use(await startFrr({ netns: far, dir: join(dir, ifname), listen: true, config }))
+    }
+    const [first, second] = [await addRouter('eth0'), await addRouter('eth1')]
+    const root = version.root === undefined ? {} : { root: version.root }
+    const frr = stack.use(await startFrr({ netns, dir: join(dir, 'node'), ...root }))
+    const objects = join(dir, 'objects')
+    await mkdir(objects)
+    await writeFile(join(objects, 'objects.yaml'), OBJECTS + serviceText('web'))
+    const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
+    const args = ['standalone', '--objects', objects, '--node-name', 'n1', ...paths]
+    const speaker = new Component({ netns, dir, name: 'standalone', args })
+    stack.defer(() => speaker.end())
+    const sees = (router: LabFrr, wanted: Awaited<ReturnType<typeof seenBy>>) =>
+      eventually(async () => assert.deepEqual(await seenBy(router), wanted), PATIENCE_MS)
+
+    await netns.ip('route add default via fe80::1 dev eth0')
+    await speaker.start()
+    await sees(first, { routes: 1, starts: 1, hasBfd: true })
+
+    // The second route shows that the new process has planned.
+    await speaker.kill('SIGTERM')
+    await netns.ip('route del default via fe80::1 dev eth0')
+    await writeFile(join(objects, 'shop.yaml'), serviceText('shop'))
+    await speaker.start()
+    await sees(first, { routes: 2, starts: 1, hasBfd: true })
+
+    await netns.ip('route add default via fe80::1 dev eth1')
+    await sees(second, { routes: 2, starts: 1, hasBfd: true })
+    await sees(first, { routes: 0, starts: 1, hasBfd: false })
+
+    await frr.kill('bgpd', 'SIGKILL')
+    await frr.start('bgpd')
+    await sees(second, { routes: 2, starts: 2, hasBfd: true })
+  })
+}
