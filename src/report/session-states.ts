@@ -80,7 +80,7 @@ export class SessionStates {
 
 function statusOf(
   node: string,
-  { name, hasNodeValues, peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
+  { name, filledFor, peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
   reset: SessionFall | undefined,
 ): BgpSessionStateStatus {
   const { because = '', at } = (isUp ? undefined : reset) ?? {}
@@ -90,7 +90,7 @@ function statusOf(
     node,
     peer: peerInState(peer),
     vrf: vrf === 'default' ? '' : vrf,
-    ...(hasNodeValues ? { bgpPeer: name } : {}),
+    ...(filledFor ? { bgpPeer: name } : {}),
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
     ...(at === undefined ? {} : { downSince: `${new Date(at).toISOString().slice(0, 19)}Z` }),

@@ -1,6 +1,6 @@
 // Drill: frr.
 // A host without Kubernetes peers with its default gateway, which is link-local, with BFD. Both of its links have a router
-// at the same address, so only the line with the interface tells FRR which one is meant.
+// at the same address, so only the line with the interface tells FRR which one is meant. FRR 8 cannot open such a session, and the speaker says so.
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -14,7 +14,7 @@ import { Component } from './support/component-process.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { linkLocalOf } from './support/network.ts'
 
-const PATIENCE_MS = 120_000
+const PATIENCE_MS = 40_000
 
 const PEER = {
   myASN: 64513,
@@ -64,7 +64,7 @@ async function seenBy(router: LabFrr) {
 }
 
 for (const version of await frrVersions()) {
-  test(`a link-local default gateway is a peer with BFD, with ${version.name}`, {
+  test(`a link-local default gateway with BFD, with ${version.name}`, {
     skip: skipOf(version),
   }, async () => {
     assertThere(version)
@@ -91,26 +91,44 @@ for (const version of await frrVersions()) {
     const args = ['standalone', '--objects', objects, '--node-name', 'n1', ...paths]
     const speaker = new Component({ netns, dir, name: 'standalone', args })
     stack.defer(() => speaker.end())
-    const sees = (router: LabFrr, wanted: Awaited<ReturnType<typeof seenBy>>) =>
-      eventually(async () => assert.deepEqual(await seenBy(router), wanted), PATIENCE_MS)
+    /** Returns the number of the session at the router. It may end the first one, when bgpd binds BFD to the link. */
+    const isServed = (router: LabFrr, link: string, routes: number) =>
+      eventually(async () => {
+        const own = await frr.show('show bfd peers')
+        assert.partialDeepStrictEqual(own, [{ interface: link, status: 'up' }])
+        const { starts, ...seen } = await seenBy(router)
+        assert.deepEqual(seen, { routes, hasBfd: true })
+        return starts
+      }, PATIENCE_MS)
 
     await netns.ip('route add default via fe80::1 dev eth0')
     await speaker.start()
-    await sees(first, { routes: 1, starts: 1, hasBfd: true })
+    if (frr.version.startsWith('8.')) {
+      const cause = /FRR 8 opens no session with a link-local address/
+      return await eventually(async () => assert.match(await speaker.log(), cause), PATIENCE_MS)
+    }
+    const starts = await isServed(first, 'eth0', 1)
 
     // The second route shows that the new process has planned.
     await speaker.kill('SIGTERM')
     await netns.ip('route del default via fe80::1 dev eth0')
     await writeFile(join(objects, 'shop.yaml'), serviceText('shop'))
     await speaker.start()
-    await sees(first, { routes: 2, starts: 1, hasBfd: true })
+    assert.equal(
+      await isServed(first, 'eth0', 2),
+      starts,
+      'a restart without the route keeps the session',
+    )
 
     await netns.ip('route add default via fe80::1 dev eth1')
-    await sees(second, { routes: 2, starts: 1, hasBfd: true })
-    await sees(first, { routes: 0, starts: 1, hasBfd: false })
+    const moved = await isServed(second, 'eth1', 2)
+    assert.equal((await seenBy(first)).routes, 0)
 
     await frr.kill('bgpd', 'SIGKILL')
     await frr.start('bgpd')
-    await sees(second, { routes: 2, starts: 2, hasBfd: true })
+    await eventually(
+      async () => assert.ok((await isServed(second, 'eth1', 2)) > moved),
+      PATIENCE_MS,
+    )
   })
 }

@@ -334,3 +334,23 @@ test('of two lines that begin alike, only the unwanted one goes', () => {
     assert.deepEqual(lines, [`no neighbor a ${force}`])
   }
 })
+
+test('a link-local neighbor on another interface is removed and created again', () => {
+  const lines = (link: string) =>
+    ['remote-as 2', `interface ${link}`, 'bfd'].map((rest) => `neighbor fe80::1 ${rest}`)
+  const router = (link: string) => ['router bgp 1', ...lines(link)].join('\n ')
+  const found = difference(router('eth0'), router('eth1'))
+  const steps = stepsOf(found)
+  assert.deepEqual(
+    steps.map(({ line }) => line),
+    ['no neighbor fe80::1', ...lines('eth1')],
+  )
+  assert.deepEqual(
+    steps.toReversed().flatMap(({ undo }) => undo.map(({ line }) => line)),
+    ['no neighbor fe80::1', ...lines('eth0')],
+  )
+  assert.deepEqual(
+    found.resets.map(({ line }) => line),
+    ['neighbor fe80::1 interface eth1'],
+  )
+})

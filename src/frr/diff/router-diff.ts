@@ -38,6 +38,8 @@ interface Sides {
   readonly wanted: ConfigContext
   readonly stays: ReadonlySet<string>
   readonly leaves: ReadonlySet<string>
+  /** FRR gets these neighbors again, with all their lines. */
+  readonly moves: ReadonlySet<string>
   readonly version: string | undefined
 }
 
@@ -48,10 +50,12 @@ export function diffRouter(
 ): RouterDifference {
   const before = declaredNeighbors(running)
   const after = declaredNeighbors(wanted)
+  const moves = new Set([...before].filter((name) => changesLink(running!, wanted, name)))
   const sides: Sides = {
     running,
     wanted,
-    stays: before.intersection(after),
+    stays: before.intersection(after).difference(moves),
+    moves,
     leaves: before.difference(after),
     version,
   }
@@ -61,6 +65,11 @@ export function diffRouter(
   if (!running) steps.router.push(createStep([], wanted.opener))
   diffSession(sides, steps, { resets, late })
   for (const family of familiesOf(sides)) diffFamily(sides, family, steps, resets)
+  for (const name of moves) {
+    const line = wanted.lines.get(`neighbor ${name} interface`)!
+    resets.push(resetOf(wanted, name, line, 'the neighbor is on another link'))
+    steps.resets.push(...leaveSteps(running!, new Set([name])), ...stepsToJoin(wanted, name))
+  }
   // FRR rejects this while a neighbor gets the best path of each AS.
   const med = steps.router.findIndex(({ line }) => line === 'no bgp deterministic-med')
   if (med >= 0) steps.resets.push(...steps.router.splice(med, 1))
@@ -69,6 +78,24 @@ export function diffRouter(
   if (running) steps.leave.push(...leaveSteps(running, sides.leaves))
   return { steps, resets, late }
 }
+
+/** FRR takes another interface for a link-local neighbor, but keeps BGP and BFD on the old one. */
+function changesLink(running: ConfigContext, wanted: ConfigContext, name: string): boolean {
+  const [before, after] = [running, wanted].map(({ lines }) =>
+    lines.get(`neighbor ${name} interface`),
+  )
+  return name.includes(':') && before !== undefined && after !== undefined && before !== after
+}
+
+/** The first line declares the neighbor, so its rollback removes all others. */
+const stepsToJoin = (router: ConfigContext, name: string): ConfigStep[] =>
+  linesOfNeighbor(router, name).map((placed, at) => ({
+    ...placed,
+    undo: at === 0 ? [{ path: placed.path, line: `no neighbor ${name}` }] : [],
+  }))
+
+const isChangedByLine = ({ leaves, moves }: Sides, { slot }: LineChange): boolean =>
+  ![leaves, moves].some((names) => names.has(neighborOf(slot) ?? ''))
 
 /** All steps that create a router, in the order of sending. */
 export function stepsToCreate(router: ConfigContext): ConfigStep[] {
@@ -100,10 +127,10 @@ interface SessionEffects {
 }
 
 function diffSession(sides: Sides, steps: Steps, { resets, late }: SessionEffects): void {
-  const { running, wanted, leaves } = sides
+  const { running, wanted } = sides
   const path = [wanted.opener]
   const changes = changedLines(running, wanted)
-    .filter(({ slot }) => !leaves.has(neighborOf(slot) ?? ''))
+    .filter((change) => isChangedByLine(sides, change))
     .sort((a, b) => rankOfChange(wanted, a) - rankOfChange(wanted, b))
   const resetting: LineChange[] = []
   for (const change of changes) {
@@ -187,7 +214,7 @@ function diffFamily(sides: Sides, family: FamilySides, steps: Steps, resets: Ses
   const { running, wanted } = family
   const path = [sides.wanted.opener, wanted.opener]
   const changes = changedLines(running, wanted)
-    .filter(({ slot }) => !sides.leaves.has(neighborOf(slot) ?? ''))
+    .filter((change) => isChangedByLine(sides, change))
     // Route-maps first: a family announces its routes as soon as it is active.
     .sort((a, b) => Number(isActivation(a.slot)) - Number(isActivation(b.slot)))
   const deactivated = new Set(

@@ -8,7 +8,7 @@ import { findLack } from './lacks.ts'
 import type { PeerSession, SessionCause } from './sessions.ts'
 
 export interface CauseEvidence {
-  readonly session: Pick<PeerSession, 'port' | 'bfd'>
+  readonly session: Pick<PeerSession, 'port' | 'bfd' | 'filledFor'>
   readonly attempt: SessionAttempt
   readonly machine: Machine
   /** Absent if nobody has knocked at the router's port. */
@@ -53,6 +53,15 @@ export function decideCause(evidence: CauseEvidence): SessionCause | undefined {
       'NoIPv6',
       'the interface of the session has no IPv6 address',
       'enable IPv6 on that interface',
+    )
+  }
+  // FRR 8.4 learns the link of such an address only from a connection of the router, and nodes do not listen.
+  const isReached = evidence.session.filledFor?.link && (knock === 'open' || knock === 'closed')
+  if (isReached && attempt.lastReset.startsWith('Waiting for NHT')) {
+    return cause(
+      'LinkLocalPeer',
+      'FRR 8 opens no session with a link-local address',
+      'use FRR 10, or an unnumbered peer with interface',
     )
   }
   if (!attempt.hasConnected && knock !== 'closed') return whyNoConnection(evidence)

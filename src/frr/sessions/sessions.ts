@@ -134,8 +134,8 @@ export const placeKey = ({ vrf, peer }: SessionPlace): string => `${vrf} ${peer}
 export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   /** The name of the BGPPeer. */
   readonly name: string
-  /** The BGPPeer has `spec.fromNode`, so others cannot tell its address. */
-  readonly hasNodeValues?: true
+  /** Only for a BGPPeer with `spec.fromNode`. */
+  readonly filledFor?: Peer['filledFor']
   /** The configured port. FRR reports the port of the connection, which changes. */
   readonly port: number
   /** The time between two attempts to connect. */
@@ -193,10 +193,10 @@ export function peerSessions(
       const found = neighbor.peer.bfd && bfdOfPeer(place, seen.bfd, places)
       const bfd = bfdOf(neighbor.peer, found)
       const inUse = session?.agreed && settingsInUse(session.agreed, neighbor.peer, lateOf(session))
-      const filled = neighbor.peer.filledFor && { hasNodeValues: true as const }
+      const { filledFor } = neighbor.peer
       return {
         ...viewOf(place, neighbor, session),
-        ...filled,
+        ...(filledFor && { filledFor }),
         wanted: wanted(neighbor),
         ...bfd,
         ...inUse,

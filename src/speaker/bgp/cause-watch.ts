@@ -168,12 +168,13 @@ export class CauseWatch implements Disposable {
 
   /** Not in a VRF or from an interface, to which Node.js cannot bind a socket. */
   async #knock(
-    { peer: host, port, vrf }: PeerSession,
+    { peer, port, vrf, filledFor }: PeerSession,
     { source: localAddress }: SessionAttempt,
     signal: AbortSignal,
   ): Promise<KnockAnswer | undefined> {
-    const hasAddresses = [host, localAddress ?? host].every((text) => parseAddress(text))
+    const hasAddresses = [peer, localAddress ?? peer].every((text) => parseAddress(text))
     if (vrf !== DEFAULT_VRF || !hasAddresses) return undefined
+    const host = filledFor?.link ? `${peer}%${filledFor.link}` : peer
     return await (this.#edges.knock ?? knock)({ host, port, localAddress, signal })
   }
 
