@@ -82,7 +82,7 @@ export class SessionStates {
 
 function statusOf(
   node: string,
-  { peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
+  { name, filledFor, peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
   reset: SessionFall | undefined,
 ): BgpSessionStateStatus {
   const { because = '', at } = (isUp ? undefined : reset) ?? {}
@@ -92,6 +92,7 @@ function statusOf(
     node,
     peer: peerInState(peer),
     vrf: vrf === 'default' ? '' : vrf,
+    ...(filledFor ? { bgpPeer: name } : {}),
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
     ...(at === undefined ? {} : { downSince: printTime(at) }),
