@@ -52,6 +52,7 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
       say: shown(/^(answers in a flood|answer), (\d+ addresses)(, p50)?$/, '$1, $2'),
     },
   ],
+  ['spread', { bench: ['layer2-spread'] }],
   ['memory', { bench: ['memory'], say: shown(/: memory, (\d+) Services$/, ', $1 Services') }],
   ['speaker', { bench: ['speaker'], say: shown(/^(a .*), (\d+) nodes$/, '$1, $2 nodes') }],
 ])

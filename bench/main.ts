@@ -19,10 +19,11 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
   ['leader', async () => (await import('./leader.ts')).bench],
+  ['layer2-spread', async () => (await import('./layer2-spread.ts')).bench],
   ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
 ])
-/** Failures take minutes, and have no budget: they run only by name. */
-const BY_NAME = ['service', 'bfd', 'restarts', 'leader', 'layer2-failover']
+/** These take minutes, and have no budget: they run only by name. */
+const BY_NAME = ['service', 'bfd', 'restarts', 'leader', 'layer2-spread', 'layer2-failover']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -3,7 +3,7 @@
 
 export interface Row {
   readonly what: string
-  readonly unit: 'µs' | 'ms' | 's' | '/s' | 'MB' | '%' | 'files' | 'requests' | 'writes'
+  readonly unit: 'µs' | 'ms' | 's' | '/s' | 'MB' | 'Mbit/s' | '%' | 'files' | 'requests' | 'writes'
   readonly samples: readonly number[]
   /** The highest median that the design allows. */
   readonly budget?: number

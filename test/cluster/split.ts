@@ -6,6 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import type { Netns } from '../../tools/lab/netns.ts'
+import { echoServer } from '../nodes/support/talker.ts'
 import type { CapturedFrame } from './support/frame-capture.ts'
 import { type Layer2Node, openLayer2Cluster } from './support/layer2-cluster.ts'
 import { layer2ServiceText } from './support/layer2-objects.ts'
@@ -25,13 +26,10 @@ for (const [at, address] of addresses.entries()) {
     layer2ServiceText(`web-${at}`, { address }) + endpointsText(`web-${at}`, 'n1'),
   )
 }
-for (const { netns } of cluster.nodes) {
-  await serve(netns)
-  run(netns, 'serve')
-}
+await cluster.serveOnNodes(echoServer(80))
 for (const address of addresses) await cluster.visitor.reaches(address)
 const lines: string[] = []
-const talker = run(cluster.visitor.netns, 'talk', ...addresses)
+const talker = run(cluster.visitor.netns, ...addresses)
 void (async () => {
   for await (const line of talker) lines.push(line)
 })()
@@ -44,15 +42,6 @@ report(`the first ${SPLIT_MS / 1000} s`, before)
 const settled = { mark: cluster.visitor.capture.mark(), lines: lines.length }
 await delay(MINUTES * 60_000 - SPLIT_MS)
 report('the time after that', settled)
-
-/** The kernel accepts packets for the addresses, as kube-proxy makes it do, and does not answer ARP for them. */
-async function serve(netns: Netns): Promise<void> {
-  await netns.sysctl({ 'ipv4/conf/all/arp_ignore': 1 })
-  await netns.addAddresses(
-    'lo',
-    addresses.map((address) => `${address}/32`),
-  )
-}
 
 async function dropGossip({ netns }: Layer2Node): Promise<void> {
   for (const protocol of ['udp', 'tcp']) {

@@ -1,20 +1,12 @@
 // TCP connections that stay open. Shows whether a connection survives when its packets go to another node: the kernel
 // there does not know it, and resets it.
 //
-//   node test/cluster/support/echo.ts serve               answers on port 80 of every address
-//   node test/cluster/support/echo.ts talk ADDRESS…       holds one connection to each address, and prints each that breaks
-import { connect, createServer } from 'node:net'
+//   node test/cluster/support/echo.ts ADDRESS…       holds one connection to each address, and prints each that breaks
+import { connect } from 'node:net'
 
 const PORT = 80
 const TALK_EVERY_MS = 100
 const AGAIN_MS = 500
-
-function serve(): void {
-  createServer((socket) => {
-    socket.on('error', () => socket.destroy())
-    socket.pipe(socket)
-  }).listen(PORT)
-}
 
 function talk(host: string): void {
   const socket = connect({ host, port: PORT })
@@ -33,8 +25,4 @@ function talk(host: string): void {
   })
 }
 
-if (import.meta.main) {
-  const [component, ...addresses] = process.argv.slice(2)
-  if (component === 'serve') serve()
-  else for (const address of addresses) talk(address)
-}
+for (const address of process.argv.slice(2)) talk(address)

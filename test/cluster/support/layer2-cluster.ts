@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { startFrr } from '../../../tools/lab/frr.ts'
 import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
@@ -195,6 +196,23 @@ export class Layer2Cluster extends ControlPlane {
     const place = { net: this.#site.net, lan: this.#serving }
     const netns = await addMachine(place, name, [`${address}/24`])
     return this.#site.stack.use(await openVisitor({ netns }))
+  }
+
+  /**
+   * Runs a program for Node.js on each node, with the node's name in the variable NODE. The kernels accept packets for the
+   * IPv4 pool, as kube-proxy makes them do, and do not answer ARP for it.
+   */
+  async serveOnNodes(program: string): Promise<void> {
+    for (const { name, netns } of this.nodes) {
+      await netns.sysctl({ 'ipv4/conf/all/arp_ignore': 1, 'ipv4/conf/all/arp_announce': 2 })
+      await netns.ip(`route add local ${POOL4} dev lo`)
+      const [file = '', ...args] = netns.command([process.execPath, '-e', program])
+      const child = execa(file, args, { env: { NODE: name }, reject: false, stderr: 'inherit' })
+      this.#site.stack.defer(async () => {
+        child.kill()
+        await child
+      })
+    }
   }
 
   plug = (node: NodeName) => this.#site.lan.plug(this.node(node).netns)

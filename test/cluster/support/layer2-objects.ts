@@ -10,6 +10,10 @@ export const POOL4 = '192.0.2.192/26'
 export const POOL6 = 'fd00:2::100-fd00:2::1ff'
 export const VISITOR6 = 'fd00:2::1'
 
+/** The cluster's pool, with several addresses for a Service. */
+export const widePoolText = (maxAddressesPerService: number): string =>
+  objectText('IPAddressPool', 'all', { addresses: [POOL4, POOL6], maxAddressesPerService })
+
 /** All lists are present, because an apply without any of them would leave no spec at all. */
 const FOR_ALL = { nodeSelectors: [], serviceSelectors: [], interfaces: [] }
 
@@ -72,12 +76,16 @@ export interface Layer2ServiceOptions {
   readonly policy?: 'Cluster' | 'Local'
   readonly labels?: Readonly<Record<string, string>>
   readonly isDual?: boolean
+  readonly count?: number
 }
 
 /** A Service that requests an address. `endpointsText` creates its endpoints. */
 export function layer2ServiceText(name: string, options: Layer2ServiceOptions = {}): string {
-  const { address, policy = 'Cluster', labels, isDual = false } = options
-  const annotations = address ? { 'metallb.io/loadBalancerIPs': address } : {}
+  const { address, policy = 'Cluster', labels, isDual = false, count } = options
+  const annotations = {
+    'metallb.io/loadBalancerIPs': address,
+    'ferrule.dev/address-count': count?.toString(),
+  }
   const object = {
     apiVersion: 'v1',
     kind: 'Service',

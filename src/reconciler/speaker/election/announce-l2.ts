@@ -1,14 +1,20 @@
 // Pure. Decides for each Service whether this node answers ARP and NDP for it, on which interfaces, and if
 // not, why not and which node does.
 
+import assert from 'node:assert/strict'
 import { includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
 import { RANK_BYTES } from '../../../l2/layer2.ts'
 import type { Address } from '../../../net/address.ts'
 import type { AnnounceReason } from '../announce-reasons.ts'
 import type { ServiceInput } from '../decision-table.ts'
-import type { ServiceContext } from './candidates.ts'
-import { type Candidates, type ServiceOnL2, serviceOnL2 } from './candidates.ts'
+import {
+  type Candidates,
+  type ServiceContext,
+  type ServiceOnL2,
+  type SlotHomes,
+  serviceOnL2,
+} from './candidates.ts'
 import { digestHeadOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import type { LanQuestion } from './node-lans.ts'
@@ -65,9 +71,8 @@ export interface L2Slot {
 /** The inputs that are the same for every Service. */
 export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
   readonly candidates: Candidates
-  /** For the homes of slots: the same among all nodes, and among those that may announce, living or not. */
-  readonly known: Candidates
-  readonly allowed: Candidates
+  /** Undefined while no Service has several slots. */
+  readonly homes: SlotHomes | undefined
   /** Undefined until layer 2 has read them. */
   readonly links: OwnLinks | undefined
   /** Why this node takes part in no election. */
@@ -105,7 +110,9 @@ function decideSlots(
   found: ServiceOnL2,
   priorities: SlotPriorities,
 ): L2Decision {
-  const { candidates, known, allowed } = context
+  const { candidates, homes } = context
+  assert(homes, 'the planner has found the Service with several slots')
+  const { known, allowed } = homes
   const choices = found.slots.map(([first], at) => {
     const address = first!
     const holders = priorities[at]?.nodes

@@ -26,12 +26,13 @@ import {
   addressLanOf,
   linksInLan,
   linksInSubnet,
+  NO_LANS,
   type NodeLans,
   subnetFinder,
 } from './node-lans.ts'
 import { commonNodes, isAmong } from './node-lists.ts'
 import { slotsOf } from './slots.ts'
-import { answersFor, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
+import { ALL_ABLE, answersFor, canAnswer, interfacesOf, type UnableNodes } from './unable-links.ts'
 
 /** A Service that layer 2 can announce, with its pool and addresses. */
 export interface ServiceOnL2 extends PoolAndAddresses {
@@ -264,4 +265,21 @@ function scoresOf(ads: readonly L2Ad[]): PreferenceScores {
     for (const [node, weight] of preferred) scores.set(node, (scores.get(node) ?? 0) + weight)
   }
   return scores
+}
+
+/** The candidates for the homes of slots, living or not: among all nodes, and among those that may announce. */
+export interface SlotHomes {
+  readonly known: Candidates
+  readonly allowed: Candidates
+}
+
+export function slotHomesOf(
+  pools: Config['pools'],
+  known: readonly string[],
+  allowed: readonly string[],
+  elections: Elections,
+): SlotHomes {
+  const among = (nodes: readonly string[]) =>
+    Candidates.of(pools, nodes, ALL_ABLE, NO_LANS, elections)
+  return { known: among(known), allowed: among(allowed) }
 }

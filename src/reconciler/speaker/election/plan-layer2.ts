@@ -11,12 +11,20 @@ import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
-import { Candidates, eligibleNodes, type ServiceContext, serviceOnL2 } from './candidates.ts'
+import {
+  Candidates,
+  eligibleNodes,
+  type ServiceContext,
+  type SlotHomes,
+  serviceOnL2,
+  slotHomesOf,
+} from './candidates.ts'
 import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
 import { ownLinksOf } from './own-faults.ts'
 import { ownerPrioritiesOf, type SlotPriorities } from './ownership.ts'
+import { hasSlots } from './slots.ts'
 import { ALL_ABLE } from './unable-links.ts'
 
 export interface Layer2Decisions {
@@ -45,8 +53,8 @@ export class Layer2Planner {
   readonly #candidatesOf = memoize(Candidates.of)
   readonly #namesOf = memoize((nodes: L2World['nodes']) => [...nodes.keys()].sort())
   readonly #allowedNodesOf = memoize(eligibleNodes)
-  readonly #knownOf = memoize(Candidates.of)
-  readonly #allowedOf = memoize(Candidates.of)
+  readonly #homesOf = memoize(slotHomesOf)
+  readonly #hasSlots = memoize(hasSlots)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -91,31 +99,34 @@ export class Layer2Planner {
       ? world.avoided
       : this.#avoidedOf(nodes, world.drainOn, world.knownCauses)
     this.#avoided = keepIdentity(this.#avoided, avoided)
-    // Without Node objects, each speaker knows only the living nodes.
-    const allowed =
-      nodes.size > 0
-        ? this.#allowedNodesOf(undefined, nodes, node, world.ignoreExcludeLb)
-        : eligible
-    const { pools } = world.config
-    const byObjects = [ALL_ABLE, NO_LANS, this.#elections] as const
     return {
       ...this.#serviceContextOf(world),
       candidates: this.#candidatesOf(
-        pools,
+        world.config.pools,
         eligible,
         unable ?? ALL_ABLE,
         lans ?? NO_LANS,
         this.#elections,
         this.#avoided,
       ),
-      known: this.#knownOf(pools, this.#namesOf(nodes), ...byObjects),
-      allowed: this.#allowedOf(pools, allowed, ...byObjects),
+      // They change with the Nodes, and would have every Service decided again.
+      homes: this.#hasSlots(world.services) ? this.#homesIn(world, eligible) : undefined,
       node,
       whyNoCandidate: whyNoCandidate(world),
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
       hasOwnership: world.ownership !== undefined,
       links: this.#linksOf(world.links),
     }
+  }
+
+  #homesIn(
+    { config, nodes, node, ignoreExcludeLb }: L2World,
+    eligible: readonly string[],
+  ): SlotHomes {
+    // Without Node objects, each speaker knows only the living nodes.
+    const allowed =
+      nodes.size > 0 ? this.#allowedNodesOf(undefined, nodes, node, ignoreExcludeLb) : eligible
+    return this.#homesOf(config.pools, this.#namesOf(nodes), allowed, this.#elections)
   }
 
   /**
