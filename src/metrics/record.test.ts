@@ -47,6 +47,17 @@ test('a scrape shows the last plan of the controller', async () => {
   ])
 })
 
+test('a pool with reservations counts the unused ones', async () => {
+  const metrics = new Metrics({ controller: true })
+  const reservations = [{ addresses: ['192.0.2.1', '192.0.2.2'], namespace: 'a', serviceName: 'b' }]
+  const reserving = pool('p', { addresses: ['192.0.2.0/30'], reservations })
+  metrics.recordController(planController(world([reserving])))
+  assert.deepEqual(
+    (await series(metrics)).filter((line) => line.includes('set_aside')),
+    ['ferrule_allocator_addresses_set_aside{pool="p",reason="reserved"} 2'],
+  )
+})
+
 test('a deleted pool has no series', async () => {
   const metrics = new Metrics({ controller: true })
   metrics.recordController(planController(world([pool('p', ['192.0.2.0/30'])])))

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { execa } from 'execa'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { Controllers } from './support/controllers.ts'
@@ -133,6 +135,39 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     assert.ok(
       (await patches()) - before <= seconds.size,
       'at most one write for each second in which entries expire',
+    )
+  })
+
+  test('a stand-by warns of an edit and of a deletion that would take addresses away', async () => {
+    const port = await controllers.start('four')
+    assert.equal(await controllers.leader(), 'three')
+    // The API server follows an ExternalName, and still expects the Service's name in the certificate.
+    const spec = { type: 'ExternalName', externalName: 'localhost', ipFamilyPolicy: null }
+    const service = ['service', 'metallb-webhook-service', '-n', 'metallb-system']
+    await server.kubectl('patch', ...service, '-p', JSON.stringify({ spec }))
+    const names = ['ipaddresspoolvalidationwebhook.metallb.io', 'pooldeletionwarning.ferrule.dev']
+    const webhooks = names.map((name) => ({ name, clientConfig: { service: { port } } }))
+    const configuration = ['validatingwebhookconfiguration', 'metallb-webhook-configuration']
+    await server.kubectl('patch', ...configuration, '-p', JSON.stringify({ webhooks }))
+
+    const warns = (warning: RegExp, ...args: string[]) =>
+      eventually(async () => {
+        const flags = ['--dry-run=server', '--warnings-as-errors']
+        await assert.rejects(server.kubectl(...args, ...POOL, ...flags), warning)
+      }, PATIENCE_MS)
+    // The strangers have the 101st to the 1,100th address.
+    const half = ['--type=merge', '-p', '{"spec":{"addresses":["198.18.0.0/22"]}}']
+    await warns(/Warning: .*76 Services would lose an address.* and 71 more/, 'patch', ...half)
+    await warns(/Warning: .*1,?000 Services would lose an address/, 'delete')
+  })
+
+  test('status lists the users of a disabled pool', async () => {
+    await server.kubectl('patch', ...POOL, '--type=merge', '-p', '{"spec":{"disabled":true}}')
+    const args = [MAIN, 'status', '--kubeconfig', server.kubeconfig]
+    const { stdout } = await execa(process.execPath, args, { reject: false })
+    assert.match(
+      stdout,
+      /Pool pool is disabled, and still used by default\/stranger-0,[^]*980 more/,
     )
   })
 })

@@ -15,11 +15,11 @@ export class Controllers implements AsyncDisposable {
     this.#server = server
   }
 
-  /** Resolves when the controller has read the cluster and serves the webhook, even if it does not lead. */
-  async start(name: string): Promise<void> {
-    const port = await freePort()
+  /** Resolves when the controller has read the cluster and serves the webhook, even if it does not lead. Returns its port for that. */
+  async start(name: string): Promise<number> {
+    const [port, webhook] = [await freePort(), await freePort()]
     const health = ['--host', '127.0.0.1', '--port', '0', '--health-probe-port', `${port}`]
-    const ports = [...health, '--metrics-plain-port', '0', '--webhook-port', `${await freePort()}`]
+    const ports = [...health, '--metrics-plain-port', '0', '--webhook-port', `${webhook}`]
     const args = ['--kubeconfig', this.#server.kubeconfig, '--pod-name', name]
     const argv = [MAIN, 'controller', ...args, ...ports]
     this.#running.set(name, spawn(process.execPath, argv, { cwd: ROOT, stdio: 'ignore' }))
@@ -27,6 +27,7 @@ export class Controllers implements AsyncDisposable {
       const { status } = await fetch(`http://127.0.0.1:${port}/readyz`)
       if (status !== 200) throw new Error(`${name} is not ready: ${status}`)
     })
+    return webhook
   }
 
   /** The name of the controller that holds the Lease. */
