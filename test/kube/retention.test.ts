@@ -37,7 +37,8 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
   let controllers: Controllers
 
   before(async () => {
-    server = await startApiServer({ dir: folder.dir })
+    // Otherwise the server does not follow an ExternalName to a webhook.
+    server = await startApiServer({ dir: folder.dir, flags: ['--enable-aggregator-routing=false'] })
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
     await server.crdsEstablished()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
@@ -141,12 +142,16 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
   test('a stand-by warns of an edit and of a deletion that would take addresses away', async () => {
     const port = await controllers.start('four')
     assert.equal(await controllers.leader(), 'three')
-    // The API server follows an ExternalName, and still expects the Service's name in the certificate.
+    // The API server still expects the Service's name in the certificate.
     const spec = { type: 'ExternalName', externalName: 'localhost', ipFamilyPolicy: null }
     const service = ['service', 'metallb-webhook-service', '-n', 'metallb-system']
     await server.kubectl('patch', ...service, '-p', JSON.stringify({ spec }))
     const names = ['ipaddresspoolvalidationwebhook.metallb.io', 'pooldeletionwarning.ferrule.dev']
-    const webhooks = names.map((name) => ({ name, clientConfig: { service: { port } } }))
+    const webhooks = names.map((name) => ({
+      name,
+      failurePolicy: 'Fail',
+      clientConfig: { service: { port } },
+    }))
     const configuration = ['validatingwebhookconfiguration', 'metallb-webhook-configuration']
     await server.kubectl('patch', ...configuration, '-p', JSON.stringify({ webhooks }))
 
@@ -167,7 +172,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     const { stdout } = await execa(process.execPath, args, { reject: false })
     assert.match(
       stdout,
-      /Pool pool is disabled, and still used by default\/stranger-0,[^]*980 more/,
+      /Pool pool is disabled, and still used by default\/stranger-0,.*980\smore/s,
     )
   })
 })

@@ -21,7 +21,7 @@ const plan = (...services: string[]): Plan => {
     l2: { addresses: [], statuses: here.map(([service]) => ({ service, interfaces: [] })) },
     services: rows.map(([key, owner]) => {
       const l2 = owner ? { announce: false, because: 'otherOwner', owner } : { announce: true }
-      return { key, l2 } as Plan['services'][number]
+      return { key, addresses: ['192.0.2.1'], l2 } as unknown as Plan['services'][number]
     }),
   }
 }
@@ -94,7 +94,7 @@ for (const [what, areDecisive, lateMs, expected] of [
 
 const announcement = (key: string, l2: L2Decision): ServiceAnnouncement => ({
   key,
-  addresses: [],
+  addresses: ['192.0.2.1'],
   bgp: { announce: false, because: 'notOwner' },
   l2,
 })
@@ -133,3 +133,20 @@ for (const [name, before, hasOthers, expected] of [
     assert.equal(marked!.lastOwner, expected)
   })
 }
+
+test('of several slots, only the one that moved has a last owner', () => {
+  const second = { ...OWN, addresses: [address('192.0.2.2')] }
+  const withSecond = (l2: L2Decision) => {
+    const slots = [
+      { addresses: ['192.0.2.1'], l2: OWN },
+      { addresses: ['192.0.2.2'], l2 },
+    ]
+    return [announcement('d/web', { ...OWN, slots })]
+  }
+  const services = withSecond(second)
+  const last = { before: withSecond(no('otherOwner', 'n2')), hasOthers: true, isDead: () => true }
+  assert.deepEqual(
+    addLastOwners(planLayer2(services), services, last).map(({ lastOwner }) => lastOwner),
+    ['none', 'dead'],
+  )
+})
