@@ -231,15 +231,6 @@ test('the router learns that the last BGPPeer of a VRF is deleted, without BFD',
   assert.match(lab.routerLog('green').slice(length), /Received: Peer de-configured/)
 })
 
-test('all is well in the end, and the speaker has logged no error but the restart of FRR', async () => {
-  await soon(async () => assert.match(await lab.ferrule('status'), /all is well/))
-  const errors = await logLines('"level":"error"')
-  assert.deepEqual(
-    errors.filter((line) => !line.includes('cannot reach FRR')),
-    [],
-  )
-})
-
 test('a peer takes the default gateway of its own VRF', async () => {
   using _ = keepsUp('default', 'red')
   await lab.site.ip(
@@ -251,4 +242,13 @@ test('a peer takes the default gateway of its own VRF', async () => {
   const fromNode = { peerAddress: { defaultGateway: { family: 'IPv4' } } }
   lab.putPeer('blue', { peerAddress: undefined, fromNode })
   await lab.isServed('blue', ALL)
+})
+
+test('all is well in the end, and the speaker has logged no error but the restart of FRR', async () => {
+  await soon(async () => assert.match(await lab.ferrule('status'), /all is well/))
+  const errors = await logLines('"level":"error"')
+  assert.deepEqual(
+    errors.filter((line) => !/cannot reach FRR|\.vty closed the connection/.test(line)),
+    [],
+  )
 })

@@ -88,7 +88,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
       ['MetalLB'],
     )
     const { webhooks } = await cluster.get('validatingwebhookconfiguration', HOOKS)
-    assert.equal(webhooks.length, 8)
+    assert.equal(webhooks.length, 9)
     for (const { failurePolicy } of webhooks) assert.equal(failurePolicy, 'Ignore')
     const service = await cluster.get('service', 'metallb-webhook-service')
     assert.deepEqual(service.spec.selector, { app: 'metallb', component: 'controller' })
