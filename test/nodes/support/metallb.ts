@@ -2,20 +2,15 @@
 // the names that manifests and charts contain. A checkout must therefore have the version in test/kube/metallb/go.mod.
 import assert from 'node:assert/strict'
 import { chmod, copyFile, readFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
 import { parse } from 'yaml'
 import type { Docker } from '../../../tools/images/docker.ts'
-import { cacheDir } from '../../../tools/setup/cache-dir.ts'
 import { temporaryFolder } from '../../support/folder.ts'
-import { buildCommand, versionIn } from '../../support/go-build.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
 import { pathInCheckout, skipWithoutCheckout } from '../../support/metallb-checkout.ts'
 import { metallbManifest } from '../../support/metallb-manifest.ts'
+import { buildOf, FRR_K8S, METALLB, versionOf } from '../../support/metallb-programs.ts'
 import type { Cluster } from './cluster.ts'
 
-const MOD_FILE = join(import.meta.dirname, '../../kube/metallb/go.mod')
-const METALLB = 'go.universe.tf/metallb'
-const FRR_K8S = 'github.com/metallb/frr-k8s'
 /** FRR, and the base of the image of frr-k8s, whose init containers need a shell. */
 const FRR = 'ferrule-frr-k8s:test'
 /** The commands of frr-k8s, and their names in its image. */
@@ -46,15 +41,6 @@ export async function provideMetallb(cluster: Cluster): Promise<string> {
 export async function provideMetallbChart(cluster: Cluster): Promise<string> {
   await giveNodes(cluster, [...(await metallbImages(cluster)), ...(await frrK8sImages(cluster))])
   return pathInCheckout('METALLB_SOURCE', 'charts/metallb')
-}
-
-const versionOf = (module: string): string => versionIn(MOD_FILE, module)
-
-/** Resolves with the path of the command in this folder of a module. The first build takes minutes. */
-function buildOf(module: string, folder: string): Promise<string> {
-  const dir = join(cacheDir(process.env), `${basename(module)}-${versionOf(module)}`)
-  const path = join(dir, basename(folder))
-  return buildCommand({ modFile: MOD_FILE, package: `${module}/${folder}`, path })
 }
 
 async function metallbImages({ docker }: Cluster): Promise<string[]> {
