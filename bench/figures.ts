@@ -24,7 +24,7 @@ const shown =
 
 /** By name, in the order of the page. Each has a place there. */
 export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
-  ['service', { bench: ['service'], say: shown(/, beside 0 Services$/, '') }],
+  ['cluster', { bench: ['cluster'] }],
   [
     'frr',
     {

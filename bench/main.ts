@@ -1,9 +1,11 @@
-// `npm run bench [name…] [--quick] [--only TEXT] [--json FILE]` measures Ferrule and compares the medians with their budgets.
-// Machines are noisy, so look at the ratio to the baseline, which each benchmark measures in the same run.
+// `npm run bench [name…] [--quick] [--only TEXT] [--before COMMIT] [--json FILE]` measures Ferrule and compares the medians with their
+// budgets. Machines are noisy, so look at the ratio to the baseline, which each benchmark measures in the same run.
 import { writeFile } from 'node:fs/promises'
 import { cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { textTable } from '../src/program/table.ts'
+import { measureCommit } from './earlier-commit.ts'
+import type { Measured } from './figures.ts'
 import { type Bench, median, quantile, type Row, ratio } from './measure.ts'
 
 const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
@@ -15,7 +17,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['scrape', async () => (await import('./scrape.ts')).bench],
   ['memory', async () => (await import('./memory.ts')).bench],
   ['folder', async () => (await import('./folder.ts')).bench],
-  ['service', async () => (await import('./service.ts')).bench],
+  ['cluster', async () => (await import('./cluster/main.ts')).bench],
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
   ['leader', async () => (await import('./leader.ts')).bench],
@@ -23,14 +25,18 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
 ])
 /** These take minutes, and have no budget: they run only by name. */
-const BY_NAME = ['service', 'bfd', 'restarts', 'leader', 'layer2-spread', 'layer2-failover']
+const BY_NAME = ['cluster', 'bfd', 'restarts', 'leader', 'layer2-spread', 'layer2-failover']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
+  allowNegative: true,
   options: {
     quick: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     json: { type: 'string' },
+    /** Also measures the sources of this commit, for a column of its own. */
+    before: { type: 'string' },
+    baselines: { type: 'boolean', default: true },
   },
 })
 const unknown = positionals.filter((name) => !BENCHES.has(name))
@@ -52,8 +58,11 @@ for (const name of positionals.length > 0 ? positionals : all) {
     continue
   }
   say(`${name}: ${bench.about}`)
-  results[name] = await bench.run({ quick: values.quick, wants, say })
-  process.stdout.write(`\n${print(name, results[name])}\n`)
+  const { quick, only, before, baselines: hasBaselines } = values
+  const args = [name, `--only=${only}`, ...(quick ? ['--quick'] : [])]
+  const earlier = before === undefined ? undefined : await measureCommit(before, args)
+  results[name] = await bench.run({ quick, wants, hasBaselines, say })
+  process.stdout.write(`\n${print(name, results[name], earlier)}\n`)
 }
 for (const line of skipped) say(`skipped ${line}`)
 // CI fails if a benchmark cannot run. Otherwise nobody would notice that it no longer runs.
@@ -65,8 +74,9 @@ function machine(): string {
   return `${cpus().length} cores, load ${loadavg()[0]!.toFixed(1)}`
 }
 
-function print(name: string, rows: readonly Row[]): string {
-  const header = [name, 'N', 'MEDIAN', 'P90', 'BUDGET', 'RATIO', 'TO']
+function print(name: string, rows: readonly Row[], earlier?: readonly Measured[]): string {
+  const header = [name, 'N', 'MEDIAN', 'P90', 'HIGHEST', 'BUDGET', 'RATIO', 'TO']
+  if (earlier) header.push('BEFORE: MEDIAN', 'HIGHEST')
   return textTable(
     header,
     rows.map((row) => {
@@ -74,14 +84,17 @@ function print(name: string, rows: readonly Row[]): string {
       const value = (number: number) => `${round(number)} ${unit}`
       const over = budget !== undefined && median(samples) > budget ? ' (over)' : ''
       const to = baseline && `${baseline.what} (${value(median(baseline.samples))})`
+      const old = earlier?.find((other) => other.what === what)
       return [
         what,
         String(samples.length),
         value(median(samples)),
         samples.length > 1 ? value(quantile(samples, 0.9)) : '',
+        samples.length > 1 ? value(Math.max(...samples)) : '',
         budget === undefined ? '' : `${value(budget)}${over}`,
         baseline ? round(ratio(row)!) : '',
         to ?? '',
+        ...(old ? [value(old.median), old.n > 1 ? value(old.max) : ''] : []),
       ]
     }),
   )

@@ -16,6 +16,8 @@ export interface BenchOptions {
   readonly quick: boolean
   /** Whether to measure the case of this name. `--only` chooses. */
   readonly wants: (name: string) => boolean
+  /** False in the run of an earlier commit. A benchmark then leaves out a baseline that takes long. */
+  readonly hasBaselines: boolean
   /** Progress for the person who waits. */
   readonly say: (line: string) => void
 }

@@ -38,8 +38,9 @@ const closed = (server: Server) => new Promise<void>((resolve) => server.close((
 if (import.meta.main) {
   const port = Number(process.argv[2])
   process.on('message', (_, handle) => {
-    const client = handle as Socket
-    const target = connect(port, '127.0.0.1')
+    // Nagle's algorithm would hold back the second part of a request for 40 ms.
+    const client = (handle as Socket).setNoDelay()
+    const target = connect({ port, host: '127.0.0.1', noDelay: true })
     // When one side breaks, the other must break too, so that the client notices.
     pipeline(client, target, client, () => target.destroy())
   })

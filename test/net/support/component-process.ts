@@ -1,13 +1,14 @@
 // Runs the controller or the speaker as a separate process. A test can end it as a kubelet or a crash would,
 // start it again, and measure it. All starts write to the same log.
 
-import { readdir, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { endProcess, isRunning, kill, startDetached } from '../../../tools/lab/process.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { MAIN } from '../../support/program.ts'
+import { cpuMsOf, memoryMbOf } from './process-usage.ts'
 
 export interface ComponentOptions {
   readonly netns: Netns
@@ -92,32 +93,22 @@ export class Component {
 
   /** Resident memory, in MB of 10^6 bytes. */
   memoryMb(): Promise<number> {
-    return this.#memoryMb('VmRSS')
+    return memoryMbOf(this.#pid, 'VmRSS')
   }
 
   /** Without pages of files, which processes share and the kernel takes back at any time. */
   ownMemoryMb(): Promise<number> {
-    return this.#memoryMb('RssAnon')
+    return memoryMbOf(this.#pid, 'RssAnon')
   }
 
   /** The most resident memory since the process started. */
   peakMb(): Promise<number> {
-    return this.#memoryMb('VmHWM')
+    return memoryMbOf(this.#pid, 'VmHWM')
   }
 
   /** CPU time of all its threads so far, in milliseconds. */
-  async cpuMs(): Promise<number> {
-    const dir = `/proc/${this.#pid}/task`
-    const spent = (await readdir(dir)).map(async (thread) => {
-      const text = await readFile(join(dir, thread, 'schedstat'), 'utf8')
-      return Number(text.split(' ')[0]) / 1e6
-    })
-    return (await Promise.all(spent)).reduce((sum, ms) => sum + ms, 0)
-  }
-
-  async #memoryMb(field: 'VmRSS' | 'VmHWM' | 'RssAnon'): Promise<number> {
-    const status = await readFile(`/proc/${this.#pid}/status`, 'utf8')
-    return (Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024) / 1e6
+  cpuMs(): Promise<number> {
+    return cpuMsOf(this.#pid)
   }
 
   get #logPath(): string {

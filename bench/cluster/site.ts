@@ -1,0 +1,178 @@
+// One cluster for either load balancer: an API server, a controller, three speakers in one gossip ring, and two routers. Both get
+// the same objects, flags and environment, as in their Pods. Neither has its webhook, which the API server could not reach.
+import { randomBytes } from 'node:crypto'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import {
+  accountOf,
+  addMachine,
+  buildControlPlane,
+  CONTROL_PLANE,
+  ControlPlane,
+  type Site,
+} from '../../test/cluster/support/control-plane.ts'
+import { inPod } from '../../test/cluster/support/in-pod.ts'
+import { podName, podText } from '../../test/cluster/support/layer2-objects.ts'
+import {
+  addressOfNode,
+  advertisementText,
+  NAMES,
+  NAMESPACE,
+  NODE_ASN,
+  type NodeName,
+  namespaceText,
+  peerText,
+  poolText,
+  ROUTER,
+  SHOP,
+} from '../../test/cluster/support/objects.ts'
+import { Component } from '../../test/net/support/component-process.ts'
+import { imageFrr } from '../../test/net/support/frr-versions.ts'
+import { Hearing } from '../../test/net/support/hearing.ts'
+import { startWitness } from '../../test/support/lab/witness.ts'
+import { nodeText } from '../../test/support/many-services.ts'
+import { metallbManifest } from '../../test/support/metallb-manifest.ts'
+import { buildOf, METALLB } from '../../test/support/metallb-programs.ts'
+import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
+
+export interface LoadBalancer {
+  readonly name: 'Ferrule' | 'MetalLB'
+  /** The program of a role, and its first arguments. */
+  command(role: 'controller' | 'speaker'): Promise<readonly [string, ...string[]]>
+  install(plane: ControlPlane): Promise<void>
+}
+
+/** `program` is a bin/ferrule.js. */
+export const ferrule = (program: string): LoadBalancer => ({
+  name: 'Ferrule',
+  command: async (role) => [program, role],
+  install: (plane) => plane.install(),
+})
+
+/** In native mode, its lightest and fastest. */
+export const metallb: LoadBalancer = {
+  name: 'MetalLB',
+  command: async (role) => [await buildOf(METALLB, role)],
+  install: async (plane) => {
+    await plane.apply(metallbManifest('native') + namespaceText(SHOP))
+    await plane.server.kubectl('delete', 'validatingwebhookconfigurations', '--all')
+    await plane.server.crdsEstablished()
+  },
+}
+
+export interface BenchCluster extends AsyncDisposable {
+  readonly plane: ControlPlane
+  readonly controller: Component
+  readonly speakers: readonly Component[]
+  /** Empty for MetalLB. */
+  readonly frrs: readonly LabFrr[]
+  /** One for each node and router. */
+  readonly hearings: readonly Hearing[]
+}
+
+const ROUTERS = [ROUTER.address, '192.0.2.2']
+const FLAGS = ['--port=9120', '--log-level=info', '--health-probe-port=17472']
+
+/** Resolves when all sessions are up. */
+export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchCluster> {
+  await using stack = new AsyncDisposableStack()
+  const { site, parts } = await buildControlPlane(stack, {})
+  const plane = new ControlPlane(parts)
+  await balancer.install(plane)
+  const nodes = NAMES.map((node) =>
+    nodeText({ node, nodeAddress: addressOfNode(node), nodeAsn: NODE_ASN, ...ROUTER }),
+  )
+  await plane.applyWithStatus([...nodes, ...NAMES.map((node) => podText(node))].join(''))
+  const peers = ROUTERS.map((address, at) => peerText(`router-${at + 1}`, { address }))
+  // MetalLB's native mode rejects this field.
+  await plane.apply(
+    poolText() + advertisementText() + peers.join('').replace(/.*connectTime.*/g, ''),
+  )
+  const hearings: Hearing[] = []
+  for (const [at, address] of ROUTERS.entries()) {
+    const netns = await addMachine(site, `router${at + 1}`, [`${address}/24`])
+    const witness = stack.use(await startWitness({ netns, asn: ROUTER.asn }))
+    hearings.push(...NAMES.map((node) => new Hearing(witness, addressOfNode(node))))
+  }
+  const place = { site, plane, balancer }
+  const controller = await startRole(place, {
+    role: 'controller',
+    netns: plane.control,
+    env: { METALLB_HOST: CONTROL_PLANE },
+    args: ['--webhook-mode=disabled'],
+  })
+  await writeFile(join(site.dir, 'secretkey'), randomBytes(16).toString('base64url'))
+  const started = []
+  for (const node of NAMES) started.push(await startNode(place, node))
+  for (const hearing of hearings) await hearing.established()
+  const owned = stack.move()
+  return {
+    plane,
+    controller,
+    hearings,
+    speakers: started.map(({ speaker }) => speaker),
+    frrs: started.flatMap(({ frr }) => frr ?? []),
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  }
+}
+
+interface Place {
+  readonly site: Site
+  readonly plane: ControlPlane
+  readonly balancer: LoadBalancer
+}
+
+async function startNode(
+  place: Place,
+  node: NodeName,
+): Promise<{ speaker: Component; frr: LabFrr | undefined }> {
+  const { site, balancer } = place
+  const address = addressOfNode(node)
+  const netns = await addMachine(site, node, [`${address}/24`])
+  const dir = join(site.dir, node)
+  await mkdir(join(dir, 'state'), { recursive: true })
+  const { root = '' } = await imageFrr()
+  const frr =
+    balancer.name === 'Ferrule' ? site.stack.use(await startFrr({ netns, dir, root })) : undefined
+  const args = frr
+    ? [
+        `--frr-run-dir=${frr.runDir}`,
+        `--frr-config-dir=${frr.configDir}`,
+        `--state-dir=${dir}/state`,
+      ]
+    : []
+  const env = {
+    METALLB_NODE_NAME: node,
+    METALLB_POD_NAME: podName(node),
+    METALLB_HOST: address,
+    METALLB_ML_BIND_ADDR: address,
+    METALLB_ML_LABELS: 'app=metallb,component=speaker',
+    METALLB_ML_SECRET_KEY_PATH: site.dir,
+  }
+  return { frr, speaker: await startRole(place, { role: 'speaker', netns, env, args }) }
+}
+
+interface RoleStart {
+  readonly role: 'controller' | 'speaker'
+  readonly netns: Netns
+  readonly env: Readonly<Record<string, string>>
+  readonly args: readonly string[]
+}
+
+async function startRole(
+  { site, plane, balancer }: Place,
+  { role, netns, env, args }: RoleStart,
+): Promise<Component> {
+  const name = `${role}-${netns.name}`
+  const login = await plane.server.access(accountOf(role), 'inside')
+  const [file, ...first] = await balancer.command(role)
+  const variables = Object.entries({ ...env, METALLB_NAMESPACE: NAMESPACE })
+  const pod = await inPod(file, login, join(site.dir, `${name}-account`))
+  const program = ['env', ...variables.map((pair) => pair.join('=')), ...pod]
+  const all = [...first, ...FLAGS, ...args]
+  const component = new Component({ netns, dir: site.dir, name, program, args: all })
+  site.stack.defer(() => component.end())
+  await component.start()
+  return component
+}
