@@ -80,6 +80,11 @@ export interface Members extends AsyncDisposable {
   hurry(): void
   /** Whether this member answers for layer 2 addresses. The others notice the death of such a member sooner. */
   setOwner(isOwner: boolean): void
+  /**
+   * Whether the fast detector watches other members, as it does at first. An owner must watch. A member that does not still
+   * answers the fast detectors of others, and learns of a death from them or from memberlist's probes.
+   */
+  setWatching(isWatching: boolean): void
   /** `revived`: others were told that this member is dead, and may have taken over its addresses. */
   on(event: 'change' | 'revived', listener: () => void): unknown
   /**
@@ -296,6 +301,10 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
 
   setOwner(isOwner: boolean): void {
     this.#dispatch({ kind: 'owner', isOwner })
+  }
+
+  setWatching(isWatching: boolean): void {
+    this.#dispatch({ kind: 'watch', isWatching })
   }
 
   leave(): Promise<void> {

@@ -144,8 +144,9 @@ const COUNTED_SECONDS = 5
 /** Five pings a second to each of six watched members and from six watchers, and memberlist's own packets. */
 const PACKETS_MAX = 2 * 6 * 5 + 10
 
-function packetsPerSecond(size: number): number {
+function packetsPerSecond(size: number, isWatching = true): number {
   const cluster = settledCluster({ size, seed: 1 })
+  for (const member of cluster.members) cluster.run(member, { kind: 'watch', isWatching })
   const before = cluster.members.map(({ packets }) => packets)
   cluster.clock.runUntil(cluster.clock.now + COUNTED_SECONDS * 1_000)
   const sent = cluster.members.map(({ packets }, at) => packets - before[at]!)
@@ -157,3 +158,23 @@ for (const size of IS_LONG ? [2, 5, 10, 50, 100, 200] : [5, 50])
     const found = packetsPerSecond(size)
     assert.ok(found > 0 && found <= PACKETS_MAX, `${found} packets`)
   })
+
+test('a member whose detector rests sends only the probes of memberlist and their acks', () => {
+  const found = packetsPerSecond(3, false)
+  assert.ok(found > 0 && found <= 3, `${found} packets`)
+})
+
+// Speakers of earlier versions never rest.
+test('members that go on watching accuse none that rests, and tell it of a death within a second', () => {
+  for (let seed = 1; seed <= HARMED_SEEDS; seed++) {
+    const { accusers } = accusersIn(seed, 3 + (seed % 4), (cluster, watcher) => {
+      for (const member of cluster.members)
+        cluster.run(member, { kind: 'watch', isWatching: member === watcher })
+      cluster.clock.runUntil(cluster.clock.now + 5_000)
+      const victim = cluster.members.find((member) => member !== watcher)!
+      const { last } = detectionMs(cluster, victim)
+      assert.ok(last >= 550 && last <= 1_100, `seed ${seed}: ${last} ms`)
+    })
+    assert.equal(accusers.length, 1, `seed ${seed}`)
+  }
+})

@@ -4,7 +4,7 @@ import { alive, answering, dead, Member, suspect } from '../../../test/support/m
 import type { SwimEffect, SwimEvent } from '../swim/event.ts'
 import { openDetector } from '../swim/ring.ts'
 import { encodeHeartbeat } from '../wire/heartbeat-payload.ts'
-import { chooseWatched } from './detector.ts'
+import { chooseWatched, nextDetectionAt } from './detector.ts'
 
 /** A member of a ring in which all others answer. Its slow probes are off. */
 function watching(size: number): Member {
@@ -218,4 +218,19 @@ test('a new member does not reset what is known about the others', () => {
   chooseWatched(member.ring, detector)
   assert.equal(detector.watched.length, 3)
   assert.ok(detector.watched.includes(before!))
+})
+
+test('a detector that rests sends nothing and answers pings, and later accuses as soon as before', () => {
+  const member = watching(5).do({ kind: 'watch', isWatching: false })
+  assert.deepEqual(silence(member, 10_000, 2).sent, [])
+  assert.deepEqual(member.hear(3, { kind: 'ping', node: 'n1', seqNo: 1 }).sent, ['ack→n3'])
+  member.do({ kind: 'watch', isWatching: true })
+  assert.deepEqual(accused(silence(member, 200)), [])
+  assert.deepEqual(accused(silence(member, 1_000, 2)), ['n2'])
+})
+
+test('a detector still rests after its member has left and returned', () => {
+  const member = watching(3).do({ kind: 'watch', isWatching: false })
+  member.do({ kind: 'leave' }).do({ kind: 'start' })
+  assert.equal(nextDetectionAt(member.ring), Number.POSITIVE_INFINITY)
 })

@@ -1,5 +1,5 @@
 // Pure. Ferrule's fast failure detection, where memberlist takes about six seconds. It never decides on its own
-// who is a member. It only sends memberlist's dead message sooner, to all members.
+// who is a member. It only sends memberlist's dead message sooner, to all members. It rests where a death moves no traffic.
 //
 // Each member watches a few others. An idle one gets a ping each 200 ms; one that answers for addresses sends a
 // heartbeat each 40 ms (heartbeat.ts). The steps are the same for both, in units of this pace:
@@ -49,8 +49,20 @@ const STALL_MARGIN = 1.5
 /** Heartbeats go one way, so their sender gets a ping this often, which measures the round trip. */
 const MEASURE_EVERY_MS = 2_000
 
-export function startDetector({ random, timing, detector }: GossipRing, now: number): void {
-  if (detector) detector.tickAt = now + random() * fastPingMs(timing)
+export function startDetector(ring: GossipRing, now: number): void {
+  const { random, timing, detector, isWatching } = ring
+  if (!detector) return
+  detector.tickAt = isWatching ? now + random() * fastPingMs(timing) : Number.POSITIVE_INFINITY
+}
+
+/** A detector that rests forgets the watched members, because their silence means nothing without pings. */
+export function setWatching(ring: GossipRing, isWatching: boolean, now: number): void {
+  const { detector } = ring
+  if (!detector || isWatching === ring.isWatching) return
+  ring.isWatching = isWatching
+  detector.watched = []
+  detector.isStale = true
+  startDetector(ring, now)
 }
 
 export function nextDetectionAt({ detector }: GossipRing): number {

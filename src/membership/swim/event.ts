@@ -26,6 +26,8 @@ export type SwimEvent =
   | { readonly kind: 'streamAccepted' | 'streamRefused'; readonly seqNo: number }
   /** This member begins or ceases to answer for layer 2 addresses. */
   | { readonly kind: 'owner'; readonly isOwner: boolean }
+  /** The fast detector begins or ceases to watch other members. */
+  | { readonly kind: 'watch'; readonly isWatching: boolean }
   | { readonly kind: 'join'; readonly to: readonly GossipEndpoint[] }
   | { readonly kind: 'leave' }
 

@@ -156,6 +156,8 @@ export interface GossipRing {
   /** See forgotten.ts. */
   readonly forgotten: Map<string, ForgottenNode>
   readonly detector?: FastDetector
+  /** False while the fast detector rests, because no traffic depends on it. */
+  isWatching: boolean
   /** `idle`: no member yet. `gone`: no member any more. Either can start. */
   phase: 'idle' | 'up' | 'leaving' | 'gone'
   /** The others hold another node of this name. This one is no member to them. */
@@ -209,6 +211,7 @@ export function openRing(options: GossipRingOptions): GossipRing {
     suspected: new Map(),
     forgotten: new Map(),
     ...(fastDetector && { detector: openDetector() }),
+    isWatching: true,
     phase: 'idle',
     isRejected: false,
     incarnation,

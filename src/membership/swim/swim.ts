@@ -7,7 +7,13 @@
 //
 // Times are in milliseconds, of a clock that never jumps. After each step, `nextTickAt` says when to tick. Hand
 // over packets that wait in the socket before a tick that is due: they may hold the acks that the tick misses.
-import { hearKernel, nextDetectionAt, runDetector, startDetector } from '../detector/detector.ts'
+import {
+  hearKernel,
+  nextDetectionAt,
+  runDetector,
+  setWatching,
+  startDetector,
+} from '../detector/detector.ts'
 import { isDoubtfulDeath, tellMissedDeath } from '../detector/false-death.ts'
 import { ackQuestion, tellForgottenNode } from '../detector/forgotten.ts'
 import { runHeartbeats, setOwner } from '../detector/heartbeat.ts'
@@ -108,6 +114,9 @@ function handleEvent(ring: GossipRing, event: SwimEvent, now: number): void {
       break
     case 'owner':
       setOwner(ring, event.isOwner, now)
+      break
+    case 'watch':
+      setWatching(ring, event.isWatching, now)
       break
     case 'join':
       join(ring, event.to, now)

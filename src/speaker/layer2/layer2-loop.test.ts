@@ -493,3 +493,15 @@ test('an elected node that cannot answer says so once, and the responder stays r
   assert.match(newEvents().join(), /^nodeAssigned ours/)
   await component.finish()
 })
+
+test('the gossip learns whether the cluster uses layer 2', async () => {
+  using files = temporaryFolder()
+  const members = new FakeMembers('n1', 'n2')
+  const { component } = startSpeaker(files.dir, { members })
+  await component.pass(given())
+  assert.equal(members.candidacy?.isLayer2Unused, true)
+  await component.pass(given(l2Ad('others', { nodeSelectors: [{ matchLabels: { no: 'node' } }] })))
+  assert.equal(members.candidacy?.isLayer2Unused, undefined)
+  await component.pass(given())
+  assert.equal(members.candidacy?.isLayer2Unused, true)
+})

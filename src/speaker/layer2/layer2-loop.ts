@@ -205,6 +205,7 @@ export class Layer2Loop {
       lans: printLanLinks(config.pools, node, links),
       isMute: isMute(config.pools, node, links),
       ...(isAvoided && { isAvoided }),
+      ...(!usesLayer2(own) && { isLayer2Unused: true }),
     })
   }
 

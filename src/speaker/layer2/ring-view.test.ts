@@ -18,6 +18,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   withoutLans: readonly string[] = []
   published = ''
   isMember = false
+  isWatching = true
 
   /** Node n4 has the address 10.0.0.4. */
   become(states: Record<string, string>, metadata = this.#metadata): void {
@@ -42,6 +43,9 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   setMeta = (meta: Uint8Array) => {
     this.published = Buffer.from(meta).toString()
     this.become(this.#states, { ...this.#metadata, n1: this.published })
+  }
+  setWatching = (isWatching: boolean) => {
+    this.isWatching = isWatching
   }
   enter = () => {
     this.isMember = true
@@ -294,4 +298,24 @@ test('a speaker tells that it is avoided, and its offer, in items that 0.2.0 ski
   ring.old = ['n2']
   ring.become({ n1: 'alive', n2: 'alive' })
   assert.deepEqual([ring.published, view.offers()], ['', undefined])
+})
+
+test('the fast detector rests unless layer 2 is in use or a speaker takes part in the hand-over', () => {
+  const { ring, view } = start()
+  const both = { n1: 'alive', n2: 'alive' }
+  view.meet([])
+  assert.equal(ring.isWatching, true)
+  view.joinElection({ ...ABLE, isLayer2Unused: true })
+  assert.equal(ring.isWatching, false)
+  view.setOffer('own')
+  assert.equal(ring.isWatching, true)
+  view.setOffer('')
+  assert.equal(ring.isWatching, false)
+  ring.become(both, { n2: 'off=pass=other' })
+  assert.equal(ring.isWatching, true)
+  ring.become(both, {})
+  assert.equal(ring.isWatching, false)
+  view.joinElection(ABLE)
+  assert.equal(ring.isWatching, true)
+  view[Symbol.dispose]()
 })

@@ -14,6 +14,7 @@ export interface SpeakerRing {
   join(addresses: readonly string[]): void
   on(event: 'change' | 'revived', listener: () => void): unknown
   setMeta(meta: Uint8Array): void
+  setWatching(isWatching: boolean): void
   enter(): void
   leave(): Promise<void>
 }
@@ -36,6 +37,8 @@ export interface Candidacy {
   /** No interface of this node that may answer for any address can do so. */
   readonly isMute: boolean
   readonly isAvoided?: boolean
+  /** No pool has an L2Advertisement, so no node answers for an address. */
+  readonly isLayer2Unused?: boolean
 }
 
 /** A living speaker. */
@@ -194,6 +197,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     if (this.#final) return
     this.#candidacy = candidacy
     this.#publish()
+    this.#ring.setWatching(this.#isDeathUrgent())
     this.#watchMuteness()
     const isFit = candidacy !== undefined && !this.#isMute
     if (isFit === this.#isMember) return
@@ -226,6 +230,11 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   [Symbol.dispose](): void {
     clearTimeout(this.#muteTimer)
     clearTimeout(this.#timer)
+  }
+
+  /** Layer 2 and the hand-over wait for the news of a death. Routers do not: they have BFD and the hold time. */
+  #isDeathUrgent(): boolean {
+    return !this.#candidacy?.isLayer2Unused || this.#facts.of(this.#livingRows()).offers.size > 0
   }
 
   /** Speakers of MetalLB elect any member, whatever its interfaces can do. */
