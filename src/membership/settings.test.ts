@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { temporaryFolder } from '../../test/support/folder.ts'
-import { GOSSIP_PROFILES, parseGossipSettings, readGossipSettings } from './settings.ts'
+import { GossipKeys } from './keys.ts'
+import { GOSSIP_PROFILES, openCodec, parseGossipSettings, readGossipSettings } from './settings.ts'
 
 /** MetalLB's LAN profile, as its file would say it. */
 const LAN_FILE = {
@@ -131,4 +132,13 @@ test('an invalid settings file is refused with its path and its fields', async (
 test('an unreadable settings file is an error, unlike a missing one', async () => {
   using folder = temporaryFolder()
   await assert.rejects(readGossipSettings(folder.dir, 'LAN'), { message: /cannot be read$/ })
+})
+
+test('each packet gets a nonce of its own', () => {
+  const keys = new GossipKeys()
+  keys.replace([Buffer.from('a key')])
+  const codec = openCodec(keys, GOSSIP_PROFILES.LAN)
+  const nonces = Array.from({ length: 1_000 }, () => codec.sending('10.0.0.2').seal!.nonce)
+  assert.ok(nonces.every(({ length }) => length === 12))
+  assert.equal(new Set(nonces.map(String)).size, nonces.length)
 })

@@ -188,10 +188,20 @@ class SettingsFields {
   }
 }
 
+/** A call for random bytes takes about as long for many nonces as for one. */
+function* randomNonces(): Generator<Uint8Array, never> {
+  for (;;) {
+    const bytes = randomBytes(256 * NONCE_BYTES)
+    for (let at = 0; at < bytes.length; at += NONCE_BYTES)
+      yield bytes.subarray(at, at + NONCE_BYTES)
+  }
+}
+
 /** How a member with these keys and settings encodes and decodes, in datagrams and streams. */
 export function openCodec(keys: GossipKeys, settings: GossipSettings): GossipCodec {
   const { compress, verifyOutgoing } = settings
   const acceptPlain = !settings.verifyIncoming
+  const nonces = randomNonces()
   return {
     receiving: (from) => ({
       keys: keys.all,
@@ -202,7 +212,7 @@ export function openCodec(keys: GossipKeys, settings: GossipSettings): GossipCod
       const key = verifyOutgoing ? keys.keyFor(to) : undefined
       // Only plain packets need a checksum: AES-GCM already detects changed bytes.
       if (!key) return { compress, crc: true }
-      return { compress, seal: { key, nonce: randomBytes(NONCE_BYTES) } }
+      return { compress, seal: { key, nonce: nonces.next().value } }
     },
   }
 }
