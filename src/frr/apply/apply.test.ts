@@ -270,6 +270,21 @@ test('a large configuration is not read around each change', async () => {
   lab.assertRuns(withNetworks(1001))
 })
 
+test('a small configuration is not read around a change of routes, but soon after it', async () => {
+  await using lab = await openLab()
+  const frr = await lab.frr({ checkAfterMs: 1 })
+  const [before, after] = [withNetworks(1), withNetworks(2)]
+  await frr.apply(before)
+  lab.sent('bgpd')
+  lab.simulated.take([], 'no route-map 10.0.0.2-out deny 65000')
+  const noticed = once(frr, 'change')
+  await frr.apply(after, { since: before, before, after })
+  assert.equal(lab.sent('bgpd')[0], 'router bgp 64512')
+  await noticed
+  await frr.apply(after)
+  lab.assertRuns(after)
+})
+
 test('only the short texts of a change are compared, unless FRR runs another configuration', async () => {
   await using lab = await openLab()
   const frr = await lab.frr({ checkAfterMs: 60_000 })

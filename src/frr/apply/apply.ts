@@ -48,7 +48,7 @@ import { StartupLines } from './startup-lines.ts'
 export interface FrrClientOptions extends RawKeeperOptions {
   readonly confPerms?: ConfPerms
   readonly log: Pick<Logger, 'debug' | 'info' | 'warn' | 'error'>
-  /** Delay until a large configuration is read back. Changes within this time share one reading. */
+  /** Delay until FRR is read back after a change that was sent without a reading. Changes within this time share one reading. */
   readonly checkAfterMs?: number
 }
 
@@ -93,7 +93,7 @@ export type ApplyResult =
       readonly isCostly?: boolean
     }
 
-/** A configuration up to this size, some 300 routes, reads in a millisecond: read it around each change. */
+/** A configuration up to this size, some 300 routes, reads in a millisecond: read it around each change of more than routes. */
 const SMALL_BYTES = 16 * 1024
 
 export async function openFrr(options: FrrClientOptions): Promise<FrrClient> {
@@ -238,9 +238,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       () => this.#storedText(),
       () => this.#running(),
     )
-    const applied = await this.#known()
-    const isSince = change !== undefined && change.since === applied?.text
-    const isShort = isSince && !this.#readBack.hasForms
+    const isSince = change !== undefined && change.since === this.#applied?.text
+    const applied = await this.#known({ isOfRoutes: isSince })
+    const isShort = isSince && applied !== undefined && !this.#readBack.hasForms
     const { own, raw } = splitConf(isShort ? change.after : text)
     this.#startupLines.follow(own + this.#raw.text)
     const known = raw === this.#raw.text ? applied : undefined
@@ -376,10 +376,10 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return { tree: this.#treeOf({ daemons, text: before }), vtys, missing: new Map() }
   }
 
-  /** The last applied configuration, for a large one: reading it would block bgpd for milliseconds. */
-  async #known(): Promise<KnownConfig | undefined> {
+  /** The last applied configuration, where a reading costs too much: changes of routes come in bursts, and a large one blocks bgpd. */
+  async #known({ isOfRoutes = false } = {}): Promise<KnownConfig | undefined> {
     const applied = this.#applied
-    if (!applied || this.#bytes <= SMALL_BYTES) return undefined
+    if (!applied || (!isOfRoutes && this.#bytes <= SMALL_BYTES)) return undefined
     const vtys = await this.#links.openVtys(applied.daemons)
     return vtys && { ...applied, vtys }
   }

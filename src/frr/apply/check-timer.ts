@@ -3,7 +3,7 @@
 // lines that Ferrule has just sent. So FRR is read again in growing intervals, most often after a start.
 import { LOADED_AFTER_MS } from '../daemons/daemons.ts'
 
-/** A large configuration is read back this long after a change, or later. */
+/** FRR is read back this long after a change that was sent without a reading, or later. */
 const CHECK_AFTER_MS = 500
 /** FRR is read again this long after a daemon's start, then in growing intervals. */
 const FIRST_CHECK_MS = 250
