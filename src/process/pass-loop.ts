@@ -12,7 +12,12 @@ export interface PassLoopOptions {
   readonly metrics: Pick<Metrics, 'recordFailure'>
   /** Called after every pass. */
   readonly onEnd?: () => void
+  /** In a burst of changes, passes are this far apart. Single changes and `next` do not wait. Absent: no change waits. */
+  readonly paceMs?: number
 }
+
+/** So many passes in a row are no burst yet. */
+export const PASSES_AT_ONCE = 25
 
 export class PassLoop {
   readonly #options: PassLoopOptions
@@ -22,6 +27,9 @@ export class PassLoop {
   #running: Promise<void> | undefined
   #next: PromiseWithResolvers<void> | undefined
   #failure: string | undefined
+  /** Each pass moves this time by the pace, and idle time saves up for `PASSES_AT_ONCE`. */
+  #allowedAt = Number.NEGATIVE_INFINITY
+  #paceTimer: NodeJS.Timeout | undefined
 
   constructor(options: PassLoopOptions) {
     this.#options = options
@@ -51,7 +59,11 @@ export class PassLoop {
     this.#running ??= Promise.resolve().then(() => this.#loop.run())
   }
 
-  readonly markDirty = (): void => this.#loop.markDirty()
+  readonly markDirty = (): void => {
+    const waitMs = this.#next ? 0 : this.#allowedAt - performance.now()
+    if (waitMs <= 0) this.#loop.markDirty()
+    else this.#paceTimer ??= setTimeout(this.#loop.markDirty, waitMs).unref()
+  }
 
   /** Starts a pass, and ends as that pass does. */
   next(): Promise<void> {
@@ -71,6 +83,8 @@ export class PassLoop {
   async #pass(): Promise<void> {
     const awaited = this.#next
     this.#next = undefined
+    clearTimeout(this.#paceTimer)
+    this.#paceTimer = undefined
     try {
       await this.#options.pass()
       this.#failure = undefined
@@ -81,6 +95,9 @@ export class PassLoop {
       awaited?.reject(error)
       throw error
     } finally {
+      const { paceMs = 0 } = this.#options
+      const earliest = performance.now() - PASSES_AT_ONCE * paceMs
+      this.#allowedAt = Math.max(this.#allowedAt, earliest) + paceMs
       this.#options.onEnd?.()
     }
   }

@@ -47,6 +47,9 @@ export interface SpeakerEdges
   readonly health?: HealthEdge | undefined
 }
 
+/** A report costs time for every Service, and a burst of Services would cause two reports for each. */
+const REPORT_PACE_MS = 200
+
 export class Speaker implements ProcessComponent, ComponentLoops {
   readonly name = 'speaker'
   readonly #options: SpeakerOptions
@@ -77,13 +80,16 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       name: string,
       pass: (world: SpeakerWorld) => Promise<void> | void,
       onEnd: () => void,
+      paceMs = 0,
     ) =>
       new PassLoop({
         pass: () => pass(this.#world!),
         log: log.child({ loop: name }),
         metrics,
         onEnd,
+        paceMs,
       })
+    const areDecisive = edges.ownership !== undefined
     this.#loops = {
       bgp: loopOf(
         'bgp',
@@ -103,9 +109,10 @@ export class Speaker implements ProcessComponent, ComponentLoops {
         'report',
         (world) => this.#report.pass(world, this.#published),
         () => this.#onReport(),
+        // Where speakers choose owners by their statuses, a late status would delay a move.
+        areDecisive ? 0 : REPORT_PACE_MS,
       ),
     }
-    const areDecisive = edges.ownership !== undefined
     const { bgp, layer2, handover, report } = this.#loops
     const { node } = options
     const connections = edges.handover?.kernel.connections
