@@ -13,6 +13,7 @@ import {
 import { type BgpSession, type PeerSession, peerSessions } from '../../frr/sessions/sessions.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import {
+  ANSWER_WAIT_MS,
   ASK_EVERY_MS,
   DIFFERENT_MS,
   DOWN_MS,
@@ -148,6 +149,32 @@ test('a new Service does not wait long for a peer that lacks its prefix', () => 
   assert.equal(story.look(10_000, 2, 'down', { plan: TWO }), 'web:a')
   assert.equal(story.nextAt, 10_000 + DIFFERENT_MS)
   assert.equal(story.look(10_000 + DIFFERENT_MS, 2, 'down', { plan: TWO }), 'shop:a web:a')
+})
+
+test('in a burst, a new Service waits for an answer of FRR that is late enough to name it', () => {
+  const story = new Story()
+  const [web, shop] = ['192.0.2.1/32', '192.0.2.2/32']
+  story.look(0, 1, 1)
+  story.look(8_000, 0, 1)
+  story.look(10_000, 0, 2, { plan: TWO })
+  assert.deepEqual(story.asked, ['a'])
+  assert.equal(story.look(10_010, 0, 2, { answers: { a: [web] } }), 'web:a,b')
+  assert.equal(story.look(10_000 + ASK_EVERY_MS, 0, 2), 'web:a,b')
+  const answers = { a: [web, shop] }
+  assert.equal(story.look(10_010 + ASK_EVERY_MS, 0, 2, { answers }), 'shop:a,b web:a,b')
+})
+
+test('a new Service waits for a peer that is up until FRR answers, but not for ever', () => {
+  const start = () => {
+    const story = new Story()
+    story.look(0, 1, 1)
+    story.look(10_000, 1, 2, { plan: TWO })
+    assert.equal(story.look(10_000 + DIFFERENT_MS, 1, 2), 'web:a,b')
+    return story
+  }
+  const answers = { a: ['192.0.2.1/32'] }
+  assert.equal(start().look(10_010 + DIFFERENT_MS, 1, 2, { answers }), 'shop:b web:a,b')
+  assert.equal(start().look(10_000 + ANSWER_WAIT_MS, 1, 2), 'shop:b web:a,b')
 })
 
 test('a Service that is no longer planned has no status, even while FRR still sends its prefix', () => {

@@ -22,6 +22,8 @@ export const DOWN_MS = 5_000
 export const DIFFERENT_MS = 2_000
 /** The time between two questions about one neighbor: the answer names all of its prefixes. */
 export const ASK_EVERY_MS = 10_000
+/** The longest wait of a new Service for a peer that is up. In a burst the numbers never agree, and only the next answer tells. */
+export const ANSWER_WAIT_MS = ASK_EVERY_MS + DIFFERENT_MS
 /** After a restart of the speaker, a status is not removed because a session is still coming up. */
 export const START_MS = 5_000
 
@@ -30,6 +32,8 @@ interface PeerState {
   /** The beginning of the phase. */
   readonly since: number
   readonly askedAt: number
+  /** The time of the last question that FRR has answered. */
+  readonly answeredAt: number
   /** Keys of the Services that the peer has received; `all` means every planned one. */
   readonly services: 'all' | ReadonlySet<string>
   readonly surplus: Surplus
@@ -96,8 +100,10 @@ export function stepServicePeers(
     [...peers.values()].every(({ phase }) => phase === 'same')
   const times = [...peers.values()].flatMap((peer) => nextTimesOf(peer, now))
   const all = statusesOf(plan.bgpStatuses, peers)
-  const waiting = waitingIn(all, plan.bgpStatuses, before, now)
-  const ends = [...waiting.values()].map((since) => since + DIFFERENT_MS)
+  const endOf = (since: number) => waitEndsAt(since, peers)
+  const waiting = waitingIn(all, plan.bgpStatuses, before, (since) => now < endOf(since), now)
+  // The oldest Service comes first.
+  const ends = waiting.values().take(1).map(endOf)
   const nextAt = Math.min(...times, ...ends, ...(isSettled ? [] : [startedAt + START_MS]))
   const statuses = waiting.size > 0 ? all.filter(({ service }) => !waiting.has(service)) : all
   const unplanned = [...peers].flatMap(([name, { surplus }]) =>
@@ -112,10 +118,18 @@ export function stepServicePeers(
   return [{ startedAt, isSettled, peers, planned: plan.bgpStatuses, waiting }, result]
 }
 
+/** An answer is too early for a Service that FRR had only just got. */
+function waitEndsAt(since: number, peers: ReadonlyMap<string, PeerState>): number {
+  const isOpen = ({ phase, answeredAt }: PeerState) =>
+    phase === 'different' && answeredAt < since + DIFFERENT_MS / 2
+  return since + (peers.values().some(isOpen) ? ANSWER_WAIT_MS : DIFFERENT_MS)
+}
+
 function waitingIn(
   statuses: readonly ServicePeers[],
   planned: readonly ServicePeers[],
   before: ServicePeersState,
+  mayWait: (since: number) => boolean,
   now: number,
 ): ReadonlyMap<string, number> {
   const { gone, fresh } = listChange(before.planned, planned)
@@ -126,7 +140,7 @@ function waitingIn(
   const incomplete = new Set(
     statuses.filter((row, at) => row !== planned[at]).map((row) => row.service),
   )
-  return new Map([...since].filter(([key, at]) => incomplete.has(key) && now < at + DIFFERENT_MS))
+  return new Map([...since].filter(([key, at]) => incomplete.has(key) && mayWait(at)))
 }
 
 function stepPeer(
@@ -142,7 +156,10 @@ function stepPeer(
   const phase = phaseOf(session, surplus, input.isTaken)
   const since = last?.phase === phase ? last.since : now
   const askedAt = last?.askedAt ?? Number.NEGATIVE_INFINITY
-  const state = { phase, since, askedAt, surplus }
+  const answeredAt = input.answers.has(name)
+    ? askedAt
+    : (last?.answeredAt ?? Number.NEGATIVE_INFINITY)
+  const state = { phase, since, askedAt, answeredAt, surplus }
   if (phase === 'same') return { ...state, services: 'all' }
   if (phase === 'down' && now >= since + DOWN_MS) return { ...state, services: NONE }
   const answer = phase === 'different' ? input.answers.get(name) : undefined
