@@ -1,6 +1,6 @@
 // Sends JSON requests to the API server over connections that stay open, and counts them. Callers decide what
 // a failure means.
-import { pipeline, type Readable } from 'node:stream'
+import { finished, pipeline, type Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createGunzip } from 'node:zlib'
 import { TimeLimit } from '../../tasks/time-limit.ts'
@@ -304,15 +304,18 @@ function headersOf(
 /** An error of the connection arrives through the returned stream. */
 const unpacked = (body: Readable): Readable => pipeline(body, createGunzip(), () => {})
 
-async function readBody(response: Readable): Promise<string> {
+/** With events, because `for await` costs more than the rest of a short answer. */
+function readBody(response: Readable): Promise<string> {
+  const { promise, resolve, reject } = Promise.withResolvers<string>()
   const chunks: Buffer[] = []
   let size = 0
-  for await (const chunk of response as AsyncIterable<Buffer>) {
+  response.on('data', (chunk: Buffer) => {
     size += chunk.length
-    if (size > BODY_MAX) throw new Error(`an answer of more than ${BODY_MAX} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString()
+    if (size > BODY_MAX) response.destroy(new Error(`an answer of more than ${BODY_MAX} bytes`))
+    else chunks.push(chunk)
+  })
+  finished(response, (error) => (error ? reject(error) : resolve(Buffer.concat(chunks).toString())))
+  return promise
 }
 
 /** A line may arrive in many chunks, a chunk may hold many lines, and a character may be cut in two. */

@@ -65,15 +65,19 @@ export class Http2Session {
       { endStream: text === undefined, ...(signal ? { signal } : {}) },
     )
     if (this.#open++ === 0) this.#session.ref()
-    stream.on('response', ({ ':status': status = 0, ...rest }) =>
-      resolve({ status, headers: rest, body: bodyOf(stream) }),
-    )
-    let failure = new Error('the connection ended before the answer')
+    let isAnswered = false
+    stream.on('response', (headers) => {
+      isAnswered = true
+      resolve({ status: headers[':status'] ?? 0, headers, body: bodyOf(stream) })
+    })
+    let failure: Error | undefined
     stream.on('error', (error) => {
       failure = error
     })
     stream.on('close', () => {
       if (--this.#open === 0 && !this.hasEnded) this.#session.unref()
+      if (isAnswered) return
+      failure ??= new Error('the connection ended before the answer')
       const isRejected = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
       const wasLost = !signal?.aborted && (isRejected || this.hasEnded)
       reject(Object.assign(failure, { wasLost }))

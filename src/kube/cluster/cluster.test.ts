@@ -69,6 +69,16 @@ class FakeFence {
 
 // The tests mostly wait for the next attempt of a request, so they run side by side.
 suite('a cluster as a source', { concurrency: true }, () => {
+  test('calls for a pass of a speaker also for a Service that never gets an address', async () => {
+    await using fake = await fakeCluster({ component: 'speaker', node: 'n1' })
+    await fake.cluster.ready
+    let calls = 0
+    fake.cluster.onChange(() => calls++)
+    fake.put('Service', 'web', LB)
+    await eventually(() => assert.equal(calls, 1))
+    assert.deepEqual(taken(fake), ['Service/web'])
+  })
+
   test('says which kind cannot be read', async () => {
     await using fake = await fakeCluster({}, ({ server }) => {
       server.intercept = failing('/bgppeers', 500, 'InternalError', 'etcd is down')

@@ -29,7 +29,13 @@ import { Outages } from '../watch/outages.ts'
 import { type Sink, Watcher } from '../watch/watch.ts'
 import { type Fence, NO_FENCE } from '../write/write.ts'
 import { ClusterWrites } from './cluster-writes.ts'
-import { type ChangeFilter, isServiceNeeded, KindCopy, nodeFilter } from './kind-copy.ts'
+import {
+  type ChangeFilter,
+  isServiceNeeded,
+  KindCopy,
+  lacksAddress,
+  nodeFilter,
+} from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { OwnFrrConfigurations } from './own-frr-configurations.ts'
 import { SliceIndex } from './slice-index.ts'
@@ -64,6 +70,9 @@ const ADDRESS_KINDS: ReadonlySet<ServedKind> = new Set([
   'Namespace',
 ])
 
+/** A speaker can only report a new Service without an address. It waits so long for the address, which saves it a pass. */
+const ADDRESS_WAIT_MS = 250
+
 export function openCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
 }
@@ -89,6 +98,7 @@ export class Cluster implements ObjectSource {
   readonly #ownFrrConfigurations: OwnFrrConfigurations | undefined
   #isReady = false
   #dirty: () => void = () => {}
+  #addressTimer: NodeJS.Timeout | undefined
 
   constructor(options: ClusterOptions) {
     this.#options = options
@@ -118,6 +128,8 @@ export class Cluster implements ObjectSource {
 
   takeChanges(): ObjectChange[] {
     assert(this.#isReady, 'a plan without all objects would give addresses away twice')
+    clearTimeout(this.#addressTimer)
+    this.#addressTimer = undefined
     return this.#copies.flatMap((copy) => copy.take())
   }
 
@@ -264,7 +276,7 @@ export class Cluster implements ObjectSource {
       },
       flush: () => {
         if (!copy.hasPending) return
-        if (kind === 'Service') this.#writes.controller.noteServices()
+        if (kind === 'Service') this.#reportServices(copy)
         else this.#reportDirty()
       },
       failed: (failure) => {
@@ -307,6 +319,12 @@ export class Cluster implements ObjectSource {
 
   #reportDirty(): void {
     if (this.#isReady) this.#dirty()
+  }
+
+  #reportServices(copy: KindCopy): void {
+    if (this.#options.component === 'speaker' && copy.hasOnlyNew(lacksAddress)) {
+      this.#addressTimer ??= setTimeout(() => this.#reportDirty(), ADDRESS_WAIT_MS).unref()
+    } else this.#writes.controller.noteServices()
   }
 
   #put(kind: ServedKind, copy: KindCopy, object: VersionedObject): void {

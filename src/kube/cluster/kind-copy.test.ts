@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RawObject } from '../../api/kinds.ts'
 import { RESOURCES, type ServedKind } from '../client/resources.ts'
-import { isServiceNeeded, KindCopy, nodeFilter } from './kind-copy.ts'
+import { isServiceNeeded, KindCopy, lacksAddress, nodeFilter } from './kind-copy.ts'
 
 let version = 0
 const object = (kind: string, fields: object = {}, labels = {}): RawObject => {
@@ -86,4 +86,19 @@ test('a speaker keeps the annotations of its own Node only, and the controller n
     return 'annotations' in change!.object!.metadata
   })
   assert.deepEqual(kept, [true, false, false])
+})
+
+test('only a new Service without an address may wait for its pass; one that lost its address may not', () => {
+  const withIngress = (...ingress: object[]) =>
+    object('Service', { spec: { type: 'LoadBalancer' }, status: { loadBalancer: { ingress } } })
+  const copy = new KindCopy(RESOURCES.Service, 'default')
+  copy.put(withIngress())
+  assert.equal(copy.hasOnlyNew(lacksAddress), true)
+  copy.put(withIngress({ ip: '192.0.2.1' }))
+  assert.equal(copy.hasOnlyNew(lacksAddress), false)
+  copy.take()
+  copy.put(withIngress())
+  assert.equal(copy.hasOnlyNew(lacksAddress), false)
+  copy.remove(withIngress())
+  assert.equal(copy.hasOnlyNew(lacksAddress), false)
 })

@@ -57,6 +57,13 @@ export class KindCopy {
     return this.#pending.size > 0
   }
 
+  /** Whether all pending changes are of objects that no pass knows, and for which this is true. */
+  hasOnlyNew(fits: (object: AnyObject) => boolean): boolean {
+    return this.#pending
+      .entries()
+      .every(([key, { object }]) => !this.#taken.has(key) && object !== undefined && fits(object))
+  }
+
   /** The latest version, whether a pass has taken it or not. */
   object(key: string): AnyObject | undefined {
     return this.#store.get(key)?.object
@@ -194,6 +201,9 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
     Boolean(status.conditions?.length)
   return spec.type === 'LoadBalancer' || hasTrace || Boolean(spec.externalIPs?.length)
 }
+
+export const lacksAddress = (service: AnyObject): boolean =>
+  (service as Service).status.loadBalancer.ingress.length === 0
 
 /** A speaker reads annotations of its own Node only, for `spec.fromNode` of BGPPeers, and the controller reads none. */
 export const nodeFilter = (own: string | undefined): ChangeFilter => ({

@@ -36,6 +36,8 @@ const QUEUE_MAX = 1_000
 const ATTEMPTS_MAX = 12
 const TIMEOUT_MS = 10_000
 const LINGER_MS = 2_000
+/** The first event of a queue waits so long. Addresses and routes go first, and a burst sends its events in a row. */
+const WAIT_MS = 200
 
 export function openEvents(options: EventOptions): Events {
   return new Events(options)
@@ -78,6 +80,7 @@ export class Events implements AsyncDisposable {
   }
 
   async #sendAll(): Promise<void> {
+    await delay(WAIT_MS)
     for (let event = this.#queue.shift(); event; event = this.#queue.shift()) {
       if (this.#stop.signal.aborted) this.#counts.lost++
       else await this.#send(event)
