@@ -1,6 +1,7 @@
 // Runs a process from its start to its end: opens the listeners, starts the passes, and waits for the last writes.
 // Several components of one process share all of this.
 import { setTimeout as delay } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
 import type { HttpRoute } from '../http/routes.ts'
 import { StatusFeed } from '../status/feed.ts'
 import { pageRoutes } from '../status/page-files.ts'
@@ -26,6 +27,8 @@ export interface ProcessOptions extends PassesOptions {
 }
 
 const FINISH_MS = 5_000
+/** docs/adr/0006-memory.md. It cannot stand in the first line of bin/ferrule.js, which Node 20 runs, too. */
+const OPTIMIZE_LATE = '--invocation-count-for-turbofan=20000'
 
 /** Returns the exit code. */
 export async function runComponents(running: ProcessOptions): Promise<number> {
@@ -38,6 +41,7 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
     log.warn({ op: 'shutdown' }, 'stopped before the pass began')
     return 1
   }
+  setFlagsFromString(OPTIMIZE_LATE)
   await using serving = running.serve?.(() => passes.admissionContext())
   using feed = new StatusFeed({ look: () => passes.status(serving) })
   const routes = passes.routes(serving, [

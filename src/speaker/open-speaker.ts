@@ -2,7 +2,6 @@
 import { openFrr } from '../frr/apply/apply.ts'
 import { NextHops } from '../frr/sessions/next-hops.ts'
 import { Observer } from '../frr/sessions/observer.ts'
-import { handoverKernel } from '../handover/kernel.ts'
 import type { AnswerRoute } from '../http/routes.ts'
 import { whyNoLayer2 } from '../l2/kernel/machine.ts'
 import { openL2 } from '../l2/responder.ts'
@@ -90,12 +89,13 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const edges = { source, frr, observer, causes, l2, gossip, ownership, log, metrics, record }
   const { mlBindaddr: address, mlBindport: port, once } = flags
   const durationMs = once ? 0 : flags.handover.ms
+  // On demand, because it needs the library that runs programs.
+  const kernel = durationMs > 0 ? (await import('../handover/kernel.ts')).handoverKernel : undefined
   const component = new Speaker(
     { ...flags, node },
     {
       ...edges,
-      handover:
-        durationMs > 0 ? { durationMs, kernel: handoverKernel, gossip, address, port } : undefined,
+      handover: kernel && { durationMs, kernel, gossip, address, port },
       health: flags.healthGate && !once ? openHealthEdge() : undefined,
     },
   )

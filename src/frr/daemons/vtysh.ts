@@ -6,7 +6,6 @@ import { access, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { whyNoConfiguration } from '../../config/raw-text/rules.ts'
 import { withoutSecrets } from '../../render/print.ts'
 
@@ -117,12 +116,14 @@ const failureOf = ({ timedOut, isCanceled, stderr, code }: Awaited<ReturnType<ty
     timedOut || isCanceled ? 'vtysh took too long' : `vtysh failed: ${code ?? plain(stderr)}`,
   )
 
-function runVtysh(
+async function runVtysh(
   args: readonly string[],
   { root, signal }: Pick<VtyshOptions, 'root' | 'signal'>,
 ) {
   const [program = '', ...rest] = [...(root ? ['chroot', root] : []), 'vtysh', ...args]
-  return execa(program, rest, {
+  // On demand: most processes never run a program, and the library takes memory.
+  const { execa } = await import('execa')
+  return await execa(program, rest, {
     reject: false,
     timeout: TIMEOUT_MS,
     ...(signal && { cancelSignal: signal }),
