@@ -73,6 +73,17 @@ export interface BenchCluster extends AsyncDisposable {
 
 const ROUTERS = [ROUTER.address, '192.0.2.2']
 const FLAGS = ['--port=9120', '--log-level=info', '--health-probe-port=17472']
+/** Both controllers make their Pod the owner of a status. */
+const CONTROLLER_POD = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'controller', namespace: NAMESPACE },
+  spec: {
+    serviceAccountName: 'controller',
+    automountServiceAccountToken: false,
+    containers: [{ name: 'controller', image: 'controller' }],
+  },
+}
 
 /** Resolves when all sessions are up. */
 export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchCluster> {
@@ -84,6 +95,7 @@ export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchClu
     nodeText({ node, nodeAddress: addressOfNode(node), nodeAsn: NODE_ASN, ...ROUTER }),
   )
   await plane.applyWithStatus([...nodes, ...NAMES.map((node) => podText(node))].join(''))
+  await plane.apply(JSON.stringify(CONTROLLER_POD))
   const peers = ROUTERS.map((address, at) => peerText(`router-${at + 1}`, { address }))
   // MetalLB's native mode rejects this field.
   await plane.apply(
@@ -99,7 +111,7 @@ export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchClu
   const controller = await startRole(place, {
     role: 'controller',
     netns: plane.control,
-    env: { METALLB_HOST: CONTROL_PLANE },
+    env: { METALLB_HOST: CONTROL_PLANE, METALLB_POD_NAME: 'controller' },
     args: ['--webhook-mode=disabled'],
   })
   await writeFile(join(site.dir, 'secretkey'), randomBytes(16).toString('base64url'))
