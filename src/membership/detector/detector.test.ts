@@ -234,3 +234,17 @@ test('a detector still rests after its member has left and returned', () => {
   member.do({ kind: 'leave' }).do({ kind: 'start' })
   assert.equal(nextDetectionAt(member.ring), Number.POSITIVE_INFINITY)
 })
+
+test('a ping as the first sign of life does not make a member slower', () => {
+  const member = watching(4).hear(2, alive(2, 31))
+  silence(member, 200, 2).hear(2, { kind: 'ping', node: 'n1', seqNo: 1 })
+  hearOwner(member, 'streamAccepted')
+  assert.deepEqual(accused(silence(member, 160, 2)), ['n2'])
+})
+
+test('a member that returns from a death accuses only members that it has reached again', () => {
+  const member = silence(watching(5), 3_000, 2, 3, 4, 5).hear(3, dead(1, 3))
+  assert.deepEqual(accused(silence(member, 2_000, 2)), [])
+  silence(member, 200)
+  assert.deepEqual(accused(silence(member, 1_200, 2)), ['n2'])
+})

@@ -125,7 +125,7 @@ function judge(
   watched.judgeAt = now + pingMs
   const entry = ring.table.get(watched.name)
   if (!entry || !isMember(entry) || !watched.isKnown || watched.isExcused) return
-  if (entry.fastHold && now < entry.fastHold.until) return
+  if (now < Math.max(entry.fastHold?.until ?? 0, watched.sparedUntil)) return
   watched.inquiry ??= openInquiry(ring, detector, now)
   const { inquiry } = watched
   if (!inquiry) return
@@ -230,6 +230,7 @@ const startWatching = (name: string, paceMs: number): WatchedMember => ({
   asked: [],
   isKnown: false,
   isExcused: false,
+  sparedUntil: 0,
   heardAt: Number.NEGATIVE_INFINITY,
   calledAt: Number.NEGATIVE_INFINITY,
   pingedAt: Number.NEGATIVE_INFINITY,

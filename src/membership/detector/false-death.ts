@@ -102,6 +102,8 @@ export function noteOwnDeath(ring: GossipRing, incarnation: number, now: number)
   ring.calledDead = incarnation
   // This member was cut off. The nodes that it suspected meanwhile can refute it only now.
   for (const { suspicion } of ring.suspected.values()) suspicion!.startedAt = now
+  // Its kernel finds the hardware addresses of the others again one by one, within a second or two.
+  for (const watched of ring.detector?.watched ?? []) watched.sparedUntil = now + RETURNING_MS
   ring.effects.push({ kind: 'revived' })
 }
 

@@ -103,7 +103,8 @@ function noteAnswer(watched: WatchedMember, { pingMs, lostMs, now }: Answer): vo
   // Answers, but has ceased to send heartbeats. The next one restores their pace.
   if (watched.inquiry) watched.paceMs = pingMs
   const isPinged = watched.paceMs >= pingMs
-  const lateMs = Math.max(0, now - watched.heardAt - pingMs)
+  // The first sign of life is not late.
+  const lateMs = watched.isKnown ? Math.max(0, now - watched.heardAt - pingMs) : 0
   noteSign(watched, { pingMs, lostMs: isPinged ? Math.min(lostMs, lateMs) : 0, now })
 }
 
@@ -135,6 +136,7 @@ function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void
   watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
   watched.isKnown = true
   watched.isExcused = false
+  watched.sparedUntil = 0
   expectNextSign(watched, now)
 }
 

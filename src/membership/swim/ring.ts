@@ -90,6 +90,8 @@ export interface WatchedMember {
   isKnown: boolean
   /** Other members reach it and this one does not: only the slow probes judge it until it answers again. */
   isExcused: boolean
+  /** After this member's return from a death, its own link may still be to blame for a silence. A sign of life ends this. */
+  sparedUntil: number
   /** The last sign of life, or the end of a pause of this process. */
   heardAt: number
   /** When it last sent a fast ping to this member. */
