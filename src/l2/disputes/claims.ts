@@ -13,7 +13,7 @@ import {
   type RankedMachine,
 } from './dispute-table.ts'
 import { PROBES } from './probed-machines.ts'
-import { probeGapOf } from './timers.ts'
+import { answerGapOf } from './timers.ts'
 
 /** Two nodes agree on a move of an address in less time, so this node waits this long before it reacts to a claim. */
 export const MOVE_MS = 500
@@ -111,7 +111,7 @@ function followRival(table: DisputeTable, dispute: Dispute, claim: HeardFrame, n
     if (isTakeover(dispute)) table.effects.push({ kind: 'split' })
     if (state !== 'yielded') table.enter(dispute, 'yielded', now)
     dispute.unanswered = 0
-    dispute.probeAt = now + probeGapOf(dispute, now)
+    dispute.probeAt = now + answerGapOf(table, dispute, now)
   }
   table.wakeAt(dispute.probeAt)
 }

@@ -7,7 +7,7 @@ export const PROBES = 3
 /** A machine that has not answered by then gets the next probe. */
 export const PATIENCE_MS = 600
 /** Bounds the probes to other machines, however many addresses are disputed. */
-const PROBES_PER_SECOND = 200
+export const PROBES_PER_SECOND = 200
 const DEAF_MAX = 256
 
 /** Probes to a machine since its last answer. */

@@ -7,7 +7,7 @@
 
 import type { Claimant } from './claimant.ts'
 import { addressAndIndexOf, type Dispute, type DisputeTable, isTakeover } from './dispute-table.ts'
-import { PATIENCE_MS, PROBES } from './probed-machines.ts'
+import { PATIENCE_MS, PROBES, PROBES_PER_SECOND } from './probed-machines.ts'
 
 /** RFC 5227 §2.1.1 waits for seconds, which clients of a new Service would have to wait, too. */
 const NEW_ADDRESS_GAP_MS = 65
@@ -15,6 +15,8 @@ const NEW_ADDRESS_GAP_MS = 65
 const TAKEOVER_GAP_MS = 20
 /** A rival gets more probes at first, because it may just be giving up the address. */
 const SPEAKER_GAPS = { firstMs: 250, forMs: 2_000, laterMs: 1_000 }
+/** A speaker that has lost the gossip notices it a moment after the others, and its next answer gives the address up. */
+const CUT_OFF_GAPS = { gapMs: 50, forMs: 500 }
 /** A machine that is no speaker keeps an address for long. */
 const MACHINE_GAPS = { firstMs: 1_000, forMs: 10_000, laterMs: 10_000 }
 /** A rival that gives up the address in this time was part of a move. */
@@ -44,7 +46,15 @@ export function runTimers(table: DisputeTable, now: number): void {
 }
 
 /** The time from an answer of the rival to the next probe. */
-export function probeGapOf({ rival, since }: Dispute, now: number): number {
+export function answerGapOf(table: DisputeTable, dispute: Dispute, now: number): number {
+  const usualMs = probeGapOf(dispute, now)
+  if (!dispute.rival?.rank || now >= dispute.since + CUT_OFF_GAPS.forMs) return usualMs
+  // Early probes of many addresses would use up the budget, and delay the probes that count.
+  const affordableMs = (1000 * table.uncontested) / PROBES_PER_SECOND
+  return Math.min(usualMs, Math.max(CUT_OFF_GAPS.gapMs, affordableMs))
+}
+
+function probeGapOf({ rival, since }: Dispute, now: number): number {
   const { firstMs, forMs, laterMs } = rival?.rank ? SPEAKER_GAPS : MACHINE_GAPS
   return now < since + forMs ? firstMs : laterMs
 }

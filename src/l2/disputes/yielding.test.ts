@@ -26,14 +26,15 @@ function against(
   count: number,
   lastOwner: LastOwner = 'living',
   rival: 'speaker' | 'machine' | 'switch' = 'speaker',
+  now = 0,
 ) {
   const silence = new Silence()
   const table = new DisputeTable({ silence })
   const entries = Array.from({ length: count }, (_, nth) => entryOf(nth, lastOwner))
-  const seen = { now: 0, probes: 0, announced: 0, isDead: false }
+  const seen = { now, probes: 0, announced: 0, isDead: false, rivalRank: 1 }
   let nextAt = Number.POSITIVE_INFINITY
   const claim = (entry: HeardFrame['entry'], isDirect: boolean): DisputeEvent => {
-    const mark = rival === 'speaker' ? rank(1) : undefined
+    const mark = rival === 'speaker' ? rank(seen.rivalRank) : undefined
     return { kind: 'claim', entry, link: eth0, mac: 9, rank: mark, isDirect }
   }
   const step = (event: DisputeEvent) => {
@@ -75,6 +76,23 @@ test('a better speaker has 5,000 addresses: few probes, and its death is noticed
   assert.equal(seen.announced, 5_000)
   assert.equal(silence.covers(entryOf(4_999), eth0), false)
 })
+
+for (const [count, withinMs] of [
+  [1, 50],
+  [10, 50],
+  [100, 250],
+] as const)
+  test(`the owner of ${count} addresses notices late that it lost the gossip: this node has them ${withinMs} ms later`, () => {
+    for (let noticedAt = 1_010; noticedAt < 1_450; noticedAt += 20) {
+      // After a second the budget for probes is full.
+      const { seen, until } = against(count, 'dead', 'speaker', 1_000)
+      until(noticedAt)
+      assert.equal(seen.announced, 0)
+      seen.rivalRank = 9
+      until(noticedAt + withinMs)
+      assert.equal(seen.announced, count, `noticed at ${noticedAt} ms`)
+    }
+  })
 
 test('10,000 new addresses are probed a part at a time, each with three probes', () => {
   const { seen, until } = against(10_000, 'none')
