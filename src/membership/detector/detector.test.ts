@@ -242,6 +242,13 @@ test('a ping as the first sign of life does not make a member slower', () => {
   assert.deepEqual(accused(silence(member, 160, 2)), ['n2'])
 })
 
+test('a ping as the first sign of life after an outage does not make a member slower', () => {
+  const member = silence(watching(5), 6_000, 2, 3, 4, 5)
+  member.hear(2, { kind: 'ping', node: 'n1', seqNo: 1 })
+  hearOwner(member, 'streamAccepted')
+  assert.deepEqual(accused(silence(member, 160, 2)), ['n2'])
+})
+
 test('a member that returns from a death accuses only members that it has reached again', () => {
   const member = silence(watching(5), 3_000, 2, 3, 4, 5).hear(3, dead(1, 3))
   assert.deepEqual(accused(silence(member, 2_000, 2)), [])

@@ -99,13 +99,16 @@ interface Answer {
   readonly now: number
 }
 
+const isOutage = (ms: number, pingMs: number): boolean => ms > PINGS_TO_OUTAGE * pingMs
+
 function noteAnswer(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
   // Answers, but has ceased to send heartbeats. The next one restores their pace.
   if (watched.inquiry) watched.paceMs = pingMs
+  const lateMs = Math.max(0, now - watched.heardAt - pingMs)
   const isPinged = watched.paceMs >= pingMs
-  // The first sign of life is not late.
-  const lateMs = watched.isKnown ? Math.max(0, now - watched.heardAt - pingMs) : 0
-  noteSign(watched, { pingMs, lostMs: isPinged ? Math.min(lostMs, lateMs) : 0, now })
+  // The first sign of life, and the first one after an outage, say nothing about a sound network.
+  const isTelling = isPinged && watched.isKnown && !isOutage(Math.max(lostMs, lateMs), pingMs)
+  noteSign(watched, { pingMs, lostMs: isTelling ? Math.min(lostMs, lateMs) : 0, now })
 }
 
 /** Notes the heartbeat in a message for applications, if there is one. */
@@ -131,7 +134,7 @@ export function noteHeartbeat(
 function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
   const silenceMs = watched.isKnown ? now - watched.heardAt : 0
   const kept = Math.max(0, 1 - silenceMs / FADES_MS)
-  const learned = (ms: number): number => (ms > PINGS_TO_OUTAGE * pingMs ? 0 : ms)
+  const learned = (ms: number): number => (isOutage(ms, pingMs) ? 0 : ms)
   watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
   watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
   watched.isKnown = true
