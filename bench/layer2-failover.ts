@@ -1,8 +1,10 @@
 // Measures how long a client sends to the old owner of an address after that owner fails, and how long two nodes answer
 // for the address. Each node has two interfaces: the gossip and the API server use one, the client is behind the other.
 // A client sends to each address every few milliseconds, another one asks for them all the time.
+//
+// All nodes share the cores of one machine, and the start of a speaker takes them from the others. So some nodes fail one
+// after the other, and none returns before the last of them is replaced.
 import { setTimeout as delay } from 'node:timers/promises'
-import { BLOCK_MS } from '../test/cluster/support/block.ts'
 import { skipWithoutCluster } from '../test/cluster/support/cluster.ts'
 import type { CapturedFrame } from '../test/cluster/support/frame-capture.ts'
 import { type Layer2Cluster, openLayer2Cluster } from '../test/cluster/support/layer2-cluster.ts'
@@ -11,18 +13,21 @@ import { ALL_NAMES, endpointsText, type NodeName } from '../test/cluster/support
 import type { Visitor } from '../test/cluster/support/visitor.ts'
 import { kill } from '../tools/lab/process.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'
+import { buildProgram, type Program } from './program.ts'
 
 export const bench: Bench = {
   about: 'from the failure of a node to the traffic at another one, on layer 2',
   whyNot: async () => (await skipWithoutCluster()) || undefined,
   run: async (options) => {
+    await using program = await buildProgram()
     const rows: Row[] = []
     for (const size of options.quick ? [3] : [3, 5, 10]) {
-      const chosen = FAILURES.filter(
-        (one) => options.wants(caseOf(size, one)) && !(options.quick && one.isRare),
-      )
+      const isWanted = (one: Failure) =>
+        options.wants(caseOf(size, one)) ||
+        (one.isDetectedFast && options.wants(`${size} nodes, fast detection`))
+      const chosen = FAILURES.filter((one) => isWanted(one) && !(options.quick && one.isRare))
       if (chosen.length === 0) continue
-      rows.push(...(await oneSize(ALL_NAMES.slice(0, size), chosen, options)))
+      rows.push(...(await oneSize(ALL_NAMES.slice(0, size), chosen, { ...options, program })))
     }
     return rows
   },
@@ -30,18 +35,18 @@ export const bench: Bench = {
 
 const caseOf = (nodes: number, { name }: Failure): string => `${nodes} nodes, ${name}`
 
-/** Between rounds, the gossip needs this time until no more messages are pending. */
-const REST_MS = 1_000
-/** Until then, the time in which two nodes answer is counted. */
-const AWAY_MS = 1_000
+/** After a return, the gossip needs this time until no more messages are pending. */
+const REST_MS = 2_000
+/** From a move to the next failure or return. Meanwhile the time in which two nodes answer is counted. */
+const AWAY_MS = 700
 /**
  * If the same process returns within five seconds after the others declared it dead, they treat that as a false alarm. For
- * the next minute only the slow detection, which takes six seconds, may declare it dead again. The next round would
- * measure that.
+ * the next minute only the slow detection, which takes six seconds, may declare it dead again. And for five seconds after
+ * its return they doubt the deaths that it reports. The next round would measure both.
  */
-const SAME_PROCESS_AWAY_MS = 12_000
-/** In a larger ring several nodes may be away at the same time. Their failures begin at least this far apart. */
-const APART_MS = 1_500
+const SAME_PROCESS_MS = 5_200
+/** The share of the nodes that may be away at the same time. */
+const AWAY_SHARE = 0.4
 const ASK_EVERY_MS = 50
 /** Two nodes that both answer do so within this time. */
 const WINDOW_MS = 250
@@ -53,6 +58,8 @@ interface Failure {
   readonly end: (cluster: Layer2Cluster, node: NodeName) => unknown
   readonly isSameProcess?: true
   readonly isRare?: true
+  /** The fast detector finds it. `--only '10 nodes, fast detection'` chooses all of these. */
+  readonly isDetectedFast?: true
   /** An interface that failed repeatedly counts for elections only after minutes. */
   readonly staysAway?: true
 }
@@ -63,7 +70,7 @@ const start = (cluster: Layer2Cluster, node: NodeName) => cluster.node(node).spe
 
 const FAILURES: readonly Failure[] = [
   { name: 'the speaker is told to end', begin: signal('SIGTERM'), end: start },
-  { name: 'the speaker is killed', begin: signal('SIGKILL'), end: start },
+  { name: 'the speaker is killed', begin: signal('SIGKILL'), end: start, isDetectedFast: true },
   {
     name: 'the speaker hangs',
     begin: signal('SIGSTOP'),
@@ -74,7 +81,7 @@ const FAILURES: readonly Failure[] = [
   {
     name: 'the speaker computes for too long',
     begin: signal('SIGUSR2'),
-    end: () => delay(BLOCK_MS - SAME_PROCESS_AWAY_MS),
+    end: () => {},
     isSameProcess: true,
     isRare: true,
   },
@@ -83,6 +90,7 @@ const FAILURES: readonly Failure[] = [
     begin: (cluster, node) => cluster.unplug(node),
     end: (cluster, node) => cluster.plug(node),
     isSameProcess: true,
+    isDetectedFast: true,
   },
   {
     name: 'the node loses its power',
@@ -94,6 +102,7 @@ const FAILURES: readonly Failure[] = [
       await Promise.all([cluster.plug(node), cluster.plugServing(node)])
       await start(cluster, node)
     },
+    isDetectedFast: true,
   },
   // Last, because its addresses come back only after minutes.
   {
@@ -104,8 +113,8 @@ const FAILURES: readonly Failure[] = [
   },
 ]
 
-/** The results of one round, in milliseconds. */
-interface Round {
+/** The results of one failure, in milliseconds. */
+interface Outcome {
   /** From the failure until the client's kernel sends to another node. */
   readonly moved: number
   /** The time in which two nodes answered for the address, from the failure until the owner is back. */
@@ -115,43 +124,50 @@ interface Round {
 interface Testbed {
   readonly cluster: Layer2Cluster
   readonly asker: Visitor
-  /** Each belongs to another node while all live. */
-  readonly addresses: readonly string[]
-  /** Runs one failure at a time. */
-  readonly begin: (work: () => unknown) => Promise<void>
 }
 
-async function oneRound(
-  { cluster, asker, addresses, begin }: Testbed,
-  failure: Failure,
-  at: number,
-): Promise<Round> {
-  const address = addresses[at % addresses.length]!
+/** An address and the node that it belongs to while all live. */
+interface Owner {
+  readonly node: NodeName
+  readonly address: string
+}
+
+/** Waits until the client sends to this owner, or to another node. */
+function datagramTo(
+  cluster: Layer2Cluster,
+  { node, address }: Owner,
+  to: 'its owner' | 'another node',
+): Promise<CapturedFrame> {
   const { capture } = cluster.visitor
-  await delay(REST_MS)
-  const { to: mac } = await cluster.visitor.reaches(address)
-  const node = cluster.nameOf(mac) as NodeName
-  const goesToOwner = (isOwner: boolean) => (frame: CapturedFrame) =>
-    frame.kind === 'datagram' && frame.address === address && (frame.to === mac) === isOwner
+  const fits = (frame: CapturedFrame) =>
+    frame.kind === 'datagram' &&
+    frame.address === address &&
+    (frame.to === cluster.node(node).mac) === (to === 'its owner')
+  return capture.waitFor(`a datagram for ${address} to ${to}`, fits, { mark: capture.mark() })
+}
+
+/** The owners fail one after the other, and return together. */
+async function oneRound(
+  { cluster, asker }: Testbed,
+  failure: Failure,
+  owners: readonly Owner[],
+): Promise<Outcome[]> {
   const asked = asker.capture.mark()
-  let started = 0
-  let mark = 0
-  await begin(async () => {
-    mark = capture.mark()
-    started = wallNow()
-    await failure.begin(cluster, node)
-  })
-  const isMoved = (frame: CapturedFrame) => frame.at > started && goesToOwner(false)(frame)
-  const moved = await capture.waitFor('a datagram to a new owner', isMoved, { mark })
-  const awayMs = failure.isSameProcess ? SAME_PROCESS_AWAY_MS : AWAY_MS
-  await delay(Math.max(0, started + awayMs - wallNow()))
-  const back = capture.mark()
-  await failure.end(cluster, node)
-  if (!failure.staysAway) {
-    await capture.waitFor('a datagram to the owner', goesToOwner(true), { mark: back })
+  const moved: number[] = []
+  for (const owner of owners) {
+    await datagramTo(cluster, owner, 'its owner')
+    const moving = datagramTo(cluster, owner, 'another node')
+    const started = wallNow()
+    await failure.begin(cluster, owner.node)
+    moved.push((await moving).at - started)
+    await delay(AWAY_MS)
   }
-  await delay(REST_MS)
-  return { moved: moved.at - started, twice: twice(asker.capture.since(asked), address) }
+  if (failure.isSameProcess) await delay(SAME_PROCESS_MS - AWAY_MS)
+  await Promise.all(owners.map(({ node }) => failure.end(cluster, node)))
+  for (const owner of failure.staysAway ? [] : owners) await datagramTo(cluster, owner, 'its owner')
+  await delay(failure.isSameProcess ? SAME_PROCESS_MS : REST_MS)
+  const frames = asker.capture.since(asked)
+  return owners.map(({ address }, at) => ({ moved: moved[at]!, twice: twice(frames, address) }))
 }
 
 /** The time in which answers of two machines came within WINDOW_MS. */
@@ -173,33 +189,29 @@ function twice(frames: readonly CapturedFrame[], address: string): number {
 async function oneSize(
   names: readonly NodeName[],
   failures: readonly Failure[],
-  { quick, say }: BenchOptions,
+  { quick, say, program }: BenchOptions & { readonly program: Program },
 ): Promise<Row[]> {
   await using cluster = await openLayer2Cluster({
     names,
     // Each address gets its own datagrams, and a capture of them all takes CPU from the speakers.
     everyMs: names.length,
     isDualHomed: true,
-    preload: PRELOAD,
+    entry: program.entry,
+    ...(failures.some(({ isRare }) => isRare) && { preload: PRELOAD }),
   })
   const elected = new ElectedAddresses(names)
-  const addresses = names.map((node) => elected.take(node))
+  const owners = names.map((node) => ({ node, address: elected.take(node) }))
+  const addresses = owners.map(({ address }) => address)
   for (const [at, address] of addresses.entries()) {
     const name = `web-${at}`
     await cluster.apply(layer2ServiceText(name, { address }) + endpointsText(name, 'n1'))
   }
   const asker = await cluster.addVisitor('asker', '192.0.2.2')
   await using _asking = askAlways(asker, addresses)
-  let queue: Promise<unknown> = Promise.resolve()
-  const begin = (work: () => unknown): Promise<void> => {
-    const done = queue.then(async () => {
-      await work()
-    })
-    queue = done.then(() => delay(APART_MS))
-    return done
-  }
-  const testbed = { cluster, asker, addresses, begin }
-  const lanes = Math.max(1, Math.floor(0.4 * names.length))
+  for (const { address, node } of owners) await cluster.answeredBy(address, node)
+  // The gossip takes a speaker that restarts this soon after its start for the same process.
+  await delay(SAME_PROCESS_MS)
+  const awayMax = Math.max(1, Math.floor(AWAY_SHARE * names.length))
   const rows: Row[] = []
   for (const failure of failures) {
     say(`${names.length} nodes, ${failure.name}`)
@@ -207,15 +219,14 @@ async function oneSize(
     // Each node loses its card once. A quick run has no time for many long rounds.
     const isFew = failure.staysAway || (quick && failure.isSameProcess)
     const count = isFew ? Math.min(wanted, names.length) : wanted
-    const rounds: Round[] = []
-    const lane = async (first: number) => {
-      for (let at = first; at < count; at += lanes) {
-        rounds.push(await oneRound(testbed, failure, at))
-      }
+    const victims = Array.from({ length: count }, (_, at) => owners[at % owners.length]!)
+    const outcomes: Outcome[] = []
+    while (victims.length > 0) {
+      outcomes.push(...(await oneRound({ cluster, asker }, failure, victims.splice(0, awayMax))))
     }
-    await Promise.all(Array.from({ length: lanes }, (_, first) => lane(first)))
     const what = caseOf(names.length, failure)
-    const [moved, twice] = [rounds.map((one) => one.moved), rounds.map((one) => one.twice)]
+    const [moved, twice] = [outcomes.map((one) => one.moved), outcomes.map((one) => one.twice)]
+    say(`${what}: the slowest took ${Math.max(...moved).toFixed(0)} ms`)
     rows.push({ what: `${what}: another node gets the traffic`, unit: 'ms', samples: moved })
     rows.push({ what: `${what}: two nodes answer`, unit: 'ms', samples: twice })
   }

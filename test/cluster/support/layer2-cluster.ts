@@ -58,6 +58,8 @@ export interface Layer2ClusterOptions {
   readonly isDualHomed?: boolean
   /** A module that each speaker loads first. */
   readonly preload?: string
+  /** A bundle that the speakers run instead of the source. */
+  readonly entry?: string
 }
 
 /** Resolves when everything has been started. */
@@ -71,7 +73,15 @@ async function build(
   stack: AsyncDisposableStack,
   options: Layer2ClusterOptions,
 ): Promise<Layer2Cluster> {
-  const { names = NAMES, frr = [], speakerFlags = [], everyMs, isDualHomed, preload } = options
+  const {
+    names = NAMES,
+    frr = [],
+    speakerFlags = [],
+    everyMs,
+    isDualHomed,
+    preload,
+    entry,
+  } = options
   const controllerArgs = ['--ml-secret-name', KEY_SECRET]
   const { site, parts } = await buildControlPlane(stack, { controllerArgs })
   const serving = isDualHomed ? await site.net.addLan('serving') : site.lan
@@ -82,7 +92,14 @@ async function build(
   await mkdir(keyDir)
   const nodes: Layer2Node[] = []
   for (const name of names) {
-    const node = await addNode(site, { name, keyDir, serving, preload, hasFrr: frr.includes(name) })
+    const node = await addNode(site, {
+      name,
+      keyDir,
+      serving,
+      preload,
+      entry,
+      hasFrr: frr.includes(name),
+    })
     node.speaker.setFlags(...speakerFlags)
     nodes.push(node)
   }
@@ -95,12 +112,13 @@ interface NodeParts {
   /** The LAN in which layer 2 answers. */
   readonly serving: Lan
   readonly preload: string | undefined
+  readonly entry: string | undefined
   readonly hasFrr: boolean
 }
 
 async function addNode(
   site: Site,
-  { name, keyDir, serving, preload, hasFrr }: NodeParts,
+  { name, keyDir, serving, preload, entry, hasFrr }: NodeParts,
 ): Promise<Layer2Node> {
   const { startOf, stack } = site
   const address = addressOfNode(name)
@@ -116,7 +134,7 @@ async function addNode(
   const gossip = ['--ml-bindaddr', address, '--ml-labels', 'app=metallb,component=speaker']
   const own = ['--node-name', name, '--pod-name', podName(name)]
   const args = [...start.args, ...own, ...paths, ...gossip, '--ml-secret-key-path', keyDir]
-  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args, preload })
+  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args, preload, entry })
   stack.defer(() => speaker.end())
   return { name, netns, speaker, mac: macOf(netns.name, card) }
 }

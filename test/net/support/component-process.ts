@@ -18,6 +18,8 @@ export interface ComponentOptions {
   readonly args: readonly string[]
   /** The command to run instead of Node with Ferrule's source. */
   readonly program?: readonly string[]
+  /** A bundle to run instead of the source. */
+  readonly entry?: string | undefined
   /** A module that Node loads before Ferrule. */
   readonly preload?: string | undefined
 }
@@ -52,7 +54,7 @@ export class Component {
   }
 
   /** `entry` is a bundle to run instead of the source. */
-  async start(entry = MAIN): Promise<void> {
+  async start(entry = this.#options.entry ?? MAIN): Promise<void> {
     const { netns, args, program, preload } = this.#options
     const plain = [...(await nodeAsShipped()), ...(preload ? ['--import', preload] : []), entry]
     const command = [...(program ?? plain), ...args, ...this.#flags]
