@@ -21,11 +21,20 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
   ['leader', async () => (await import('./leader.ts')).bench],
+  ['gossip', async () => (await import('./gossip.ts')).bench],
   ['layer2-spread', async () => (await import('./layer2-spread.ts')).bench],
   ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
 ])
 /** These take minutes, and have no budget: they run only by name. */
-const BY_NAME = ['cluster', 'bfd', 'restarts', 'leader', 'layer2-spread', 'layer2-failover']
+const BY_NAME = [
+  'cluster',
+  'bfd',
+  'restarts',
+  'leader',
+  'gossip',
+  'layer2-spread',
+  'layer2-failover',
+]
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -3,7 +3,18 @@
 
 export interface Row {
   readonly what: string
-  readonly unit: 'µs' | 'ms' | 's' | '/s' | 'MB' | 'Mbit/s' | '%' | 'files' | 'requests' | 'writes'
+  readonly unit:
+    | 'µs'
+    | 'ms'
+    | 's'
+    | '/s'
+    | 'MB'
+    | 'Mbit/s'
+    | '%'
+    | 'files'
+    | 'requests'
+    | 'writes'
+    | 'members'
   readonly samples: readonly number[]
   /** The highest median that the design allows. */
   readonly budget?: number

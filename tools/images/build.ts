@@ -27,7 +27,7 @@ const LAZY_BUILTINS: Plugin = {
 
 const ROOT = join(import.meta.dirname, '../..')
 
-const OPTIONS: BuildOptions = {
+export const BUNDLE_OPTIONS: BuildOptions = {
   absWorkingDir: ROOT,
   bundle: true,
   format: 'esm',
@@ -54,7 +54,7 @@ export async function buildBundle(
   await rm(outdir, { recursive: true, force: true })
   const [{ metafile }] = await Promise.all([
     build({
-      ...OPTIONS,
+      ...BUNDLE_OPTIONS,
       entryPoints: {
         main: join(ROOT, 'src/main.ts'),
         // src/l2/thread.ts expects this name.
@@ -68,7 +68,7 @@ export async function buildBundle(
     }),
     // One file that shares no chunk with the program, so that .dockerignore can leave it out of the image.
     build({
-      ...OPTIONS,
+      ...BUNDLE_OPTIONS,
       entryPoints: { tools: join(ROOT, 'tools/commands.ts') },
       outdir,
       // No tool reads a kubeconfig.
