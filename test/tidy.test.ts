@@ -82,7 +82,18 @@ const HARMLESS = new Map<string, readonly string[] | 'all'>([
   ['node:assert/strict', 'all'],
   ['node:net', ['isIP', 'isIPv4', 'isIPv6']],
   ['node:zlib', ['crc32']],
-  ['node:crypto', ['createCipheriv', 'createDecipheriv', 'createHash', 'hash', 'X509Certificate']],
+  [
+    'node:crypto',
+    [
+      'createCipheriv',
+      'createDecipheriv',
+      'createHash',
+      'createSecretKey',
+      'hash',
+      'KeyObject',
+      'X509Certificate',
+    ],
+  ],
 ])
 
 test('pure files load no module with clients, sockets, files or timers', () => {
