@@ -15,7 +15,8 @@ export const widthOf = (family: Family): number => (family === 4 ? 32 : 128)
 
 /** Undefined when the text is no address. `::ffff:a.b.c.d` is the IPv4 address a.b.c.d. */
 export function parseAddress(text: string): Address | undefined {
-  if (isIPv4(text)) return addressOf(4, bitsOfV4(text))
+  // `isIPv4` accepts only the canonical text.
+  if (isIPv4(text)) return { family: 4, bits: bitsOfV4(text), text }
   if (!isIPv6(text) || text.includes('%')) return undefined
   const bits = bitsOfV6(text)
   return bits >> 32n === 0xffffn ? addressOf(4, bits & 0xffffffffn) : addressOf(6, bits)
