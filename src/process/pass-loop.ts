@@ -6,8 +6,11 @@ import { FailureLog, type Log } from '../program/log.ts'
 import { Loop } from '../tasks/loop.ts'
 
 export interface PassLoopOptions {
-  /** When it throws, the loop runs it again after a delay. */
-  readonly pass: () => Promise<void> | void
+  /**
+   * When it throws, the loop runs it again after a delay. A long pass may return early when `isOvertaken` is true: the
+   * next pass is due, or the loop stops.
+   */
+  readonly pass: (isOvertaken: () => boolean) => Promise<void> | void
   readonly log: Log
   readonly metrics: Pick<Metrics, 'recordFailure'>
   /** Called after every pass. */
@@ -85,8 +88,10 @@ export class PassLoop {
     this.#next = undefined
     clearTimeout(this.#paceTimer)
     this.#paceTimer = undefined
+    // The caller of `next` needs the result of a whole pass.
+    const isOvertaken = () => this.#stop.signal.aborted || (this.#loop.isDirty && !awaited)
     try {
-      await this.#options.pass()
+      await this.#options.pass(isOvertaken)
       this.#failure = undefined
       this.#failures.success()
       awaited?.resolve()

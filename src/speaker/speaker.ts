@@ -78,12 +78,12 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     // No loop runs before `follow` has set the world.
     const loopOf = (
       name: string,
-      pass: (world: SpeakerWorld) => Promise<void> | void,
+      pass: (world: SpeakerWorld, isOvertaken: () => boolean) => Promise<void> | void,
       onEnd: () => void,
       paceMs = 0,
     ) =>
       new PassLoop({
-        pass: () => pass(this.#world!),
+        pass: (isOvertaken) => pass(this.#world!, isOvertaken),
         log: log.child({ loop: name }),
         metrics,
         onEnd,
@@ -99,7 +99,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
           this.#publish()
         },
       ),
-      layer2: loopOf('layer2', (world) => this.#layer2.pass(world), this.#publish),
+      layer2: loopOf('layer2', (...input) => this.#layer2.pass(...input), this.#publish),
       handover: loopOf(
         'handover',
         (world) => this.#handover?.pass(world, this.#announced()),

@@ -30,6 +30,11 @@ export class Loop {
     this.#options = options
   }
 
+  /** True when another pass is due. */
+  get isDirty(): boolean {
+    return this.#isDirty
+  }
+
   /** Call this when something changed. Any number of calls before the next pass cause one pass. */
   readonly markDirty = (): void => {
     this.#isDirty = true

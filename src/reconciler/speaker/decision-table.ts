@@ -6,6 +6,7 @@ import { keepIdentity } from '../../config/incremental/same.ts'
 import { type KeyedRow, withRows } from '../../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import type { World } from '../../config/world.ts'
+import { runAtOnce, type Steps } from '../../tasks/steps.ts'
 
 /** Everything that a decision knows about its Service. All other inputs are in the context. */
 export interface ServiceInput<Extra = never> {
@@ -16,11 +17,15 @@ export interface ServiceInput<Extra = never> {
   readonly extra?: Extra | undefined
 }
 
-interface TableObjects<Extra> extends Pick<World, 'services' | 'slices'> {
+type ServiceObjects = Pick<World, 'services' | 'slices'>
+
+interface TableObjects<Extra> extends ServiceObjects {
   readonly extras: ReadonlyMap<string, Extra>
 }
 
 const NONE: ReadonlyMap<string, never> = new Map<string, never>()
+/** Some 10 ms. */
+const ROWS_AT_ONCE = 1_000
 
 export class DecisionTable<Context extends object, Row extends KeyedRow, Extra = never> {
   readonly #decide: (context: Context, input: ServiceInput<Extra>) => Row
@@ -35,23 +40,39 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
   /** Sorted by key. The same list while its rows are the same. `extras` has one more input for some Services, by key. */
   of(
     context: Context,
-    { services, slices }: Pick<World, 'services' | 'slices'>,
-    extras: ReadonlyMap<string, Extra> = NONE,
+    objects: ServiceObjects,
+    extras?: ReadonlyMap<string, Extra>,
   ): readonly Row[] {
+    return runAtOnce(this.inSteps(context, objects, extras))
+  }
+
+  /** As `of`. A few changed Services take one step. */
+  *inSteps(
+    context: Context,
+    { services, slices }: ServiceObjects,
+    extras: ReadonlyMap<string, Extra> = NONE,
+  ): Steps<readonly Row[]> {
     const before = hasSameFields(this.#context, context) ? this.#objects : undefined
-    const keys = before
+    const changed = before
       ? changedKeys(before.services, services)
           .union(changedKeys(before.slices, slices))
           .union(changedKeys(before.extras, extras))
       : services.keys()
-    this.#rows = withRows(before ? this.#rows : [], keys, (key, last) => {
+    const build = (key: string, last: Row | undefined): Row | undefined => {
       const service = services.get(key)
       if (service?.spec.type !== 'LoadBalancer') return undefined
       const input = { key, service, slices: slices.get(key) ?? [], extra: extras.get(key) }
       const row = this.#decide(context, input)
       // Most changes of endpoints change no decision. An edited Service gets a new row, because it may be another one.
       return before?.services.get(key) === service ? keepIdentity(last, row) : row
-    })
+    }
+    const keys = [...changed]
+    let rows = before ? this.#rows : []
+    for (let at = 0; at < keys.length; at += ROWS_AT_ONCE) {
+      if (at > 0) yield
+      rows = withRows(rows, keys.slice(at, at + ROWS_AT_ONCE), build)
+    }
+    this.#rows = rows
     this.#context = context
     this.#objects = { services, slices, extras }
     return this.#rows

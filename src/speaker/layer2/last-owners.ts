@@ -7,7 +7,7 @@ import { bySlot, type Layer2Announcement } from '../../reconciler/speaker/announ
 import type { Layer2Plan } from '../../reconciler/speaker/election/plan-layer2.ts'
 
 export interface LastElection {
-  /** The Services at the last election. Undefined: this node has just joined. */
+  /** The Services at the last election, where a draft has a rival for the owner. Undefined: this node has just joined. */
   readonly before: readonly Layer2Announcement[] | undefined
   /** Whether there are other candidates. */
   readonly hasOthers: boolean

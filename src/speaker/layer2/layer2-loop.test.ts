@@ -17,6 +17,8 @@ import {
 import { eventually } from '../../../test/support/eventually.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
 import { FakeMembers, FakeOwnership, startSpeaker } from '../../../test/support/start-speaker.ts'
+import { address } from '../../net/address.ts'
+import { Elections, elect } from '../../reconciler/speaker/election/elect.ts'
 
 // The speaker under test runs on n1. The hash elects n2 for 192.0.2.1 and n1 for 192.0.2.2.
 const BASE = [pool('p', ['192.0.2.0/24']), node('n1'), node('n2')]
@@ -504,4 +506,57 @@ test('the gossip learns whether the cluster uses layer 2', async () => {
   assert.equal(members.candidacy?.isLayer2Unused, undefined)
   await component.pass(given())
   assert.equal(members.candidacy?.isLayer2Unused, true)
+})
+
+const MANY_NODES = Array.from({ length: 400 }, (_, at) => `n${at}`)
+const MANY_IPS = Array.from({ length: 250 }, (_, at) => `192.0.2.${at}`)
+const LARGE = world([
+  pool('p', ['192.0.2.0/24']),
+  ALL,
+  ...MANY_NODES.map((name) => node(name)),
+  ...MANY_IPS.flatMap((ip, at) => web(`web-${at}`, ip)),
+])
+
+test('during a long election the node answers and takes over, and reports wait for the owners', async () => {
+  using files = temporaryFolder()
+  const [dead, own] = elect(MANY_NODES, address(MANY_IPS.at(-1)!))
+  const members = new FakeMembers(...MANY_NODES)
+  const { component, l2 } = startSpeaker(files.dir, { members, node: own! })
+  const living = MANY_NODES.filter((name) => name !== dead)
+  const elections = new Elections()
+  const ownersAmong = (nodes: readonly string[]) =>
+    MANY_IPS.map((ip) => elections.winner(nodes, address(ip)))
+  const [before, after] = [ownersAmong(MANY_NODES), ownersAmong(living)]
+
+  const applied: { readonly answered: readonly string[]; readonly isReported: boolean }[] = []
+  const apply = l2.apply.bind(l2)
+  l2.apply = async (...input) => {
+    await apply(...input)
+    applied.push({ answered: l2.answered, isReported: component.plan()?.l2 !== undefined })
+    if (applied.length === 1) members.become(...living)
+  }
+  component.follow(LARGE)
+  await eventually(() => assert.ok(component.plan()?.l2))
+  // Two drafts, and the plan.
+  const expected = [before, after, after].map((owners) => ({
+    answered: MANY_IPS.filter((_, at) => owners[at] === own),
+    isReported: false,
+  }))
+  assert.deepEqual(applied, expected)
+  for (const { addresses, l2: decision } of component.plan()!.services) {
+    const owner = decision!.announce ? own : decision!.owner
+    assert.equal(owner, after[MANY_IPS.indexOf(addresses[0]!)])
+  }
+  await component.finish()
+})
+
+test('a long election has a state also when layer 2 cannot start', async () => {
+  using files = temporaryFolder()
+  const members = new FakeMembers(...MANY_NODES)
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  l2.isAway = true
+  await assert.rejects(component.pass(LARGE), /no packet sockets/)
+  assert.ok(component.plan()?.l2)
+  assert.equal(members.candidacy, undefined)
+  await component.finish()
 })

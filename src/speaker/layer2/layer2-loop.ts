@@ -18,6 +18,7 @@ import {
 } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { isMute, unableLinksOf } from '../../reconciler/speaker/election/unable-links.ts'
 import type { SpeakerContact } from '../../report/speaker-contacts.ts'
+import { runInTurns, type Steps } from '../../tasks/steps.ts'
 import type { Gossip } from './gossip.ts'
 import { addLastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
@@ -111,8 +112,33 @@ export class Layer2Loop {
     return gossip?.isEligible ? gossip.speakers() : undefined
   }
 
+  /**
+   * Thousands of new elections take seconds, and a pause of one second looks like a crash. So the responder gets a draft at
+   * once, and the state follows when every owner has a name. A failover does not wait for that: the next pass continues.
+   */
+  async pass(given: SpeakerWorld, isOvertaken: () => boolean): Promise<void> {
+    const planner = this.#planner
+    try {
+      await this.#follow(given, (world) => planner.planQuickly(world))
+    } catch (error) {
+      // Users need a state also after a failure, so the second attempt reports it.
+      if (!planner.isDraft) throw error
+    }
+    if (!planner.isDraft) return
+    for (const _ of planner.finishElections()) {
+      await nextTurn()
+      if (isOvertaken()) return
+    }
+    await this.#follow(given, (world) => planner.planInSteps(world))
+    // The report of thousands of new decisions is a long step of its own.
+    await nextTurn()
+  }
+
   /** A node that cannot answer leaves the elections, and the pass fails so that it tries again. */
-  async pass(given: SpeakerWorld): Promise<void> {
+  async #follow(
+    given: SpeakerWorld,
+    planOf: (world: L2World) => Steps<Layer2Decisions>,
+  ): Promise<void> {
     const { gossip, metrics } = this.#options
     const startFailure = usesLayer2(given) ? await this.#start() : undefined
     const interfaces = { links: this.#links, unable: gossip?.unable(), lans: gossip?.lans() }
@@ -120,7 +146,7 @@ export class Layer2Loop {
     const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
     const { config, node } = world
     const isAvoided = whyAvoided(given, node).length > 0
-    const plan = this.#planner.plan(world)
+    const plan = await runInTurns(planOf(world), nextTurn)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
     const input = { plan, pools: config.pools, startFailure, waiting, isAvoided, ...options }
@@ -136,7 +162,6 @@ export class Layer2Loop {
       this.#publish(world, plan, false)
       throw error
     }
-    if (!this.#joined) await this.#fillElections(world)
     this.#joinElection({ config, node, isAvoided })
     this.#publish(world, plan, true)
   }
@@ -186,14 +211,6 @@ export class Layer2Loop {
     gossip?.setOwner(addresses.length > 0)
   }
 
-  /** Fills the election cache before joining: a pause of one second looks like a crash. */
-  async #fillElections(world: L2World): Promise<void> {
-    const { gossip, ownership } = this.#options
-    // With `--l2-ownership`, most addresses have a holder and need no election.
-    if (!gossip?.isEligible || ownership || !usesLayer2(world)) return
-    for (const _ of this.#planner.fillElections(world)) await nextTurn()
-  }
-
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection(own: OwnCandidacy): void {
     const { config, node, isAvoided } = own
@@ -210,6 +227,7 @@ export class Layer2Loop {
   }
 
   #publish(world: L2World, plan: Layer2Decisions, isTaken: boolean): void {
+    if (this.#planner.isDraft) return
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
     const { members, avoided } = world

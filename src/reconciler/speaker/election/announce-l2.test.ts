@@ -15,9 +15,7 @@ import {
 import { l2DecisionOf } from '../../../../test/support/decisions.ts'
 import { links } from '../../../../test/support/links.ts'
 import type { L2Decision } from './announce-l2.ts'
-import { Elections, headOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
-import { Layer2Planner } from './plan-layer2.ts'
 
 const ON1 = { nodeName: 'iris1', addresses: ['10.1.0.1'] }
 const ON2 = { nodeName: 'iris2', addresses: ['10.1.0.2'] }
@@ -381,25 +379,3 @@ for (const [name, situation, views, winner] of [
     assert.equal(isFirst ? 'iris1' : 'iris2', winner)
   })
 }
-
-test('filling the election cache pauses between its digests, and the election among the living needs no more', () => {
-  const names = Array.from({ length: 400 }, (_, at) => `n${at}`)
-  const services = Array.from({ length: 100 }, (_, at) => [
-    service(`web-${at}`, {}, { ips: [`10.20.30.${at}`] }),
-    slice(`web-${at}`, [ON1]),
-  ])
-  const objects = world([POOL, ALL, ...names.map((name) => node(name)), ...services.flat()])
-  const given = { ...objects, ...PLAN_FLAGS, node: 'n0', hostname: 'n0' }
-  let digests = 0
-  const elections = new Elections((name, address) => {
-    digests++
-    return headOf(name, address)
-  })
-  const planner = new Layer2Planner(elections)
-  const pauses = planner.fillElections({ ...given, members: new Set() }).map(() => digests)
-  assert.deepEqual([...pauses, digests], [16_000, 32_000, 40_000])
-
-  const living = { ...given, members: new Set(names.slice(0, 390)) }
-  assert.deepEqual(planner.plan(living), new Layer2Planner().plan(living))
-  assert.equal(digests, 40_000)
-})

@@ -15,6 +15,7 @@ import {
   type SlotHomes,
   serviceOnL2,
 } from './candidates.ts'
+import type { ElectionDraft } from './draft.ts'
 import { digestHeadOf } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import type { LanQuestion } from './node-lans.ts'
@@ -71,6 +72,7 @@ export interface L2Slot {
 /** The inputs that are the same for every Service. */
 export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
   readonly candidates: Candidates
+  readonly draft: ElectionDraft
   /** Undefined while no Service has several slots. */
   readonly homes: SlotHomes | undefined
   /** Undefined until layer 2 has read them. */
@@ -91,7 +93,7 @@ const no = (because: AnnounceReason, pool?: Pool, owner?: string) => ({
 })
 
 export function decideL2(context: L2Context, input: ServiceInput<SlotPriorities>): L2Decision {
-  const { candidates } = context
+  const { candidates, draft, node } = context
   const { extra: priorities = [] } = input
   const found = serviceOnL2(context, input)
   if ('because' in found) return no(found.because, found.pool)
@@ -99,8 +101,9 @@ export function decideL2(context: L2Context, input: ServiceInput<SlotPriorities>
   // The first address decides for all, so that the two addresses of a dual-stack Service have one owner.
   const address = found.addresses[0]!
   const [priority] = priorities
-  const owner = candidates.owner(found, address, priority?.nodes)
-  const passedOver = priority?.isHeld ? undefined : candidates.passedOver(found, address, owner)
+  const elect = (nodes: readonly string[]) => draft.winner(nodes, address, node)
+  const owner = elect(candidates.finalists(found, address, priority?.nodes))
+  const passedOver = priority?.isHeld ? undefined : candidates.passedOver(found, address, elect)
   const decision = decideSlot(context, found, { owner, priority, passedOver })
   return hasSeveral(found.addresses) ? { ...decision, isUnspread: true } : decision
 }
@@ -121,7 +124,8 @@ function decideSlots(
       allowed.ableToWin(found, address),
       candidates.ableToWin(found, address),
     ]
-    return { address, stages, holder: holders && candidates.owner(found, address, holders) }
+    const finalists = holders && candidates.finalists(found, address, holders)
+    return { address, stages, holder: finalists && candidates.elections.winner(finalists, address) }
   })
   const owners = electSlots(choices, candidates.elections)
   const slots = found.slots.map((addresses, at) => ({
@@ -156,7 +160,8 @@ function decideSlot(
   const { candidates, links } = context
   const { pool, addresses, ads } = found
   const address = addresses[0]!
-  const insteadOf = passedOver === undefined ? {} : { insteadOf: passedOver }
+  const insteadOf =
+    passedOver === undefined || passedOver === owner ? {} : { insteadOf: passedOver }
   if (owner !== context.node) {
     const isHeld = priority?.isHeld === true && owner !== undefined && priority.nodes.has(owner)
     const because = whyNotThisNode(context, found, { owner, isHeld })

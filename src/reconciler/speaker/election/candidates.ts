@@ -73,7 +73,8 @@ export function serviceOnL2(
   if (!hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
   return {
-    ...found,
+    pool,
+    addresses,
     slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
     ads,
     localNodes: isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined,
@@ -88,8 +89,8 @@ function adsFor({ l2 }: Pool, { metadata }: Service): readonly L2Ad[] {
 
 /** Services that share an address must elect the same node. If an advertisement selects only some, their candidates could differ. */
 export const mayElectTwo = ({ metadata }: Service, ads: readonly L2Ad[]): boolean =>
-  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined &&
-  ads.some((ad) => ad.serviceSelectors.length > 0)
+  ads.some((ad) => ad.serviceSelectors.length > 0) &&
+  userAnnotation(metadata.annotations, ALLOW_SHARED_IP) !== undefined
 
 /** The candidates for all Services that the same advertisements select. */
 interface AdvertisedNodes {
@@ -151,15 +152,15 @@ export class Candidates {
     this.#subnetsOf = subnetFinder(lans)
   }
 
-  /** Elects the owner of an address. Nodes in `first` win before other nodes with the same score. */
-  owner(
-    { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
+  /** The nodes among which the hash elects the owner. Nodes in `first` win before other nodes with the same score. */
+  finalists(
+    found: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
     address: Address,
     first?: ReadonlySet<string>,
-  ): string | undefined {
-    const able = this.ableToWin({ ads, localNodes }, address)
+  ): readonly string[] {
+    const able = this.ableToWin(found, address)
     const ahead = first ? commonNodes(able, first) : []
-    return this.elections.winner(ahead.length > 0 ? ahead : able, address)
+    return ahead.length > 0 ? ahead : able
   }
 
   /** The nodes with the highest score among the candidates whose interfaces can answer for the address. */
@@ -175,17 +176,17 @@ export class Candidates {
     )
   }
 
-  /** The node that the hash would elect if its interfaces could answer. Undefined if there is none but the owner. */
+  /** The node that the hash would elect if its interfaces could answer. Undefined if that node can. */
   passedOver(
     { ads, localNodes }: Pick<ServiceOnL2, 'ads' | 'localNodes'>,
     address: Address,
-    owner: string | undefined,
+    elect: (nodes: readonly string[]) => string | undefined,
   ): string | undefined {
     const { nodes, able, scores, preferred } = this.listFor(ads, address)
     if (able === nodes) return undefined
     const all = localNodes ? withHighestScore(commonNodes(nodes, localNodes), scores) : preferred
-    const first = this.elections.winner(all, address)
-    return first !== undefined && !isAmong(able, first) && first !== owner ? first : undefined
+    const first = elect(all)
+    return first !== undefined && !isAmong(able, first) ? first : undefined
   }
 
   listFor(ads: readonly L2Ad[], address: Address): CandidateList {

@@ -63,18 +63,24 @@ export class Elections {
   readonly #wide = new Map<string, Ranking>()
   /** For an address that is also elected among much fewer nodes, such as preferred ones. */
   readonly #narrow = new Map<string, Ranking>()
+  #digests = 0
 
   constructor(head = headOf) {
     this.#headOf = head
   }
 
+  /** The work so far. */
+  get digests(): number {
+    return this.#digests
+  }
+
   /** Elects among candidates with equal scores. Returns undefined if there is no candidate. */
   winner(candidates: readonly string[], address: Address): string | undefined {
     if (candidates.length <= 1) return candidates[0]
+    const known = this.knownWinner(candidates, address)
+    if (known !== undefined) return known
     const { text } = address
     const wide = this.#wide.get(text)
-    const known = winnerBy(wide, candidates) ?? winnerBy(this.#narrow.get(text), candidates)
-    if (known !== undefined) return known
     const isNarrow = wide !== undefined && candidates.length * 2 < wide.among.length
     const rankings = isNarrow ? this.#narrow : this.#wide
     const best = this.#bestOf(candidates, address, rankings.get(text))
@@ -83,17 +89,38 @@ export class Elections {
     return best[0]!.node
   }
 
+  /** Undefined if the election needs a digest. */
+  knownWinner(candidates: readonly string[], { text }: Address): string | undefined {
+    return (
+      winnerBy(this.#wide.get(text), candidates) ?? winnerBy(this.#narrow.get(text), candidates)
+    )
+  }
+
+  /** Any candidate that beats `node`. Undefined if `node` wins. */
+  rivalOf(node: string, candidates: readonly string[], address: Address): string | undefined {
+    if (!isAmong(candidates, node)) return candidates[0]
+    const own = this.#rank(node, address)
+    return candidates.find(
+      (other) => other !== node && precedes(this.#rank(other, address), own, address),
+    )
+  }
+
+  #rank(node: string, address: Address): RankedNode {
+    this.#digests++
+    return { node, head: this.#headOf(node, address) }
+  }
+
   #bestOf(candidates: readonly string[], address: Address, before?: Ranking): RankedNode[] {
     const best = before?.best.filter(({ node }) => isAmong(candidates, node)) ?? []
     const from = best.length > 0 ? before : undefined
     // Nodes that are not ranked may come right after the last one that is.
     const isWhole = !from || from.best.length === from.among.length
     for (const node of from ? addedTo(from.among, candidates) : candidates) {
-      const head = this.#headOf(node, address)
+      const ranked = this.#rank(node, address)
       let at = best.length
-      while (at > 0 && precedes({ node, head }, best[at - 1]!, address)) at--
+      while (at > 0 && precedes(ranked, best[at - 1]!, address)) at--
       if (at >= BEST_MAX || (at === best.length && !isWhole)) continue
-      best.splice(at, 0, { node, head })
+      best.splice(at, 0, ranked)
       if (best.length > BEST_MAX) best.pop()
     }
     // An array that has grown has room for many more.

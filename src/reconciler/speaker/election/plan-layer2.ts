@@ -6,6 +6,7 @@ import type { World } from '../../../config/world.ts'
 import { indexPools } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses } from '../../../net/address.ts'
+import { runAtOnce, type Steps } from '../../../tasks/steps.ts'
 import { whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes } from '../avoidance.ts'
@@ -19,6 +20,7 @@ import {
   serviceOnL2,
   slotHomesOf,
 } from './candidates.ts'
+import { DIGESTS_AT_ONCE, ElectionDraft } from './draft.ts'
 import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
@@ -42,12 +44,9 @@ export const usesLayer2 = ({ config }: Pick<World, 'config'>): boolean =>
 
 type AvoidanceInputs = [L2World['nodes'], L2World['drainOn'], L2World['knownCauses']]
 
-/** Some 20 ms. */
-const DIGESTS_AT_ONCE = 16_000
-
 /** Keeps decisions and elections from pass to pass. A new planner gives the same result. */
 export class Layer2Planner {
-  readonly #elections: Elections
+  readonly #elections = new Elections()
   readonly #indexOf = memoize(indexPools)
   readonly #eligibleOf = memoize(eligibleNodes)
   readonly #candidatesOf = memoize(Candidates.of)
@@ -70,25 +69,48 @@ export class Layer2Planner {
     avoidedNodes({ nodes, drainOn, knownCauses }),
   )
   #avoided: ReadonlySet<string> | undefined
+  #draft = new ElectionDraft(this.#elections)
 
-  constructor(elections = new Elections()) {
-    this.#elections = elections
+  /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
+  get isDraft(): boolean {
+    return this.#draft.hasRivals
   }
 
   /** The same object while no decision changes. */
   plan(world: L2World): Layer2Decisions {
+    return runAtOnce(this.planInSteps(world))
+  }
+
+  planInSteps(world: L2World): Steps<Layer2Decisions> {
+    // The draft is part of the context, so every Service is decided again.
+    if (this.isDraft) this.#draft = new ElectionDraft(this.#elections)
+    return this.#planWithin(Number.POSITIVE_INFINITY, world)
+  }
+
+  /** Returns a draft if the elections would take long. A draft has the same `l2` as the plan. */
+  planQuickly(world: L2World): Steps<Layer2Decisions> {
+    return usesLayer2(world) ? this.#planWithin(DIGESTS_AT_ONCE, world) : this.planInSteps(world)
+  }
+
+  /** Does the work that drafts have left, in steps. Afterwards a plan needs few digests. */
+  finishElections(): Steps {
+    return this.#draft.finish()
+  }
+
+  *#planWithin(digests: number, world: L2World): Steps<Layer2Decisions> {
+    this.#draft.allow(digests)
     if (!usesLayer2(world)) return NO_LAYER2_DECISIONS
     const context = this.contextOf(world)
     const { ownership } = world
     const priorities =
       ownership &&
       this.#prioritiesOf(
-        this.#servicesOnL2.of(this.#serviceContextOf(world), world),
+        yield* this.#servicesOnL2.inSteps(this.#serviceContextOf(world), world),
         context.candidates,
         ownership.mode,
         ownership.holders,
       )
-    return this.#planOf(this.#decisions.of(context, world, priorities))
+    return this.#planOf(yield* this.#decisions.inSteps(context, world, priorities))
   }
 
   contextOf(world: L2World): L2Context {
@@ -109,6 +131,7 @@ export class Layer2Planner {
         this.#elections,
         this.#avoided,
       ),
+      draft: this.#draft,
       // They change with the Nodes, and would have every Service decided again.
       homes: this.#hasSlots(world.services) ? this.#homesIn(world, eligible) : undefined,
       node,
@@ -127,27 +150,6 @@ export class Layer2Planner {
     const allowed =
       nodes.size > 0 ? this.#allowedNodesOf(undefined, nodes, node, ignoreExcludeLb) : eligible
     return this.#homesOf(config.pools, this.#namesOf(nodes), allowed, this.#elections)
-  }
-
-  /**
-   * Elects the owner of every address among all nodes, so that the result for any living ones is at hand. That takes
-   * seconds in a large cluster. So it yields now and then, and the caller can answer probes and the gossip.
-   */
-  *fillElections(world: L2World): Generator<void> {
-    const { config, nodes, node, ignoreExcludeLb } = world
-    const all = eligibleNodes(undefined, nodes, node, ignoreExcludeLb)
-    const candidates = Candidates.of(config.pools, all, ALL_ABLE, NO_LANS, this.#elections)
-    const context = this.#serviceContextOf(world)
-    let digests = 0
-    for (const [key, service] of world.services) {
-      const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
-      if ('because' in found || found.localNodes) continue
-      for (const [first] of found.slots) candidates.owner(found, first!)
-      digests += all.length * found.slots.length
-      if (digests < DIGESTS_AT_ONCE) continue
-      digests = 0
-      yield
-    }
   }
 
   #serviceContextOf({ config, lbClass, unable, members, avoided }: L2World): ServiceContext {
