@@ -1,12 +1,17 @@
 // Measures how long one speaker takes to decide which node answers on layer 2, with 10,000 Services among 50 and
-// 1,000 nodes: at its start, after one Service changed, and after a speaker dies. The last is part of every failover.
+// 1,000 nodes: for the first L2Advertisement, after one Service changed, and after a speaker dies. The last is part of every
+// failover. Some rows measure the planner alone, the others a running speaker (`election/running-speaker.ts`).
 
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { execa } from 'execa'
 import type { Service } from '../src/api/core.ts'
-import type { L2World } from '../src/reconciler/speaker/election/l2-world.ts'
 import { Layer2Planner } from '../src/reconciler/speaker/election/plan-layer2.ts'
-import { l2Ad, node, PLAN_FLAGS, pool, service, slice, world } from '../test/support/build.ts'
-import { POOL, serviceName } from '../test/support/many-services.ts'
+import { nodeAsShipped } from '../test/net/support/component-process.ts'
+import { PLAN_FLAGS } from '../test/support/build.ts'
+import { serviceName } from '../test/support/many-services.ts'
+import type { Reaction, Reactions } from './election/running-speaker.ts'
+import { nodeNames, worldsOf } from './election/world.ts'
 import { type Bench, measure, type Row } from './measure.ts'
 
 const WARM_UP = 5
@@ -15,16 +20,56 @@ export const bench: Bench = {
   about: 'electing owners on layer 2',
   run: async ({ quick, say }) => {
     const services = quick ? 1000 : 10_000
-    return [50, 1000].flatMap((count) => {
-      say(`${services} Services, ${count} nodes`)
-      const nodes = Array.from({ length: count }, (_, at) => `node-${at}.example.internal`)
-      return measureElections(nodes, services, quick ? 10 : 20)
-    })
+    const rows: Row[] = []
+    for (const nodes of [50, 1000]) {
+      say(`${services} Services, ${nodes} nodes`)
+      rows.push(...(await measureSpeaker({ nodes, services }, quick ? 1 : 3)))
+      rows.push(...measurePlanner({ nodes, services }, quick ? 10 : 20))
+    }
+    return rows
   },
 }
 
-function measureElections(nodes: readonly string[], services: number, rounds: number): Row[] {
-  const given = worldOf(nodes, services)
+interface ClusterSize {
+  readonly nodes: number
+  readonly services: number
+}
+
+const rowOf = (
+  { nodes, services }: ClusterSize,
+  what: string,
+  samples: readonly number[],
+  budget?: number,
+): Row => ({
+  what: `${what}, ${services} Services, ${nodes} nodes`,
+  unit: 'ms',
+  samples,
+  ...(services === 10_000 && budget !== undefined && { budget }),
+})
+
+async function measureSpeaker(size: ClusterSize, rounds: number): Promise<Row[]> {
+  const [command, ...flags] = await nodeAsShipped()
+  const script = join(import.meta.dirname, 'election/running-speaker.ts')
+  const args = [...flags, script, String(size.nodes), String(size.services)]
+  const runs: Reactions[] = []
+  while (runs.length < rounds) runs.push(JSON.parse((await execa(command!, args)).stdout))
+  const first = (time: keyof Reaction) => runs.map(({ toAdvertisement }) => toAdvertisement[time])
+  const later = (time: keyof Reaction) =>
+    runs.flatMap(({ toMembers }) => toMembers.map((reaction) => reaction[time]))
+  return [
+    rowOf(size, 'the first election: the node answers', first('answeredMs'), 1000),
+    rowOf(size, 'the first election: reports name all owners', first('reportedMs')),
+    rowOf(size, 'the first election: longest pause', first('pauseMs'), 200),
+    rowOf(size, 'a speaker dies or returns: the node answers', later('answeredMs'), 200),
+    rowOf(size, 'a speaker dies or returns: longest pause', later('pauseMs'), 200),
+  ]
+}
+
+function measurePlanner(size: ClusterSize, rounds: number): Row[] {
+  const { services } = size
+  const nodes = nodeNames(size.nodes)
+  const node = nodes[0]!
+  const given = { ...worldsOf(nodes, services).after, node, hostname: node, ...PLAN_FLAGS }
   const everybody = new Set(nodes)
   const planner = new Layer2Planner()
   const plan = (members: ReadonlySet<string>, list = given.services) => {
@@ -44,37 +89,11 @@ function measureElections(nodes: readonly string[], services: number, rounds: nu
     const dead = nodes[1 + (Math.abs(round) % (nodes.length - 1))]
     plan((round & 1) === 0 ? everybody : new Set(nodes.filter((name) => name !== dead)))
   })
-  const of = `${services} Services, ${nodes.length} nodes`
-  const budget = (ms: number) => (services === 10_000 ? { budget: ms } : {})
   return [
-    { what: `the first election, ${of}`, unit: 'ms', samples: first, baseline },
-    { what: `one Service changed, ${of}`, unit: 'ms', samples: changed, baseline, ...budget(20) },
-    {
-      what: `a speaker dies or returns, ${of}`,
-      unit: 'ms',
-      samples: dying,
-      baseline,
-      ...budget(200),
-    },
-  ]
-}
-
-function worldOf(names: readonly string[], services: number): L2World {
-  const [first = ''] = names
-  const each = Array.from({ length: services }, (_, at) => {
-    const name = serviceName('web', at)
-    const ips = [`198.18.${at >> 8}.${at & 255}`]
-    const endpoints = [{ nodeName: first, addresses: ['10.244.1.5'] }]
-    return [service(name, {}, { ips }), slice(name, endpoints)]
-  })
-  const nodes = names.map((name) => node(name))
-  const objects = [pool('all', [POOL]), l2Ad('all'), ...nodes, ...each.flat()]
-  return {
-    ...world(objects),
-    node: first,
-    hostname: first,
-    ...PLAN_FLAGS,
-  }
+    rowOf(size, 'planner alone: all owners at once', first),
+    rowOf(size, 'planner alone: one Service changed', changed, 20),
+    rowOf(size, 'planner alone: a speaker dies or returns', dying, 200),
+  ].map((row) => ({ ...row, baseline }))
 }
 
 /** Replaces one Service by an equal copy, like an edit of a field that Ferrule does not read. */

@@ -1,0 +1,69 @@
+// `node running-speaker.ts NODES SERVICES` gives a running speaker its first L2Advertisement, lets other speakers die and
+// return, and prints the times as JSON. It is a process of its own, so that it starts cold and with the flags that Ferrule ships.
+// The loops, the reports and the status page are real. FRR, the responder and the gossip are fakes.
+import { setTimeout as delay } from 'node:timers/promises'
+import { StatusFeed } from '../../src/status/feed.ts'
+import { temporaryFolder } from '../../test/support/folder.ts'
+import { FakeMembers, startSpeaker } from '../../test/support/start-speaker.ts'
+import { nodeNames, worldsOf } from './world.ts'
+
+export interface Reaction {
+  /** Until the responder has its addresses. */
+  readonly answeredMs: number
+  /** Until the reports and the status page have the owner of every address. */
+  readonly reportedMs: number
+  /** The longest time in which the main thread ran no timer. */
+  readonly pauseMs: number
+}
+
+export interface Reactions {
+  readonly toAdvertisement: Reaction
+  readonly toMembers: readonly Reaction[]
+}
+
+const DEATHS = 5
+
+const [nodes = 0, services = 0] = process.argv.slice(2).map(Number)
+const names = nodeNames(nodes)
+const { before, after } = worldsOf(names, services)
+const members = new FakeMembers(...names)
+using files = temporaryFolder()
+const { component, l2 } = startSpeaker(files.dir, { members, node: names[0]! })
+using feed = new StatusFeed({ look: () => ({ speaker: component.status() }) })
+
+let answeredAt: number | undefined
+let isReported = false
+component.onReport(() => {
+  feed.look()
+  isReported = answeredAt !== undefined && component.plan()?.l2 !== undefined
+})
+const apply = l2.apply.bind(l2)
+l2.apply = (...input) => {
+  answeredAt ??= performance.now()
+  return apply(...input)
+}
+
+async function reactionTo(change: () => void): Promise<Reaction> {
+  const started = performance.now()
+  answeredAt = undefined
+  isReported = false
+  change()
+  let [looked, pauseMs] = [started, 0]
+  while (!isReported) {
+    await delay(1)
+    pauseMs = Math.max(pauseMs, performance.now() - looked)
+    looked = performance.now()
+  }
+  return { answeredMs: answeredAt! - started, reportedMs: looked - started, pauseMs }
+}
+
+await component.pass(before)
+const toAdvertisement = await reactionTo(() => component.follow(after))
+const toMembers: Reaction[] = []
+for (const dead of names.slice(1, 1 + DEATHS)) {
+  for (const living of [names.filter((name) => name !== dead), names]) {
+    toMembers.push(await reactionTo(() => members.become(...living)))
+  }
+}
+await component.finish()
+process.stdout.write(JSON.stringify({ toAdvertisement, toMembers } satisfies Reactions))
