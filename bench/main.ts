@@ -24,6 +24,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['gossip', async () => (await import('./gossip.ts')).bench],
   ['layer2-spread', async () => (await import('./layer2-spread.ts')).bench],
   ['layer2-failover', async () => (await import('./layer2-failover.ts')).bench],
+  ['large-cluster', async () => (await import('./large-cluster/new-service.ts')).bench],
 ])
 /** These take minutes, and have no budget: they run only by name. */
 const BY_NAME = [
@@ -34,6 +35,7 @@ const BY_NAME = [
   'gossip',
   'layer2-spread',
   'layer2-failover',
+  'large-cluster',
 ]
 
 const { values, positionals } = parseArgs({

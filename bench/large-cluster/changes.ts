@@ -12,7 +12,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, isStatus } from '../../src/kube/client/api-error.ts'
 import type { Client } from '../../src/kube/client/client.ts'
 import { pathOf, RESOURCES, type VersionedObject } from '../../src/kube/client/resources.ts'
-import { forEachAtOnce } from '../../src/tasks/at-once.ts'
 import { serviceName } from '../../test/support/many-services.ts'
 import { wallNow } from '../measure.ts'
 import {
@@ -20,18 +19,14 @@ import {
   type Endpoint,
   endpoint,
   endpointsOf,
-  isLocal,
-  node,
   nodeName,
   SHOP,
   service,
   slice,
-  slicesOf,
 } from './objects.ts'
 
 const NODE_STATUS_MS = 300_000
 const SERVICE_LIFE_MS = 30_000
-const AT_ONCE = 16
 /** Requests that wait for an overloaded API server. More would only add to the load. */
 const WAITING_MAX = 100
 /** No other Service gets these addresses, so a route shows which Service it belongs to. */
@@ -42,31 +37,13 @@ export interface Size {
   readonly services: number
 }
 
-const NOTHING: Size = { nodes: 0, services: 0 }
-
-/** Creates the objects by which a cluster of one size differs from a smaller one, and spreads the old Pods over all nodes. */
-export async function grow(client: Client, to: Size, from = NOTHING): Promise<void> {
-  await forEachAtOnce(range(from.nodes, to.nodes), AT_ONCE, async (at) => {
-    await client.request({ method: 'POST', path: pathOf(RESOURCES.Node), body: node(at) })
-  })
-  await forEachAtOnce(range(0, from.services), AT_ONCE, async (at) => {
-    for (const body of slicesOf(serviceName('web', at), endpointsAt(at, to.nodes))) {
-      const path = pathOf(RESOURCES.EndpointSlice, { namespace: SHOP, name: body.metadata.name })
-      await client.request({ method: 'PUT', path, body })
-    }
-  })
-  await forEachAtOnce(range(from.services, to.services), AT_ONCE, async (at) => {
-    const name = serviceName('web', at)
-    await create(client, service(name, isLocal(at) ? 'Local' : 'Cluster'))
-    for (const one of slicesOf(name, endpointsAt(at, to.nodes))) await create(client, one)
-  })
-}
-
 export interface NewService {
   readonly name: string
   readonly address: string
   /** When the request to create it was sent. */
   readonly at: number
+  /** When the API server had answered the requests for the Service and its EndpointSlice. */
+  answeredAt?: number
 }
 
 export interface ChangeOptions {
@@ -109,12 +86,14 @@ async function liveShortly({ client, signal, onCreate }: ChangeOptions): Promise
   const address = `198.19.${at >> 8}.${at % 256}`
   const plain = service(name, 'Cluster')
   const annotations = { 'metallb.io/loadBalancerIPs': address }
-  onCreate({ name, address, at: wallNow() })
+  const fresh: NewService = { name, address, at: wallNow() }
+  onCreate(fresh)
   await create(client, {
     ...plain,
     metadata: { ...plain.metadata, annotations },
   } as VersionedObject)
   await create(client, slice(`${name}-0`, name, endpointsAt(1, 1)))
+  fresh.answeredAt = wallNow()
   await delay(SERVICE_LIFE_MS, undefined, { signal }).catch(() => {})
   for (const [kind, one] of [
     ['Service', name],
@@ -161,14 +140,14 @@ function* interruptPod(at: number, nodes: number): Generator<Endpoint[]> {
   yield [first!, ...others]
 }
 
-const endpointsAt = (service: number, nodes: number): Endpoint[] =>
+export const endpointsAt = (service: number, nodes: number): Endpoint[] =>
   range(0, endpointsOf(service)).map((at) => endpoint({ service, at, nodes }))
 
-const range = (from: number, to: number): number[] =>
+export const range = (from: number, to: number): number[] =>
   Array.from({ length: Math.max(0, to - from) }, (_, at) => from + at)
 
 /** Tries again when a connection breaks. The object may exist then. */
-async function create(client: Client, body: VersionedObject): Promise<void> {
+export async function create(client: Client, body: VersionedObject): Promise<void> {
   const path = pathOf(RESOURCES[body.kind as 'Service' | 'EndpointSlice'], { namespace: SHOP })
   const post = () => client.request({ method: 'POST', path, body })
   await post().catch(async (error: unknown) => {

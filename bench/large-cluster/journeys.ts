@@ -2,14 +2,16 @@
 import { open, watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { FrrPair } from '../../test/net/support/frr-node.ts'
+import { until } from '../../tools/lab/until.ts'
 import type { NewService } from './changes.ts'
 
 const FILE = 'frr.conf'
 
 export class Journeys implements AsyncDisposable {
-  /** Milliseconds from the request that created a Service until its route was in frr.conf, and at the router. */
-  readonly toFile: number[] = []
+  /** Milliseconds from the request that created a Service until the router had its route. */
   readonly toRouter: number[] = []
+  /** Services in frr.conf, with the time of that file. */
+  readonly #written = new Map<NewService, number>()
   readonly #node: FrrPair
   readonly #underWay = new Map<string, NewService>()
   /** Services in frr.conf. The router often gets their routes later, and keeps them until a later look. */
@@ -24,6 +26,31 @@ export class Journeys implements AsyncDisposable {
 
   readonly begin = (created: NewService): void => {
     this.#underWay.set(created.name, created)
+  }
+
+  /** Milliseconds from the request that created a Service until its route was in frr.conf. */
+  get toFile(): number[] {
+    return [...this.#written].map(([{ at }, writtenAt]) => writtenAt - at)
+  }
+
+  /** The first part of that time. A late answer may come after the route. */
+  get toAnswer(): number[] {
+    return [...this.#written].map(
+      ([{ at, answeredAt = Infinity }, writtenAt]) => Math.min(answeredAt, writtenAt) - at,
+    )
+  }
+
+  /** The rest of that time. */
+  get afterAnswer(): number[] {
+    const { toFile, toAnswer } = this
+    return toFile.map((ms, at) => ms - toAnswer[at]!)
+  }
+
+  /** Waits for the Services that are under way, so that the slowest one counts too. */
+  async finish(): Promise<void> {
+    const awaited = this.unfinished
+    const areWritten = () => awaited.every((created) => this.#written.has(created))
+    await until('the last new Services are in frr.conf', areWritten, { timeoutMs: 30_000 })
   }
 
   /** Services without a route so far. */
@@ -55,7 +82,7 @@ export class Journeys implements AsyncDisposable {
     for (const one of this.#underWay.values()) {
       if (!text.includes(` ${one.address}/32`)) continue
       this.#underWay.delete(one.name)
-      this.toFile.push(mtimeMs - one.at)
+      this.#written.set(one, mtimeMs)
       this.#unheard.add(one)
     }
     for (const one of this.#unheard) {

@@ -14,16 +14,13 @@ import { loadavg } from 'node:os'
 import { resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { pathOf, RESOURCES } from '../../src/kube/client/resources.ts'
 import { textTable } from '../../src/program/table.ts'
-import type { Shown } from '../../test/cluster/support/control-plane.ts'
 import { layer2Text } from '../../test/cluster/support/layer2-objects.ts'
 import type { Component } from '../../test/net/support/component-process.ts'
-import { until } from '../../tools/lab/until.ts'
 import { median, quantile } from '../measure.ts'
-import { type ChangeOptions, grow, keepChanging, type Size } from './changes.ts'
-import { Journeys } from './journeys.ts'
-import { endpoint, endpointsOf, isLocal, nodeName, SHOP } from './objects.ts'
+import type { Size } from './changes.ts'
+import { grow, sizeOf } from './growth.ts'
+import { begin, changing, type Figures, LOOK_MS, ROLES } from './phases.ts'
 import { countByWhat, type RoleRequest } from './request-log.ts'
 import { bytesOf, type Machine, openSite, type Site } from './site.ts'
 
@@ -37,14 +34,10 @@ const { values: flags } = parseArgs({
   },
 })
 
-const ROLES = ['controller', 'speaker'] as const
-const LOOK_MS = 5_000
 const PRINT_EVERY = 6
 const OUTAGE_MS = 60_000
 /** Kinds of requests in one line. */
 const PRINTED_MAX = 20
-const SERVICES_MAX = 15_000
-const PATIENCE = { timeoutMs: 900_000, everyMs: 500 }
 const GOALS = new Map([
   ['controller: memory, maximum, MB', 250],
   ['controller: memory, growth, MB', 5],
@@ -64,68 +57,11 @@ const say = (line: string) => {
   process.stderr.write(`${seconds} s  ${line}\n`)
 }
 
-/** Names of figures and their values, for one size. */
-type Figures = Map<string, number>
-
 const figure = (value: number): string =>
   value < 100 ? String(Number(value.toPrecision(3))) : value.toFixed(0)
 
 const lineOf = (figures: Figures): string =>
   [...figures].map(([what, value]) => `${what} ${figure(value)}`).join('; ')
-
-async function begin(site: Site, size: Size): Promise<Figures> {
-  const figures: Figures = new Map()
-  const { controller, speaker } = site.machines
-  const from = performance.now()
-  await controller.component.start()
-  const path = pathOf(RESOURCES.Service, { namespace: SHOP })
-  const hasAddress = ({ status }: Shown) => status.loadBalancer.ingress !== undefined
-  await until(
-    'every Service has an address',
-    async () => (await site.client.request<{ items: Shown[] }>({ path })).items.every(hasAddress),
-    { ...PATIENCE, everyMs: LOOK_MS },
-  )
-  figures.set('all addresses given after, s', (performance.now() - from) / 1000)
-  const then = performance.now()
-  await speaker.component.start()
-  const routes = routesOf(size)
-  await until(`${routes} routes`, () => site.node.hearing.table.size === routes, PATIENCE)
-  figures.set('all routes announced after, s', (performance.now() - then) / 1000)
-  await quiet(site)
-  figures.set('all statuses written after, s', (performance.now() - then) / 1000)
-  for (const component of ROLES) {
-    figures.set(
-      `${component}: memory, peak of its start, MB`,
-      await site.machines[component].component.peakMb(),
-    )
-  }
-  return figures
-}
-
-/** How many Services the speaker's node announces. */
-function routesOf({ nodes, services }: Size): number {
-  const announced = Array.from({ length: services }, (_, service) => {
-    if (!isLocal(service)) return true
-    const all = Array.from({ length: endpointsOf(service) }, (_, at) => at)
-    return all.some((at) => endpoint({ service, at, nodes }).nodeName === nodeName(0))
-  })
-  return announced.filter(Boolean).length
-}
-
-/** Waits until the components have written what a start causes. */
-async function quiet({ requests }: Site): Promise<void> {
-  for (let before = -1; ; ) {
-    await requests.read()
-    const writes = requests.all.filter(
-      ({ verb, resource }) => isWrite(verb) && resource !== 'leases',
-    )
-    if (writes.length === before) return
-    before = writes.length
-    await delay(LOOK_MS)
-  }
-}
-
-const isWrite = (verb: string) => !['get', 'list', 'watch'].includes(verb)
 
 interface Reading {
   readonly at: number
@@ -215,26 +151,6 @@ async function listsAfter(site: Site, title: string, outage: () => Promise<void>
   return lists.length
 }
 
-async function changing(
-  site: Site,
-  { size, servicesPerSecond }: Pick<ChangeOptions, 'size' | 'servicesPerSecond'>,
-  work: (journeys: Journeys) => Promise<void>,
-): Promise<void> {
-  await using journeys = new Journeys(site.node)
-  const stop = new AbortController()
-  const { client } = site
-  const onCreate = journeys.begin
-  const { signal } = stop
-  const changes = keepChanging({ client, size, servicesPerSecond, signal, onCreate })
-  try {
-    await work(journeys)
-  } finally {
-    stop.abort()
-    const failures = await changes
-    if (failures > 0) say(`${failures} changes failed`)
-  }
-}
-
 await using site = await openSite()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void site[Symbol.asyncDispose]().finally(() => process.exit(1)))
@@ -248,10 +164,7 @@ if (flags.profile) {
 const components: readonly Component[] = ROLES.map(
   (component) => site.machines[component].component,
 )
-const sizes = flags.nodes.split(',').map((text): Size => {
-  const nodes = Number(text)
-  return { nodes, services: Math.min(nodes * 10, SERVICES_MAX) }
-})
+const sizes = flags.nodes.split(',').map(Number).map(sizeOf)
 const rates = flags['services-a-second'].split(',').map(Number)
 /** By their titles. */
 const columns = new Map<string, Figures>()
@@ -259,7 +172,7 @@ let present: Size | undefined
 for (const size of sizes) {
   say(`${size.nodes} nodes, ${size.services} Services`)
   for (const component of components) if (component.pid !== 0) await component.kill('SIGTERM')
-  await grow(site.client, size, present)
+  await grow(site, size, present)
   present = size
   say('starting the components')
   const ofStart = await begin(site, size)
@@ -269,10 +182,11 @@ for (const size of sizes) {
   for (const servicesPerSecond of rates) {
     const figures = new Map(ofStart)
     columns.set(`${size.nodes} NODES, ${servicesPerSecond}/S`, figures)
-    await changing(site, { size, servicesPerSecond }, async (journeys) => {
+    await changing(site, { size, servicesPerSecond, say }, async (journeys) => {
       await measure(site, figures, Number(flags.minutes) * 60_000)
       for (const [what, samples] of [
         ['Service created → frr.conf', journeys.toFile],
+        ['API server answered → frr.conf', journeys.afterAnswer],
         ['Service created → router', journeys.toRouter],
       ] as const) {
         figures.set(`${what}, median, ms`, median(samples))

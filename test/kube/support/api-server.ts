@@ -107,6 +107,11 @@ export class ApiServer implements AsyncDisposable {
     await this.start()
   }
 
+  /** Writes an object as JSON straight into etcd. The server neither checks nor completes it. */
+  store(key: string, json: string): Promise<void> {
+    return this.#parts.etcd.put(key, json)
+  }
+
   /** The path of the administrator's kubeconfig file. */
   get kubeconfig(): string {
     return this.#kubeconfigPath(ADMIN, 'here')

@@ -44,6 +44,10 @@ export class Etcd {
     return this.#daemon.stop(signal)
   }
 
+  async put(key: string, text: string): Promise<void> {
+    await this.#post('/v3/kv/put', { key: btoa(key), value: Buffer.from(text).toString('base64') })
+  }
+
   /** Removes every revision that a client may know: adds a new one, and compacts all earlier ones. */
   async forget(): Promise<void> {
     const { header } = await this.#post('/v3/kv/put', { key: btoa('forgotten') })
