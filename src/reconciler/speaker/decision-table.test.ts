@@ -11,7 +11,7 @@ test('a table decides about 1,000 Services in one step', () => {
   })
   const objects = world(Array.from({ length: 2_500 }, (_, at) => service(`web-${at}`)))
   const pauses = [...table.inSteps({}, objects).map(() => decided)]
-  assert.deepEqual([...pauses, decided], [1_000, 2_000, 2_500])
+  assert.deepEqual([...pauses, decided], [0, 1_000, 2_000, 2_500])
   const keys = table.of({}, objects).map(({ key }) => key)
   assert.deepEqual(keys, [...objects.services.keys()])
 })

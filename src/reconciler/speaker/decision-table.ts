@@ -69,7 +69,8 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
     const keys = [...changed]
     let rows = before ? this.#rows : []
     for (let at = 0; at < keys.length; at += ROWS_AT_ONCE) {
-      if (at > 0) yield
+      // Also before the first step, because other loops begin their passes in the same turn.
+      if (keys.length > ROWS_AT_ONCE) yield
       rows = withRows(rows, keys.slice(at, at + ROWS_AT_ONCE), build)
     }
     this.#rows = rows
