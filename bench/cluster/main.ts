@@ -61,12 +61,20 @@ async function measure(balancer: LoadBalancer, { say }: BenchOptions): Promise<R
   ]
 }
 
-/** The first two rounds only warm up. */
-async function timeServices(services: BenchServices, prefix: string): Promise<ServiceTimes[]> {
+/**
+ * The first two rounds only warm up. A full cluster keeps its new Services: after a deletion MetalLB's controller goes through
+ * all others, and the next Service would wait seconds for that.
+ */
+async function timeServices(
+  services: BenchServices,
+  cluster: 'empty' | 'full',
+): Promise<ServiceTimes[]> {
   const times: ServiceTimes[] = []
   for (let round = 0; round < ROUNDS + 2; round++) {
     await delay(BETWEEN_ROUNDS_MS)
-    times.push(await services.time(`${prefix}-${round}`))
+    const name = `${cluster}-${round}`
+    times.push(await services.time(name))
+    if (cluster === 'empty') await services.removeLast(name)
   }
   return times.slice(2)
 }

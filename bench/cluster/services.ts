@@ -54,22 +54,26 @@ export class BenchServices implements AsyncDisposable {
     return { sent, accepted: wallNow() }
   }
 
-  /** Creates a Service, and deletes it when its routes have arrived. */
+  /** Creates a Service, and waits for its routes. */
   async time(name: string): Promise<ServiceTimes> {
-    const { plane, hearings } = this.#cluster
     const { sent, accepted } = await this.create(name)
     const given = await until(`${name} has an address`, () => this.#given.get(name), PATIENCE)
     const prefix = `${given.address}/32`
     const heard: number[] = []
-    for (const hearing of hearings) heard.push(await hearing.hears(prefix))
-    await plane.client.request({ method: 'DELETE', path: pathIn('Service', name) })
-    await plane.client.request({ method: 'DELETE', path: pathIn('EndpointSlice', `${name}-1`) })
-    for (const hearing of hearings) await hearing.hearsWithdrawn(prefix)
+    for (const hearing of this.#cluster.hearings) heard.push(await hearing.hears(prefix))
     return {
       accepted: accepted - sent,
       address: given.at - sent,
       routes: Math.max(...heard) - sent,
     }
+  }
+
+  /** Deletes the only Service, and waits until the routers have no route. */
+  async removeLast(name: string): Promise<void> {
+    const { plane, hearings } = this.#cluster
+    await plane.client.request({ method: 'DELETE', path: pathIn('Service', name) })
+    await plane.client.request({ method: 'DELETE', path: pathIn('EndpointSlice', `${name}-1`) })
+    for (const hearing of hearings) await hearing.counts(0)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

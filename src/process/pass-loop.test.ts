@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setImmediate as turn } from 'node:timers/promises'
 import { pino } from 'pino'
 import { PASSES_AT_ONCE, PassLoop } from './pass-loop.ts'
 
 const HOUR_MS = 3_600_000
+const turn = () => new Promise(setImmediate)
 
 async function afterBurst(paceMs: number) {
   const counted = { passes: 0 }

@@ -21,7 +21,7 @@ export interface AcceptedConf {
 }
 
 /** FRR reads the file only when it starts, and the speaker sends it what is missing then. */
-const SHARED_MS = 500
+const SHARED_MS = 250
 
 export class ConfWriter implements AsyncDisposable {
   readonly #options: ConfWriterOptions
