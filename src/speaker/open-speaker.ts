@@ -65,7 +65,9 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   await using stack = new AsyncDisposableStack()
   const frr = stack.use(await openFrr({ runDir, configDir, stateDir, log }))
   // With `--once` the pass ends before a session can be up.
-  const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
+  const observer = flags.once
+    ? undefined
+    : stack.use(new Observer({ runDir, log, isUrgent: flags.handover.ms > 0 }))
   const causes =
     observer && stack.use(new CauseWatch({ attempt: (place) => observer.attempt(place) }))
   if (!flags.once) stack.use(new NextHops({ runDir, log }))
