@@ -6,8 +6,8 @@ import { execa } from 'execa'
 import type { Measured } from './figures.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const PRODUCT = ['src', 'templates', 'bin', 'manifests', 'images', 'tools', 'package.json']
-const HARNESS = ['bench', 'test', 'tsconfig.json']
+const PRODUCT = ['src', 'templates', 'bin', 'manifests', 'images', 'package.json']
+const HARNESS = ['bench', 'test', 'tools', 'tsconfig.json']
 
 /** `args` are those of `bench/main.ts`, with the name of one benchmark first. */
 export async function measureCommit(

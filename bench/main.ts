@@ -1,4 +1,4 @@
-// `npm run bench [name…] [--quick] [--only TEXT] [--before COMMIT] [--json FILE]` measures Ferrule and compares the medians with their
+// `npm run bench [name…] [--quick] [--only TEXT]… [--before COMMIT] [--json FILE]` measures Ferrule and compares the medians with their
 // budgets. Machines are noisy, so look at the ratio to the baseline, which each benchmark measures in the same run.
 import { writeFile } from 'node:fs/promises'
 import { cpus, loadavg } from 'node:os'
@@ -43,7 +43,7 @@ const { values, positionals } = parseArgs({
   allowNegative: true,
   options: {
     quick: { type: 'boolean', default: false },
-    only: { type: 'string', default: '' },
+    only: { type: 'string', multiple: true, default: [''] },
     json: { type: 'string' },
     /** Also measures the sources of this commit, for a column of its own. */
     before: { type: 'string' },
@@ -56,7 +56,7 @@ if (unknown.length > 0) {
 }
 
 const say = (line: string) => process.stderr.write(`bench: ${line}\n`)
-const wants = (name: string) => name.includes(values.only)
+const wants = (name: string) => values.only.some((text) => name.includes(text))
 const all = [...BENCHES.keys()].filter((name) => !BY_NAME.includes(name))
 const started = performance.now()
 const results: Record<string, Row[]> = {}
@@ -70,7 +70,7 @@ for (const name of positionals.length > 0 ? positionals : all) {
   }
   say(`${name}: ${bench.about}`)
   const { quick, only, before, baselines: hasBaselines } = values
-  const args = [name, `--only=${only}`, ...(quick ? ['--quick'] : [])]
+  const args = [name, ...only.map((text) => `--only=${text}`), ...(quick ? ['--quick'] : [])]
   const earlier = before === undefined ? undefined : await measureCommit(before, args)
   results[name] = await bench.run({ quick, wants, hasBaselines, say })
   process.stdout.write(`\n${print(name, results[name], earlier)}\n`)

@@ -1,14 +1,14 @@
-// Measures Ferrule and MetalLB, one after the other in the same kind of cluster: the time for a new Service, the CPU time for
-// 1,000 of them, and memory and CPU when all is quiet again.
+// Measures Ferrule and MetalLB in two equal clusters: the time for a new Service, the CPU time for 1,000 of them, and memory and CPU
+// when all is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
 import { setTimeout as delay } from 'node:timers/promises'
 import { skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
 import { requestCounts } from '../../test/cluster/support/request-counts.ts'
 import { cpuMsOf, memoryMbOf } from '../../test/net/support/process-usage.ts'
 import { serviceName } from '../../test/support/many-services.ts'
-import type { Bench, BenchOptions, Row } from '../measure.ts'
+import type { Bench, Row } from '../measure.ts'
 import { buildProgram } from '../program.ts'
 import { BenchServices, type ServiceTimes } from './services.ts'
-import { type BenchCluster, ferrule, type LoadBalancer, metallb, openBenchCluster } from './site.ts'
+import { type BenchCluster, ferrule, metallb, openBenchCluster } from './site.ts'
 
 const MANY = 1000
 const ROUNDS = 20
@@ -23,11 +23,28 @@ const IDLE_MS = 30_000
 export const bench: Bench = {
   about: 'three nodes, two routers and 1,000 Services, beside MetalLB in native mode',
   whyNot: async () => (await skipWithoutCluster()) || undefined,
-  run: async (options) => {
-    await using program = await buildProgram()
-    const rows = await measure(ferrule(await program.command()), options)
-    if (!options.hasBaselines) return rows
-    const others = await measure(metallb, options)
+  run: async ({ hasBaselines, say }) => {
+    await using stack = new AsyncDisposableStack()
+    const program = stack.use(await buildProgram())
+    const clusters: BenchCluster[] = []
+    for (const balancer of [ferrule(await program.command()), ...(hasBaselines ? [metallb] : [])]) {
+      clusters.push(stack.use(await openBenchCluster(balancer)))
+    }
+    const users = clusters.map((cluster) => stack.use(new BenchServices(cluster)))
+    say('one Service after another')
+    const empty = await timeServices(users, 'empty')
+    say(`${MANY} new Services`)
+    const bursts: Row[][] = []
+    for (const [at, cluster] of clusters.entries())
+      bursts.push(await measureBurst(cluster, users[at]!))
+    say('idle')
+    const idle = await Promise.all(clusters.map(measureIdle))
+    const full = await timeServices(users, 'full')
+    const [rows = [], others = []] = clusters.map((_, at) => [
+      ...idle[at]!,
+      ...bursts[at]!,
+      ...timeRows(empty[at]!, full[at]!),
+    ])
     return rows.map((row) => {
       const samples = others.find(({ what }) => what === row.what)?.samples
       return samples ? { ...row, baseline: { what: 'MetalLB', samples } } : row
@@ -35,48 +52,39 @@ export const bench: Bench = {
   },
 }
 
-async function measure(balancer: LoadBalancer, { say }: BenchOptions): Promise<Row[]> {
-  await using cluster = await openBenchCluster(balancer)
-  await using services = new BenchServices(cluster)
-  say(`${balancer.name}: one Service after another`)
-  const empty = await timeServices(services, 'empty')
-  say(`${balancer.name}: ${MANY} new Services`)
-  const burst = await measureBurst(cluster, services)
-  say(`${balancer.name}: idle`)
-  const idle = await measureIdle(cluster)
-  const full = await timeServices(services, 'full')
-  const timeRow = (what: string, times: ServiceTimes[], step: keyof ServiceTimes): Row => ({
-    what,
+function timeRows(empty: readonly ServiceTimes[], full: readonly ServiceTimes[]): Row[] {
+  const row = (what: string, times: readonly ServiceTimes[], step: keyof ServiceTimes): Row => ({
+    what: `Service → ${what}`,
     unit: 'ms',
     samples: times.map((time) => time[step]),
   })
   return [
-    ...idle,
-    ...burst,
-    timeRow('Service → accepted by the API server', empty, 'accepted'),
-    { ...timeRow('Service → address, empty cluster', empty, 'address'), budget: 20 },
-    { ...timeRow('Service → UPDATE from every node, empty cluster', empty, 'routes'), budget: 80 },
-    timeRow(`Service → address, beside ${MANY}`, full, 'address'),
-    timeRow(`Service → UPDATE from every node, beside ${MANY}`, full, 'routes'),
+    row('accepted by the API server', empty, 'accepted'),
+    { ...row('address, empty cluster', empty, 'address'), budget: 20 },
+    { ...row('UPDATE from every node, empty cluster', empty, 'routes'), budget: 80 },
+    row(`address, beside ${MANY}`, full, 'address'),
+    row(`UPDATE from every node, beside ${MANY}`, full, 'routes'),
   ]
 }
 
 /**
- * The first two rounds only warm up. A full cluster keeps its new Services: after a deletion MetalLB's controller goes through
- * all others, and the next Service would wait seconds for that.
+ * The clusters take turns, and the first two rounds only warm up. A full cluster keeps its new Services: after a deletion
+ * MetalLB's controller goes through all others, and the next Service would wait seconds for that.
  */
 async function timeServices(
-  services: BenchServices,
-  cluster: 'empty' | 'full',
-): Promise<ServiceTimes[]> {
-  const times: ServiceTimes[] = []
+  users: readonly BenchServices[],
+  state: 'empty' | 'full',
+): Promise<ServiceTimes[][]> {
+  const times = users.map((): ServiceTimes[] => [])
   for (let round = 0; round < ROUNDS + 2; round++) {
-    await delay(BETWEEN_ROUNDS_MS)
-    const name = `${cluster}-${round}`
-    times.push(await services.time(name))
-    if (cluster === 'empty') await services.removeLast(name)
+    const name = `${state}-${round}`
+    for (const [at, user] of users.entries()) {
+      await delay(BETWEEN_ROUNDS_MS)
+      times[at]!.push(await user.time(name))
+      if (state === 'empty') await user.removeLast(name)
+    }
   }
-  return times.slice(2)
+  return times.map((all) => all.slice(2))
 }
 
 /** Creates one Service after another, as `kubectl apply` does. The burst ends with the last status. */
