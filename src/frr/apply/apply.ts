@@ -239,7 +239,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       () => this.#running(),
     )
     const isSince = change !== undefined && change.since === this.#applied?.text
-    const applied = await this.#known({ isOfRoutes: isSince })
+    const applied = await this.#known({ isOfRoutes: isSince && text !== change.since })
     const isShort = isSince && applied !== undefined && !this.#readBack.hasForms
     const { own, raw } = splitConf(isShort ? change.after : text)
     this.#startupLines.follow(own + this.#raw.text)
