@@ -3,7 +3,7 @@
 import type { EndpointSlice, Service } from '../../api/core.ts'
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
-import { type KeyedRow, withRows } from '../../config/incremental/sorted-lists.ts'
+import { type KeyedRow, rowOf, withRows } from '../../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import type { World } from '../../config/world.ts'
 import { runAtOnce, type Steps } from '../../tasks/steps.ts'
@@ -67,13 +67,14 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
       return before?.services.get(key) === service ? keepIdentity(last, row) : row
     }
     const keys = [...changed]
-    let rows = before ? this.#rows : []
-    for (let at = 0; at < keys.length; at += ROWS_AT_ONCE) {
+    const rows = before ? this.#rows : []
+    const built = new Map<string, Row | undefined>()
+    for (const key of keys) {
       // Also before the first step, because other loops begin their passes in the same turn.
-      if (keys.length > ROWS_AT_ONCE) yield
-      rows = withRows(rows, keys.slice(at, at + ROWS_AT_ONCE), build)
+      if (keys.length > ROWS_AT_ONCE && built.size % ROWS_AT_ONCE === 0) yield
+      built.set(key, build(key, rowOf(rows, key)))
     }
-    this.#rows = rows
+    this.#rows = withRows(rows, keys, (key) => built.get(key))
     this.#context = context
     this.#objects = { services, slices, extras }
     return this.#rows
