@@ -141,8 +141,8 @@ test('a node that restarts as soon as it is accused is not accused again for its
 })
 
 const COUNTED_SECONDS = 5
-/** Five pings or acks a second for each of six watched members, and memberlist's own packets. */
-const PACKETS_MAX = 6 * 5 + 10
+/** Five pings a second to each of six watched members and from six watchers, and memberlist's own packets. */
+const PACKETS_MAX = 2 * 6 * 5 + 10
 
 function packetsPerSecond(size: number, isWatching = true): number {
   const cluster = settledCluster({ size, seed: 1 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { alive, Member, nameOf } from '../../../test/support/member.ts'
-import { WATCHED_MAX, watchedBy } from './circle.ts'
+import { WATCHED_MAX, watchedBy, watchersOf } from './circle.ts'
 
 function namesWatchedBy(size: number, n: number): string[] {
   const member = new Member(0, { name: nameOf(n) })
@@ -29,9 +29,9 @@ test('a member does not watch those with similar names', () => {
   assert.ok(near.length <= 2, near.join())
 })
 
-test('the members that a member watches also watch it', () => {
+test('a member knows who watches it', () => {
   const member = new Member(120)
-  const watchers = watchedBy(member.ring).map(({ name }) => name)
+  const watchers = watchersOf(member.ring).map(({ name }) => name)
   assert.equal(watchers.length, WATCHED_MAX)
   for (const name of watchers) {
     const n = Number(name.slice(1))

@@ -1,7 +1,6 @@
 // Pure. Chooses the members that watch each other. If each member watched all others, two hundred nodes would send forty thousand pings
-// every 200 ms. Instead a hash places all names on a circle, and each member watches the nearest few on both sides. So
-// every member has equally many watchers in a ring of any size. They are the members that it watches itself, so one ping
-// and its ack serve both.
+// every 200 ms. Instead a hash places all names on a circle, and each member watches the next few on it. So
+// every member has equally many watchers in a ring of any size, and all members agree on who watches whom.
 //
 // The hash separates nodes with similar names, which are probably in one rack. Otherwise a rack that fails
 // would take most watchers of its own nodes with it.
@@ -15,15 +14,13 @@ interface Neighbor {
   readonly distance: number
 }
 
-/**
- * The members that this one watches, and that watch this one. Those before it on the circle come first, because they also
- * watch it if they are of an earlier version, which watches the next six.
- */
-export function watchedBy(ring: GossipRing): NodeEntry[] {
-  const before = nearest(ring, (own, other) => own - other)
-  const after = nearest(ring, (own, other) => other - own)
-  return [...new Set([...before, ...after])]
-}
+/** The members that this one watches, nearest first. */
+export const watchedBy = (ring: GossipRing): NodeEntry[] =>
+  nearest(ring, (own, other) => other - own)
+
+/** The members that watch this one, nearest first. */
+export const watchersOf = (ring: GossipRing): NodeEntry[] =>
+  nearest(ring, (own, other) => own - other)
 
 /** One pass without a sort, because it runs at every change of a large ring. */
 function nearest(
@@ -38,7 +35,7 @@ function nearest(
     let at = found.length
     while (at > 0 && isNearer(candidate, found[at - 1]!)) at--
     found.splice(at, 0, candidate)
-    if (found.length > WATCHED_MAX / 2) found.pop()
+    if (found.length > WATCHED_MAX) found.pop()
   }
   return found.map(({ entry }) => entry)
 }

@@ -6,7 +6,7 @@ import { type GossipRing, isMember } from '../swim/ring.ts'
 import type { GossipTiming } from '../swim/timing.ts'
 import { encodeHeartbeat } from '../wire/heartbeat-payload.ts'
 import { isExtended } from '../wire/message.ts'
-import { watchedBy } from './circle.ts'
+import { watchersOf } from './circle.ts'
 import { noteCutOff, setCutOff } from './cut-off.ts'
 
 /** One lost watcher is no problem, and neither is one that is busy. */
@@ -32,7 +32,7 @@ export function setOwner(ring: GossipRing, isOwner: boolean, now: number): void 
 export function chooseReceivers(ring: GossipRing): void {
   const { detector } = ring
   if (!detector || detector.heartbeatAt === Number.POSITIVE_INFINITY) return
-  const able = watchedBy(ring).filter(({ vsn }) => isExtended(vsn))
+  const able = watchersOf(ring).filter(({ vsn }) => isExtended(vsn))
   detector.heartbeatReceivers = able.slice(0, RECEIVERS_MAX)
 }
 
