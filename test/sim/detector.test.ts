@@ -134,9 +134,11 @@ test('a node that restarts as soon as it is accused is not accused again for its
     clock.runUntil(clock.now + 10_000)
     cluster.powerOff(victim)
     while (accusations === 0) clock.runUntil(clock.now + 1)
+    // Two watchers may accuse it in the same millisecond.
+    accusations = 0
     cluster.start(victim)
     clock.runUntil(clock.now + 3_000)
-    assert.equal(accusations, 1, `seed ${seed}: ${victim.name}`)
+    assert.equal(accusations, 0, `seed ${seed}: ${victim.name}`)
   }
 })
 
