@@ -24,37 +24,35 @@ const shown =
 
 /** By name, in the order of the page. Each has a place there. */
 export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
-  ['cluster', { bench: ['cluster'] }],
+  [
+    'cluster',
+    {
+      bench: ['cluster'],
+      say: shown(/^(?!.*(?:empty cluster|accepted by|last of them|[a-z]r, without pages)).*/, '$&'),
+    },
+  ],
   [
     'frr',
     {
       bench: ['first-route', '--only', '1000 Services'],
       say: shown(
-        /^(.*): one more Service → UPDATE, (\d+) present$/,
+        /^(FRR 8.*): one more Service → UPDATE, (\d+) present$/,
         '$1, beside $2 other Services',
       ),
     },
   ],
-  ['bfd', { bench: ['bfd'] }],
-  ['restarts', { bench: ['restarts'] }],
+  ['power-loss', { bench: ['power-loss'] }],
   [
     'layer2',
     {
-      bench: ['layer2-failover'],
+      bench: ['layer2-failover', '--only', 'speaker', '--only', 'interface'],
       say: shown(/^3 nodes, (.*): another node gets the traffic$/, '$1'),
     },
   ],
+  ['bfd', { bench: ['bfd'] }],
+  ['restarts', { bench: ['restarts'] }],
   ['leader', { bench: ['leader'], say: shown(/: a new Service has its address$/, '') }],
-  [
-    'arp',
-    {
-      bench: ['layer2'],
-      say: shown(/^(answers in a flood|answer), (\d+ addresses)(, p50)?$/, '$1, $2'),
-    },
-  ],
-  ['spread', { bench: ['layer2-spread'] }],
-  ['memory', { bench: ['memory'], say: shown(/: memory, (\d+) Services$/, ', $1 Services') }],
-  ['speaker', { bench: ['speaker'], say: shown(/^(a .*), (\d+) nodes$/, '$1, $2 nodes') }],
+  ['large', { bench: ['large-cluster', '--no-quick'], say: shown(/^(?!of that: from).*/, '$&') }],
 ])
 
 const LARGER: Readonly<Record<string, string>> = { µs: 'ms', ms: 's' }

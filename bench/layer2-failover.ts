@@ -69,7 +69,7 @@ const signal = (name: NodeJS.Signals) => (cluster: Layer2Cluster, node: NodeName
 const start = (cluster: Layer2Cluster, node: NodeName) => cluster.node(node).speaker.start()
 
 const FAILURES: readonly Failure[] = [
-  { name: 'the speaker is told to end', begin: signal('SIGTERM'), end: start },
+  { name: 'the speaker gets SIGTERM', begin: signal('SIGTERM'), end: start },
   { name: 'the speaker is killed', begin: signal('SIGKILL'), end: start, isDetectedFast: true },
   {
     name: 'the speaker hangs',
@@ -86,7 +86,7 @@ const FAILURES: readonly Failure[] = [
     isRare: true,
   },
   {
-    name: 'the card of the gossip fails',
+    name: 'the interface that memberlist uses fails',
     begin: (cluster, node) => cluster.unplug(node),
     end: (cluster, node) => cluster.plug(node),
     isSameProcess: true,
@@ -106,7 +106,7 @@ const FAILURES: readonly Failure[] = [
   },
   // Last, because its addresses come back only after minutes.
   {
-    name: 'the card of the address fails',
+    name: 'the interface of the address fails',
     begin: (cluster, node) => cluster.unplugServing(node),
     end: (cluster, node) => cluster.plugServing(node),
     staysAway: true,
@@ -216,7 +216,7 @@ async function oneSize(
   for (const failure of failures) {
     say(`${names.length} nodes, ${failure.name}`)
     const wanted = quick ? 5 : 20
-    // Each node loses its card once. A quick run has no time for many long rounds.
+    // Each node loses its interface once. A quick run has no time for many long rounds.
     const isFew = failure.staysAway || (quick && failure.isSameProcess)
     const count = isFew ? Math.min(wanted, names.length) : wanted
     const victims = Array.from({ length: count }, (_, at) => owners[at % owners.length]!)

@@ -17,7 +17,7 @@ import type { Bench, Row } from './measure.ts'
 
 const SIGNALS = {
   SIGKILL: 'the leader is killed',
-  SIGTERM: 'the leader is told to end',
+  SIGTERM: 'the leader gets SIGTERM',
   SIGSTOP: 'the leader hangs',
 } as const
 type Signal = keyof typeof SIGNALS

@@ -18,6 +18,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['memory', async () => (await import('./memory.ts')).bench],
   ['folder', async () => (await import('./folder.ts')).bench],
   ['cluster', async () => (await import('./cluster/main.ts')).bench],
+  ['power-loss', async () => (await import('./cluster/power-loss.ts')).bench],
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
   ['leader', async () => (await import('./leader.ts')).bench],
@@ -29,6 +30,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
 /** These take minutes, and have no budget: they run only by name. */
 const BY_NAME = [
   'cluster',
+  'power-loss',
   'bfd',
   'restarts',
   'leader',

@@ -7,11 +7,14 @@ import { parseArgs } from 'node:util'
 import { execa } from 'execa'
 import { version } from '../src/program/installed-file.ts'
 import { apiServerVersion } from '../test/kube/support/releases.ts'
+import { until } from '../tools/lab/until.ts'
 import { type Measured, PARTS, type Part, putInto, tableOf } from './figures.ts'
 import { buildProgram } from './program.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const PAGE = join(ROOT, 'docs/measurements.md')
+/** A part waits for this load average, so that no table is measured beside other work. */
+const IDLE_LOAD = cpus().length / 4
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -35,6 +38,10 @@ await using program = await buildProgram()
 for (const [at, name] of names.entries()) {
   say(`${at + 1} of ${names.length}: ${name}, after ${minutes()}`)
   const part = PARTS.get(name)!
+  await until('the machine is idle', () => loadavg()[0]! < IDLE_LOAD, {
+    timeoutMs: 600_000,
+    everyMs: 1_000,
+  })
   const site = await describeSite()
   const rows = await measure(part)
   if (!rows) {
@@ -56,7 +63,7 @@ async function measure({ bench }: Part): Promise<readonly Measured[] | undefined
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-measurements-'))
   try {
     const json = join(dir, 'rows.json')
-    const args = ['bench/main.ts', ...bench, ...(values.long ? [] : ['--quick']), '--json', json]
+    const args = ['bench/main.ts', ...(values.long ? [] : ['--quick']), ...bench, '--json', json]
     const env = { FERRULE_TEST_MAIN: program.entry }
     const options = { cwd: ROOT, env, stdout: 'ignore', stderr: 'inherit', reject: false } as const
     const { exitCode } = await execa(process.execPath, args, options)

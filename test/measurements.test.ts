@@ -17,14 +17,14 @@ test('the page has a place for each part, and names the command for it', () => {
 
 const ROWS: readonly Measured[] = [
   {
-    what: 'FRR 10.3: one more Service → UPDATE, 0 present',
+    what: 'FRR 8.4: one more Service → UPDATE, 0 present',
     unit: 'ms',
     n: 5,
     median: 83.4,
     max: 1264,
     baseline: { what: 'frr-reload.py', median: 1160 },
   },
-  { what: 'FRR 10.3: 1000 Services at once, 0 present', unit: 'ms', n: 1, median: 900, max: 900 },
+  { what: 'FRR 8.4: 1000 Services at once, 0 present', unit: 'ms', n: 1, median: 900, max: 900 },
 ]
 
 test('a table shows the chosen figures, rounded, with machine and versions', () => {
@@ -33,7 +33,7 @@ test('a table shows the chosen figures, rounded, with machine and versions', () 
     [
       '|  | median | highest | measured | for comparison |',
       '| --- | --: | --: | --: | --- |',
-      '| FRR 10.3, beside 0 other Services | 83 ms | 1.3 s | 5 | frr-reload.py: 1.2 s |',
+      '| FRR 8.4, beside 0 other Services | 83 ms | 1.3 s | 5 | frr-reload.py: 1.2 s |',
       '',
       'Ferrule 0.1.0; 2 cores.',
     ].join('\n'),

@@ -61,7 +61,16 @@ export const metallb: LoadBalancer = {
   },
 }
 
+export interface BenchNode {
+  readonly name: NodeName
+  readonly netns: Netns
+  readonly speaker: Component
+  readonly frr: LabFrr | undefined
+}
+
 export interface BenchCluster extends AsyncDisposable {
+  readonly site: Site
+  readonly nodes: readonly BenchNode[]
   readonly plane: ControlPlane
   readonly controller: Component
   readonly speakers: readonly Component[]
@@ -120,6 +129,8 @@ export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchClu
   for (const hearing of hearings) await hearing.established()
   const owned = stack.move()
   return {
+    site,
+    nodes: started,
     plane,
     controller,
     hearings,
@@ -135,10 +146,7 @@ interface Place {
   readonly balancer: LoadBalancer
 }
 
-async function startNode(
-  place: Place,
-  node: NodeName,
-): Promise<{ speaker: Component; frr: LabFrr | undefined }> {
+async function startNode(place: Place, node: NodeName): Promise<BenchNode> {
   const { site, balancer } = place
   const address = addressOfNode(node)
   const netns = await addMachine(site, node, [`${address}/24`])
@@ -162,7 +170,8 @@ async function startNode(
     METALLB_ML_LABELS: 'app=metallb,component=speaker',
     METALLB_ML_SECRET_KEY_PATH: site.dir,
   }
-  return { frr, speaker: await startRole(place, { role: 'speaker', netns, env, args }) }
+  const speaker = await startRole(place, { role: 'speaker', netns, env, args })
+  return { name: node, netns, frr, speaker }
 }
 
 interface RoleStart {

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { skipWithoutCluster } from '../../test/cluster/support/cluster.ts'
 import type { Bench, Row } from '../measure.ts'
 import { grow, sizeOf } from './growth.ts'
-import { begin, changing } from './phases.ts'
-import { openSite } from './site.ts'
+import { begin, changing, LOOK_MS, ROLES } from './phases.ts'
+import { openSite, type Site } from './site.ts'
 
 /** So that a delay of more than two seconds meets a Service. */
 const SERVICES_PER_SECOND = 0.5
@@ -27,7 +27,8 @@ export const bench: Bench = {
       site,
       { size, servicesPerSecond: SERVICES_PER_SECOND, say },
       async (journeys) => {
-        await delay(quick ? 20_000 : 180_000)
+        const usage = ROLES.map((role) => measureUsage(site, role, quick ? 20_000 : 180_000))
+        rows.push(...(await Promise.all(usage)).flat())
         await journeys.finish()
         rows.push(
           { what: 'a new Service, until frr.conf', unit: 'ms', samples: journeys.toFile },
@@ -46,4 +47,20 @@ export const bench: Bench = {
     )
     return rows
   },
+}
+
+async function measureUsage(site: Site, role: (typeof ROLES)[number], ms: number): Promise<Row[]> {
+  const { component } = site.machines[role]
+  const started = performance.now()
+  const cpuMsBefore = await component.cpuMs()
+  const memory: number[] = []
+  while (performance.now() - started < ms) {
+    await delay(LOOK_MS)
+    memory.push(await component.memoryMb())
+  }
+  const share = ((await component.cpuMs()) - cpuMsBefore) / (performance.now() - started)
+  return [
+    { what: `${role}, resident memory`, unit: 'MB', samples: memory },
+    { what: `${role}, share of a core`, unit: '%', samples: [share * 100] },
+  ]
 }
