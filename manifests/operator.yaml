@@ -108,12 +108,12 @@ spec:
                   type: string
                   format: date-time
                 lastReset:
-                  description: Why the session went down last, in FRR's words. It may be older than the present fault. Absent
+                  description: Why the session went down last, in FRR's words. It may be older than the present failure. Absent
                     while the session is up. frr-k8s does not write this field.
                   type: string
                 cause:
                   description: The likely cause why the session is down at present, or why its BFD or its prefixes are missing.
-                    Absent for the first seconds of a fault. frr-k8s does not write this field and the next
+                    Absent for the first seconds of a failure. frr-k8s does not write this field and the next
                     two.
                   type: string
                 remedy:
@@ -290,7 +290,7 @@ spec:
                                   type: object
                                   properties:
                                     allowed:
-                                      description: What the neighbour hears.
+                                      description: Routes that the neighbour gets.
                                       type: object
                                       properties:
                                         mode:
@@ -364,7 +364,7 @@ spec:
                                           - prefixes
                                           - asPathPrepend
                                     nextHop:
-                                      description: Next hops of all routes that the neighbour hears, in place of the node itself.
+                                      description: Next hops of all routes that the neighbour gets, in place of the node itself.
                                       type: object
                                       properties:
                                         ipv4:
@@ -579,7 +579,7 @@ spec:
               type: object
               properties:
                 logLevel:
-                  description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object counts,
+                  description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object applies,
                     then `--log-level`.
                   type: string
                   enum:
@@ -634,7 +634,7 @@ spec:
               properties:
                 lastConversionResult:
                   description: "`success` if all FRRConfigurations that select the node are in use as written. Otherwise
-                    `failed: ` and the problems."
+                    `failed: ` and the errors."
                   type: string
                 lastReloadResult:
                   description: "`success` if FRR accepted everything. Otherwise `failed: ` and its answers."
@@ -1714,7 +1714,7 @@ spec:
                               rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
                         defaultGateway:
                           description: The gateway of the default route with the lowest metric, in the main routing table or that of
-                            `vrf`. Routes from BGP do not count.
+                            `vrf`. Routes from BGP are ignored.
                           type: object
                           properties:
                             family:
@@ -1724,7 +1724,7 @@ spec:
                                 - IPv4
                                 - IPv6
                             interface:
-                              description: Only default routes on this interface count.
+                              description: Use only default routes on this interface.
                               type: string
                               x-kubernetes-validations:
                                 - message: an interface name must be at most 15 printable ASCII characters without blanks
@@ -2086,7 +2086,7 @@ spec:
                     - Invalid
                     - Unknown
                 errorSummary:
-                  description: The problems of the configuration, one per line.
+                  description: The errors of the configuration, one per line.
                   type: string
                 conditions:
                   description: "`poolReconcilerValid` of the controller, `configReconcilerValid` of a speaker. A speaker also
@@ -4263,7 +4263,7 @@ spec:
                     type: string
                 receivedBy:
                   description: Names of those BGPPeers, sorted, whose sessions are up and to which FRR has sent the routes of
-                    the Service.
+                    the Service. A router may still reject them.
                   type: array
                   items:
                     type: string

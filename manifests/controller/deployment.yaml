@@ -138,7 +138,7 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           resources:
-            # The controller uses 110 MB after a burst of 1,000 Services. There is no CPU limit, because
+            # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would only delay addresses.
             requests:
               cpu: 20m

@@ -139,7 +139,7 @@ spec:
                                   type: object
                                   properties:
                                     allowed:
-                                      description: What the neighbour hears.
+                                      description: Routes that the neighbour gets.
                                       type: object
                                       properties:
                                         mode:
@@ -213,7 +213,7 @@ spec:
                                           - prefixes
                                           - asPathPrepend
                                     nextHop:
-                                      description: Next hops of all routes that the neighbour hears, in place of the node itself.
+                                      description: Next hops of all routes that the neighbour gets, in place of the node itself.
                                       type: object
                                       properties:
                                         ipv4:

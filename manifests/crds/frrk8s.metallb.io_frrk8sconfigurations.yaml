@@ -34,7 +34,7 @@ spec:
               properties:
                 logLevel:
                   description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB
-                    object counts, then `--log-level`.
+                    object applies, then `--log-level`.
                   type: string
                   enum:
                     - all

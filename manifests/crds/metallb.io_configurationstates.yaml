@@ -46,7 +46,7 @@ spec:
                     - Invalid
                     - Unknown
                 errorSummary:
-                  description: The problems of the configuration, one per line.
+                  description: The errors of the configuration, one per line.
                   type: string
                 conditions:
                   description: "`poolReconcilerValid` of the controller, `configReconcilerValid` of a speaker. A

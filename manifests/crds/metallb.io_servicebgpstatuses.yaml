@@ -63,7 +63,7 @@ spec:
                     type: string
                 receivedBy:
                   description: Names of those BGPPeers, sorted, whose sessions are up and to which FRR has sent the
-                    routes of the Service.
+                    routes of the Service. A router may still reject them.
                   type: array
                   items:
                     type: string

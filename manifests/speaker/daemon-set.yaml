@@ -183,7 +183,7 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           resources:
-            # The speaker uses 135 MB after a burst of 1,000 Services. There is no CPU limit, because
+            # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would delay routes.
             requests:
               cpu: 50m

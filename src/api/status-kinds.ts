@@ -26,7 +26,7 @@ export const ConfigurationStateStatus = z.strictObject({
       'Whether all objects that concern this process are in use. `Unknown` when they could not be read.',
   }),
   errorSummary: z.string().optional().meta({
-    description: 'The problems of the configuration, one per line.',
+    description: 'The errors of the configuration, one per line.',
   }),
   conditions: z
     .array(Condition)
@@ -75,7 +75,7 @@ export const ServiceBgpStatusStatus = z.strictObject({
   }),
   receivedBy: z.array(z.string()).optional().meta({
     description:
-      'Names of those BGPPeers, sorted, whose sessions are up and to which FRR has sent the routes of the Service.',
+      'Names of those BGPPeers, sorted, whose sessions are up and to which FRR has sent the routes of the Service. A router may still reject them.',
   }),
 })
 export type ServiceBgpStatusStatus = z.output<typeof ServiceBgpStatusStatus>
@@ -133,11 +133,11 @@ export const BgpSessionStateStatus = z.strictObject({
   }),
   lastReset: z.string().optional().meta({
     description:
-      "Why the session went down last, in FRR's words. It may be older than the present fault. Absent while the session is up. frr-k8s does not write this field.",
+      "Why the session went down last, in FRR's words. It may be older than the present failure. Absent while the session is up. frr-k8s does not write this field.",
   }),
   cause: z.string().optional().meta({
     description:
-      'The likely cause why the session is down at present, or why its BFD or its prefixes are missing. Absent for the first seconds of a fault. frr-k8s does not write this field and the next two.',
+      'The likely cause why the session is down at present, or why its BFD or its prefixes are missing. Absent for the first seconds of a failure. frr-k8s does not write this field and the next two.',
   }),
   remedy: z.string().optional().meta({ description: 'What to do about the cause.' }),
   reason: z.string().optional().meta({
@@ -150,7 +150,7 @@ export type BgpSessionStateStatus = z.output<typeof BgpSessionStateStatus>
 export const FrrNodeStateStatus = z.strictObject({
   lastConversionResult: z.string().optional().meta({
     description:
-      '`success` if all FRRConfigurations that select the node are in use as written. Otherwise `failed: ` and the problems.',
+      '`success` if all FRRConfigurations that select the node are in use as written. Otherwise `failed: ` and the errors.',
   }),
   lastReloadResult: z.string().optional().meta({
     description: '`success` if FRR accepted everything. Otherwise `failed: ` and its answers.',

@@ -38,7 +38,7 @@ const FLAGS = {
 export const help: CommandHelp = {
   usage: 'check [-f FILE | --objects DIR | --kubeconfig FILE] [flags]',
   about:
-    'Reads every object of files, a folder or a cluster, and prints what is wrong with it. A problem is refused or does not take effect as written: a wrong field, a missing Secret, objects that contradict each other, a kind that you may not read. A warning is allowed and probably not meant: a name or a selector that matches nothing, a Service that gets no address. A note is worth knowing and often right. Warnings and notes go to standard error. The exit code is 1 if there is a problem, with --strict also if there is a warning, and 2 if the command line is wrong.',
+    'Reads every object of files, a folder or a cluster, and prints what is wrong with it. With an error, which the output calls `problem`, an object is rejected or does not take effect as written: a wrong field, a missing Secret, objects that contradict each other, a kind that you may not read. A warning is allowed and probably not meant: a name or a selector that matches nothing, a Service that gets no address. A note is worth knowing and often right. Warnings and notes go to standard error. The exit code is 1 if there is an error, with --strict also if there is a warning, and 2 if the command line is wrong.',
   flags: FLAGS,
 }
 
@@ -81,7 +81,7 @@ const hasSpeakers = ({ objects }: ObjectsFlags): boolean =>
   objects !== '' && existsSync(join(objects, '.status'))
 
 const IN_FORCE =
-  'Speakers that accepted an earlier version of such an object use it on, also after a restart.'
+  'Speakers that accepted an earlier version of such an object keep using it, also after a restart.'
 
 const otherNamespace = ({ kind, namespace }: Problem): string =>
   kind === 'FRRConfiguration'

@@ -49,7 +49,7 @@ const flags = {
 export const help: CommandHelp = {
   usage: 'status [--cluster [--all]] [-w] [-o FORMAT] [--frr-run-dir DIR]',
   about:
-    'Shows the state of this node: BGP and BFD sessions as FRR reports them, each fault with its likely cause and a remedy, the node that answers on layer 2, Services that are not announced with the reason, and whether FRR runs what frr.conf says. DROPS counts how often a session went down; a new one with BFD often starts with 1. Also works while the speaker hangs, but then shows only what FRR reports. With --cluster, shows the sessions of all nodes that are down, since when and why, and the problems that controller and speakers report. The exit code is 1 when something is wrong or the speaker still listens for others, 2 for a wrong command line, and otherwise 0. A Service without a ready endpoint or without an advertisement is named, but counts only with --strict.',
+    'Shows the state of this node: BGP and BFD sessions as FRR reports them, each failure with its likely cause and a remedy, the node that answers on layer 2, Services that are not announced with the reason, and whether FRR runs what frr.conf says. DROPS counts how often a session went down; a new one with BFD often starts with 1. Also works while the speaker hangs, but then shows only what FRR reports. With --cluster, shows the sessions of all nodes that are down, since when and why, and the errors that controller and speakers report. The exit code is 1 when something is wrong or the speaker still listens for others, 2 for a wrong command line, and otherwise 0. A Service without a ready endpoint or without an advertisement is named, but changes the exit code only with --strict.',
   flags,
 }
 

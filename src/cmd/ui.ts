@@ -29,7 +29,7 @@ const flags = {
 export const help: CommandHelp = {
   usage: `ui ${OBJECTS_USAGE} [--port PORT]`,
   about:
-    'Opens a page in your browser that shows all nodes, pools and Services, faults first. Reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
+    'Opens a page in your browser that shows all nodes, pools and Services, failures first. Reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
   flags,
 }
 

@@ -163,9 +163,9 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
       }),
     ],
     [
-      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].addressFamilies: the family "evpn" is not supported; everything else of this object counts',
-      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].allowAsIn: this field is not supported; everything else of this object counts',
-      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].toAdvertise.withAsPathPrepend: longer AS paths are not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].addressFamilies: the family "evpn" is not supported; everything else of this object applies',
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].allowAsIn: this field is not supported; everything else of this object applies',
+      'warning: FRRConfiguration metallb-system/parts spec.bgp.routers[0].neighbors[0].toAdvertise.withAsPathPrepend: longer AS paths are not supported; everything else of this object applies',
     ],
   ],
   [
@@ -188,7 +188,7 @@ const CASES: readonly (readonly [string, readonly Given[], readonly string[]])[]
       }),
     ],
     [
-      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].evpn: EVPN is not supported; everything else of this object counts',
+      'warning: FRRConfiguration metallb-system/vrfs spec.bgp.routers[1].evpn: EVPN is not supported; everything else of this object applies',
     ],
   ],
   [

@@ -64,7 +64,7 @@ export class FileSet {
       .map(([key]) => [key, this.#writtenIn(key)] as const)
       .filter(([, paths]) => paths.length > 1)
       .map(([key, paths]) => {
-        const message = `defined in ${paths.join(' and in ')}; the one in ${paths[0]} counts`
+        const message = `defined in ${paths.join(' and in ')}; the one in ${paths[0]} is used`
         return { ...this.entry(key)!.ref, path: '', code: 'defined-twice', message }
       })
     return [...inFiles, ...twice].sort((a, b) =>

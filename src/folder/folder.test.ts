@@ -150,7 +150,7 @@ test('for an object in two files, the first file counts and the problem names bo
   await using folder = open(files)
   const reader = new Reader(folder)
   await reader.becomes({ a: 2 })
-  assert.match(folder.problems()[0]!.message, /b\.yaml and in c\.yaml; the one in b\.yaml counts/)
+  assert.match(folder.problems()[0]!.message, /b\.yaml and in c\.yaml; the one in b\.yaml is used/)
   files.write('a.yaml', withPort('a', 1))
   await reader.becomes({ a: 1 })
   files.remove('a.yaml')

@@ -212,7 +212,7 @@ function toValue(document: { toJS(): unknown }): unknown {
   }
 }
 
-/** The parser is recursive, and reports an overflow of the stack like a mistake of the user. */
+/** The parser is recursive, and reports an overflow of the stack like an error of the user. */
 const messageOf = ({ message }: Error): string =>
   message.startsWith('Maximum call stack') ? TOO_DEEP : message
 

@@ -113,7 +113,7 @@ const splitFor = (ms: number): NodeObservation => {
 test('a split ring is wrong, and names the speakers that this one does not hear', () => {
   const lines = drawn(splitFor(61_000), 100)
   assert.match(lines[0]!, /1 thing wrong$/)
-  assert.equal(lines[1], '! this speaker hears 1 of 3 speakers, and not those of n2, 10.0.0.3')
+  assert.equal(lines[1], '! this speaker reaches 1 of 3 speakers, and not those of n2, 10.0.0.3')
   assert.deepEqual(lines.slice(-4), [
     'Speakers: 1 of 3 heard from here',
     'NOT HEARD  ADDRESS   SINCE',

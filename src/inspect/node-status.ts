@@ -359,7 +359,7 @@ function missingSpeakers(now: number, speakers: SpeakerContacts | undefined): st
   const missing = rows.filter((row) => isMissing(row, now))
   if (missing.length === 0) return []
   const names = someNames(missing.map(({ node, address }) => node ?? address))
-  return [`this speaker hears ${heard} of ${total} speakers, and not those of ${names}`]
+  return [`this speaker reaches ${heard} of ${total} speakers, and not those of ${names}`]
 }
 
 function sessionProblems(session: NodeSession): string[] {

@@ -6,14 +6,14 @@ export const CONTROLLER_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
   noPools: 'there is no address pool; create an IPAddressPool',
   poolRefused: 'its pool is invalid at the moment; the Service keeps its address',
-  poolInvalid: 'the pool is invalid; "ferrule check" shows its mistake',
+  poolInvalid: 'the pool is invalid; "ferrule check" shows its error',
   poolDeleted: 'the pool is deleted, and gives no new address',
   poolDisabled: 'the pool is disabled, and gives no new address',
   gracePeriod: 'the Service keeps its address for the grace period',
-  noClusterIP: 'the Service has no cluster address yet',
+  noClusterIP: 'the Service has no ClusterIP yet',
   notEnoughClusterIPs:
-    'ipFamilyPolicy is RequireDualStack, but the Service does not have two cluster addresses',
-  unknownFamily: 'the cluster addresses of the Service do not show its IP family',
+    'ipFamilyPolicy is RequireDualStack, but the Service does not have two ClusterIPs',
+  unknownFamily: 'the ClusterIPs of the Service do not show its IP family',
   invalidStatus: 'its status must have one address, or one of each IP family',
   otherFamily: 'its address is not of the IP family of the Service',
   needsBothFamilies:

@@ -32,7 +32,7 @@ const histogram = (name: string, help: string): Metric => ({
 export const SHARED_METRICS = {
   configLoaded: gauge(
     'metallb_k8s_client_config_loaded_bool',
-    '1 after the first pass that read the configuration.',
+    '1 after the first reconciliation that read the configuration.',
   ),
   configStale: gauge(
     'metallb_k8s_client_config_stale_bool',
@@ -44,10 +44,10 @@ export const SHARED_METRICS = {
   ),
   updateErrors: counter(
     'metallb_k8s_client_update_errors_total',
-    'Passes that failed, completely or in part.',
+    'Reconciliations that failed, completely or in part.',
   ),
-  passDuration: histogram('ferrule_pass_duration_seconds', 'Duration of a pass.'),
-  problems: gauge('ferrule_problems', 'Problems of objects, by kind of the object.', ['kind']),
+  passDuration: histogram('ferrule_pass_duration_seconds', 'Duration of a reconciliation.'),
+  problems: gauge('ferrule_problems', 'Errors in objects, by kind of the object.', ['kind']),
   memory: gauge('process_resident_memory_bytes', 'Resident memory of the process.'),
   cpu: counter('process_cpu_seconds_total', 'CPU time of the process, user and system.'),
   started: gauge('process_start_time_seconds', 'Start of the process, in Unix time.'),

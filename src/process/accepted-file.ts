@@ -136,7 +136,7 @@ function parse(text: string): Stored | undefined {
 }
 
 const UNKNOWN =
-  'cannot read which versions of the objects were accepted before; an object with a mistake is left out'
+  'cannot read which versions of the objects were accepted before; an invalid object is left out'
 const OTHER_CLUSTER = 'ignoring the accepted objects of another cluster or an earlier installation'
 const LOST = 'cannot keep the accepted versions of the objects for the next start'
 

@@ -39,7 +39,7 @@ export const sharedFlags = {
     30_000,
   ),
   gracePeriodMs: millisecondsFlag(
-    'How long to wait for the next write of one change. Meanwhile a deleted object still counts, and a Service keeps an address that no longer fits. A deleted advertisement counts for at most 3 s. With 0, every write takes effect at once.',
+    'How long to wait for the next write of one change. Meanwhile a deleted object still applies, and a Service keeps an address that no longer fits. A deleted advertisement applies for at most 3 s. With 0, every write takes effect at once.',
     10_000,
     0,
   ),
@@ -88,7 +88,7 @@ export const sharedFlags = {
     9120,
   ),
   once: booleanFlag(
-    'Make one pass, then exit. The exit code is 1 if the pass failed. Mistakes in objects and Services without an address do not count: `ferrule check` finds them.',
+    'Reconcile once, then exit. The exit code is 1 if that failed. Invalid objects and Services without an address do not change it: `ferrule check` finds them.',
   ),
 }
 
@@ -128,7 +128,7 @@ export const nodeFlags = {
   frrRunDir: textFlag("Folder of FRR's sockets.", '/var/run/frr', { value: 'DIR' }),
   frrConfigDir: textFlag('Folder of frr.conf.', '/etc/frr', { value: 'DIR' }),
   stateDir: textFlag(
-    'Folder in which the speaker keeps the last accepted version of each object, passwords included. If an object has a mistake when the speaker restarts, the speaker uses this version. Without this flag: the folder of frr.conf.',
+    'Folder in which the speaker keeps the last accepted version of each object, passwords included. If an object is invalid when the speaker restarts, the speaker uses this version. Without this flag: the folder of frr.conf.',
     '',
     { value: 'DIR' },
   ),

@@ -81,7 +81,7 @@ test('a speaker that does not hear all others yet is still listening, and then m
     headlineOf(remember(startMemory(0), { speaker }, 20_000), now).text
   const share = '3 of 3 sessions up, 11 addresses announced'
   assert.equal(textAt(21_000), `${share}, still listening for other speakers`)
-  assert.equal(textAt(60_000), `${share}, but this speaker hears 2 of 3 speakers`)
+  assert.equal(textAt(60_000), `${share}, but this speaker reaches 2 of 3 speakers`)
   const alone = remember(startMemory(0), { speaker: { ...speaker, speakers: [] } }, 20_000)
   assert.match(headlineOf(alone, 60_000).text, /still listening/)
 })

@@ -114,7 +114,7 @@ function ofSpeaker(
     }
   if (speakers.some((speaker) => isMissing(speaker, now))) {
     const heard = speakers.filter(({ isHeard }) => isHeard).length
-    const share = `hears ${heard} of ${speakers.length} speakers`
+    const share = `reaches ${heard} of ${speakers.length} speakers`
     return { mood: 'warn', text: `${text}, but this speaker ${share}` }
   }
   const faulty = speaker.conditions?.find(isFaulty)

@@ -258,7 +258,7 @@ for (const version of await frrVersions()) {
         const { text, exitCode } = await status()
         assert.match(
           text,
-          /^! this speaker hears 1 of 2 speakers, and not those of 192\.0\.2\.99$/m,
+          /^! this speaker reaches 1 of 2 speakers, and not those of 192\.0\.2\.99$/m,
         )
         assert.match(text, /^Speakers: 1 of 2 heard from here$/m)
         assert.equal(exitCode, 1)

@@ -159,7 +159,7 @@ page(
   'a split ring: the page names the speakers that are not heard',
   split,
   async ({ page: on }) => {
-    assert.match(await headline(on), /, but this speaker hears 2 of 3 speakers$/)
+    assert.match(await headline(on), /, but this speaker reaches 2 of 3 speakers$/)
     const [node, address, state] = await cellsOf(on, 'speakers')
     assert.deepEqual([node, address, state], ['node-b', '10.0.0.12', 'not heard'])
   },

@@ -24,7 +24,7 @@ const defaultGateway = z.strictObject({
   family: z.enum(['IPv4', 'IPv6']).meta({ description: 'IP family of the default route.' }),
   interface: printableWord('an interface name', 15)
     .optional()
-    .meta({ description: 'Only default routes on this interface count.' }),
+    .meta({ description: 'Use only default routes on this interface.' }),
 })
 
 function oneOf<Shape extends z.ZodRawShape>(shape: Shape) {
@@ -44,7 +44,7 @@ export const FromNode = z.strictObject({
     ...ON_NODE,
     defaultGateway: defaultGateway.optional().meta({
       description:
-        'The gateway of the default route with the lowest metric, in the main routing table or that of `vrf`. Routes from BGP do not count.',
+        'The gateway of the default route with the lowest metric, in the main routing table or that of `vrf`. Routes from BGP are ignored.',
     }),
   }).meta({ description: 'Address of the neighbour. A label cannot hold an IPv6 address.' }),
   peerASN: oneOf(ON_NODE).meta({ description: 'AS number of the neighbour.' }),

@@ -57,7 +57,7 @@ const ToAdvertise = z.strictObject({
       }),
     })
     .prefault({})
-    .meta({ description: 'What the neighbour hears.' }),
+    .meta({ description: 'Routes that the neighbour gets.' }),
   withLocalPref: list(
     z.strictObject({
       prefixes: z.array(prefix).min(1).meta({ description: 'Prefixes that get the value.' }),
@@ -89,7 +89,7 @@ const ToAdvertise = z.strictObject({
     })
     .prefault({})
     .meta({
-      description: 'Next hops of all routes that the neighbour hears, in place of the node itself.',
+      description: 'Next hops of all routes that the neighbour gets, in place of the node itself.',
     }),
 })
 

@@ -8,7 +8,7 @@ export const FRR_K8S_CONFIGURATION_NAME = 'config'
 export const FrrK8sConfigurationSpec = z.strictObject({
   logLevel: LogLevel.optional().meta({
     description:
-      'Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object counts, then `--log-level`.',
+      'Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object applies, then `--log-level`.',
   }),
 })
 export type FrrK8sConfigurationSpec = z.output<typeof FrrK8sConfigurationSpec>

@@ -102,7 +102,7 @@ export const unservedFields = ({ spec }: FrrConfiguration): UnservedField[] =>
     const path = `spec.bgp.routers[${at}]`
     const unserved = (field: string, what: string): UnservedField => ({
       path: `${path}.${field}`,
-      message: `${what} not supported; everything else of this object counts`,
+      message: `${what} not supported; everything else of this object applies`,
     })
     return [
       ...(evpn ? [unserved('evpn', 'EVPN is')] : []),

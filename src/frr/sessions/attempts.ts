@@ -19,7 +19,7 @@ export interface SessionAttempt extends SessionPlace {
   readonly hasConnected: boolean
   /** FRR ended the latest attempt, because it found no IPv6 address for the next hop. */
   readonly isEndedForIpv6: boolean
-  /** In FRR's words. It may be much older than the present fault. */
+  /** In FRR's words. It may be much older than the present failure. */
   readonly lastReset: string
   /** The number of notifications in both directions since FRR got the neighbor. */
   readonly notifications: number

@@ -154,7 +154,7 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly wanted: BgpSession['sent']
   /** The values that can keep the session down. See `wasEdited`. */
   readonly settings?: readonly unknown[]
-  /** Undefined while the session works, and for the first seconds of a fault. */
+  /** Undefined while the session works, and for the first seconds of a failure. */
   readonly cause?: SessionCause
   /** Undefined when the peer has no BFD profile. */
   readonly bfd?: { readonly profile: string; readonly status: string }

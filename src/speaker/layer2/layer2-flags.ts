@@ -8,18 +8,18 @@ const INTERVAL_MAX_SECONDS = 86_400
 export const layer2Flags = {
   gratuitousArpInterval: {
     ...countFlag(
-      'Seconds after which the speaker announces each address again with ARP or NDP. 0: a minute. More than a day counts as a day. A network card or bond repeats at most 8 addresses per second, for all its VLANs together, so many addresses take longer.',
+      'Seconds after which the speaker announces each address again with ARP or NDP. 0: a minute. More than a day counts as a day. A physical interface or bond repeats at most 8 addresses per second, for all its VLANs together, so many addresses take longer.',
       0,
       0,
     ),
     value: 'SECONDS',
   },
   l2AnnouncementsPerSecond: countFlag(
-    'Highest number of ARP and NDP frames per second that announce addresses or probe for them on a network card or bond. The VLANs, macvlans and bridges on it share this number. Answers to requests are not limited. Use a lower number if a switch disables the port of a node that takes over many addresses. ARP inspection of Cisco allows 15, so use 10 there. A new IPv4 address takes 2 frames at once and 8 more within 5 seconds.',
+    'Highest number of ARP and NDP frames per second that announce addresses or probe for them on a physical interface or bond. The VLANs, macvlans and bridges on it share this number. Answers to requests are not limited. Use a lower number if a switch disables the port of a node that takes over many addresses. ARP inspection of Cisco allows 15, so use 10 there. A new IPv4 address takes 2 frames at once and 8 more within 5 seconds.',
     20_000,
   ),
   l2Promiscuous: choiceFlag(
-    'Interfaces to make promiscuous while they answer ARP and NDP. Otherwise some network cards, most of them for Wi-Fi, drop requests for addresses that the kernel does not have, and clients lose a Service about a minute after it was announced. wireless: only Wi-Fi. all: for other cards that drop requests.',
+    'Interfaces to make promiscuous while they answer ARP and NDP. Otherwise some interfaces, most of them for Wi-Fi, drop requests for addresses that the kernel does not have, and clients lose a Service about a minute after it was announced. wireless: only Wi-Fi. all: for other interfaces that drop requests.',
     ['wireless', 'all', 'none'],
     'wireless',
   ),

@@ -203,7 +203,7 @@ spec:
             {{- end }}
           {{- end }}
           resources:
-            # The controller uses 110 MB after a burst of 1,000 Services. There is no CPU limit, because
+            # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would only delay addresses.
             {{- with (.Values.controller).resources }}
             {{- toYaml . | nindent 12 }}

@@ -91,12 +91,12 @@ spec:
                   type: string
                   format: date-time
                 lastReset:
-                  description: Why the session went down last, in FRR's words. It may be older than the present fault. Absent
+                  description: Why the session went down last, in FRR's words. It may be older than the present failure. Absent
                     while the session is up. frr-k8s does not write this field.
                   type: string
                 cause:
                   description: The likely cause why the session is down at present, or why its BFD or its prefixes are missing.
-                    Absent for the first seconds of a fault. frr-k8s does not write this field and the next
+                    Absent for the first seconds of a failure. frr-k8s does not write this field and the next
                     two.
                   type: string
                 remedy:

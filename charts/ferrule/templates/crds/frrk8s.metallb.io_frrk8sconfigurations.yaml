@@ -37,7 +37,7 @@ spec:
               type: object
               properties:
                 logLevel:
-                  description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object counts,
+                  description: Lowest level that the speakers and FRR log. Without it, `logLevel` of the MetalLB object applies,
                     then `--log-level`.
                   type: string
                   enum:

@@ -42,7 +42,7 @@ spec:
               properties:
                 lastConversionResult:
                   description: "`success` if all FRRConfigurations that select the node are in use as written. Otherwise
-                    `failed: ` and the problems."
+                    `failed: ` and the errors."
                   type: string
                 lastReloadResult:
                   description: "`success` if FRR accepted everything. Otherwise `failed: ` and its answers."

@@ -435,7 +435,7 @@ spec:
                               rule: self.matches(r'^(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*/)?[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
                         defaultGateway:
                           description: The gateway of the default route with the lowest metric, in the main routing table or that of
-                            `vrf`. Routes from BGP do not count.
+                            `vrf`. Routes from BGP are ignored.
                           type: object
                           properties:
                             family:
@@ -445,7 +445,7 @@ spec:
                                 - IPv4
                                 - IPv6
                             interface:
-                              description: Only default routes on this interface count.
+                              description: Use only default routes on this interface.
                               type: string
                               x-kubernetes-validations:
                                 - message: an interface name must be at most 15 printable ASCII characters without blanks

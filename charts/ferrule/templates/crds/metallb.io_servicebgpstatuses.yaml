@@ -66,7 +66,7 @@ spec:
                     type: string
                 receivedBy:
                   description: Names of those BGPPeers, sorted, whose sessions are up and to which FRR has sent the routes of
-                    the Service.
+                    the Service. A router may still reject them.
                   type: array
                   items:
                     type: string

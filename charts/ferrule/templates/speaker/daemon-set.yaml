@@ -298,7 +298,7 @@ spec:
             {{- end }}
           {{- end }}
           resources:
-            # The speaker uses 135 MB after a burst of 1,000 Services. There is no CPU limit, because
+            # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would delay routes.
             {{- with (.Values.speaker).resources }}
             {{- toYaml . | nindent 12 }}
