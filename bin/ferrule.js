@@ -1,12 +1,23 @@
 #!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --expose-gc --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
 // each kind of machine. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
-// save a speaker 65 MB after a burst of Services (docs/adr/0006-memory.md). They stand only there.
+// save memory after a burst of Services (docs/design.md#memory). They stand only there.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+
+// The settings of the first line:
+//   MALLOC_…                 the C library returns freed memory to the kernel
+//   expose-gc                an idle process can collect its garbage (src/process/quiet-memory.ts)
+//   max-semi-space-size      new objects take a few MB
+//   initial-old-space-size   the first full collection comes early
+//   heap-growing-percent     so does each further one. A lower value costs much CPU time and saves little
+//   no-maglev                V8's middle compiler would translate nearly all code, which saves no CPU time
+//   no-parallel-scavenge     new objects are so few that waking other threads costs more than it saves
+// V8's optimize-for-size saves as much, but makes large passes several times slower. Its max-opt=1 saves a little
+// more and slows bursts down; max-opt=2 gains nothing.
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const bundle = join(root, 'dist/main.js')

@@ -1,5 +1,6 @@
 # Ferrule's own roles: Node, the bundle, FRR's vtysh, and the few programs that people are told to use in it. The context
 # is the repository after `npm ci` and `npm run build`, which bring Node and koffi for this architecture.
+# By hand: docker build --network host --file images/ferrule/Dockerfile --tag ferrule:dev .
 ARG BASE=debian:trixie-slim
 FROM ${BASE} AS packages
 ARG MIRROR=
@@ -34,7 +35,7 @@ COPY manifests /app/manifests
 COPY dist /app/dist
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
     NODE_ENV=production
-# Its first line tells Node how to hold memory (docs/adr/0006-memory.md), and becomes Node itself.
+# Its first line tells Node how to hold memory (docs/design.md#memory), and becomes Node itself.
 ENTRYPOINT ["/app/bin/ferrule.js"]
 LABEL org.opencontainers.image.title="ferrule" \
       org.opencontainers.image.description="A load balancer for bare-metal Kubernetes" \

@@ -1,5 +1,6 @@
 # FRR for the Pods of the speaker: bgpd, bfdd, zebra, staticd, mgmtd, watchfrr and vtysh of Debian's
-# package, and what they need. docs/images.md says how to build it; the context is the repository.
+# package, and what they need. `ferrule images` or `docker build` builds it; the context is the repository.
+# By hand: docker build --network host --file images/frr/Dockerfile --tag ferrule-frr:dev .
 ARG BASE=debian:trixie-slim
 FROM ${BASE} AS packages
 ARG MIRROR=

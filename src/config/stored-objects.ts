@@ -22,6 +22,7 @@ import { acceptAll } from './resolve.ts'
 export function objectsOfNode({ objects, config }: Accepted, labels: Labels): Accepted {
   const isOwn = (object: Parameters<typeof nodeSelectorsOf>[0]) =>
     matchesAny(nodeSelectorsOf(object), labels)
+  // A peer that is left out counts as new after a restart.
   // The other peers stay, so that a conflict with one of them has the same winner after a restart.
   const peers = [...objects.BGPPeer].filter(
     ([, { object, draft }]) => isOwn(object) || !draft.peer.password,

@@ -1,5 +1,6 @@
 // Reports the paths in a folder at which something has happened. chokidar watches each directory, and its raw events
-// name the changed file at once (ADR 5).
+// name the changed file at once. Its events `add` and `change` need a watch for each file, lose a quick second write,
+// and miss a replaced directory.
 import { readdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { FSWatcher } from 'chokidar'
@@ -18,7 +19,10 @@ export interface TreeWatchOptions {
 /** Stops at circles of symbolic links. No folder of objects is this deep. */
 const DEPTH_MAX = 32
 
-/** Watches one directory and nothing else. chokidar has no options for that. */
+/**
+ * Watches one directory and nothing else. chokidar has no options for that. Both methods are in its types, but not in
+ * its documentation. After an update, the compiler checks that they exist, and a test that no event lists files.
+ */
 class DirectoryWatcher extends FSWatcher {
   /** Denies every listing. chokidar would call lstat for all files of the directory after each event. */
   override _throttle(): false {

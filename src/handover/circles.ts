@@ -1,5 +1,6 @@
-// Pure. Plans to whom this node passes the packets of unknown connections. The nodes that may know connections of a group
-// form a circle in the order of their names. Every node computes the same circles from the offers (ADR 18).
+// Pure. Plans to whom this node passes the packets of unknown connections. The nodes that may know connections of a
+// group form a circle in the order of their names. Every node computes the same circles from the offers
+// (docs/design.md#the-hand-over).
 import type { Address, Family } from '../net/address.ts'
 import { GROUP_COUNT, type HandoverOffer, hasGroup } from './offer.ts'
 

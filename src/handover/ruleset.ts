@@ -1,5 +1,5 @@
 // Pure. Renders the tables of the hand-over for `nft -f`. They see only packets that belong to no connection of this node
-// and begin none. ADR 18 has the reasons for each rule.
+// and begin none. docs/design.md#the-hand-over has the design, and `renderTable` the reasons for the rules.
 import type { Address, Family } from '../net/address.ts'
 import type { Prefix } from '../net/prefix.ts'
 import { CIRCLE_MAX, type HandoverCircle } from './circles.ts'
@@ -65,6 +65,17 @@ export const renderFreshGuard = (rules: HandoverRules): string =>
 /**
  * Every set and map has a name and `typeof`, apart from plain lists. Otherwise nft 1.1.3 stores a description on which nft 1.0.6
  * crashes, whatever table it is asked for. The node's firewall may use that version.
+ *
+ * - `prerouting` comes after conntrack and before kube-proxy, so it works with the modes iptables and nftables and with
+ *   both traffic policies. IPVS and eBPF keep their own tables of connections.
+ * - `segment` ends with the guard, which drops an unknown connection's packets for `HOLD_SECONDS`: one reset would end
+ *   it before the nodes agree on a circle. Delaying each change until all have rules could not cover a failure. A
+ *   flood can fill `seen`, and the guard then rests until the next change, or until the entries expire.
+ * - A circle ends at its first node, which resets a dead connection. A node without Pods would only drop the packet.
+ *   Absent nodes get it with a hop limit below `FLOOR`, which means "drop it if you do not know it".
+ * - `admit` limits new connections, not packets. A connection stays admitted until a packet comes back unknown. A
+ *   packet over the limit is dropped, never reset, and its repetition has a rate of its own, which a flood of random
+ *   ports does not use up. Nodes know each other by hardware address, so a chosen hop limit gets around nothing.
  */
 function renderTable(rules: HandoverRules, family: Family): string {
   const { ip, ttl, icmp, tooBig, lastByte } = WORDS[family]

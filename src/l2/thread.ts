@@ -75,6 +75,7 @@ export interface WorkerThreadOptions {
 /**
  * The worker always ends by itself. If Node.js terminates a thread while one of its sockets is readable, koffi
  * cannot call back into the thread, and aborts the whole process.
+ * So a worker that is stuck or out of memory can still end the process with SIGABRT.
  */
 export class WorkerThread {
   readonly #worker: Worker

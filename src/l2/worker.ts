@@ -1,6 +1,7 @@
-// The worker thread that answers ARP and NDP, an entry of its own in the bundle. In a thread of its own an
-// answer does not wait for the main thread or for its garbage collector. Nothing here may block: a thread
-// that waits inside a system call keeps the whole process from ending.
+// The worker thread that answers ARP and NDP, an entry of its own in the bundle. In a thread of its own an answer does
+// not wait for the main thread or for its garbage collector. Nothing here may block: a thread that waits inside a
+// system call keeps the whole process from ending. So it does not wait in poll(2), which would answer a little sooner.
+// A lower priority for the main thread hardly helps, and slows BGP down.
 import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'

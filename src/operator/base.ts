@@ -1,5 +1,6 @@
 // Reads manifests/, the one source of every way to install: install.yaml, the chart and the operator. In a
 // checkout the folder is beside src/, in the image and in a package beside dist/.
+// The operator does not render the chart, because the image would need Helm's engine, which is written in Go.
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Document, isScalar, parse, parseAllDocuments, visit } from 'yaml'

@@ -44,6 +44,7 @@ export function buildConstraints(speakers: KubeObject): KubeObject {
   }
 }
 
+/** The permission for this can admit any Pod, but that for the DaemonSet already runs any program on every node. */
 export class SpeakerConstraints {
   readonly #writing: Writing
   readonly #log: Log

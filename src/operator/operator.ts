@@ -88,6 +88,7 @@ export class Operator {
     for (const other of found.filter(({ metadata }) => metadata.name !== METALLB_NAME)) {
       await this.#report(other, wrongName(other)).catch((error: unknown) => errors.push(error))
     }
+    // The MetalLB object has no finalizer, which would block its deletion once the operator is gone.
     // Kubernetes deletes what a deleted MetalLB object owned; the operator must not create it again.
     const metallb = found.find(
       ({ metadata }) => metadata.name === METALLB_NAME && !metadata.deletionTimestamp,

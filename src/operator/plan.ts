@@ -33,6 +33,7 @@ export interface InstallState {
   readonly applied: ReadonlyMap<string, AppliedDigests>
 }
 
+/** A comparison with the wanted fields cannot find edits: Kubernetes adds defaults and rewrites quantities. */
 export interface AppliedDigests {
   /** Of the object that the operator sent. */
   readonly sent: string

@@ -10,7 +10,10 @@ export const FIELD_MANAGER = 'metallb-operator'
 /** Writes computed values, not what a user configured. */
 const COMPUTING_MANAGERS: ReadonlySet<string> = new Set(['kube-controller-manager'])
 
-/** The new managedFields, or undefined when no other manager owns a field. */
+/**
+ * The new managedFields, or undefined when no other manager owns a field. Deleting the objects and creating them again
+ * would take all addresses away at once.
+ */
 export function takeOverFields({
   apiVersion,
   kind,

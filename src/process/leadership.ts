@@ -81,6 +81,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
   async #beginTerm(): Promise<void> {
     const { signal } = this.lease
     this.#options.log.info({ op: 'lease' }, 'has the Lease, and lists Services and pools again')
+    // Waiting for the watch to reach the newest version would be slow: in a quiet cluster only a bookmark shows that.
     await this.#options.catchUp()
     if (signal.aborted) return
     this.#term = signal

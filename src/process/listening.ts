@@ -58,6 +58,7 @@ export async function openListeners(listening: OpenListenersOptions): Promise<As
   } else {
     const { metricsPlainPort, healthProbePort } = cluster.flags
     await openSecured(listening, cluster, stack, open)
+    // The status page names every object, so this open port does not serve it.
     await open({ host: plainHost, port: metricsPlainPort, routes: metricsOf(routes) })
     // The kubelet probes the controller at its Pod's address. The speaker uses the node's network, where the kubelet
     // probes loopback.
@@ -89,6 +90,7 @@ async function openSecured(
 const metricsOf = (routes: HttpRoutes): HttpRoutes =>
   new Map([...routes].filter(([path, { isOpen }]) => isOpen || path === '/metrics'))
 
+/** Accepts no client certificates: their authority is in the namespace kube-system, which Ferrule does not read. */
 function callersOf(client: Client, log: Log): TokenGate {
   let said = ''
   return new TokenGate({

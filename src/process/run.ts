@@ -27,7 +27,10 @@ export interface ProcessOptions extends PassesOptions {
 }
 
 const FINISH_MS = 5_000
-/** docs/adr/0006-memory.md. It cannot stand in the first line of bin/ferrule.js, which Node 20 runs, too. */
+/**
+ * By default V8 optimizes thousands of functions in a burst of Services, which costs CPU time and memory. The flag
+ * cannot stand in the first line of bin/ferrule.js, which Node 20 runs, too.
+ */
 const OPTIMIZE_LATE = '--invocation-count-for-turbofan=20000'
 
 /** Returns the exit code. */

@@ -50,6 +50,10 @@ export interface SpeakerEdges
 /** A report costs time for every Service, and a burst of Services would cause two reports for each. */
 const REPORT_PACE_MS = 200
 
+/**
+ * Each protocol has its own plan, or every change of the gossip would cost the BGP loop an election. A shorter time
+ * limit for FRR cannot replace the loops, because a large configuration needs seconds.
+ */
 export class Speaker implements ProcessComponent, ComponentLoops {
   readonly name = 'speaker'
   readonly #options: SpeakerOptions

@@ -27,6 +27,7 @@ const LAZY_BUILTINS: Plugin = {
 
 const ROOT = join(import.meta.dirname, '../..')
 
+/** esbuild drops the unused parts of zod only if the sources import it as a namespace, not as `{ z }`. */
 export const BUNDLE_OPTIONS: BuildOptions = {
   absWorkingDir: ROOT,
   bundle: true,

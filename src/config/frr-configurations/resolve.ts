@@ -1,5 +1,6 @@
 // Pure. Resolves a FRRConfiguration: its passwords, BFD profiles, and what each neighbor hears. Every neighbor takes the
 // form of a BGPPeer, so that both kinds can be joined on a node.
+// MetalLB translates the other way, and so rewrites prefix-lists for each change of a Service.
 
 import type { Selector } from '../../api/fields/selector.ts'
 import type { BgpPeer, FrrConfiguration } from '../../api/kinds.ts'

@@ -55,6 +55,7 @@ const ROUNDS_MAX = 5
 
 const NONE: RawInForce = { text: '', isWhole: true, idle: [], effects: [] }
 
+/** Each new line costs a reading of FRR's configuration, and changes of routes wait meanwhile. */
 export class RawKeeper {
   readonly #options: RawKeeperOptions
   readonly #fatalLines: FatalLines

@@ -33,6 +33,7 @@ export function withStoredNumbers(
 /**
  * Ferrule 0.1.0 named a class after its number: `route-map svc-7`. Gives each wanted class that neighbors
  * hear exactly like such a class that number, so that an upgrade does not announce every route again.
+ * FRR 10.7 still repeats a route that bgpd loaded before it had a router ID: the new `network` line adds the ID.
  */
 export function adoptNumberedClasses(
   running: ConfigTree,

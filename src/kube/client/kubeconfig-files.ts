@@ -51,7 +51,10 @@ interface KubeconfigFile {
   readonly users?: Entries<{ user: KubeconfigUser | null }>
 }
 
-/** `paths` has the form of the variable KUBECONFIG. An empty `wanted` selects the current context. */
+/**
+ * `paths` has the form of the variable KUBECONFIG. An empty `wanted` selects the current context. The loader of
+ * `@kubernetes/client-node` would reject a name that two files use, and ignore `tokenFile`.
+ */
 export function readKubeconfig(paths: string, wanted: string): KubeconfigContext {
   const files = existingPaths(paths).map(readFile)
   const name = wanted || (files.map((file) => file['current-context']).find(Boolean) ?? '')

@@ -29,6 +29,11 @@ export interface HoldersOptions {
   readonly onRejected: (error: Error) => void
 }
 
+/**
+ * The gossip cannot carry the holders, because its metadata has only 512 bytes. So a node without the API server uses
+ * old holders: two nodes may answer until the rank decides, and if all speakers have lost the server, a returning node
+ * takes the addresses that its old statuses name.
+ */
 export interface HoldersWatch extends AsyncDisposable {
   /** Undefined until the first list is complete. The same object until a holder changes. */
   known(): Holders | undefined

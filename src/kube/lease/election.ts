@@ -1,7 +1,7 @@
 // Pure. Decides which of several controllers leads, by a Lease that all of them read; `lease.ts` sends the
 // requests. The rules ignore the clocks of other machines: a Lease expires when it has not changed for its
 // duration by this machine's clock. One stand-by may watch the leader over a direct connection, and then need not
-// wait so long. docs/adr/0014-one-leader.md says why two controllers never write at the same time.
+// wait so long. `LeaseWatch` has the steps, and docs/design.md#one-leader the reasons.
 
 export interface LeaseSpec {
   readonly holderIdentity?: string | null
@@ -11,7 +11,21 @@ export interface LeaseSpec {
   readonly leaseTransitions?: number | null
 }
 
-/** The stand-by that watches the leader. It writes its key into the Lease, and the leader accepts it there. */
+/**
+ * The stand-by that watches the leader. These steps keep the two from writing at the same time:
+ *
+ * 1. The Lease says where the leader answers, and the stand-by keeps asking there (leader-watch.ts).
+ * 2. The stand-by writes a public key into the Lease, and the leader accepts it there with a renewal.
+ * 3. Once it has sent that renewal, the leader writes only while the stand-by has heard it within `HEARD_MS`. The proof
+ *    is a signature of the leader's last answer, which contains its time on the leader's clock.
+ * 4. After `SILENT_MS` without an answer, the stand-by replaces the version of the Lease that accepts its key. The
+ *    leader has stopped by then, because it counts a shorter time from an earlier moment.
+ * 5. The stand-by never uses that key again: its write may take effect late, and a proof would let the leader continue.
+ * 6. A leader without a proof for `LATE_MS` removes its acceptance from the Lease, and continues.
+ *
+ * A broken connection alone proves nothing, because a firewall can break it while the leader lives. Older controllers
+ * accept no key, so the whole duration of the Lease applies beside them.
+ */
 export interface LeaseWatch {
   /** The stand-by proves with this public key that it hears the leader. */
   readonly key: string
@@ -172,6 +186,8 @@ function read(state: Election, lease: CurrentLease | undefined, at: ElectionMome
 /**
  * Somebody has deleted the Lease. The leader creates it again. Another controller cannot know who led last, so it waits
  * as long as for a Lease that it sees for the first time.
+ * A controller that has just started cannot know of the deletion. It leads at once, beside the old leader until that
+ * one's next renewal.
  */
 function readNothing(state: Election, at: ElectionMoment): Step {
   if (!state.seen || leftMs(state, at) > 0) return claim(state, undefined, at)

@@ -1,6 +1,6 @@
 // Makes the objects of one kind as desired, in the background, like the workqueue of client-go. A new value or a watch
 // event marks a key, and a worker compares and writes. A failure, or a write that another program undid, delays that
-// key alone. docs/adr/0016-one-write-queue.md has the reasons.
+// key alone. docs/design.md#one-write-queue has the reasons.
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { type Backoff, backoffMs } from '../../tasks/backoff.ts'
 import { apiErrorIn, isRejection } from '../client/api-error.ts'
@@ -55,6 +55,10 @@ const REJECTED: Backoff = { firstMs: 1_000, maxMs: 5 * 60_000 }
 /** For a server or a disk that cannot write at the moment. */
 const FAILED: Backoff = { firstMs: 50, maxMs: 5_000 }
 
+/**
+ * Events do not use this queue, because they are an ordered log and no desired state. Nor do Leases, certificates and
+ * Secrets: each of their writes is a compare-and-swap whose answer decides the next step.
+ */
 export class WriteQueue<Value> {
   readonly #options: WriteQueueOptions<Value>
   readonly #desired = new Map<string, Value>()

@@ -16,6 +16,11 @@ import {
   writtenPoolStatus,
 } from '../source.ts'
 
+/**
+ * Kubernetes has no write that depends on another object, so no fence is perfect: the API server may carry a request
+ * out late, and the clock of a paused virtual machine may stand still. The version in a write of a Service nearly
+ * always stops such a write, because the new leader's first pass writes every Service that waits.
+ */
 export interface Fence {
   /** How long this process may still write; 0: not at all. Until then the time is usually extended. */
   leftMs(): number

@@ -1,6 +1,7 @@
-// Pure. The rules for frames of other machines: against whom this node defends an address, and to whom it yields.
-// Two speakers own one address when the gossip between them is blocked, and the rank then decides (ADR 13). A claim
-// alone is no reason to yield: only a machine that answers this node's probe serves clients, too.
+// Pure. The rules for frames of other machines: against whom this node defends an address, and to whom it yields. Two
+// speakers own one address when the gossip between them is blocked, and the rank then decides
+// (docs/design.md#one-owner-on-layer-2). A claim alone is no reason to yield: only a machine that answers this node's
+// probe serves clients, too.
 
 import type { AddressOnLink } from '../announce/link-queue.ts'
 import { Claimant } from './claimant.ts'
@@ -38,6 +39,7 @@ export interface HeardFrame extends AddressOnLink, RankedMachine {
   readonly overrides?: boolean
 }
 
+/** A machine can forge a rank and silence this node. It gains nothing, because it could claim the address as well. */
 export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): void {
   const { entry, link, mac, rank, isDirect } = claim
   if (isDirect && !rank && !provesClaim(table, claim, now)) return

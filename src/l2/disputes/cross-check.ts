@@ -1,5 +1,5 @@
 // Pure. Finds out whether the machine that an answer names has the address. A switch with ARP or ND suppression answers
-// from its table, byte for byte as the machine would, and long after the machine gave the address up (ADR 13).
+// from its table, byte for byte as the machine would, and long after the machine gave the address up.
 //
 //   answer ── wait for further answers ─▶ probe a hardware address that no machine has ─▶ probe the machine three times
 //
@@ -16,6 +16,11 @@ const STEP_MS = 200
 /** The result outlasts the other probes of a dispute, and late answers, so that these start no further check. */
 const RESULT_MS = 2_000
 
+/**
+ * A probe of the named machine alone proves nothing, because a Linux bridge answers it, too. Nor can a speaker ignore
+ * answers that name a node: it lacks the hardware addresses of dead nodes and of MetalLB's speakers. A switch that
+ * answers every probe and passes none on hides the machine, and this node then takes the address.
+ */
 export class CrossCheck {
   readonly subject: AddressOnLink
   readonly #mac: Mac

@@ -1,6 +1,7 @@
-// Makes FRR start the sessions that it would otherwise leave down. FRR doubles its pause after each rejected attempt, up to
-// two minutes, also if the peer or the router is corrected meanwhile. FRR 10.2 and 10.3 keep a neighbor `Idle` without any timer
-// while its BFD session is down, so a router without BFD would never get a session. See docs/adr/0012.
+// Makes FRR start the sessions that it would otherwise leave down. FRR doubles its pause after each rejected attempt,
+// up to two minutes, also if the peer or the router is corrected meanwhile. FRR 10.2 and 10.3 keep a neighbor `Idle`
+// without any timer while its BFD session is down, so a router without BFD would never get a session. See
+// docs/design.md#sessions-that-wait-for-bfd.
 
 import { endpointOf, type PeerSession, placeKey, wasEdited } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
@@ -34,6 +35,8 @@ export interface SessionStarts {
 /**
  * `now` is the time of a monotonic clock in milliseconds. One start leads to one attempt. If the router ends that with a
  * notification, the session is idle again before anybody looks, so an idle session is started again and again.
+ * An `Active` session gets a start only after an edit, because BIRD answers an aborted attempt with a pause. Adding BFD
+ * only to sessions that are up would need no starts, but an FRR that starts without a speaker would lack BFD.
  */
 export function planSessionStarts(
   before: WatchedSessions,

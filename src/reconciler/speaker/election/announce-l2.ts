@@ -220,6 +220,7 @@ const NOT_HELD = 0xffff_ffff
 /**
  * The order of the election as bytes, behind the size of the ring that this node sees. A node that lost the others also
  * lost their Pods, so it must not keep an address from them.
+ * The speakers' clocks have no part in the rank, because both halves of a split ring would have to agree on them.
  */
 function rankOf(
   { node, hasOwnership, ringOrder }: L2Context,

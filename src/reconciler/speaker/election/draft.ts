@@ -1,6 +1,7 @@
 // Pure. Bounds the time of one plan. To name the owner of an address takes one digest for each of n candidates, which is
 // seconds for thousands of addresses. To find a candidate that beats this node takes about ln(n), and the responder needs no
 // more. So a draft names such a rival, and leaves the election open until the caller has time to finish it.
+// Finishing it only when a report reads the owner would let a request for /plan.json stop the speaker for seconds.
 import type { Address } from '../../../net/address.ts'
 import type { Steps } from '../../../tasks/steps.ts'
 import type { Elections } from './elect.ts'

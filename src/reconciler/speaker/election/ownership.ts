@@ -29,6 +29,10 @@ interface FoundService {
   readonly found: ServiceOnL2 | NotOnL2
 }
 
+/**
+ * Balancing would break the connections that these modes keep, so the last speaker of a rolling update ends without
+ * addresses. While many Services are created at once, `spread` may move an address whose status is not written yet.
+ */
 export function ownerPrioritiesOf(
   services: readonly FoundService[],
   candidates: Candidates,
