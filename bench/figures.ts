@@ -28,7 +28,10 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
     'cluster',
     {
       bench: ['cluster'],
-      say: shown(/^(?!.*(?:empty cluster|accepted by|last of them|[a-z]r, without pages)).*/, '$&'),
+      say: shown(
+        /^(?!.*(?:address, empty|accepted by|last of them|[a-z]r, without pages)).*/,
+        '$&',
+      ),
     },
   ],
   [

@@ -4038,8 +4038,8 @@ spec:
                             - name
                           x-kubernetes-list-type: map
                 bgpBackend:
-                  description: The program that speaks BGP. Ferrule always uses FRR beside the speaker, and does not configure
-                    an existing frr-k8s.
+                  description: The program that speaks BGP. Ferrule always uses FRR beside the speaker, and the operator rejects
+                    frr-k8s-external.
                   type: string
                   x-kubernetes-validations:
                     - message: '"…" is none of native, frr, frr-k8s, frr-k8s-external'
@@ -4050,7 +4050,7 @@ spec:
                   type: object
                   properties:
                     namespace:
-                      description: Namespace of an existing frr-k8s.
+                      description: Namespace in which Ferrule reads FRRConfigurations. It needs permissions there.
                       type: string
                     alwaysBlock:
                       description: Prefixes that the nodes never accept from any neighbour.
@@ -4065,7 +4065,7 @@ spec:
                             rule: self.trim().matches(r'^((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)\.?\b){4}/0*(3[0-2]|[12]?\d)$') ||
                               self.trim().matches(r'(?i)^[\da-f.]*:[\da-f:.]*/0*(12[0-8]|1[01]\d|\d?\d)$')
                     secretPassthrough:
-                      description: frr-k8s reads the Secrets of the sessions itself.
+                      description: "Without effect: Ferrule does not use frr-k8s."
                       type: boolean
                 gracePeriodMs:
                   description: "Milliseconds for which controller and speakers wait for the next write of one change. 0: every
@@ -5014,7 +5014,7 @@ spec:
               value: ferrule-frr:dev
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
-            # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals
+            # metricshttps instead, remove this port and its flag; docs/security.md lists what each port reveals
             # to whom.
             - name: monitoring
               containerPort: 7472
@@ -5242,7 +5242,7 @@ spec:
               value: /etc/ml_secret_key
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
-            # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals
+            # metricshttps instead, remove this port and its flag; docs/security.md lists what each port reveals
             # to whom.
             - name: monitoring
               containerPort: 7472

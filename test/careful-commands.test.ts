@@ -27,7 +27,7 @@ test('the backup before a removal has every kind that users write, and their pas
 })
 
 test('pages about faults never apply the workloads, which would replace the images in use', () => {
-  const applies = ALL.filter(({ path }) => /^docs\/(?:troubleshooting|runbooks\/)/.test(path))
+  const applies = ALL.filter(({ path }) => /^docs\/(?:troubleshooting|alerts)/.test(path))
     .flatMap(({ path, code, blocks }) =>
       [...code, ...blocks].map(({ text }) => ({ path, text: text.replaceAll(/\\?\n\s*/g, ' ') })),
     )
@@ -36,7 +36,7 @@ test('pages about faults never apply the workloads, which would replace the imag
     )
   assert.ok(applies.length > 0, 'no page applies anything')
   assert.deepEqual(
-    applies.filter((one) => !one.endsWith(': manifests/crds')),
+    applies.filter((one) => !/: manifests\/(?:crds|monitoring)$/.test(one)),
     [],
   )
 })

@@ -204,6 +204,6 @@ for (const [text, count] of [
   ['It works. What a router learns meanwhile is this: nothing.', 1],
 ] as const) {
   test(`wrong words in ${JSON.stringify(text)}: ${count}`, () => {
-    assert.equal(paragraphsOf(text).flatMap(wrongWordsIn).length, count)
+    assert.equal(paragraphsOf(text).flatMap((paragraph) => wrongWordsIn(paragraph)).length, count)
   })
 }

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { suite, test } from 'node:test'
 import { printProblem } from '../src/config/problem.ts'
+import { GOSSIP_PROFILES, parseGossipSettings } from '../src/membership/settings.ts'
 import { type Typed, typedIn } from './support/docs/console.ts'
 import { ELSEWHERE } from './support/docs/elsewhere.ts'
 import { knownFlags } from './support/docs/ferrule-line.ts'
@@ -28,17 +29,8 @@ const ALL = pages()
 /** The pages call the reader's own folder DIR. These tests run the commands with the folder of the demo. */
 const NAMES: Names = [[/\bDIR\b/g, 'manifests/samples/demo']]
 const { flags, variables } = await knownFlags()
-/** Flags of node and kubectl that the text names without their command. */
-const FOREIGN_FLAGS = [
-  '--expose-gc',
-  '--initial-old-space-size',
-  '--max-semi-space-size',
-  '--optimize-for-size',
-  '--cascade',
-  '--dry-run',
-  '--force-conflicts',
-  '--server-side',
-]
+/** Flags of kubectl that the text names without their command. */
+const FOREIGN_FLAGS = ['--dry-run', '--force-conflicts', '--server-side']
 
 function none(offenders: readonly string[], what: string): void {
   assert.deepEqual(offenders, [], `${what}:\n  ${offenders.join('\n  ')}\n`)
@@ -96,22 +88,41 @@ for (const page of ALL) {
 
 const MESSAGES = find('{src,tools}/**/*.{ts,js}').filter((path) => !path.endsWith('.test.ts'))
 
-test('docs/README.md lists every page', () => {
-  const { links } = ALL.find(({ path }) => path === 'docs/README.md')!
-  const linked = links.map(({ text }) => `docs/${text}`)
-  // These folders have an index of their own, or are listed as a whole.
-  const listed = ALL.filter(({ path }) => /^docs\/(?!README|adr|reference|runbooks)/.test(path))
-  const missing = listed.filter(({ path }) => !linked.includes(path))
-  none(
-    missing.map(({ path }) => path),
-    'pages that docs/README.md does not link',
+test('the README links every page', () => {
+  const linked = ALL.find(({ path }) => path === 'README.md')!.links.map(({ text }) => text)
+  const missing = find('docs/*.md', 'docs/reference/*.md').filter((path) => !linked.includes(path))
+  none(missing, 'pages that the README does not link')
+})
+
+test('the manual has at most 30,000 words without the reference', () => {
+  const words = find('README.md', 'docs/*.md').flatMap((path) => read(path).split(/\s+/))
+  assert.ok(
+    words.length <= 30_000,
+    `${words.length} words: shorten a page, or move details beside the code`,
   )
 })
 
+test('comments and messages name only pages and headings that exist', () => {
+  const files = [...MESSAGES, ...find('manifests/**/*.yaml', 'images/*/Dockerfile', 'bin/*')]
+  const wrong = files.flatMap((path) =>
+    (read(path).match(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? []).flatMap((link) =>
+      wrongLink({ path: 'README.md' }, 0, link).map(() => `${path}: ${link}`),
+    ),
+  )
+  none(wrong, 'links without a target')
+})
+
+test('the example of metallb-memberlist-config has the defaults', () => {
+  const [json = ''] = /\{"ProbeInterval"[^}]+\}/.exec(read('docs/layer-2.md')) ?? []
+  assert.deepEqual(parseGossipSettings(json), { settings: GOSSIP_PROFILES.LAN })
+})
+
 test('measured times and sizes stand only in docs/measurements.md', () => {
-  // Settings are whole numbers. An ADR compares its options.
+  // Settings are whole numbers, except in the design. measurements.test.ts checks the README.
   const measured = /(?<![\w.])\d+\.\d+ (?:ms|s|seconds?|[kMG]B)\b/g
-  const others = ALL.filter(({ path }) => !/^docs\/(?:measurements\.md|adr\/)/.test(path))
+  const others = ALL.filter(
+    ({ path }) => !/^(?:README|docs\/measurements|docs\/design)\.md/.test(path),
+  )
   const found = others.flatMap(({ path }) =>
     paragraphsOf(read(path)).flatMap((text) =>
       [...text.matchAll(measured)].map(([figure]) => `${path}: ${figure}`),
@@ -165,7 +176,7 @@ suite('every command and configuration is tested', () => {
 
 const printed = ({ page, line, text }: Typed): string => `${page}:${line} ${text}`
 
-function wrongLink(page: Page, line: number, link: string): string[] {
+function wrongLink(page: Pick<Page, 'path'>, line: number, link: string): string[] {
   const problemAt = (why: string) => [`${page.path}:${line} ${link}: ${why}`]
   if (/^https?:\/\/localhost/.test(link)) return []
   if (/^\w+:/.test(link)) return link.startsWith('https://') ? [] : problemAt('does not use https')
@@ -209,12 +220,9 @@ function checkYaml(block: Block, page: Page): void {
     )
   }
   assert.ok(objects.length > 0, 'the block contains no object')
-  // Each page of the reference shows one kind and may refer to objects on other pages.
+  // An example of the reference may name a Secret that the page does not show.
   const isReference = page.path.startsWith('docs/reference/')
-  const context = isReference
-    ? ALL.filter(({ path }) => path.startsWith('docs/reference/'))
-    : [page]
-  const others = context.flatMap(({ blocks }) => blocks).filter(isObjects)
+  const others = page.blocks.filter(isObjects)
   const problems = problemsOf(
     block,
     others.filter((one) => one !== block),

@@ -15,6 +15,15 @@ test('the page has a place for each part, and names the command for it', () => {
   }
 })
 
+test('the README repeats only figures of the page', () => {
+  const figures = read('README.md').match(/[\d.]+ (?:ms|s|MB)\b/g) ?? []
+  assert.notEqual(figures.length, 0)
+  assert.deepEqual(
+    figures.filter((figure) => !PAGE.includes(` ${figure} |`)),
+    [],
+  )
+})
+
 const ROWS: readonly Measured[] = [
   {
     what: 'FRR 8.4: one more Service → UPDATE, 0 present',

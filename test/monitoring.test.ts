@@ -8,17 +8,11 @@ import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { ALL_METRICS } from '../tools/generate/metrics-page.ts'
 import { ALERT_CASES, type AlertCase } from './support/alert-cases.ts'
-import {
-  alerts,
-  DASHBOARD,
-  dashboard,
-  metricsIn,
-  ruleGroups,
-  runbooks,
-} from './support/monitoring.ts'
+import { alerts, DASHBOARD, dashboard, metricsIn, ruleGroups } from './support/monitoring.ts'
 import { promtool, skipWithoutPromtool } from './support/promtool.ts'
 import { read } from './support/source.ts'
 
+const PAGE = 'docs/alerts.md'
 const KNOWN: ReadonlySet<string> = new Set([
   // Prometheus adds this metric for each of its targets.
   'up',
@@ -44,57 +38,30 @@ test('the names of metrics are found in a PromQL expression', () => {
   assert.deepEqual(metricsIn(expr), ['a_b', 'e_f', 'g_h'])
 })
 
-for (const { alert, expr, labels, annotations } of alerts()) {
+for (const { alert, expr, labels, annotations, for: delay } of alerts()) {
   test(`${alert} uses existing metrics and has a runbook`, () => {
     assert.ok(metricsIn(expr).length > 0)
     assert.deepEqual(unknownIn(expr), [])
     assert.match(labels.severity ?? '', /^(?:warning|critical)$/)
     assert.ok(annotations.summary && annotations.description)
-    const path = annotations.runbook_url ?? ''
-    // The alerts about the use of a pool share a page. Alerts of earlier versions link a page of their own.
-    assert.equal(path, `docs/runbooks/${alert.replace(/(?<=Usage)\d+Percent$/, '')}.md`)
-    assert.ok(runbooks().includes(`docs/runbooks/${alert}.md`))
-    const text = read(path)
+    assert.equal(annotations.runbook_url, `${PAGE}#${alert.toLowerCase()}`)
+    const when = delay === undefined ? 'at once' : `after ${delay.replace('m', ' min')}`
     assert.match(
-      text.split('\n')[0]!,
-      new RegExp(`^# ${alert.replace(/(?=\d+Percent$)/, '.*')}\\b`),
+      read(PAGE),
+      new RegExp(`^### ${alert}\\n\\n\\*${labels.severity}, ${when}\\.\\* \\S`, 'im'),
     )
-    const titles = [...text.matchAll(/^## (.*)$/gm)].map(([, title]) => title)
-    assert.deepEqual(titles, [
-      'What it means',
-      'What users notice',
-      'What to look at',
-      'How to fix it',
-    ])
   })
 }
 
 test('every runbook belongs to an alert', () => {
-  const pages = runbooks().map((path) => basename(path, '.md'))
-  const named = alerts().flatMap(({ alert, annotations }) => [
-    alert,
-    basename(annotations.runbook_url ?? '', '.md'),
-  ])
-  assert.deepEqual(pages, [...new Set(named)].toSorted())
+  const headings = [...read(PAGE).matchAll(/^### (.*)$/gm)].map(([, name]) => name)
+  assert.deepEqual(
+    headings.toSorted(),
+    alerts()
+      .map(({ alert }) => alert)
+      .toSorted(),
+  )
 })
-
-for (const path of runbooks()) {
-  const text = read(path)
-
-  test(`${path} names only existing containers and alerts`, () => {
-    const containers = [...text.matchAll(/ -c (\w+) /g)].map(([, name]) => name)
-    assert.deepEqual(
-      containers.filter((name) => name !== 'speaker' && name !== 'frr'),
-      [],
-    )
-    const named = text.match(/\b(?:MetalLB|Ferrule)[A-Z]\w+/g) ?? []
-    const known = runbooks().map((path) => basename(path, '.md'))
-    assert.deepEqual(
-      named.filter((name) => !known.includes(name)),
-      [],
-    )
-  })
-}
 
 test('the dashboard uses only existing metrics', () => {
   const asked = [...queries, ...templating.list.map(({ query }) => JSON.stringify(query))]

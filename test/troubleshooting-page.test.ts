@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CONTROLLER_REASONS } from '../src/ipam/reasons.ts'
 import { ANNOUNCE_REASONS, PEER_REASONS } from '../src/reconciler/speaker/announce-reasons.ts'
-import { find, read } from './support/source.ts'
+import { read } from './support/source.ts'
 
 const PAGE = 'docs/troubleshooting.md'
 /** The page may break a line anywhere in a sentence. */
@@ -43,22 +43,6 @@ test('the page contains no reason that Ferrule never shows', () => {
     [],
   )
 })
-
-test('the page links every runbook except those that start from an alert', () => {
-  const alerts = find('docs/runbooks/Ferrule*.md').map((path) => path.slice('docs/'.length))
-  const unnamed = alerts.filter((path) => !WORDS.includes(path))
-  assert.deepEqual(unnamed, UNNAMED)
-})
-
-/** These runbooks start from an alert, not from a symptom that users notice. */
-const UNNAMED = [
-  'runbooks/FerruleDown.md',
-  'runbooks/FerruleFRRChangedByHand.md',
-  'runbooks/FerruleNodeWithoutSessions.md',
-  'runbooks/FerruleRoutesNotAnnounced.md',
-  'runbooks/FerruleRoutesNotPlanned.md',
-  'runbooks/FerruleServicesPending.md',
-]
 
 test('the page has a row for each cause of a session', () => {
   const reasons = [...read('src/frr/sessions/causes.ts').matchAll(/cause\(\s*'(\w+)'/g)].map(

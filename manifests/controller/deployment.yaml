@@ -97,7 +97,7 @@ spec:
               value: ferrule-frr:dev
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
-            # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals
+            # metricshttps instead, remove this port and its flag; docs/security.md lists what each port reveals
             # to whom.
             - name: monitoring
               containerPort: 7472

@@ -138,7 +138,7 @@ spec:
               value: /etc/ml_secret_key
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
-            # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals
+            # metricshttps instead, remove this port and its flag; docs/security.md lists what each port reveals
             # to whom.
             - name: monitoring
               containerPort: 7472

@@ -44,7 +44,7 @@ export const unknownAnnotations = (annotations: Labels): string[] =>
       /^(?:metallb\.io|metallb\.universe\.tf|ferrule\.dev)\//.test(key) && !READ.includes(key),
   )
 
-/** The annotations that users write: value and meaning, for docs/service-annotations.md. */
+/** The annotations that users write: value and meaning, for docs/addresses.md. */
 export const USER_ANNOTATIONS: Readonly<Record<string, readonly [value: string, about: string]>> = {
   [PREFIX + LOAD_BALANCER_IPS]: [
     'IP addresses with commas between them: one of each IP family of the Service, or as many as the pool allows',

@@ -1,4 +1,4 @@
-// Pure. Every metric with its labels and help text; docs/metrics.md is generated from it. Names that begin
+// Pure. Every metric with its labels and help text; docs/reference/metrics.md is generated from it. Names that begin
 // with `metallb_` and their labels are MetalLB's, because dashboards and alerts know them. New names begin
 // with `ferrule_`.
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as z from 'zod'
 import { INSTALLATION_FIELDS, valueAt } from '../../test/support/installation-fields.ts'
-import { read } from '../../test/support/source.ts'
 import { MetalLbSpec } from '../api/specs/metallb.ts'
 import { readBase } from './base.ts'
 import {
@@ -39,7 +38,7 @@ const specOf = (workload: string, ...from: Parameters<typeof installed>) =>
   valueAt(installed(...from).get(workload), ['spec', 'template', 'spec'])
 
 for (const { field, spec, shows, note } of INSTALLATION_FIELDS) {
-  test(`${field} changes the objects that docs/operator.md names`, () => {
+  test(`${field} changes only the expected objects`, () => {
     const before = installed({})
     const after = installed(spec)
     for (const { object, path, value } of shows) {
@@ -54,14 +53,6 @@ for (const { field, spec, shows, note } of INSTALLATION_FIELDS) {
     assert.deepEqual(fieldsWithoutEffect(MetalLbSpec.parse(spec)), note ? [note] : [])
   })
 }
-
-test('docs/operator.md has a row for each field', () => {
-  const rows = [...read('docs/operator.md').matchAll(/^\| `([\w.]+)` \| ([^|]+) \|$/gm)]
-  assert.deepEqual(
-    rows.map(([, field, where]) => [field, where]),
-    INSTALLATION_FIELDS.map(({ field, where }) => [field, where]),
-  )
-})
 
 test('the table has every field of the MetalLB object', () => {
   const names = fieldsIn(MetalLbSpec)

@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { CONTAINER, insertAt, type ObjectEdit, within } from './places.ts'
 
 export interface SettingDetails {
-  /** One or two sentences for docs/helm.md and values.yaml. */
+  /** One or two sentences for docs/reference/helm.md and values.yaml. */
   readonly about: string
   /** The default in values.yaml. An empty value leaves the manifest as it is, and a new setting must have one. */
   readonly initial: unknown
@@ -30,7 +30,7 @@ export function setting<Schema extends z.ZodType>(
 export const settingGroup = <Shape extends z.ZodRawShape>(shape: Shape) =>
   z.strictObject(shape).optional()
 
-/** All settings of a schema, depth first. values.yaml and docs/helm.md show them in this order. */
+/** All settings of a schema, depth first. values.yaml and docs/reference/helm.md show them in this order. */
 export function settingsIn(schema: z.ZodObject, path: readonly string[] = []): InstallSetting[] {
   return Object.entries<z.ZodType>(schema.shape).flatMap(([key, field]): InstallSetting[] => {
     const here = [...path, key]

@@ -1,5 +1,5 @@
 // Pure. Every setting of an installation, and which edits of the manifests it makes. Names are those of
-// MetalLB's chart where they mean the same. The MetalLB object, the chart's values and docs/helm.md all
+// MetalLB's chart where they mean the same. The MetalLB object, the chart's values and docs/reference/helm.md all
 // follow from this table.
 import * as z from 'zod'
 import { flagNumber } from '../api/specs/metallb.ts'
@@ -207,7 +207,7 @@ export const InstallSettings = z.strictObject({
     }),
     validationFailurePolicy: setting(z.enum(['Ignore', 'Fail']), {
       about:
-        'While no controller answers the webhook, the API server accepts every change (Ignore; Ferrule reports problems later), or rejects it (Fail).',
+        'While no controller answers the webhook, the API server accepts every change (Ignore; Ferrule reports errors later), or rejects it (Fail).',
       initial: 'Ignore',
       edits: [setAt(within(WEBHOOKS, 'webhooks', itemNamed('*.metallb.io'), 'failurePolicy'))],
     }),

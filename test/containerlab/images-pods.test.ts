@@ -1,5 +1,5 @@
 // Drill: images. Runs each container of the manifests alone on a node with a real kubelet. It works with the
-// permissions that the manifests give it and no more: the tests try every row of the table in docs/images.md, which
+// permissions that the manifests give it and no more: the tests try every row of the table in docs/security.md, which
 // lists each container's capabilities and what fails without them.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
@@ -32,7 +32,7 @@ interface Row {
 
 const ROW = /^\| `([A-Z_]+)` \| (speaker|frr) \| [^|]+ \| ([^|]+): `([^|`]+)` \|$/gm
 
-const rows: readonly Row[] = [...read('docs/images.md').matchAll(ROW)].map(
+const rows: readonly Row[] = [...read('docs/security.md').matchAll(ROW)].map(
   ([, capability, container, outcome, message]) => ({
     capability: capability!,
     container: container as Row['container'],

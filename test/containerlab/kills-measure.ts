@@ -1,5 +1,5 @@
 // Measures how soon each router stops using a node when the node's Pod or one of its containers ends, and how
-// soon it uses the node again. Prints the table of README.md.
+// soon it uses the node again. Prints a table.
 //   node test/containerlab/kills-measure.ts [ROUNDS] [--graceful-restart]
 import { readSamples } from '../../tools/lab/demo.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'

@@ -106,7 +106,7 @@ suite('ways to install', { skip }, () => {
 
   test('the patch of docs/install.md replaces the hostPath', async () => {
     const [block] = /^# kustomization\.yaml$[^`]+/m.exec(read('docs/install.md'))!
-    cpSync(join(ROOT, 'manifests'), folder.path('own/manifests'), { recursive: true })
+    folder.write('own/installation/install.yaml', read('manifests/install.yaml'))
     folder.write('own/kustomization.yaml', block)
     const { stdout } = await execa(await programPath('kubectl'), ['kustomize', folder.path('own')])
     assert.match(stdout, /- emptyDir: \{\}\n +name: state\n/)

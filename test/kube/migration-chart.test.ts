@@ -10,6 +10,7 @@ import { stringify } from 'yaml'
 import { eventually } from '../support/eventually.ts'
 import { pathInCheckout, skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
+import { CHART } from '../support/migration-steps.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
 import { openHelm } from './support/helm.ts'
@@ -19,7 +20,6 @@ import { programPath, skipWithoutControllers, skipWithoutHelm } from './support/
 
 const PAGE = 'docs/from-metallb.md'
 const SYSTEM = ['-n', METALLB_NAMESPACE]
-const ONE_NODE = 'Chart, step 4: one node after the other'
 const KEY = metallbMemberlist().data.secretkey
 /** No webhook answers here. */
 const NO_WEBHOOKS = ['', 'frr-k8s.'].map((of) => `--set=${of}crds.validationFailurePolicy=Ignore`)
@@ -82,7 +82,7 @@ for (const { mode, values } of MODES) {
     after(() => cluster?.[Symbol.asyncDispose]())
 
     test('the page tells this installation from others', async () => {
-      const [list = ''] = await cluster.run('How was MetalLB installed, and which BGP mode?')
+      const [list = ''] = await cluster.run(CHART.findPath)
       assert.match(list, /daemonset\.apps\/metallb-speaker /)
       assert.equal(list.includes('daemonset.apps/metallb-frr-k8s '), hasFrrK8s)
     })
@@ -94,10 +94,10 @@ for (const { mode, values } of MODES) {
     }
 
     async function startMove(): Promise<void> {
-      await cluster.run('Chart, step 1: the CRDs')
-      await cluster.run('Chart, step 2: the controller')
+      await cluster.run(CHART.crds)
+      await cluster.run(CHART.controller)
       const before = await cluster.speakerUids()
-      await cluster.run('Chart, step 3: the speakers')
+      await cluster.run(CHART.speakers)
       await eventually(async () => {
         const { items } = await cluster.get('daemonsets')
         for (const { metadata, status } of items) {
@@ -121,7 +121,7 @@ for (const { mode, values } of MODES) {
 
     test('a label moves a node, and frr-k8s leaves it', async () => {
       const before = await cluster.speakerUids()
-      await cluster.moveNode(ONE_NODE, 0, 'n1')
+      await cluster.run(CHART.node, 'n1')
       await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
       await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
       assert.deepEqual((await cluster.speakerUids()).slice(1), before.slice(1))
@@ -129,13 +129,14 @@ for (const { mode, values } of MODES) {
     })
 
     test('the way back restores MetalLB in every field but those that keep its Pods running', async () => {
-      await cluster.run('Chart: going back')
-      await cluster.moveNode('Chart: going back', 1, 'n1')
+      await cluster.run(CHART.controllerBack)
+      await cluster.run(CHART.nodeBack, 'n1')
       await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
       await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
       const pods = await cluster.speakerUids()
-      await cluster.run('Chart: going back', 2)
-      if (!hasFrrK8s) await cluster.run('Chart: going back', 3)
+      await cluster.run(CHART.removeFerrule)
+      await cluster.run(CHART.removeCrds)
+      if (!hasFrrK8s) await cluster.run(CHART.removeCrdsOfFrrK8s)
       const now = await installationIn(cluster.server, METALLB_NAMESPACE)
       const isKept = /^\/DaemonSet [^/]+\/spec\/(?:updateStrategy|template\/spec\/affinity)/
       assert.deepEqual(
@@ -148,10 +149,10 @@ for (const { mode, values } of MODES) {
 
     test('after the last step, the result equals a new installation', async () => {
       await startMove()
-      for (const node of NODES) await cluster.moveNode(ONE_NODE, 0, node)
+      for (const node of NODES) await cluster.run(CHART.node, node)
       await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
       await cluster.frrK8sBecomes([])
-      await cluster.run('Chart, step 5: remove MetalLB')
+      await cluster.run(CHART.finish)
       await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
       assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
       assert.equal(await frrConfigurations(), hasFrrK8s ? 'return-paths' : '')

@@ -10,6 +10,7 @@ import { stringify } from 'yaml'
 import { pathInCheckout, skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
 import { metallbManifest } from '../support/metallb-manifest.ts'
+import { MANIFESTS } from '../support/migration-steps.ts'
 import { ROOT } from '../support/source.ts'
 import { startApiServer } from './support/api-server.ts'
 import { differences, installationIn } from './support/installation.ts'
@@ -17,10 +18,6 @@ import { MigrationCluster, NODES } from './support/migration-cluster.ts'
 import { skipWithoutControllers } from './support/programs.ts'
 
 const PAGE = 'docs/from-metallb.md'
-const SPEAKERS = 'Manifests, step 3: the speakers'
-const ONE_NODE = 'Manifests, step 4: one node after the other'
-const PLAIN = 'Manifests, step 5: the plain installation'
-const BACK = 'Manifests: going back'
 
 const fromCheckout = (file: string) => ({
   name: `MetalLB’s ${file}`,
@@ -76,19 +73,16 @@ for (const { name, skip, manifest, hasFrrK8s } of [
     }
 
     async function moveTo(nodes: readonly string[]): Promise<void> {
-      await cluster.run('Manifests, step 1: the CRDs')
-      await cluster.run('Manifests, step 2: the controller')
-      await cluster.run(SPEAKERS)
-      if (hasFrrK8s) await cluster.run(SPEAKERS, 1)
-      for (const node of nodes) {
-        await cluster.moveNode(ONE_NODE, 0, node)
-        if (hasFrrK8s) await cluster.moveNode(ONE_NODE, 1, node)
-      }
+      await cluster.run(MANIFESTS.crds)
+      await cluster.run(MANIFESTS.controller)
+      await cluster.run(MANIFESTS.speakers)
+      if (hasFrrK8s) await cluster.run(MANIFESTS.keepFrrK8sOff)
+      for (const node of nodes) await cluster.run(MANIFESTS.node, node)
     }
 
     async function goBack(nodes: readonly string[]): Promise<void> {
-      await cluster.run(BACK)
-      for (const node of nodes) await cluster.moveNode(BACK, 1, node)
+      await cluster.run(MANIFESTS.controllerBack)
+      for (const node of nodes) await cluster.run(MANIFESTS.nodeBack, node)
       await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
       await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
     }
@@ -96,8 +90,9 @@ for (const { name, skip, manifest, hasFrrK8s } of [
     /** Finishes the rollback, and checks that every object is again as MetalLB's manifests define it. */
     async function assertMetallbRestored(): Promise<void> {
       const pods = await cluster.speakerUids()
-      await cluster.run(BACK, 2)
-      await cluster.run(BACK, hasFrrK8s ? 4 : 3)
+      await cluster.run(MANIFESTS.removeFerrule)
+      await cluster.run(MANIFESTS.removeCrds)
+      await cluster.run(hasFrrK8s ? MANIFESTS.removeFrrStartup : MANIFESTS.removeCrdsOfFrrK8s)
       await cluster.daemonSetObserved()
       assert.deepEqual(await cluster.speakerUids(), pods)
       const now = await installationIn(cluster.server, METALLB_NAMESPACE)
@@ -112,9 +107,6 @@ for (const { name, skip, manifest, hasFrrK8s } of [
       await moveTo(['n1'])
       await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
       await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
-      const [listed] = await cluster.run(ONE_NODE, 2)
-      assert.match(listed!, /^n1 +ferrule:dev$/m)
-      assert.match(listed!, /^n2 +\S*metallb\S*$/m)
       for (const verb of ['list', 'watch', 'create', 'delete', 'update']) {
         const asked = ['auth', 'can-i', verb, 'servicel2statuses.metallb.io', '-A']
         const as = `--as=system:serviceaccount:${METALLB_NAMESPACE}:speaker`
@@ -133,8 +125,8 @@ for (const { name, skip, manifest, hasFrrK8s } of [
     test('after the move, the result equals a new installation in every field', async () => {
       await moveTo(NODES)
       await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
-      await cluster.run(PLAIN)
-      if (hasFrrK8s) await cluster.run(PLAIN, 1)
+      await cluster.run(MANIFESTS.finish)
+      if (hasFrrK8s) await cluster.run(MANIFESTS.removeFrrK8s)
       assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
       assert.deepEqual(
         [

@@ -1,11 +1,10 @@
-// Drill: manual. Runs the kubectl commands of the troubleshooting page against a real API server that holds the guide's
-// own objects, and checks that each prints what the page says.
+// Drill: manual. Runs the kubectl commands that guides for MetalLB use against a real API server that holds the
+// objects of such a guide, and checks their output.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { temporaryFolder } from '../support/folder.ts'
 import { find } from '../support/source.ts'
-import { commandsUnder } from '../support/troubleshooting-page.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { followGuide, installObjects, POD } from './support/guide-cluster.ts'
 import { programPath, skipWithoutKube } from './support/programs.ts'
@@ -60,10 +59,6 @@ const PRINTS: Readonly<Record<string, readonly RegExp[]>> = {
     return new RegExp(`^${plural}\\.${group} `, 'm')
   }),
 }
-
-test('this test covers exactly the commands of the page', () => {
-  assert.deepEqual(commandsUnder('Of the cluster'), Object.keys(PRINTS))
-})
 
 suite('the troubleshooting commands for a cluster', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()

@@ -1,5 +1,5 @@
 // Says which part of a cluster rejects each mistake of inputs/: the CRD, the webhook or none. test/kube/admission.test.ts
-// checks this with a real API server, and docs/admission.md has the numbers.
+// checks this with a real API server.
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 

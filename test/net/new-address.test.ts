@@ -28,7 +28,7 @@ spec:
   bfdProfile: fast
 `
 
-// FRR 10.3 keeps the old address for BFD (docs/adr/0012).
+// FRR 10.3 keeps the old address for BFD (docs/design.md#sessions-that-wait-for-bfd).
 const version = await imageFrr()
 
 test(`the session comes back from the new address, with ${version.name}`, {

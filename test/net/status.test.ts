@@ -14,7 +14,6 @@ import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { peerText } from '../support/many-services.ts'
 import { MAIN } from '../support/program.ts'
-import { commandsUnder } from '../support/troubleshooting-page.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { fillWith, NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
@@ -237,10 +236,8 @@ for (const version of await frrVersions()) {
       )
     })
 
-    test('the log has lines for each search of the troubleshooting page', async () => {
-      const [, ...others] = commandsUnder('Logs')
-      const filters = others.flatMap((command) => command.split(' | ').slice(1))
-      assert.deepEqual(filters, ['grep -i "session"', 'grep -i error'])
+    test('the log has lines for the searches that guides for MetalLB use', async () => {
+      const filters = ['grep -i "session"', 'grep -i error']
       const input = await node.speaker.log()
       const { stdout } = await execa('bash', ['--norc', '-c', filters[0]!], { input })
       assert.match(stdout, /"msg":"BGP session is up"/)

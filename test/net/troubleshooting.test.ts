@@ -1,5 +1,5 @@
 // Runs every command of the troubleshooting page on a node's FRR, as a speaker configures it, and on a
-// router. Each must print what the page says.
+// router. Also runs those that guides for MetalLB use.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
@@ -99,9 +99,12 @@ const ON_ROUTER: Expectations = {
 const filled = (command: string): string =>
   command.replace('PREFIX', command.includes('ipv6') ? V6 : V4).replace('NODE', NODE)
 
-test('this test covers every command of the page, and no other', () => {
-  assert.deepEqual(commandsUnder('On a node'), Object.keys(ON_NODE))
-  assert.deepEqual(commandsUnder('On a router that runs FRR'), Object.keys(ON_ROUTER))
+test('this test covers every command of the page', () => {
+  const tables = { 'On a node': ON_NODE, 'On a router that runs FRR': ON_ROUTER }
+  for (const [heading, tested] of Object.entries(tables)) {
+    assert.notEqual(commandsUnder(heading).length, 0)
+    for (const command of commandsUnder(heading)) assert.ok(command in tested, command)
+  }
 })
 
 for (const version of await frrVersions()) {

@@ -14,13 +14,9 @@ import { FollowedPage } from './support/followed-page.ts'
 import { NODES } from './support/network.ts'
 import { webText } from './support/web.ts'
 
-const PAGE = 'docs/helm.md'
-const OPERATOR_PAGE = 'docs/operator.md'
-/** Its first objects are the same for every way. */
-const FIRST_PAGE = 'docs/install.md'
-const UPGRADE_PAGE = 'docs/upgrade.md'
-/** It has the kustomization. */
-const IMAGES_PAGE = 'docs/images.md'
+const PAGE = 'docs/install.md'
+const UPGRADE_PAGE = 'docs/operations.md'
+const MIGRATION_PAGE = 'docs/from-metallb.md'
 const ADDRESS = '198.51.100.10'
 const PREFIX = `${ADDRESS}/32`
 const imagesWith = (tag: string): Images => ({
@@ -33,15 +29,6 @@ const [V1, V2] = [imagesWith('v1'), imagesWith('v2')]
  * for 30 s, which happens on a busy machine.
  */
 const ROLLOUT_MS = 600_000
-/**
- * Adds a value of the chart that replaces all speakers at once, to save minutes. install.test.ts replaces one after the
- * other.
- */
-const REPLACE_AT_ONCE =
-  "sed -i 's/^speaker:/&\\n  updateStrategy: { rollingUpdate: { maxUnavailable: 100% } }/' values.yaml"
-/** Does what `ferrule images --push` does to the file to install. */
-const NAME_IMAGES =
-  "sed -E -i 's#(ferrule|ferrule-frr):dev#registry.example.com/\\1:v2#' installation/operator.yaml"
 const CLUSTER_WIDE = 'crd,clusterrole,clusterrolebinding,validatingwebhookconfiguration,namespace'
 
 const skip = (await skipWithoutNodes()) || (await skipWithoutHelm())
@@ -49,24 +36,24 @@ const skip = (await skipWithoutNodes()) || (await skipWithoutHelm())
 suite('other ways to install', { skip }, () => {
   const folder = temporaryFolder()
   let cluster: Cluster
-  let [operator, helm, first, upgrade, images]: FollowedPage[] = []
+  let [install, upgrade, migration]: FollowedPage[] = []
   let customer: Customer
 
   before(async () => {
     cluster = await openCluster({ tags: [V1, V2], bfd: { intervalMs: 300, multiplier: 3 } })
     const { program } = await openHelm(folder.path('helm'))
-    operator = await FollowedPage.open(OPERATOR_PAGE, cluster)
-    helm = await FollowedPage.open(PAGE, cluster, { helm: program })
-    first = await FollowedPage.open(FIRST_PAGE, cluster)
+    install = await FollowedPage.open(PAGE, cluster, { helm: program })
     upgrade = await FollowedPage.open(UPGRADE_PAGE, cluster, { helm: program })
-    images = await FollowedPage.open(IMAGES_PAGE, cluster)
-    for (const page of [helm, upgrade]) await page.run(REPLACE_AT_ONCE)
+    migration = await FollowedPage.open(MIGRATION_PAGE, cluster)
+    await nameImages(install, 'v1')
+    await nameImages(migration, 'v1')
+    await nameImages(upgrade, 'v2')
     customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
     await cluster.server.apply(webText(cluster.images.ferrule))
   })
   after(async () => {
     await customer?.[Symbol.asyncDispose]()
-    for (const page of [operator, helm, first, upgrade, images]) page?.[Symbol.dispose]()
+    for (const page of [install, upgrade, migration]) page?.[Symbol.dispose]()
     await cluster?.[Symbol.asyncDispose]()
     folder[Symbol.dispose]()
   })
@@ -104,60 +91,75 @@ suite('other ways to install', { skip }, () => {
   }
 
   test('the operator installs Ferrule from one object', async () => {
-    await operator!.follow('Installing')
+    await install!.follow('With the operator')
     // Here these commands replace Ferrule's own operator.
-    await operator!.follow('Coming from MetalLB')
-    await operator!.follow('The MetalLB object')
-    await first!.follow('First address, with BGP')
-    await serves(cluster.images)
-    await operator!.follow('Status')
+    await migration!.follow('From the operator')
+    await install!.follow('First address')
+    await serves(V1)
   })
 
   test('a new operator upgrades controller and speakers', async () => {
-    await upgrade!.run(NAME_IMAGES)
-    await upgrade!.follow('With the operator')
+    await upgrade!.follow('Upgrade', { blocks: [3] })
     await serves(V2)
   })
 
   test('after the operator is removed, nothing of Ferrule is left', async () => {
-    await operator!.follow('Removing')
+    await install!.follow('Remove', { blocks: [2] })
     await assertRemoved()
   })
 
   test('Helm installs Ferrule', async () => {
-    await helm!.follow('Installing')
-    await first!.follow('First address, with BGP')
+    await install!.follow('With Helm', { blocks: [0] })
+    await install!.follow('First address')
     await serves(V1)
   })
 
   test('Helm upgrades controller and speakers', async () => {
-    await upgrade!.follow('With Helm')
+    await upgrade!.follow('Upgrade', { blocks: [2] })
     await serves(V2)
   })
 
   test('after the chart, the CRDs and the namespace are removed, nothing of Ferrule is left', async () => {
-    await helm!.follow('Removing')
+    await install!.follow('Remove', { blocks: [1] })
     await assertRemoved()
   })
 
   test('kustomize installs Ferrule with images from a registry', async () => {
-    await images!.run('kubectl apply --server-side -k .')
-    await first!.follow('First address, with BGP')
+    await install!.follow('With Kustomize')
+    await install!.follow('First address')
     await serves(V1)
   })
 
   test('Helm takes over the installation of kustomize, and upgrades it', async () => {
-    await helm!.run("sed -i 's/tag: v1/tag: v2/' values.yaml")
-    await helm!.follow('Replacing another installation')
+    await nameImages(install!, 'v2')
+    await install!.follow('With Helm', { blocks: [1] })
     await serves(V2)
   })
 
   test('after kustomize deletes its objects, nothing of Ferrule is left', async () => {
     // Five seconds after the namespace, Kubernetes deletes its objects itself, and a slow kubectl finds them gone.
-    await images!.run('kubectl delete --ignore-not-found -k .')
+    await install!.run('kubectl delete --ignore-not-found -k .')
     await assertRemoved()
   })
 })
+
+/** Writes the folder `installation` as `ferrule images --push` does. */
+async function nameImages(page: FollowedPage, tag: string): Promise<void> {
+  const image = (name: string) => ({ repository: `registry.example.com/${name}`, tag })
+  const values = {
+    controller: { image: image('ferrule') },
+    speaker: {
+      image: image('ferrule'),
+      frr: { image: image('ferrule-frr') },
+      // Saves minutes. install.test.ts replaces one speaker after the other.
+      updateStrategy: { rollingUpdate: { maxUnavailable: '100%' } },
+    },
+  }
+  await page.run(
+    `sed -E -i 's#(ferrule|ferrule-frr):dev#registry.example.com/\\1:${tag}#' installation/*`,
+  )
+  await page.run(`echo '${JSON.stringify(values)}' > installation/values.yaml`)
+}
 
 interface Pod {
   readonly spec: { readonly containers: readonly { readonly image: string }[] }

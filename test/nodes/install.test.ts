@@ -15,7 +15,7 @@ import { outagesOf } from './support/router-log.ts'
 import { webText } from './support/web.ts'
 
 const PAGE = 'docs/install.md'
-const UPGRADE_PAGE = 'docs/upgrade.md'
+const UPGRADE_PAGE = 'docs/operations.md'
 /** The address that the page uses. */
 const ADDRESS = '198.51.100.10'
 const PREFIX = `${ADDRESS}/32`
@@ -49,7 +49,7 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
   })
 
   test('Installing: both workloads come up, and no container restarts', async () => {
-    await page.follow('Installing')
+    await page.follow('With kubectl')
     const pods = JSON.parse(await own('get', 'pods', '-o', 'json')).items
     assert.equal(pods.length, 2 + NODES.length)
     for (const { status } of pods) {
@@ -61,7 +61,7 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
 
   test('First address: the router has the route over every node', async () => {
     await cluster.server.apply(webText(cluster.images.ferrule))
-    await page.follow('First address, with BGP')
+    await page.follow('First address')
     await cluster.router.routes(PREFIX, NODES)
   })
 
@@ -96,9 +96,9 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
 
   test('an upgrade: only one node at a time loses its session, and the Service answers', async (t) => {
     const begin = Date.now()
-    await upgrade.follow('Before')
+    await upgrade.follow('Upgrade', { blocks: [0] })
     await upgrade.run(NAME_IMAGES)
-    await upgrade.follow('With kubectl')
+    await upgrade.follow('Upgrade', { blocks: [1] })
     await cluster.router.routes(PREFIX, NODES)
     assert.deepEqual(await imagesOf(), Object.values(UPGRADED).sort())
     const outages = outagesOf(await cluster.router.sessionChanges())
@@ -124,9 +124,24 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
   })
 
+  test('Prepare once: the kustomization turns the hand-over on', async () => {
+    await upgrade.follow('Prepare once')
+    await cluster.router.routes(PREFIX, NODES)
+  })
+
+  test('A private registry: both accounts get the Secret', async () => {
+    await page.follow('A private registry')
+    const names = ['-o', 'jsonpath={..imagePullSecrets[0].name}']
+    assert.equal(
+      await own('get', 'serviceaccounts', 'controller', 'speaker', ...names),
+      'registry registry',
+    )
+  })
+
   test('Removing: the router removes the route, and no object of Ferrule is left', async () => {
     await own('create', 'secret', 'generic', 'word', '--type=kubernetes.io/basic-auth', SECRET_WORD)
-    await page.follow('Removing')
+    await page.follow('Back up')
+    await page.follow('Remove', { blocks: [0] })
     await cluster.router.routes(PREFIX, [])
     const kinds = 'crd,clusterrole,clusterrolebinding,validatingwebhookconfiguration,namespace'
     const left = await cluster.server.kubectl('get', kinds, '-o', 'name')
@@ -134,7 +149,8 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
   })
 
   test('Restoring: the saved objects and passwords are back, and the router has the route', async () => {
-    await page.follow('Restoring')
+    await page.follow('With kubectl')
+    await page.follow('Restore')
     await cluster.router.routes(PREFIX, NODES)
     assert.equal(
       await own('get', 'secret', 'word', '-o', 'jsonpath={.data.password}'),

@@ -9,11 +9,12 @@ import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { skipWithoutCheckout } from '../support/metallb-checkout.ts'
+import { CHART, type Step } from '../support/migration-steps.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
-import { FollowedPage, type Part } from './support/followed-page.ts'
+import { FollowedPage } from './support/followed-page.ts'
 import { provideMetallbChart } from './support/metallb.ts'
-import { Migration, namesOf, PAGE } from './support/migration.ts'
+import { Migration, PAGE } from './support/migration.ts'
 import { NODES, type NodeName, numberOf, podSubnets, ROUTER } from './support/network.ts'
 import { RouteWatch } from './support/route-watch.ts'
 
@@ -74,9 +75,9 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     }
   }
 
-  async function step(t: TestContext, section: string, part: Part = {}): Promise<void> {
+  async function step(t: TestContext, which: Step, node: NodeName): Promise<void> {
     const begin = Date.now()
-    await migration.step(t, section, part)
+    await migration.step(t, which, node)
     for (const [node, watch] of watches) {
       const what = `${node} lacks ${LEARNED}`
       assertWithinLimit(t, {
@@ -93,13 +94,12 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     }
   }
 
-  test('before the move, Ferrule accepts the objects', (t) =>
-    migration.quietStep(t, 'Before you start', { block: 0, names: namesOf('n1') }))
+  test('before the move, Ferrule accepts the objects', (t) => migration.quietStep(t, CHART.check))
 
   test('the CRDs and the controller change, and frr-k8s goes on', async (t) => {
-    await migration.quietStep(t, 'Chart, step 1: the CRDs')
-    await migration.quietStep(t, 'Chart, step 2: the controller')
-    await migration.quietStep(t, 'Chart, step 3: the speakers')
+    await migration.quietStep(t, CHART.crds)
+    await migration.quietStep(t, CHART.controller)
+    await migration.quietStep(t, CHART.speakers)
   })
 
   test('n1 changes to Ferrule', (t) => moveNode(t, 'n1'))
@@ -120,19 +120,19 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
   test('n2 changes to Ferrule', (t) => moveNode(t, 'n2'))
   test('n3 changes to Ferrule', (t) => moveNode(t, 'n3'))
 
-  const moveNode = (t: TestContext, node: NodeName) =>
-    step(t, 'Chart, step 4: one node after the other', { names: namesOf(node) })
+  const moveNode = (t: TestContext, node: NodeName) => step(t, CHART.node, node)
 
   test('MetalLB’s controller returns, and Ferrule’s speakers go on', (t) =>
-    migration.quietStep(t, 'Chart: going back', { block: 0 }))
+    migration.quietStep(t, CHART.controllerBack))
 
   for (const node of NODES) {
-    test(`${node} changes back to MetalLB`, (t) =>
-      step(t, 'Chart: going back', { block: 1, names: namesOf(node) }))
+    test(`${node} changes back to MetalLB`, (t) => step(t, CHART.nodeBack, node))
   }
 
-  test('the rest of Ferrule is removed, and frr-k8s goes on', (t) =>
-    migration.quietStep(t, 'Chart: going back', { block: 2 }))
+  test('the rest of Ferrule is removed, and frr-k8s goes on', async (t) => {
+    await migration.quietStep(t, CHART.removeFerrule)
+    await migration.quietStep(t, CHART.removeCrds)
+  })
 })
 
 /** Lets the router announce the network of its clients to the nodes, and accept their Pods' subnets. */

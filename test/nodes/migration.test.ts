@@ -1,11 +1,13 @@
 // Drill: migration. Moves a cluster from MetalLB's manifests to Ferrule and back, line by line as docs/from-metallb.md
 // describes it.
+
 import { after, before, suite, test } from 'node:test'
 import { temporaryFolder } from '../support/folder.ts'
+import { MANIFESTS } from '../support/migration-steps.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { provideMetallb } from './support/metallb.ts'
-import { Migration, namesOf, PAGE } from './support/migration.ts'
+import { Migration, PAGE } from './support/migration.ts'
 import { NODES } from './support/network.ts'
 
 const SYSTEM = ['-n', 'metallb-system']
@@ -38,33 +40,30 @@ suite('from MetalLB’s manifests to Ferrule and back, under traffic', {
   })
 
   test('before the move, Ferrule accepts the objects', (t) =>
-    migration.quietStep(t, 'Before you start', { block: 0, names: namesOf('n1') }))
+    migration.quietStep(t, MANIFESTS.check))
 
   test('the CRDs and the controller change, and the speakers go on', async (t) => {
-    await migration.quietStep(t, 'Manifests, step 1: the CRDs')
-    await migration.quietStep(t, 'Manifests, step 2: the controller')
-    await migration.quietStep(t, 'Manifests, step 3: the speakers', { block: 0 })
+    await migration.quietStep(t, MANIFESTS.crds)
+    await migration.quietStep(t, MANIFESTS.controller)
+    await migration.quietStep(t, MANIFESTS.speakers)
   })
 
   for (const node of NODES) {
-    test(`${node} changes to Ferrule`, (t) =>
-      migration.step(t, 'Manifests, step 4: one node after the other', {
-        block: 0,
-        names: namesOf(node),
-      }))
+    test(`${node} changes to Ferrule`, (t) => migration.step(t, MANIFESTS.node, node))
   }
 
   test('the plain installation starts no speaker again', (t) =>
-    migration.quietStep(t, 'Manifests, step 5: the plain installation', { block: 0 }))
+    migration.quietStep(t, MANIFESTS.finish))
 
   test('MetalLB’s objects return, and Ferrule’s speakers go on', (t) =>
-    migration.quietStep(t, 'Manifests: going back', { block: 0 }))
+    migration.quietStep(t, MANIFESTS.controllerBack))
 
   for (const node of NODES) {
-    test(`${node} changes back to MetalLB`, (t) =>
-      migration.step(t, 'Manifests: going back', { block: 1, names: namesOf(node) }))
+    test(`${node} changes back to MetalLB`, (t) => migration.step(t, MANIFESTS.nodeBack, node))
   }
 
-  test('the rest of Ferrule is removed, and MetalLB’s speakers go on', (t) =>
-    migration.quietStep(t, 'Manifests: going back', { block: 2 }))
+  test('the rest of Ferrule is removed, and MetalLB’s speakers go on', async (t) => {
+    await migration.quietStep(t, MANIFESTS.removeFerrule)
+    await migration.quietStep(t, MANIFESTS.removeCrds)
+  })
 })

@@ -1,4 +1,4 @@
-// Drill: maintenance. Follows docs/maintenance.md on a real cluster, while clients use six addresses all the time. They
+// Drill: maintenance. Follows docs/operations.md on a real cluster, while clients use six addresses all the time. They
 // hardly notice. Then a node fails in two ways, and the others take over.
 
 import { after, before, suite, type TestContext, test } from 'node:test'
@@ -9,7 +9,7 @@ import { FollowedPage } from './support/followed-page.ts'
 import { NODES } from './support/network.ts'
 import { openServedCluster, type ServedCluster } from './support/served-cluster.ts'
 
-const PAGE = 'docs/maintenance.md'
+const PAGE = 'docs/operations.md'
 /** BFD and the gossip both need a second to notice a dead node. A connection that was under way waits longer. */
 const FAILOVER_MS = 5_000
 
@@ -39,7 +39,7 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
     assertHardlyNoticed(t, await served.during(() => page.follow(section)))
   }
 
-  test('all speakers are replaced', (t) => hardlyNoticed('Upgrade or restart Ferrule', t))
+  test('all speakers are replaced', (t) => hardlyNoticed('Restart', t))
 
   test('a node is drained and put back', (t) => hardlyNoticed('Reboot a node', t))
 

@@ -45,3 +45,19 @@ test('every released version of the changelog has a record', () => {
     versions,
   )
 })
+
+test('the runbook_url of each alert of 0.1.0 and 0.2.0 leads to its runbook', () => {
+  const names = records
+    .filter(({ version }) => /^0\.[12]\./.test(version))
+    .flatMap(({ offers }) => Object.keys(offers))
+    .flatMap((key) => /^alert (\w+)$/.exec(key)?.[1] ?? [])
+  assert.equal(new Set(names).size, 21)
+  for (const name of names) {
+    assert.ok(
+      read(`docs/runbooks/${name}.md`).includes(`(../alerts.md#${name.toLowerCase()})`),
+      name,
+    )
+  }
+  // In 0.2.0, three alerts share this link.
+  assert.match(read('docs/runbooks/MetalLBAddressPoolUsage.md'), /\(\.\.\/alerts\.md#\w+\)/)
+})

@@ -40,7 +40,9 @@ export async function readSurface(
     if (typeof key === 'string') offers[`annotation ${key}`] = ''
   }
   // `npm run generate` writes this table from the catalogue of metrics.
-  for (const [, name, type, labels = ''] of read('docs/metrics.md').matchAll(METRIC_ROW)) {
+  for (const [, name, type, labels = ''] of read('docs/reference/metrics.md').matchAll(
+    METRIC_ROW,
+  )) {
     offers[`metric ${name}`] = `${type} {${labels.match(/\w+/g)?.sort() ?? ''}}`
   }
   for (const { spec } of objectsIn('manifests/monitoring/prometheus-rule.yaml')) {

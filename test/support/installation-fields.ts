@@ -1,10 +1,8 @@
 // Every field of the MetalLB object and its effect on the objects that the operator creates. Tests
-// compare this table with docs/operator.md, with the operator's output, and with a real API server.
+// compare this table with the operator's output, and with a real API server.
 
 export interface InstallationField {
   readonly field: string
-  /** The description in docs/operator.md. */
-  readonly where: string
   /** An example value. */
   readonly spec: Readonly<Record<string, unknown>>
   /** The values that the example sets in the created objects. Empty if the field has no effect. */
@@ -44,14 +42,8 @@ const shown = (object: string, path: readonly (string | number)[], value: unknow
 
 function componentFields(config: string, object: string, container: number): InstallationField[] {
   const [, name] = object.split('/')
-  const one = (
-    field: string,
-    where: string,
-    value: unknown,
-    path: readonly (string | number)[],
-  ) => ({
+  const one = (field: string, value: unknown, path: readonly (string | number)[]) => ({
     field: `${config}.${field}`,
-    where: `Pods of the ${name}: ${where}`,
     spec: { [config]: { [field]: value } },
     shows: [shown(object, path, value)],
   })
@@ -64,16 +56,14 @@ function componentFields(config: string, object: string, container: number): Ins
     ...annotations,
   }
   return [
-    one('priorityClassName', '`priorityClassName`', 'high-priority', ['priorityClassName']),
-    one('runtimeClassName', '`runtimeClassName`', 'sandboxed', ['runtimeClassName']),
-    one('affinity', '`affinity`', onNodes, ['affinity']),
+    one('priorityClassName', 'high-priority', ['priorityClassName']),
+    one('runtimeClassName', 'sandboxed', ['runtimeClassName']),
+    one('affinity', onNodes, ['affinity']),
     {
-      ...one('annotations', 'annotations, beside those for Prometheus', annotations, []),
+      ...one('annotations', annotations, []),
       shows: [{ object, path: ['spec', 'template', 'metadata', 'annotations'], value: annotated }],
     },
-    one('resources', `\`resources\` of the container \`${name}\``, resources, [
-      ...['containers', container, 'resources'],
-    ]),
+    one('resources', resources, [...['containers', container, 'resources']]),
   ]
 }
 
@@ -82,25 +72,21 @@ const os = { 'kubernetes.io/os': 'linux' }
 export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   {
     field: 'nodeSelector',
-    where: 'Pods of the speaker: `nodeSelector`, beside `kubernetes.io/os: linux`',
     spec: { nodeSelector: { rack: 'left' } },
     shows: [shown(SPEAKER, ['nodeSelector'], { ...os, rack: 'left' })],
   },
   {
     field: 'speakerTolerations',
-    where: 'Pods of the speaker: `tolerations`, after those for control plane nodes',
     spec: { speakerTolerations: [taint] },
     shows: [shown(SPEAKER, ['tolerations'], [...builtIn, taint])],
   },
   {
     field: 'controllerNodeSelector',
-    where: 'Pods of the controller: `nodeSelector`, beside `kubernetes.io/os: linux`',
     spec: { controllerNodeSelector: { rack: 'right' } },
     shows: [shown(CONTROLLER, ['nodeSelector'], { ...os, rack: 'right' })],
   },
   {
     field: 'controllerTolerations',
-    where: 'Pods of the controller: `tolerations`',
     spec: { controllerTolerations: [taint] },
     shows: [shown(CONTROLLER, ['tolerations'], [taint])],
   },
@@ -108,7 +94,6 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   ...componentFields('speakerConfig', SPEAKER, 0),
   {
     field: 'loadBalancerClass',
-    where: 'Both: the flag `--lb-class`',
     spec: { loadBalancerClass: 'example.org/metallb' },
     shows: [CONTROLLER, SPEAKER].map((object) =>
       shown(object, ['containers', 0, 'args', -1], '--lb-class=example.org/metallb'),
@@ -116,21 +101,17 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'logLevel',
-    where:
-      'Controller and speakers read it in the object, and use it within a second. No Pod restarts',
     spec: { logLevel: 'debug' },
     shows: [],
   },
   {
     field: 'bgpBackend',
-    where: 'None: each speaker has its own FRR. The operator rejects `frr-k8s-external`',
     spec: { bgpBackend: 'native' },
     shows: [],
     note: 'bgpBackend native (FRR speaks BGP)',
   },
   {
     field: 'frrk8sConfig.alwaysBlock',
-    where: 'Speaker: the flag `--always-block`',
     spec: { frrk8sConfig: { alwaysBlock: ['192.0.2.0/24', '10.96.0.0/12'] } },
     shows: [
       shown(SPEAKER, ['containers', 0, 'args', -1], '--always-block=192.0.2.0/24,10.96.0.0/12'),
@@ -138,8 +119,6 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'frrk8sConfig.namespace',
-    where:
-      'Both: the variable `FRRK8S_NAMESPACE`. Ferrule reads [FRRConfigurations in that namespace](frr-configuration.md#objects-in-another-namespace), and needs permissions there',
     spec: { frrk8sConfig: { namespace: 'frr-k8s-system' } },
     shows: [CONTROLLER, SPEAKER].map((object) =>
       shown(object, ['containers', 0, 'env', -1], {
@@ -150,21 +129,18 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'frrk8sConfig.secretPassthrough',
-    where: 'None: Ferrule does not use frr-k8s',
     spec: { frrk8sConfig: { secretPassthrough: true } },
     shows: [],
     note: 'frrk8sConfig.secretPassthrough (no frr-k8s is asked)',
   },
   {
     field: 'image',
-    where: "None: the operator's variables name the images",
     spec: { image: 'registry.example/speaker' },
     shows: [],
     note: 'image (the operator knows its images)',
   },
   {
     field: 'gracePeriodMs',
-    where: 'Both: the flag `--grace-period-ms`',
     spec: { gracePeriodMs: 0 },
     shows: [CONTROLLER, SPEAKER].map((object) =>
       shown(object, ['containers', 0, 'args', -1], '--grace-period-ms=0'),
@@ -172,7 +148,6 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'ignoreFRRConfigurations',
-    where: 'Both: the flag `--ignore-frr-configurations`',
     spec: { ignoreFRRConfigurations: true },
     shows: [CONTROLLER, SPEAKER].map((object) =>
       shown(object, ['containers', 0, 'args', -1], '--ignore-frr-configurations'),
@@ -180,19 +155,16 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'speakerGratuitousARPInterval',
-    where: 'Speaker: the flag `--gratuitous-arp-interval`, rounded up to seconds',
     spec: { speakerGratuitousARPInterval: '1m0.5s' },
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--gratuitous-arp-interval=61')],
   },
   {
     field: 'speakerL2SkipProbe',
-    where: 'Speaker: the flag `--l2-skip-probe`',
     spec: { speakerL2SkipProbe: true },
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--l2-skip-probe')],
   },
   {
     field: 'speakerDrainOn',
-    where: 'Speaker: the flag `--drain-on`',
     spec: { speakerDrainOn: ['cordon', 'taint:example.com/going'] },
     shows: [
       shown(SPEAKER, ['containers', 0, 'args', -1], '--drain-on=cordon,taint:example.com/going'),
@@ -200,7 +172,6 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'speakerHandover',
-    where: 'Speaker: the flag `--handover`, at most a week, and the capability NET_ADMIN',
     spec: { speakerHandover: '10m' },
     shows: [
       shown(SPEAKER, ['containers', 0, 'args', -1], '--handover=600s'),
@@ -209,20 +180,16 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
   },
   {
     field: 'speakerHealthGate',
-    where: 'Speaker: the flag `--health-gate`',
     spec: { speakerHealthGate: true },
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-gate')],
   },
   {
     field: 'controllerServiceConditions',
-    where: 'Controller: the flag `--service-conditions`',
     spec: { controllerServiceConditions: true },
     shows: [shown(CONTROLLER, ['containers', 0, 'args', -1], '--service-conditions')],
   },
   {
     field: 'speakerStateVolume',
-    where:
-      'Speaker: `emptyDir` removes [the folder on the node](install.md#without-a-folder-on-the-node), and `hostPath` adds it. Without the field, the DaemonSet keeps what it has',
     spec: { speakerStateVolume: 'emptyDir' },
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-probe-port=17472')],
   },

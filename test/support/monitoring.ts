@@ -1,7 +1,7 @@
 // Reads the alerts and the dashboard of manifests/monitoring, and finds the metrics in their
 // queries.
 import { optional } from './manifests.ts'
-import { find, read } from './source.ts'
+import { read } from './source.ts'
 
 export interface Alert {
   readonly alert: string
@@ -47,10 +47,6 @@ export interface Dashboard {
 export const DASHBOARD = 'manifests/monitoring/dashboard.json'
 
 export const dashboard = (): Dashboard => JSON.parse(read(DASHBOARD))
-
-/** The pages for alerts, without their index. */
-export const runbooks = (): string[] =>
-  find('docs/runbooks/*.md').filter((path) => !path.endsWith('/README.md'))
 
 /**
  * The names of metrics in a PromQL expression: words outside label lists that are not functions.

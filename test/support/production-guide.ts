@@ -1,17 +1,17 @@
-// Finds configurations in the pages of the production guide by their heading, so that tests run exactly what
+// Finds configurations in the production guide by their heading, so that tests run exactly what
 // readers copy.
 import { parsePage } from './docs/page.ts'
 import { read } from './source.ts'
 
-const PAGES = ['docs/production-guide.md', 'docs/production-routers.md']
-const blocks = PAGES.flatMap((path) => parsePage(path, read(path)).blocks)
+const PAGE = 'docs/production.md'
+const { blocks } = parsePage(PAGE, read(PAGE))
 
 /** The only block of this language under the heading. */
 export function guideBlock(section: string, lang: string): string {
   const found = blocks.filter((block) => block.section === section && block.lang === lang)
   const [block] = found
   if (!block || found.length > 1) {
-    throw new Error(`${PAGES.join(' and ')}: ${found.length} blocks of ${lang} under "${section}"`)
+    throw new Error(`${PAGE}: ${found.length} blocks of ${lang} under "${section}"`)
   }
   return `${block.text}\n`
 }

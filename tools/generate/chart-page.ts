@@ -1,4 +1,4 @@
-// Pure. Renders the two generated tables of docs/helm.md: all values of the chart, and the values of
+// Pure. Renders the two generated tables of docs/reference/helm.md: all values of the chart, and the values of
 // MetalLB's chart that it rejects. The rest of the page is written by hand.
 
 import type { InstallSetting } from '../../src/operator/setting.ts'

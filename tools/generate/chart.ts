@@ -44,7 +44,7 @@ export function buildChart({ files, version, mark }: ChartSource): ChartFile[] {
 }
 
 const VALUES_HEAD =
-  "Names are those of MetalLB's chart where they mean the same. An empty value keeps the default in Ferrule's manifests. See docs/helm.md."
+  "Names are those of MetalLB's chart where they mean the same. An empty value keeps the default in Ferrule's manifests. See docs/reference/helm.md."
 
 const chartYaml = (version: string, appVersion: string) => `apiVersion: v2
 name: ferrule

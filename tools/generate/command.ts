@@ -3,25 +3,23 @@
 import { readFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { parse, stringify } from 'yaml'
+import { stringify } from 'yaml'
 import { readBaseFiles, readOperatorFiles } from '../../src/operator/base.ts'
 import { booleanFlag, onlyFlags } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
-import { installedFile, version } from '../../src/program/installed-file.ts'
+import { version } from '../../src/program/installed-file.ts'
 import { containerlabFiles } from '../lab/containerlab.ts'
 import { CONTAINER_NETWORKS } from '../lab/topology.ts'
-import { type AlertRule, renderAlertIndex } from './alert-index.ts'
 import { buildChart, chartSettings } from './chart.ts'
 import { fillValueTables } from './chart-page.ts'
 import { REJECTED_VALUES } from './chart-rejections.ts'
+import { renderCommands } from './commands-page.ts'
 import { buildCrd } from './crd.ts'
 import { DEFINITIONS } from './definitions.ts'
-import { renderFlags } from './flags-page.ts'
 import { renderInstallFile, renderOperatorFile } from './install-file.ts'
 import { renderMetrics } from './metrics-page.ts'
 import { fillPage } from './page-table.ts'
-import { fillPermissions } from './permissions-page.ts'
-import { pageOf, renderAnnotations, renderReference, renderReferenceIndex } from './reference.ts'
+import { renderAnnotations, renderKinds } from './reference.ts'
 
 export interface GeneratedFile {
   /** Relative to the root of the repository. */
@@ -75,13 +73,10 @@ export async function generatedFiles(): Promise<GeneratedFile[]> {
   const crds = customResourceDefinitions()
   return [
     ...crds,
-    ...referencePages(),
-    metricsPage(),
-    alertIndex(),
-    await flagsPage(),
-    filled('docs/service-annotations.md', (page) =>
-      fillPage(page, 'annotations', renderAnnotations()),
-    ),
+    referencePage({ name: 'kinds', source: 'the schemas in src/api' }, renderKinds(DEFINITIONS)),
+    referencePage({ name: 'metrics', source: 'the catalogue in src/metrics' }, renderMetrics()),
+    referencePage({ name: 'commands', source: 'the flags in src' }, await renderCommands()),
+    filled('docs/addresses.md', (page) => fillPage(page, 'annotations', renderAnnotations())),
     ...containerlabTopologies(),
     ...waysToInstall(crds),
   ]
@@ -97,36 +92,12 @@ function customResourceDefinitions(): GeneratedFile[] {
 // No aliases: they are hard to read, and some tools that patch manifests reject them.
 const YAML = { aliasDuplicateObjects: false, lineWidth: 100 }
 
-function referencePages(): GeneratedFile[] {
-  const page = (name: string, content: string) => ({
-    path: `docs/reference/${name}`,
-    content: `<!-- ${MARK} -->\n\n${content}`,
-  })
-  return [
-    page('README.md', renderReferenceIndex(DEFINITIONS)),
-    ...DEFINITIONS.map((definition) => page(pageOf(definition.kind), renderReference(definition))),
-  ]
-}
-
-const metricsPage = (): GeneratedFile => ({
-  path: 'docs/metrics.md',
-  content: `<!-- ${MARK.replace('the schemas in src/api', 'the catalogue in src/metrics')} -->\n\n${renderMetrics()}`,
-})
-
-function alertIndex(): GeneratedFile {
-  const path = 'manifests/monitoring/prometheus-rule.yaml'
-  const { spec } = parse(readFileSync(installedFile(path), 'utf8')) as {
-    spec: { groups: { rules: AlertRule[] }[] }
-  }
-  return {
-    path: 'docs/runbooks/README.md',
-    content: `<!-- ${MARK.replace('the schemas in src/api', path)} -->\n\n${renderAlertIndex(spec.groups.flatMap(({ rules }) => rules))}`,
-  }
-}
-
-const flagsPage = async (): Promise<GeneratedFile> => ({
-  path: 'docs/reference/flags.md',
-  content: `<!-- ${MARK.replace('the schemas in src/api', 'the flags in src')} -->\n\n${await renderFlags()}`,
+const referencePage = (
+  { name, source }: { name: string; source: string },
+  text: string,
+): GeneratedFile => ({
+  path: `docs/reference/${name}.md`,
+  content: `<!-- ${MARK_BEGINS}; edit ${source} instead. -->\n\n${text}`,
 })
 
 /** A page that is written by hand, except for its tables. */
@@ -153,11 +124,8 @@ function waysToInstall(crds: readonly GeneratedFile[]): GeneratedFile[] {
   const chart = buildChart({ files, version: version(), mark })
   const operator = readOperatorFiles(files)
   return [
-    filled('docs/helm.md', (page) =>
+    filled('docs/reference/helm.md', (page) =>
       fillValueTables(page, { settings: chartSettings(files), rejected: REJECTED_VALUES }),
-    ),
-    filled('docs/security.md', (page) =>
-      fillPermissions(page, [...operator, ...files.filter(({ isOptional }) => isOptional)]),
     ),
     { path: 'manifests/install.yaml', content: renderInstallFile(files, mark) },
     {

@@ -1,4 +1,4 @@
-// Pure. Renders docs/metrics.md from the catalogue.
+// Pure. Renders docs/reference/metrics.md from the catalogue.
 import * as catalogue from '../../src/metrics/catalogue.ts'
 
 type MetricGroupName = keyof typeof catalogue
@@ -9,13 +9,13 @@ export const ALL_METRICS = Object.values(GROUPS).flatMap((group) => Object.value
 
 const BOTH = 'Controller and speaker.'
 const PASS =
-  'In a pass, the process reads all objects, plans, and carries the plan out. A speaker has separate passes for BGP and for layer 2.'
+  'In a reconciliation (`pass` in names and in the log), the process reads all objects, plans, and carries the plan out. A speaker reconciles BGP and layer 2 separately.'
 const SPEAKER = 'Speaker.'
 const COUNTED_BY_FRR = `${SPEAKER} FRR starts to count when it first knows the session. A session that FRR does not know has no series.`
 
 /** In the order of the page. */
 const SECTIONS: Readonly<Record<MetricGroupName, { title: string; about: string }>> = {
-  SHARED_METRICS: { title: 'Configuration and passes', about: `${BOTH} ${PASS}` },
+  SHARED_METRICS: { title: 'Configuration and reconciliations', about: `${BOTH} ${PASS}` },
   CONTROLLER_METRICS: { title: 'Addresses', about: 'The controller that leads.' },
   SPEAKER_METRICS: { title: 'Announcements', about: SPEAKER },
   BGP_METRICS: {
@@ -59,8 +59,8 @@ export function renderMetrics(): string {
     '# Metrics',
     '',
     'This page lists every metric with its labels. Each controller and speaker serves its metrics at `/metrics`, in the',
-    'text format of Prometheus: on port 7472 to every client, and on port 9120 to clients with a token ([ports](ports.md)).',
-    '`manifests/monitoring` has alerts and a dashboard, and each alert has [a page](runbooks/README.md).',
+    'text format of Prometheus: on port 7472 to every client, and on port 9120 to clients with a token ([ports](../security.md#ports)).',
+    '`manifests/monitoring` has [alerts and a dashboard](../alerts.md).',
     '',
     'Metrics that begin with `metallb_` have the same meaning as in MetalLB. The speaker also serves the metrics of BGP and',
     'BFD sessions, for which MetalLB has the container `frr-metrics`. The last column says where else a metric is known: in',

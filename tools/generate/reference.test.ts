@@ -4,7 +4,7 @@ import { parse } from 'yaml'
 import * as z from 'zod'
 import { type CrdDefinition, DEFINITIONS } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
-import { renderReference, renderReferenceIndex } from './reference.ts'
+import { renderKinds, renderReference } from './reference.ts'
 
 for (const { group, kind, storage, versions } of DEFINITIONS) {
   test(`the example of ${kind} is valid`, () => {
@@ -74,8 +74,10 @@ for (const [name, field, row] of [
     z
       .string()
       .optional()
-      .meta({ 'x-kubernetes-validations': [{ message: 'Never.', rule: 'false' }] }),
-    '| `spec.f` | string |  | Never. |  |',
+      .meta({
+        'x-kubernetes-validations': [{ message: '"…" is not an IP address', rule: 'false' }],
+      }),
+    '| `spec.f` | string |  | must be an IP address |  |',
   ],
 ] as const) {
   test(`a row of a page: ${name}`, () => {
@@ -111,9 +113,9 @@ test('a page shows the rules of the whole object below the table', () => {
   assert.match(renderReference(kindOf(spec)), /Of `spec` as a whole:\n\n- Not so\.\n/)
 })
 
-test('the index links every page', () => {
-  const index = renderReferenceIndex(DEFINITIONS)
+test('the index links every kind', () => {
+  const index = renderKinds(DEFINITIONS)
   for (const { kind } of DEFINITIONS) {
-    assert.ok(index.includes(`[${kind}](${kind.toLowerCase()}.md)`), kind)
+    assert.ok(index.includes(`[${kind}](#${kind.toLowerCase()})`), kind)
   }
 })

@@ -1,17 +1,18 @@
-// Pure. Renders the reference page of a kind for `docs/reference`: every field with type, default, validation and
-// description. Uses the same schemas as parser and CRD, so a new field appears on its page by itself.
+// Pure. Renders docs/reference/kinds.md: every field with type, default, validation and
+// description. Uses the same schemas as parser and CRD, so a new field appears on the page by itself.
 import { USER_ANNOTATIONS } from '../../src/api/annotations.ts'
 import { type JsonSchema, jsonSchemaOf } from '../../src/api/fields/json-schema.ts'
 import { GROUP } from '../../src/api/kinds.ts'
 import type { CrdDefinition, CrdVersionDefinition } from './definitions.ts'
 import { EXAMPLES } from './examples.ts'
+import { ruleOf } from './rule-text.ts'
 
 export function renderReference(definition: CrdDefinition): string {
   const { kind, plural, description, storage, versions, group, scope } = definition
   // The newest version first, because users should use that one.
   const sections = versions.toReversed().flatMap(renderVersion)
   return paragraphs([
-    `# ${kind}`,
+    `## ${kind}`,
     description,
     `${scope === 'Cluster' ? 'Without a namespace' : 'Namespaced'}, \`${group}/${storage}\`; \`kubectl get ${plural}.${group}\`.`,
     `\`\`\`yaml\n${EXAMPLES[kind]}\`\`\``,
@@ -19,31 +20,30 @@ export function renderReference(definition: CrdDefinition): string {
   ])
 }
 
-export function renderReferenceIndex(definitions: readonly CrdDefinition[]): string {
+export function renderKinds(definitions: readonly CrdDefinition[]): string {
   const rows = definitions.map(({ kind, shortName, description, versions, group }) => [
-    `[${kind}](${pageOf(kind)})`,
+    `[${kind}](#${kind.toLowerCase()})`,
     shortName ? `\`${shortName}\`` : '',
     versions.map(({ name }) => (group === GROUP ? name : `${group}/${name}`)).join(', '),
     description,
   ])
   return paragraphs([
-    '# Reference',
-    `Kinds of the API group \`${GROUP}\`. A field that its page does not name is a problem that \`ferrule check\` reports; an API server drops it with a warning.`,
+    '# Kinds',
+    `Kinds of the API group \`${GROUP}\`. \`ferrule check\` reports a field that this page does not name; an API server drops it with a warning. \`kubectl get ferrule -n metallb-system\` lists the configuration and the reports of all nodes.`,
     renderTable(['Kind', 'Short name', 'Versions', 'Meaning'], rows),
+    ...definitions.map((definition) => renderReference(definition).trimEnd()),
   ])
 }
 
-/** The table of docs/service-annotations.md. */
+/** The table of docs/addresses.md. */
 export function renderAnnotations(): string {
   const rows = Object.entries(USER_ANNOTATIONS).map(([key, texts]) => [`\`${key}\``, ...texts])
   return `${renderTable(['annotation', 'value', 'meaning'], rows)}\n`
 }
 
-export const pageOf = (kind: string): string => `${kind.toLowerCase()}.md`
-
 function renderVersion({ name, deprecation, spec, status }: CrdVersionDefinition): string[] {
   return [
-    `## ${name}`,
+    `### ${name}`,
     ...(deprecation ? [`> ${deprecation}`] : []),
     ...(spec ? renderPart('spec', jsonSchemaOf(spec)) : []),
     ...renderPart('status', jsonSchemaOf(status)),
@@ -53,7 +53,9 @@ function renderVersion({ name, deprecation, spec, status }: CrdVersionDefinition
 function renderPart(path: string, schema: JsonSchema): string[] {
   const rows = fieldRows(path, schema)
   if (rows.length === 0) return []
-  const rules = (schema['x-kubernetes-validations'] ?? []).map(({ message }) => `- ${message}`)
+  const rules = (schema['x-kubernetes-validations'] ?? []).map(
+    ({ message }) => `- ${ruleOf(message)}`,
+  )
   return [
     renderTable(['Field', 'Type', 'Default', 'Validation', 'Meaning'], rows),
     ...(rules.length > 0 ? [`Of \`${path}\` as a whole:`, rules.join('\n')] : []),
@@ -95,7 +97,7 @@ function validationOf(field: JsonSchema): string {
     items?.enum && oneOf(items.enum),
     pattern && `matches \`${pattern}\``,
     minItems && `${minItems} or more`,
-    ...(field['x-kubernetes-validations'] ?? []).map(({ message }) => message),
+    ...(field['x-kubernetes-validations'] ?? []).map(({ message }) => ruleOf(message)),
   ]
   return rules.filter(Boolean).join('; ')
 }

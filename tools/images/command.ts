@@ -53,7 +53,7 @@ export const help: CommandHelp = {
   usage:
     'images [--tag TAG] [--push REGISTRY] [--save DIR] [--architecture ARCH] [--base IMAGE] [--fresh]',
   about:
-    'Builds the container images ferrule and ferrule-frr, if their sources have changed. Needs a checkout. Uses the Docker engine of this machine, or, as root, starts one of its own. docs/images.md describes the images.',
+    'Builds the container images ferrule and ferrule-frr, if their sources have changed. Needs a checkout. Uses the Docker engine of this machine, or, as root, starts one of its own. docs/install.md has the steps.',
   flags,
 }
 

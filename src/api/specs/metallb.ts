@@ -85,12 +85,14 @@ const blockedPrefix = withRules(z.string().max(64), [
   .meta({ title: 'CIDR' })
 
 const FrrK8s = z.strictObject({
-  namespace: z.string().optional().meta({ description: 'Namespace of an existing frr-k8s.' }),
+  namespace: z.string().optional().meta({
+    description: 'Namespace in which Ferrule reads FRRConfigurations. It needs permissions there.',
+  }),
   alwaysBlock: z.array(blockedPrefix).max(LIST_MAX).optional().meta({
     description: 'Prefixes that the nodes never accept from any neighbour.',
   }),
   secretPassthrough: z.boolean().optional().meta({
-    description: 'frr-k8s reads the Secrets of the sessions itself.',
+    description: 'Without effect: Ferrule does not use frr-k8s.',
   }),
 })
 
@@ -159,7 +161,7 @@ const Spec = z.strictObject({
   speakerConfig: Component.optional().meta({ description: 'The pods of the speakers.' }),
   bgpBackend: backend.optional().meta({
     description:
-      'The program that speaks BGP. Ferrule always uses FRR beside the speaker, and does not configure an existing frr-k8s.',
+      'The program that speaks BGP. Ferrule always uses FRR beside the speaker, and the operator rejects frr-k8s-external.',
   }),
   frrk8sConfig: FrrK8s.optional().meta({ description: 'Settings of the frr-k8s backends.' }),
   gracePeriodMs: flagNumber.optional().meta({

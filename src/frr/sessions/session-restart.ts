@@ -15,7 +15,7 @@ export async function endSession(bgpd: DaemonLink, place: SessionPlace): Promise
 
 /**
  * Makes bgpd connect now, whatever timer it waits for. FRR 10.2 and 10.3 would wait for BFD for ever, which a router
- * without BFD never has (docs/adr/0012).
+ * without BFD never has (docs/design.md#sessions-that-wait-for-bfd).
  */
 export async function startSession(bgpd: DaemonLink, place: SessionPlace): Promise<void> {
   const { tree } = await bgpd.running()

@@ -59,7 +59,7 @@ export const gossipFlags = {
     true,
   ),
   mlConfigFile: textFlag(
-    'File with all settings of the gossip, as in the ConfigMap metallb-memberlist-config. The speaker reads it at its start. Without the file, the speaker uses the other flags.',
+    'File with all settings of the gossip, as in the ConfigMap metallb-memberlist-config (docs/layer-2.md has the format). The speaker reads it at its start. Without the file, the speaker uses the other flags.',
     '/etc/metallb/memberlist/config.json',
     { value: 'FILE' },
   ),

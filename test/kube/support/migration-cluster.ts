@@ -8,6 +8,7 @@ import { eventually } from '../../support/eventually.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { METALLB_NAMESPACE } from '../../support/metallb-installation.ts'
 import { metallbCrds } from '../../support/metallb-manifest.ts'
+import type { Step } from '../../support/migration-steps.ts'
 import { ROOT } from '../../support/source.ts'
 import { type ApiServer, startApiServer } from './api-server.ts'
 import { startControllerManager } from './controller-manager.ts'
@@ -136,14 +137,13 @@ export class MigrationCluster implements AsyncDisposable {
     }, PATIENCE_MS)
   }
 
-  /** Runs one block of the page. The blocks below a heading count from 0. */
-  async run(section: string, block = 0): Promise<string[]> {
-    return await this.page.run(this.page.blocks(section)[block]!, { NODE: 'n1' })
-  }
-
-  /** Runs a block that users repeat for each node. */
-  async moveNode(section: string, block: number, node: string): Promise<void> {
-    await this.page.run(this.page.blocks(section)[block]!, { NODE: node })
+  /** Runs a step of the page, and resolves with the output of each command. */
+  async run({ section, blocks }: Step, node = 'n1'): Promise<string[]> {
+    const all = this.page.blocks(section)
+    return await this.page.run(
+      blocks.flatMap((at) => all[at]!),
+      { NODE: node },
+    )
   }
 
   /** Waits until Kubernetes has finished with the present version of the DaemonSet. */

@@ -94,7 +94,7 @@ async function birdConfigOf(router: CaseRouter): Promise<string> {
     `  neighbor ${source} as ${expected.sees.asn};`,
     isUnnumbered && `  interface "${place.ifname}";`,
     // FRR 8.4 connects as soon as it has the line `neighbor … interface`, before the next lines activate a family. BIRD
-    // rejects that OPEN, and would then wait a minute. docs/production-routers.md has the same line.
+    // rejects that OPEN, and would then wait a minute. docs/production.md has the same line.
     isUnnumbered && '  error wait time 1, 5;',
     '  strict bind on;',
     '  passive on;',

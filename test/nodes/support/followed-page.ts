@@ -12,8 +12,8 @@ import type { Cluster } from './cluster.ts'
 const TIMEOUT_MS = 300_000
 
 export interface Part {
-  /** The number of a block of commands below the heading, counted from 0. */
-  readonly block?: number
+  /** The numbers of blocks of commands below the heading, counted from 0. */
+  readonly blocks?: readonly number[]
   /** Replaces placeholders whose value differs from part to part. */
   readonly names?: Names
 }
@@ -47,10 +47,11 @@ export class FollowedPage implements Disposable {
     return new FollowedPage(page, reader)
   }
 
-  /** Runs every command under this heading, in order, or those of one block. */
-  async follow(section: string, { block, names = [] }: Part = {}): Promise<void> {
+  /** Runs every command under this heading, in order, or those of some blocks. */
+  async follow(section: string, { blocks: chosen, names = [] }: Part = {}): Promise<void> {
     const all = this.#page.blocks.filter((one) => one.section === section && one.lang === 'console')
-    const blocks = block === undefined ? all : all.slice(block, block + 1)
+    const blocks =
+      chosen?.map((at) => all[at] ?? assert.fail(`"${section}" has no block ${at}`)) ?? all
     const lines = typedOn({ ...this.#page, blocks })
     assert.ok(lines.length > 0, `${this.#page.path} has no lines under "${section}"`)
     for (const typed of lines) await this.#reader.run(typed, filled(typed.text, names))

@@ -6,10 +6,11 @@ import type { TestContext } from 'node:test'
 import type { Names } from '../../support/docs/run.ts'
 import { eventually } from '../../support/eventually.ts'
 import { assertWithinLimit } from '../../support/limit.ts'
+import type { Step } from '../../support/migration-steps.ts'
 import { ADVERTISEMENTS } from './advertisements.ts'
 import type { Cluster } from './cluster.ts'
 import { Customer, LOST_AT_MOST } from './customer.ts'
-import type { FollowedPage, Part } from './followed-page.ts'
+import type { FollowedPage } from './followed-page.ts'
 import { addressesOf, NODES, type NodeName, ROUTER } from './network.ts'
 import { outagesOf, type SessionChange } from './router-log.ts'
 import { webText } from './web.ts'
@@ -57,10 +58,10 @@ export class Migration implements AsyncDisposable {
   }
 
   /** Follows a part of the page, and checks what clients and the router noticed. */
-  async step(t: TestContext, section: string, part: Part = {}): Promise<void> {
+  async step(t: TestContext, { section, blocks }: Step, node: NodeName = 'n1'): Promise<void> {
     const { cluster, page } = this.#options
     const begin = Date.now()
-    await page.follow(section, part)
+    await page.follow(section, { blocks, names: namesOf(node) })
     await cluster.router.routes(`${BGP}/32`, NODES)
     await this.#served()
     await this.#options.settled?.()
@@ -76,9 +77,9 @@ export class Migration implements AsyncDisposable {
   }
 
   /** Follows a part that starts no Pod with sessions again. */
-  async quietStep(t: TestContext, section: string, part?: Part): Promise<void> {
+  async quietStep(t: TestContext, step: Step): Promise<void> {
     const before = await this.#pods()
-    await this.step(t, section, part)
+    await this.step(t, step)
     assert.equal(await this.#pods(), before)
   }
 
@@ -102,7 +103,7 @@ export class Migration implements AsyncDisposable {
 const POD = 'kubectl get pods -n metallb-system -l component=speaker -o name --field-selector'
 
 /** The page's placeholders for a node and its speaker. */
-export const namesOf = (node: NodeName): Names => [
+const namesOf = (node: NodeName): Names => [
   [/\bNODE\b/g, node],
   [/\bPOD\b/g, `$(${POD} spec.nodeName=${node})`],
 ]

@@ -8,11 +8,11 @@ import type { Block, Page } from './page.ts'
  */
 export const COMPARED: Readonly<Record<string, { page: string; test: string; says: string }>> = {
   cisco: {
-    page: 'docs/production-routers.md',
+    page: 'docs/production.md',
     test: 'test/production-guide.test.ts',
     says: 'cisco',
   },
-  vyos: { page: 'docs/production-routers.md', test: 'test/production-guide.test.ts', says: 'vyos' },
+  vyos: { page: 'docs/production.md', test: 'test/production-guide.test.ts', says: 'vyos' },
 }
 
 /** A complete configuration has more than five lines and the statement that every router needs. */

@@ -34,7 +34,7 @@ spec:
             description: >-
               {{`{{ $labels.pod }}`}} rejects an object of the configuration. The last valid version of it stays in
               effect, if there was one. All other objects work.
-            runbook_url: docs/runbooks/MetalLBStaleConfig.md
+            runbook_url: docs/alerts.md#metallbstaleconfig
         - alert: MetalLBConfigNotLoaded
           expr: metallb_k8s_client_config_loaded_bool == 0
           for: 1m
@@ -42,7 +42,7 @@ spec:
           annotations:
             summary: The configuration is not loaded
             description: "{{`{{ $labels.pod }}`}} has been running for a minute without its configuration."
-            runbook_url: docs/runbooks/MetalLBConfigNotLoaded.md
+            runbook_url: docs/alerts.md#metallbconfignotloaded
         # Computed for each address family, because nobody uses up the IPv6 addresses of a dual-stack pool.
         - alert: MetalLBAddressPoolExhausted
           expr: >-
@@ -55,7 +55,7 @@ spec:
             description: >-
               Every address of one family of the pool {{`{{ $labels.pool }}`}} is in use. The next Service that
               needs one stays pending.
-            runbook_url: docs/runbooks/MetalLBAddressPoolExhausted.md
+            runbook_url: docs/alerts.md#metallbaddresspoolexhausted
         - alert: MetalLBAddressPoolUsage75Percent
           expr: >-
             100 * metallb_allocator_ipv4_addresses_in_use_total / metallb_allocator_ipv4_addresses_total > 75
@@ -67,7 +67,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
+            runbook_url: docs/alerts.md#metallbaddresspoolusage75percent
         - alert: MetalLBAddressPoolUsage85Percent
           expr: >-
             100 * metallb_allocator_ipv4_addresses_in_use_total / metallb_allocator_ipv4_addresses_total > 85
@@ -79,7 +79,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
+            runbook_url: docs/alerts.md#metallbaddresspoolusage85percent
         - alert: MetalLBAddressPoolUsage95Percent
           expr: >-
             100 * metallb_allocator_ipv4_addresses_in_use_total / metallb_allocator_ipv4_addresses_total > 95
@@ -91,7 +91,7 @@ spec:
             description: >-
               {{`{{ printf "%.0f" $value }}`}} % of the addresses of one family of the pool {{`{{ $labels.pool }}`}} are
               in use.
-            runbook_url: docs/runbooks/MetalLBAddressPoolUsage.md
+            runbook_url: docs/alerts.md#metallbaddresspoolusage95percent
         - alert: MetalLBBGPSessionDown
           expr: metallb_bgp_session_up == 0
           for: 1m
@@ -101,7 +101,7 @@ spec:
             description: >-
               {{`{{ $labels.pod }}`}} has no BGP session with {{`{{ $labels.peer }}`}} (VRF {{`{{ $labels.vrf }}`}}). This
               router sends no traffic for Services to this node.
-            runbook_url: docs/runbooks/MetalLBBGPSessionDown.md
+            runbook_url: docs/alerts.md#metallbbgpsessiondown
     - name: ferrule.rules
       rules:
         - alert: FerruleDown
@@ -111,7 +111,7 @@ spec:
           annotations:
             summary: A controller or speaker does not answer
             description: "{{`{{ $labels.pod }}`}} ({{`{{ $labels.job }}`}}) cannot be scraped, so its state is unknown."
-            runbook_url: docs/runbooks/FerruleDown.md
+            runbook_url: docs/alerts.md#ferruledown
         - alert: FerruleNoLeader
           expr: absent(ferrule_leader_bool == 1)
           for: 1m
@@ -119,7 +119,7 @@ spec:
           annotations:
             summary: No controller leads
             description: No controller assigns addresses. Services that have one keep it; new ones stay pending.
-            runbook_url: docs/runbooks/FerruleNoLeader.md
+            runbook_url: docs/alerts.md#ferrulenoleader
         - alert: FerruleServicesPending
           expr: ferrule_services_pending > 0
           for: 5m
@@ -127,7 +127,7 @@ spec:
           annotations:
             summary: Services have no address
             description: "{{`{{ $value }}`}} Services have no address: {{`{{ $labels.reason }}`}}."
-            runbook_url: docs/runbooks/FerruleServicesPending.md
+            runbook_url: docs/alerts.md#ferruleservicespending
         - alert: FerrulePassesFail
           expr: increase(metallb_k8s_client_update_errors_total[5m]) > 0
           for: 10m
@@ -135,7 +135,7 @@ spec:
           annotations:
             summary: A controller or speaker cannot finish its work
             description: "{{`{{ $labels.pod }}`}} has failed to finish its work repeatedly for ten minutes."
-            runbook_url: docs/runbooks/FerrulePassesFail.md
+            runbook_url: docs/alerts.md#ferrulepassesfail
         - alert: FerruleAPIServerUnreachable
           expr: sum without (method, resource, code) (increase(ferrule_api_requests_total{code="error"}[5m])) > 0
           for: 5m
@@ -145,7 +145,7 @@ spec:
             description: >-
               {{`{{ $labels.pod }}`}} gets no answer from the API server. It continues with what it knows, but
               changes of Services do not reach it.
-            runbook_url: docs/runbooks/FerruleAPIServerUnreachable.md
+            runbook_url: docs/alerts.md#ferruleapiserverunreachable
         - alert: FerruleFRRRefuses
           expr: ferrule_frr_refused_bool == 1
           for: 1m
@@ -155,7 +155,7 @@ spec:
             description: >-
               FRR of {{`{{ $labels.pod }}`}} rejects a line of its configuration. The object behind that line is
               left out, or its last accepted version stays in effect.
-            runbook_url: docs/runbooks/FerruleFRRRefuses.md
+            runbook_url: docs/alerts.md#ferrulefrrrefuses
         - alert: FerruleFRRSilent
           expr: ferrule_frr_silent_bool == 1
           for: 1m
@@ -165,7 +165,7 @@ spec:
             description: >-
               {{`{{ $labels.daemon }}`}} beside {{`{{ $labels.pod }}`}} does not answer. Its sessions count as down, and
               changes do not reach it.
-            runbook_url: docs/runbooks/FerruleFRRSilent.md
+            runbook_url: docs/alerts.md#ferrulefrrsilent
         - alert: FerruleFRRChangedByHand
           expr: increase(ferrule_frr_undone_lines_total[15m]) > 0
           labels: {severity: warning}
@@ -174,7 +174,7 @@ spec:
             description: >-
               FRR beside {{`{{ $labels.pod }}`}} did not run the configuration that the speaker had applied. The
               speaker corrected {{`{{ printf "%.0f" $value }}`}} lines.
-            runbook_url: docs/runbooks/FerruleFRRChangedByHand.md
+            runbook_url: docs/alerts.md#ferrulefrrchangedbyhand
         - alert: FerruleNodeWithoutSessions
           expr: ferrule_bgp_sessions_wanted > 0 and ferrule_bgp_sessions_established == 0
           for: 1m
@@ -182,7 +182,7 @@ spec:
           annotations:
             summary: A node has no BGP session
             description: "None of the BGP sessions of {{`{{ $labels.pod }}`}} is up. Its node announces nothing over BGP."
-            runbook_url: docs/runbooks/FerruleNodeWithoutSessions.md
+            runbook_url: docs/alerts.md#ferrulenodewithoutsessions
         - alert: FerruleRoutesNotAnnounced
           expr: ferrule_bgp_wanted_prefixes > metallb_bgp_announced_prefixes_total and metallb_bgp_session_up == 1
           for: 2m
@@ -192,7 +192,7 @@ spec:
             description: >-
               {{`{{ $labels.pod }}`}} should announce {{`{{ $value }}`}} prefixes to {{`{{ $labels.peer }}`}}. The session is
               up, but FRR sent fewer.
-            runbook_url: docs/runbooks/FerruleRoutesNotAnnounced.md
+            runbook_url: docs/alerts.md#ferruleroutesnotannounced
         - alert: FerruleRoutesNotPlanned
           expr: ferrule_bgp_unplanned_prefixes > 0
           for: 2m
@@ -200,7 +200,7 @@ spec:
           annotations:
             summary: A router receives routes that are not meant for it
             description: "{{`{{ $labels.pod }}`}} announces {{`{{ $value }}`}} prefixes to {{`{{ $labels.peer }}`}} against the plan."
-            runbook_url: docs/runbooks/FerruleRoutesNotPlanned.md
+            runbook_url: docs/alerts.md#ferruleroutesnotplanned
         - alert: FerruleBGPSessionFlapping
           expr: increase(ferrule_bgp_session_dropped_total[15m]) > 3
           labels: {severity: warning}
@@ -209,7 +209,7 @@ spec:
             description: >-
               The session of {{`{{ $labels.pod }}`}} with {{`{{ $labels.peer }}`}} went down {{`{{ printf "%.0f" $value }}`}}
               times within 15 minutes.
-            runbook_url: docs/runbooks/FerruleBGPSessionFlapping.md
+            runbook_url: docs/alerts.md#ferrulebgpsessionflapping
         - alert: FerruleBFDSessionDown
           expr: metallb_bfd_session_up == 0
           for: 1m
@@ -219,7 +219,7 @@ spec:
             description: >-
               BFD gets no answer on the path from {{`{{ $labels.pod }}`}} to {{`{{ $labels.peer }}`}} (VRF {{`{{ $labels.vrf
               }}`}}). The BGP session is down, too, unless the router does not run BFD.
-            runbook_url: docs/runbooks/FerruleBFDSessionDown.md
+            runbook_url: docs/alerts.md#ferrulebfdsessiondown
         - alert: FerruleLayer2AddressConflict
           expr: increase(ferrule_layer2_conflicts_total[5m]) > 0
           labels: {severity: critical}
@@ -228,7 +228,7 @@ spec:
             description: >-
               Another machine answers for {{`{{ $labels.ip }}`}}, the address of a Service that {{`{{ $labels.pod }}`}}
               announces. Clients reach one or the other.
-            runbook_url: docs/runbooks/FerruleLayer2AddressConflict.md
+            runbook_url: docs/alerts.md#ferrulelayer2addressconflict
         - alert: FerruleLayer2Unanswered
           expr: max by (namespace) (ferrule_speaker_services{decision=~"noInterface|noWorkingInterface"}) > 0
           for: 2m
@@ -238,7 +238,7 @@ spec:
             description: >-
               For {{`{{ $value }}`}} Services, the elected node has no interface that can answer on layer 2. Clients
               do not reach them.
-            runbook_url: docs/runbooks/FerruleLayer2Unanswered.md
+            runbook_url: docs/alerts.md#ferrulelayer2unanswered
         - alert: FerruleGossipIncomplete
           expr: >-
             sum without (state) (ferrule_gossip_members{state=~"alive|suspect"}) <
@@ -250,5 +250,5 @@ spec:
             description: >-
               {{`{{ $labels.pod }}`}} sees {{`{{ $value }}`}} speakers, but more are running. On layer 2, another node
               replaces a dead one later than usual.
-            runbook_url: docs/runbooks/FerruleGossipIncomplete.md
+            runbook_url: docs/alerts.md#ferrulegossipincomplete
 {{- end }}

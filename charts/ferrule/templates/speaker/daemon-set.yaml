@@ -239,7 +239,7 @@ spec:
             {{- end }}
           ports:
             # Plain HTTP, for ServiceMonitors written for MetalLB's port of this name. If you scrape
-            # metricshttps instead, remove this port and its flag; docs/ports.md lists what each port reveals
+            # metricshttps instead, remove this port and its flag; docs/security.md lists what each port reveals
             # to whom.
             {{- if .Values.prometheus.plainMetricsPort }}
             - name: monitoring
