@@ -1,7 +1,9 @@
 // Pure. The conditions TrafficDrained and HandoverReady of a speaker's ConfigurationState. Commands and the status page show
 // the same sentences.
+
 import { printDuration } from '../api/fields/duration.ts'
 import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
+import { compareText } from '../config/problem.ts'
 import { CIRCLE_MAX } from '../handover/circles.ts'
 import { someNames } from '../program/words.ts'
 import { type AvoidCause, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
@@ -129,7 +131,7 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
           return { node: metadata.name.replace(/^speaker-/, ''), type, status, reason, message }
         }),
     )
-    .sort((a, b) => a.node.localeCompare(b.node))
+    .sort((a, b) => compareText(a.node, b.node))
 
 /** One line for all nodes that report the same. */
 export const conditionLines = (conditions: readonly ReportedCondition[]): string[] =>
