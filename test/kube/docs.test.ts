@@ -29,7 +29,7 @@ const NAMES: Names = [
 ]
 
 /** Commands in sentences. Their objects need not exist, but their kinds, columns and flags must. */
-const ASKS = /^kubectl (?:get|describe|auth can-i|api-resources)\b.* /
+const ASKS = /^(?!.*\| kubectl)kubectl (?:get|describe|auth can-i|api-resources)\b.* /
 
 /** Commands that install everything. test/kube/install-paths.test.ts and test/containerlab check their results. */
 const INSTALLS = /\s(?:-k\s|(?:-f|--filename)\s+(?:manifests|installation|charts|https:))/
