@@ -16,7 +16,7 @@ test('the page has a place for each part, and names the command for it', () => {
 })
 
 test('the README repeats only figures of the page', () => {
-  const figures = read('README.md').match(/[\d.]+ (?:ms|s|MB)\b/g) ?? []
+  const figures = read('README.md').match(/[\d.]+ (?:ms\b|s\b|MB|%)/g) ?? []
   assert.notEqual(figures.length, 0)
   assert.deepEqual(
     figures.filter((figure) => !PAGE.includes(` ${figure} |`)),
