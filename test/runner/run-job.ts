@@ -13,8 +13,8 @@ const LIMIT_MS = 20 * 60_000
 const OUTPUT_MAX = 20_000
 
 const ENV = {
-  // The FRR of the images. The drills try the others.
-  TEST_FRR: 'forky',
+  // The drills try the other versions.
+  TEST_FRR: 'images',
   ...process.env,
   PATH: [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter),
   // Tests start Ferrule hundreds of times. With compiled code at hand each start takes a third less processor time.

@@ -1,14 +1,16 @@
 // `ferrule setup`: installs the programs that the demo and the tests run on. `make` runs it before them. A
 // second run changes nothing.
 
+import { describe } from '../../src/net/describe.ts'
 import { booleanFlag, parseFlags, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
 import {
-  FRR_SUITES,
   type FrrSuite,
   frrRoot,
   frrRootVersion,
+  imageSuite,
   installFrrRoot,
+  wantedFrr,
   whyNoFrrRoot,
 } from './frr-root.ts'
 import { guestDir, hasGuest, installGuest, whyNoGuest } from './guest-kernel.ts'
@@ -30,14 +32,8 @@ const flags = {
 export const help: CommandHelp = {
   usage: 'setup [demo|test|drills] [--check] [--require] [--no-frr10]',
   about:
-    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs FRR, BIRD, iproute2 and ping. "setup test" adds what "make test" needs: etcd, Docker and others as Debian packages, and the FRR of the images and a user-mode Linux, unpacked into the cache directory of the user. "setup drills", or "setup" alone, adds Chromium, a registry, qemu and FRR 10.3. It starts no service. The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
+    'Installs the programs that the demo and the tests need and this machine lacks. "setup demo" installs FRR, BIRD, iproute2, ping and arping. "setup test" adds what "make test" needs: etcd, Docker and others as Debian packages, and the FRR of the images and a user-mode Linux, unpacked into the cache directory of the user. "setup drills", or "setup" alone, adds Chromium, a registry, qemu and FRR 10.3. It starts no service. The tests fetch Kubernetes and Helm themselves, with micromamba or Go.',
   flags,
-}
-
-const SUITES: Readonly<Record<Purpose, readonly FrrSuite[]>> = {
-  demo: [],
-  test: ['forky'],
-  drills: FRR_SUITES,
 }
 
 const say = (line: string) => process.stderr.write(`setup: ${line}\n`)
@@ -51,9 +47,7 @@ export async function setup(args: string[], signal: AbortSignal): Promise<number
   }
   const lacking = [await packages(purpose, given.check)]
   signal.throwIfAborted()
-  for (const suite of given.noFrr10 ? [] : SUITES[purpose]) {
-    lacking.push(await frr10(suite, given.check))
-  }
+  if (purpose !== 'demo' && !given.noFrr10) lacking.push(...(await frrs(purpose, given.check)))
   if (purpose !== 'demo') lacking.push(await guest(given.check))
   const missing = lacking.filter((line) => line !== undefined)
   for (const line of missing) say(`missing: ${line}`)
@@ -81,25 +75,42 @@ async function packages(purpose: Purpose, checkOnly: boolean): Promise<string | 
   const names = left
     .map((neededPackage) => `${neededPackage.package} (for ${neededPackage.for})`)
     .join(', ')
-  return `${names}: ${why ?? 'installed, but not where it was expected'}`
+  return `${names}: ${why ?? 'apt has no such package, or it installs other files'}`
 }
 
-async function frr10(suite: FrrSuite, checkOnly: boolean): Promise<string | undefined> {
+/** The FRR of the images, and for the drills also that of Debian stable. */
+async function frrs(purpose: Purpose, checkOnly: boolean): Promise<(string | undefined)[]> {
+  const wanted = wantedFrr()
+  const hasWanted = async () => (await imageSuite(process.env)) === 'forky'
+  if (wanted !== '' && !(await hasWanted())) {
+    const lacking = await unpackFrr('forky', checkOnly)
+    if (lacking !== undefined) return [lacking]
+    if (!(await hasWanted())) {
+      say(`warning: Debian has no FRR ${wanted} any more; images and tests take Debian stable's`)
+    }
+  }
+  if (purpose === 'test' && (await hasWanted())) return []
+  const isThere = (await frrRootVersion(frrRoot(process.env, 'trixie'))) !== undefined
+  return isThere ? [] : [await unpackFrr('trixie', checkOnly)]
+}
+
+async function unpackFrr(suite: FrrSuite, checkOnly: boolean): Promise<string | undefined> {
   const root = frrRoot(process.env, suite)
-  const version = await frrRootVersion(root)
-  if (version !== undefined) return undefined
-  const why = checkOnly ? 'not unpacked, only checked' : await whyNoFrrRoot()
-  if (why !== undefined) return `FRR 10 in ${root} (for tests against the newer FRR): ${why}`
-  await installFrrRoot(root, suite, say)
-  return undefined
+  const why =
+    (checkOnly ? 'not unpacked, only checked' : await whyNoFrrRoot()) ??
+    (await failureOf(installFrrRoot(root, suite, say)))
+  return why && `FRR 10 in ${root} (for tests against the newer FRR): ${why}`
 }
 
 async function guest(checkOnly: boolean): Promise<string | undefined> {
   const dir = guestDir(process.env)
   if (await hasGuest(dir)) return undefined
-  const why = checkOnly ? 'not unpacked, only checked' : await whyNoGuest()
-  if (why !== undefined) return `user-mode Linux in ${dir} (for tests with VLANs and bonds): ${why}`
-  say('user-mode Linux: downloading and unpacking')
-  await installGuest(dir)
-  return undefined
+  const why =
+    (checkOnly ? 'not unpacked, only checked' : await whyNoGuest()) ??
+    (await failureOf(installGuest(dir, say)))
+  return why && `user-mode Linux in ${dir} (for tests with VLANs and bonds): ${why}`
 }
+
+/** A machine may not reach Debian's archive, or have too old keys for it. Most tests run without these downloads. */
+const failureOf = (download: Promise<unknown>): Promise<string | undefined> =>
+  download.then(() => undefined, describe)

@@ -1,8 +1,10 @@
 // Unpacks newer versions of FRR into directories of their own, for tests against several versions.
 
+import { readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
+import { installedFile } from '../../src/program/installed-file.ts'
 import { cacheDir } from './cache-dir.ts'
 import { anyExists } from './packages.ts'
 import { downloadPackages, whyNoSuites } from './suite-packages.ts'
@@ -17,6 +19,21 @@ export function frrRoot(
   suite: FrrSuite = 'trixie',
 ): string {
   return join(cacheDir(env), `frr-${suite}`)
+}
+
+/** The version that the images ask for, such as 10.7. Empty for that of Debian stable. */
+export const wantedFrr = (): string =>
+  /^ARG FRR_VERSION=(.*)$/m.exec(readFileSync(installedFile('images/frr/Dockerfile'), 'utf8'))![1]!
+
+/** The images' rule (images/frr/newest): the FRR of testing if it is the wanted one, else that of stable. */
+export const suiteOfImages = (wanted: string, testing: string | undefined): FrrSuite =>
+  `${testing}.`.startsWith(`${wanted}.`) ? 'forky' : 'trixie'
+
+/** The suite whose unpacked FRR equals that of the images. */
+export async function imageSuite(
+  env: Readonly<Record<string, string | undefined>>,
+): Promise<FrrSuite> {
+  return suiteOfImages(wantedFrr(), await frrRootVersion(frrRoot(env, 'forky')))
 }
 
 /** The version of the FRR under this root; undefined when there is none, or it does not run. */
@@ -59,7 +76,7 @@ export async function installFrrRoot(
 
   const found = await tryBgpd(fresh)
   if ('why' in found) throw new Error(`the bgpd unpacked under ${fresh} does not run: ${found.why}`)
-  await replace(fresh, root)
+  await replace({ fresh, root, version: found.version })
   say(`FRR 10: ${found.version} is ready in ${root}`)
   return found.version
 }
@@ -91,8 +108,12 @@ async function addAccounts(root: string): Promise<void> {
   }
 }
 
-async function replace(fresh: string, root: string): Promise<void> {
-  if ((await frrRootVersion(root)) === undefined) {
+async function replace({
+  fresh,
+  root,
+  version,
+}: Record<'fresh' | 'root' | 'version', string>): Promise<void> {
+  if ((await frrRootVersion(root)) !== version) {
     await rm(root, { recursive: true, force: true })
   }
   try {

@@ -30,7 +30,8 @@ export async function whyNoGuest(): Promise<string | undefined> {
 }
 
 /** All or nothing. */
-export async function installGuest(dir: string): Promise<void> {
+export async function installGuest(dir: string, say: (line: string) => void): Promise<void> {
+  say('user-mode Linux: downloading and unpacking')
   await mkdir(dirname(dir), { recursive: true })
   const work = await mkdtemp(`${dir}.new-`)
   await using _ = { [Symbol.asyncDispose]: () => rm(work, { recursive: true, force: true }) }

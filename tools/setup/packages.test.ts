@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { archivesIn, forbidServiceStarts } from './packages.ts'
+import { forbidServiceStarts } from './packages.ts'
 
 const policy = (t: { after: (clean: () => void) => void }) => {
   const dir = mkdtempSync(join(tmpdir(), 'policy-'))
@@ -29,25 +29,3 @@ test("the machine's own policy stays as it is", async (t) => {
   }
   assert.equal(readFileSync(path, 'utf8'), 'mine')
 })
-
-const MAIN = 'http://mirror.example/debian/'
-const SECURITY = 'http://mirror.example/debian-security/'
-
-for (const [name, lines, expected] of [
-  ['main only', [`${MAIN} Debian Debian bookworm`], { main: MAIN }],
-  [
-    'updates and security',
-    [
-      `${SECURITY} Debian Debian-Security bookworm-security`,
-      `${MAIN} Debian Debian bookworm-updates`,
-      `${MAIN} Debian Debian bookworm`,
-    ],
-    { main: MAIN, security: SECURITY },
-  ],
-  ['no archive of Debian', ['http://apt.example/ Example Example stable'], undefined],
-  ['no package lists yet', [''], undefined],
-] as const) {
-  test(`the Debian archive among apt's sources: ${name}`, () => {
-    assert.deepEqual(archivesIn(lines.join('\n')), expected)
-  })
-}

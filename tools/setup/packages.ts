@@ -6,6 +6,9 @@ import { execa } from 'execa'
 /** Docker's engine, where Debian's package has it, and where Docker's own packages do. */
 export const DOCKERD = ['/usr/sbin/dockerd', '/usr/bin/dockerd']
 
+/** The keys of every Debian since 11. apt and debootstrap check signatures with them. */
+export const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg'
+
 /** The arguments of `ferrule setup`. Each one needs the packages of those before it, too. */
 export const PURPOSES = ['demo', 'test', 'drills'] as const
 export type Purpose = (typeof PURPOSES)[number]
@@ -53,8 +56,8 @@ export const PACKAGES: readonly NeededPackage[] = [
   {
     package: 'iputils-arping',
     files: ['/usr/bin/arping', '/usr/sbin/arping'],
-    for: 'ARP requests in tests',
-    purpose: 'test',
+    for: 'ARP requests',
+    purpose: 'demo',
   },
   {
     package: 'ndisc6',
@@ -84,6 +87,19 @@ export const PACKAGES: readonly NeededPackage[] = [
     package: 'docker.io',
     files: DOCKERD,
     for: 'building the images and running them',
+    purpose: 'test',
+  },
+  {
+    // Debian 12 and Ubuntu have the client in docker.io.
+    package: 'docker-cli',
+    files: ['/usr/bin/docker', '/usr/local/bin/docker'],
+    for: "Docker's client",
+    purpose: 'test',
+  },
+  {
+    package: 'debian-archive-keyring',
+    files: [KEYRING],
+    for: "downloading the images' FRR from Debian",
     purpose: 'test',
   },
   {
@@ -153,7 +169,7 @@ export async function missingPackages(): Promise<NeededPackage[]> {
   return PACKAGES.filter((_, index) => !found[index])
 }
 
-/** Needs root and apt. Reports each step through `say`. */
+/** Needs root and apt. Leaves out the packages that this distribution lacks, so that apt installs the others. */
 export async function installPackages(
   names: readonly string[],
   say: (line: string) => void,
@@ -161,8 +177,11 @@ export async function installPackages(
   await using _ = await forbidServiceStarts()
   say('reading the package lists')
   await apt(['update'])
-  say(`installing ${names.join(', ')}`)
-  await apt(['install', '-y', '--no-install-recommends', ...names])
+  const known = new Set((await execa('apt-cache', ['pkgnames'], { lines: true })).stdout)
+  const available = names.filter((name) => known.has(name))
+  if (available.length === 0) return
+  say(`installing ${available.join(', ')}`)
+  await apt(['install', '-y', '--no-install-recommends', ...available])
 }
 
 /** Why packages cannot be installed here; undefined when they can. */
@@ -221,33 +240,4 @@ export async function apt(args: readonly string[]): Promise<string> {
   const options = ['-q', '-o', 'DPkg::Lock::Timeout=120', '-o', 'Dpkg::Options::=--force-confold']
   const { stdout } = await execa('apt-get', [...options, ...args], { env, stdin: 'ignore' })
   return stdout
-}
-
-/** The keys of every Debian since 11. apt and debootstrap check signatures with them. */
-export const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg'
-
-export interface DebianArchives {
-  readonly main: string
-  /** Security updates; absent when this machine does not use them. */
-  readonly security?: string
-}
-
-/** The mirrors this machine uses. A second FRR and the base of the images come from the same ones. */
-export async function debianArchives(): Promise<DebianArchives> {
-  const known = archivesIn(await aptSources())
-  if (known) return known
-  // apt reads origin and label from the package lists, which a fresh machine does not have.
-  await apt(['update'])
-  const found = archivesIn(await aptSources())
-  if (!found) throw new Error('apt on this machine has no Debian archive among its sources')
-  return found
-}
-
-const aptSources = () =>
-  apt(['indextargets', '--format', '$(REPO_URI) $(ORIGIN) $(LABEL) $(CODENAME)'])
-
-export function archivesIn(targets: string): DebianArchives | undefined {
-  const main = /^(\S+) Debian Debian [a-z]+$/m.exec(targets)?.[1]
-  const security = /^(\S+) Debian Debian-Security [a-z]+-security$/m.exec(targets)?.[1]
-  return main === undefined ? undefined : { main, ...(security === undefined ? {} : { security }) }
 }

@@ -2,7 +2,8 @@
 // state of its own. They are never installed: the machine's packages stay as they are, and no maintainer script runs.
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { anyExists, apt, debianArchives, KEYRING } from './packages.ts'
+import { DEBIAN, debianMirror } from './debian-archive.ts'
+import { anyExists, apt, KEYRING } from './packages.ts'
 
 /** Why this machine cannot download such packages; undefined when it can. */
 export async function whyNoSuites(): Promise<string | undefined> {
@@ -35,7 +36,7 @@ async function privateApt(work: string, suite: string): Promise<string[]> {
     await mkdir(join(work, dir), { recursive: true })
   }
   await writeFile(join(work, 'status'), '')
-  const { main } = await debianArchives()
+  const { main } = (await debianMirror()) ?? DEBIAN
   const line = `deb [signed-by=${KEYRING}] ${main} ${suite} main\n`
   await writeFile(join(work, 'sources.list'), line)
   const settings = {

@@ -8,6 +8,7 @@ import {
   type FrrSuite,
   frrRoot,
   frrRootVersion,
+  imageSuite,
 } from '../../../tools/setup/frr-root.ts'
 import { anyExists } from '../../../tools/setup/packages.ts'
 import { skipOutsideCi } from '../../support/skip.ts'
@@ -20,11 +21,12 @@ export interface FrrVersion {
   readonly missing?: string
 }
 
-/** Values of the environment variable TEST_FRR, which selects one version. */
+/** Values of the environment variable TEST_FRR, which selects one version. `images` is another name for one of them. */
 export const FRR_VERSIONS = ['installed', ...FRR_SUITES] as const
 
 /** For behaviour that may differ between versions. */
 export async function frrVersions(env = process.env): Promise<FrrVersion[]> {
+  if (env.TEST_FRR === 'images') return [await imageFrr(env)]
   const wanted = FRR_VERSIONS.filter((one) => (env.TEST_FRR ?? one) === one)
   return await Promise.all(
     wanted.map((one) => (one === 'installed' ? installedFrr() : unpackedFrr(one, env))),
@@ -44,10 +46,10 @@ export function assertThere({ missing }: FrrVersion): void {
 
 const BGPD = '/usr/lib/frr/bgpd'
 
-/** For tests of FRR in the speaker's Pods: the images contain this version. */
+/** The version that the images contain. Outside of CI, a machine that cannot download it uses its own. */
 export async function imageFrr(env = process.env): Promise<FrrVersion> {
-  const unpacked = await unpackedFrr('forky', env)
-  return unpacked.missing === undefined ? unpacked : await installedFrr()
+  const unpacked = await unpackedFrr(await imageSuite(env), env)
+  return skipOf(unpacked) ? await installedFrr() : unpacked
 }
 
 /** For behaviour that does not depend on FRR's version. */
