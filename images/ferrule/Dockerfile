@@ -1,19 +1,23 @@
 # Ferrule's own roles: Node, the bundle, FRR's vtysh, and the few programs that people are told to use in it. The context
-# is the repository after `npm ci` and `npm run build`, which bring Node and koffi for this architecture.
-# By hand: docker build --network host --file images/ferrule/Dockerfile --tag ferrule:dev .
+# is a clone of the repository: docker build --file images/ferrule/Dockerfile --tag ferrule:dev .
+# Both stages run on the builder's own architecture, so --platform needs no emulation. Docker's legacy builder sets
+# neither BUILDPLATFORM nor TARGETARCH.
 ARG BASE=debian:trixie-slim
-FROM ${BASE} AS packages
+FROM --platform=${BUILDPLATFORM:-linux} ${BASE} AS packages
 ARG MIRROR=
 ARG SECURITY_MIRROR=
 ARG SNAPSHOT=
 COPY images/debian/install /build/
 RUN sh /build/install ca-certificates patchelf
-ARG ARCHITECTURE=
+ARG TARGETARCH
+ARG ARCHITECTURE=${TARGETARCH}
 COPY images/debian/assemble images/debian/left-out /build/
 COPY images/ferrule/left-out /build/ferrule/
 # vtysh knows the grammar of its own version only, so take the version that the image of FRR has.
-COPY images/frr/Dockerfile images/frr/newest /build/frr/
-RUN sh /build/frr/newest "$(sed -n 's/^ARG FRR_VERSION=//p' /build/frr/Dockerfile)"
+COPY images/frr/Dockerfile images/frr/newest images/frr/compare-version /build/frr/
+ARG FRR_VERSION=same
+RUN if [ "$FRR_VERSION" = same ]; then FRR_VERSION=$(sed -n 's/^ARG FRR_VERSION=//p' /build/frr/Dockerfile); fi \
+ && sh /build/frr/newest "$FRR_VERSION"
 # nft and conntrack are for the hand-over, ip for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
 RUN cat /build/ferrule/left-out >> /build/left-out \
  && sh /build/assemble /image /build/left-out \
@@ -24,15 +28,33 @@ RUN cat /build/ferrule/left-out >> /build/left-out \
  && grep -E '^(root|nogroup):' /etc/group > /image/etc/group \
  && mkdir -p /image/usr/local/bin \
  && ln -s /app/bin/ferrule.js /image/usr/local/bin/ferrule
+ARG FRR_REQUIRED=
+RUN sh /build/frr/compare-version /image
+
+FROM --platform=${BUILDPLATFORM:-linux} ${BASE} AS program
+ARG MIRROR=
+ARG SECURITY_MIRROR=
+ARG SNAPSHOT=
+# `ferrule images` runs program.ts itself, so that the registry and the credentials of the user's npm stay outside.
+ARG PREBUILT=
+COPY images/debian/install /build/
+RUN [ -n "$PREBUILT" ] || sh /build/install ca-certificates npm
+WORKDIR /clone
+ARG NPM_CONFIG_REGISTRY
+ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
+COPY package.json package-lock.json ./
+RUN [ -n "$PREBUILT" ] || npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
+COPY . .
+ARG TARGETARCH
+ARG ARCHITECTURE=${TARGETARCH}
+RUN [ -n "$PREBUILT" ] || node_modules/.bin/node tools/images/program.ts program "$ARCHITECTURE"
+# `ferrule images` removes unnamed images with this label.
+LABEL ferrule.sources=stage
 
 FROM scratch
 COPY --from=packages /image/ /
-COPY node_modules/node-linux-*/bin/node /usr/local/bin/node
-COPY LICENSE package.json /app/
-COPY bin /app/bin
-COPY templates /app/templates
-COPY manifests /app/manifests
-COPY dist /app/dist
+COPY --from=program /clone/program/node /usr/local/bin/node
+COPY --from=program /clone/program/app /app
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
     NODE_ENV=production
 # Its first line tells Node how to hold memory (docs/design.md#memory), and becomes Node itself.

@@ -1,17 +1,18 @@
 # FRR for the Pods of the speaker: bgpd, bfdd, zebra, staticd, mgmtd, watchfrr and vtysh of Debian's
-# package, and what they need. `ferrule images` or `docker build` builds it; the context is the repository.
-# By hand: docker build --network host --file images/frr/Dockerfile --tag ferrule-frr:dev .
+# package, and what they need. The context is a clone of the repository:
+# docker build --file images/frr/Dockerfile --tag ferrule-frr:dev .
 ARG BASE=debian:trixie-slim
-FROM ${BASE} AS packages
+FROM --platform=${BUILDPLATFORM:-linux} ${BASE} AS packages
 ARG MIRROR=
 ARG SECURITY_MIRROR=
 ARG SNAPSHOT=
 COPY images/debian/install /build/
 RUN sh /build/install ca-certificates patchelf
-ARG ARCHITECTURE=
+ARG TARGETARCH
+ARG ARCHITECTURE=${TARGETARCH}
 COPY images/debian/assemble images/debian/left-out /build/
 COPY images/frr /build/frr
-# The newest version that passes all tests. An empty one takes Debian stable's.
+# The newest version that passes all tests. An empty one takes Debian stable's. The tests read this line, too.
 ARG FRR_VERSION=10.7
 RUN sh /build/frr/newest "$FRR_VERSION"
 # The shells and coreutils are for FRR's own scripts and for the init container; grep for the probe too; ip for
@@ -30,6 +31,8 @@ RUN cat /build/frr/left-out >> /build/left-out \
  && install -o 0 -g 101 -m 0640 -t /image/etc/frr /build/frr/daemons /build/frr/vtysh.conf /build/frr/frr.conf \
  # Root without rights over other users' files writes there as one of the group.
  && install -d -o 100 -g 101 -m 0775 /image/run/frr /image/var/lib/frr /image/var/tmp/frr
+ARG FRR_REQUIRED=
+RUN sh /build/frr/compare-version /image
 
 FROM scratch
 COPY --from=packages /image/ /

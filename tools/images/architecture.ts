@@ -4,6 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { UsageError } from '../../src/program/flags.ts'
 import type { Docker } from './docker.ts'
 
 /** Each by Debian's and Docker's name, with the name that Node and npm have for it. */
@@ -14,6 +15,12 @@ export const ARCHITECTURES = Object.keys(NODE_NAMES) as readonly Architecture[]
 
 /** Of this machine. */
 export const HOST: Architecture = process.arch === 'arm64' ? 'arm64' : 'amd64'
+
+export function parseArchitecture(name: string): Architecture {
+  const found = ARCHITECTURES.find((architecture) => architecture === name)
+  if (found) return found
+  throw new UsageError(`--architecture: "${name}" is not one of ${ARCHITECTURES.join(', ')}`)
+}
 
 /** Images of this machine's architecture have the plain name, because they can run here. */
 export const localName = (repository: string, tag: string, architecture: Architecture): string =>

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe } from '../../src/net/describe.ts'
-import { anyExists, debianArchives, KEYRING } from '../setup/packages.ts'
+import { DEBIAN, debianMirror } from '../setup/debian-archive.ts'
+import { anyExists, KEYRING } from '../setup/packages.ts'
 import type { Docker } from './docker.ts'
 
 const SUITE = 'trixie'
@@ -53,7 +54,7 @@ async function whyNoBase(): Promise<string | undefined> {
 }
 
 async function makeBase(docker: Docker, say: BaseOptions['say']): Promise<void> {
-  const { main } = await debianArchives()
+  const { main } = (await debianMirror()) ?? DEBIAN
   const work = await mkdtemp(join(tmpdir(), 'ferrule-base-'))
   await using _ = { [Symbol.asyncDispose]: () => rm(work, { recursive: true, force: true }) }
   const root = join(work, 'root')
@@ -81,11 +82,10 @@ async function cleanBase(root: string): Promise<void> {
       await rm(join(root, dir, name), { recursive: true })
     }
   }
-  const archive = 'http://deb.debian.org'
   const sources = [
-    `deb ${archive}/debian ${SUITE} main`,
-    `deb ${archive}/debian ${SUITE}-updates main`,
-    `deb ${archive}/debian-security ${SUITE}-security main`,
+    `deb ${DEBIAN.main} ${SUITE} main`,
+    `deb ${DEBIAN.main} ${SUITE}-updates main`,
+    `deb ${DEBIAN.security} ${SUITE}-security main`,
   ]
   await writeFile(join(root, 'etc/apt/sources.list'), `${sources.join('\n')}\n`)
 }
@@ -94,13 +94,14 @@ const CHECK_AGE = 'Acquire::Check-Valid-Until/b'
 
 /** Builds on a Debian machine use its mirror, which is known to be reachable. Others use the base's. */
 export async function mirrorArgs(): Promise<string[]> {
-  if (!(await anyExists(['/usr/bin/apt-get']))) return []
-  const { main, security } = await debianArchives()
+  const { main, security } = (await debianMirror()) ?? {}
+  // A build cannot read this machine's files, as a mirror with file: or mirror+file: needs.
+  if (!main?.startsWith('http')) return []
   // This machine's apt takes lists of any age, because its mirror is a copy of an earlier day.
   const { stdout } = await execa('apt-config', ['shell', 'CHECKS', CHECK_AGE])
   return [
     `--build-arg=MIRROR=${main}`,
-    ...(security === undefined ? [] : [`--build-arg=SECURITY_MIRROR=${security}`]),
+    ...(security?.startsWith('http') ? [`--build-arg=SECURITY_MIRROR=${security}`] : []),
     ...(stdout === "CHECKS='false'" ? ['--build-arg=SNAPSHOT=yes'] : []),
   ]
 }

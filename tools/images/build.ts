@@ -67,7 +67,7 @@ export async function buildBundle(
       metafile: true,
       external: ['koffi'],
     }),
-    // One file that shares no chunk with the program, so that .dockerignore can leave it out of the image.
+    // One file that shares no chunk with the program, so that program.ts can leave it out of the image.
     build({
       ...BUNDLE_OPTIONS,
       entryPoints: { tools: join(ROOT, 'tools/commands.ts') },
@@ -109,4 +109,4 @@ async function koffiFolders(machineCode: string): Promise<string[]> {
   return ['node_modules/koffi', ...names.map((name) => relative(ROOT, join(machineCode, name)))]
 }
 
-if (import.meta.main) await buildBundle(...process.argv.slice(2))
+if (import.meta.main) await buildBundle(process.argv[2])

@@ -1,12 +1,12 @@
 // `ferrule images`: builds the container images that manifests/ use and writes a list of their parts (SBOM). They get to
 // nodes through a registry (--push), or as files (--save).
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe } from '../../src/net/describe.ts'
 import { booleanFlag, onlyFlags, textFlag, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
-import { ARCHITECTURES, type Architecture, HOST } from './architecture.ts'
-import { type Docker, openDocker, whyNoDocker } from './docker.ts'
+import { installedFile, isCheckout } from '../../src/program/installed-file.ts'
+import { ARCHITECTURES, HOST, parseArchitecture } from './architecture.ts'
+import { type Docker, openDocker } from './docker.ts'
 import { compressedBytes, saveImage, writeSbom } from './files.ts'
 import { ensureImagesFor } from './images.ts'
 import { writeInstallation } from './installation.ts'
@@ -53,27 +53,25 @@ export const help: CommandHelp = {
   usage:
     'images [--tag TAG] [--push REGISTRY] [--save DIR] [--architecture ARCH] [--base IMAGE] [--fresh]',
   about:
-    'Builds the container images ferrule and ferrule-frr, if their sources have changed. Needs a checkout. Uses the Docker engine of this machine, or, as root, starts one of its own. docs/install.md has the steps.',
+    'Builds the container images ferrule and ferrule-frr, if their sources have changed. Needs Linux and a checkout. Uses the Docker engine of this machine, or, as root, starts one of its own. docs/install.md has the steps.',
   flags,
 }
 
-const ROOT = join(import.meta.dirname, '../..')
 const TAG = /^\w[\w.-]{0,127}$/
 const say = (line: string) => process.stderr.write(`images: ${line}\n`)
 const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
-  const { tag, base, fresh, save, push, installation, sbom, ...rest } = onlyFlags(flags, args)
+  const { tag, base, fresh, save, push, installation, sbom, architecture } = onlyFlags(flags, args)
   if (!TAG.test(tag)) throw new UsageError(`--tag: "${tag}" is not a valid image tag`)
   if (base.startsWith('-')) throw new UsageError(`--base: "${base}" is not a valid image name`)
   const registry = push === '' ? undefined : parseRegistry(push)
   if (registry && 'rejection' in registry) {
     throw new UsageError(`--push: "${push}" ${registry.rejection}`)
   }
-  const architectures = parseArchitectures(rest.architecture) ?? (registry ? ARCHITECTURES : [HOST])
-  if (!existsSync(join(ROOT, 'images'))) throw new Error('images are built in a checkout')
-  const why = await whyNoDocker()
-  if (why !== undefined) throw new Error(why)
+  const usual = registry ? ARCHITECTURES : [HOST]
+  const architectures = architecture ? architecture.split(',').map(parseArchitecture) : usual
+  if (!isCheckout) throw new Error('images are built in a checkout')
   await using docker = await openDocker(say)
   if (registry) await checkRegistry(docker, registry)
   const options = { tag, fresh, ...(base ? { base } : {}) }
@@ -83,7 +81,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
       signal.throwIfAborted()
       const bytes = await docker.run(['image', 'inspect', '--format', '{{.Size}}', image])
       process.stdout.write(`${image}  ${megabytes(Number(bytes))}\n`)
-      const list = await writeSbom(docker, image, sbom || save || join(ROOT, 'dist/sbom'))
+      const list = await writeSbom(docker, image, sbom || save || installedFile('dist/sbom'))
       process.stdout.write(`  ${list}\n`)
       if (save === '') continue
       const archive = await saveImage(docker, image, save, architecture)
@@ -98,15 +96,6 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     await reportOlm(docker, pushed, { registry, tag, architectures: [...built.keys()], path })
   }
   return 0
-}
-
-function parseArchitectures(text: string): readonly Architecture[] | undefined {
-  if (text === '') return undefined
-  return text.split(',').map((name) => {
-    const found = ARCHITECTURES.find((architecture) => architecture === name)
-    if (found) return found
-    throw new UsageError(`--architecture: "${name}" is not one of ${ARCHITECTURES.join(', ')}`)
-  })
 }
 
 async function reportInstallation(pushed: PushedImages, dir: string): Promise<void> {

@@ -25,6 +25,7 @@ export interface Docker extends AsyncDisposable {
 
 /** Why Docker cannot be used here; undefined when it can. */
 export async function whyNoDocker(env: Env = process.env): Promise<string | undefined> {
+  if (process.platform !== 'linux') return 'this needs Linux; use "docker build" (docs/install.md)'
   const { failed } = await execa('docker', ['--version'], { reject: false })
   if (failed) return 'there is no docker in PATH (package docker.io)'
   if (await isEngineUp(await usualHost(env))) return undefined
@@ -36,10 +37,10 @@ export async function openDocker(
   say: (line: string) => void,
   env: Env = process.env,
 ): Promise<Docker> {
+  const why = await whyNoDocker(env)
+  if (why !== undefined) throw new Error(why)
   const host = await usualHost(env)
   if (await isEngineUp(host)) return docker(host, async () => {})
-  const why = await whyNoEngine()
-  if (why !== undefined) throw new Error(why)
   const engine = await joinEngine(engineDir(env), say)
   return docker(engine.host, async () => await engine[Symbol.asyncDispose]())
 }

@@ -8,7 +8,7 @@ import { version } from '../../src/program/installed-file.ts'
 import { holdLock } from '../lab/process.ts'
 import { cacheDir } from '../setup/cache-dir.ts'
 import { type Architecture, HOST, localName, setArchitecture } from './architecture.ts'
-import { findBase, mirrorArgs } from './base.ts'
+import { findBase, hasImage, mirrorArgs } from './base.ts'
 import { dockerfile, fingerprint, type ImageName, stageContext } from './context.ts'
 import type { Docker } from './docker.ts'
 
@@ -25,8 +25,8 @@ export interface ImageOptions {
   readonly base?: string
   /** Builds without any cache, to get today's packages of Debian. */
   readonly fresh?: boolean
-  /** Builds also if the sources have not changed. */
-  readonly rebuild?: boolean
+  /** Always builds, so that the image names the present commit, and accepts no other FRR than the tested one. */
+  readonly isRelease?: boolean
 }
 
 export interface Images {
@@ -49,7 +49,7 @@ export async function ensureImagesFor(
   architectures: readonly Architecture[],
   docker: Docker,
   say: Say,
-  { tag = 'dev', base, fresh = false, rebuild = false }: ImageOptions = {},
+  { tag = 'dev', base, fresh = false, isRelease = false }: ImageOptions = {},
 ): Promise<ReadonlyMap<Architecture, Images>> {
   const built = new Map<Architecture, Images>()
   await using _ = await holdBuildLock(say)
@@ -65,13 +65,16 @@ export async function ensureImagesFor(
     ]
     for (const [name, image] of builds) {
       const sources = await fingerprint(name, architecture)
-      const asked = fresh || rebuild || base !== undefined
+      const asked = fresh || isRelease || base !== undefined
       const isSame = async (label: string, value: string) =>
         (await labelOf(docker, image, label)) === value
       if (!asked && (await isSame(SOURCES, sources)) && (await isSame(VERSION, version()))) continue
       found ??= await findBase(docker, { say, fresh })
-      const wanted = { name, image, architecture, sources, base: found, fresh }
-      await timed(say, image, () => build(docker, say, wanted))
+      const wanted = { name, image, architecture, sources, base: found, fresh, isRelease }
+      say(`building ${image}`)
+      const start = performance.now()
+      await build(docker, say, wanted)
+      say(`${image} is ready, after ${((performance.now() - start) / 1000).toFixed(1)} s`)
     }
     built.set(architecture, images)
   }
@@ -92,7 +95,7 @@ async function holdBuildLock(say: Say): Promise<AsyncDisposable> {
 
 /** Empty when there is no such image. */
 export async function labelOf(docker: Docker, image: string, label: string): Promise<string> {
-  if ((await docker.run(['image', 'ls', '--quiet', image])) === '') return ''
+  if (!(await hasImage(docker, image))) return ''
   const format = `{{index .Config.Labels ${JSON.stringify(label)}}}`
   return await docker.run(['image', 'inspect', '--format', format, image])
 }
@@ -104,12 +107,13 @@ interface Build {
   readonly sources: string
   readonly base: string
   readonly fresh: boolean
+  readonly isRelease: boolean
 }
 
 async function build(
   docker: Docker,
   say: Say,
-  { name, image, architecture, sources, base, fresh }: Build,
+  { name, image, architecture, sources, base, fresh, isRelease }: Build,
 ): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-image-'))
   await using _ = { [Symbol.asyncDispose]: () => rm(dir, { recursive: true, force: true }) }
@@ -130,6 +134,8 @@ async function build(
     `--tag=${image}`,
     `--build-arg=BASE=${base}`,
     `--build-arg=ARCHITECTURE=${architecture}`,
+    `--build-arg=FRR_REQUIRED=${isRelease ? 'yes' : ''}`,
+    '--build-arg=PREBUILT=yes',
     ...(await mirrorArgs()),
     ...Object.entries(labels).map(([key, value]) => `--label=${key}=${value}`),
     ...(fresh ? ['--no-cache'] : []),
@@ -145,11 +151,4 @@ async function build(
 function sayStep(say: Say, line: string): void {
   const step = /^(?:#\d+ [\d.]+ )?==> (.*)$/.exec(line)?.[1]
   if (step) say(`  ${step}`)
-}
-
-async function timed(say: Say, image: string, work: () => Promise<void>): Promise<void> {
-  say(`building ${image}`)
-  const start = performance.now()
-  await work()
-  say(`${image} is ready, after ${((performance.now() - start) / 1000).toFixed(1)} s`)
 }

@@ -19,15 +19,12 @@ export async function findMachineCode(architecture: Architecture, dir: string): 
   const lock = JSON.parse(await readFile(join(ROOT, 'package-lock.json'), 'utf8')) as Lock
   const names = [nodePackage(architecture), koffiPackage(architecture)]
   const locked = names.map((name) => [name, lock.packages[`node_modules/${name}`]!] as const)
-  const own = {
-    name: 'machine-code',
-    version: '1.0.0',
-    // npm accepts another architecture only for optional dependencies.
-    optionalDependencies: Object.fromEntries(locked.map(([name, { version }]) => [name, version])),
-  }
-  const packages = {
-    '': own,
-    ...Object.fromEntries(locked.map(([name, entry]) => [`node_modules/${name}`, entry])),
+  const dependencies = Object.fromEntries(locked.map(([name, { version }]) => [name, version]))
+  const own = { name: 'machine-code', version: '1.0.0', dependencies }
+  const packages: Record<string, object> = { '': own }
+  for (const [name, { version, integrity }] of locked) {
+    // Without `os` and `cpu`, npm installs a package for any machine.
+    packages[`node_modules/${name}`] = { version, integrity }
   }
   await mkdir(dir, { recursive: true })
   await writeFile(join(dir, 'package.json'), JSON.stringify(own))
@@ -35,17 +32,14 @@ export async function findMachineCode(architecture: Architecture, dir: string): 
     join(dir, 'package-lock.json'),
     JSON.stringify({ ...own, lockfileVersion: lock.lockfileVersion, packages }),
   )
-  // The settings of the repository, such as its registry, hold for this download too.
-  const options = ['--os=linux', `--cpu=${NODE_NAMES[architecture]}`, '--ignore-scripts']
-  await execa('npm', ['ci', ...options, '--no-audit', '--no-fund', '--prefer-offline'], {
-    cwd: dir,
-  })
+  const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
+  await execa('npm', ['ci', ...options], { cwd: dir })
   return join(dir, 'node_modules')
 }
 
 interface Lock {
   readonly lockfileVersion: number
-  readonly packages: Readonly<Record<string, { readonly version: string }>>
+  readonly packages: Readonly<Record<string, Record<'version' | 'integrity', string>>>
 }
 
 /**

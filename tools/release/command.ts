@@ -7,7 +7,7 @@ import { onlyFlags, textFlag, UsageError } from '../../src/program/flags.ts'
 import type { CommandHelp } from '../../src/program/help.ts'
 import { installedFile, version } from '../../src/program/installed-file.ts'
 import { ARCHITECTURES } from '../images/architecture.ts'
-import { openDocker, whyNoDocker } from '../images/docker.ts'
+import { openDocker } from '../images/docker.ts'
 import { writeSbom } from '../images/files.ts'
 import { ensureImagesFor } from '../images/images.ts'
 import { writeInstallation } from '../images/installation.ts'
@@ -80,12 +80,9 @@ async function publishImages(
   dir: string,
   signal: AbortSignal,
 ): Promise<PushedImages> {
-  const why = await whyNoDocker()
-  if (why !== undefined) throw new Error(why)
   await using docker = await openDocker(say)
   await checkRegistry(docker, target.registry)
-  // An image of the same sources would name the commit of its own build.
-  const options = { tag: target.tag, rebuild: true }
+  const options = { tag: target.tag, isRelease: true }
   const built = await ensureImagesFor(ARCHITECTURES, docker, say, options)
   for (const { ferrule, frr } of built.values()) {
     for (const image of [ferrule, frr]) await writeSbom(docker, image, dir)

@@ -3,16 +3,15 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stageContext } from '../../../tools/images/context.ts'
-import { nodePackage } from '../../../tools/images/machine-code.ts'
 import { ROOT } from '../../support/source.ts'
 
 const DIR = join(ROOT, '.cache/arm64')
 
 export const ARM64_NODE: readonly string[] = [
   ...['qemu-aarch64', '-L', '/usr/aarch64-linux-gnu'],
-  join(DIR, 'node_modules', nodePackage('arm64'), 'bin/node'),
+  join(DIR, 'program/node'),
 ]
-export const ARM64_ENTRY: string = join(DIR, 'bin/ferrule.js')
+export const ARM64_ENTRY: string = join(DIR, 'program/app/bin/ferrule.js')
 
 if (import.meta.main) {
   await rm(DIR, { recursive: true, force: true })
