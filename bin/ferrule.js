@@ -1,6 +1,6 @@
 #!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --expose-gc --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
-// each kind of machine. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
+// Linux and macOS. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
 // save memory after a burst of Services (docs/design.md#memory). They stand only there.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -38,12 +38,21 @@ if (Number(process.versions.node.split('.')[0]) >= 24) {
 }
 
 function findNodePackage() {
-  const name = `node-${process.platform}-${process.arch}`
+  const { platform, arch } = process
+  const { optionalDependencies } = createRequire(import.meta.url)('../package.json')
+  const name = Object.keys(optionalDependencies).find((name) =>
+    name.endsWith(`-${platform}-${arch}`),
+  )
+  const needs = `ferrule: this is Node ${process.versions.node}, and Ferrule needs Node 24 or later.`
+  if (name === undefined) {
+    console.error(`${needs} It brings none for ${platform} on ${arch}: install Node 24.`)
+    process.exit(1)
+  }
   try {
     return dirname(createRequire(import.meta.url).resolve(`${name}/package.json`))
   } catch {
     console.error(
-      `ferrule: this is Node ${process.versions.node}, and Ferrule needs Node 24 or later. The npm package ${name}, which brings it, is not installed: install without --omit=optional, or run Ferrule with Node 24.`,
+      `${needs} The npm package ${name}, which brings it, is not installed: install without --omit=optional, or run Ferrule with Node 24.`,
     )
     process.exit(1)
   }

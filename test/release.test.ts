@@ -29,6 +29,27 @@ test('package.json decides about every install script, so that npm does not ask'
   assert.deepEqual(Object.keys(allowScripts), names)
 })
 
+test('the lock file has Node, koffi and esbuild for Linux and macOS, on both architectures', () => {
+  const { packages } = JSON.parse(read('package-lock.json')) as {
+    packages: Record<string, { os?: string | string[]; cpu?: string | string[] }>
+  }
+  for (const machine of ['linux x64', 'linux arm64', 'darwin x64', 'darwin arm64']) {
+    const paths = Object.keys(packages).filter(
+      (path) => `${packages[path]!.os} ${packages[path]!.cpu}` === machine,
+    )
+    for (const name of ['/node-', '/@koromix/', '/@esbuild/']) {
+      assert.equal(paths.filter((path) => path.includes(name)).length, 1, `${name} for ${machine}`)
+    }
+  }
+})
+
+test('the packages whose internals Ferrule uses have exact versions', () => {
+  const { dependencies } = JSON.parse(read('package.json'))
+  for (const name of ['@kubernetes/client-node', 'chokidar', 'koffi']) {
+    assert.match(dependencies[name], /^\d+\.\d+\.\d+$/, name)
+  }
+})
+
 test('all installation files name images of one tag: the version, or dev while no registry has the images', () => {
   const files = ['manifests/install.yaml', 'manifests/operator.yaml']
   const tags = files.flatMap((path) =>
