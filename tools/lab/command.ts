@@ -21,7 +21,7 @@ Runs a network of routers and nodes on this machine, in network namespaces of it
 reaches the machine's interfaces, and "down" removes all of it. Needs root, FRR and BIRD
 ("npx ferrule setup demo" installs what is missing).
 
-  demo                  bring the demo up, apply the sample objects, show what the routers learned
+  demo                  bring the demo up, apply the sample objects, show what the routers learned and a layer 2 failover
   up [TOPOLOGY]         bring a lab up and leave it running
   status [TOPOLOGY]     sessions and routes of its routers, and Ferrule's processes
   exec MACHINE -- CMD   run a command on one of its machines (such as vtysh or birdc)
@@ -86,7 +86,7 @@ function labOf(name = 'demo', frrRoot?: string, owner?: number): Lab {
 }
 
 async function demo(lab: Lab, signal: AbortSignal): Promise<number> {
-  const why = await whyNotHere()
+  const why = await whyNotHere([...LAB_NEEDS, 'iputils-ping'])
   if (why) throw new Error(why)
   const progress = showProgress(process.stderr)
   const earlier = await attachLab(lab.dir)
@@ -112,7 +112,7 @@ async function demo(lab: Lab, signal: AbortSignal): Promise<number> {
 }
 
 async function up(lab: Lab, { empty, signal }: { empty: boolean; signal: AbortSignal }) {
-  const why = await whyNotHere()
+  const why = await whyNotHere(LAB_NEEDS)
   if (why) throw new Error(why)
   const options = optionsOf(lab, signal)
   await bringUp(options)
@@ -183,11 +183,12 @@ function optionsOf(lab: Lab, signal: AbortSignal): DemoOptions {
   }
 }
 
-async function whyNotHere(): Promise<string | undefined> {
+const LAB_NEEDS = ['iproute2', 'frr', 'bird2']
+
+async function whyNotHere(needs: readonly string[]): Promise<string | undefined> {
+  if (process.platform !== 'linux') return 'a lab needs Linux: it makes network namespaces'
   if (process.getuid?.() !== 0) return 'a lab needs root: it makes network namespaces'
-  const needed = (await missingPackages()).filter((part) =>
-    ['iproute2', 'frr', 'bird2'].includes(part.package),
-  )
+  const needed = (await missingPackages()).filter((part) => needs.includes(part.package))
   if (needed.length === 0) return undefined
   return `${needed.map((part) => part.package).join(', ')} missing: run "npx ferrule setup demo"`
 }

@@ -1,11 +1,12 @@
 // The demo: brings a lab up, applies the sample objects one after another, and shows what the routers
-// learned. Each step waits until the routers themselves report its result.
+// learned, and a failover on layer 2. Each step waits until the routers themselves report its result.
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
 import { installedFile } from '../../src/program/installed-file.ts'
 import { textTable } from '../../src/program/table.ts'
+import { LAYER2_SAMPLES, showFailover } from './failover.ts'
 import type { Lab, LabRouter } from './lab.ts'
 import type { Netns } from './netns.ts'
 import { describeRouter, lastLines, type Progress, title } from './output.ts'
@@ -36,6 +37,7 @@ const MEANING: Readonly<Record<string, string>> = {
   '3-passwords.yaml': "two Secrets: the routers' passwords",
   '5-advertisement.yaml': 'an advertisement: announce the pool, with communities',
   '5-advertisements.yaml': 'four advertisements: a community for each router',
+  'lan.yaml': "a Service with an address in the nodes' own subnet",
 }
 const SERVICE = '6-service.yaml'
 const APPLYING_SERVICE = 'Applying a Service of type LoadBalancer'
@@ -103,6 +105,11 @@ async function applyConfiguration(
     if (file === SERVICE) continue
     await progress.step(`Applying ${MEANING[file] ?? file}`, () => lab.writeObjects(file, text))
   }
+  await waitForSessions(options)
+}
+
+async function waitForSessions(options: DemoOptions): Promise<void> {
+  const { lab, progress } = options
   for (const router of await lab.routers()) {
     const what = `Router ${router.spec.name} has a session with every node, watched by BFD`
     await progress.step(what, () => waitFor(options, what, () => hasAllSessions(router, lab)))
@@ -191,6 +198,14 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       ]),
     ),
   )
+
+  print(`\n${title('Layer 2')}`)
+  for (const { file, text } of await readSamples(LAYER2_SAMPLES)) {
+    await options.progress.step(`Applying ${MEANING[file]}`, () => lab.writeObjects(file, text))
+  }
+  const failover = await showFailover(options)
+  await waitForSessions(options)
+  print(failover)
 }
 
 /**

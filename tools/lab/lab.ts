@@ -1,5 +1,6 @@
 // A running lab: routers, nodes with an FRR each, and Ferrule's processes. Topology, prefix and directory
 // determine everything about it, so any process can inspect a lab that another one started, or remove it.
+import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
@@ -11,7 +12,7 @@ import { Net, type Netns, openNet } from './netns.ts'
 import { endProcess, isRunning, startDetached } from './process.ts'
 import { routerConfig } from './router-config.ts'
 import { frrState, type RouterState } from './router-state.ts'
-import { type Leg, nodeObjects, type RouterSpec, type Topology } from './topology.ts'
+import { bareAddress, type Leg, nodeObjects, type RouterSpec, type Topology } from './topology.ts'
 
 export interface LabOptions {
   topology: Topology
@@ -56,11 +57,18 @@ export class Lab implements AsyncDisposable {
     return join(this.dir, 'objects')
   }
 
+  /** The speakers' memberlist key is in this folder. */
+  get #keysDir(): string {
+    return join(this.dir, 'memberlist')
+  }
+
   async buildNetwork(): Promise<void> {
     const { lans, routers, nodes } = this.topology
     await openNet(this.#options.prefix)
     await mkdir(this.objectsDir, { recursive: true })
     await writeFile(join(this.dir, STATE), JSON.stringify(this.#options))
+    await mkdir(this.#keysDir, { mode: 0o700, recursive: true })
+    await writeFile(join(this.#keysDir, 'secretkey'), randomBytes(16).toString('hex'))
     for (const lan of lans) await this.net.addLan(lan.name)
     const machines = [
       ...routers.map((router) => ({ ...router, forwarding: true })),
@@ -147,11 +155,17 @@ export class Lab implements AsyncDisposable {
   }
 
   async startSpeaker(program: readonly string[], node: string): Promise<void> {
+    // The first LAN has all nodes.
+    const gossipAt = new Map(
+      this.topology.nodes.map(({ name, legs }) => [name, bareAddress(legs[0]!.v4)]),
+    )
     await this.#startProcess(node, `speaker-${node}`, [
       ...program,
       ...['speaker', '--objects', this.objectsDir, '--node-name', node],
       ...['--frr-run-dir', join(this.dir, node, 'run')],
       ...['--frr-config-dir', join(this.dir, node, 'etc')],
+      ...['--ml-bindaddr', gossipAt.get(node)!, '--ml-join', [...gossipAt.values()].join()],
+      ...['--ml-secret-key-path', this.#keysDir],
     ])
   }
 

@@ -3,6 +3,7 @@ import { copyFile, mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { readSamples } from './demo.ts'
+import { LAYER2_SAMPLES } from './failover.ts'
 import type { Lab } from './lab.ts'
 
 /** Returns a sentence with the files and their new folder; undefined when the lab has only its own files. */
@@ -21,9 +22,8 @@ export async function saveOwnObjects(lab: Lab, parent = tmpdir()): Promise<strin
 }
 
 async function ownFiles({ objectsDir, topology, nodesFile }: Lab): Promise<string[]> {
-  const known = new Map(
-    [nodesFile, ...(await readSamples(topology.samples))].map(({ file, text }) => [file, text]),
-  )
+  const samples = await Promise.all([topology.samples, LAYER2_SAMPLES].map(readSamples))
+  const known = new Map([nodesFile, ...samples.flat()].map(({ file, text }) => [file, text]))
   const found: string[] = []
   for (const path of await filesBelow(objectsDir)) {
     const file = relative(objectsDir, path)
