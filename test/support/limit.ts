@@ -1,6 +1,6 @@
 // A test that measures something also limits it. The runner prints each figure, so a run shows how close it came.
 import assert from 'node:assert/strict'
-import type { TestContext } from 'node:test'
+import type { StepContext } from './story.ts'
 
 export interface Figure {
   readonly what: string
@@ -9,7 +9,7 @@ export interface Figure {
   readonly unit: 'ms' | 'connections' | 'packets' | 'times'
 }
 
-export function assertWithinLimit(t: TestContext, { what, value, limit, unit }: Figure): void {
+export function assertWithinLimit(t: StepContext, { what, value, limit, unit }: Figure): void {
   const figure = `${what}: ${Math.round(value)} ${unit} (limit ${limit})`
   assert.ok(value <= limit, figure)
   t.diagnostic(figure)

@@ -1,0 +1,28 @@
+// Tests that build on each other are one test with steps. The first step that fails ends the test,
+// and the error names it. Use this only where a set-up for each test would take too long.
+import type { TestContext } from 'node:test'
+
+/** A step has no hooks or mocks of its own, because they would outlast it. */
+export type StepContext = Pick<TestContext, 'name' | 'diagnostic'>
+
+export interface Story {
+  step(name: string, run: (t: StepContext) => unknown): void
+  /** The file passes this to `test` itself, because `node:test` reports the caller's file. */
+  runSteps(t: Pick<TestContext, 'diagnostic'>): Promise<void>
+}
+
+export function story(): Story {
+  const steps: Parameters<Story['step']>[] = []
+  return {
+    step: (name, run) => void steps.push([name, run]),
+    async runSteps(t) {
+      for (const [at, [name, run]] of steps.entries()) {
+        try {
+          await run({ name, diagnostic: (message) => t.diagnostic(message) })
+        } catch (cause) {
+          throw new Error(`step ${at + 1} of ${steps.length} failed: ${name}`, { cause })
+        }
+      }
+    },
+  }
+}
