@@ -15,12 +15,13 @@ import { encodeStream } from '../src/membership/wire/stream.ts'
 import { type Random, seededRandom } from './sim/random.ts'
 import { eventually } from './support/eventually.ts'
 import { serviceYaml, temporaryFolder } from './support/folder.ts'
+import { freePort } from './support/free-port.ts'
 import { ping, table } from './support/gossip-streams.ts'
 import { ROOT, read } from './support/source.ts'
 
 const ROUNDS = 25
 const OF_EACH_SORT = 10
-const GOSSIP = { address: '127.90.1.1', port: 27_948 }
+const GOSSIP = { address: '127.90.1.1', port: await freePort() }
 const FLAGS = /node (--.*)/.exec(read('bin/ferrule.js'))![1]!.split(' ')
 
 const PEER = { myASN: 64512, peerASN: 64513, peerAddress: '192.0.2.1', holdTime: '90s' }

@@ -126,6 +126,6 @@ test('all connections together use a bounded amount of memory', async (t) => {
 test('an address in use is named in the error', async (t) => {
   await accept(t, '127.77.2.9')
   await assert.rejects(accept(t, '127.77.2.9'), {
-    message: 'cannot gossip from 127.77.2.9, TCP port 27946',
+    message: `cannot gossip from 127.77.2.9, TCP port ${PORT}`,
   })
 })

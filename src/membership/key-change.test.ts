@@ -6,12 +6,13 @@ import { lstatSync, renameSync, symlinkSync } from 'node:fs'
 import { type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
+import { freePort } from '../../test/support/free-port.ts'
 import { openLog } from '../program/log.ts'
 import { readGossipSecrets, watchGossipSecrets } from './key-files.ts'
 import { type Members, openMembers } from './members.ts'
 import { GOSSIP_PROFILES } from './settings.ts'
 
-const PORT = 27_949
+const PORT = await freePort()
 const OLD = { secretkey: 'old' }
 const BOTH = {
   secretkey: 'new',

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { suite, type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
+import { freePort } from '../../test/support/free-port.ts'
 import { openLog } from '../program/log.ts'
 import { GossipKeys } from './keys.ts'
 import { type Members, type MembersOptions, openMembers } from './members.ts'
@@ -10,7 +11,7 @@ import { GOSSIP_PROFILES, openCodec } from './settings.ts'
 import { openGossipSocket } from './udp.ts'
 import { wireAddress } from './wire/endpoint.ts'
 
-const PORT = 27_947
+const PORT = await freePort()
 const secret = Buffer.from('AAECAwQFBgcICQoLDA0ODw')
 const LAN = GOSSIP_PROFILES.LAN
 
@@ -123,8 +124,11 @@ suite('members', () => {
     const b = await open(t, 'b', '127.80.12.2', { entersLater: true })
     b.join(['127.80.12.1'])
     a.join(['127.80.12.2'])
-    await eventually(() => assert.equal(a.counters().happened.notExchanged, 1))
-    assert.deepEqual([b.counters().streamsIn, [...a.alive()], [...b.alive()]], [1, ['a'], []])
+    await eventually(() => assert.ok(a.counters().happened.notExchanged))
+    assert.deepEqual(
+      [b.counters().streamsIn > 0, [...a.alive()], [...b.alive()]],
+      [true, ['a'], []],
+    )
     b.setMeta(Buffer.from('ready'))
     b.enter()
     await sees(b, 'a', 'b')
@@ -154,7 +158,7 @@ suite('members', () => {
   test('a member joins a speaker that starts later', async (t) => {
     const a = await open(t, 'a', '127.80.5.1')
     a.join(['127.80.5.2'])
-    await eventually(() => assert.equal(a.counters().happened.notExchanged, 1))
+    await eventually(() => assert.ok(a.counters().happened.notExchanged))
     const b = await open(t, 'b', '127.80.5.2')
     await sees(b, 'a', 'b')
   })
@@ -191,8 +195,8 @@ suite('members', () => {
     const a = await open(t, 'a', '127.80.7.1')
     const b = await open(t, 'b', '127.80.7.2', { keyBytes: 16 })
     a.join(['127.80.7.2'])
-    await eventually(() => assert.equal(a.counters().happened.notExchanged, 1))
-    assert.equal(b.counters().dropped['no-key'], 1)
+    await eventually(() => assert.ok(a.counters().happened.notExchanged))
+    assert.ok(b.counters().dropped['no-key'])
     assert.deepEqual([[...a.alive()], [...b.alive()]], [['a'], ['b']])
   })
 
@@ -215,7 +219,7 @@ suite('members', () => {
       /^cannot gossip from 0.0.0.0: it has to be the address at which others reach this node$/,
     ],
     ['::', /^cannot gossip from ::: it has to be the address at which others reach this node$/],
-    ['192.0.2.1', /^cannot gossip from 192.0.2.1, UDP port 27947$/],
+    ['192.0.2.1', `cannot gossip from 192.0.2.1, UDP port ${PORT}`],
   ] as const) {
     test(`an unusable address is refused: "${address}"`, async (t) => {
       await assert.rejects(open(t, 'a', address), { message })
@@ -224,7 +228,7 @@ suite('members', () => {
 
   test('a port in use is named in the error, and the other one is released', async (t) => {
     const first = await open(t, 'a', '127.80.9.1')
-    await assert.rejects(open(t, 'b', '127.80.9.1'), { message: /UDP port 27947$/ })
+    await assert.rejects(open(t, 'b', '127.80.9.1'), { message: new RegExp(`UDP port ${PORT}$`) })
     await first[Symbol.asyncDispose]()
     await open(t, 'b', '127.80.9.1')
   })

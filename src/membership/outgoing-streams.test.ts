@@ -11,6 +11,7 @@ import {
   toward,
 } from '../../test/support/gossip-streams.ts'
 import { Member } from '../../test/support/member.ts'
+import { stopClock } from '../../test/support/stopped-clock.ts'
 import { openLog } from '../program/log.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'
@@ -35,12 +36,14 @@ async function serve(t: TestContext, host: string, onConnection: (socket: Socket
 test('a refused connection fails at once', async () => {
   await assert.rejects(
     exchangeTables(table('b'), toward('127.77.3.1')),
-    complaint('connect ECONNREFUSED 127.77.3.1:27946'),
+    complaint(`connect ECONNREFUSED 127.77.3.1:${PORT}`),
   )
 })
 
 test('a missing answer fails after the timeout', async (t) => {
-  await serve(t, '127.77.3.2', () => {})
+  const clock = stopClock(t)
+  // The question has arrived, so the connection is open.
+  await serve(t, '127.77.3.2', (socket) => socket.once('data', () => clock.advance(20)))
   await assert.rejects(
     exchangeTables(table('b'), { ...toward('127.77.3.2'), timeoutMs: 20 }),
     complaint('no answer in 0.02 s'),

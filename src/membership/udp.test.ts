@@ -2,11 +2,12 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
+import { freePort } from '../../test/support/free-port.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
 import { type GossipEndpoint, wireAddress } from './wire/endpoint.ts'
 import type { DropReason, PacketMessage } from './wire/message.ts'
 
-const PORT = 27_946
+const PORT = await freePort()
 const PLAIN = { keys: [] }
 
 const ping = (node: string) => ({ kind: 'ping', node, seqNo: 1 }) as const
@@ -45,7 +46,7 @@ for (const [family, here, there] of [
 ] as const) {
   test(`${family}: a packet arrives with its source, and the answer goes back there`, async (t) => {
     const one = await hear(t, here, PORT)
-    const other = await hear(t, there, here === there ? PORT + 10 : PORT)
+    const other = await hear(t, there, here === there ? await freePort() : PORT)
     one.udp.send(endpoint(there, other.port), [ping('b'), ping('c')])
     const [first] = await other.received(1)
     assert.deepEqual(first!.messages, [ping('b'), ping('c')])
@@ -81,6 +82,6 @@ test('a packet that cannot be sent is an error, and the socket stays open', asyn
 test('an address in use is named in the error', async (t) => {
   await hear(t, '127.77.1.5', PORT)
   await assert.rejects(hear(t, '127.77.1.5', PORT), {
-    message: 'cannot gossip from 127.77.1.5, UDP port 27946',
+    message: `cannot gossip from 127.77.1.5, UDP port ${PORT}`,
   })
 })

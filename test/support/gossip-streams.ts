@@ -5,8 +5,9 @@ import { type Acceptor, type AcceptorOptions, openAcceptor } from '../../src/mem
 import type { StreamRequest } from '../../src/membership/outgoing-streams.ts'
 import { wireAddress } from '../../src/membership/wire/endpoint.ts'
 import { type DropReason, type PushPull, VSN } from '../../src/membership/wire/message.ts'
+import { freePort } from './free-port.ts'
 
-export const STREAM_PORT = 27_946
+export const STREAM_PORT = await freePort()
 const PLAIN = { keys: [] }
 
 export const ping = (node: string) => ({ kind: 'ping', node, seqNo: 1 }) as const
