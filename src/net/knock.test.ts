@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { test } from 'node:test'
 import { freePort } from '../../test/support/free-port.ts'
+import { stopClock } from '../../test/support/stopped-clock.ts'
 import { knock } from './knock.ts'
 
 const at = (port: number, signal = new AbortController().signal) =>
@@ -13,7 +14,8 @@ for (const [expected, serve] of [
   ['closed', (socket: Socket) => socket.end()],
   ['closed', (socket: Socket) => socket.resetAndDestroy()],
 ] as const) {
-  test(`${expected}: ${serve}`, async () => {
+  test(`${expected}: ${serve}`, async (t) => {
+    stopClock(t)
     await using server = createServer((socket) =>
       serve(socket.on('error', () => socket.destroy())),
     ).listen(0, '127.0.0.1')

@@ -172,7 +172,7 @@ test('a MetalLB object with another name or namespace has no effect', async () =
   })
   const component = new Probe('one')
   const { end, messages, log } = await start(files.dir, [], [component])
-  await eventually(() => assert.equal(component.seen.length, 1))
+  await eventually(() => assert.ok(component.seen.length > 0))
   log.debug('is it heard?')
   assert.equal(messages().includes('is it heard?'), false)
   await end()

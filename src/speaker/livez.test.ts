@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { VtyServer } from '../../test/support/frr/vty-server.ts'
+import { stopClock } from '../../test/support/stopped-clock.ts'
 import { LIVEZ_DAEMONS } from '../frr/daemons/daemons.ts'
 import { livezRoute } from './livez.ts'
 
@@ -58,7 +59,8 @@ test('a daemon that closed its socket counts as missing', async () => {
   assert.deepEqual(await frr.look(), { status: 404, text: 'no answer from zebra\n' })
 })
 
-test('requests that come at once ask each daemon only once', async () => {
+test('requests that come at once ask each daemon only once', async (t) => {
+  stopClock(t)
   await using frr = await open(...LIVEZ_DAEMONS)
   await Promise.all(Array.from({ length: 100 }, () => frr.look()))
   assert.equal(frr.asked.length, LIVEZ_DAEMONS.length)

@@ -3,11 +3,12 @@ import { once } from 'node:events'
 import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { pino } from 'pino'
 import { eventually } from '../../../test/support/eventually.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer, type VtyServerOptions } from '../../../test/support/frr/vty-server.ts'
+import { type StoppedClock, stopClock } from '../../../test/support/stopped-clock.ts'
 import { socketOf } from '../daemons/daemons.ts'
 import { EXTRAS_MARK } from '../raw/split.ts'
 import { equalTrees, parseTree } from '../syntax/tree.ts'
@@ -54,11 +55,14 @@ const withNetworks = (count: number): string =>
 
 class Lab implements AsyncDisposable {
   readonly simulated = new SimulatedFrr()
+  /** The client reads FRR back by a timer, which must not fire in the middle of a test. */
+  readonly clock: StoppedClock
   readonly dir: string
   readonly servers = new Map<string, VtyServer>()
   readonly #open: AsyncDisposable[] = []
 
-  constructor(dir: string) {
+  constructor(t: TestContext, dir: string) {
+    this.clock = stopClock(t)
     this.dir = dir
   }
 
@@ -101,15 +105,15 @@ class Lab implements AsyncDisposable {
   }
 }
 
-async function openLab(options: VtyServerOptions = {}): Promise<Lab> {
-  const lab = new Lab(await mkdtemp(join(tmpdir(), 'apply-')))
+async function openLab(t: TestContext, options: VtyServerOptions = {}): Promise<Lab> {
+  const lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
   await lab.serve('bgpd', options)
   await lab.serve('bfdd')
   return lab
 }
 
-test('an empty FRR gets the whole configuration, and the same one again sends nothing', async () => {
-  await using lab = await openLab()
+test('an empty FRR gets the whole configuration, and the same one again sends nothing', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   const result = await frr.apply(CONFIG)
   assert.equal(result.kind, 'applied')
@@ -121,8 +125,8 @@ test('an empty FRR gets the whole configuration, and the same one again sends no
   assert.deepEqual(lab.sent('bgpd'), [])
 })
 
-test('a restarted speaker adopts what FRR runs and sends nothing', async () => {
-  await using lab = await openLab()
+test('a restarted speaker adopts what FRR runs and sends nothing', async (t) => {
+  await using lab = await openLab(t)
   await (await lab.frr()).apply(CONFIG)
   lab.sent('bgpd')
   const again = await lab.frr()
@@ -132,8 +136,8 @@ test('a restarted speaker adopts what FRR runs and sends nothing', async () => {
 
 const parsedOwned = () => parseTree(CONFIG.replace('hostname node1\n', ''))
 
-test('one more Service is one command', async () => {
-  await using lab = await openLab()
+test('one more Service is one command', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   await frr.apply(CONFIG)
   lab.sent('bgpd')
@@ -175,9 +179,9 @@ for (const [name, bad, context, line] of [
     'no route-map 10.0.0.2-out deny 65000',
   ],
 ] as const) {
-  test(`FRR refuses ${name}: the change is rolled back, and frr.conf stays`, async () => {
+  test(`FRR refuses ${name}: the change is rolled back, and frr.conf stays`, async (t) => {
     const rejects = /password hush|198\.18\.0\.66|preference 66|permit 66|no .* deny 65000/
-    await using lab = await openLab({
+    await using lab = await openLab(t, {
       override: (one) => (rejects.test(one) ? [`% Not today: ${one}\n`, 13] : undefined),
     })
     const frr = await lab.frr()
@@ -196,9 +200,9 @@ for (const [name, bad, context, line] of [
   })
 }
 
-test('the lines after a refused opener do not change another context', async () => {
+test('the lines after a refused opener do not change another context', async (t) => {
   const asked: string[] = []
-  await using lab = await openLab({
+  await using lab = await openLab(t, {
     override: (line, path) => {
       asked.push(`${path.join(' ')}: ${line}`)
       return line.startsWith('route-map refused') ? ['% no\n', 13] : undefined
@@ -219,8 +223,8 @@ test('the lines after a refused opener do not change another context', async () 
   lab.assertRuns(CONFIG)
 })
 
-test('FRR 8.4 refuses to remove an absent network, which is no failure', async () => {
-  await using lab = await openLab({
+test('FRR 8.4 refuses to remove an absent network, which is no failure', async (t) => {
+  await using lab = await openLab(t, {
     override: (line) => {
       if (!line.startsWith('no network ')) return undefined
       lab.simulated.routers
@@ -235,8 +239,8 @@ test('FRR 8.4 refuses to remove an absent network, which is no failure', async (
   assert.equal((await frr.apply(CONFIG.replace(NETWORK, ''))).kind, 'applied')
 })
 
-test('the next pass repairs an edit by hand', async () => {
-  await using lab = await openLab()
+test('the next pass repairs an edit by hand', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   await frr.apply(CONFIG)
   lab.simulated.take(['route-map 10.0.0.2-out permit 10'], 'set local-preference 1')
@@ -245,21 +249,22 @@ test('the next pass repairs an edit by hand', async () => {
   lab.assertRuns(CONFIG)
 })
 
-test('a large configuration is read back after a burst, which finds an edit by hand', async () => {
-  await using lab = await openLab()
+test('a large configuration is read back after a burst, which finds an edit by hand', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr({ checkAfterMs: 1 })
   await frr.apply(withNetworks(3000))
   await frr.apply(withNetworks(3001))
   const noticed = once(frr, 'change')
   await frr.apply(withNetworks(3002))
   lab.simulated.take([], 'route-map 10.0.0.2-out deny 65000'.replace('route-map', 'no route-map'))
+  lab.clock.advance(1)
   await noticed
   assert.equal((await frr.apply(withNetworks(3002))).kind, 'applied')
   lab.assertRuns(withNetworks(3002))
 })
 
-test('a large configuration is not read around each change', async () => {
-  await using lab = await openLab()
+test('a large configuration is not read around each change', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr({ checkAfterMs: 60_000 })
   await frr.apply(withNetworks(1000))
   lab.sent('bgpd')
@@ -270,8 +275,8 @@ test('a large configuration is not read around each change', async () => {
   lab.assertRuns(withNetworks(1001))
 })
 
-test('a small configuration is not read around a change of routes, but soon after it', async () => {
-  await using lab = await openLab()
+test('a small configuration is not read around a change of routes, but soon after it', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr({ checkAfterMs: 1 })
   const [before, after] = [withNetworks(1), withNetworks(2)]
   await frr.apply(before)
@@ -280,27 +285,29 @@ test('a small configuration is not read around a change of routes, but soon afte
   const noticed = once(frr, 'change')
   await frr.apply(after, { since: before, before, after })
   assert.equal(lab.sent('bgpd')[0], 'router bgp 64512')
+  lab.clock.advance(1)
   await noticed
   await frr.apply(after)
   lab.assertRuns(after)
 })
 
-test('only the short texts of a change are compared, unless FRR runs another configuration', async () => {
-  await using lab = await openLab()
+test('only the short texts of a change are compared, unless FRR runs another configuration', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr({ checkAfterMs: 60_000 })
   await frr.apply(withNetworks(1000))
   const added = NETWORK.replace('198.18.0.1', '198.18.3.232')
   const change = { before: withNetworks(0), after: CONFIG.replace(NETWORK, added) }
   await frr.apply(withNetworks(1001), { ...change, since: withNetworks(1000) })
   lab.assertRuns(withNetworks(1001))
+  lab.clock.advance(250)
   await eventually(async () => assert.ok((await lab.file()) === withNetworks(1001)))
   await frr.apply(withNetworks(1003), { ...change, since: withNetworks(999) })
   lab.assertRuns(withNetworks(1003))
 })
 
-test('a change that fails because of an edit by hand is planned again from what FRR runs', async () => {
+test('a change that fails because of an edit by hand is planned again from what FRR runs', async (t) => {
   const added = 'network 198.18.3.232/32 route-map svc-1'
-  await using lab = await openLab({
+  await using lab = await openLab(t, {
     override: (line) =>
       line === added && !lab.simulated.entries.has('svc-1 1') ? ['% No such map\n', 13] : undefined,
   })
@@ -319,9 +326,9 @@ for (const [what, line, context] of [
   ['another community', 'set community 1:1 additive', ['route-map 10.0.0.2-out permit 10']],
   ['a peer that was deleted', 'neighbor 10.0.0.9 remote-as 64999', ['router bgp 64512']],
 ] as const) {
-  test(`another writer adds ${what} in the middle of a change: it does not stay`, async () => {
+  test(`another writer adds ${what} in the middle of a change: it does not stay`, async (t) => {
     let times = 0
-    await using lab = await openLab({
+    await using lab = await openLab(t, {
       override: (sent) => {
         // As vtysh does, which loads the old frr.conf into a daemon that has just started.
         const isMiddle = sent === 'neighbor 10.0.0.2 activate' && times++ === 0
@@ -343,23 +350,24 @@ for (const [what, text] of [
   ['with bfdd', CONFIG],
   ['without bfdd', WITHOUT_BFD],
 ] as const) {
-  test(`a line that another writer adds soon after a start is noticed without any other event, ${what}`, async () => {
-    await using lab = new Lab(await mkdtemp(join(tmpdir(), 'apply-')))
+  test(`a line that another writer adds soon after a start is noticed without any other event, ${what}`, async (t) => {
+    await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
     await lab.serve('bgpd')
     if (text === CONFIG) await lab.serve('bfdd')
     const frr = await lab.frr()
     await frr.apply(text)
     const noticed = once(frr, 'change')
     lab.simulated.take(FAMILY, 'network 198.18.0.9/32 route-map svc-1')
+    lab.clock.advance(250)
     await noticed
     await frr.apply(text)
     lab.assertRuns(text)
   })
 }
 
-test('a line that FRR prints unasked and does not remove is left alone', async () => {
+test('a line that FRR prints unasked and does not remove is left alone', async (t) => {
   const unasked = 'bgp oddity 1'
-  await using lab = await openLab({
+  await using lab = await openLab(t, {
     override: (line) => (line === `no ${unasked}` ? ['', 0] : undefined),
   })
   lab.simulated.take(['router bgp 64512'], unasked)
@@ -370,9 +378,9 @@ test('a line that FRR prints unasked and does not remove is left alone', async (
   assert.deepEqual(lab.sent('bgpd'), [])
 })
 
-test("a line that FRR adds to a user's and refuses to remove is left alone", async () => {
+test("a line that FRR adds to a user's and refuses to remove is left alone", async (t) => {
   const added = 'bgp oddity 1'
-  await using lab = await openLab({
+  await using lab = await openLab(t, {
     override: (line, path) => {
       if (line === `no ${added}`) return ['% Another setting needs it\n', 1]
       if (line === 'bgp wish 1') lab.simulated.take(path, added)
@@ -388,9 +396,9 @@ test("a line that FRR adds to a user's and refuses to remove is left alone", asy
   assert.deepEqual(lab.sent('bgpd'), [])
 })
 
-test('a route that FRR accepts and does not keep is named, and sent again', async () => {
+test('a route that FRR accepts and does not keep is named, and sent again', async (t) => {
   const lost = 'network 198.18.0.1/32 route-map svc-1'
-  await using lab = await openLab({ override: (line) => (line === lost ? ['', 0] : undefined) })
+  await using lab = await openLab(t, { override: (line) => (line === lost ? ['', 0] : undefined) })
   const frr = await lab.frr()
   const result = await frr.apply(CONFIG)
   assert.deepEqual(result.kind === 'applied' && result.ignoredLines, [
@@ -402,8 +410,8 @@ test('a route that FRR accepts and does not keep is named, and sent again', asyn
 })
 
 for (const networks of [1, 1000]) {
-  test(`a user's line that FRR prints in other words is not sent again, with ${networks} routes`, async () => {
-    await using lab = await openLab({
+  test(`a user's line that FRR prints in other words is not sent again, with ${networks} routes`, async (t) => {
+    await using lab = await openLab(t, {
       override: (line, path) => {
         if (!line.endsWith('neighbor 10.0.0.2 oddity 1')) return undefined
         lab.simulated.take(path, line.replace('oddity 1', 'strangeness one'))
@@ -420,8 +428,8 @@ for (const networks of [1, 1000]) {
   })
 }
 
-test('a line that FRR accepts but does not print is sent once', async () => {
-  await using lab = await openLab({
+test('a line that FRR accepts but does not print is sent once', async (t) => {
+  await using lab = await openLab(t, {
     override: (line) => (line === 'neighbor 10.0.0.2 oddity 1' ? ['', 0] : undefined),
   })
   const frr = await lab.frr()
@@ -432,8 +440,8 @@ test('a line that FRR accepts but does not print is sent once', async () => {
   assert.deepEqual(lab.sent('bgpd'), [])
 })
 
-test('frr.conf that cannot be written is reported, and FRR gets the change', async () => {
-  await using lab = await openLab()
+test('frr.conf that cannot be written is reported, and FRR gets the change', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr({ configDir: join(lab.dir, 'gone') })
   const result = await frr.apply(CONFIG)
   assert.equal(result.kind, 'applied')
@@ -444,14 +452,14 @@ test('frr.conf that cannot be written is reported, and FRR gets the change', asy
   lab.assertRuns(CONFIG)
 })
 
-test('no draft of frr.conf is left behind', async () => {
-  await using lab = await openLab()
+test('no draft of frr.conf is left behind', async (t) => {
+  await using lab = await openLab(t)
   await (await lab.frr()).apply(CONFIG)
   assert.deepEqual((await readdir(lab.dir)).sort(), ['bfdd.vty', 'bgpd.vty', 'frr.conf'])
 })
 
-test('a daemon that closes its connection is a change, and gets the whole configuration again', async () => {
-  await using lab = await openLab()
+test('a daemon that closes its connection is a change, and gets the whole configuration again', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   await frr.apply(CONFIG)
   const changed = once(frr, 'change')
@@ -463,8 +471,8 @@ test('a daemon that closes its connection is a change, and gets the whole config
   lab.assertRuns(CONFIG)
 })
 
-test('a missing bfdd is named, does not delay bgpd, and is a change when it starts', async () => {
-  await using lab = new Lab(await mkdtemp(join(tmpdir(), 'apply-')))
+test('a missing bfdd is named, does not delay bgpd, and is a change when it starts', async (t) => {
+  await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
   await lab.serve('bgpd')
   const frr = await lab.frr()
   await assert.rejects(frr.apply(CONFIG), /cannot reach FRR at .*bfdd\.vty \(ENOENT\)/)
@@ -476,15 +484,15 @@ test('a missing bfdd is named, does not delay bgpd, and is a change when it star
   lab.assertRuns(CONFIG)
 })
 
-test('bfdd is not needed for a configuration without BFD', async () => {
-  await using lab = new Lab(await mkdtemp(join(tmpdir(), 'apply-')))
+test('bfdd is not needed for a configuration without BFD', async (t) => {
+  await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
   await lab.serve('bgpd')
   const frr = await lab.frr()
   assert.equal((await frr.apply(WITHOUT_BFD)).kind, 'applied')
 })
 
-test('a large configuration that needs BFD from now on fails without bfdd', async () => {
-  await using lab = new Lab(await mkdtemp(join(tmpdir(), 'apply-')))
+test('a large configuration that needs BFD from now on fails without bfdd', async (t) => {
+  await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
   await lab.serve('bgpd')
   const frr = await lab.frr({ checkAfterMs: 60_000 })
   const large = withNetworks(1000)
@@ -492,8 +500,8 @@ test('a large configuration that needs BFD from now on fails without bfdd', asyn
   await assert.rejects(frr.apply(large), /cannot reach FRR at .*bfdd\.vty/)
 })
 
-test('a line that FRR would cut is refused before any line is sent', async () => {
-  await using lab = await openLab()
+test('a line that FRR would cut is refused before any line is sent', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   const result = await frr.apply(
     CONFIG.replace(' !\n', ` neighbor 10.0.0.2 description ${'x'.repeat(5000)}\n !\n`),
@@ -503,8 +511,8 @@ test('a line that FRR would cut is refused before any line is sent', async () =>
   assert.deepEqual(lab.sent('bgpd'), [])
 })
 
-test('concurrent calls run one after another', async () => {
-  await using lab = await openLab()
+test('concurrent calls run one after another', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   const results = await Promise.all([
     frr.apply(CONFIG),
@@ -523,8 +531,8 @@ const CONNECTING = CONFIG.replace(
   ' neighbor 10.0.0.2 timers connect 5\n neighbor 10.0.0.2 bfd\n',
 )
 
-test('a session starts when its timers line is sent again', async () => {
-  await using lab = await openLab()
+test('a session starts when its timers line is sent again', async (t) => {
+  await using lab = await openLab(t)
   const frr = await lab.frr()
   await frr.apply(CONNECTING)
   lab.sent('bgpd')
@@ -540,8 +548,8 @@ for (const [what, vrf, peer, text] of [
   ['another VRF', 'red', '10.0.0.2', CONNECTING],
   ['a neighbor without a timers line', 'default', '10.0.0.2', CONFIG],
 ] as const) {
-  test(`no session is started: ${what}`, async () => {
-    await using lab = await openLab()
+  test(`no session is started: ${what}`, async (t) => {
+    await using lab = await openLab(t)
     const frr = await lab.frr()
     await frr.apply(text)
     lab.sent('bgpd')
@@ -553,8 +561,8 @@ for (const [what, vrf, peer, text] of [
   })
 }
 
-test('a user’s line after which bgpd ends is not sent again, also by the next speaker', async () => {
-  await using lab = await openLab({
+test('a user’s line after which bgpd ends is not sent again, also by the next speaker', async (t) => {
+  await using lab = await openLab(t, {
     write: (socket, bytes) => {
       // As FRR 8.4 does with `match metric 0`, the daemon takes the line, and ends when it shows it.
       if (bytes.includes('match deadly')) socket.destroy()
@@ -583,10 +591,10 @@ test('a user’s line after which bgpd ends is not sent again, also by the next 
   assert.equal((await frr.apply(withExtras(' match harmless'))).kind, 'applied')
 })
 
-test('a user’s line that FRR accepted before is not blamed for the end of bgpd', async () => {
+test('a user’s line that FRR accepted before is not blamed for the end of bgpd', async (t) => {
   let endsWith = ''
   let isEnding = false
-  await using lab = await openLab({
+  await using lab = await openLab(t, {
     override: (line) => {
       isEnding ||= line === endsWith
       return undefined

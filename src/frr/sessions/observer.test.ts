@@ -5,6 +5,7 @@ import test from 'node:test'
 import { eventually } from '../../../test/support/eventually.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { stopClock } from '../../../test/support/stopped-clock.ts'
 import { Observer } from './observer.ts'
 
 type Answers = Record<string, string>
@@ -69,8 +70,18 @@ async function open({ starts = true, silenceMs = 60_000 } = {}) {
 
 const states = ({ observed }: Observer) => observed.sessions.map(({ state }) => state)
 
-test('FRR is not polled before the start', async () => {
+test('FRR is not polled before the start', async (t) => {
+  const clock = stopClock(t)
   await using it = await open()
+  clock.advance(60_000)
+  // Each daemon answers in order, so a poll would have arrived before these questions.
+  const counters = {
+    'show bfd peers counters json': '[]',
+    'show bgp vrf all neighbors json': '{}',
+  }
+  Object.assign(it.answers, counters)
+  await it.observer.counters()
+  assert.deepEqual(it.asked.filter((line) => line !== 'enable').sort(), Object.keys(counters))
   assert.equal(it.observer.hasPolled, false)
   it.observer.start()
   await once(it.observer, 'change')
@@ -96,15 +107,19 @@ test('a change is reported, and without one the observed object stays the same',
   assert.equal(it.observer.observed.bfd[0]!.status, 'up')
 })
 
-test('details are read less often, and show changes that the summary does not', async () => {
+test('details are read less often, and show changes that the summary does not', async (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
   await using it = await open()
+  const count = (question: string) => it.asked.filter((line) => line === question).length
   it.observer.start()
   await once(it.observer, 'change')
   it.answers['show bgp vrf all summary json'] = summary('Idle', 7)
+  await eventually(() => assert.ok(count('show bgp vrfs') > 3))
+  assert.equal(count('show bgp vrf all summary json'), 1)
+  now += 1000
   await once(it.observer, 'change')
   assert.equal(it.observer.observed.sessions[0]!.sent[4], 7)
-  const count = (question: string) => it.asked.filter((line) => line === question).length
-  assert.ok(count('show bgp vrfs') > count('show bgp vrf all summary json'))
 })
 
 test('a session’s timers are read once each time that it comes up', async () => {
@@ -179,10 +194,12 @@ test('a daemon that ends is reported at once, and the other one is still polled'
 test('a daemon that hangs counts as silent, and gets no further questions', async () => {
   await using it = await open({ silenceMs: 50 })
   it.observer.start()
-  await once(it.observer, 'change')
+  // On a busy machine, a daemon that answers may also count as silent for a moment.
+  await eventually(() => assert.deepEqual(states(it.observer), ['Idle']))
   delete it.answers['show bgp vrfs']
-  await once(it.observer, 'change')
-  assert.match(it.observer.observed.silent.get('bgpd')!, /does the daemon hang/)
+  await eventually(() => {
+    assert.match(it.observer.observed.silent.get('bgpd')!, /does the daemon hang/)
+  })
   const { sessions } = await it.observer.counters()
   assert.deepEqual(sessions, [])
   const place = { vrf: 'default', peer: '192.0.2.1', sent: { 4: 1, 6: 0 } }

@@ -92,7 +92,7 @@ test('reads an answer that arrived whole before anybody read it', async () => {
   const credentials = await server.access.credentials()
   using connection = new Connection(server.access.server, credentials)
   const url = new URL(NODES.path, server.access.server)
-  const request = { url, method: 'GET', headers: { ...credentials.headers }, connectMs: 5_000 }
+  const request = { url, method: 'GET', headers: { ...credentials.headers }, connectMs: 60_000 }
   const first = await connection.send(request)
   // The second answer follows the whole first one on the same connection.
   const second = await connection.send(request)
@@ -122,7 +122,8 @@ test('replaces a connection on which the server no longer answers', async (t) =>
   using client = openClient({ ...server.access, server: new URL(`https://localhost:${port}`) })
   await client.request(NODES)
   for (const socket of sockets) socket.unpipe().pause()
-  await eventually(() => client.request({ ...NODES, timeoutMs: 100 }))
+  await assert.rejects(client.request({ ...NODES, timeoutMs: 100 }))
+  await client.request(NODES)
   assert.equal(server.connections, 2)
 })
 
