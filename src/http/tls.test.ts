@@ -6,6 +6,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import test from 'node:test'
 import { connect as connectTls } from 'node:tls'
+import { closed } from '../../test/support/closed.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { renewCertificates } from '../webhook/certs.ts'
 import type { Gate } from './gate.ts'
@@ -69,10 +70,10 @@ test('a client without TLS does not disturb others', async () => {
 test('disconnects clients that do not finish the handshake or the header', async () => {
   await using server = await open({ timeoutMs: 500 })
   const silent = connect(server.port, '127.0.0.1')
-  await once(silent.resume(), 'close')
+  await closed(silent.resume())
   const slow = connectTls({ host: '127.0.0.1', port: server.port, rejectUnauthorized: false })
   slow.resume().write('GET /a HTTP/1.1\r\n')
-  await once(slow, 'close')
+  await closed(slow)
   await eventually(async () => assert.equal((await ask(server.port, '/a')).status, 200))
 })
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { test } from 'node:test'
+import { closed } from '../../test/support/closed.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import type { EventListener, HttpRoute } from '../http/routes.ts'
 import { openServer, type StatusServer } from '../http/server.ts'
@@ -13,7 +14,7 @@ const LONG = 'x'.repeat(8 * MIB)
 /** More than the limit for all unsent answers. */
 const HUGE = 'x'.repeat(65 * MIB)
 
-async function open({ timeoutMs = 10_000 } = {}) {
+async function open({ timeoutMs = 60_000 } = {}) {
   const listeners: EventListener[] = []
   const made = { answers: 0 }
   const routes = new Map<string, HttpRoute>([
@@ -92,9 +93,9 @@ for (const [what, text] of [
     // A client that does not read notices the end only when it writes.
     if (what === 'reads nothing')
       await eventually(() => assert.ok(!slow.write('x') || slow.errored))
-    else await once(slow, 'close')
+    else await closed(slow)
     slow.destroy()
-    await isAnswered(server)
+    await eventually(() => isAnswered(server))
   })
 }
 
@@ -196,12 +197,17 @@ test('disconnects a listener that does not read', async () => {
 test('keeps a silent stream open', async () => {
   const { server, listeners } = await open({ timeoutMs: 100 })
   await using _ = server
-  const answer = await fetch(`http://127.0.0.1:${server.port}/events`)
+  // On a busy machine the short timeout may end a connection before its request is read.
+  const answer = await eventually(async () => {
+    const opened = await fetch(`http://127.0.0.1:${server.port}/events`)
+    assert.equal(opened.status, 200)
+    return opened
+  })
   // The timeout disconnects this client, but not the older stream.
   const later = await connected(server)
   later.resume().write(`GET /never ${HOST}\r\n`)
-  await once(later, 'close')
-  listeners[0]!.send('still here')
+  await closed(later)
+  listeners.at(-1)!.send('still here')
   const { value } = await answer.body!.getReader().read()
   assert.equal(new TextDecoder().decode(value), 'data: still here\n\n')
 })

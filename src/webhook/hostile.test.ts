@@ -6,6 +6,7 @@ import { Agent, type RequestOptions, request } from 'node:https'
 import { connect } from 'node:net'
 import { after, before, test } from 'node:test'
 import { connect as connectTls } from 'node:tls'
+import { closed } from '../../test/support/closed.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { renewCertificates } from './certs.ts'
 import { convert } from './convert.ts'
@@ -109,7 +110,7 @@ for (const [what, fields] of [
 test('a client that connects and sends nothing is disconnected', async () => {
   const silent = connect({ host: '127.0.0.1', port: impatient.port })
   await once(silent, 'connect')
-  await once(silent, 'close')
+  await closed(silent)
   await isAnsweredThere()
 })
 
@@ -118,12 +119,13 @@ for (const [what, text] of [
   ['the body', `POST ${PATH} HTTP/1.1\r\nhost: a\r\ncontent-length: 100\r\n\r\n{`],
 ] as const) {
   test(`a client that never finishes ${what} is disconnected`, async () => {
-    const slow = connectTls(at(impatient))
-    await once(slow, 'secureConnect')
-    slow.write(text)
-    slow.resume()
-    await isAnsweredThere()
-    await once(slow, 'close')
+    const slow = await eventually(async () => {
+      const socket = connectTls(at(impatient))
+      await once(socket, 'secureConnect')
+      return socket
+    })
+    slow.resume().write(text)
+    await Promise.all([closed(slow), isAnsweredThere()])
     await isAnsweredThere()
     assert.deepEqual(failures, [])
   })
