@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { after, before, suite, test } from 'node:test'
+import { suite, test } from 'node:test'
 import { connect } from 'node:tls'
 import { eventually } from '../../test/support/eventually.ts'
 import {
@@ -87,7 +87,7 @@ async function start(prepare: (server: FakeApiServer) => void, certDir?: string)
     socket.destroy()
     return pem
   }
-  const ready = () => eventually(() => assert.equal(runner.unready(), undefined), 30_000)
+  const ready = () => eventually(() => assert.equal(runner.unready(), undefined))
   const end = async () => {
     await runner[Symbol.asyncDispose]()
     client[Symbol.dispose]()
@@ -230,13 +230,11 @@ suite('the webhook and its certificate', () => {
 suite('--disable-cert-rotation', () => {
   const make = () => renewCertificates(Date.now(), NOTHING, DNS_NAME)
   const [one, two] = [make(), make()]
-  const folder = temporaryFolder()
-  before(() => {
-    for (const name of ['tls.crt', 'tls.key'] as const) folder.write(name, one[name])
-  })
-  after(() => folder[Symbol.dispose]())
+  const folderWith = ({ 'tls.crt': crt, 'tls.key': key }: typeof one) =>
+    temporaryFolder({ 'tls.crt': crt, 'tls.key': key })
 
   test('the webhook serves the certificate of the files, follows their changes, and writes no object', async () => {
+    using folder = folderWith(one)
     const both = btoa(one['ca.crt'] + two['ca.crt'])
     await using fake = await start((server) => {
       server.put(CONFIGURATIONS, configuration(both))
@@ -253,6 +251,7 @@ suite('--disable-cert-rotation', () => {
   })
 
   test('the webhook is not ready while a caBundle does not verify its certificate', async () => {
+    using folder = folderWith(two)
     await using fake = await start((server) => {
       server.put(CONFIGURATIONS, configuration(btoa(one['ca.crt'])))
     }, folder.dir)

@@ -2,17 +2,17 @@
 // a read. No object may be reported as changed.
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
-import { after, before, mock, test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
+import { mockBuiltin } from '../../test/support/mock-builtin.ts'
 import { openFolder } from './folder.ts'
 
 const { cpSync, readlinkSync, renameSync } = fs
 /** By the path of a test's folder: what to do before each read of anything in it. */
 const steps = new Map<string, () => void>()
 
-before(() => {
+function stepOnReads({ mock }: TestContext): void {
   for (const name of ['statSync', 'readdirSync', 'readFileSync', 'openSync'] as const) {
     const original = fs[name] as (...args: unknown[]) => unknown
     mock.method(fs, name, (...args: unknown[]) => {
@@ -22,12 +22,7 @@ before(() => {
       return original(...args)
     })
   }
-  syncBuiltinESMExports()
-})
-after(() => {
-  mock.restoreAll()
-  syncBuiltinESMExports()
-})
+}
 
 const ADDRESS = 'status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}\n'
 /** More steps than a read of the whole folder has. */
@@ -47,7 +42,8 @@ for (const [what, away, back] of [
     ],
   ],
 ] as const) {
-  test(`a folder that is ${what} during any steps of a read changes no object`, async () => {
+  test(`a folder that is ${what} during any steps of a read changes no object`, async (t) => {
+    mockBuiltin(t, stepOnReads)
     const moves = Array.from({ length: STEPS }, (_, at) =>
       [1, 5, 20].map((length) => [at + 1, at + 1 + length] as const),
     )
@@ -68,7 +64,8 @@ for (const [what, away, back] of [
   })
 }
 
-test('a folder that is moved to another disk and copied back in pieces changes no object', async () => {
+test('a folder that is moved to another disk and copied back in pieces changes no object', async (t) => {
+  mockBuiltin(t, stepOnReads)
   using files = filledFolder()
   const changed = await changesDuring(files, (step) => {
     if (step === 1) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import crypto from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
-import { mock, test } from 'node:test'
+import { test } from 'node:test'
 import { temporaryFolder } from '../../test/support/folder.ts'
+import { mockBuiltin } from '../../test/support/mock-builtin.ts'
 import { replaceFile } from './replace-file.ts'
 
 test('replaces a link, and does not write through it', async () => {
@@ -15,13 +15,10 @@ test('replaces a link, and does not write through it', async () => {
   assert.deepEqual(readdirSync(files.dir), ['frr.conf', 'victim'])
 })
 
-test('does not write through a link with the name of the draft', async () => {
+test('does not write through a link with the name of the draft', async (t) => {
   using files = temporaryFolder({ victim: 'untouched' })
-  mock.method(crypto, 'randomUUID', () => 'guessed')
-  syncBuiltinESMExports()
+  mockBuiltin(t, () => t.mock.method(crypto, 'randomUUID', () => 'guessed'))
   symlinkSync('victim', files.path('.frr.conf.guessed'))
   await assert.rejects(replaceFile(files.path('frr.conf'), 'new'), /EEXIST/)
-  mock.restoreAll()
-  syncBuiltinESMExports()
   assert.equal(readFileSync(files.path('victim'), 'utf8'), 'untouched')
 })
