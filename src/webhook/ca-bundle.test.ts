@@ -84,6 +84,16 @@ const VALID = { notBefore: Date.UTC(2026, 10, 22), notAfter: Date.UTC(2027, 10, 
 const ca = (commonName: string) => makeCa({ commonName }, commonName, VALID)
 const [one, two, other] = [ca('one'), ca('two'), ca('one')]
 const server = makeServer('a.svc', VALID, one.authority).certificate
+/** Names the authority and its key, but has the signature of another key. */
+const forged = makeServer('a.svc', VALID, {
+  ...one.authority,
+  key: other.authority.key,
+}).certificate
+/** Has the signature of the authority, but names another issuer. */
+const misnamed = makeServer('a.svc', VALID, {
+  ...one.authority,
+  name: two.authority.name,
+}).certificate
 
 for (const [what, bundle, served, expected] of [
   ['its authority', one.certificate, server, true],
@@ -94,6 +104,8 @@ for (const [what, bundle, served, expected] of [
   ['another authority', two.certificate, server, false],
   ['another of the same name', other.certificate, server, false],
   ['its authority shown by the server only', two.certificate, server + one.certificate, false],
+  ['the named authority, which has not signed,', one.certificate, forged, false],
+  ['the signing authority, which is not named,', one.certificate, misnamed, false],
   ['nothing', '', server, false],
   ['garbage', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', server, false],
   ['no certificate to vouch for', one.certificate, '', false],
