@@ -22,6 +22,7 @@ import { isExec, tierOf, typedOn } from './support/docs/tiers.ts'
 import { paragraphsOf, wrongWords } from './support/docs/words.ts'
 import { fileNameOf, isObjects, objectsOf, problemsOf } from './support/docs/yaml-blocks.ts'
 import { CHECKOUTS } from './support/metallb-checkout.ts'
+import { none } from './support/offenders.ts'
 import { find, ROOT, read } from './support/source.ts'
 
 const LANGUAGES = ['yaml', 'console', 'frr', 'bird', 'cisco', 'vyos', 'text']
@@ -32,58 +33,66 @@ const { flags, variables } = await knownFlags()
 /** Flags of kubectl that the text names without their command. */
 const FOREIGN_FLAGS = ['--dry-run', '--force-conflicts', '--server-side']
 
-function none(offenders: readonly string[], what: string): void {
-  assert.deepEqual(offenders, [], `${what}:\n  ${offenders.join('\n  ')}\n`)
+const BLOCKS = ALL.flatMap((page) => page.blocks.map((block) => ({ block, page })))
+
+test('every code block names a known language', () => {
+  const nameless = BLOCKS.filter(({ block }) => !LANGUAGES.includes(block.lang))
+  none(
+    nameless.map(({ block }) => `${placeOf(block)} "${block.lang}"`),
+    `blocks whose language is not one of ${LANGUAGES.join(', ')}`,
+  )
+  none(
+    ALL.flatMap(({ path, indented }) =>
+      indented.map(({ line, text }) => `${path}:${line} ${text.trim()}`),
+    ),
+    'code without a fence (use ```)',
+  )
+})
+
+test('all links have a target', () => {
+  none(
+    ALL.flatMap((page) => page.links.flatMap(({ line, text }) => wrongLink(page, line, text))),
+    'links without a target',
+  )
+})
+
+test('all flags, variables and files in the text exist', () => {
+  none(
+    ALL.flatMap((page) => page.code.flatMap((found) => unknownWords(page, found))),
+    'names that do not exist',
+  )
+})
+
+test('all commands in the text are valid', async () => {
+  const wrong: string[] = []
+  for (const page of ALL) wrong.push(...(await wrongInSentences(page)))
+  none(wrong, 'commands')
+})
+
+for (const [lang, check] of [
+  ['yaml', checkYaml],
+  ['console', checkConsole],
+] as const) {
+  test(`all ${lang} blocks are valid`, async () => {
+    const wrong: string[] = []
+    for (const { block, page } of BLOCKS.filter(({ block }) => block.lang === lang)) {
+      try {
+        await check(block, page)
+      } catch (error) {
+        wrong.push(`${placeOf(block)}: ${(error as Error).message}`)
+      }
+    }
+    none(wrong, 'invalid blocks')
+  })
 }
 
 for (const page of ALL) {
-  suite(page.path, () => {
-    test('every code block names a known language', () => {
-      const nameless = page.blocks.filter(({ lang }) => !LANGUAGES.includes(lang))
-      none(
-        nameless.map((block) => `${placeOf(block)} "${block.lang}"`),
-        `blocks whose language is not one of ${LANGUAGES.join(', ')}`,
-      )
-      none(
-        page.indented.map(({ line, text }) => `${page.path}:${line} ${text.trim()}`),
-        'code without a fence (use ```)',
-      )
+  for (const typed of typedOn(page).filter((one) => tierOf(one) === 'offline')) {
+    test(`${placeOf(typed)}: ${typed.text}`, async () => {
+      using reader = new Reader(page, { names: NAMES })
+      await reader.run(typed)
     })
-
-    test('all links have a target', () => {
-      none(
-        page.links.flatMap(({ line, text }) => wrongLink(page, line, text)),
-        'links without a target',
-      )
-    })
-
-    test('all flags, variables and files in the text exist', () => {
-      none(
-        page.code.flatMap((found) => unknownWords(page, found)),
-        'names that do not exist',
-      )
-    })
-
-    test('all commands in the text are valid', async () => {
-      none(await wrongInSentences(page), 'commands')
-    })
-
-    for (const block of page.blocks.filter(({ lang }) => lang === 'yaml')) {
-      const what = fileNameOf(block) ?? 'objects'
-      test(`${placeOf(block)}: valid ${what}`, () => checkYaml(block, page))
-    }
-
-    for (const block of page.blocks.filter(({ lang }) => lang === 'console')) {
-      test(`${placeOf(block)}: the commands are valid`, () => checkConsole(block, page))
-    }
-
-    for (const typed of typedOn(page).filter((one) => tierOf(one) === 'offline')) {
-      test(`${placeOf(typed)}: ${typed.text}`, async () => {
-        using reader = new Reader(page, { names: NAMES })
-        await reader.run(typed)
-      })
-    }
-  })
+  }
 }
 
 const MESSAGES = find('{src,tools}/**/*.{ts,js}').filter((path) => !path.endsWith('.test.ts'))
@@ -131,10 +140,12 @@ test('measured times and sizes stand only in docs/measurements.md', () => {
   none(found, 'write "within a second", and link to the measurement')
 })
 
-suite('a thing has one name', () => {
-  for (const path of [...ALL.map((page) => page.path), ...MESSAGES]) {
-    test(path, () => none(wrongWords(path), 'words that pages and messages do not use'))
-  }
+test('a thing has one name', () => {
+  const paths = [...ALL.map((page) => page.path), ...MESSAGES]
+  none(
+    paths.flatMap((path) => wrongWords(path).map((wrong) => `${path}: ${wrong}`)),
+    'words that pages and messages do not use',
+  )
 })
 
 const TYPED = ALL.flatMap(typedOn)
@@ -152,15 +163,16 @@ suite('every command and configuration is tested', () => {
     none(free.map(printed), 'programs that no test runs (add them to RUN_BY)')
   })
 
-  for (const one of [...ELSEWHERE, ...RUN_BY]) {
-    test(`${one.test} runs ${one.lines}`, () => {
-      const fitting = TYPED.filter(
+  test('every command that is left to another test is still on its page and in that test', () => {
+    const stale = [...ELSEWHERE, ...RUN_BY].flatMap((one) => {
+      const isShown = TYPED.some(
         ({ text, page }) => one.lines.test(text) && (one.page ?? page) === page,
       )
-      assert.ok(fitting.length > 0, 'no page contains such a command any more')
-      assert.ok(read(one.test).includes(one.says), `${one.test} no longer contains ${one.says}`)
+      if (!isShown) return `no page contains ${one.lines} any more`
+      return read(one.test).includes(one.says) ? [] : `${one.test} no longer contains ${one.says}`
     })
-  }
+    none(stale, 'stale entries of ELSEWHERE and RUN_BY')
+  })
 
   for (const [lang, one] of Object.entries(COMPARED)) {
     const blocks = ALL.flatMap((page) => page.blocks).filter((block) => block.lang === lang)

@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import type { V1Capabilities, V1PolicyRule } from '@kubernetes/client-node'
 import { parse } from 'yaml'
 import { containersOf, installed, optional, podOf, silentRules } from './support/manifests.ts'
+import { none } from './support/offenders.ts'
 import { find, read } from './support/source.ts'
 
 const ALL = [...installed(), ...optional()]
@@ -18,15 +19,15 @@ test('every RBAC rule has a comment that explains it', () => {
   assert.deepEqual(paths.flatMap(silentRules), [])
 })
 
-for (const { path, name, object } of ROLES) {
-  test(`${path}: ${name} contains no wildcard`, () => {
-    for (const rule of object.rules as V1PolicyRule[]) {
-      const { apiGroups = [], resources = [], nonResourceURLs = [], verbs } = rule
-      const words = [...apiGroups, ...resources, ...nonResourceURLs, ...verbs]
-      assert.doesNotMatch(words.join(' '), /\*/)
-    }
-  })
-}
+test('no role contains a wildcard', () => {
+  const hasWildcard = ({ apiGroups, resources, nonResourceURLs, verbs }: V1PolicyRule) =>
+    [apiGroups, resources, nonResourceURLs, verbs].join().includes('*')
+  const wide = ROLES.filter(({ object }) => object.rules.some(hasWildcard))
+  none(
+    wide.map(({ path, name }) => `${path}: ${name}`),
+    'roles with a wildcard',
+  )
+})
 
 /** The capabilities of each container. The manifests explain each one that is added. */
 const CAPABILITIES: Readonly<Record<string, V1Capabilities>> = {

@@ -22,6 +22,7 @@ import {
   optional,
   podOf,
 } from './support/manifests.ts'
+import { none } from './support/offenders.ts'
 import { find } from './support/source.ts'
 
 const NAMESPACE = 'metallb-system'
@@ -54,16 +55,16 @@ test('the manifests contain both workloads with all their containers', () => {
   )
 })
 
-for (const { path, dir, resources } of kustomizations()) {
-  test(`${path} lists every file beside it`, () => {
-    const files = find(`${dir}/*.yaml`).map((file) => basename(file))
+test('every kustomization lists every file beside it', () => {
+  const wrong = kustomizations().flatMap(({ path, dir, resources }) => {
+    const files = find(`${dir}/*.yaml`)
+      .map((file) => basename(file))
+      .filter((file) => !NOT_SOURCES.includes(file))
     const listed = resources.filter((one) => one.endsWith('.yaml') && !one.includes('/'))
-    assert.deepEqual(
-      listed.toSorted(),
-      files.filter((file) => !NOT_SOURCES.includes(file)),
-    )
+    return listed.toSorted().join() === files.join() ? [] : `${path} must list ${files.join(', ')}`
   })
-}
+  none(wrong, 'kustomizations with other files')
+})
 
 const whole = () => kustomizations().find(({ dir }) => dir === 'manifests')!
 
@@ -102,17 +103,17 @@ test("every object has MetalLB's labels and namespace", () => {
   )
 })
 
-for (const { path, name, object } of of('RoleBinding', 'ClusterRoleBinding')) {
-  test(`${path}: the role and the accounts of ${name} exist`, () => {
+test('the role and the accounts of every binding exist', () => {
+  for (const { path, object } of of('RoleBinding', 'ClusterRoleBinding')) {
     // The account of Prometheus is not part of the manifests.
     const accounts = object.subjects.filter((one: Manifest) => one.namespace !== 'monitoring')
     const subjects = accounts.map((one: Manifest) => {
-      assert.equal(one.namespace, NAMESPACE)
+      assert.equal(one.namespace, NAMESPACE, path)
       return `${one.kind} ${one.name}`
     })
     assertExist([`${object.roleRef.kind} ${object.roleRef.name}`, ...subjects], path)
-  })
-}
+  }
+})
 
 for (const workload of WORKLOADS) {
   const { path, name, object } = workload

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { basename } from 'node:path'
 import { test } from 'node:test'
 import { generatedFiles, staleFiles } from '../tools/generate/command.ts'
+import { none } from './support/offenders.ts'
 import {
   circlesOf,
   commentSentences,
@@ -17,11 +18,6 @@ import {
 const isTest = (path: string) => path.endsWith('.test.ts')
 const SOURCES = find('{src,tools}/**/*.ts').filter((path) => !isTest(path))
 const TESTS = find('{src,tools,test}/**/*.test.ts')
-
-/** Fails with a list of all offenders, so that one run shows everything to fix. */
-function none(offenders: readonly string[], what: string) {
-  assert.deepEqual(offenders, [], `${what}:\n  ${offenders.join('\n  ')}\n`)
-}
 
 test('generated files are fresh (npm run generate)', async () => {
   none(
