@@ -47,7 +47,7 @@ RUN [ -n "$PREBUILT" ] || npm ci --ignore-scripts --no-audit --no-fund --logleve
 COPY . .
 ARG TARGETARCH
 ARG ARCHITECTURE=${TARGETARCH}
-RUN [ -n "$PREBUILT" ] || node_modules/.bin/node tools/images/program.ts program "$ARCHITECTURE"
+RUN [ -n "$PREBUILT" ] || node_modules/node-linux-*/bin/node tools/images/program.ts program "$ARCHITECTURE"
 # `ferrule images` removes unnamed images with this label.
 LABEL ferrule.sources=stage
 
