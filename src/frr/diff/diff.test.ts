@@ -325,6 +325,22 @@ test('FRR keeps bgp deterministic-med as long as a neighbor gets the best path o
   )
 })
 
+test('no command clears bgp deterministic-med under its second name in FRR 10.7', () => {
+  const router = 'router bgp 1\n'
+  const running = `${router} bgp deterministic-med\n use-underlays-nexthop-weight\n`
+  assert.deepEqual(
+    new Set(stepsOf(difference(running, router)).map(({ line }) => line)),
+    new Set(['no bgp deterministic-med']),
+  )
+})
+
+test('a view goes by a command that FRR 10.3 accepts, too', () => {
+  assert.deepEqual(
+    stepsOf(difference('router bgp 1 view mirror\n', '')).map(({ line }) => line),
+    ['no router bgp 1 vrf mirror'],
+  )
+})
+
 test('of two lines that begin alike, only the unwanted one goes', () => {
   const family = (...lines: string[]) =>
     ['router bgp 1\n address-family ipv4 unicast', ...lines].join('\n  neighbor a ')

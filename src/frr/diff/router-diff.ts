@@ -70,13 +70,25 @@ export function diffRouter(
     resets.push(resetOf(wanted, name, line, 'the neighbor is on another link'))
     steps.resets.push(...leaveSteps(running!, new Set([name])), ...stepsToJoin(wanted, name))
   }
-  // FRR rejects this while a neighbor gets the best path of each AS.
-  const med = steps.router.findIndex(({ line }) => line === 'no bgp deterministic-med')
-  if (med >= 0) steps.resets.push(...steps.router.splice(med, 1))
+  postponeMed(steps)
   // End-of-RIB makes a peer delete the routes that it kept during a graceful restart and has not got again (RFC 4724 §4.2).
   if (before.size === 0) steps.router = steps.router.concat(steps.announce.splice(0))
   if (running) steps.leave.push(...leaveSteps(running, sides.leaves))
   return { steps, resets, late }
+}
+
+const NO_MED = 'no bgp deterministic-med'
+
+/**
+ * FRR rejects this command while a neighbor gets the best path of each AS, so it goes last. FRR 10.7 prints the same flag
+ * also as `use-underlays-nexthop-weight`, whose own `no` would clear it without that check.
+ */
+function postponeMed(steps: Steps): void {
+  if (!steps.router.some(({ line }) => line === NO_MED)) return
+  const clearsMed = ({ line }: ConfigStep): boolean =>
+    line === NO_MED || line === 'no use-underlays-nexthop-weight'
+  steps.resets.push(...steps.router.filter(clearsMed).map((step) => ({ ...step, line: NO_MED })))
+  steps.router = steps.router.filter((step) => !clearsMed(step))
 }
 
 /** FRR takes another interface for a link-local neighbor, but keeps BGP and BFD on the old one. */
@@ -106,10 +118,9 @@ export function stepsToCreate(router: ConfigContext): ConfigStep[] {
 /** `no router bgp` alone sends no NOTIFICATION, so peers would take it for a restart and keep the routes. */
 export function stepsToRemove(router: ConfigContext): ConfigStep[] {
   const undo = stepsToCreate(router).map(({ path, line }) => ({ path, line }))
-  return [
-    ...leaveSteps(router, declaredNeighbors(router)),
-    { path: [], line: `no ${router.opener}`, undo },
-  ]
+  // FRR 10.3 does not find a view under the word `view`. Every version finds it by its name under `vrf`.
+  const line = `no ${router.opener.replace(/^(router bgp \S+) view /, '$1 vrf ')}`
+  return [...leaveSteps(router, declaredNeighbors(router)), { path: [], line, undo }]
 }
 
 export function vrfOf(router: ConfigContext): string | undefined {

@@ -205,7 +205,7 @@ export class RawKeeper {
     if (left.length > 0 && !isChanged) {
       const lines = left.map((fact) => withoutPassword(fact.replaceAll('\n', ' / ')))
       const sentence =
-        'FRR does not remove these lines of an earlier raw text; they go at its next start'
+        'FRR does not remove these lines of an earlier raw text; they go at its next start, unless another line needs them'
       this.#options.log.warn({ op: 'frr', lines }, sentence)
     }
     return isChanged
