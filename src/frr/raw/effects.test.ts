@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LEFT_OVER, trustedEffects, WHOLE_TEXT } from './effects.ts'
+import { LEFT_OVER, trustedEffects, WHOLE_TEXT, withoutCopies } from './effects.ts'
 
 const entry = (name: string, seq: number, key = `ip prefix-list l permit ${name}`) => ({
   key,
@@ -19,4 +19,31 @@ for (const [what, before, now, trusted] of [
 ] as const) {
   test(`a list without numbers that ${what} keeps ${trusted.length} entries`, () =>
     assert.deepEqual(trustedEffects(now, before), trusted))
+}
+
+const fact = (seq: number, daemon = 'bfdd') => `${daemon}\nip prefix-list l seq ${seq} permit a`
+const claim = (key: string, ...added: string[]) => ({ key, added, removed: [], needs: [] })
+const LINE = 'ip prefix-list l permit a'
+const NUMBERED = 'ip prefix-list l seq 10 permit a'
+
+for (const [what, effects, copies, added] of [
+  ['frr.conf has added one', [claim(LINE, fact(5))], [fact(10)], [[fact(5)]]],
+  ['frr.conf came first', [claim(LINE, fact(10))], [fact(5)], [[fact(10)]]],
+  ['the speaker sent the line twice', [claim(LINE, fact(10), fact(5))], [fact(10)], [[fact(5)]]],
+  [
+    'the text has both',
+    [claim(LINE, fact(5)), claim(NUMBERED, fact(10))],
+    [],
+    [[fact(5)], [fact(10)]],
+  ],
+  ['the text has neither', [claim(LINE, fact(5, 'bgpd'))], [], [[fact(5, 'bgpd')]]],
+] as const) {
+  test(`two equal entries of a list, where ${what}, have ${copies.length} copies`, () => {
+    const found = withoutCopies(effects, [fact(5, 'bgpd'), fact(10), fact(5)])
+    assert.deepEqual(found.copies, copies)
+    assert.deepEqual(
+      found.effects.map((effect) => effect.added),
+      added,
+    )
+  })
 }

@@ -88,6 +88,39 @@ export function trustedEffects(
   )
 }
 
+const SEQUENCE = / seq (\d+) /
+const sequenceOf = (fact: Fact): number => Number(SEQUENCE.exec(fact)?.[1])
+
+/**
+ * FRR 10.3 appends an entry without a number each time that it gets the line, such as from frr.conf and from the speaker
+ * while it starts. Returns the copies to remove, and the effects with the one entry that stays.
+ */
+export function withoutCopies(
+  effects: readonly LineEffect[],
+  printed: readonly Fact[],
+): { readonly effects: readonly LineEffect[]; readonly copies: readonly Fact[] } {
+  const claimed = (isMeant: (effect: LineEffect, fact: Fact) => boolean): Set<Fact> =>
+    new Set(effects.flatMap((effect) => effect.added.filter((fact) => isMeant(effect, fact))))
+  const written = claimed(({ key }, fact) => key.includes(` seq ${sequenceOf(fact)} `))
+  const measured = claimed(({ key }) => key !== WHOLE_TEXT && key !== LEFT_OVER)
+  const entries = printed
+    .filter((fact) => /^\S+\n.+ seq \d/.test(fact) && !written.has(fact))
+    .sort((a, b) => sequenceOf(a) - sequenceOf(b))
+  const originals = new Map<Fact, Fact>()
+  for (const alike of Map.groupBy(entries, (fact) => fact.replace(SEQUENCE, ' ')).values()) {
+    const original = alike.find((fact) => measured.has(fact))
+    if (original === undefined) continue
+    for (const fact of alike) if (fact !== original) originals.set(fact, original)
+  }
+  return {
+    effects: effects.map((effect) => ({
+      ...effect,
+      added: [...new Set(effect.added.map((fact) => originals.get(fact) ?? fact))],
+    })),
+    copies: [...originals.keys()],
+  }
+}
+
 const writtenOf = ({ key }: LineEffect): PlacedLine => parseFact(`\n${key}`)
 
 /** The line as it was written. */

@@ -11,8 +11,10 @@ import {
   subtractTree,
 } from '../syntax/tree.ts'
 import {
+  type Fact,
   factOf,
   holds,
+  isInTree,
   LEFT_OVER,
   type LineEffect,
   likelyKept,
@@ -22,6 +24,7 @@ import {
   shownPart,
   trustedEffects,
   WHOLE_TEXT,
+  withoutCopies,
 } from './effects.ts'
 import { type RawInForce, readEffects, writeEffects } from './effects-file.ts'
 import { FatalLines } from './fatal-lines.ts'
@@ -99,9 +102,11 @@ export class RawKeeper {
     const { effects, isWhole } = this.#inForce
     if (effects.length === 0) return { overlay: NO_OVERLAY, isWhole }
     await using shell = await Shell.open(this.#options.runDir)
+    // A copy in a tree may be a line of Ferrule's own, so the difference of the trees decides about it.
+    const hasCopies = !withoutCopies(effects, shell.facts).copies.every(isInTree)
     return {
       overlay: overlayOf(effects.map((effect) => shownPart(effect, shell))),
-      isWhole: isWhole && effects.every((effect) => holds(effect, shell)),
+      isWhole: isWhole && !hasCopies && effects.every((effect) => holds(effect, shell)),
     }
   }
 
@@ -150,7 +155,7 @@ export class RawKeeper {
     for (let round = 1; ; round++) {
       const before = this.#inForce.effects.filter((effect) => holds(effect, shell))
       const { walk, failure } = await this.#walk(shell, lines, change.version)
-      const { effects } = this.#inForce
+      const effects = this.#markCopies(shell)
       if (failure?.isUnknown) {
         // The text in force must not give way because a daemon is restarting.
         const absent = effects
@@ -195,13 +200,20 @@ export class RawKeeper {
     }
   }
 
+  /** The next sweep removes what is left over. Returns all effects. */
+  #markCopies(shell: Shell): readonly LineEffect[] {
+    const { effects, copies } = withoutCopies(this.#inForce.effects, shell.facts)
+    const { added = [] } = effects.find(({ key }) => key === LEFT_OVER) ?? {}
+    this.#set({ ...this.#inForce, effects: withLeftOver(effects, [...added, ...copies]) })
+    return this.#inForce.effects
+  }
+
   /** Undoes all other effects. Returns whether that changed FRR. */
   async #keepOnly(kept: readonly LineEffect[], shell: Shell, own: OwnPart): Promise<boolean> {
     const keys = new Set(kept.map(({ key }) => key))
     const stale = this.#inForce.effects.filter(({ key }) => !keys.has(key))
     const { isChanged, left } = await sweep(shell, own, { stale, kept })
-    const rest = { key: LEFT_OVER, added: left, removed: [], needs: [] }
-    this.#set({ ...this.#inForce, effects: left.length > 0 ? [...kept, rest] : kept })
+    this.#set({ ...this.#inForce, effects: withLeftOver(kept, left) })
     if (left.length > 0 && !isChanged) {
       const lines = left.map((fact) => withoutPassword(fact.replaceAll('\n', ' / ')))
       const sentence =
@@ -215,6 +227,11 @@ export class RawKeeper {
     this.#inForce = inForce
     this.#overlay = overlayOf(inForce.effects)
   }
+}
+
+function withLeftOver(effects: readonly LineEffect[], added: readonly Fact[]): LineEffect[] {
+  const others = effects.filter(({ key }) => key !== LEFT_OVER)
+  return added.length > 0 ? [...others, { key: LEFT_OVER, added, removed: [], needs: [] }] : others
 }
 
 /** All that FRR runs beyond Ferrule's own lines counts as the effect of the whole text, so that an upgrade undoes nothing. */
