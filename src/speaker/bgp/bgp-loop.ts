@@ -77,7 +77,7 @@ export class BgpLoop {
 
   async pass(given: SpeakerWorld): Promise<void> {
     const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
-    const holdFallbacks = await this.#holdTimes.fallbacks()
+    const holdFallbacks = await this.#holdTimes.fallbacks(given.config.peers)
     const world = { ...given, subnets, holdFallbacks, withoutIpv6: await this.#ipv6.of(given) }
     // An edit that changes no route must reach the file of accepted objects, too.
     const now = { input: this.#planner.inputOf(world), accepted: world.accepted }

@@ -1,11 +1,18 @@
 // Runs the decisions of hold-times.ts at every look at FRR, and gives their result to the plan. A comment in frr.conf keeps it
 // for the next speaker, because 180 s in FRR alone may also be a `holdTime` that a user has just removed.
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
+import type { Peer } from '../../config/config.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import { endpointOf, type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
 import type { FrrEdge } from './conf-sender.ts'
-import { FALLBACK_SENTENCES, type HoldOffers, stepHoldOffers, TRIAL_MS } from './hold-times.ts'
+import {
+  FALLBACK_SENTENCES,
+  type HoldOffers,
+  stepEditedPeers,
+  stepHoldOffers,
+  TRIAL_MS,
+} from './hold-times.ts'
 import type { ObserverEdge, SessionMonitor } from './session-monitor.ts'
 
 export interface HoldTimeWatchOptions {
@@ -21,6 +28,8 @@ export class HoldTimeWatch {
   /** Undefined until frr.conf is read. */
   #offers: HoldOffers | undefined
   #fallbacks: ReadonlyMap<string, HoldFallback> | undefined
+  /** Those of the last plan. */
+  #peers: readonly Peer[] | undefined
   #isTaken = false
   /** Keeps the looks in order. */
   #last: Promise<void> = Promise.resolve()
@@ -32,9 +41,11 @@ export class HoldTimeWatch {
     options.observer?.on('change', () => this.#look())
   }
 
-  /** By `placeKey`. The same map until one changes. */
-  async fallbacks(): Promise<ReadonlyMap<string, HoldFallback>> {
-    this.#offers ??= await this.#storedOffers()
+  /** For a plan with these peers, by `placeKey`. The same map until one changes. */
+  async fallbacks(peers: readonly Peer[]): Promise<ReadonlyMap<string, HoldFallback>> {
+    const edit = { before: this.#peers ?? peers, after: peers, now: performance.now() }
+    this.#offers = stepEditedPeers(this.#offers ?? (await this.#storedOffers()), edit)
+    this.#peers = peers
     const all = [...this.#offers].flatMap(([key, { fallback }]) =>
       fallback ? [[key, fallback] as const] : [],
     )

@@ -5,7 +5,7 @@ import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/buil
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { type BgpSession, peerSessions, placeKey } from '../../frr/sessions/sessions.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
-import { type HoldOffers, stepHoldOffers } from './hold-times.ts'
+import { type HoldOffers, stepEditedPeers, stepHoldOffers } from './hold-times.ts'
 
 const REJECTED = 'BGP Notification received: OPEN Message Error/Unacceptable Hold Time'
 const BAD_AS = 'BGP Notification received: OPEN Message Error/Bad Peer AS'
@@ -26,12 +26,16 @@ const up = (at: number, holdSeconds = 30, dropped = 0): Look => ({
 const down = (at: number, because: string, dropped = 1): Look => ({ at, because, dropped })
 const answer = (at: number, because: string): Look => ({ at, because, answers: 1 + at })
 
+const peersOf = (spec: object) => world([peer('tor', { ...spec })]).config.peers
+
 /** Plans and steps as the speaker does. Returns the hold time of the last plan, and its origin. */
 function offerAfter(looks: readonly Look[]): string {
   let offers: HoldOffers = new Map()
   let written = {}
   let result = ''
   for (const { at, because = '', spec = written, ...seen } of looks) {
+    const [before, after] = [peersOf(written), peersOf(spec)]
+    offers = stepEditedPeers(offers, { before, after, now: at * 1000 })
     written = spec
     // The second round has the plan that follows from the first.
     for (let round = 0; round < 2; round++) {
@@ -52,6 +56,7 @@ function offerAfter(looks: readonly Look[]): string {
 const rejected = answer(0, REJECTED)
 const unsaid = answer(0, UNSAID)
 const edit = (at: number, spec: object): Look => ({ at, spec })
+const OTHER_AS = { myASN: 64999 }
 const rejectedOwn = { ...rejected, spec: { holdTime: '9s' } }
 
 for (const [name, looks, expected] of [
@@ -71,6 +76,18 @@ for (const [name, looks, expected] of [
   ['FRR hides the reason', [unsaid], '180 trial'],
   ['the trial helps', [unsaid, answer(1, UNSAID), up(2, 90)], '180 rejected'],
   ['the router accepts 30 s before the trial', [unsaid, up(1)], '30 default'],
+  ['the AS number is corrected during the trial', [unsaid, edit(1, OTHER_AS)], '30 default'],
+  [
+    'the router answers the AS number of before',
+    [{ at: 0 }, edit(5, OTHER_AS), answer(6, UNSAID)],
+    '30 default',
+  ],
+  [
+    'the router also rejects the corrected peer',
+    [unsaid, answer(3, UNSAID), edit(5, OTHER_AS), answer(9, UNSAID)],
+    '180 trial',
+  ],
+  ['another field is edited', [rejected, edit(5, OTHER_AS)], '180 rejected'],
   ['the trial fails', [unsaid, answer(3, UNSAID), answer(60, UNSAID)], '30 default'],
   ['the router dies during the trial', [unsaid, { at: 15 }], '30 default'],
   ['the trial failed long ago', [unsaid, answer(3, UNSAID), answer(300, UNSAID)], '180 trial'],

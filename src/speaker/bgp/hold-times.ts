@@ -5,15 +5,22 @@ import {
   type HoldFallback,
   isFallback,
 } from '../../api/specs/bgp-peer-rules.ts'
+import type { Peer } from '../../config/config.ts'
+import { sameValue } from '../../config/incremental/same.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
-import { type PeerSession, placeKey, type SessionFall } from '../../frr/sessions/sessions.ts'
+import {
+  type PeerSession,
+  placeKey,
+  placeOfPeer,
+  type SessionFall,
+} from '../../frr/sessions/sessions.ts'
 import type { FrrModel } from '../../render/model.ts'
 
 /** The hold time that FRR offers one neighbor, and what came of it. Times are those of a monotonic clock. */
 export interface HoldOffer {
   readonly seconds: number | undefined
   readonly fallback?: HoldFallback | undefined
-  /** When FRR took `seconds` in place of another time. */
+  /** When FRR took `seconds` in place of another time, or the BGPPeer was edited. */
   readonly changedAt?: number | undefined
   /** See `BgpSession`. */
   readonly answers?: number | undefined
@@ -21,7 +28,7 @@ export interface HoldOffer {
   readonly up?: Pick<PeerSession, 'startedAt' | 'dropped'> | undefined
   /** A session has lasted with the default time. */
   readonly hasWorked?: boolean
-  readonly triedAt?: number
+  readonly triedAt?: number | undefined
 }
 
 /** By `placeKey`. */
@@ -59,6 +66,30 @@ export function stepHoldOffers(before: HoldOffers, look: HoldLook): HoldOffers {
     look.sessions.map((session) => {
       const key = placeKey(session)
       return [key, stepOffer(before.get(key), session, look)]
+    }),
+  )
+}
+
+export interface PeerEdit {
+  readonly before: readonly Peer[]
+  readonly after: readonly Peer[]
+  readonly now: number
+}
+
+/**
+ * A trial proves nothing if the BGPPeer changes meanwhile: the edit may be what the router waited for. So an edit ends the
+ * trial before FRR gets it, and allows a new one.
+ */
+export function stepEditedPeers(offers: HoldOffers, { before, after, now }: PeerEdit): HoldOffers {
+  if (before === after) return offers
+  const byPlace = (peers: readonly Peer[]) =>
+    Map.groupBy(peers, (peer) => placeKey(placeOfPeer(peer)))
+  const [earlier, later] = [byPlace(before), byPlace(after)]
+  return new Map(
+    [...offers].map(([key, offer]) => {
+      if (sameValue(earlier.get(key), later.get(key))) return [key, offer]
+      const fallback = offer.fallback === 'trial' ? undefined : offer.fallback
+      return [key, { ...offer, fallback, changedAt: now, triedAt: undefined }]
     }),
   )
 }

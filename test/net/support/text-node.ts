@@ -129,13 +129,15 @@ export class TextNode implements AsyncDisposable {
       this.#servesNewService(isRouted),
     ])
     if (served.status === 'rejected') throw served.reason
-    const conf = await this.#conf()
-    const fresh = await this.#freshLines(conf)
-    const isLikeFresh = async () =>
-      assertSameLines(await runningLines(this.frr), fresh, 'a fresh FRR with its frr.conf')
-    await eventually(isLikeFresh, PATIENCE_MS)
+    // frr.conf may still change: the speaker tries another hold time with a router that rejects the node.
+    const state = await eventually(async () => {
+      const conf = await this.#conf()
+      const running = await this.#freshLines(conf)
+      assertSameLines(await runningLines(this.frr), running, 'a fresh FRR with its frr.conf')
+      return { conf, running }
+    }, PATIENCE_MS)
     await this.#shows(outcome)
-    return { conf, running: fresh }
+    return state
   }
 
   async restartSpeaker(meanwhile?: () => Promise<void>): Promise<void> {
