@@ -4437,11 +4437,12 @@ data:
   # FRR uses the node's network, so it must not listen on ports that it does not need. -P 0 closes the TCP
   # terminal of each daemon. -p 0 closes bgpd's port 179, since the nodes open all sessions themselves.
   # zebra's -s is the size of the netlink buffer in bytes: the default overflows on a node with many routes.
+  # With -K, a new zebra keeps learned routes. FRR 8 then doubles the IPv6 ones, unless it has --v6-rr-semantics.
   daemons: |
     bgpd=yes
     bfdd=yes
     vtysh_enable=yes
-    zebra_options="-A 127.0.0.1 -P 0 -s 90000000 -K 120 --limit-fds 100000"
+    zebra_options="-A 127.0.0.1 -P 0 -s 90000000 -K 120 --v6-rr-semantics --limit-fds 100000"
     mgmtd_options="-A 127.0.0.1 -P 0"
     staticd_options="-A 127.0.0.1 -P 0 --limit-fds 100000"
     bgpd_options="-A 127.0.0.1 -P 0 -p 0 --limit-fds 100000"

@@ -20,6 +20,12 @@ export interface LabFrrOptions extends FrrPlace {
 
 const DAEMON_DIR = '/usr/lib/frr'
 
+/**
+ * As in a Pod: a new zebra keeps the routes that the last one learned until they are learned again. Without the second
+ * option, FRR 8 doubles such an IPv6 route, and never removes the copy.
+ */
+export const ZEBRA_ARGS: readonly string[] = ['-K', '120', '--v6-rr-semantics']
+
 export class LabFrr implements AsyncDisposable {
   readonly runDir: string
   readonly configDir: string
@@ -114,8 +120,7 @@ export class LabFrr implements AsyncDisposable {
 
   #ownArgs(daemon: string): readonly string[] {
     const { listen = false, bgpdArgs = [] } = this.#options
-    // As in images/frr/daemons: a new zebra keeps the routes that the last one learned until they are learned again.
-    if (daemon === 'zebra') return ['-K', '120']
+    if (daemon === 'zebra') return ZEBRA_ARGS
     if (daemon !== 'bgpd') return []
     return listen ? bgpdArgs : ['-p', '0', ...bgpdArgs]
   }
