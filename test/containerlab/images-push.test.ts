@@ -3,7 +3,7 @@
 // architecture.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { createServer, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -127,7 +127,8 @@ suite('ferrule images --push', { skip: await skipWithoutRegistry() }, () => {
     const port = await freePort()
     await once(guard.listen(port, '127.0.0.1'), 'listening')
     await registry.logIn(`127.0.0.1:${port}`)
-    const installation = join(dir, 'installation')
+    const installation = join(dir, 'earlier')
+    await cp(join(dir, 'installation'), installation, { recursive: true })
     const folders = ['--installation', installation, '--sbom', join(dir, 'sbom')]
     assert.equal(await push('--tag', TAG, '--push', `127.0.0.1:${port}/team`, ...folders), 0)
     assert.deepEqual(await readdir(installation), ['install.yaml', 'operator.yaml', 'values.yaml'])

@@ -1,8 +1,7 @@
 // Drill: release. Alone. Tags a copy of this checkout, runs `make release` against a registry on loopback, and uses
 // each file of the release as a user would.
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
-import { cp, mkdir, readdir, readFile, symlink } from 'node:fs/promises'
+import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
@@ -12,11 +11,11 @@ import { type Docker, openDocker } from '../../tools/images/docker.ts'
 import { labelOf } from '../../tools/images/images.ts'
 import { openHelm } from '../kube/support/helm.ts'
 import { runOlmTool, skipWithoutOlmTool } from '../kube/support/olm.ts'
-import { condaProgram, skipWithoutHelm } from '../kube/support/programs.ts'
+import { condaProgram, skipWithoutConda, skipWithoutHelm } from '../kube/support/programs.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { freePort } from '../support/free-port.ts'
-import { skipOutsideCi } from '../support/skip.ts'
-import { ROOT, read } from '../support/source.ts'
+import { find, ROOT, read } from '../support/source.ts'
+import { copyCheckout } from './support/clean-clone.ts'
 import { openRegistry, skipWithoutRegistry, type TestRegistry } from './support/registry.ts'
 
 const VERSION = version()
@@ -26,36 +25,38 @@ const REPOSITORIES = ['ferrule', 'ferrule-frr']
 const skip =
   (await skipWithoutRegistry()) || (await skipWithoutHelm()) || (await skipWithoutOlmTool())
 
+/** Commits a copy of this checkout, with a date in its changelog and with these files. */
+async function commitCopy(dir: string, files: Readonly<Record<string, string>> = {}) {
+  await copyCheckout(dir)
+  await symlink(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
+  const dated = read('CHANGELOG.md').replace(/^## .*/m, `## ${VERSION} (2030-01-31)`)
+  for (const [path, text] of Object.entries({ 'CHANGELOG.md': dated, ...files })) {
+    await writeFile(join(dir, path), text)
+  }
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com']
+  const git = (...args: string[]) => execa('git', [...author, ...args], { cwd: dir })
+  await git('init')
+  await git('add', '.')
+  await git('commit', '--message=release')
+  await git('tag', TAG)
+  // Without the flag, make would install the packages again, into the folder that the link names.
+  const make = ['--assume-old=node_modules', 'release']
+  const release = (to: string) => execa('make', [...make, `REGISTRY=${to}`], { cwd: dir })
+  return { git, release }
+}
+
 suite('make release', { skip }, () => {
   const folder = temporaryFolder()
-  const checkout = folder.path('checkout')
-  const released = (name = '') => join(checkout, 'build/release', name)
-  const git = (...args: string[]) =>
-    execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
-      cwd: checkout,
-    })
+  const released = (name = '') => folder.path(`checkout/build/release/${name}`)
   let registry: TestRegistry
   let docker: Docker
-  // Without the flag, make would install the packages again, into the folder that the link names.
-  const release = (to = `${registry.host}/team`) =>
-    execa('make', ['--assume-old=node_modules', 'release', `REGISTRY=${to}`], {
-      cwd: checkout,
-      reject: false,
-    })
+  let checkout: Awaited<ReturnType<typeof commitCopy>>
 
   before(async () => {
     registry = await openRegistry(folder.path('registry'))
     docker = await openDocker((line) => console.log(line))
-    const listed = await execa('git', ['ls-files', '-co', '--exclude-standard'], { cwd: ROOT })
-    for (const path of listed.stdout.split('\n')) {
-      if (existsSync(join(ROOT, path))) await cp(join(ROOT, path), join(checkout, path))
-    }
-    await symlink(join(ROOT, 'node_modules'), join(checkout, 'node_modules'))
-    const dated = read('CHANGELOG.md').replace(/^## .*/m, `## ${VERSION} (2030-01-31)`)
-    folder.write('checkout/CHANGELOG.md', dated)
-    await git('init')
-    await git('add', '.')
-    await git('commit', '--message=release')
+    checkout = await commitCopy(folder.path('checkout'))
+    await checkout.release(`${registry.host}/team`)
   })
   after(async () => {
     const built = REPOSITORIES.flatMap((name) => ARCHITECTURES.map((a) => localName(name, TAG, a)))
@@ -83,22 +84,28 @@ suite('make release', { skip }, () => {
   }
 
   test('a commit without the tag is no release', async () => {
-    const { failed, stderr } = await release()
-    assert.ok(failed)
-    assert.match(stderr, /this is no release: the commit lacks the tag v\S+$/m)
-    await git('tag', TAG)
+    const { git, release } = await commitCopy(folder.path('untagged'))
+    await git('tag', '--delete', TAG)
+    const stderr = /this is no release: the commit lacks the tag v\S+$/m
+    await assert.rejects(release(registry.host), { stderr })
   })
 
   test('a release that fails leaves no files', async () => {
-    const { failed, stderr } = await release(`127.0.0.1:${await freePort()}`)
-    assert.ok(failed)
-    assert.match(stderr, /cannot be reached/)
-    assert.deepEqual(await readdir(join(checkout, 'build')), [])
+    const { release } = await commitCopy(folder.path('failed'))
+    await assert.rejects(release(`127.0.0.1:${await freePort()}`), { stderr: /cannot be reached/ })
+    assert.deepEqual(await readdir(folder.path('failed/build')), [])
+  })
+
+  test('a release stops if Debian does not have the tested FRR, and pushes nothing', async () => {
+    const path = 'images/frr/Dockerfile'
+    const text = read(path).replace(/^ARG FRR_VERSION=.*/m, 'ARG FRR_VERSION=99.9')
+    const { release } = await commitCopy(folder.path('other-frr'), { [path]: text })
+    const stderr = /error: Debian has no FRR 99\.9 any more, and the image would get 10\./
+    await assert.rejects(release(`${registry.host}/other`), { stderr })
+    for (const name of REPOSITORIES) await assert.rejects(registry.digestOf(`other/${name}`, TAG))
   })
 
   test('one command writes all files, and a checksum for each', async () => {
-    const { failed, stderr } = await release()
-    assert.ok(!failed, stderr)
     const { stdout } = await execa('sha256sum', ['--check', 'SHA256SUMS'], { cwd: released() })
     const files = (await readdir(released())).filter((name) => name !== 'SHA256SUMS').sort()
     assert.equal(stdout, files.map((name) => `${name}: OK`).join('\n'))
@@ -106,7 +113,8 @@ suite('make release', { skip }, () => {
   })
 
   test('a second run does not overwrite them', async () => {
-    assert.match((await release()).stderr, /--output: "build\/release" is not empty/)
+    const stderr = /--output: "build\/release" is not empty/
+    await assert.rejects(checkout.release(registry.host), { stderr })
   })
 
   test('the manifests name the images by digest', async () => {
@@ -132,7 +140,7 @@ suite('make release', { skip }, () => {
   })
 
   test('the image and the npm package name the version and the commit', async () => {
-    const commit = (await git('rev-parse', 'HEAD')).stdout.slice(0, 12)
+    const commit = (await checkout.git('rev-parse', 'HEAD')).stdout.slice(0, 12)
     const expected = new RegExp(`${VERSION} \\(commit ${commit}\\)`)
     const image = await byDigest('ferrule')
     assert.match(await docker.run(['run', '--rm', '--network=none', image, '--version']), expected)
@@ -172,12 +180,8 @@ suite('make release', { skip }, () => {
   })
 })
 
-const hasMicromamba = !(await execa('micromamba', ['--version'], { reject: false })).failed
-
-test('actionlint accepts the workflow', {
-  skip: skipOutsideCi(!hasMicromamba && 'there is no micromamba in PATH'),
-}, async () => {
+test('actionlint accepts the workflows', { skip: await skipWithoutConda() }, async () => {
   const shellcheck = await condaProgram('shellcheck', '0.11')
-  const args = [`-shellcheck=${shellcheck}`, '.github/workflows/release.yaml']
+  const args = [`-shellcheck=${shellcheck}`, ...find('.github/workflows/*')]
   await execa(await condaProgram('actionlint', '1.7'), args, { cwd: ROOT })
 })

@@ -73,6 +73,11 @@ export async function condaProgram(name: string, minor: string): Promise<string>
   return join(condaPrefix(wanted, process.env), 'bin', name)
 }
 
+export async function skipWithoutConda(): Promise<string | false> {
+  const { failed } = await execa('micromamba', ['--version'], { reject: false })
+  return skipOutsideCi(failed && 'there is no micromamba in PATH')
+}
+
 type CondaPackage = Pick<Release, 'condaPackage' | 'minor'>
 
 /** Marks an environment whose installation has ended. Environments contain their own path, so none can be renamed. */
