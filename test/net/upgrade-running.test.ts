@@ -1,4 +1,4 @@
-// Drill: migration. Release 0.2.0 itself announces a thousand routes. This version takes over its FRR and its files, and
+// Drill: migration. An earlier release announces a thousand routes. This version takes over its FRR and its files, and
 // hands them back, without an update to the router. The release comes from the history of this repository.
 import assert from 'node:assert/strict'
 import { mkdirSync, symlinkSync } from 'node:fs'
@@ -14,18 +14,21 @@ import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
-const RELEASE = 'c990f48'
+const RELEASES = { '0.2.0': 'c990f48', '0.3.0': 'bb729c00' }
 const ROUTES = 1000
-/** The release does not write these. */
+/** Release 0.2.0 does not write these. */
 const NEW_LINES = /^(no zebra nexthop kernel enable| bgp graceful-restart restart-time 0)\n/gm
 const version = await imageFrr()
 
-test(`an upgrade from 0.2.0 with ${ROUTES} routes, and its rollback, send the router nothing`, {
-  skip: skipOf(version),
-}, async () => {
+for (const [name, commit] of Object.entries(RELEASES)) {
+  const title = `an upgrade from ${name} with ${ROUTES} routes, and its rollback, send the router nothing`
+  test(title, { skip: skipOf(version) }, () => upgradeAndRollBack(commit))
+}
+
+async function upgradeAndRollBack(commit: string): Promise<void> {
   assertThere(version)
   using files = temporaryFolder()
-  const released = await unpackRelease(files.path('release'))
+  const released = await unpackRelease(commit, files.path('release'))
   await using net = await openNet(uniquePrefix('release'))
   await using node = await WholeNode.open({ net, name: 'n1', dir: files.dir, root: version.root })
   const names = Array.from({ length: ROUTES }, (_, at) => serviceName('web', at))
@@ -48,15 +51,16 @@ test(`an upgrade from 0.2.0 with ${ROUTES} routes, and its rollback, send the ro
     })
     await eventually(async () => {
       const text = await node.confText()
-      assert.equal(entry ? text : text.replace(NEW_LINES, ''), conf)
+      if (entry) assert.equal(text, conf)
+      else assert.equal(text.replace(NEW_LINES, ''), conf.replace(NEW_LINES, ''))
     })
   }
-})
+}
 
 /** Returns its entry point. It uses the packages of this checkout. */
-async function unpackRelease(dir: string): Promise<string> {
+async function unpackRelease(commit: string, dir: string): Promise<string> {
   mkdirSync(dir)
-  const archive = ['-C', ROOT, 'archive', RELEASE, 'package.json', 'src', 'templates']
+  const archive = ['-C', ROOT, 'archive', commit, 'package.json', 'src', 'templates']
   await execa('git', archive, { buffer: { stdout: false } }).pipe('tar', ['-x', '-C', dir])
   symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
   return join(dir, 'src/main.ts')
