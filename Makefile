@@ -5,7 +5,7 @@
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-demo: node_modules ## install what is missing, then two routers, three nodes and a first route
+demo: node_modules ## install what is missing, then two routers, three nodes, a route and a layer 2 failover
 	@npm run --silent demo
 
 test: node_modules ## install what is missing, then units, real FRR and BIRD, an API server, layer 2, and the images on a kubelet

@@ -13,6 +13,7 @@ import { Reader } from '../support/docs/run.ts'
 import { tierOf, typedOn } from '../support/docs/tiers.ts'
 import { MAIN } from '../support/program.ts'
 import { read } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { installedFrr, skipOf } from './support/frr-versions.ts'
 
 const ALL = pages()
@@ -39,6 +40,8 @@ for (const page of ALL) {
   const lines = typedOn(page).filter((typed) => tierOf(typed) === 'lab')
   if (lines.length === 0) continue
   suite(`lab commands of ${page.path}`, { skip }, () => {
+    const { step, runSteps } = story()
+    test('all steps pass, in order', runSteps)
     let reader: Reader
     before(() => {
       reader = new Reader(page, { names: [], patienceMs: LAB_MS })
@@ -48,7 +51,7 @@ for (const page of ALL) {
       reader[Symbol.dispose]()
     })
     for (const typed of lines) {
-      test(`${placeOf(typed)}: ${typed.text}`, () => reader.run(typed, withoutSetup(typed.text)))
+      step(`${placeOf(typed)}: ${typed.text}`, () => reader.run(typed, withoutSetup(typed.text)))
     }
   })
 }
