@@ -29,6 +29,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'kube-oldest': withApiServer('oldest'),
     'kube-newest': withApiServer('newest'),
     images: { about: 'content, permissions, SBOM and push of both images' },
+    'docker-build': { about: 'plain docker build on a kubelet, and the development container' },
     install: {
       about: 'install, upgrade and remove with kubectl, kustomize, Helm and the operator',
     },

@@ -4,7 +4,6 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Docker, openDocker } from '../../../tools/images/docker.ts'
-import type { Images } from '../../../tools/images/images.ts'
 import { type Lan, type Net, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { isRunning } from '../../../tools/lab/process.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
@@ -23,21 +22,19 @@ import {
 import { CONTROL_PLANE, NODES, type NodeName } from './network.ts'
 import type { ClusterNode, NodePlace } from './node.ts'
 import type { ProxyMode } from './node-files.ts'
-import { type NodeImages, saveNodeImages } from './node-images.ts'
+import { type ImageChoice, type NodeImages, saveNodeImages } from './node-images.ts'
 
 /** For the `skip` option of `suite`: the reason to skip, or false. In CI no test is skipped. */
 export async function skipWithoutNodes(): Promise<string | false> {
   return (await skipWithoutKubelets()) || skipOf(await installedFrr())
 }
 
-export interface ClusterOptions {
+export interface ClusterOptions extends ImageChoice {
   /** All nodes, unless a test needs fewer. */
   readonly nodes?: readonly NodeName[]
   readonly proxyMode?: ProxyMode
   /** The router's BFD timers. Without them it has no BFD. */
   readonly bfd?: BfdTimers
-  /** More names under which the nodes have Ferrule's images. */
-  readonly tags?: readonly Images[]
 }
 
 export interface Cluster extends Outside, AsyncDisposable {
@@ -70,7 +67,7 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
   await eventually(() => removeLeftovers(docker))
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-nodes-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const images = await saveNodeImages(docker, { dir, tags: options.tags ?? [], say })
+  const images = await saveNodeImages(docker, { ...options, dir, say })
   const net = stack.use(await openNet(uniquePrefix(PREFIX)))
   const lan = await net.addLan('lan')
   const places = (options.nodes ?? NODES).map((name) => placeOnLan(name, { net, lan }))

@@ -19,17 +19,23 @@ export interface NodeImages extends Images {
   readonly archive: string
 }
 
-/** `tags` are further names for Ferrule's images, as if every node had pulled them from a registry. */
+export interface ImageChoice {
+  /** Images that the test has built, instead of those of `ferrule images`. */
+  readonly images?: Images
+  /** More names for Ferrule's images, as if every node had pulled them from a registry. */
+  readonly tags?: readonly Images[]
+}
+
 export async function saveNodeImages(
   docker: Docker,
-  { dir, tags, say }: { dir: string; tags: readonly Images[]; say: (line: string) => void },
+  { dir, say, tags = [], images: own }: ImageChoice & { dir: string; say: (line: string) => void },
 ): Promise<NodeImages> {
   await ensureTestImage(docker, {
     image: NODE_IMAGE,
     dockerfile: 'test/nodes/node/Dockerfile',
     say,
   })
-  const images = await ensureImages(docker, say)
+  const images = own ?? (await ensureImages(docker, say))
   await docker.run(['build', '--quiet', `--tag=${PAUSE_IMAGE}`, '-'], { input: PAUSE(images.frr) })
   // Tests at the same time use the same tags, and each removes its own.
   await using _ = await holdLock(join(cacheDir(process.env), 'tags.lock'))

@@ -38,7 +38,7 @@ export interface NodePlace {
 }
 
 /** All capabilities but one, which some machines may not give away. It only matters for limits that nobody raises here. */
-const PERMISSIONS = [
+export const NEARLY_PRIVILEGED = [
   ...['--cap-add=ALL', '--cap-drop=SYS_RESOURCE', '--cgroupns=private'],
   ...['--security-opt=seccomp=unconfined', '--security-opt=systempaths=unconfined'],
   ...['--security-opt=apparmor=unconfined', '--device-cgroup-rule=a *:* rwm', '--device=/dev/kmsg'],
@@ -76,7 +76,7 @@ export class ClusterNode implements AsyncDisposable {
     }
     await docker.run([
       ...['create', '--init', `--name=${this.container}`, ...this.#place.network],
-      ...[...PERMISSIONS, '--tmpfs=/run', '--tmpfs=/tmp', '--volume=/var/lib'],
+      ...[...NEARLY_PRIVILEGED, '--tmpfs=/run', '--tmpfs=/tmp', '--volume=/var/lib'],
       `--volume=${own}:/node:ro`,
       `--volume=${programs.kubelet}:/kubernetes/kubelet:ro`,
       `--volume=${programs.proxy}:/kubernetes/kube-proxy:ro`,

@@ -72,6 +72,12 @@ export const ELSEWHERE: readonly Elsewhere[] = [
     test: 'test/containerlab/images.test.ts',
     says: 'ensureImages(docker',
   },
+  {
+    lines: /^docker build /,
+    page: 'docs/install.md',
+    test: 'test/nodes/docker-build.test.ts',
+    says: "const PAGE = 'docs/install.md'",
+  },
 ]
 
 export const elsewhereOf = ({ page, text }: Pick<Typed, 'page' | 'text'>): Elsewhere | undefined =>
