@@ -150,9 +150,10 @@ for (const [name, user, says] of [
   ['fails', plugin('echo log in first >&2; exit 1'), /user "u" of .*config: log in first$/],
   [
     'is missing',
-    { exec: { command: 'no-such-plugin', installHint: 'Install it.' } },
-    /there is no no-such-plugin\nInstall it\.$/,
+    { exec: { command: '/no-such-plugin', installHint: 'Install it.' } },
+    /there is no \/no-such-plugin\nInstall it\.$/,
   ],
+  ['is no program', { exec: { command: '/dev/null' } }, /no \/dev\/null that this user may run$/],
   [
     'prints no JSON',
     plugin('echo token=top-secret'),

@@ -46,8 +46,11 @@ export async function runPlugin(
     return credentialIn(stdout)
   } catch (error) {
     if (!(error instanceof ExecaError)) throw error
-    if (error.code === 'ENOENT')
-      throw new Error([`there is no ${command}`, installHint].join('\n').trim())
+    // The search in PATH gives EACCES for a missing program, too, if the user cannot read one of its folders.
+    if (error.code === 'ENOENT' || error.code === 'EACCES') {
+      const which = error.code === 'EACCES' ? ' that this user may run' : ''
+      throw new Error([`there is no ${command}${which}`, installHint].join('\n').trim())
+    }
     throw new Error(error.stderr || `the plugin ended with ${error.exitCode ?? error.signal}`)
   }
 }
