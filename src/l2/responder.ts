@@ -28,7 +28,7 @@ export interface L2Options {
   readonly packetsPerSecond?: number
   /** Takes a new address without a probe, and ignores the answers of machines that are no speakers. */
   readonly skipsProbe?: boolean
-  /** The worker's file. */
+  /** Another file for the worker, in tests and benchmarks. The check of the machine is then its own job. */
   readonly entry?: URL
 }
 
@@ -172,7 +172,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
 
   async #load(): Promise<void> {
     try {
-      const why = whyNoLayer2()
+      const why = this.#options.entry ? undefined : whyNoLayer2()
       if (why) throw new Error(why)
       // Only the worker needs koffi. But if the main thread does not load it as well, koffi is unmapped when
       // the worker ends, and the process crashes.
