@@ -17,15 +17,22 @@ const withApiServer = (TEST_KUBE: string): Drill => ({
   repeats: { when: (file) => file.hasKubeVersions, envs: [{ TEST_KUBE }] },
 })
 
+/** These parts repeat their own files with the other versions of FRR, because `frr` would take too long with them. */
+const LONG_WITH_FRR = ['frr-raw', 'answers']
+
+const withOtherFrr = (part: string, about: string): Drill => ({
+  about,
+  repeats: {
+    when: ({ hasFrrVersions, drill = '' }) =>
+      hasFrrVersions && part === (LONG_WITH_FRR.includes(drill) ? drill : 'frr'),
+    envs: [{ TEST_FRR: 'installed' }, { TEST_FRR: 'trixie' }],
+  },
+})
+
 export const DRILLS: ReadonlyMap<string, Drill> = new Map(
   Object.entries<Drill>({
-    frr: {
-      about: 'the tests of FRR with the installed version and with 10.3',
-      repeats: {
-        when: (file) => file.hasFrrVersions,
-        envs: [{ TEST_FRR: 'installed' }, { TEST_FRR: 'trixie' }],
-      },
-    },
+    frr: withOtherFrr('frr', 'the tests of FRR with the installed version and with 10.3'),
+    'frr-raw': withOtherFrr('frr-raw', 'every raw text with three versions of FRR'),
     'kube-oldest': withApiServer('oldest'),
     'kube-newest': withApiServer('newest'),
     images: { about: 'content, permissions, SBOM and push of both images' },
@@ -43,7 +50,10 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-iptables': { about: 'open connections on real kubelets, kube-proxy with iptables' },
     'handover-nftables': { about: 'the same with nftables' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
-    answers: { about: '25 everyday faults, and what commands, log and page say about each' },
+    answers: withOtherFrr(
+      'answers',
+      '25 everyday faults, and what commands, log and page say about each',
+    ),
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
     manual: { about: 'the commands of the pages at an API server, and the status page' },
     random: {

@@ -51,6 +51,13 @@ test('the drills repeat a file with the other versions of FRR and of the API ser
   assert.deepEqual(setUpFor(jobsFor('drills', 'kube-oldest')).at(-1)?.env, { TEST_KUBE: 'oldest' })
 })
 
+test('a long drill runs with each version of FRR once, in its own part', () => {
+  const path = 'test/net/everyday-faults.test.ts'
+  const names = [path, `${path} TEST_FRR=installed`, `${path} TEST_FRR=trixie`]
+  assert.deepEqual(namesFor('drills', path), names)
+  assert.deepEqual(namesFor('drills', 'answers', path), names)
+})
+
 test('a tier runs a drill only when an argument names its file', () => {
   assert.deepEqual(namesFor('nodes'), ['test/nodes/first-route.test.ts'])
   assert.deepEqual(namesFor('nodes', 'proxies'), ['test/nodes/proxies.test.ts'])

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, test } from 'node:test'
+import { after } from 'node:test'
 import { parse } from 'yaml'
 import * as z from 'zod'
-import { type FrrVersion, skipOf } from './frr-versions.ts'
+import type { FrrVersion } from './frr-versions.ts'
 import { assertSameState, type NodeState, TextNode } from './text-node.ts'
 
 /** The top of the file explains the fields. */
@@ -27,8 +27,8 @@ export const RAW_TEXTS: readonly RawText[] = z
 /** Gets a node without raw text, and must leave it so. */
 type Scene = (node: TextNode, plain: NodeState) => Promise<void>
 
-/** Returns a function that declares a test. The tests share one node; after a failure the next test gets a new one. */
-export function testsOnOneNode(version: FrrVersion): (name: string, scene: Scene) => void {
+/** Returns a function that runs scenes on one node. After a failure the next scene gets a new node. */
+export function sharedNode(version: FrrVersion): (scene: Scene) => Promise<void> {
   let node: TextNode | undefined
   let plain: NodeState | undefined
   const close = async () => {
@@ -36,18 +36,22 @@ export function testsOnOneNode(version: FrrVersion): (name: string, scene: Scene
     node = plain = undefined
   }
   after(close)
-  return (name, scene) => {
-    test(`${name}, with ${version.name}`, { skip: skipOf(version) }, async () => {
-      try {
-        node ??= await TextNode.open(version)
-        plain ??= await node.settles({})
-        await scene(node, plain)
-      } catch (error) {
-        await close()
-        throw error
-      }
-    })
+  return async (scene) => {
+    try {
+      node ??= await TextNode.open(version)
+      plain ??= await node.settles({})
+      await scene(node, plain)
+    } catch (error) {
+      await close()
+      throw error
+    }
   }
+}
+
+/** For a scene that needs a new FRR, or leaves traces in it. */
+export async function onOwnNode(version: FrrVersion, scene: Scene): Promise<void> {
+  await using node = await TextNode.open(version)
+  await scene(node, await node.settles({}))
 }
 
 export const addEditRemove =
