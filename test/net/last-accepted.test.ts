@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { poolText, serviceText } from '../support/many-services.ts'
+import { story } from '../support/story.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
@@ -63,6 +64,7 @@ const MISTAKES: readonly (readonly [string, keyof typeof GOOD, string | undefine
 const version = await imageFrr()
 
 suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(version) }, () => {
+  const { step, runSteps } = story()
   let node: RoutedNode
   let marker = 0
   before(async () => {
@@ -91,7 +93,7 @@ suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(versi
   }
 
   for (const [what, file, text] of MISTAKES) {
-    test(`${what}: session and route stay`, async () => {
+    step(`${what}: session and route stay`, async () => {
       const { connectionsEstablished } = (await node.sessions())['192.0.2.11']!
       await node.write(file, text)
       await node.speaker.kill('SIGTERM')
@@ -103,28 +105,36 @@ suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(versi
     })
   }
 
-  test('the file of a Service is no YAML: it keeps its address and its route when both roles restart', async () => {
-    const problem = await node.controller.tells(/web\.yaml/)
-    await node.write('web.yaml', `${serviceText('web', 'n1')}  [\n`)
-    await problem.line()
-    await node.speaker.kill('SIGTERM')
-    await node.controller.kill('SIGTERM')
-    await node.start()
-    await passes()
-    await node.write('web.yaml', serviceText('web', 'n1'))
-  })
+  step(
+    'the file of a Service is no YAML: it keeps its address and its route when both roles restart',
+    async () => {
+      const problem = await node.controller.tells(/web\.yaml/)
+      await node.write('web.yaml', `${serviceText('web', 'n1')}  [\n`)
+      await problem.line()
+      await node.speaker.kill('SIGTERM')
+      await node.controller.kill('SIGTERM')
+      await node.start()
+      await passes()
+      await node.write('web.yaml', serviceText('web', 'n1'))
+    },
+  )
 
-  test('a new FRR gets the session and the routes, although all of these are gone or wrong', async () => {
-    const prefixes = Object.keys(await node.routes())
-    await node.speaker.kill('SIGTERM')
-    await node.frr.stop()
-    await writeFile(join(node.frr.configDir, 'frr.conf'), '')
-    for (const file of ['secret.yaml', 'profile.yaml', 'community.yaml'] as const) {
-      await node.write(file)
-    }
-    await node.write('pool.yaml', poolText('all', '198.18.0.0/99'))
-    await node.frr.startAll()
-    await node.speaker.start()
-    await eventually(async () => assert.deepEqual(Object.keys(await node.routes()), prefixes))
-  })
+  step(
+    'a new FRR gets the session and the routes, although all of these are gone or wrong',
+    async () => {
+      const prefixes = Object.keys(await node.routes())
+      await node.speaker.kill('SIGTERM')
+      await node.frr.stop()
+      await writeFile(join(node.frr.configDir, 'frr.conf'), '')
+      for (const file of ['secret.yaml', 'profile.yaml', 'community.yaml'] as const) {
+        await node.write(file)
+      }
+      await node.write('pool.yaml', poolText('all', '198.18.0.0/99'))
+      await node.frr.startAll()
+      await node.speaker.start()
+      await eventually(async () => assert.deepEqual(Object.keys(await node.routes()), prefixes))
+    },
+  )
+
+  test('one node keeps its routes through all mistakes', runSteps)
 })

@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { LearningNode } from './support/learning-node.ts'
 
@@ -61,6 +62,7 @@ const ALL = 'toReceive: {allowed: {mode: all}}'
 
 for (const version of await frrVersions()) {
   suite(`learned routes, with ${version.name}`, { skip: skipOf(version) }, () => {
+    const { step, runSteps } = story()
     const stack = new AsyncDisposableStack()
     let node: LearningNode
     const learns = (prefixes: readonly string[]) =>
@@ -76,7 +78,7 @@ for (const version of await frrVersions()) {
     })
     after(() => stack.disposeAsync())
 
-    test('no learned route takes traffic that keeps the node on its network', async () => {
+    step('no learned route takes traffic that keeps the node on its network', async () => {
       const waysBefore = await ways()
       await node.write('node.yaml', rack('a'))
       await node.write('peer.yaml', peer())
@@ -89,22 +91,28 @@ for (const version of await frrVersions()) {
       assert.equal(await node.sessions(), 1, 'the session of the BGPPeer goes on')
     })
 
-    test("learned routes stay when a network manager deletes the kernel's next hop objects", async () => {
-      assert.doesNotMatch(await node.netns.exec(['ip', 'route', 'show', 'proto', 'bgp']), /nhid/)
-      await node.netns.ip('nexthop flush')
-      assert.deepEqual(await node.learned(), [...HARMLESS].sort())
-    })
+    step(
+      "learned routes stay when a network manager deletes the kernel's next hop objects",
+      async () => {
+        assert.doesNotMatch(await node.netns.exec(['ip', 'route', 'show', 'proto', 'bgp']), /nhid/)
+        await node.netns.ip('nexthop flush')
+        assert.deepEqual(await node.learned(), [...HARMLESS].sort())
+      },
+    )
 
-    test('a node that loses its label learns nothing, and keeps the session of the BGPPeer', async () => {
-      const sessions = await node.sessions()
-      await node.write('node.yaml', rack('b'))
-      await learns([])
-      await node.write('node.yaml', rack('a'))
-      await learns(HARMLESS)
-      assert.equal(await node.sessions(), sessions)
-    })
+    step(
+      'a node that loses its label learns nothing, and keeps the session of the BGPPeer',
+      async () => {
+        const sessions = await node.sessions()
+        await node.write('node.yaml', rack('b'))
+        await learns([])
+        await node.write('node.yaml', rack('a'))
+        await learns(HARMLESS)
+        assert.equal(await node.sessions(), sessions)
+      },
+    )
 
-    test('a new address of the node takes its subnet back from a learned route', async () => {
+    step('a new address of the node takes its subnet back from a learned route', async () => {
       const uplink = 'dev eth1'
       assert.match(await node.wayTo('203.0.113.5'), /dev eth0/)
       await node.netns.addAddresses('eth1', ['203.0.113.1/24', '2001:db8:50::1/64'])
@@ -135,7 +143,7 @@ for (const version of await frrVersions()) {
       assert.deepEqual(await node.learned(), [...HARMLESS].sort(), 'while FRR is away')
     }
 
-    test('learned routes stay while the speaker restarts', async () => {
+    step('learned routes stay while the speaker restarts', async () => {
       const sessions = await node.sessions()
       for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
         await staysDuring(async () => {
@@ -147,14 +155,14 @@ for (const version of await frrVersions()) {
       assert.equal(await node.sessions(), sessions)
     })
 
-    test('learned routes stay while all of FRR restarts', async () => {
+    step('learned routes stay while all of FRR restarts', async () => {
       await staysDuring(async () => {
         await endFrr()
         await node.frr.startAll()
       })
     })
 
-    test('learned routes stay during an upgrade, which replaces the speaker and FRR', async () => {
+    step('learned routes stay during an upgrade, which replaces the speaker and FRR', async () => {
       await staysDuring(async () => {
         await node.speaker.kill('SIGTERM')
         await endFrr()
@@ -165,7 +173,7 @@ for (const version of await frrVersions()) {
       })
     })
 
-    test('with graceful restart, learned routes stay while bgpd alone restarts', async () => {
+    step('with graceful restart, learned routes stay while bgpd alone restarts', async () => {
       await node.write('part.yaml', part(`enableGracefulRestart: true, ${ALL}`))
       await eventually(async () =>
         assert.match(await node.frr.vtysh('show running-config'), /10\.9\.0\.1 graceful-restart/),
@@ -186,7 +194,7 @@ for (const version of await frrVersions()) {
       })
     })
 
-    test('learned routes go when no object allows them, and the session stands', async () => {
+    step('learned routes go when no object allows them, and the session stands', async () => {
       await node.write('peer.yaml', peer('dualStackAddressFamily: false'))
       await node.write('part.yaml', part(ALL))
       await learns(ONLY_IPV4)
@@ -196,17 +204,22 @@ for (const version of await frrVersions()) {
       assert.equal(await node.sessions(), sessions)
     })
 
-    test('a BFD profile of the BGPPeer watches the session, and the FRRConfiguration need not know it', async () => {
-      await node.write('part.yaml', part(ALL))
-      await learns(ONLY_IPV4)
-      const sessions = await node.sessions()
-      await node.write('peer.yaml', peer('bfdProfile: fast'))
-      await eventually(async () => {
-        const [watch] = await node.frr.show<readonly { status: string }[]>('show bfd peers')
-        assert.equal(watch?.status, 'up')
-      })
-      await learns(ONLY_IPV4)
-      assert.equal(await node.sessions(), sessions)
-    })
+    step(
+      'a BFD profile of the BGPPeer watches the session, and the FRRConfiguration need not know it',
+      async () => {
+        await node.write('part.yaml', part(ALL))
+        await learns(ONLY_IPV4)
+        const sessions = await node.sessions()
+        await node.write('peer.yaml', peer('bfdProfile: fast'))
+        await eventually(async () => {
+          const [watch] = await node.frr.show<readonly { status: string }[]>('show bfd peers')
+          assert.equal(watch?.status, 'up')
+        })
+        await learns(ONLY_IPV4)
+        assert.equal(await node.sessions(), sessions)
+      },
+    )
+
+    test('a node learns routes, keeps them during restarts, and drops them', runSteps)
   })
 }

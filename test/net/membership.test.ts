@@ -8,6 +8,7 @@ import { connect } from 'node:net'
 import { after, before, suite, test } from 'node:test'
 import { buildGoMember, skipWithoutGo } from '../membership-go/build.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { agreed, FerruleMember, GOSSIP_PORT, GoMember, type Member } from './support/gossip.ts'
 
 /** A key in the form that MetalLB's controller creates. */
@@ -17,6 +18,7 @@ const addressOf = (id: number) => `127.79.0.${id}`
 suite('three members of Ferrule and three of memberlist in one ring', {
   skip: await skipWithoutGo(),
 }, () => {
+  const { step, runSteps } = story()
   let program: string
   const ring = new Map<number, Member>()
   const members = () => [...ring.values()]
@@ -59,7 +61,7 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     for (const member of members()) await member[Symbol.asyncDispose]()
   })
 
-  test('all members find each other, in whatever order they join', async () => {
+  step('all members find each other, in whatever order they join', async () => {
     for (const id of [1, 2, 3, 4, 5, 6]) await start(id)
     ring.get(1)!.join([addressOf(2)])
     ring.get(2)!.join(addresses)
@@ -73,7 +75,7 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     ['a memberlist member', 3],
     ['a Ferrule member', 4],
   ] as const) {
-    test(`${what} dies and comes back`, async () => {
+    step(`${what} dies and comes back`, async () => {
       await remove(id).kill()
       await allAgree()
       const back = await start(id)
@@ -81,14 +83,14 @@ suite('three members of Ferrule and three of memberlist in one ring', {
       await allAgree()
     })
 
-    test(`${what} restarts before the others notice its end`, async () => {
+    step(`${what} restarts before the others notice its end`, async () => {
       await remove(id).kill()
       const back = await start(id)
       back.join([addressOf(1), addressOf(2)])
       await allAgree()
     })
 
-    test(`${what} leaves and comes back`, async () => {
+    step(`${what} leaves and comes back`, async () => {
       await remove(id).leave()
       await allAgree()
       const back = await start(id)
@@ -97,21 +99,20 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     })
   }
 
-  test('a member of each kind dies at the same time', async () => {
+  step('a member of each kind dies at the same time', async () => {
     await Promise.all([remove(5).kill(), remove(6).kill()])
     await allAgree(60_000)
   })
 
-  test('every member could decode all messages', () => {
+  step('every member could decode all messages', () => {
     for (const member of members()) {
       if (member instanceof FerruleMember) assert.deepEqual(dropsOf(member), [], member.name)
       if (member instanceof GoMember) assert.doesNotMatch(member.log(), UNREADABLE, member.name)
     }
   })
 
-  test('a flood of random datagrams changes nothing', async (t) => {
-    const socket = createSocket('udp4')
-    t.after(() => socket.close())
+  step('a flood of random datagrams changes nothing', async () => {
+    await using socket = createSocket('udp4')
     const target = ring.get(2) as FerruleMember
     const taken = () => target.running.counters().packetsIn
     const before = taken()
@@ -123,7 +124,7 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     assert.deepEqual(dropsOf(target), ['no-key', 'not-sealed'])
   })
 
-  test('a flood of random TCP streams changes nothing', async () => {
+  step('a flood of random TCP streams changes nothing', async () => {
     const target = ring.get(2) as FerruleMember
     const before = target.running.counters().streamsIn
     for (let round = 0; round < 10; round++) {
@@ -135,6 +136,8 @@ suite('three members of Ferrule and three of memberlist in one ring', {
     late.join([addressOf(2)])
     await agreed(members())
   })
+
+  test('the ring agrees after every change', runSteps)
 })
 
 /** Matches memberlist's log when it cannot decode a message. */

@@ -9,6 +9,7 @@ import { after, before, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { ABSENT, IPV4, IPV6, MeteredNode, PEERS, UNNUMBERED } from './support/metered-node.ts'
 
@@ -121,6 +122,7 @@ const asObject = (scraped: ReadonlyMap<string, number>) => Object.fromEntries(sc
 
 for (const version of await frrVersions()) {
   suite(`metrics compared with vtysh on ${version.name}`, { skip: skipOf(version) }, () => {
+    const { step, runSteps } = story()
     let node: MeteredNode
     let earlier: ReadonlyMap<string, number>
     const stack = new AsyncDisposableStack()
@@ -133,7 +135,7 @@ for (const version of await frrVersions()) {
     })
     after(() => stack.disposeAsync())
 
-    test('all sessions are up except that of a router that does not exist', async () => {
+    step('all sessions are up except that of a router that does not exist', async () => {
       const up = PEERS.map((peer): [string, number] => [sessionUp(peer), 1])
       const bfd = [IPV4, UNNUMBERED].map((peer): [string, number] => [bfdUp(peer), 1])
       const absent = { [sessionUp(ABSENT)]: 0, [bfdUp(ABSENT)]: 0 }
@@ -144,7 +146,7 @@ for (const version of await frrVersions()) {
       earlier = await compare(node)
     })
 
-    test('the path to the router is down', async () => {
+    step('the path to the router is down', async () => {
       await node.cut()
       await untilMetrics(node, {
         [sessionUp(IPV4)]: 0,
@@ -154,7 +156,7 @@ for (const version of await frrVersions()) {
       await eventually(() => compare(node))
     })
 
-    test('the path is up again', async () => {
+    step('the path is up again', async () => {
       await node.heal()
       await untilMetrics(node, { [sessionUp(IPV4)]: 1, [bfdUp(IPV4)]: 1, [sessionUp(IPV6)]: 1 })
       const scraped = await eventually(() => compare(node))
@@ -166,7 +168,7 @@ for (const version of await frrVersions()) {
       assert.ok(scraped.get(opens)! > earlier.get(opens)!, 'the new session sent another OPEN')
     })
 
-    test('a manual change of FRR is reverted and counted', async () => {
+    step('a manual change of FRR is reverted and counted', async () => {
       const undone = async () => (await node.scrape()).get('ferrule_frr_undone_lines_total')
       await node.pass()
       assert.equal(await undone(), 0)
@@ -177,21 +179,26 @@ for (const version of await frrVersions()) {
       assert.ok((await undone())! > 0)
     })
 
-    test('after bgpd is killed, its sessions are reported as down instead of disappearing', async () => {
-      await node.frr.kill('bgpd', 'SIGKILL')
-      const down = [...PEERS, ABSENT].map((peer): [string, number] => [sessionUp(peer), 0])
-      await untilMetrics(node, {
-        ...Object.fromEntries(down),
-        ferrule_bgp_sessions_wanted: 4,
-        ferrule_bgp_sessions_established: 0,
-        'ferrule_frr_silent_bool{daemon="bgpd"}': 1,
-        'ferrule_frr_silent_bool{daemon="bfdd"}': 0,
-      })
-      const scraped = [...(await node.scrape()).keys()]
-      assert.deepEqual(
-        scraped.filter((name) => /^metallb_bgp_(?:opens|updates)_/.test(name)),
-        [],
-      )
-    })
+    step(
+      'after bgpd is killed, its sessions are reported as down instead of disappearing',
+      async () => {
+        await node.frr.kill('bgpd', 'SIGKILL')
+        const down = [...PEERS, ABSENT].map((peer): [string, number] => [sessionUp(peer), 0])
+        await untilMetrics(node, {
+          ...Object.fromEntries(down),
+          ferrule_bgp_sessions_wanted: 4,
+          ferrule_bgp_sessions_established: 0,
+          'ferrule_frr_silent_bool{daemon="bgpd"}': 1,
+          'ferrule_frr_silent_bool{daemon="bfdd"}': 0,
+        })
+        const scraped = [...(await node.scrape()).keys()]
+        assert.deepEqual(
+          scraped.filter((name) => /^metallb_bgp_(?:opens|updates)_/.test(name)),
+          [],
+        )
+      },
+    )
+
+    test('the metrics follow sessions that fail and come back', runSteps)
   })
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { advertisementText, peerText, poolText, serviceText } from '../support/many-services.ts'
+import { story } from '../support/story.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
@@ -29,6 +30,7 @@ spec: { raw: { rawConfig: "router bgp 64513\\n ${line}\\nexit" } }
 const version = await imageFrr()
 
 suite(`a rejected line and then a restart, with ${version.name}`, { skip: skipOf(version) }, () => {
+  const { step, runSteps } = story()
   let node: RoutedNode
   let services = 0
   before(async () => {
@@ -62,18 +64,20 @@ suite(`a rejected line and then a restart, with ${version.name}`, { skip: skipOf
     ['a password', 'neighbor 192.0.2.9 password hush'],
     ['two spaces', 'neighbor 192.0.2.9  description x'],
   ] as const) {
-    test(`a rawConfig with ${name} is left out, and bgpextras stays`, async () => {
+    step(`a rawConfig with ${name} is left out, and bgpextras stays`, async () => {
       await writeRejected('raw.yaml', rawText(line))
       assert.match(await node.frr.vtysh('show running-config'), /route-map innocent/)
       await node.write('raw.yaml')
     })
   }
 
-  test('the routes of an edited advertisement keep their community', async () => {
+  step('the routes of an edited advertisement keep their community', async () => {
     await writeRejected('advertisement.yaml', advertisementText('64513:666'))
     const { routes = {} } = await node.router.show<{ routes?: object }>(
       'show bgp ipv4 unicast community 64513:1',
     )
     assert.equal(Object.keys(routes).length, services)
   })
+
+  test('one node keeps its routes through all rejections', runSteps)
 })

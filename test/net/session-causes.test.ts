@@ -5,6 +5,7 @@ import { readAttempt } from '../../src/frr/sessions/attempts.ts'
 import { decideCause } from '../../src/frr/sessions/causes.ts'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { openDemoPair } from './support/demo-pair.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 
@@ -73,6 +74,7 @@ const CAUSES: readonly Cause[] = [
 
 for (const version of await frrVersions()) {
   suite(`sessions that do not come up, with ${version.name}`, { skip: skipOf(version) }, () => {
+    const { step, runSteps } = story()
     const stack = new AsyncDisposableStack()
     let node: LabFrr
     let router: LabFrr
@@ -89,11 +91,12 @@ for (const version of await frrVersions()) {
     const show = (peer: string) => node.vtysh(`show bgp neighbors ${peer}`)
     const stateOf = (text: string) => /BGP state = (\w+)/.exec(text)?.[1] ?? ''
 
-    test('before: the session is up', () =>
-      eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established')))
+    step('before: the session is up', () =>
+      eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established')),
+    )
 
     for (const { what, peer, says, ...lines } of CAUSES) {
-      test(what, async () => {
+      step(what, async () => {
         await configure(router, 64512, lines.router ?? [])
         await configure(node, 64513, lines.node ?? [])
         await eventually(async () => {
@@ -103,5 +106,7 @@ for (const version of await frrVersions()) {
         })
       })
     }
+
+    test('each fault in turn gets its cause', runSteps)
   })
 }

@@ -8,12 +8,14 @@ import { after, before, suite, test } from 'node:test'
 import type { StatusReport } from '../../src/status/status-report.ts'
 import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { fillWith, WholeNode } from './support/whole-node.ts'
 
 const version = await imageFrr()
 
 suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) }, () => {
+  const { step, runSteps } = story()
   const stack = new AsyncDisposableStack()
   let netns: Netns
   before(async () => {
@@ -36,7 +38,7 @@ suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) },
   const sessionChanges = ({ changes }: StatusReport) =>
     changes.filter(({ topic }) => topic === 'session').map(({ text }) => text)
 
-  test('the session is up and every route is sent: all is well', async () => {
+  step('the session is up and every route is sent: all is well', async () => {
     await eventually(async () => {
       const { headline, speaker } = await report()
       assert.equal(
@@ -55,7 +57,7 @@ suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) },
     })
   })
 
-  test('a failed link: the report names the session, the time and the reason', async () => {
+  step('a failed link: the report names the session, the time and the reason', async () => {
     const started = Date.now()
     await netns.ip('link set eth0 down')
     await eventually(async () => {
@@ -69,7 +71,7 @@ suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) },
     })
   })
 
-  test('the link is back: the session is up', async () => {
+  step('the link is back: the session is up', async () => {
     await netns.ip('link set eth0 up')
     await eventually(async () => {
       const all = await report()
@@ -77,4 +79,6 @@ suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) },
       assert.equal(sessionChanges(all)[0], 'up')
     })
   })
+
+  test('the report follows a link that fails and comes back', runSteps)
 })

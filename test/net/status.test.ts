@@ -14,6 +14,7 @@ import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { peerText } from '../support/many-services.ts'
 import { MAIN } from '../support/program.ts'
+import { story } from '../support/story.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { fillWith, NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
@@ -28,6 +29,7 @@ spec: {}
 
 for (const version of await frrVersions()) {
   suite(`the status of a node with ${version.name}`, { skip: skipOf(version) }, () => {
+    const { step, runSteps } = story()
     const stack = new AsyncDisposableStack()
     let node: WholeNode
     let netns: Netns
@@ -66,7 +68,7 @@ for (const version of await frrVersions()) {
       return await readFile(file!, 'utf8')
     }
 
-    test('all is well', async () => {
+    step('all is well', async () => {
       await eventually(async () => {
         const { text, exitCode } = await status()
         assert.match(text, /^Node n1 .* all is well$/m)
@@ -77,13 +79,13 @@ for (const version of await frrVersions()) {
       })
     })
 
-    test('--width limits the length of every line', async () => {
+    step('--width limits the length of every line', async () => {
       const { text } = await status('--width', '30')
       for (const line of text.split('\n')) assert.ok(line.length <= 30, line)
       assert.match(text, /…$/m)
     })
 
-    test('a manual change of FRR is shown until it is reverted', async () => {
+    step('a manual change of FRR is shown until it is reverted', async () => {
       const within = ['configure terminal', `router bgp ${NEIGHBOR.nodeAsn}`]
       const change = `neighbor ${NEIGHBOR.address} advertisement-interval 7`
       // A pass of the speaker may revert the change before the command runs.
@@ -98,7 +100,7 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
-    test('a session that is down is shown with its cause and a remedy', async () => {
+    step('a session that is down is shown with its cause and a remedy', async () => {
       await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
       await eventually(async () => {
         const { text, exitCode } = await status()
@@ -119,34 +121,37 @@ for (const version of await frrVersions()) {
       const texts = pending.map((one) => `${one.setting} ${one.inUse} ${one.configured}`)
       return [holdTime?.seconds, ...texts]
     }
-    test('an edited hold time waits for a new session, until `ferrule clear` restarts it', async () => {
-      await node.write('peer.yaml', peerText(NEIGHBOR, { holdTime: '9s' }))
-      const waiting = ['holdTime 90s 9s', 'keepaliveTime 30s 3s']
-      await eventually(async () => assert.deepEqual(await settings(), [90, ...waiting]))
-      await eventually(async () => assert.match(await sessionState(), /configured: 9s/))
-      assert.equal((await status()).exitCode, 0)
-      const rejected = await clear(PEER)
-      assert.match(
-        rejected.stderr,
-        /router \(192\.0\.2\.1\): a restart withdraws 2 routes .*holdTime changes/,
-      )
-      assert.match(rejected.stderr, /use --yes/)
-      assert.equal(rejected.exitCode, 2)
-      assert.deepEqual(await settings(), [90, ...waiting])
-      const { stdout, exitCode } = await clear(PEER, '--yes')
-      assert.match(stdout, /^router \(192\.0\.2\.1\) is up again after \d+\.\d s$/)
-      assert.equal(exitCode, 0)
-      assert.deepEqual(await settings(), [9])
-      await eventually(async () => assert.match(await sessionState(), /holdTime: 9s/))
-      // FRR does not say whether the neighbor asked for 9 s. The speaker knows that it did not.
-      await node.write('peer.yaml', peerText(NEIGHBOR))
-      const longer = ['holdTime 9s 90s', 'keepaliveTime 3s 30s']
-      await eventually(async () => assert.deepEqual(await settings(), [9, ...longer]))
-      assert.equal((await clear(PEER, '--yes')).exitCode, 0)
-      assert.deepEqual(await settings(), [90])
-    })
+    step(
+      'an edited hold time waits for a new session, until `ferrule clear` restarts it',
+      async () => {
+        await node.write('peer.yaml', peerText(NEIGHBOR, { holdTime: '9s' }))
+        const waiting = ['holdTime 90s 9s', 'keepaliveTime 30s 3s']
+        await eventually(async () => assert.deepEqual(await settings(), [90, ...waiting]))
+        await eventually(async () => assert.match(await sessionState(), /configured: 9s/))
+        assert.equal((await status()).exitCode, 0)
+        const rejected = await clear(PEER)
+        assert.match(
+          rejected.stderr,
+          /router \(192\.0\.2\.1\): a restart withdraws 2 routes .*holdTime changes/,
+        )
+        assert.match(rejected.stderr, /use --yes/)
+        assert.equal(rejected.exitCode, 2)
+        assert.deepEqual(await settings(), [90, ...waiting])
+        const { stdout, exitCode } = await clear(PEER, '--yes')
+        assert.match(stdout, /^router \(192\.0\.2\.1\) is up again after \d+\.\d s$/)
+        assert.equal(exitCode, 0)
+        assert.deepEqual(await settings(), [9])
+        await eventually(async () => assert.match(await sessionState(), /holdTime: 9s/))
+        // FRR does not say whether the neighbor asked for 9 s. The speaker knows that it did not.
+        await node.write('peer.yaml', peerText(NEIGHBOR))
+        const longer = ['holdTime 9s 90s', 'keepaliveTime 3s 30s']
+        await eventually(async () => assert.deepEqual(await settings(), [9, ...longer]))
+        assert.equal((await clear(PEER, '--yes')).exitCode, 0)
+        assert.deepEqual(await settings(), [90])
+      },
+    )
 
-    test('`ferrule clear` asks on a terminal, and does nothing after a no', async () => {
+    step('`ferrule clear` asks on a terminal, and does nothing after a no', async () => {
       const dropped = async () => (await json()).sessions[0]!.dropped
       const before = await dropped()
       for (const [answer, exitCode, resets] of [
@@ -162,7 +167,7 @@ for (const version of await frrVersions()) {
     })
 
     // FRR 10.3 leaves such a session down after `clear bgp`.
-    test('`ferrule clear` restarts a session with BFD whose router has none', async () => {
+    step('`ferrule clear` restarts a session with BFD whose router has none', async () => {
       const bfdProfile = 'fast'
       await node.write('bfd.yaml', BFD_PROFILE)
       await node.write('peer.yaml', peerText(NEIGHBOR, { bfdProfile }))
@@ -177,7 +182,7 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
-    test('`ferrule clear` says why a session does not come up', async () => {
+    step('`ferrule clear` says why a session does not come up', async () => {
       await node.write('peer.yaml', peerText({ ...NEIGHBOR, asn: 64599 }))
       await eventually(async () => assert.match((await status()).text, /the peer expects AS 64599/))
       const { stdout, exitCode } = await clear(PEER, '--yes', '--wait-seconds', '1')
@@ -187,23 +192,26 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
-    test('the speaker hangs: sessions come from FRR, and the peer’s name from frr.conf', async () => {
-      kill(node.speaker.pid, 'SIGSTOP')
-      try {
-        const { wrong, sessions } = await json()
-        assert.equal(wrong.length, 1)
-        assert.match(wrong[0]!, /^the speaker does not answer: .*no answer within 3 s/)
-        assert.deepEqual(
-          sessions.map(({ name, isUp, sent }) => [name, isUp, sent[4]]),
-          [[PEER, true, 2]],
-        )
-        assert.equal((await status()).exitCode, 1)
-      } finally {
-        kill(node.speaker.pid, 'SIGCONT')
-      }
-    })
+    step(
+      'the speaker hangs: sessions come from FRR, and the peer’s name from frr.conf',
+      async () => {
+        kill(node.speaker.pid, 'SIGSTOP')
+        try {
+          const { wrong, sessions } = await json()
+          assert.equal(wrong.length, 1)
+          assert.match(wrong[0]!, /^the speaker does not answer: .*no answer within 3 s/)
+          assert.deepEqual(
+            sessions.map(({ name, isUp, sent }) => [name, isUp, sent[4]]),
+            [[PEER, true, 2]],
+          )
+          assert.equal((await status()).exitCode, 1)
+        } finally {
+          kill(node.speaker.pid, 'SIGCONT')
+        }
+      },
+    )
 
-    test('bgpd hangs: its sessions are still listed, with an unknown state', async () => {
+    step('bgpd hangs: its sessions are still listed, with an unknown state', async () => {
       const report = await node.speaker.tells(/"error":".*bgpd/)
       await node.frr.kill('bgpd', 'SIGSTOP')
       try {
@@ -218,25 +226,28 @@ for (const version of await frrVersions()) {
       await eventually(async () => assert.deepEqual((await json()).wrong, []))
     })
 
-    test('--watch redraws in place and in colour, and restores the terminal at its end', async () => {
-      await using terminal = await Terminal.open(command('--watch'), { columns: 44, rows: 9 })
-      await eventually(() => assert.ok(terminal.frames.length > 2, terminal.text))
-      terminal.press('\u0003')
-      assert.equal(await terminal.ended(), 0)
-      const { text, frames } = terminal
-      assert.ok(text.includes('\u001b[32mall is well\u001b[0m'))
-      for (const frame of frames) {
-        const lines = frame.split('\r\n').map(plain)
-        assert.ok(lines.length <= 9, `${lines.length} lines`)
-        for (const line of lines) assert.ok(line.length <= 44, line)
-      }
-      assert.ok(
-        text.trimEnd().endsWith('\u001b[?7h\u001b[?25h'),
-        'line wrapping and the cursor are on again',
-      )
-    })
+    step(
+      '--watch redraws in place and in colour, and restores the terminal at its end',
+      async () => {
+        await using terminal = await Terminal.open(command('--watch'), { columns: 44, rows: 9 })
+        await eventually(() => assert.ok(terminal.frames.length > 2, terminal.text))
+        terminal.press('\u0003')
+        assert.equal(await terminal.ended(), 0)
+        const { text, frames } = terminal
+        assert.ok(text.includes('\u001b[32mall is well\u001b[0m'))
+        for (const frame of frames) {
+          const lines = frame.split('\r\n').map(plain)
+          assert.ok(lines.length <= 9, `${lines.length} lines`)
+          for (const line of lines) assert.ok(line.length <= 44, line)
+        }
+        assert.ok(
+          text.trimEnd().endsWith('\u001b[?7h\u001b[?25h'),
+          'line wrapping and the cursor are on again',
+        )
+      },
+    )
 
-    test('the log has lines for the searches that guides for MetalLB use', async () => {
+    step('the log has lines for the searches that guides for MetalLB use', async () => {
       const filters = ['grep -i "session"', 'grep -i error']
       const input = await node.speaker.log()
       const { stdout } = await execa('bash', ['--norc', '-c', filters[0]!], { input })
@@ -246,7 +257,7 @@ for (const version of await frrVersions()) {
       assert.match(errors.stdout, /bgpd/)
     })
 
-    test('a speaker that does not hear another one is not well', async () => {
+    step('a speaker that does not hear another one is not well', async () => {
       const address = NEIGHBOR.nodeAddress
       await node.speaker.end()
       node.speaker.setFlags('--ml-bindaddr', address, '--ml-join', `${address},192.0.2.99`)
@@ -262,10 +273,12 @@ for (const version of await frrVersions()) {
       })
     })
 
-    test('--watch fails without a terminal', async () => {
+    step('--watch fails without a terminal', async () => {
       const { exitCode } = await execa(...command('--watch'), { reject: false })
       assert.equal(exitCode, 2)
     })
+
+    test('the commands follow a node through edits and faults', runSteps)
   })
 }
 
