@@ -46,6 +46,6 @@ test('make demo installs only the programs of the demo', () => {
   assert.match(scripts.demo ?? '', /^node src\/main\.ts setup demo && /)
   assert.deepEqual(
     PACKAGES.filter((one) => one.purpose === 'demo').map((one) => one.package),
-    ['iproute2', 'frr', 'bird2', 'iputils-ping'],
+    ['iproute2', 'frr', 'bird2', 'iputils-ping', 'iputils-arping'],
   )
 })

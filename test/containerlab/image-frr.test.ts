@@ -1,16 +1,15 @@
 // Images and tests get their FRR on different days, and Debian may have moved on in between.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openDocker } from '../../tools/images/docker.ts'
+import { openDocker, whyNoDocker } from '../../tools/images/docker.ts'
 import { ensureImages } from '../../tools/images/images.ts'
 import { frrRoot, frrRootVersion, imageSuite } from '../../tools/setup/frr-root.ts'
 import { skipOutsideCi } from '../support/skip.ts'
-import { skipWithoutDocker } from './support/container-images.ts'
 
 const root = frrRoot(process.env, await imageSuite(process.env))
 const tested = await frrRootVersion(root)
 const skip =
-  (await skipWithoutDocker()) ||
+  skipOutsideCi(await whyNoDocker()) ||
   skipOutsideCi(!tested && "the images' FRR is missing, so the tests ran with that of this machine")
 
 test('both images have the FRR that the tests run with', { skip }, async () => {
