@@ -13,3 +13,9 @@ test('steps run in order, until one fails and names itself', async (t) => {
   await assert.rejects(runSteps(t), { message: 'step 3 of 4 failed: announce', cause })
   assert.deepEqual(ran, ['install', 'configure'])
 })
+
+test('a test without steps fails, and a late step is not lost silently', async (t) => {
+  const { step, runSteps } = story()
+  await assert.rejects(runSteps(t), /no steps/)
+  assert.throws(() => step('install', () => {}), /after the test has begun: install/)
+})
