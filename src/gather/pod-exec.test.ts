@@ -10,6 +10,7 @@ import {
   SUCCESS,
   serveExec,
 } from '../../test/support/exec-server.ts'
+import { stopClock } from '../../test/support/stopped-clock.ts'
 import { execInPod } from './pod-exec.ts'
 
 const PROGRAM = {
@@ -18,7 +19,9 @@ const PROGRAM = {
   container: 'frr',
   argv: ['vtysh', '-c', 'show version'],
 }
-const LIMITS = { timeoutMs: 5_000, bytesMax: 100 }
+const LIMITS = { timeoutMs: 60_000, bytesMax: 100 }
+/** RFC 6455 §5.5.2 */
+const PING = Buffer.of(0x89, 0)
 
 test('returns the output of a program, with the credentials of the user', async () => {
   await using server = await serveExec((socket) => {
@@ -64,10 +67,25 @@ for (const [what, answer, expected] of [
     (socket: Duplex) => socket.destroy(),
     /ended before the program did/,
   ],
-  ['a program that hangs', () => {}, /not done within 0\.2 s/],
 ] as readonly (readonly [string, Answer | number, RegExp])[]) {
   test(`fails: ${what}`, async () => {
     await using server = await serveExec(answer)
-    await assert.rejects(execInPod(server.access, PROGRAM, { ...LIMITS, timeoutMs: 200 }), expected)
+    await assert.rejects(execInPod(server.access, PROGRAM, LIMITS), expected)
+  })
+}
+
+for (const [when, handshakeMs] of [
+  ['a quick', 0],
+  ['a slow', LIMITS.timeoutMs],
+] as const) {
+  test(`fails: a program that hangs after ${when} handshake`, async (t) => {
+    const clock = stopClock(t)
+    await using server = await serveExec((socket) => {
+      clock.advance(handshakeMs)
+      // The client answers a ping only after the handshake.
+      socket.once('data', () => clock.advance(LIMITS.timeoutMs - handshakeMs + 1))
+      socket.write(PING)
+    })
+    await assert.rejects(execInPod(server.access, PROGRAM, LIMITS), /not done within 60 s/)
   })
 }

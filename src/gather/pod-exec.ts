@@ -5,6 +5,7 @@ import { Writable } from 'node:stream'
 import type { KubeConfig } from '@kubernetes/client-node'
 import { tlsOptionsOf } from '../kube/client/connection.ts'
 import type { Access } from '../kube/client/credentials.ts'
+import { TimeLimit } from '../tasks/time-limit.ts'
 
 export interface PodProgram {
   readonly namespace: string
@@ -29,17 +30,18 @@ export async function execInPod(
   const [stdout, stderr] = [new BoundedOutput(bytesMax), new BoundedOutput(STDERR_MAX)]
   const ended = Promise.withResolvers<ExitStatus>()
   const exec = new Exec(configOf(access, timeoutMs))
-  const limit = AbortSignal.timeout(timeoutMs)
+  const deadline = performance.now() + timeoutMs
   const socket = await exec
     .exec(namespace, pod, container, [...argv], stdout, stderr, null, false, ended.resolve)
     .catch((cause: unknown) => {
       throw errorOfUpgrade(cause)
     })
   try {
+    using limit = new TimeLimit(Math.max(0, deadline - performance.now()))
     socket.onclose = () => ended.reject(new Error('the connection ended before the program did'))
     const status = await Promise.race([
       ended.promise,
-      once(limit, 'abort').then(() => {
+      once(limit.signal, 'abort').then(() => {
         throw new Error(`not done within ${timeoutMs / 1000} s`)
       }),
     ])
