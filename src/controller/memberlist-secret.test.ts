@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
 import { reject, startFakeApiServer } from '../../test/support/fake-api-server.ts'
+import { SIDE_BY_SIDE } from '../../test/support/side-by-side.ts'
 import { problemsOfController } from '../config/concerned.ts'
 import { printProblem } from '../config/problem.ts'
 import { openAccess } from '../kube/client/access.ts'
@@ -44,7 +45,7 @@ async function start({ deployment = 'controller', leads = true } = {}) {
   return { server, reports, fence, open, key, writes, [Symbol.asyncDispose]: close }
 }
 
-suite('the Secret for gossip', { concurrency: true }, () => {
+suite('the Secret for gossip', SIDE_BY_SIDE, () => {
   test('creates the Secret once, with the Deployment as owner and a key in MetalLB’s form', async () => {
     await using fake = await start()
     fake.server.put(DEPLOYMENTS, named('Deployment', 'controller'))

@@ -9,6 +9,7 @@ import {
   reject,
   startFakeApiServer,
 } from '../../test/support/fake-api-server.ts'
+import { SIDE_BY_SIDE } from '../../test/support/side-by-side.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { kindsOf, pathOf, RESOURCES, type ServedKind } from '../kube/client/resources.ts'
@@ -59,7 +60,7 @@ function rejecting(
 
 const FORBIDDEN = [403, 'Forbidden'] as const
 
-suite('listing the objects of a cluster once', { concurrency: true }, () => {
+suite('listing the objects of a cluster once', SIDE_BY_SIDE, () => {
   test('reads every kind, and watches nothing', async () => {
     await using server = await startFakeApiServer()
     for (const name of ['a', 'b', 'c']) put(server, 'IPAddressPool', name, NAMESPACE)

@@ -3,6 +3,8 @@ import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
+import { freePort } from '../../test/support/free-port.ts'
+import { stopClock } from '../../test/support/stopped-clock.ts'
 import { describe } from '../net/describe.ts'
 import { askLoopback } from './loopback.ts'
 
@@ -14,12 +16,13 @@ async function serve(answer: RequestListener) {
     server.closeAllConnections()
     await new Promise((resolve) => server.close(resolve))
   }
-  return { port, end, [Symbol.asyncDispose]: end }
+  return { port, [Symbol.asyncDispose]: end }
 }
 
 const asked = { path: '/plan.json', bytesMax: 1000 }
 
-test('returns the answer of a speaker', async () => {
+test('returns the answer of a speaker', async (t) => {
+  stopClock(t)
   await using server = await serve(({ url }, response) => response.end(`this is ${url}, ä`))
   assert.equal(await askLoopback({ ...asked, port: server.port }), 'this is /plan.json, ä')
 })
@@ -44,23 +47,31 @@ for (const [what, answer, expected] of [
     /aborted$/,
   ],
 ] as readonly (readonly [string, RequestListener, RegExp])[]) {
-  test(what, async () => {
+  test(what, async (t) => {
+    stopClock(t)
     await using server = await serve(answer)
     const error = await askLoopback({ ...asked, port: server.port }).catch(describe)
     assert.match(error, expected)
   })
 }
 
-test('fails when nothing listens on the port', async () => {
-  const { port, end } = await serve(() => {})
-  await end()
+test('fails when nothing listens on the port', async (t) => {
+  stopClock(t)
+  const port = await freePort()
   const error = await askLoopback({ ...asked, port }).catch(describe)
   assert.match(error, new RegExp(`^http://127\\.0\\.0\\.1:${port}/plan\\.json: .*ECONNREFUSED`))
 })
 
-test('asks the second port when nothing listens on the first', async () => {
-  const { port, end } = await serve(() => {})
-  await end()
+test('asks the second port when nothing listens on the first', async (t) => {
+  stopClock(t)
+  const port = await freePort()
   await using server = await serve((_, response) => response.end('here'))
   assert.equal(await askLoopback({ ...asked, port, elsePort: server.port }), 'here')
+})
+
+test('fails when the speaker does not answer', async (t) => {
+  const clock = stopClock(t)
+  await using server = await serve(() => clock.advance(3_000))
+  const error = await askLoopback({ ...asked, port: server.port }).catch(describe)
+  assert.match(error, /no answer within 3 s$/)
 })

@@ -5,6 +5,7 @@ import { eventually } from '../../../test/support/eventually.ts'
 import { type Intercept, reject, reply } from '../../../test/support/fake-api-server.ts'
 import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
 import { writeCounters, writeObjects, writeServices } from '../../../test/support/settled-writes.ts'
+import { SIDE_BY_SIDE } from '../../../test/support/side-by-side.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { printProblem } from '../../config/problem.ts'
@@ -68,7 +69,7 @@ class FakeFence {
 }
 
 // The tests mostly wait for the next attempt of a request, so they run side by side.
-suite('a cluster as a source', { concurrency: true }, () => {
+suite('a cluster as a source', SIDE_BY_SIDE, () => {
   test('calls for a pass of a speaker also for a Service that never gets an address', async () => {
     await using fake = await fakeCluster({ component: 'speaker', node: 'n1' })
     await fake.cluster.ready

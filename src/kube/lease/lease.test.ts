@@ -20,7 +20,6 @@ import { type Lease, openLease } from './lease.ts'
 const PATH = '/apis/coordination.k8s.io/v1/namespaces/metallb-system/leases/controller'
 /** Long enough that a busy machine does not lose the Lease. */
 const PATIENT = { leaseMs: 60_000, renewMs: 40_000, everyMs: 20, retryMs: 20 }
-const QUICK = { leaseMs: 600, renewMs: 400, everyMs: 20, retryMs: 20 }
 
 interface Candidate extends AsyncDisposable {
   readonly lease: Lease
@@ -77,16 +76,26 @@ test('one controller leads, renews and releases the Lease; then the other one le
   assert.equal(holder(server), 'b')
 })
 
-test('a leader that cannot renew stops before another one may start, and reports it once', async () => {
+test('a leader that cannot renew stops before another one may start, and reports it once', async (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
   await using server = await startFakeApiServer()
-  await using first = candidate(server, 'a', QUICK)
+  await using first = candidate(server, 'a')
   await eventually(() => assert.ok(first.lease.isLeading))
-  await server.stop()
-  await eventually(() => assert.equal(first.changes.at(-1), false))
+  let failures = 0
+  server.intercept = (_, response) => {
+    failures++
+    response.destroy()
+    return true
+  }
+  await eventually(() => assert.ok(failures > 4))
+  assert.deepEqual(first.changes, [true])
+  now = PATIENT.renewMs
+  await eventually(() => assert.deepEqual(first.changes, [true, false]))
   assert.equal(first.lease.leftMs(), 0)
   assert.deepEqual(first.errors, ['cannot read or write the Lease metallb-system/controller'])
-  await server.start()
-  await eventually(() => assert.equal(first.changes.at(-1), true))
+  server.intercept = () => false
+  await eventually(() => assert.deepEqual(first.changes, [true, false, true]))
 })
 
 test('a leader stops when another controller has taken the Lease', async () => {
@@ -187,14 +196,15 @@ test('a leader that may not write until it has released its stand-by reports whe
   const watchIn = (lease: FakeObject | undefined) =>
     (lease?.metadata.annotations as Record<string, string> | undefined)?.[LEADER_WATCH] ?? ''
   await eventually(() => assert.match(watchIn(server.get(PATH)), / a$/))
-  await second[Symbol.asyncDispose]()
-  await second.pages[Symbol.asyncDispose]()
   const release = Promise.withResolvers<() => void>()
-  server.intercept = ({ method, body }, response) => {
-    if (method !== 'PUT' || watchIn(body as FakeObject).endsWith(' a')) return false
+  server.intercept = ({ method, headers, body }, response) => {
+    if (method !== 'PUT' || headers['x-from'] !== 'a') return false
+    if (watchIn(body as FakeObject).endsWith(' a')) return false
     release.resolve(() => reply(response, 200, server.put(dirname(PATH), body as FakeObject)))
     return true
   }
+  await second[Symbol.asyncDispose]()
+  await second.pages[Symbol.asyncDispose]()
   const answer = await release.promise
   await eventually(() => assert.equal(first.lease.isLeading, false))
   const reported = first.changes.length

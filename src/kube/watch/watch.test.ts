@@ -9,6 +9,7 @@ import {
   reject,
   startFakeApiServer,
 } from '../../../test/support/fake-api-server.ts'
+import { SIDE_BY_SIDE } from '../../../test/support/side-by-side.ts'
 import { type Client, openClient } from '../client/client.ts'
 import type { VersionedObject } from '../client/resources.ts'
 import { type ListWatchOptions, type Sink, watch } from './watch.ts'
@@ -132,7 +133,7 @@ const protocols = [
   ['HTTP/2', { isModern: true }],
 ] as const
 for (const [protocol, serverOptions] of protocols) {
-  suite(`a watch over ${protocol}`, { concurrency: true }, () => {
+  suite(`a watch over ${protocol}`, SIDE_BY_SIDE, () => {
     const watching = (names: readonly string[], options?: WatchingOptions) =>
       startWatching(serverOptions, names, options)
 

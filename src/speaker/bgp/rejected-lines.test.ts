@@ -22,6 +22,7 @@ import {
 } from '../../../test/support/build.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { stopClock } from '../../../test/support/stopped-clock.ts'
 import type { Accepted } from '../../config/acceptance.ts'
 import { openFrr } from '../../frr/apply/apply.ts'
 import { socketOf } from '../../frr/daemons/daemons.ts'
@@ -294,7 +295,8 @@ function ofClass(
 }
 
 for (const count of [1, 2, 3]) {
-  test(`FRR rejects ${count} of the lines that it gets: all others arrive`, async () => {
+  test(`FRR rejects ${count} of the lines that it gets: all others arrive`, async (t) => {
+    stopClock(t)
     const picks = fc.array(fc.nat(), { minLength: count, maxLength: count })
     const property = fc.asyncProperty(
       fc.option(site),
