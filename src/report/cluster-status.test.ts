@@ -169,3 +169,19 @@ test('the row of a node counts nothing that a dead speaker has reported', () => 
     ],
   )
 })
+
+test('the verdict names the one of three addresses that another machine has', () => {
+  const ips = ['192.0.2.0', '192.0.2.1', '192.0.2.2']
+  const annotations = { 'ferrule.dev/address-count': '3' }
+  const { status } = examine(
+    [...BASE, ...NODES, l2Ad('all'), service('web', {}, { ips, annotations })],
+    {
+      owners: claim('n1'),
+      states: [{ metadata: { name: 'speaker-n1' }, status: { errorSummary: TAKEN } }],
+    },
+  )
+  assert.equal(
+    status.unreached![0]?.text,
+    'another machine has its address (only its address 192.0.2.1)',
+  )
+})

@@ -15,6 +15,7 @@ import { labelsOfNode, type World } from '../config/world.ts'
 import { decisionAt, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
 import { indexPools } from '../ipam/pool-index.ts'
 import type { Address, Family } from '../net/address.ts'
+import { someNames } from '../program/words.ts'
 import {
   type AddressContext,
   hasUsableEndpoint,
@@ -122,7 +123,7 @@ const UNANSWERED = cause(
   'check interfaces of the L2Advertisement, and the links of the nodes',
 )
 
-/** Sorted by Service. A Service with two addresses counts if one of them is not announced. */
+/** Sorted by Service. A Service with several addresses counts if one of them is not announced. */
 export function findUnreached(world: ReachWorld): UnreachedService[] {
   const reach = new Reach(world)
   const found: UnreachedService[] = []
@@ -171,10 +172,11 @@ class Reach {
     }
     const nodes = isLocalOnly(service.spec) ? [...readyNodes(slices)] : undefined
     const causes = addresses.map((address) => this.#whyNotAt(address, { key, ads, nodes }))
-    const at = causes.findIndex(Boolean)
-    const why = causes[at]
+    const why = causes.find(Boolean)
     if (!why || causes.every(Boolean)) return why
-    return { ...why, text: `${why.text} (only its IPv${addresses[at]!.family} address)` }
+    const lost = addresses.filter((_, at) => causes[at]).map(({ text }) => text)
+    const noun = lost.length === 1 ? 'address' : 'addresses'
+    return { ...why, text: `${why.text} (only its ${noun} ${someNames(lost)})` }
   }
 
   #conflictEverywhere(pool: Pool, ads: readonly BgpAd[]): boolean {
