@@ -1,5 +1,5 @@
 // The effect of Ferrule's manifests on a plain MetalLB installation: which objects they replace,
-// which remain, and whether the API server accepts each replacement.
+// and which remain. test/kube/metallb-replacement.test.ts asks an API server.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { installed, type Manifest } from './support/manifests.ts'
@@ -9,7 +9,6 @@ const nameOf = ({ kind, metadata }: MetallbObject) =>
   [kind, metadata.namespace, metadata.name].filter(Boolean).join(' ')
 const FERRULE = new Map(installed().map((one): [string, Manifest] => [nameOf(one.object), one]))
 const METALLB = metallbInstallation()
-const replaced = METALLB.filter((one) => FERRULE.has(nameOf(one)))
 
 suite('Ferrule installed over MetalLB', () => {
   test('Ferrule replaces every object of MetalLB except one Role and its binding', () => {
@@ -33,31 +32,4 @@ suite('Ferrule installed over MetalLB', () => {
       ],
     )
   })
-
-  for (const metallb of replaced) {
-    const ferrule = FERRULE.get(nameOf(metallb))!.object
-    test(`${nameOf(metallb)}: the API server accepts the replacement`, () => {
-      assert.equal(ferrule.apiVersion, metallb.apiVersion)
-      assert.deepEqual(immutable(ferrule), immutable(metallb))
-    })
-  }
-
-  test('the comparison covers every object with immutable fields', () => {
-    const fixed = replaced.filter((one) => Object.values(immutable(one)).some(Boolean))
-    assert.deepEqual(fixed.map(({ kind }) => kind).toSorted(), [
-      'ClusterRoleBinding',
-      'ClusterRoleBinding',
-      'DaemonSet',
-      'Deployment',
-      'RoleBinding',
-    ])
-  })
-})
-
-/** The fields that the API server never lets an update change. */
-const immutable = ({ kind, spec, roleRef, type }: MetallbObject) => ({
-  roleRef,
-  selector: /^(?:DaemonSet|Deployment)$/.test(kind) ? spec.selector : undefined,
-  // A Secret without a type has the type Opaque.
-  type: kind === 'Secret' && type !== 'Opaque' ? type : undefined,
 })
