@@ -266,11 +266,12 @@ suite(`admission at API server ${apiServerVersion()}`, { skip: await skipWithout
   })
 
   test('the webhook changes to a new CA while the API server runs', async () => {
+    await server.apply(stringify(peerOf('converted', { peerAddress: '192.168.1.6' })))
     const secret = ['secret', 'metallb-webhook-cert', '-n', NAMESPACE]
     await server.kubectl('patch', ...secret, '--type=merge', '-p', '{"data":{"ca.key":""}}')
     await ensure()
     await untilAsked()
-    await eventually(async () => assert.ok(await read('v1beta1', 'both')))
+    await eventually(async () => assert.ok(await read('v1beta1', 'converted')))
   })
 })
 

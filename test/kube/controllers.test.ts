@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { story } from '../support/story.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { Controllers } from './support/controllers.ts'
 import { skipWithoutKube } from './support/programs.ts'
@@ -35,6 +36,9 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   let controllers: Controllers
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
@@ -80,22 +84,25 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
     assert.equal(new Set(now.values()).size, now.size, 'no two Services have the same address')
   }
 
-  test('one controller leads: it allocates addresses, counts the pool and writes events', async () => {
-    await eventually(leader, TAKEOVER_MS)
-    await server.apply(servicesFrom(0, 1))
-    await eventually(async () => assert.deepEqual(await addresses(), ['192.0.2.0']))
-    await eventually(async () => {
-      const assigned = ['-o', 'jsonpath={.status.assignedIPv4} {.status.availableIPv4}']
-      assert.equal(
-        await get('ipaddresspool', 'pool', '-n', 'metallb-system', ...assigned),
-        '1 1279',
-      )
-      const events = await get('events', '-n', 'default', '-o', 'jsonpath={.items[*].reason}')
-      assert.match(events, /IPAllocated/)
-    })
-  })
+  step(
+    'one controller leads: it allocates addresses, counts the pool and writes events',
+    async () => {
+      await eventually(leader, TAKEOVER_MS)
+      await server.apply(servicesFrom(0, 1))
+      await eventually(async () => assert.deepEqual(await addresses(), ['192.0.2.0']))
+      await eventually(async () => {
+        const assigned = ['-o', 'jsonpath={.status.assignedIPv4} {.status.availableIPv4}']
+        assert.equal(
+          await get('ipaddresspool', 'pool', '-n', 'metallb-system', ...assigned),
+          '1 1279',
+        )
+        const events = await get('events', '-n', 'default', '-o', 'jsonpath={.items[*].reason}')
+        assert.match(events, /IPAllocated/)
+      })
+    },
+  )
 
-  test('the controller writes the CA of its webhook into the cluster', async () => {
+  step('the controller writes the CA of its webhook into the cluster', async () => {
     const bundle = '-o=jsonpath={..clientConfig.caBundle}'
     await eventually(async () => {
       const name = 'metallb-webhook-configuration'
@@ -106,51 +113,60 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
     }, TAKEOVER_MS)
   })
 
-  test('when the leader ends normally, it releases the Lease at once, and all addresses stay', async () => {
-    const before = await addressByService()
-    const first = await leader()
-    const ended = controllers.end(first, 'SIGTERM')
-    await server.apply(servicesFrom(1, 1))
-    await ended
-    await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-    await eventually(async () => {
-      assert.equal((await addresses()).length, 2)
-    }, TAKEOVER_MS)
-    await assertKept(before)
-  })
+  step(
+    'when the leader ends normally, it releases the Lease at once, and all addresses stay',
+    async () => {
+      const before = await addressByService()
+      const first = await leader()
+      const ended = controllers.end(first, 'SIGTERM')
+      await server.apply(servicesFrom(1, 1))
+      await ended
+      await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
+      await eventually(async () => {
+        assert.equal((await addresses()).length, 2)
+      }, TAKEOVER_MS)
+      await assertKept(before)
+    },
+  )
 
-  test('a leader that was stopped and continues gives no address that the next leader has given', async () => {
-    await controllers.start('four')
-    const first = await leader()
-    controllers.signal(first, 'SIGSTOP')
-    await server.apply(servicesFrom(1000, 10))
-    await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-    const before = await addressByService()
-    await server.apply(servicesFrom(1010, 10))
-    controllers.signal(first, 'SIGCONT')
-    await eventually(async () => assert.equal((await addresses()).length, 22), TAKEOVER_MS)
-    await assertKept(before)
-    const names = Array.from({ length: 20 }, (_, at) => `web-${1000 + at}`)
-    await server.kubectl('delete', 'service', '-n', 'default', ...names)
-    await controllers.end(first, 'SIGTERM')
-  })
+  step(
+    'a leader that was stopped and continues gives no address that the next leader has given',
+    async () => {
+      await controllers.start('four')
+      const first = await leader()
+      controllers.signal(first, 'SIGSTOP')
+      await server.apply(servicesFrom(1000, 10))
+      await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
+      const before = await addressByService()
+      await server.apply(servicesFrom(1010, 10))
+      controllers.signal(first, 'SIGCONT')
+      await eventually(async () => assert.equal((await addresses()).length, 22), TAKEOVER_MS)
+      await assertKept(before)
+      const names = Array.from({ length: 20 }, (_, at) => `web-${1000 + at}`)
+      await server.kubectl('delete', 'service', '-n', 'default', ...names)
+      await controllers.end(first, 'SIGTERM')
+    },
+  )
 
-  test('when the leader is killed while Services are created, each Service gets its own address', async () => {
-    await controllers.start('three')
-    const first = await leader()
-    await server.apply(servicesFrom(2, SERVICES / 2))
-    const before = await eventually(async () => {
-      const some = await addressByService()
-      assert.ok(some.size > 2, 'the leader has handled some of the new Services')
-      return some
-    }, TAKEOVER_MS)
-    const killed = controllers.end(first, 'SIGKILL')
-    await server.apply(servicesFrom(2 + SERVICES / 2, SERVICES / 2))
-    await killed
-    await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
-    await eventually(async () => {
-      assert.equal((await addresses()).length, SERVICES + 2)
-    }, TAKEOVER_MS)
-    await assertKept(before)
-  })
+  step(
+    'when the leader is killed while Services are created, each Service gets its own address',
+    async () => {
+      await controllers.start('three')
+      const first = await leader()
+      await server.apply(servicesFrom(2, SERVICES / 2))
+      const before = await eventually(async () => {
+        const some = await addressByService()
+        assert.ok(some.size > 2, 'the leader has handled some of the new Services')
+        return some
+      }, TAKEOVER_MS)
+      const killed = controllers.end(first, 'SIGKILL')
+      await server.apply(servicesFrom(2 + SERVICES / 2, SERVICES / 2))
+      await killed
+      await eventually(async () => assert.notEqual(await leader(), first), TAKEOVER_MS)
+      await eventually(async () => {
+        assert.equal((await addresses()).length, SERVICES + 2)
+      }, TAKEOVER_MS)
+      await assertKept(before)
+    },
+  )
 })

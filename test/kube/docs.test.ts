@@ -9,6 +9,7 @@ import { type Block, type Page, pages, placeOf } from '../support/docs/page.ts'
 import { CHANGES, type Names, Reader } from '../support/docs/run.ts'
 import { tierOf, typedOn } from '../support/docs/tiers.ts'
 import { fileNameOf, isObjects, objectsOf } from '../support/docs/yaml-blocks.ts'
+import { story } from '../support/story.ts'
 import { followGuide, POD } from './support/guide-cluster.ts'
 import { openInstalledCluster, type PageCluster } from './support/page-cluster.ts'
 import { programPath, skipWithoutKube } from './support/programs.ts'
@@ -89,6 +90,9 @@ for (const page of followed) {
   suite(`${page.path}, followed from its top`, { skip }, () => {
     let cluster: PageCluster
     let reader: Reader
+    const { step, runSteps } = story()
+    test('all steps pass, in order', runSteps)
+
     before(async () => {
       cluster = await openInstalledCluster()
       reader = await readerOf(cluster, page)
@@ -101,10 +105,10 @@ for (const page of followed) {
     for (const block of page.blocks) {
       // When a block has a file name, a command of the page applies the file.
       if (isObjects(block) && fileNameOf(block) === undefined) {
-        test(`${placeOf(block)}: the API server accepts the objects`, () => apply(cluster, block))
+        step(`${placeOf(block)}: the API server accepts the objects`, () => apply(cluster, block))
       }
       for (const typed of linesOf(block)) {
-        test(`${placeOf(typed)}: ${typed.text}`, () => runAt(cluster, reader, typed))
+        step(`${placeOf(typed)}: ${typed.text}`, () => runAt(cluster, reader, typed))
       }
     }
   })

@@ -6,8 +6,10 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { temporaryFolder } from '../support/folder.ts'
+import { freePort } from '../support/free-port.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
+import { writeKubeconfig } from './support/access.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
@@ -287,7 +289,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     }
   })
 
-  test('check reports valid objects, a missing Secret and a kind that the user may not read', async () => {
+  test('check reports valid objects, a missing Secret and a kind that the user may not read', async (t) => {
     const good = await ferrule(['check'])
     assert.equal(good.exitCode, 0, good.stdout)
     assert.match(good.stdout, /^no problems; \d+ objects read$/)
@@ -296,6 +298,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     const [problem, ...others] = JSON.parse(withoutSecrets.stdout)
     assert.deepEqual([problem.kind, problem.name, problem.code], ['API', 'secrets', 'forbidden'])
     assert.deepEqual(others, [])
+    t.after(() => server.apply(OBJECTS))
     await server.kubectl('delete', 'secret', 'r1', '-n', NAMESPACE)
     const bad = await ferrule(['check'])
     assert.equal(bad.exitCode, 1)
@@ -303,8 +306,10 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   })
 
   test('the error for an unreachable API server is one line', async () => {
-    await server.stop()
-    const { exitCode, stderr } = await ferrule(['explain', 'shop/web'])
+    const KUBECONFIG = folder.path('unreachable.kubeconfig')
+    const url = `https://127.0.0.1:${await freePort()}`
+    await writeKubeconfig(KUBECONFIG, { ...(await server.access()), url })
+    const { exitCode, stderr } = await run(['explain', 'shop/web'], { KUBECONFIG })
     assert.equal(exitCode, 1)
     assert.match(stderr, /\nferrule: cannot read the cluster: GET .*ECONNREFUSED[^\n]*$/)
   })

@@ -133,8 +133,10 @@ suite('helm upgrade from a release', { skip }, () => {
     assert.match(await helm.run(['get', 'manifest', ...RELEASE]), /name: frrnodestates\./)
   })
 
-  test('a policy against hostPath does not stop the upgrade from 0.1.0', async () => {
-    await server.apply(NO_HOST_PATH.map((object) => stringify(object)).join('---\n'))
+  test('a policy against hostPath does not stop the upgrade from 0.1.0', async (t) => {
+    const rules = NO_HOST_PATH.map((object) => stringify(object)).join('---\n')
+    await server.apply(rules)
+    t.after(() => server.delete(rules))
     const daemonSet = join(ROOT, 'manifests/speaker/daemon-set.yaml')
     const create = () => server.kubectl('create', '--dry-run=server', '-f', daemonSet)
     await eventually(() => assert.rejects(create(), /hostPath is forbidden/), 60_000)

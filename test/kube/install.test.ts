@@ -12,6 +12,7 @@ import { buildObjects } from '../../src/operator/objects.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { installCases } from '../support/install-cases.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { type Helm, openHelm } from './support/helm.ts'
 import { skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
@@ -49,6 +50,9 @@ suite('installing at a real API server', { skip }, () => {
   let server: ApiServer
   let helm: Helm
   let authority: string
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     server = await startApiServer({ dir: folder.path('server') })
     helm = await openHelm(folder.path('helm'), server.kubeconfig)
@@ -79,15 +83,18 @@ suite('installing at a real API server', { skip }, () => {
     }
   }
 
-  test('install.yaml installs everything in one step, and a second apply changes nothing', async () => {
-    await server.kubectl('apply', '--server-side', '-f', FILE)
-    const first = await installedObjects()
-    assert.deepEqual(keysOf(first), OBJECTS.map(installKey).toSorted())
-    await server.kubectl('apply', '--server-side', '-f', FILE)
-    assert.deepEqual(await installedObjects(), first)
-  })
+  step(
+    'install.yaml installs everything in one step, and a second apply changes nothing',
+    async () => {
+      await server.kubectl('apply', '--server-side', '-f', FILE)
+      const first = await installedObjects()
+      assert.deepEqual(keysOf(first), OBJECTS.map(installKey).toSorted())
+      await server.kubectl('apply', '--server-side', '-f', FILE)
+      assert.deepEqual(await installedObjects(), first)
+    },
+  )
 
-  test('the API server accepts every object that the settings can produce', async () => {
+  step('the API server accepts every object that the settings can produce', async () => {
     const plain = new Map(OBJECTS.map((one) => [installKey(one), JSON.stringify(one)]))
     const made = installCases()
       .flatMap(({ settings }) => buildObjects(BASE, settings))
@@ -103,35 +110,41 @@ suite('installing at a real API server', { skip }, () => {
     assert.equal(output.trim().split('\n').length, made.length)
   })
 
-  test('Helm takes over an installation from install.yaml without creating any object again', async () => {
-    await server.crdsEstablished()
-    await server.apply(JSON.stringify(POOL))
-    const uids = (await installedObjects()).map((one) => one.metadata!.uid)
-    await helm.run(['install', ...RELEASE, CHART, '--take-ownership'])
-    assert.deepEqual(
-      (await installedObjects()).map((one) => one.metadata!.uid),
-      uids,
-    )
-    await writeAsController()
-  })
+  step(
+    'Helm takes over an installation from install.yaml without creating any object again',
+    async () => {
+      await server.crdsEstablished()
+      await server.apply(JSON.stringify(POOL))
+      const uids = (await installedObjects()).map((one) => one.metadata!.uid)
+      await helm.run(['install', ...RELEASE, CHART, '--take-ownership'])
+      assert.deepEqual(
+        (await installedObjects()).map((one) => one.metadata!.uid),
+        uids,
+      )
+      await writeAsController()
+    },
+  )
 
-  test('an upgrade without a change writes nothing', async () => {
+  step('an upgrade without a change writes nothing', async () => {
     const before = versionsOf(await installedObjects())
     await helm.run(['upgrade', ...RELEASE, CHART])
     assert.deepEqual(versionsOf(await installedObjects()), before)
   })
 
-  test('an upgrade with a new value changes only that value, and keeps what the controller wrote', async () => {
-    const others = async () =>
-      versionsOf(await installedObjects()).filter((one) => !one.startsWith('Deployment/'))
-    const before = await others()
-    await helm.run(['upgrade', ...RELEASE, CHART, '--set', 'controller.replicas=3'])
-    assert.deepEqual(await others(), before)
-    const show = ['-n', 'metallb-system', '-o', 'jsonpath={.spec.replicas}']
-    assert.equal(await server.kubectl('get', 'deployment/controller', ...show), '3')
-  })
+  step(
+    'an upgrade with a new value changes only that value, and keeps what the controller wrote',
+    async () => {
+      const others = async () =>
+        versionsOf(await installedObjects()).filter((one) => !one.startsWith('Deployment/'))
+      const before = await others()
+      await helm.run(['upgrade', ...RELEASE, CHART, '--set', 'controller.replicas=3'])
+      assert.deepEqual(await others(), before)
+      const show = ['-n', 'metallb-system', '-o', 'jsonpath={.spec.replicas}']
+      assert.equal(await server.kubectl('get', 'deployment/controller', ...show), '3')
+    },
+  )
 
-  test('after helm uninstall the CRDs and the users’ objects still exist', async () => {
+  step('after helm uninstall the CRDs and the users’ objects still exist', async () => {
     const output = await helm.run(['uninstall', ...RELEASE])
     assert.match(output, /kept due to the resource policy/)
     const crds = OBJECTS.filter(({ kind }) => kind === 'CustomResourceDefinition')
@@ -141,27 +154,33 @@ suite('installing at a real API server', { skip }, () => {
     assert.match(pool, /first/)
   })
 
-  test('Helm can install again over the remaining CRDs', async () => {
+  step('Helm can install again over the remaining CRDs', async () => {
     await helm.run(['install', ...RELEASE, CHART])
     assert.deepEqual(keysOf(await installedObjects()), OBJECTS.map(installKey).toSorted())
     await helm.run(['uninstall', ...RELEASE])
   })
 
-  test('without the CRD of ServiceMonitor, Helm reports an error and installs nothing', async () => {
-    const set = ['--set', 'prometheus.serviceMonitor.enabled=true']
-    const failed = helm.run(['install', ...RELEASE, CHART, ...set])
-    await assert.rejects(failed, /no matches for kind "ServiceMonitor"/)
-    const left = (await installedObjects()).map(({ kind }) => kind)
-    assert.deepEqual([...new Set(left)].toSorted(), ['CustomResourceDefinition', 'Namespace'])
-  })
+  step(
+    'without the CRD of ServiceMonitor, Helm reports an error and installs nothing',
+    async () => {
+      const set = ['--set', 'prometheus.serviceMonitor.enabled=true']
+      const failed = helm.run(['install', ...RELEASE, CHART, ...set])
+      await assert.rejects(failed, /no matches for kind "ServiceMonitor"/)
+      const left = (await installedObjects()).map(({ kind }) => kind)
+      assert.deepEqual([...new Set(left)].toSorted(), ['CustomResourceDefinition', 'Namespace'])
+    },
+  )
 
-  test('in an empty cluster Helm creates the namespace, and its notes name the next step', async () => {
-    await server.kubectl('delete', 'crd', '--all')
-    const [name, , namespace] = ['other', '-n', 'load-balancer']
-    const args = ['install', name!, CHART, '-n', namespace!, '--create-namespace']
-    assert.match(await helm.run(args), /kubectl apply -n load-balancer/)
-    const show = ['-n', 'load-balancer', '-o', 'name']
-    const made = await server.kubectl('get', 'deployments,daemonsets', ...show)
-    assert.equal(made.trim(), 'deployment.apps/controller\ndaemonset.apps/speaker')
-  })
+  step(
+    'in an empty cluster Helm creates the namespace, and its notes name the next step',
+    async () => {
+      await server.kubectl('delete', 'crd', '--all')
+      const [name, , namespace] = ['other', '-n', 'load-balancer']
+      const args = ['install', name!, CHART, '-n', namespace!, '--create-namespace']
+      assert.match(await helm.run(args), /kubectl apply -n load-balancer/)
+      const show = ['-n', 'load-balancer', '-o', 'name']
+      const made = await server.kubectl('get', 'deployments,daemonsets', ...show)
+      assert.equal(made.trim(), 'deployment.apps/controller\ndaemonset.apps/speaker')
+    },
+  )
 })

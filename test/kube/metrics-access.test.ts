@@ -70,6 +70,7 @@ suite('access to the metrics', { skip: await skipWithoutKube() }, () => {
     await gate?.[Symbol.asyncDispose]()
     await server?.[Symbol.asyncDispose]()
     folder[Symbol.dispose]()
+    assert.doesNotMatch(log, /ey[\w-]+\.ey|made-up/, 'the log contains no token of any test')
   })
 
   async function start(): Promise<void> {
@@ -219,11 +220,7 @@ suite('access to the metrics', { skip: await skipWithoutKube() }, () => {
       RARELY,
     )
     assert.equal((await ask('/metrics', other)).status, 200)
-  })
-
-  test('the log reports the unreachable API server and contains no token', async () => {
-    assert.match(log, /cannot ask who may see the metrics/)
-    assert.doesNotMatch(log, /ey[\w-]+\.ey|made-up/)
+    await eventually(() => assert.match(log, /cannot ask who may see the metrics/))
   })
 })
 

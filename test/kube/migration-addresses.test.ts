@@ -12,6 +12,7 @@ import { freePort } from '../support/free-port.ts'
 import { metallbMemberlist } from '../support/metallb-installation.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
@@ -49,6 +50,9 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
   let server: ApiServer
   let controller: ChildProcess
 
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
     await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
@@ -75,7 +79,7 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
     return await server.kubectl('get', 'service', name, '-o', ips)
   }
 
-  test('each Service keeps its addresses, and a new one gets a free address', async () => {
+  step('each Service keeps its addresses, and a new one gets a free address', async () => {
     const health = ['--port', '0', '--health-probe-port', `${await freePort()}`]
     const mode = ['--webhook-mode', 'disabled', '--ml-secret-name', 'memberlist']
     const args = ['--kubeconfig', server.kubeconfig, ...health, ...mode]
@@ -90,7 +94,7 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
     }
   })
 
-  test('the gossip key from MetalLB is kept', async () => {
+  step('the gossip key from MetalLB is kept', async () => {
     const secret = ['get', 'secret', 'memberlist', '-n', 'metallb-system']
     const key = await server.kubectl(...secret, '-o', 'jsonpath={.data.secretkey}')
     assert.equal(key, metallbMemberlist().data.secretkey)

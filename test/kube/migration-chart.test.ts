@@ -12,6 +12,7 @@ import { pathInCheckout, skipWithoutCheckout } from '../support/metallb-checkout
 import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-installation.ts'
 import { CHART } from '../support/migration-steps.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { startApiServer } from './support/api-server.ts'
 import { openHelm } from './support/helm.ts'
 import { differences, installationIn } from './support/installation.ts'
@@ -56,6 +57,9 @@ for (const { mode, values } of MODES) {
     let userObjectsBefore: unknown
     let metallbBefore: Record<string, unknown>
 
+    const { step, runSteps } = story()
+    test('all steps pass, in order', runSteps)
+
     before(async () => {
       cluster = await MigrationCluster.start(PAGE, await programPath('helm'))
       const { folder, server } = cluster
@@ -81,7 +85,7 @@ for (const { mode, values } of MODES) {
     })
     after(() => cluster?.[Symbol.asyncDispose]())
 
-    test('the page tells this installation from others', async () => {
+    step('the page tells this installation from others', async () => {
       const [list = ''] = await cluster.run(CHART.findPath)
       assert.match(list, /daemonset\.apps\/metallb-speaker /)
       assert.equal(list.includes('daemonset.apps/metallb-frr-k8s '), hasFrrK8s)
@@ -108,7 +112,7 @@ for (const { mode, values } of MODES) {
       await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
     }
 
-    test('Ferrule’s controller replaces MetalLB’s, and no speaker changes', async () => {
+    step('Ferrule’s controller replaces MetalLB’s, and no speaker changes', async () => {
       await startMove()
       assert.equal(await cluster.jsonpath('{.data.secretkey}', 'secret', 'memberlist'), KEY)
       const replicas = ['{.status.replicas}', 'deployment', 'metallb-controller'] as const
@@ -119,7 +123,7 @@ for (const { mode, values } of MODES) {
       assert.deepEqual(pods.items.map(imageOf), ['ferrule:dev', 'ferrule:dev'])
     })
 
-    test('a label moves a node, and frr-k8s leaves it', async () => {
+    step('a label moves a node, and frr-k8s leaves it', async () => {
       const before = await cluster.speakerUids()
       await cluster.run(CHART.node, 'n1')
       await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
@@ -128,26 +132,29 @@ for (const { mode, values } of MODES) {
       assert.equal(await frrConfigurations(), hasFrrK8s ? 'return-paths' : '')
     })
 
-    test('the way back restores MetalLB in every field but those that keep its Pods running', async () => {
-      await cluster.run(CHART.controllerBack)
-      await cluster.run(CHART.nodeBack, 'n1')
-      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-      await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
-      const pods = await cluster.speakerUids()
-      await cluster.run(CHART.removeFerrule)
-      await cluster.run(CHART.removeCrds)
-      if (!hasFrrK8s) await cluster.run(CHART.removeCrdsOfFrrK8s)
-      const now = await installationIn(cluster.server, METALLB_NAMESPACE)
-      const isKept = /^\/DaemonSet [^/]+\/spec\/(?:updateStrategy|template\/spec\/affinity)/
-      assert.deepEqual(
-        differences(now, metallbBefore).filter((line) => !isKept.test(line)),
-        [],
-      )
-      assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
-      assert.deepEqual(await cluster.speakerUids(), pods)
-    })
+    step(
+      'the way back restores MetalLB in every field but those that keep its Pods running',
+      async () => {
+        await cluster.run(CHART.controllerBack)
+        await cluster.run(CHART.nodeBack, 'n1')
+        await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+        await cluster.frrK8sBecomes(hasFrrK8s ? NODES : [])
+        const pods = await cluster.speakerUids()
+        await cluster.run(CHART.removeFerrule)
+        await cluster.run(CHART.removeCrds)
+        if (!hasFrrK8s) await cluster.run(CHART.removeCrdsOfFrrK8s)
+        const now = await installationIn(cluster.server, METALLB_NAMESPACE)
+        const isKept = /^\/DaemonSet [^/]+\/spec\/(?:updateStrategy|template\/spec\/affinity)/
+        assert.deepEqual(
+          differences(now, metallbBefore).filter((line) => !isKept.test(line)),
+          [],
+        )
+        assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
+        assert.deepEqual(await cluster.speakerUids(), pods)
+      },
+    )
 
-    test('after the last step, the result equals a new installation', async () => {
+    step('after the last step, the result equals a new installation', async () => {
       await startMove()
       for (const node of NODES) await cluster.run(CHART.node, node)
       await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')

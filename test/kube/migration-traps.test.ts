@@ -10,11 +10,15 @@ import {
   metallbInstallation,
   metallbMemberlist,
 } from '../support/metallb-installation.ts'
+import { story } from '../support/story.ts'
 import { MigrationCluster, NODES, PATIENCE_MS } from './support/migration-cluster.ts'
 import { skipWithoutControllers } from './support/programs.ts'
 
 suite('mistakes during a migration', { skip: await skipWithoutControllers() }, () => {
   let cluster: MigrationCluster
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await MigrationCluster.start('docs/from-metallb.md')
@@ -32,73 +36,85 @@ suite('mistakes during a migration', { skip: await skipWithoutControllers() }, (
   const containersOf = (name: string) =>
     cluster.jsonpath('{.spec.template.spec.containers[*].name}', 'daemonset', name)
 
-  test('applying Ferrule’s DaemonSet over MetalLB’s would mix both, and the API server rejects that', async () => {
-    const daemonSet = stringify(ferruleObject('DaemonSet', 'speaker'))
-    const trial = cluster.server.apply(daemonSet, '--force-conflicts', '--dry-run=server')
-    await assert.rejects(trial, /livenessProbe.*may not specify more than 1 handler type/)
-  })
+  step(
+    'applying Ferrule’s DaemonSet over MetalLB’s would mix both, and the API server rejects that',
+    async () => {
+      const daemonSet = stringify(ferruleObject('DaemonSet', 'speaker'))
+      const trial = cluster.server.apply(daemonSet, '--force-conflicts', '--dry-run=server')
+      await assert.rejects(trial, /livenessProbe.*may not specify more than 1 handler type/)
+    },
+  )
 
-  test('deleting the Deployment while it still owns the gossip key deletes the key too', async () => {
-    const uid = await cluster.jsonpath('{.metadata.uid}', 'deployment', 'controller')
-    const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'controller', uid }
-    const { metadata, ...secret } = metallbMemberlist()
-    const owned = { ...secret, metadata: { ...metadata, ownerReferences: [owner] } }
-    await cluster.server.apply(stringify(owned))
-    await cluster.server.kubectl('delete', 'deployment', 'controller', '-n', METALLB_NAMESPACE)
-    await eventually(async () => {
-      const left = await cluster.get('secret', '--ignore-not-found', '-l', '!nothing')
-      const names = left.items.map((one: typeof owned) => one.metadata.name)
-      assert.ok(!names.includes('memberlist'), names.join())
-    }, PATIENCE_MS)
-  })
+  step(
+    'deleting the Deployment while it still owns the gossip key deletes the key too',
+    async () => {
+      const uid = await cluster.jsonpath('{.metadata.uid}', 'deployment', 'controller')
+      const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'controller', uid }
+      const { metadata, ...secret } = metallbMemberlist()
+      const owned = { ...secret, metadata: { ...metadata, ownerReferences: [owner] } }
+      await cluster.server.apply(stringify(owned))
+      await cluster.server.kubectl('delete', 'deployment', 'controller', '-n', METALLB_NAMESPACE)
+      await eventually(async () => {
+        const left = await cluster.get('secret', '--ignore-not-found', '-l', '!nothing')
+        const names = left.items.map((one: typeof owned) => one.metadata.name)
+        assert.ok(!names.includes('memberlist'), names.join())
+      }, PATIENCE_MS)
+    },
+  )
 
-  test('a second DaemonSet with the same selector keeps owned Pods, and deletes orphaned ones', async () => {
-    const before = await cluster.speakerUids()
-    const second = ferruleObject('DaemonSet', 'speaker')
-    second.metadata.name = 'speaker-second'
-    second.spec.template.spec.nodeSelector = { 'kubernetes.io/hostname': 'nowhere' }
-    await cluster.server.apply(stringify(second))
-    await untilObserved('speaker-second')
-    assert.deepEqual(await cluster.speakerUids(), before)
-    assert.equal(await containersOf('speaker'), 'speaker frr reloader frr-metrics')
-    // The second DaemonSet adopts the orphaned Pods, and deletes them because it wants no Pod on these nodes.
-    await cluster.server.kubectl(
-      'delete',
-      'daemonset',
-      'speaker',
-      '-n',
-      METALLB_NAMESPACE,
-      '--cascade=orphan',
-    )
-    await eventually(async () => assert.deepEqual(await cluster.speakers(), []), PATIENCE_MS)
-    await cluster.server.kubectl('delete', 'daemonset', 'speaker-second', '-n', METALLB_NAMESPACE)
-  })
-
-  test('without a node label, Ferrule’s speakers evict MetalLB’s, which have a lower priority', async () => {
-    const metallbSpeaker = metallbInstallation().find(({ kind }) => kind === 'DaemonSet')!
-    const labels = { app: 'other', component: 'speaker' }
-    const { template } = metallbSpeaker.spec
-    await cluster.server.apply(
-      stringify({
-        ...metallbSpeaker,
-        metadata: { ...metallbSpeaker.metadata, name: 'metallb-speaker' },
-        spec: {
-          selector: { matchLabels: labels },
-          template: { ...template, metadata: { labels } },
-        },
-      }),
-    )
-    await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
-    await cluster.server.apply(stringify(ferruleObject('DaemonSet', 'speaker')))
-    await eventually(async () => {
-      const running = (await cluster.speakers()).filter(({ spec }) => spec.nodeName)
-      const images = running.map(({ spec }) => spec.containers[0]!.image)
-      assert.deepEqual(
-        images,
-        NODES.map(() => 'ferrule:dev'),
+  step(
+    'a second DaemonSet with the same selector keeps owned Pods, and deletes orphaned ones',
+    async () => {
+      const before = await cluster.speakerUids()
+      const second = ferruleObject('DaemonSet', 'speaker')
+      second.metadata.name = 'speaker-second'
+      second.spec.template.spec.nodeSelector = { 'kubernetes.io/hostname': 'nowhere' }
+      await cluster.server.apply(stringify(second))
+      await untilObserved('speaker-second')
+      assert.deepEqual(await cluster.speakerUids(), before)
+      assert.equal(await containersOf('speaker'), 'speaker frr reloader frr-metrics')
+      // The second DaemonSet adopts the orphaned Pods, and deletes them because it wants no Pod on these nodes.
+      await cluster.server.kubectl(
+        'delete',
+        'daemonset',
+        'speaker',
+        '-n',
+        METALLB_NAMESPACE,
+        '--cascade=orphan',
       )
-    }, PATIENCE_MS)
-  })
+      await eventually(async () => assert.deepEqual(await cluster.speakers(), []), PATIENCE_MS)
+      await cluster.server.kubectl('delete', 'daemonset', 'speaker-second', '-n', METALLB_NAMESPACE)
+    },
+  )
+
+  step(
+    'without a node label, Ferrule’s speakers evict MetalLB’s, which have a lower priority',
+    async () => {
+      const metallbSpeaker = metallbInstallation().find(({ kind }) => kind === 'DaemonSet')!
+      const labels = { app: 'other', component: 'speaker' }
+      const { template } = metallbSpeaker.spec
+      await cluster.server.apply(
+        stringify({
+          ...metallbSpeaker,
+          metadata: { ...metallbSpeaker.metadata, name: 'metallb-speaker' },
+          spec: {
+            selector: { matchLabels: labels },
+            template: { ...template, metadata: { labels } },
+          },
+        }),
+      )
+      await cluster.speakersBecome('MetalLB', 'MetalLB', 'MetalLB')
+      await cluster.server.apply(stringify(ferruleObject('DaemonSet', 'speaker')))
+      await eventually(async () => {
+        const running = (await cluster.speakers()).filter(({ spec }) => spec.nodeName)
+        const images = running.map(({ spec }) => spec.containers[0]!.image)
+        assert.deepEqual(
+          images,
+          NODES.map(() => 'ferrule:dev'),
+        )
+      }, PATIENCE_MS)
+    },
+  )
 
   async function untilObserved(name: string): Promise<void> {
     await eventually(async () => {

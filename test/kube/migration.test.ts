@@ -12,6 +12,7 @@ import { METALLB_NAMESPACE, metallbMemberlist } from '../support/metallb-install
 import { metallbManifest } from '../support/metallb-manifest.ts'
 import { MANIFESTS } from '../support/migration-steps.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { startApiServer } from './support/api-server.ts'
 import { differences, installationIn } from './support/installation.ts'
 import { MigrationCluster, NODES } from './support/migration-cluster.ts'
@@ -42,6 +43,9 @@ for (const { name, skip, manifest, hasFrrK8s } of [
     let cluster: MigrationCluster
     let userObjectsBefore: unknown
     let metallbBefore: unknown
+
+    const { step, runSteps } = story()
+    test('all steps pass, in order', runSteps)
 
     before(async () => {
       cluster = await MigrationCluster.start(PAGE)
@@ -103,26 +107,29 @@ for (const { name, skip, manifest, hasFrrK8s } of [
       assert.deepEqual(await cluster.userObjects(), userObjectsBefore)
     }
 
-    test('in the middle, MetalLB’s speakers still have their permissions and their token', async () => {
-      await moveTo(['n1'])
-      await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
-      await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
-      for (const verb of ['list', 'watch', 'create', 'delete', 'update']) {
-        const asked = ['auth', 'can-i', verb, 'servicel2statuses.metallb.io', '-A']
-        const as = `--as=system:serviceaccount:${METALLB_NAMESPACE}:speaker`
-        assert.equal((await cluster.server.kubectl(...asked, as)).trim(), 'yes')
-      }
-      // Pods of MetalLB that are created now must get a token too.
-      const token = '{.automountServiceAccountToken}'
-      assert.equal(await cluster.jsonpath(token, 'serviceaccount', 'speaker'), 'true')
-    })
+    step(
+      'in the middle, MetalLB’s speakers still have their permissions and their token',
+      async () => {
+        await moveTo(['n1'])
+        await cluster.speakersBecome('Ferrule', 'MetalLB', 'MetalLB')
+        await cluster.frrK8sBecomes(hasFrrK8s ? ['n2', 'n3'] : [])
+        for (const verb of ['list', 'watch', 'create', 'delete', 'update']) {
+          const asked = ['auth', 'can-i', verb, 'servicel2statuses.metallb.io', '-A']
+          const as = `--as=system:serviceaccount:${METALLB_NAMESPACE}:speaker`
+          assert.equal((await cluster.server.kubectl(...asked, as)).trim(), 'yes')
+        }
+        // Pods of MetalLB that are created now must get a token too.
+        const token = '{.automountServiceAccountToken}'
+        assert.equal(await cluster.jsonpath(token, 'serviceaccount', 'speaker'), 'true')
+      },
+    )
 
-    test('a rollback in the middle restores MetalLB in every field', async () => {
+    step('a rollback in the middle restores MetalLB in every field', async () => {
       await goBack(['n1'])
       await assertMetallbRestored()
     })
 
-    test('after the move, the result equals a new installation in every field', async () => {
+    step('after the move, the result equals a new installation in every field', async () => {
       await moveTo(NODES)
       await cluster.speakersBecome('Ferrule', 'Ferrule', 'Ferrule')
       await cluster.run(MANIFESTS.finish)
@@ -142,7 +149,7 @@ for (const { name, skip, manifest, hasFrrK8s } of [
       assert.deepEqual(differences(migrated, await installationIn(fresh, METALLB_NAMESPACE)), [])
     })
 
-    test('a rollback after the last step restores MetalLB in every field', async () => {
+    step('a rollback after the last step restores MetalLB in every field', async () => {
       if (hasFrrK8s) await cluster.server.kubectl('label', 'node', '--all', 'speaker=ferrule')
       await goBack(NODES)
       await assertMetallbRestored()

@@ -7,6 +7,7 @@ import { writeImageFiles } from '../../tools/images/olm-push.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { bundleSource, isCsv, listOf, manifestsOf, pushedAs } from '../support/olm-bundle.ts'
+import { story } from '../support/story.ts'
 import { runOlmTool, skipWithoutOlmTool } from './support/olm.ts'
 import {
   INSTALLATION,
@@ -84,13 +85,16 @@ suite('OLM and OpenShift', { skip }, () => {
       assert.deepEqual(users, [`system:serviceaccount:${NAMESPACE}:speaker`])
     })
 
-  test('the operator creates the constraints, with the permissions of its account', async () => {
+  const { step, runSteps } = story()
+  test('the constraints follow the MetalLB object', runSteps)
+
+  step('the operator creates the constraints, with the permissions of its account', async () => {
     await cluster.start('operator')
     await cluster.server.apply(JSON.stringify(INSTALLATION))
     await constraintsExist()
   })
 
-  test('deleted constraints return when Kubernetes replaces a speaker', async () => {
+  step('deleted constraints return when Kubernetes replaces a speaker', async () => {
     const inNamespace = (...args: string[]) => cluster.server.kubectl('-n', NAMESPACE, ...args)
     await inNamespace('wait', 'metallb/metallb', '--for=condition=Available', '--timeout=120s')
     await inNamespace('delete', CONSTRAINTS)
@@ -98,7 +102,7 @@ suite('OLM and OpenShift', { skip }, () => {
     await constraintsExist()
   })
 
-  test('the constraints go with the MetalLB object', async () => {
+  step('the constraints go with the MetalLB object', async () => {
     await cluster.server.delete(JSON.stringify(INSTALLATION))
     await eventually(async () => {
       assert.deepEqual((await cluster.get('securitycontextconstraints')).items, [])

@@ -9,6 +9,7 @@ import {
   metallbInstallation,
   metallbMemberlist,
 } from '../support/metallb-installation.ts'
+import { story } from '../support/story.ts'
 import {
   INSTALLATION,
   NAMESPACE,
@@ -26,6 +27,9 @@ const workloads = () => metallbInstallation().filter(({ kind }) => !INSTALLED_BE
 suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControllers() }, () => {
   const folder = temporaryFolder()
   let cluster: OperatedCluster
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await startOperatedCluster(folder.dir)
@@ -104,7 +108,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
     return items.map(({ message }: { message: string }) => message).join('\n')
   }
 
-  test('adopts an installation of MetalLB’s operator', async () => {
+  step('adopts an installation of MetalLB’s operator', async () => {
     await cluster.server.apply(JSON.stringify(INSTALLATION))
     const { metadata } = await cluster.get('metallb', 'metallb')
     const owner = {
@@ -139,7 +143,7 @@ suite('the operator in a cluster with MetalLB', { skip: await skipWithoutControl
     await cluster.stop('operator-1')
   })
 
-  test('adopts an installation that a user applied from MetalLB’s manifests', async () => {
+  step('adopts an installation that a user applied from MetalLB’s manifests', async () => {
     await apply([...workloads(), metallbMemberlist()])
     // An annotation that users add must survive.
     await cluster.server.kubectl(

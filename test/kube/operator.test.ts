@@ -5,6 +5,7 @@ import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { INSTALLATION_FIELDS, valueAt } from '../support/installation-fields.ts'
+import { story } from '../support/story.ts'
 import {
   ACCOUNT,
   INSTALLATION,
@@ -42,6 +43,9 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
   let cluster: OperatedCluster
   /** The Pod templates of the workloads without any settings. */
   let plain: Record<string, unknown>
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await startOperatedCluster(folder.dir)
@@ -85,11 +89,11 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
       return found
     })
 
-  test('without a MetalLB object the operator installs nothing', async () => {
+  step('without a MetalLB object the operator installs nothing', async () => {
     assert.deepEqual(await names('deployments,daemonsets'), [])
   })
 
-  test('one MetalLB object installs everything, and its conditions say when it runs', async () => {
+  step('one MetalLB object installs everything, and its conditions say when it runs', async () => {
     await configure({})
     await eventually(async () => assert.deepEqual(await installedNames(), OBJECTS))
     const { conditions } = await untilAvailable()
@@ -118,7 +122,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     return Object.fromEntries(both.map(({ kind, spec }) => [kind, spec.template]))
   }
 
-  test('kubectl shows a Deployment, and a DaemonSet on every node', async () => {
+  step('kubectl shows a Deployment, and a DaemonSet on every node', async () => {
     const shown = await cluster.server.kubectl('get', 'deployment', '-n', NAMESPACE, 'controller')
     assert.match(shown, /^NAME +READY +UP-TO-DATE +AVAILABLE +AGE\ncontroller +2\/2 +2 +2 /)
     const daemons = await cluster.server.kubectl('get', 'daemonset', '-n', NAMESPACE, 'speaker')
@@ -131,7 +135,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     )
   })
 
-  test('the Pods use the images from the operator’s environment', async () => {
+  step('the Pods use the images from the operator’s environment', async () => {
     const { spec } = await workload('DaemonSet/speaker')
     const { initContainers, containers } = spec.template.spec
     const images = [...initContainers, ...containers].map(({ image }: { image: string }) => image)
@@ -142,7 +146,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     assert.deepEqual(images, [frr, ferrule, frr])
   })
 
-  test('without a change the operator writes nothing', async () => {
+  step('without a change the operator writes nothing', async () => {
     const versions = async () => {
       const { items } = await cluster.get(
         'deployments,daemonsets,configmaps,services,metallbs,events',
@@ -163,30 +167,33 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     assert.equal(cluster.log.length, requests)
   })
 
-  test('the operator deletes leftovers of MetalLB’s operator, and keeps users’ objects', async () => {
-    const { metadata } = await cluster.get('metallb', 'metallb')
-    const owner = { ...OWNER, uid: metadata.uid }
-    const owned = (object: NamespacedObject) => ({
-      ...object,
-      metadata: { ...object.metadata, ownerReferences: [owner] },
-    })
-    const items = [...LEFTOVERS.map(owned), ...UNRELATED_OBJECTS]
-    await cluster.server.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
-    await eventually(async () => {
-      for (const { kind, metadata } of LEFTOVERS) {
-        await assert.rejects(cluster.get(kind, metadata.name), /NotFound/)
-        const { items } = await cluster.get('events', '--field-selector=reason=Removed')
-        const messages = items.map(({ message }: { message: string }) => message).join('; ')
-        assert.ok(messages.includes(`${kind} ${metadata.name}`), messages)
-      }
-    })
-    for (const { kind, metadata } of UNRELATED_OBJECTS) await cluster.get(kind, metadata.name)
-    const names = UNRELATED_OBJECTS.map(({ kind, metadata }) => `${kind}/${metadata.name}`)
-    await cluster.server.kubectl('delete', '-n', NAMESPACE, ...names)
-  })
+  step(
+    'the operator deletes leftovers of MetalLB’s operator, and keeps users’ objects',
+    async () => {
+      const { metadata } = await cluster.get('metallb', 'metallb')
+      const owner = { ...OWNER, uid: metadata.uid }
+      const owned = (object: NamespacedObject) => ({
+        ...object,
+        metadata: { ...object.metadata, ownerReferences: [owner] },
+      })
+      const items = [...LEFTOVERS.map(owned), ...UNRELATED_OBJECTS]
+      await cluster.server.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+      await eventually(async () => {
+        for (const { kind, metadata } of LEFTOVERS) {
+          await assert.rejects(cluster.get(kind, metadata.name), /NotFound/)
+          const { items } = await cluster.get('events', '--field-selector=reason=Removed')
+          const messages = items.map(({ message }: { message: string }) => message).join('; ')
+          assert.ok(messages.includes(`${kind} ${metadata.name}`), messages)
+        }
+      })
+      for (const { kind, metadata } of UNRELATED_OBJECTS) await cluster.get(kind, metadata.name)
+      const names = UNRELATED_OBJECTS.map(({ kind, metadata }) => `${kind}/${metadata.name}`)
+      await cluster.server.kubectl('delete', '-n', NAMESPACE, ...names)
+    },
+  )
 
   for (const { field, spec, shows, note } of INSTALLATION_FIELDS) {
-    test(`field: ${field}`, async () => {
+    step(`field: ${field}`, async () => {
       await configure(spec)
       await eventually(async () => {
         for (const { object, path, value } of shows) {
@@ -200,7 +207,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     })
   }
 
-  test('speakers without a hostPath get one only when the object asks for it', async () => {
+  step('speakers without a hostPath get one only when the object asks for it', async () => {
     const hostPathsWith = async (spec: object) => {
       await configure(spec)
       await eventually(async () => {
@@ -214,18 +221,18 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     assert.equal(await hostPathsWith({ speakerStateVolume: 'hostPath' }), 1)
   })
 
-  test('removing all settings restores the original templates', async () => {
+  step('removing all settings restores the original templates', async () => {
     await configure({})
     await eventually(async () => assert.deepEqual(await templates(), plain))
   })
 
-  test('with a node selector, speakers run only on the selected nodes', async () => {
+  step('with a node selector, speakers run only on the selected nodes', async () => {
     await configure({ nodeSelector: { rack: 'left' } })
     await eventually(async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']))
     await untilAvailable(/DaemonSet speaker: 2 of 2 ready/)
   })
 
-  test('a taint removes the speaker from its node, and a toleration restores it', async () => {
+  step('a taint removes the speaker from its node, and a toleration restores it', async () => {
     await cluster.server.kubectl('taint', 'node', 'n3', 'Example=yes:NoExecute')
     await configure({})
     await eventually(async () => assert.deepEqual(await nodesOf('speaker'), ['n1', 'n2']))
@@ -238,26 +245,33 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     await untilAvailable(/DaemonSet speaker: 3 of 3 ready/)
   })
 
-  test('Degraded reports a selector without nodes, a missing priority class and a rejected object', async () => {
-    await configure({ nodeSelector: { rack: 'nowhere' } })
-    const degraded = async (pattern: RegExp) =>
-      await eventually(async () => {
-        const { Degraded } = await conditionsOf()
-        assert.equal(Degraded?.status, 'True')
-        assert.match(Degraded?.message ?? '', pattern)
+  step(
+    'Degraded reports a selector without nodes, a missing priority class and a rejected object',
+    async () => {
+      await configure({ nodeSelector: { rack: 'nowhere' } })
+      const degraded = async (pattern: RegExp) =>
+        await eventually(async () => {
+          const { Degraded } = await conditionsOf()
+          assert.equal(Degraded?.status, 'True')
+          assert.match(Degraded?.message ?? '', pattern)
+        })
+      await degraded(/DaemonSet speaker: no node qualifies/)
+      await configure({ controllerConfig: { priorityClassName: 'nobody-knows' } })
+      await degraded(
+        /Deployment controller: FailedCreate: .*no PriorityClass with name nobody-knows/,
+      )
+      await configure({
+        controllerConfig: { resources: { requests: { cpu: '200m' }, limits: { cpu: '100m' } } },
       })
-    await degraded(/DaemonSet speaker: no node qualifies/)
-    await configure({ controllerConfig: { priorityClassName: 'nobody-knows' } })
-    await degraded(/Deployment controller: FailedCreate: .*no PriorityClass with name nobody-knows/)
-    await configure({
-      controllerConfig: { resources: { requests: { cpu: '200m' }, limits: { cpu: '100m' } } },
-    })
-    await degraded(/cannot apply Deployment controller: .*must be less than or equal to cpu limit/)
-    await configure({})
-    await untilAvailable()
-  })
+      await degraded(
+        /cannot apply Deployment controller: .*must be less than or equal to cpu limit/,
+      )
+      await configure({})
+      await untilAvailable()
+    },
+  )
 
-  test('Degraded names the Pod, node and container of an image that cannot be pulled', async () => {
+  step('Degraded names the Pod, node and container of an image that cannot be pulled', async () => {
     const { items } = await cluster.get('pods', '-l', 'component=speaker')
     const { name } = items[0].metadata
     const state = { waiting: { reason: 'ImagePullBackOff', message: 'no such image' } }
@@ -279,19 +293,22 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
   })
 
   for (const [what, spec, sentence] of REJECTED_SPECS) {
-    test(`the API server rejects ${what}`, async () => {
+    step(`the API server rejects ${what}`, async () => {
       await assert.rejects(configure(spec), sentence)
     })
   }
 
-  test('the operator may not grant permissions, not even to itself, and may not read Secrets', async () => {
-    const may = async (...what: string[]) => {
-      const ask = ['auth', 'can-i', ...what, '-n', NAMESPACE, `--as=${ACCOUNT}`]
-      return await cluster.server.kubectl(...ask).catch((error: Error) => error.message)
-    }
-    assert.equal((await may('patch', 'daemonsets/speaker')).trim(), 'yes')
-    for (const what of FORBIDDEN) assert.doesNotMatch(await may(...what), /^yes/, what.join(' '))
-  })
+  step(
+    'the operator may not grant permissions, not even to itself, and may not read Secrets',
+    async () => {
+      const may = async (...what: string[]) => {
+        const ask = ['auth', 'can-i', ...what, '-n', NAMESPACE, `--as=${ACCOUNT}`]
+        return await cluster.server.kubectl(...ask).catch((error: Error) => error.message)
+      }
+      assert.equal((await may('patch', 'daemonsets/speaker')).trim(), 'yes')
+      for (const what of FORBIDDEN) assert.doesNotMatch(await may(...what), /^yes/, what.join(' '))
+    },
+  )
 
   for (const [what, change] of [
     ['a changed replica count', ['scale', 'deployment', 'controller', '--replicas=5']],
@@ -305,7 +322,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     ],
     ['a changed selector', ['set', 'selector', 'service', 'metallb-webhook-service', 'app=other']],
   ] as const) {
-    test(`the operator restores ${what}`, async () => {
+    step(`the operator restores ${what}`, async () => {
       const [, kind] = change
       const object = () => cluster.get(...readBack(change))
       const before = shapeOf(await object())
@@ -314,7 +331,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     })
   }
 
-  test('the operator keeps annotations that users add to its objects', async () => {
+  step('the operator keeps annotations that users add to its objects', async () => {
     await cluster.server.kubectl(
       'annotate',
       'deployment',
@@ -332,7 +349,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     await configure({})
   })
 
-  test('the API server rejects a second MetalLB object', async () => {
+  step('the API server rejects a second MetalLB object', async () => {
     const second = { ...INSTALLATION, metadata: { ...INSTALLATION.metadata, name: 'second' } }
     await assert.rejects(
       cluster.server.apply(JSON.stringify(second)),
@@ -340,45 +357,48 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     )
   })
 
-  test('a second MetalLB object from before that rule gets a condition: it has no effect', async () => {
-    const path = '/spec/versions/0/schema/openAPIV3Schema/x-kubernetes-validations'
-    const crd = await cluster.get('crd', 'metallbs.metallb.io')
-    const rules = valueAt(
-      crd,
-      path
-        .slice(1)
-        .split('/')
-        .map((step) => (/^\d+$/.test(step) ? Number(step) : step)),
-    )
-    const patch = (...steps: object[]) =>
-      cluster.server.kubectl(
-        'patch',
-        'crd',
-        'metallbs.metallb.io',
-        '--type=json',
-        '-p',
-        JSON.stringify(steps),
+  step(
+    'a second MetalLB object from before that rule gets a condition: it has no effect',
+    async () => {
+      const path = '/spec/versions/0/schema/openAPIV3Schema/x-kubernetes-validations'
+      const crd = await cluster.get('crd', 'metallbs.metallb.io')
+      const rules = valueAt(
+        crd,
+        path
+          .slice(1)
+          .split('/')
+          .map((step) => (/^\d+$/.test(step) ? Number(step) : step)),
       )
-    await patch({ op: 'remove', path })
-    const second = { ...INSTALLATION, metadata: { ...INSTALLATION.metadata, name: 'second' } }
-    await eventually(() => cluster.server.apply(JSON.stringify(second)))
-    await patch({ op: 'add', path, value: rules })
-    await eventually(async () => {
-      const { Degraded, Available } = await conditionsOf('second')
-      assert.deepEqual([Degraded?.status, Available?.status], ['True', 'False'])
-      assert.equal(Degraded?.reason, 'IncorrectMetalLBResourceName')
-      assert.match(
-        Degraded?.message ?? '',
-        /^MetalLB "second" has no effect: .* the object "metallb"/,
-      )
-    })
-    // The operator must still be able to write this status now that the rule applies again.
-    await cluster.server.kubectl('label', 'metallb', 'second', '-n', NAMESPACE, 'is=late')
-    await cluster.server.kubectl('delete', 'metallb', 'second', '-n', NAMESPACE)
-    await untilAvailable()
-  })
+      const patch = (...steps: object[]) =>
+        cluster.server.kubectl(
+          'patch',
+          'crd',
+          'metallbs.metallb.io',
+          '--type=json',
+          '-p',
+          JSON.stringify(steps),
+        )
+      await patch({ op: 'remove', path })
+      const second = { ...INSTALLATION, metadata: { ...INSTALLATION.metadata, name: 'second' } }
+      await eventually(() => cluster.server.apply(JSON.stringify(second)))
+      await patch({ op: 'add', path, value: rules })
+      await eventually(async () => {
+        const { Degraded, Available } = await conditionsOf('second')
+        assert.deepEqual([Degraded?.status, Available?.status], ['True', 'False'])
+        assert.equal(Degraded?.reason, 'IncorrectMetalLBResourceName')
+        assert.match(
+          Degraded?.message ?? '',
+          /^MetalLB "second" has no effect: .* the object "metallb"/,
+        )
+      })
+      // The operator must still be able to write this status now that the rule applies again.
+      await cluster.server.kubectl('label', 'metallb', 'second', '-n', NAMESPACE, 'is=late')
+      await cluster.server.kubectl('delete', 'metallb', 'second', '-n', NAMESPACE)
+      await untilAvailable()
+    },
+  )
 
-  test('an external frr-k8s is reported as not supported, and changes nothing', async () => {
+  step('an external frr-k8s is reported as not supported, and changes nothing', async () => {
     const before = await templates()
     await configure({
       bgpBackend: 'frr-k8s-external',
@@ -395,7 +415,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     await untilAvailable()
   })
 
-  test('a second operator waits, and takes over when the first ends', async () => {
+  step('a second operator waits, and takes over when the first ends', async () => {
     await cluster.start('operator-2')
     const holder = async () =>
       (await cluster.get('lease', 'metallb.io.metallboperator')).spec.holderIdentity
@@ -406,32 +426,35 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     await eventually(() => cluster.get('configmap', 'frr-startup'))
   })
 
-  test('the events of the MetalLB object show its progress', async () => {
+  step('the events of the MetalLB object show its progress', async () => {
     const { items } = await cluster.get('events', '--field-selector=involvedObject.kind=MetalLB')
     const reasons = new Set(items.map(({ reason }: { reason: string }) => reason))
     for (const reason of ['Progressing', 'Available', 'Degraded'])
       assert.ok(reasons.has(reason), reason)
   })
 
-  test('deleting the MetalLB object removes the installation, and keeps users’ objects', async () => {
-    await cluster.server.kubectl('delete', 'metallb', 'metallb', '-n', NAMESPACE)
-    await eventually(async () => {
-      assert.deepEqual(await installedNames(), [])
-      assert.deepEqual(await names('pods'), [])
-      assert.deepEqual(await names('leases'), [
-        'lease.coordination.k8s.io/metallb.io.metallboperator',
+  step(
+    'deleting the MetalLB object removes the installation, and keeps users’ objects',
+    async () => {
+      await cluster.server.kubectl('delete', 'metallb', 'metallb', '-n', NAMESPACE)
+      await eventually(async () => {
+        assert.deepEqual(await installedNames(), [])
+        assert.deepEqual(await names('pods'), [])
+        assert.deepEqual(await names('leases'), [
+          'lease.coordination.k8s.io/metallb.io.metallboperator',
+        ])
+        await assert.rejects(cluster.server.kubectl('get', HOOKS), /NotFound/)
+      })
+      assert.deepEqual(await names('ipaddresspools,bgppeers,bgpadvertisements,secrets'), [
+        ...['ipaddresspool.metallb.io/pool', 'bgppeer.metallb.io/tor'],
+        ...['bgpadvertisement.metallb.io/all', 'secret/tor'],
       ])
-      await assert.rejects(cluster.server.kubectl('get', HOOKS), /NotFound/)
-    })
-    assert.deepEqual(await names('ipaddresspools,bgppeers,bgpadvertisements,secrets'), [
-      ...['ipaddresspool.metallb.io/pool', 'bgppeer.metallb.io/tor'],
-      ...['bgpadvertisement.metallb.io/all', 'secret/tor'],
-    ])
-    await cluster.get('configmap', 'bgpextras')
-    await cluster.get('crd', 'bgppeers.metallb.io')
-  })
+      await cluster.get('configmap', 'bgpextras')
+      await cluster.get('crd', 'bgppeers.metallb.io')
+    },
+  )
 
-  test('the operator uses every permission that it has', async () => {
+  step('the operator uses every permission that it has', async () => {
     const roles = await Promise.all([
       cluster.get('role', 'operator'),
       cluster.get('clusterrole', 'metallb-system:operator'),
@@ -457,7 +480,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
     assert.deepEqual(unused, [])
   })
 
-  test('a new MetalLB object installs everything again', async () => {
+  step('a new MetalLB object installs everything again', async () => {
     await configure({})
     await untilAvailable()
     assert.deepEqual(await installedNames(), OBJECTS)

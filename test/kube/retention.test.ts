@@ -7,6 +7,7 @@ import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { Controllers } from './support/controllers.ts'
 import { skipWithoutKube } from './support/programs.ts'
@@ -35,6 +36,9 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
   const folder = temporaryFolder()
   let server: ApiServer
   let controllers: Controllers
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     // Otherwise the server does not follow an ExternalName to a webhook.
@@ -83,28 +87,34 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     return found
   }
 
-  test('100 deleted Services get their addresses back from a new controller, after 1,000 strangers', async () => {
-    const first = await create('web', 100)
-    await remove('web')
-    await retains(100)
-    assert.equal((await pool()).status.availableIPv4, 2048 - 100)
-    // The next controller starts afterwards, so that it has only the status.
-    await controllers.end('one', 'SIGKILL')
-    await controllers.start('two')
-    const strangers = await create('stranger', 1000)
-    assert.deepEqual(await create('web', 100), first)
-    assert.equal(new Set([...first.values(), ...strangers.values()]).size, 1100)
-    await retains(0)
-  })
+  step(
+    '100 deleted Services get their addresses back from a new controller, after 1,000 strangers',
+    async () => {
+      const first = await create('web', 100)
+      await remove('web')
+      await retains(100)
+      assert.equal((await pool()).status.availableIPv4, 2048 - 100)
+      // The next controller starts afterwards, so that it has only the status.
+      await controllers.end('one', 'SIGKILL')
+      await controllers.start('two')
+      const strangers = await create('stranger', 1000)
+      assert.deepEqual(await create('web', 100), first)
+      assert.equal(new Set([...first.values(), ...strangers.values()]).size, 1100)
+      await retains(0)
+    },
+  )
 
-  test('a stand-by retains the addresses of Services that are deleted before it takes over', async () => {
-    await controllers.start('three')
-    await controllers.end('two', 'SIGKILL')
-    await remove('web')
-    await retains(100)
-  })
+  step(
+    'a stand-by retains the addresses of Services that are deleted before it takes over',
+    async () => {
+      await controllers.start('three')
+      await controllers.end('two', 'SIGKILL')
+      await remove('web')
+      await retains(100)
+    },
+  )
 
-  test('an idle controller writes to the pool only when the entries expire', async () => {
+  step('an idle controller writes to the pool only when the entries expire', async () => {
     const renewal = () =>
       server.kubectl(
         'get',
@@ -139,7 +149,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     )
   })
 
-  test('a stand-by warns of an edit and of a deletion that would take addresses away', async () => {
+  step('a stand-by warns of an edit and of a deletion that would take addresses away', async () => {
     const port = await controllers.start('four')
     assert.equal(await controllers.leader(), 'three')
     // The API server still expects the Service's name in the certificate.
@@ -166,7 +176,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
     await warns(/Warning: .*1,?000 Services would lose an address/, 'delete')
   })
 
-  test('status lists the users of a disabled pool', async () => {
+  step('status lists the users of a disabled pool', async () => {
     await server.kubectl('patch', ...POOL, '--type=merge', '-p', '{"spec":{"disabled":true}}')
     const args = [MAIN, 'status', '--kubeconfig', server.kubeconfig]
     const { stdout } = await execa(process.execPath, args, { reject: false })

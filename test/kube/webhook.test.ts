@@ -12,6 +12,7 @@ import { configObjects } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { freePort } from '../support/free-port.ts'
+import { story } from '../support/story.ts'
 import type { Access } from './support/access.ts'
 import { create } from './support/admission.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
@@ -39,6 +40,9 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
   let admin: Access
   let client: Client
   let runner: WebhookRunner
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     server = await startApiServer({ dir: folder.path('server'), users: [CONTROLLER] })
@@ -104,17 +108,20 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
   }
   const ready = () => eventually(() => assert.equal(runner.unready(), undefined))
 
-  test('after the installation the webhook becomes ready, and the API server calls it', async () => {
-    await ready()
-    await eventually(isCalled)
-    assert.doesNotMatch(log.join(''), /"level":"error"/)
-  })
+  step(
+    'after the installation the webhook becomes ready, and the API server calls it',
+    async () => {
+      await ready()
+      await eventually(isCalled)
+      assert.doesNotMatch(log.join(''), /"level":"error"/)
+    },
+  )
 
   for (const [what, object, path] of [
     ['one webhook', CONFIGURATION, '/webhooks/1/clientConfig/caBundle'],
     ['a conversion', PEERS, '/spec/conversion/webhook/clientConfig/caBundle'],
   ] as const) {
-    test(`a CA bundle that a user removes from ${what} is restored`, async () => {
+    step(`a CA bundle that a user removes from ${what} is restored`, async () => {
       await patch(object, [{ op: 'remove', path }])
       await eventually(async () => {
         assert.deepEqual([...(await bundlesOf(object))], [await caBundle()])
@@ -124,7 +131,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     })
   }
 
-  test('a CA bundle that a user replaces is restored', async () => {
+  step('a CA bundle that a user replaces is restored', async () => {
     const stranger = btoa(admin.authority)
     const path = '/webhooks/0/clientConfig/caBundle'
     await patch(CONFIGURATION, [{ op: 'add', path, value: stranger }])
@@ -134,7 +141,7 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     await ready()
   })
 
-  test('applying the manifests again keeps the certificate and causes no write', async () => {
+  step('applying the manifests again keeps the certificate and causes no write', async () => {
     const version = await get(CONFIGURATION, '{.metadata.resourceVersion}')
     await server.kubectl(
       'apply',
@@ -150,46 +157,52 @@ suite('the webhook of the controller', { skip: await skipWithoutKube() }, () => 
     ['emptied', () => server.kubectl('patch', '-n', NAMESPACE, SECRET, '-p', '{"data":null}')],
     ['deleted', () => server.kubectl('delete', '-n', NAMESPACE, SECRET)],
   ] as const) {
-    test(`when the Secret is ${what}, the webhook gets a new CA and answers all the time`, async () => {
-      const before = await caBundle()
-      await act()
-      await eventually(async () => {
-        const now = await caBundle()
-        assert.ok(now !== '' && now !== before)
-      })
-      const changes = () => log.filter((line) => line.includes('with a new certificate')).length
-      const changesBefore = changes()
-      // The API server must trust the webhook before and after the change to the new certificate.
-      await eventually(async () => {
+    step(
+      `when the Secret is ${what}, the webhook gets a new CA and answers all the time`,
+      async () => {
+        const before = await caBundle()
+        const changes = () => log.filter((line) => line.includes('with a new certificate')).length
+        const changesBefore = changes()
+        await act()
+        await eventually(async () => {
+          const now = await caBundle()
+          assert.ok(now !== '' && now !== before)
+        })
+        // The API server must trust the webhook before and after the change to the new certificate.
+        await eventually(async () => {
+          await isCalled()
+          assert.ok(changes() > changesBefore)
+        })
         await isCalled()
-        assert.ok(changes() > changesBefore)
-      })
-      await isCalled()
-      await ready()
-    })
+        await ready()
+      },
+    )
   }
 
-  test('the gossip key belongs to the Deployment, and a deleted Secret gets the same key again', async () => {
-    const made: string[] = []
-    const errors: string[] = []
-    await using _secret = openMemberlistSecret({
-      client,
-      fence: { leftMs: () => 1_000 },
-      namespace: NAMESPACE,
-      name: 'memberlist',
-      deployment: 'controller',
-      onMade: (how) => made.push(how),
-      onError: ({ message }) => errors.push(message),
-    })
-    const key = () => get('secret/memberlist', '{.data.secretkey}')
-    const first = await eventually(key)
-    assert.match(atob(first), /^[A-Za-z0-9+/]{22}$/)
-    const owner = await get('secret/memberlist', '{.metadata.ownerReferences[*].uid}')
-    assert.equal(owner, await get('deployment/controller', '{.metadata.uid}'))
-    await eventually(() => assert.equal(made.length, 1))
-    await server.kubectl('delete', '-n', NAMESPACE, 'secret/memberlist')
-    assert.equal(await eventually(key), first)
-    await eventually(() => assert.deepEqual(made, ['a new key', 'the key that stood there']))
-    assert.deepEqual(errors, [])
-  })
+  step(
+    'the gossip key belongs to the Deployment, and a deleted Secret gets the same key again',
+    async () => {
+      const made: string[] = []
+      const errors: string[] = []
+      await using _secret = openMemberlistSecret({
+        client,
+        fence: { leftMs: () => 1_000 },
+        namespace: NAMESPACE,
+        name: 'memberlist',
+        deployment: 'controller',
+        onMade: (how) => made.push(how),
+        onError: ({ message }) => errors.push(message),
+      })
+      const key = () => get('secret/memberlist', '{.data.secretkey}')
+      const first = await eventually(key)
+      assert.match(atob(first), /^[A-Za-z0-9+/]{22}$/)
+      const owner = await get('secret/memberlist', '{.metadata.ownerReferences[*].uid}')
+      assert.equal(owner, await get('deployment/controller', '{.metadata.uid}'))
+      await eventually(() => assert.equal(made.length, 1))
+      await server.kubectl('delete', '-n', NAMESPACE, 'secret/memberlist')
+      assert.equal(await eventually(key), first)
+      await eventually(() => assert.deepEqual(made, ['a new key', 'the key that stood there']))
+      assert.deepEqual(errors, [])
+    },
+  )
 })
