@@ -9,6 +9,7 @@ import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type BgpNode, type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { NAMES, NAMESPACE, namespaceText, webText } from './support/objects.ts'
 
@@ -38,6 +39,9 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
 }, () => {
   let cluster: Cluster
   let node: BgpNode
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster()
     node = cluster.node('n1')
@@ -45,7 +49,7 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('the command check says that they have no effect', async () => {
+  step('the command check says that they have no effect', async () => {
     const check = (...flags: string[]) =>
       execa(process.execPath, [MAIN, 'check', '--kubeconfig', cluster.server.kubeconfig, ...flags])
     const warning = /FRRConfiguration frr-k8s-system\/storage\n +warning: has no effect: .*--frrk8s/
@@ -53,40 +57,48 @@ suite('FRRConfigurations in the namespace of frr-k8s', {
     assert.doesNotMatch((await check(FLAG)).stderr, /warning/)
   })
 
-  test('without the Role there, the speaker warns of that, and serves everything else', async () => {
-    node.speaker.setFlags(FLAG)
-    await restart()
-    await reports(
-      'Valid',
-      /^warning: .*frrconfigurations in frr-k8s-system: .*cannot list resource "frrconfigurations"/,
-    )
-    await cluster.apply(webText('web', 'n1'))
-    await cluster.announcedBy(`${await cluster.addressOf('web')}/32`, NAMES)
-  })
-
-  test('with the commands of the page, the session has its password, and a FRRNodeState shows it', async () => {
-    using folder = temporaryFolder()
-    const page = await pageCommands(PAGE, cluster.server, { dir: folder.dir })
-    await page.run(page.blocks('Objects in another namespace').flat())
-    const env =
-      "jsonpath={..containers[?(@.name=='speaker')].env[?(@.name=='FRRK8S_NAMESPACE')].value}"
-    const daemonSet = ['daemonset', 'speaker', '-n', NAMESPACE]
-    assert.equal(await cluster.server.kubectl('get', ...daemonSet, '-o', env), OTHER)
-    await eventually(async () => assert.match(await node.frr.vtysh('show running-config'), SESSION))
-    await reports('Valid', /^$/)
-    await eventually(async () => {
-      const state = await cluster.server.kubectl('get', 'frrnodestate', 'n1', '-o', 'json')
-      const { metadata, status } = JSON.parse(state)
-      assert.deepEqual(
-        [status.lastConversionResult, status.lastReloadResult, metadata.ownerReferences[0].kind],
-        ['success', 'success', 'Node'],
+  step(
+    'without the Role there, the speaker warns of that, and serves everything else',
+    async () => {
+      node.speaker.setFlags(FLAG)
+      await restart()
+      await reports(
+        'Valid',
+        /^warning: .*frrconfigurations in frr-k8s-system: .*cannot list resource "frrconfigurations"/,
       )
-      assert.match(status.runningConfig, /neighbor 192\.0\.2\.77 remote-as 64777/)
-      assert.doesNotMatch(status.runningConfig, new RegExp(PASSWORD))
-    })
-  })
+      await cluster.apply(webText('web', 'n1'))
+      await cluster.announcedBy(`${await cluster.addressOf('web')}/32`, NAMES)
+    },
+  )
 
-  test('when the Role is gone, a restarted speaker keeps the session', async () => {
+  step(
+    'with the commands of the page, the session has its password, and a FRRNodeState shows it',
+    async () => {
+      using folder = temporaryFolder()
+      const page = await pageCommands(PAGE, cluster.server, { dir: folder.dir })
+      await page.run(page.blocks('Objects in another namespace').flat())
+      const env =
+        "jsonpath={..containers[?(@.name=='speaker')].env[?(@.name=='FRRK8S_NAMESPACE')].value}"
+      const daemonSet = ['daemonset', 'speaker', '-n', NAMESPACE]
+      assert.equal(await cluster.server.kubectl('get', ...daemonSet, '-o', env), OTHER)
+      await eventually(async () =>
+        assert.match(await node.frr.vtysh('show running-config'), SESSION),
+      )
+      await reports('Valid', /^$/)
+      await eventually(async () => {
+        const state = await cluster.server.kubectl('get', 'frrnodestate', 'n1', '-o', 'json')
+        const { metadata, status } = JSON.parse(state)
+        assert.deepEqual(
+          [status.lastConversionResult, status.lastReloadResult, metadata.ownerReferences[0].kind],
+          ['success', 'success', 'Node'],
+        )
+        assert.match(status.runningConfig, /neighbor 192\.0\.2\.77 remote-as 64777/)
+        assert.doesNotMatch(status.runningConfig, new RegExp(PASSWORD))
+      })
+    },
+  )
+
+  step('when the Role is gone, a restarted speaker keeps the session', async () => {
     await cluster.server.kubectl('delete', '-k', join(ROOT, 'manifests/frr-k8s-namespace'))
     await restart()
     await reports('Invalid', /cannot list resource "secrets"/)

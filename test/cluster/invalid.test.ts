@@ -15,6 +15,7 @@ import { configObjects, type Given } from '../support/build.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { MAIN } from '../support/program.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { NAMES, NAMESPACE, objectText, webText } from './support/objects.ts'
 import { relaxCrds, restoreCrds } from './support/relaxed-crds.ts'
@@ -37,6 +38,9 @@ const PATIENCE_MS = 180_000
 suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
   let cluster: Cluster
   let address: string
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster()
     // This advertisement must not match the pool of the valid objects, because their advertisement has another
@@ -50,7 +54,7 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('each is ignored and reported, and no route is withdrawn', async () => {
+  step('each is ignored and reported, and no route is withdrawn', async () => {
     await unnoticed(cluster, async () => {
       await relaxCrds(cluster)
       await cluster.apply(toYaml(wrong))
@@ -61,7 +65,7 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
     assert.ok(found.size >= 60)
   })
 
-  test('the webhook reports them in the same words', async () => {
+  step('the webhook reports them in the same words', async () => {
     const names = new Set(wrong.map(keyOfRaw))
     const others = (await configurationOf(cluster)).filter((one) => !names.has(keyOfRaw(one)))
     const world = { objects: configObjects(others.flatMap(givenOf)) }
@@ -81,22 +85,25 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
     }
   })
 
-  test('after the CRDs get their rules back and all roles restart, no route is withdrawn', async () => {
-    await unnoticed(cluster, async () => {
-      await restoreCrds(cluster)
-      for (const component of [
-        cluster.controller,
-        ...cluster.nodes.map(({ speaker }) => speaker),
-      ]) {
-        await component.kill('SIGTERM')
-        await component.start()
-      }
-      await untilAllReport(await problems())
-    })
-    assert.equal(await cluster.addressOf('web'), address)
-  })
+  step(
+    'after the CRDs get their rules back and all roles restart, no route is withdrawn',
+    async () => {
+      await unnoticed(cluster, async () => {
+        await restoreCrds(cluster)
+        for (const component of [
+          cluster.controller,
+          ...cluster.nodes.map(({ speaker }) => speaker),
+        ]) {
+          await component.kill('SIGTERM')
+          await component.start()
+        }
+        await untilAllReport(await problems())
+      })
+      assert.equal(await cluster.addressOf('web'), address)
+    },
+  )
 
-  test('a status with too many problems counts those that do not fit', async () => {
+  step('a status with too many problems counts those that do not fit', async () => {
     const communities = Array.from({ length: 300 }, (_, at) => `nobody-defines-${at}`)
     const many = (name: string) => objectText('BGPAdvertisement', name, { communities })
     await cluster.apply(many('many-1') + many('many-2'))
@@ -112,21 +119,24 @@ suite('a hundred invalid objects', { skip: await skipWithoutCluster() }, () => {
       await cluster.remove('BGPAdvertisement', name, NAMESPACE)
   })
 
-  test('after they are deleted, every role reports a valid configuration, and no route is withdrawn', async () => {
-    await unnoticed(cluster, async () => {
-      const what = [`${WRONG_KINDS},l2advertisements,secrets`, '-A', '-l', LABEL, '--wait=false']
-      await cluster.server.kubectl('delete', ...what)
-      await eventually(async () => {
-        for (const name of STATES) {
-          const { result, errorSummary } = await stateOf(name)
-          assert.deepEqual({ result, errorSummary }, { result: 'Valid', errorSummary: undefined })
-        }
-      }, PATIENCE_MS)
-    })
-    assert.equal(await cluster.addressOf('web'), address)
-    for (const { hearing } of cluster.nodes)
-      assert.equal(hearing.sessions, 1, 'the session was never interrupted')
-  })
+  step(
+    'after they are deleted, every role reports a valid configuration, and no route is withdrawn',
+    async () => {
+      await unnoticed(cluster, async () => {
+        const what = [`${WRONG_KINDS},l2advertisements,secrets`, '-A', '-l', LABEL, '--wait=false']
+        await cluster.server.kubectl('delete', ...what)
+        await eventually(async () => {
+          for (const name of STATES) {
+            const { result, errorSummary } = await stateOf(name)
+            assert.deepEqual({ result, errorSummary }, { result: 'Valid', errorSummary: undefined })
+          }
+        }, PATIENCE_MS)
+      })
+      assert.equal(await cluster.addressOf('web'), address)
+      for (const { hearing } of cluster.nodes)
+        assert.equal(hearing.sessions, 1, 'the session was never interrupted')
+    },
+  )
 
   const problems = (): Promise<readonly Problem[]> => checkProblems(cluster)
 

@@ -9,6 +9,7 @@ import { address as parsed } from '../../src/net/address.ts'
 import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
+import { story } from '../support/story.ts'
 import { PATIENCE, skipWithoutCluster } from './support/control-plane.ts'
 import type { CapturedFrame } from './support/frame-capture.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
@@ -27,6 +28,9 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
   const unmoved = [addresses.take('n2', 'n3'), addresses.take('n3', 'n2')] as const
   const all = [moving, ...unmoved]
   let cluster: Layer2Cluster
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openLayer2Cluster({ frr: ['n1', 'n2'] })
     for (const [at, address] of all.entries()) {
@@ -62,7 +66,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     ],
     ['its cable is unplugged', () => cluster.unplug('n1'), () => cluster.plug('n1')],
   ] as const) {
-    test(`${what}: another node gets the traffic in time, until the owner is back`, async (t) => {
+    step(`${what}: another node gets the traffic in time, until the owner is back`, async (t) => {
       const { capture } = cluster.visitor
       const [mark, since] = [capture.mark(), Date.now()]
       await fail()
@@ -77,33 +81,36 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     })
   }
 
-  test('after its speaker hangs for a moment, it announces its addresses to all machines again', async () => {
-    const both = [addresses.take('n1', 'n2'), 'fd00:2::1f0'] as const
-    const options = { address: both.join(), isDual: true }
-    await cluster.apply(layer2ServiceText('both', options) + endpointsText('both', 'n3'))
-    for (const address of both) await cluster.answeredBy(address, 'n1')
-    for (const address of both) await untilAnnounced(address, 0)
-    const { speaker } = cluster.node('n1')
-    const { capture } = cluster.visitor
-    const conflictsBefore = await conflicts()
-    const before = capture.mark()
-    kill(speaker.pid, 'SIGSTOP')
-    for (const address of both) {
-      const arrives = (frame: CapturedFrame) => isDatagram(frame, address, 'n2')
-      await capture.waitFor(`a datagram to ${address} at n2`, arrives, { mark: before })
-    }
-    const back = capture.mark()
-    kill(speaker.pid, 'SIGCONT')
-    for (const address of both) await untilAnnounced(address, back)
-    const last = both.map((address) =>
-      capture.frames.findLast(({ kind, address: to }) => kind === 'datagram' && to === address),
-    )
-    assert.deepEqual(
-      last.map((frame) => cluster.nameOf(frame!.to)),
-      ['n1', 'n1'],
-    )
-    assert.equal(await conflicts(), conflictsBefore, 'no speaker reports the move as a conflict')
-  })
+  step(
+    'after its speaker hangs for a moment, it announces its addresses to all machines again',
+    async () => {
+      const both = [addresses.take('n1', 'n2'), 'fd00:2::1f0'] as const
+      const options = { address: both.join(), isDual: true }
+      await cluster.apply(layer2ServiceText('both', options) + endpointsText('both', 'n3'))
+      for (const address of both) await cluster.answeredBy(address, 'n1')
+      for (const address of both) await untilAnnounced(address, 0)
+      const { speaker } = cluster.node('n1')
+      const { capture } = cluster.visitor
+      const conflictsBefore = await conflicts()
+      const before = capture.mark()
+      kill(speaker.pid, 'SIGSTOP')
+      for (const address of both) {
+        const arrives = (frame: CapturedFrame) => isDatagram(frame, address, 'n2')
+        await capture.waitFor(`a datagram to ${address} at n2`, arrives, { mark: before })
+      }
+      const back = capture.mark()
+      kill(speaker.pid, 'SIGCONT')
+      for (const address of both) await untilAnnounced(address, back)
+      const last = both.map((address) =>
+        capture.frames.findLast(({ kind, address: to }) => kind === 'datagram' && to === address),
+      )
+      assert.deepEqual(
+        last.map((frame) => cluster.nameOf(frame!.to)),
+        ['n1', 'n1'],
+      )
+      assert.equal(await conflicts(), conflictsBefore, 'no speaker reports the move as a conflict')
+    },
+  )
 
   async function conflicts(): Promise<number> {
     const logs = await Promise.all(cluster.nodes.map(({ speaker }) => speaker.log()))
@@ -124,7 +131,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     }, PATIENCE.timeoutMs)
   }
 
-  test('its interface is set down, and up again', async () => {
+  step('its interface is set down, and up again', async () => {
     const { netns } = cluster.node('n3')
     await netns.ip('link set eth0 down')
     await cluster.answeredBy(unmoved[1], 'n2')
@@ -132,7 +139,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await home()
   })
 
-  test('it loses its IPv4 address, and gets it back', async () => {
+  step('it loses its IPv4 address, and gets it back', async () => {
     const { netns } = cluster.node('n2')
     const address = `${addressOfNode('n2')}/24 dev eth0`
     await netns.ip(`address del ${address}`)
@@ -141,7 +148,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await home()
   })
 
-  test('its speaker is killed while no speaker can reach the API server', async () => {
+  step('its speaker is killed while no speaker can reach the API server', async () => {
     const { speaker } = cluster.node('n1')
     await whileUnreachable(cluster, async () => {
       await speaker.kill('SIGKILL')
@@ -155,19 +162,22 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await home()
   })
 
-  test('its node crashes, and comes back with another address: the others accept it at once', async () => {
-    const { netns, speaker } = cluster.node('n1')
-    const address = '192.0.2.21'
-    await speaker.kill('SIGKILL')
-    await answered('n2')
-    const change = (verb: string, one: string) => `address ${verb} ${one}/24 dev eth0`
-    await netns.ip(change('del', addressOfNode('n1')), change('add', address))
-    await cluster.applyWithStatus(podText('n1', address))
-    speaker.setFlags('--ml-bindaddr', address)
-    await speaker.start()
-    await home()
-    for (const name of ['n2', 'n3'] as const) {
-      assert.doesNotMatch(await cluster.node(name).speaker.log(), /the same node name/)
-    }
-  })
+  step(
+    'its node crashes, and comes back with another address: the others accept it at once',
+    async () => {
+      const { netns, speaker } = cluster.node('n1')
+      const address = '192.0.2.21'
+      await speaker.kill('SIGKILL')
+      await answered('n2')
+      const change = (verb: string, one: string) => `address ${verb} ${one}/24 dev eth0`
+      await netns.ip(change('del', addressOfNode('n1')), change('add', address))
+      await cluster.applyWithStatus(podText('n1', address))
+      speaker.setFlags('--ml-bindaddr', address)
+      await speaker.start()
+      await home()
+      for (const name of ['n2', 'n3'] as const) {
+        assert.doesNotMatch(await cluster.node(name).speaker.log(), /the same node name/)
+      }
+    },
+  )
 })

@@ -7,6 +7,7 @@ import { framesOf, ROUNDS } from '../../src/l2/announce/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
 import { address as parsed } from '../../src/net/address.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { PATIENCE, skipWithoutCluster } from './support/control-plane.ts'
 import { type Layer2Cluster, type Layer2Node, openLayer2Cluster } from './support/layer2-cluster.ts'
 import { ElectedAddresses, layer2ServiceText } from './support/layer2-objects.ts'
@@ -25,6 +26,9 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
   const moving = addresses.take('n1', 'n2')
   const unmoved = addresses.take('n3')
   let cluster: Layer2Cluster
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openLayer2Cluster({ speakerFlags: [STICKY] })
     await serve('moving', moving)
@@ -83,41 +87,47 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
       assert.deepEqual(owners, [node])
     }, PATIENCE.timeoutMs)
 
-  test('a killed speaker takes no address back, and no node repeats its announcements', async () => {
-    const [n1, n2] = [cluster.node('n1'), cluster.node('n2')]
-    await n1.speaker.kill('SIGKILL')
-    await cluster.answeredBy(moving, 'n2')
-    await untilOwnedBy('n2')
-    await untilAnnounced(moving, 'n2')
-    const [before, mark] = [await statusesOf('moving'), cluster.visitor.capture.mark()]
-    const { length } = await n2.speaker.log()
-    await start(n1)
-    // n1 announces another address completely, and does not announce this one during that time.
-    await untilAnnounced(await answersForNew('n1'), 'n1')
-    await cluster.answeredBy(moving, 'n2')
-    assert.deepEqual(await statusesOf('moving'), before)
-    assert.equal(claimsOf(moving, 'n1', mark), 0)
-    const again = claimsOf(moving, 'n2', mark)
-    assert.ok(again < BURST, `${again} announcements by the owner, which did not change`)
-    assert.doesNotMatch((await n2.speaker.log()).slice(length), /serviceWithdrawn/)
-  })
+  step(
+    'a killed speaker takes no address back, and no node repeats its announcements',
+    async () => {
+      const [n1, n2] = [cluster.node('n1'), cluster.node('n2')]
+      await n1.speaker.kill('SIGKILL')
+      await cluster.answeredBy(moving, 'n2')
+      await untilOwnedBy('n2')
+      await untilAnnounced(moving, 'n2')
+      const [before, mark] = [await statusesOf('moving'), cluster.visitor.capture.mark()]
+      const { length } = await n2.speaker.log()
+      await start(n1)
+      // n1 announces another address completely, and does not announce this one during that time.
+      await untilAnnounced(await answersForNew('n1'), 'n1')
+      await cluster.answeredBy(moving, 'n2')
+      assert.deepEqual(await statusesOf('moving'), before)
+      assert.equal(claimsOf(moving, 'n1', mark), 0)
+      const again = claimsOf(moving, 'n2', mark)
+      assert.ok(again < BURST, `${again} announcements by the owner, which did not change`)
+      assert.doesNotMatch((await n2.speaker.log()).slice(length), /serviceWithdrawn/)
+    },
+  )
 
-  test('one speaker without the flag makes all use the hash, and its result stays afterwards', async () => {
-    const n3 = cluster.node('n3')
-    const { speaker } = n3
-    await speaker.kill('SIGTERM')
-    speaker.setFlags()
-    await speaker.start()
-    await cluster.answeredBy(moving, 'n1')
-    await cluster.answeredBy(unmoved, 'n3')
-    await speaker.kill('SIGTERM')
-    speaker.setFlags(STICKY)
-    await start(n3)
-    await answersForNew('n3')
-    await cluster.answeredBy(moving, 'n1')
-  })
+  step(
+    'one speaker without the flag makes all use the hash, and its result stays afterwards',
+    async () => {
+      const n3 = cluster.node('n3')
+      const { speaker } = n3
+      await speaker.kill('SIGTERM')
+      speaker.setFlags()
+      await speaker.start()
+      await cluster.answeredBy(moving, 'n1')
+      await cluster.answeredBy(unmoved, 'n3')
+      await speaker.kill('SIGTERM')
+      speaker.setFlags(STICKY)
+      await start(n3)
+      await answersForNew('n3')
+      await cluster.answeredBy(moving, 'n1')
+    },
+  )
 
-  test('a node that was disconnected leaves its address to the new owner', async () => {
+  step('a node that was disconnected leaves its address to the new owner', async () => {
     await cluster.unplug('n1')
     await cluster.answeredBy(moving, 'n2')
     await untilOwnedBy('n2')
@@ -137,26 +147,29 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
     }, PATIENCE.timeoutMs)
   })
 
-  test('with spread, all nodes get new addresses, even if the hash would elect one node for all', async () => {
-    for (const { speaker } of cluster.nodes) {
-      await speaker.kill('SIGTERM')
-      speaker.setFlags('--l2-ownership=spread')
-    }
-    await Promise.all(cluster.nodes.map(start))
-    const fresh = Array.from({ length: 9 }, () => addresses.take('n1'))
-    for (const [at, address] of fresh.entries()) await serve(`spread-${at}`, address)
-    const statuses = await eventually(async () => {
-      // A status object that was just created has no status yet.
-      const all = (await cluster.list('ServiceL2Status')).flatMap(({ status }) => status ?? [])
-      const held = Map.groupBy(all, (status) => status.node).values()
-      const counts = [...held].map(({ length }) => length)
-      assert.equal(all.length, served)
-      assert.ok(Math.max(...counts) <= Math.ceil(served / NAMES.length), `${counts} of ${served}`)
-      return all
-    }, PATIENCE.timeoutMs)
-    for (const [at, address] of fresh.entries()) {
-      const status = statuses.find(({ serviceName }) => serviceName === `spread-${at}`)
-      await cluster.answeredBy(address, status.node)
-    }
-  })
+  step(
+    'with spread, all nodes get new addresses, even if the hash would elect one node for all',
+    async () => {
+      for (const { speaker } of cluster.nodes) {
+        await speaker.kill('SIGTERM')
+        speaker.setFlags('--l2-ownership=spread')
+      }
+      await Promise.all(cluster.nodes.map(start))
+      const fresh = Array.from({ length: 9 }, () => addresses.take('n1'))
+      for (const [at, address] of fresh.entries()) await serve(`spread-${at}`, address)
+      const statuses = await eventually(async () => {
+        // A status object that was just created has no status yet.
+        const all = (await cluster.list('ServiceL2Status')).flatMap(({ status }) => status ?? [])
+        const held = Map.groupBy(all, (status) => status.node).values()
+        const counts = [...held].map(({ length }) => length)
+        assert.equal(all.length, served)
+        assert.ok(Math.max(...counts) <= Math.ceil(served / NAMES.length), `${counts} of ${served}`)
+        return all
+      }, PATIENCE.timeoutMs)
+      for (const [at, address] of fresh.entries()) {
+        const status = statuses.find(({ serviceName }) => serviceName === `spread-${at}`)
+        await cluster.answeredBy(address, status.node)
+      }
+    },
+  )
 })

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'
+import { story } from '../support/story.ts'
 import { skipWithoutCluster } from './support/control-plane.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
 import {
@@ -32,6 +33,9 @@ const FENCES = NAMES.map((node) => addresses.take(node))
 suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, () => {
   let cluster: Layer2Cluster
   let shop: Shop
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openLayer2Cluster({ frr: ['n1', 'n2'] })
     shop = new Shop(cluster)
@@ -43,19 +47,22 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
   const serve = (name: string, { on = 'n1', ...options }: Options = {}) =>
     cluster.apply(layer2ServiceText(name, options) + endpointsText(name, on))
 
-  test('every node answers for the addresses for which it is elected', async () => {
+  step('every node answers for the addresses for which it is elected', async () => {
     for (const [at, address] of FENCES.entries()) await cluster.answeredBy(address, NAMES[at]!)
   })
 
-  test('the node that is elected for the first address of a Service answers for both families', async () => {
-    await serve('dual', { isDual: true })
-    const both = await cluster.addressesOf('dual')
-    assert.deepEqual(both.map((address) => address.includes(':')).sort(), [false, true])
-    const owner = ownerOf(both[0]!, NAMES)
-    for (const address of both) await cluster.answeredBy(address, owner)
-  })
+  step(
+    'the node that is elected for the first address of a Service answers for both families',
+    async () => {
+      await serve('dual', { isDual: true })
+      const both = await cluster.addressesOf('dual')
+      assert.deepEqual(both.map((address) => address.includes(':')).sort(), [false, true])
+      const owner = ownerOf(both[0]!, NAMES)
+      for (const address of both) await cluster.answeredBy(address, owner)
+    },
+  )
 
-  test('events and statuses name the node that announces a Service', async () => {
+  step('events and statuses name the node that announces a Service', async () => {
     const address = addresses.take('n3', 'n1')
     await serve('told', { address })
     await shop.untilEvents('told', (events) => {
@@ -67,31 +74,37 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await untilStatuses('told', ['n3'])
   })
 
-  test('with policy Local a node with endpoints answers, and the address follows the endpoints', async () => {
-    const address = addresses.take('n1', 'n2')
-    await serve('local', { address, policy: 'Local', on: 'n2' })
-    await cluster.answeredBy(address, 'n2')
-    await cluster.apply(endpointsText('local', 'n3'))
-    await cluster.answeredBy(address, 'n3')
-    await untilStatuses('local', ['n3'])
-    await cluster.remove('EndpointSlice', 'local-1')
-    await cluster.answeredByNobody(address, FENCES)
-    await untilStatuses('local', [])
-  })
+  step(
+    'with policy Local a node with endpoints answers, and the address follows the endpoints',
+    async () => {
+      const address = addresses.take('n1', 'n2')
+      await serve('local', { address, policy: 'Local', on: 'n2' })
+      await cluster.answeredBy(address, 'n2')
+      await cluster.apply(endpointsText('local', 'n3'))
+      await cluster.answeredBy(address, 'n3')
+      await untilStatuses('local', ['n3'])
+      await cluster.remove('EndpointSlice', 'local-1')
+      await cluster.answeredByNobody(address, FENCES)
+      await untilStatuses('local', [])
+    },
+  )
 
-  test('a node gives its addresses away while a label excludes it from load balancers', async () => {
-    const address = addresses.take('n2', 'n3')
-    await serve('labelled', { address })
-    await cluster.answeredBy(address, 'n2')
-    const label = 'node.kubernetes.io/exclude-from-external-load-balancers'
-    await cluster.server.kubectl('label', 'node', 'n2', `${label}=`)
-    await cluster.answeredBy(address, 'n3')
-    await cluster.server.kubectl('label', 'node', 'n2', `${label}-`)
-    await cluster.answeredBy(address, 'n2')
-    await untilStatuses('labelled', ['n2'])
-  })
+  step(
+    'a node gives its addresses away while a label excludes it from load balancers',
+    async () => {
+      const address = addresses.take('n2', 'n3')
+      await serve('labelled', { address })
+      await cluster.answeredBy(address, 'n2')
+      const label = 'node.kubernetes.io/exclude-from-external-load-balancers'
+      await cluster.server.kubectl('label', 'node', 'n2', `${label}=`)
+      await cluster.answeredBy(address, 'n3')
+      await cluster.server.kubectl('label', 'node', 'n2', `${label}-`)
+      await cluster.answeredBy(address, 'n2')
+      await untilStatuses('labelled', ['n2'])
+    },
+  )
 
-  test('only nodes that the advertisement selects can be elected', async () => {
+  step('only nodes that the advertisement selects can be elected', async () => {
     const address = addresses.take('n1', 'n2', 'n3')
     await serve('selected', { address })
     await cluster.answeredBy(address, 'n1')
@@ -102,7 +115,7 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await cluster.answeredBy(address, 'n1')
   })
 
-  test('nodes with FRR also announce the Service over BGP', async () => {
+  step('nodes with FRR also announce the Service over BGP', async () => {
     const { netns } = cluster.visitor
     await using witness = await startWitness({ netns, asn: ROUTER.asn })
     const address = addresses.take('n3')
@@ -130,33 +143,41 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
     await cluster.answeredBy(address, 'n3')
   })
 
-  test('after a Service is deleted, no node answers for its address, and its status is deleted', async () => {
-    const address = addresses.take('n2')
-    await serve('brief', { address })
-    await cluster.answeredBy(address, 'n2')
-    await untilStatuses('brief', ['n2'])
-    await cluster.remove('Service', 'brief')
-    await cluster.answeredByNobody(address, FENCES)
-    await untilStatuses('brief', [])
-  })
+  step(
+    'after a Service is deleted, no node answers for its address, and its status is deleted',
+    async () => {
+      const address = addresses.take('n2')
+      await serve('brief', { address })
+      await cluster.answeredBy(address, 'n2')
+      await untilStatuses('brief', ['n2'])
+      await cluster.remove('Service', 'brief')
+      await cluster.answeredByNobody(address, FENCES)
+      await untilStatuses('brief', [])
+    },
+  )
 
   // Last, because the interface keeps its new name. The node has no FRR, because zebra 8.4 can lose the
   // address of a renamed interface.
-  test('an advertisement for a missing interface causes a warning, until the interface exists', async () => {
-    const address = addresses.take('n3')
-    const other = { 'other/interface': 'yes' }
-    await cluster.apply(layer2Text('all', { serviceSelectors: [{ matchExpressions: [notOther] }] }))
-    await cluster.apply(
-      layer2Text('extra', { interfaces: ['eth7'], serviceSelectors: [{ matchLabels: other }] }),
-    )
-    await serve('extra', { address, labels: other })
-    const failed = new RegExp(`Warning announceFailed .*"${address}" .*"n3"`)
-    await shop.untilEvents('extra', (events) => assert.match(events.join('\n'), failed))
-    await cluster.answeredByNobody(address, FENCES)
-    const { netns } = cluster.node('n3')
-    await netns.ip('link set eth0 down', 'link set eth0 name eth7', 'link set eth7 up')
-    await cluster.answeredBy(address, 'n3')
-  })
+  step(
+    'an advertisement for a missing interface causes a warning, until the interface exists',
+    async () => {
+      const address = addresses.take('n3')
+      const other = { 'other/interface': 'yes' }
+      await cluster.apply(
+        layer2Text('all', { serviceSelectors: [{ matchExpressions: [notOther] }] }),
+      )
+      await cluster.apply(
+        layer2Text('extra', { interfaces: ['eth7'], serviceSelectors: [{ matchLabels: other }] }),
+      )
+      await serve('extra', { address, labels: other })
+      const failed = new RegExp(`Warning announceFailed .*"${address}" .*"n3"`)
+      await shop.untilEvents('extra', (events) => assert.match(events.join('\n'), failed))
+      await cluster.answeredByNobody(address, FENCES)
+      const { netns } = cluster.node('n3')
+      await netns.ip('link set eth0 down', 'link set eth0 name eth7', 'link set eth7 up')
+      await cluster.answeredBy(address, 'n3')
+    },
+  )
 
   /** Waits until the ServiceL2Status objects of a Service name exactly these nodes. */
   async function untilStatuses(service: string, nodes: readonly NodeName[]): Promise<void> {

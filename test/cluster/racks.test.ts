@@ -10,6 +10,7 @@ import type { Netns } from '../../tools/lab/netns.ts'
 import { Component } from '../net/support/component-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { MAIN } from '../support/program.ts'
+import { story } from '../support/story.ts'
 import {
   addMachine,
   buildControlPlane,
@@ -175,6 +176,9 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
   const label = (name: NodeName, value: string) =>
     cluster.server.kubectl('label', 'node', name, '--overwrite', `${ASN}=${value}`)
 
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     const { site, parts } = await buildControlPlane(stack, {})
     cluster = new ControlPlane(parts)
@@ -188,39 +192,45 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
   })
   after(() => stack.disposeAsync())
 
-  test('each node has a session with the router of its rack, with its own AS number and ID', async () => {
-    expected = {}
-    for (const [rack, names] of Object.entries(RACKS)) {
-      for (const name of names) {
-        await startsSession(name, {
-          asn: Number(`6460${name[1]}`),
-          id: `10.255.0.${name[1]}`,
-          at: `10.${rack}.0.1`,
-        })
+  step(
+    'each node has a session with the router of its rack, with its own AS number and ID',
+    async () => {
+      expected = {}
+      for (const [rack, names] of Object.entries(RACKS)) {
+        for (const name of names) {
+          await startsSession(name, {
+            asn: Number(`6460${name[1]}`),
+            id: `10.255.0.${name[1]}`,
+            at: `10.${rack}.0.1`,
+          })
+        }
       }
-    }
-    await othersStay()
-  })
+      await othersStay()
+    },
+  )
 
-  test('commands outside the node show the gateway that its speaker reports', async () => {
+  step('commands outside the node show the gateway that its speaker reports', async () => {
     const { stdout } = await ferrule('render', '--node', 'n3')
     assert.match(stdout, /^router bgp 64603\n bgp router-id 10\.255\.0\.3\n/m)
     assert.match(stdout, /^ neighbor 10\.2\.0\.1 remote-as external$/m)
   })
 
-  test('another gateway moves its node only; a route in another table, one from BGP and a lost one move none', async () => {
-    await nodes.n1.netns.ip(
-      'route add default via 10.1.0.2 table 100',
-      'route add default via 10.1.0.2 metric 20 proto bgp',
-    )
-    await nodes.n2.netns.ip('route del default')
-    // This change is the last one, so the others have lasted as long when it takes effect.
-    await nodes.n3.netns.ip('route replace default via 10.2.0.2 metric 100')
-    await startsSession('n3', { at: '10.2.0.2' })
-    await othersStay()
-  })
+  step(
+    'another gateway moves its node only; a route in another table, one from BGP and a lost one move none',
+    async () => {
+      await nodes.n1.netns.ip(
+        'route add default via 10.1.0.2 table 100',
+        'route add default via 10.1.0.2 metric 20 proto bgp',
+      )
+      await nodes.n2.netns.ip('route del default')
+      // This change is the last one, so the others have lasted as long when it takes effect.
+      await nodes.n3.netns.ip('route replace default via 10.2.0.2 metric 100')
+      await startsSession('n3', { at: '10.2.0.2' })
+      await othersStay()
+    },
+  )
 
-  test('a label with a mistake is reported by its node, which keeps its session', async () => {
+  step('a label with a mistake is reported by its node, which keeps its session', async () => {
     await label('n4', 'AS64604')
     const problem =
       /spec\.fromNode\.myASN: the label example\.com\/asn of node n4 is "AS64604", which is not an AS number/
@@ -232,15 +242,18 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
     assert.equal(exitCode, 1)
   })
 
-  test('speakers restart without a route and with that label, and the routers keep their sessions', async () => {
-    for (const { speaker } of [nodes.n2, nodes.n4]) {
-      await speaker.kill('SIGTERM')
-      await speaker.start()
-    }
-    await othersStay()
-  })
+  step(
+    'speakers restart without a route and with that label, and the routers keep their sessions',
+    async () => {
+      for (const { speaker } of [nodes.n2, nodes.n4]) {
+        await speaker.kill('SIGTERM')
+        await speaker.start()
+      }
+      await othersStay()
+    },
+  )
 
-  test('a new label and a new annotation restart the sessions of their nodes only', async () => {
+  step('a new label and a new annotation restart the sessions of their nodes only', async () => {
     await label('n4', '64614')
     await cluster.server.kubectl('annotate', 'node', 'n1', '--overwrite', `${ID}=10.255.0.11`)
     await startsSession('n4', { asn: 64614 })
@@ -249,7 +262,7 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
     await othersStay()
   })
 
-  test('explain names the node that never had a gateway', async () => {
+  step('explain names the node that never had a gateway', async () => {
     const second = {
       ...PEER,
       fromNode: { ...PEER.fromNode, peerAddress: { defaultGateway: { family: 'IPv6' } } },

@@ -7,6 +7,7 @@ import { after, before, suite, test } from 'node:test'
 import { apiServerVersion } from '../kube/support/releases.ts'
 import { eventually } from '../support/eventually.ts'
 import type { Announced } from '../support/lab/bgp-update.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import {
   addressOfNode,
@@ -30,12 +31,15 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
   skip: await skipWithoutCluster(),
 }, () => {
   let cluster: Cluster
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster()
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('a Service gets an address, and every node announces it with the community', async () => {
+  step('a Service gets an address, and every node announces it with the community', async () => {
     await cluster.apply(webText('web', 'n2'))
     const prefix = `${await cluster.addressOf('web')}/32`
     await cluster.announcedBy(prefix, NAMES, hasCommunity)
@@ -46,7 +50,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     assert.equal(service?.metadata.annotations?.['metallb.io/ip-allocated-from-pool'], 'all')
   })
 
-  test('each node reports the peers to which it announces a Service', async () => {
+  step('each node reports the peers to which it announces a Service', async () => {
     await eventually(async () => {
       const statuses = await bgpStatuses('web')
       const expected = NAMES.map((node) => ({
@@ -60,36 +64,39 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     })
   })
 
-  test('each session of a node has a BGPSessionState with the same fields as in frr-k8s', async () => {
-    await eventually(async () => {
-      const states = (await cluster.list('BGPSessionState')).map(({ status }) => status as OfNode)
-      const up = {
-        peer: ROUTER.address,
-        vrf: '',
-        bgpStatus: 'Established',
-        bfdStatus: 'N/A',
-        // Ferrule's own field.
-        holdTime: '90s',
-      }
-      const expected = NAMES.map((node) => ({ node, ...up }))
-      assert.deepEqual(states.toSorted(byNode), expected)
-    })
-    const label = 'frrk8s.metallb.io/node=n2'
-    const shown = await cluster.server.kubectl(
-      'get',
-      'bgpsessionstates',
-      '-n',
-      NAMESPACE,
-      '-l',
-      label,
-    )
-    assert.match(
-      shown,
-      /^NAME +NODE +PEER +VRF +BGP +BFD +DOWN FOR +LAST RESET +CAUSE *\nn2-[0-9a-f]+ +n2 .* Established +N\/A/,
-    )
-  })
+  step(
+    'each session of a node has a BGPSessionState with the same fields as in frr-k8s',
+    async () => {
+      await eventually(async () => {
+        const states = (await cluster.list('BGPSessionState')).map(({ status }) => status as OfNode)
+        const up = {
+          peer: ROUTER.address,
+          vrf: '',
+          bgpStatus: 'Established',
+          bfdStatus: 'N/A',
+          // Ferrule's own field.
+          holdTime: '90s',
+        }
+        const expected = NAMES.map((node) => ({ node, ...up }))
+        assert.deepEqual(states.toSorted(byNode), expected)
+      })
+      const label = 'frrk8s.metallb.io/node=n2'
+      const shown = await cluster.server.kubectl(
+        'get',
+        'bgpsessionstates',
+        '-n',
+        NAMESPACE,
+        '-l',
+        label,
+      )
+      assert.match(
+        shown,
+        /^NAME +NODE +PEER +VRF +BGP +BFD +DOWN FOR +LAST RESET +CAUSE *\nn2-[0-9a-f]+ +n2 .* Established +N\/A/,
+      )
+    },
+  )
 
-  test('a BGPPeer has an event about its session with each node', async () => {
+  step('a BGPPeer has an event about its session with each node', async () => {
     await eventually(async () => {
       const shown = await cluster.server.kubectl('describe', 'bgppeer', 'router', '-n', NAMESPACE)
       for (const node of NAMES) {
@@ -100,7 +107,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     })
   })
 
-  test('the controller and every speaker report a valid configuration', async () => {
+  step('the controller and every speaker report a valid configuration', async () => {
     await eventually(async () => {
       assert.deepEqual(await results(), {
         controller: 'Valid',
@@ -109,7 +116,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     })
   })
 
-  test('the status of a pool counts its addresses', async () => {
+  step('the status of a pool counts its addresses', async () => {
     await eventually(async () => {
       const pool = await cluster.find('IPAddressPool', 'all', NAMESPACE)
       assert.deepEqual(pool?.status, {
@@ -121,24 +128,31 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     })
   })
 
-  test('with policy Local only the node of the endpoint announces, and the route follows the endpoint', async () => {
-    await cluster.apply(webText('local', 'n2'))
-    const prefix = `${await cluster.addressOf('local')}/32`
-    await cluster.announcedBy(prefix, NAMES)
-    await cluster.apply(serviceText('local', { policy: 'Local' }))
-    await cluster.announcedBy(prefix, ['n2'])
-    await cluster.apply(endpointsText('local', 'n3'))
-    await cluster.announcedBy(prefix, ['n3'])
-    await eventually(async () => {
-      const nodes = (await bgpStatuses('local')).map(({ node }) => node)
-      assert.deepEqual(nodes, ['n3'])
-    })
-    await cluster.remove('EndpointSlice', 'local-1')
-    await cluster.announcedBy(prefix, [])
-    assert.equal(`${await cluster.addressOf('local')}/32`, prefix, 'the Service keeps its address')
-  })
+  step(
+    'with policy Local only the node of the endpoint announces, and the route follows the endpoint',
+    async () => {
+      await cluster.apply(webText('local', 'n2'))
+      const prefix = `${await cluster.addressOf('local')}/32`
+      await cluster.announcedBy(prefix, NAMES)
+      await cluster.apply(serviceText('local', { policy: 'Local' }))
+      await cluster.announcedBy(prefix, ['n2'])
+      await cluster.apply(endpointsText('local', 'n3'))
+      await cluster.announcedBy(prefix, ['n3'])
+      await eventually(async () => {
+        const nodes = (await bgpStatuses('local')).map(({ node }) => node)
+        assert.deepEqual(nodes, ['n3'])
+      })
+      await cluster.remove('EndpointSlice', 'local-1')
+      await cluster.announcedBy(prefix, [])
+      assert.equal(
+        `${await cluster.addressOf('local')}/32`,
+        prefix,
+        'the Service keeps its address',
+      )
+    },
+  )
 
-  test('a deleted Service is withdrawn, and its statuses are deleted', async () => {
+  step('a deleted Service is withdrawn, and its statuses are deleted', async () => {
     await cluster.apply(webText('brief', 'n1'))
     const prefix = `${await cluster.addressOf('brief')}/32`
     await cluster.announcedBy(prefix, NAMES)
@@ -148,7 +162,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     await eventually(async () => assert.deepEqual(await bgpStatuses('brief'), []))
   })
 
-  test('an annotation selects the pool', async () => {
+  step('an annotation selects the pool', async () => {
     await cluster.apply(poolText('premium', '203.0.113.0/24', { autoAssign: false }))
     const annotations = { 'metallb.io/address-pool': 'premium' }
     await cluster.apply(webText('paying', 'n1', { annotations }))
@@ -157,7 +171,7 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     await cluster.announcedBy(`${address}/32`, NAMES)
   })
 
-  test('an annotation selects the address, and a new value moves the Service', async () => {
+  step('an annotation selects the address, and a new value moves the Service', async () => {
     const asking = (address: string) =>
       webText('asking', 'n1', { annotations: { 'metallb.io/loadBalancerIPs': address } })
     await cluster.apply(asking('198.18.200.7'))
@@ -169,40 +183,46 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     assert.equal(await cluster.addressOf('asking'), '198.18.200.8')
   })
 
-  test('a Service without a pool stays pending with a reason in the log, until the pool exists', async () => {
-    const annotations = { 'metallb.io/address-pool': 'later' }
-    const failure = await cluster.controller.tells(/AllocationFailed.*shop\/waiting/)
-    await cluster.apply(webText('waiting', 'n1', { annotations }))
-    const { msg } = JSON.parse(await failure.line())
-    assert.match(msg, /the pool that the annotation names does not exist: "later"/)
-    const waiting = await cluster.find('Service', 'waiting')
-    assert.deepEqual(waiting?.status, { loadBalancer: {} })
-    const shown = await cluster.server.kubectl('get', 'service', 'waiting', '-n', SHOP)
-    assert.match(shown, /<pending>/)
-    await cluster.apply(poolText('later', '192.0.2.192/28', { autoAssign: false }))
-    await cluster.announcedBy(`${await cluster.addressOf('waiting')}/32`, NAMES)
-  })
+  step(
+    'a Service without a pool stays pending with a reason in the log, until the pool exists',
+    async () => {
+      const annotations = { 'metallb.io/address-pool': 'later' }
+      const failure = await cluster.controller.tells(/AllocationFailed.*shop\/waiting/)
+      await cluster.apply(webText('waiting', 'n1', { annotations }))
+      const { msg } = JSON.parse(await failure.line())
+      assert.match(msg, /the pool that the annotation names does not exist: "later"/)
+      const waiting = await cluster.find('Service', 'waiting')
+      assert.deepEqual(waiting?.status, { loadBalancer: {} })
+      const shown = await cluster.server.kubectl('get', 'service', 'waiting', '-n', SHOP)
+      assert.match(shown, /<pending>/)
+      await cluster.apply(poolText('later', '192.0.2.192/28', { autoAssign: false }))
+      await cluster.announcedBy(`${await cluster.addressOf('waiting')}/32`, NAMES)
+    },
+  )
 
-  test('every speaker reports a peer without its Secret, and still announces to the other peers', async () => {
-    await cluster.apply(peerText('locked', { address: '192.0.2.2', secret: 'nowhere' }))
-    await eventually(async () => {
-      for (const node of NAMES) {
-        const state = await cluster.find('ConfigurationState', `speaker-${node}`, NAMESPACE)
-        assert.equal(state?.status?.result, 'Invalid')
-        assert.match(state.status.errorSummary, /locked.*nowhere/)
-      }
-    })
-    await cluster.apply(webText('beside', 'n1'))
-    await cluster.announcedBy(`${await cluster.addressOf('beside')}/32`, NAMES, hasCommunity)
-    for (const { hearing } of cluster.nodes)
-      assert.equal(hearing.sessions, 1, 'the session was never interrupted')
-    await cluster.remove('BGPPeer', 'locked', NAMESPACE)
-    await eventually(async () => {
-      for (const result of Object.values(await results())) assert.equal(result, 'Valid')
-    })
-  })
+  step(
+    'every speaker reports a peer without its Secret, and still announces to the other peers',
+    async () => {
+      await cluster.apply(peerText('locked', { address: '192.0.2.2', secret: 'nowhere' }))
+      await eventually(async () => {
+        for (const node of NAMES) {
+          const state = await cluster.find('ConfigurationState', `speaker-${node}`, NAMESPACE)
+          assert.equal(state?.status?.result, 'Invalid')
+          assert.match(state.status.errorSummary, /locked.*nowhere/)
+        }
+      })
+      await cluster.apply(webText('beside', 'n1'))
+      await cluster.announcedBy(`${await cluster.addressOf('beside')}/32`, NAMES, hasCommunity)
+      for (const { hearing } of cluster.nodes)
+        assert.equal(hearing.sessions, 1, 'the session was never interrupted')
+      await cluster.remove('BGPPeer', 'locked', NAMESPACE)
+      await eventually(async () => {
+        for (const result of Object.values(await results())) assert.equal(result, 'Valid')
+      })
+    },
+  )
 
-  test('only the speaker of its node reports a peer that selects one node', async () => {
+  step('only the speaker of its node reports a peer that selects one node', async () => {
     const selectors = [{ matchLabels: { 'kubernetes.io/hostname': 'n2' } }]
     const spec = {
       myASN: 64512,
@@ -230,54 +250,63 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
     })
   })
 
-  test('a FRRConfiguration adds a route on the nodes that it selects, and a contradicting one is rejected', async () => {
-    const neighbor = { address: ROUTER.address, asn: ROUTER.asn }
-    const toAdvertise = { allowed: { mode: 'all' } }
-    const own = {
-      asn: NODE_ASN,
-      prefixes: ['203.0.113.0/24'],
-      neighbors: [{ ...neighbor, toAdvertise }],
-    }
-    const nodeSelector = { matchLabels: { 'kubernetes.io/hostname': 'n2' } }
-    await cluster.apply(partText('own-network', { bgp: { routers: [own] }, nodeSelector }))
-    await cluster.announcedBy('203.0.113.0/24', ['n2'])
-
-    const other = { asn: NODE_ASN, neighbors: [{ ...neighbor, asn: ROUTER.asn + 1 }] }
-    await cluster.apply(partText('other-asn', { bgp: { routers: [other] } }))
-    await eventually(async () => {
-      const { errorSummary } = (await cluster.find('ConfigurationState', 'speaker-n1', NAMESPACE))!
-        .status
-      assert.match(errorSummary, /AS number 64513 differs from 64512 of BGPPeer "router"/)
-    })
-    await cluster.remove('FRRConfiguration', 'other-asn', NAMESPACE)
-    await cluster.remove('FRRConfiguration', 'own-network', NAMESPACE)
-    await cluster.announcedBy('203.0.113.0/24', [])
-  })
-
-  test('objects that are deleted and created again at once move no address and no route', async () => {
-    await cluster.apply(webText('gives', 'n1'))
-    const first = await cluster.addressOf('gives')
-    await cluster.apply(webText('stays', 'n1'))
-    const address = await cluster.addressOf('stays')
-    await cluster.announcedBy(`${address}/32`, NAMES)
-    // A new choice of an address would be this one.
-    await cluster.remove('Service', 'gives')
-    await cluster.announcedBy(`${first}/32`, [])
-    const file = join(cluster.server.dir, 'replaced.json')
-    await unnoticed(cluster, async () => {
-      // kubectl deletes all objects before it creates the first, and an advertisement has the shortest grace period.
-      for (const kinds of ['ipaddresspools,bgppeers,communities', 'bgpadvertisements']) {
-        await writeFile(
-          file,
-          await cluster.server.kubectl('get', kinds, '-n', NAMESPACE, '-o', 'json'),
-        )
-        // To validate, kubectl loads the OpenAPI schema after it has deleted. On a busy machine that can outlast the grace period.
-        await cluster.server.kubectl('replace', '--force', '--validate=false', '-f', file)
+  step(
+    'a FRRConfiguration adds a route on the nodes that it selects, and a contradicting one is rejected',
+    async () => {
+      const neighbor = { address: ROUTER.address, asn: ROUTER.asn }
+      const toAdvertise = { allowed: { mode: 'all' } }
+      const own = {
+        asn: NODE_ASN,
+        prefixes: ['203.0.113.0/24'],
+        neighbors: [{ ...neighbor, toAdvertise }],
       }
-    })
-    assert.equal(await cluster.addressOf('stays'), address)
-    await cluster.remove('Service', 'stays')
-  })
+      const nodeSelector = { matchLabels: { 'kubernetes.io/hostname': 'n2' } }
+      await cluster.apply(partText('own-network', { bgp: { routers: [own] }, nodeSelector }))
+      await cluster.announcedBy('203.0.113.0/24', ['n2'])
+
+      const other = { asn: NODE_ASN, neighbors: [{ ...neighbor, asn: ROUTER.asn + 1 }] }
+      await cluster.apply(partText('other-asn', { bgp: { routers: [other] } }))
+      await eventually(async () => {
+        const { errorSummary } = (await cluster.find(
+          'ConfigurationState',
+          'speaker-n1',
+          NAMESPACE,
+        ))!.status
+        assert.match(errorSummary, /AS number 64513 differs from 64512 of BGPPeer "router"/)
+      })
+      await cluster.remove('FRRConfiguration', 'other-asn', NAMESPACE)
+      await cluster.remove('FRRConfiguration', 'own-network', NAMESPACE)
+      await cluster.announcedBy('203.0.113.0/24', [])
+    },
+  )
+
+  step(
+    'objects that are deleted and created again at once move no address and no route',
+    async () => {
+      await cluster.apply(webText('gives', 'n1'))
+      const first = await cluster.addressOf('gives')
+      await cluster.apply(webText('stays', 'n1'))
+      const address = await cluster.addressOf('stays')
+      await cluster.announcedBy(`${address}/32`, NAMES)
+      // A new choice of an address would be this one.
+      await cluster.remove('Service', 'gives')
+      await cluster.announcedBy(`${first}/32`, [])
+      const file = join(cluster.server.dir, 'replaced.json')
+      await unnoticed(cluster, async () => {
+        // kubectl deletes all objects before it creates the first, and an advertisement has the shortest grace period.
+        for (const kinds of ['ipaddresspools,bgppeers,communities', 'bgpadvertisements']) {
+          await writeFile(
+            file,
+            await cluster.server.kubectl('get', kinds, '-n', NAMESPACE, '-o', 'json'),
+          )
+          // To validate, kubectl loads the OpenAPI schema after it has deleted. On a busy machine that can outlast the grace period.
+          await cluster.server.kubectl('replace', '--force', '--validate=false', '-f', file)
+        }
+      })
+      assert.equal(await cluster.addressOf('stays'), address)
+      await cluster.remove('Service', 'stays')
+    },
+  )
 
   async function bgpStatuses(service: string): Promise<readonly BgpStatus[]> {
     const found = (await cluster.list('ServiceBGPStatus')).map(({ status }) => status as BgpStatus)

@@ -8,6 +8,7 @@ import { programPath } from '../kube/support/programs.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import type { ControlPlane } from './support/control-plane.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
@@ -56,6 +57,9 @@ async function restart({ controller }: ControlPlane, ...flags: string[]): Promis
 
 suite('conditions of Services, over BGP', { skip }, () => {
   let cluster: Cluster
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster()
     await cluster.applyWithStatus(READY_PODS)
@@ -70,7 +74,7 @@ suite('conditions of Services, over BGP', { skip }, () => {
     assert.ok(routes.includes(`${await cluster.addressOf(name)}/32`), `${name}: ${routes}`)
   }
 
-  test('kubectl wait returns only when the router has the route, for twenty Services', async () => {
+  step('kubectl wait returns only when the router has the route, for twenty Services', async () => {
     for (let at = 0; at < 20; at++) {
       await cluster.apply(serviceText(`web-${at}`))
       await Promise.all([
@@ -80,7 +84,7 @@ suite('conditions of Services, over BGP', { skip }, () => {
     }
   })
 
-  test('the same after the Service has asked for another address', async () => {
+  step('the same after the Service has asked for another address', async () => {
     const address = (await cluster.addressOf('web-0')).replace(/\d+$/, '200')
     await cluster.apply(
       serviceText('web-0', { annotations: { 'metallb.io/loadBalancerIPs': address } }),
@@ -89,7 +93,7 @@ suite('conditions of Services, over BGP', { skip }, () => {
     await returnsWithRoute('web-0')
   })
 
-  test('without an endpoint it goes on waiting, and the condition says why', async () => {
+  step('without an endpoint it goes on waiting, and the condition says why', async () => {
     await cluster.apply(serviceText('late'))
     const returned = returnsWithRoute('late')
     await has(cluster, 'late', 'False NoEndpoints')
@@ -97,25 +101,28 @@ suite('conditions of Services, over BGP', { skip }, () => {
     await returned
   })
 
-  test('the same while nobody listens at the port of the router; status, event and plugin agree on the cause', async () => {
-    await cluster.apply(peerText().replace('spec:\n', 'spec:\n  peerPort: 1790\n'))
-    await has(cluster, 'late', 'False SessionsDown')
-    const returned = returnsWithRoute('late')
-    const cause = /no program listens on TCP port 1790/
-    await eventually(async () =>
-      assert.match(await cluster.server.kubectl('get', 'bgpsession', '-n', NAMESPACE), cause),
-    )
-    await eventually(async () =>
-      assert.match(await cluster.server.kubectl('get', 'events', '-n', NAMESPACE), cause),
-    )
-    assert.match(await plugin('explain', 'svc/late'), cause)
-    assert.match(
-      await plugin('status', '-o', 'wide'),
-      /3 BGP sessions are down.*1790.*\nn2 +ready +\S* +0 of 1/s,
-    )
-    await cluster.apply(peerText())
-    await returned
-  })
+  step(
+    'the same while nobody listens at the port of the router; status, event and plugin agree on the cause',
+    async () => {
+      await cluster.apply(peerText().replace('spec:\n', 'spec:\n  peerPort: 1790\n'))
+      await has(cluster, 'late', 'False SessionsDown')
+      const returned = returnsWithRoute('late')
+      const cause = /no program listens on TCP port 1790/
+      await eventually(async () =>
+        assert.match(await cluster.server.kubectl('get', 'bgpsession', '-n', NAMESPACE), cause),
+      )
+      await eventually(async () =>
+        assert.match(await cluster.server.kubectl('get', 'events', '-n', NAMESPACE), cause),
+      )
+      assert.match(await plugin('explain', 'svc/late'), cause)
+      assert.match(
+        await plugin('status', '-o', 'wide'),
+        /3 BGP sessions are down.*1790.*\nn2 +ready +\S* +0 of 1/s,
+      )
+      await cluster.apply(peerText())
+      await returned
+    },
+  )
 
   /** Runs `kubectl ferrule` with a context whose namespace is that of the Services. */
   async function plugin(...args: string[]): Promise<string> {
@@ -131,7 +138,7 @@ suite('conditions of Services, over BGP', { skip }, () => {
     return (await kubectl(program, ['ferrule', ...args])).stdout
   }
 
-  test('kubectl get ferrule lists the configuration and the reports of the nodes', async () => {
+  step('kubectl get ferrule lists the configuration and the reports of the nodes', async () => {
     const names = await cluster.server.kubectl('get', 'ferrule', '-n', NAMESPACE, '-o', 'name')
     const kinds = new Set(names.split('\n').map((name) => name.split('.')[0]))
     assert.deepEqual([...kinds].sort(), [
@@ -143,63 +150,69 @@ suite('conditions of Services, over BGP', { skip }, () => {
     ])
   })
 
-  test('conditions of others stay, when the controller writes its own and when it removes them', async () => {
-    const other = {
-      type: 'example.com/Other',
-      status: 'True',
-      reason: 'Kept',
-      message: '',
-      lastTransitionTime: '2026-01-01T00:00:00Z',
-    }
-    const patch = JSON.stringify({ status: { conditions: [other] } })
-    await cluster.server.kubectl(
-      'patch',
-      'svc/late',
-      '-n',
-      SHOP,
-      '--subresource=status',
-      '-p',
-      patch,
-    )
-    await cluster.server.kubectl(
-      'patch',
-      'svc/web-1',
-      '-n',
-      SHOP,
-      '-p',
-      '{"spec":{"type":"ClusterIP"}}',
-    )
-    await eventually(async () => assert.deepEqual(await conditionsOf(cluster, 'web-1'), []))
-    await restart(cluster)
-    await eventually(async () =>
-      assert.deepEqual(await conditionsOf(cluster, 'late'), ['example.com/Other True Kept']),
-    )
-  })
+  step(
+    'conditions of others stay, when the controller writes its own and when it removes them',
+    async () => {
+      const other = {
+        type: 'example.com/Other',
+        status: 'True',
+        reason: 'Kept',
+        message: '',
+        lastTransitionTime: '2026-01-01T00:00:00Z',
+      }
+      const patch = JSON.stringify({ status: { conditions: [other] } })
+      await cluster.server.kubectl(
+        'patch',
+        'svc/late',
+        '-n',
+        SHOP,
+        '--subresource=status',
+        '-p',
+        patch,
+      )
+      await cluster.server.kubectl(
+        'patch',
+        'svc/web-1',
+        '-n',
+        SHOP,
+        '-p',
+        '{"spec":{"type":"ClusterIP"}}',
+      )
+      await eventually(async () => assert.deepEqual(await conditionsOf(cluster, 'web-1'), []))
+      await restart(cluster)
+      await eventually(async () =>
+        assert.deepEqual(await conditionsOf(cluster, 'late'), ['example.com/Other True Kept']),
+      )
+    },
+  )
 
-  test('without the permission for the reports, Services get addresses, and nothing is claimed', async () => {
-    const role = JSON.parse(
-      await cluster.server.kubectl('get', 'role/controller', '-n', NAMESPACE, '-o', 'json'),
-    )
-    const rules = role.rules.filter(
-      ({ resources }: { resources: string[] }) => !resources.includes('servicel2statuses'),
-    )
-    await cluster.server.kubectl(
-      'patch',
-      'role/controller',
-      '-n',
-      NAMESPACE,
-      '--type=merge',
-      '-p',
-      JSON.stringify({ rules }),
-    )
-    await restart(cluster, FLAG)
-    await cluster.apply(webText('blind', 'n1'))
-    await cluster.announcedBy(`${await cluster.addressOf('blind')}/32`, NAMES)
-    await has(cluster, 'blind', 'Unknown NotConfirmed')
-    await eventually(async () =>
-      assert.match(await cluster.controller.log(), /cannot read the reports/),
-    )
-  })
+  step(
+    'without the permission for the reports, Services get addresses, and nothing is claimed',
+    async () => {
+      const role = JSON.parse(
+        await cluster.server.kubectl('get', 'role/controller', '-n', NAMESPACE, '-o', 'json'),
+      )
+      const rules = role.rules.filter(
+        ({ resources }: { resources: string[] }) => !resources.includes('servicel2statuses'),
+      )
+      await cluster.server.kubectl(
+        'patch',
+        'role/controller',
+        '-n',
+        NAMESPACE,
+        '--type=merge',
+        '-p',
+        JSON.stringify({ rules }),
+      )
+      await restart(cluster, FLAG)
+      await cluster.apply(webText('blind', 'n1'))
+      await cluster.announcedBy(`${await cluster.addressOf('blind')}/32`, NAMES)
+      await has(cluster, 'blind', 'Unknown NotConfirmed')
+      await eventually(async () =>
+        assert.match(await cluster.controller.log(), /cannot read the reports/),
+      )
+    },
+  )
 })
 
 suite('conditions of Services, on layer 2', { skip }, () => {

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import {
   endpointsText,
@@ -24,6 +25,9 @@ const TO_ROUTER = { n1: ['router'], n2: ['router'], n3: ['router'] }
 suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() }, () => {
   let cluster: Cluster
   let shop: Shop
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster()
     shop = new Shop(cluster)
@@ -35,7 +39,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
   const announcedBy = (address: string, nodes: readonly (typeof NAMES)[number][] = NAMES) =>
     cluster.announcedBy(`${address}/${address.includes(':') ? 128 : 32}`, nodes)
 
-  test('kubectl describe shows the fields of an address pool', async () => {
+  step('kubectl describe shows the fields of an address pool', async () => {
     const addresses = ['203.0.113.1-203.0.113.10', '203.0.113.65-203.0.113.75']
     await cluster.apply(objectText('AddressPool', 'doc-example', { protocol: 'bgp', addresses }))
     const shown = await cluster.server.kubectl(
@@ -57,22 +61,25 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await announcedBy('203.0.113.1', [])
   })
 
-  test('a Service gets any address from a pool with autoAssign, and its events name the nodes', async () => {
-    const addresses = ['198.51.100.0/28']
-    await cluster.apply(objectText('IPAddressPool', 'reserved', { addresses, autoAssign: false }))
-    await shop.apply('any')
-    await shop.shows('any', '203.0.113.1')
-    await announcedBy('203.0.113.1')
-    const allocated =
-      'Normal IPAllocated metallb-controller the Service gets the address 203.0.113.1 from pool "doc-example"'
-    await shop.untilEvents('any', (events) => assert.deepEqual(events, [allocated, ...BY_ALL]))
-    const described = await shop.kubectl('describe service any')
-    assert.match(described, /LoadBalancer Ingress: +203\.0\.113\.1/)
-    assert.match(described, /nodeAssigned .* metallb-speaker +announcing from node "n1"/)
-    await eventually(async () => assert.deepEqual(await shop.statuses('any'), TO_ROUTER))
-  })
+  step(
+    'a Service gets any address from a pool with autoAssign, and its events name the nodes',
+    async () => {
+      const addresses = ['198.51.100.0/28']
+      await cluster.apply(objectText('IPAddressPool', 'reserved', { addresses, autoAssign: false }))
+      await shop.apply('any')
+      await shop.shows('any', '203.0.113.1')
+      await announcedBy('203.0.113.1')
+      const allocated =
+        'Normal IPAllocated metallb-controller the Service gets the address 203.0.113.1 from pool "doc-example"'
+      await shop.untilEvents('any', (events) => assert.deepEqual(events, [allocated, ...BY_ALL]))
+      const described = await shop.kubectl('describe service any')
+      assert.match(described, /LoadBalancer Ingress: +203\.0\.113\.1/)
+      assert.match(described, /nodeAssigned .* metallb-speaker +announcing from node "n1"/)
+      await eventually(async () => assert.deepEqual(await shop.statuses('any'), TO_ROUTER))
+    },
+  )
 
-  test('a restart or an unrelated change of the Service writes no event again', async () => {
+  step('a restart or an unrelated change of the Service writes no event again', async () => {
     const before = await shop.events('any')
     const { speaker } = cluster.node('n1')
     await speaker.kill('SIGKILL')
@@ -89,14 +96,14 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await shop.kubectl('delete service later')
   })
 
-  test('a Service gets a specific address from a pool without autoAssign', async () => {
+  step('a Service gets a specific address from a pool without autoAssign', async () => {
     const annotations = { [POOL]: 'reserved' }
     await shop.apply('specific', { annotations, spec: { loadBalancerIP: '198.51.100.5' } })
     await shop.shows('specific', '198.51.100.5')
     await announcedBy('198.51.100.5')
   })
 
-  test('a Service with an address outside of all pools stays pending, with a warning', async () => {
+  step('a Service with an address outside of all pools stays pending, with a warning', async () => {
     await shop.apply('outside', { spec: { loadBalancerIP: '192.0.2.77' } })
     await shop.untilEvents('outside', (events) => {
       assert.equal(events.length, 1)
@@ -109,24 +116,27 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await shop.kubectl('delete service outside')
   })
 
-  test('a Service gets an address from the pool it names, and moves when it names another pool', async () => {
-    await cluster.apply(objectText('IPAddressPool', 'gold', { addresses: ['198.51.100.32/29'] }))
-    await shop.apply('choosy', { annotations: { [POOL]: 'gold' } })
-    await shop.shows('choosy', '198.51.100.32')
-    await announcedBy('198.51.100.32')
-    await shop.kubectl(`annotate --overwrite service choosy ${POOL}=reserved`)
-    await shop.shows('choosy', '198.51.100.0')
-    await announcedBy('198.51.100.0')
-    await announcedBy('198.51.100.32', [])
-    await shop.untilEvents('choosy', (events) => {
-      const reasons = events.map((one) => one.split(' ')[1])
-      const ofNodes = NAMES.map(() => 'nodeAssigned')
-      const moved = ['ClearAssignment', 'IPAllocated', 'IPAllocated']
-      assert.deepEqual(reasons, [...moved, ...ofNodes])
-    })
-  })
+  step(
+    'a Service gets an address from the pool it names, and moves when it names another pool',
+    async () => {
+      await cluster.apply(objectText('IPAddressPool', 'gold', { addresses: ['198.51.100.32/29'] }))
+      await shop.apply('choosy', { annotations: { [POOL]: 'gold' } })
+      await shop.shows('choosy', '198.51.100.32')
+      await announcedBy('198.51.100.32')
+      await shop.kubectl(`annotate --overwrite service choosy ${POOL}=reserved`)
+      await shop.shows('choosy', '198.51.100.0')
+      await announcedBy('198.51.100.0')
+      await announcedBy('198.51.100.32', [])
+      await shop.untilEvents('choosy', (events) => {
+        const reasons = events.map((one) => one.split(' ')[1])
+        const ofNodes = NAMES.map(() => 'nodeAssigned')
+        const moved = ['ClearAssignment', 'IPAllocated', 'IPAllocated']
+        assert.deepEqual(reasons, [...moved, ...ofNodes])
+      })
+    },
+  )
 
-  test('a Service whose pool is missing stays pending until the pool exists', async () => {
+  step('a Service whose pool is missing stays pending until the pool exists', async () => {
     await shop.apply('early', { annotations: { [POOL]: 'silver' } })
     await shop.untilEvents('early', (events) =>
       assert.match(events.join(), /AllocationFailed .*"silver"/),
@@ -137,7 +147,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await announcedBy('198.51.100.40')
   })
 
-  test('a Service that waits for an exhausted pool gets the next free address', async () => {
+  step('a Service that waits for an exhausted pool gets the next free address', async () => {
     await shop.apply('waiting', { annotations: { [POOL]: 'silver' } })
     await shop.untilEvents('waiting', (events) =>
       assert.match(events.join(), /^Warning AllocationFailed/),
@@ -149,7 +159,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await eventually(async () => assert.deepEqual(await shop.statuses('early'), {}))
   })
 
-  test('two Services share an address, and a third one with the same port waits', async () => {
+  step('two Services share an address, and a third one with the same port waits', async () => {
     const annotations = { [SHARE]: 'web-server-svc' }
     const sharing = (port: number) => ({
       annotations,
@@ -178,7 +188,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await announcedBy('203.0.113.7', [])
   })
 
-  test('two Services share an address and a port if one uses TCP and the other UDP', async () => {
+  step('two Services share an address and a port if one uses TCP and the other UDP', async () => {
     for (const protocol of ['TCP', 'UDP']) {
       await shop.apply(`dns-${protocol.toLowerCase()}`, {
         annotations: { [SHARE]: 'dns' },
@@ -189,7 +199,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     await announcedBy('203.0.113.8')
   })
 
-  test('pools for a namespace and for labels are used in the order of their priority', async () => {
+  step('pools for a namespace and for labels are used in the order of their priority', async () => {
     const pinned = (addresses: string, serviceAllocation: object) => ({
       addresses: [addresses],
       serviceAllocation,
@@ -223,7 +233,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     for (const name of ['plain', 'labelled']) await shop.kubectl(`delete service ${name}`)
   })
 
-  test('Services get IPv6 addresses, and addresses of both families', async () => {
+  step('Services get IPv6 addresses, and addresses of both families', async () => {
     const addresses = ['203.0.113.128/29', '2002:2:2::1-2002:2:2::100']
     await cluster.apply(objectText('IPAddressPool', 'combined', { addresses, autoAssign: false }))
     const asking = (ipFamilyPolicy: string, ...ipFamilies: string[]) => ({
@@ -244,21 +254,26 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     assert.deepEqual(await shop.statuses('six'), nobody, 'the session carries IPv4 only')
   })
 
-  test('with policy Local, only nodes with a Pod announce, and events and statuses name them', async () => {
-    await shop.apply('local', { spec: { externalTrafficPolicy: 'Local' } })
-    const address = await cluster.addressOf('local')
-    await announcedBy(address, ['n2'])
-    await shop.untilEvents('local', (events) => assert.deepEqual(events.slice(1), [assigned('n2')]))
-    await cluster.apply(endpointsText('local', 'n3'))
-    await announcedBy(address, ['n3'])
-    await shop.untilEvents('local', (events) => {
-      assert.deepEqual(events.slice(1), [assigned('n2'), assigned('n3')])
-    })
-    const nodes = async () => Object.keys(await shop.statuses('local'))
-    await eventually(async () => assert.deepEqual(await nodes(), ['n3']))
-  })
+  step(
+    'with policy Local, only nodes with a Pod announce, and events and statuses name them',
+    async () => {
+      await shop.apply('local', { spec: { externalTrafficPolicy: 'Local' } })
+      const address = await cluster.addressOf('local')
+      await announcedBy(address, ['n2'])
+      await shop.untilEvents('local', (events) =>
+        assert.deepEqual(events.slice(1), [assigned('n2')]),
+      )
+      await cluster.apply(endpointsText('local', 'n3'))
+      await announcedBy(address, ['n3'])
+      await shop.untilEvents('local', (events) => {
+        assert.deepEqual(events.slice(1), [assigned('n2'), assigned('n3')])
+      })
+      const nodes = async () => Object.keys(await shop.statuses('local'))
+      await eventually(async () => assert.deepEqual(await nodes(), ['n3']))
+    },
+  )
 
-  test('the statuses of the pools count the assigned addresses', async () => {
+  step('the statuses of the pools count the assigned addresses', async () => {
     const counted = async (name: string) =>
       (await cluster.find('IPAddressPool', name, NAMESPACE))?.status
     await eventually(async () => {
@@ -277,7 +292,7 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     })
   })
 
-  test('a peer uses the password from the Secret that it names', async () => {
+  step('a peer uses the password from the Secret that it names', async () => {
     const data = { password: btoa('s3cret') }
     const metadata = { name: 'bgp-auth-secret', namespace: NAMESPACE }
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data }
@@ -295,11 +310,14 @@ suite('OpenShift’s chapter about MetalLB', { skip: await skipWithoutCluster() 
     })
   })
 
-  test('after all Services are deleted, the router has no route and no status remains', async () => {
-    await shop.kubectl('delete service --all')
-    for (const { hearing } of cluster.nodes) await hearing.counts(0)
-    await eventually(async () => assert.deepEqual(await cluster.list('ServiceBGPStatus'), []))
-    for (const { hearing } of cluster.nodes)
-      assert.equal(hearing.sessions, 1, 'the session was never interrupted')
-  })
+  step(
+    'after all Services are deleted, the router has no route and no status remains',
+    async () => {
+      await shop.kubectl('delete service --all')
+      for (const { hearing } of cluster.nodes) await hearing.counts(0)
+      await eventually(async () => assert.deepEqual(await cluster.list('ServiceBGPStatus'), []))
+      for (const { hearing } of cluster.nodes)
+        assert.equal(hearing.sessions, 1, 'the session was never interrupted')
+    },
+  )
 })

@@ -7,6 +7,7 @@ import { execa } from 'execa'
 import { nodeAsShipped } from '../net/support/component-process.ts'
 import { MAIN } from '../support/program.ts'
 import { ROOT } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { ARM64_ENTRY, ARM64_NODE } from './support/arm64.ts'
 import { vlanLines } from './support/site.ts'
 import { bondLines, StackedNode, through } from './support/stacked-node.ts'
@@ -27,20 +28,26 @@ async function outputOf([file = '', ...args]: readonly string[]): Promise<string
 
 suite('a speaker for arm64', () => {
   let node: StackedNode
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     node = await StackedNode.openWith({ program })
   })
   after(() => node?.[Symbol.asyncDispose]())
 
-  test('a VLAN on a bond answers once with its tag, and announces again through the other port', async () => {
-    await node.ip(...bondLines('mode active-backup'), ...vlanLines('bond0', 100))
-    await node.serve('bond0.100')
-    await node.assertAnswers(through('eth0', 100), [0])
-    await node.assertAnnouncesAfter(() => node.unplug('eth0'), through('eth1', 100))
-    await node.assertAnswers(through('eth1', 100))
-  })
+  step(
+    'a VLAN on a bond answers once with its tag, and announces again through the other port',
+    async () => {
+      await node.ip(...bondLines('mode active-backup'), ...vlanLines('bond0', 100))
+      await node.serve('bond0.100')
+      await node.assertAnswers(through('eth0', 100), [0])
+      await node.assertAnnouncesAfter(() => node.unplug('eth0'), through('eth1', 100))
+      await node.assertAnswers(through('eth1', 100))
+    },
+  )
 
-  test('an interface in a VRF answers', async () => {
+  step('an interface in a VRF answers', async () => {
     await node.reset()
     const [vlan = '', ...addresses] = vlanLines('eth0', 100)
     await node.ip(

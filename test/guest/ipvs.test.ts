@@ -1,5 +1,5 @@
 // Drill: kernel. kube-proxy in IPVS mode gives the address of every Service to the kernel of every node. With strictARP
-// only the owner answers for it; without, the owner warns. The tests run in order, on one cluster.
+// only the owner answers for it; without, the owner warns.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { macOf } from '../../tools/lab/netns.ts'
@@ -17,6 +17,7 @@ import {
   wrongAnswers,
 } from '../nodes/support/proxied-services.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import { type IpvsCluster, openIpvsCluster } from './support/ipvs-cluster.ts'
 import { PATIENCE } from './support/wire.ts'
 
@@ -29,6 +30,9 @@ suite('kube-proxy in IPVS mode', () => {
   const stack = new AsyncDisposableStack()
   let cluster: IpvsCluster
   let capture: FrameCapture
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await openIpvsCluster(stack, [STRICT, LOOSE])
@@ -43,28 +47,37 @@ suite('kube-proxy in IPVS mode', () => {
   })
   after(() => stack.disposeAsync())
 
-  test("every Service answers over IPv4 and IPv6, and Local keeps the client's address", async () => {
-    await eventually(() => assertAnswers(cluster), PATIENCE.timeoutMs)
-  })
+  step(
+    "every Service answers over IPv4 and IPv6, and Local keeps the client's address",
+    async () => {
+      await eventually(() => assertAnswers(cluster), PATIENCE.timeoutMs)
+    },
+  )
 
-  test('with strictARP one node announces and answers for an address that every kernel has already', async () => {
-    const { v4, v6, owner } = await announceNew(STRICT)
-    assert.deepEqual([senders('answer', v4), senders('answer', v6)], [[owner], [owner]])
-    assert.deepEqual(await logging(WARNING), [])
-    assert.deepEqual(await logging(CONFLICT), [])
-  })
+  step(
+    'with strictARP one node announces and answers for an address that every kernel has already',
+    async () => {
+      const { v4, v6, owner } = await announceNew(STRICT)
+      assert.deepEqual([senders('answer', v4), senders('answer', v6)], [[owner], [owner]])
+      assert.deepEqual(await logging(WARNING), [])
+      assert.deepEqual(await logging(CONFLICT), [])
+    },
+  )
 
-  test('without strictARP every node answers ARP, and the owner warns and reports no conflict', async () => {
-    for (const { netns, startProxy } of cluster.nodes) {
-      // As after a reboot: kube-proxy sets these values, and never resets them.
-      await netns.sysctl({ 'ipv4/conf/all/arp_ignore': 0, 'ipv4/conf/all/arp_announce': 0 })
-      await startProxy({ strictARP: false })
-    }
-    const { v4, v6, owner } = await announceNew(LOOSE)
-    assert.deepEqual([senders('answer', v4), senders('answer', v6)], [['n1', 'n2'], [owner]])
-    assert.ok((await logging(WARNING)).includes(owner))
-    assert.deepEqual(await logging(CONFLICT), [])
-  })
+  step(
+    'without strictARP every node answers ARP, and the owner warns and reports no conflict',
+    async () => {
+      for (const { netns, startProxy } of cluster.nodes) {
+        // As after a reboot: kube-proxy sets these values, and never resets them.
+        await netns.sysctl({ 'ipv4/conf/all/arp_ignore': 0, 'ipv4/conf/all/arp_announce': 0 })
+        await startProxy({ strictARP: false })
+      }
+      const { v4, v6, owner } = await announceNew(LOOSE)
+      assert.deepEqual([senders('answer', v4), senders('answer', v6)], [['n1', 'n2'], [owner]])
+      assert.ok((await logging(WARNING)).includes(owner))
+      assert.deepEqual(await logging(CONFLICT), [])
+    },
+  )
 
   /** Advertises a Service whose addresses every kernel has. Resolves when it has served the neighbor. */
   async function announceNew(service: ProxiedService) {

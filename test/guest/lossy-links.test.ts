@@ -1,11 +1,12 @@
 // Drill: kernel. Three speakers have the gossip on eth0 and the Services in VLAN 100 of eth1. Each interface delays what it
-// sends by 50 ms, and loses 5 % of it. The tests run in order. test/sim/troubles.ts has worse networks, in virtual time.
+// sends by 50 ms, and loses 5 % of it. test/sim/troubles.ts has worse networks, in virtual time.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { until } from '../../tools/lab/until.ts'
 import { ownerOf } from '../cluster/support/layer2-objects.ts'
 import { NAMES, type NodeName } from '../cluster/support/objects.ts'
 import { eventually } from '../support/eventually.ts'
+import { story } from '../support/story.ts'
 import {
   gossipFlagsOf,
   nodeAddressOf,
@@ -37,6 +38,9 @@ suite('links with 50 ms of delay and 5 % loss', () => {
   let site: Site
   let speakers: SiteSpeaker[]
 
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     site = await Site.open(...NAMES)
     await site.addSwitch('gossip', ...NAMES.map((node) => `${node}-eth0`))
@@ -58,27 +62,30 @@ suite('links with 50 ms of delay and 5 % loss', () => {
   })
   after(() => site?.[Symbol.asyncDispose]())
 
-  test(`no address moves while each speaker receives ${PACKETS} packets of the gossip`, async () => {
-    const mark = site.wire.mark()
-    for (const [index, first] of (await Promise.all(speakers.map(received))).entries()) {
-      const isCounted = async () => (await received(speakers[index]!)) >= first + PACKETS
-      await until('the packets', isCounted, { timeoutMs: 600_000, everyMs: 3_000 })
-    }
-    await answeredAmong(NAMES)
-    const owners = portsAmong(NAMES)
-    const moved = site.wire.frames
-      .slice(mark)
-      .filter(({ address, port }) => ADDRESSES.includes(address) && port !== 'client-eth0')
-      .filter(({ address, port }) => port !== owners[ADDRESSES.indexOf(address)])
-    assert.deepEqual(moved, [])
-  })
+  step(
+    `no address moves while each speaker receives ${PACKETS} packets of the gossip`,
+    async () => {
+      const mark = site.wire.mark()
+      for (const [index, first] of (await Promise.all(speakers.map(received))).entries()) {
+        const isCounted = async () => (await received(speakers[index]!)) >= first + PACKETS
+        await until('the packets', isCounted, { timeoutMs: 600_000, everyMs: 3_000 })
+      }
+      await answeredAmong(NAMES)
+      const owners = portsAmong(NAMES)
+      const moved = site.wire.frames
+        .slice(mark)
+        .filter(({ address, port }) => ADDRESSES.includes(address) && port !== 'client-eth0')
+        .filter(({ address, port }) => port !== owners[ADDRESSES.indexOf(address)])
+      assert.deepEqual(moved, [])
+    },
+  )
 
-  test('the others take over from a killed speaker', async () => {
+  step('the others take over from a killed speaker', async () => {
     await speakers[1]!.kill('SIGKILL')
     await answeredAmong(['n1', 'n3'])
   })
 
-  test('the speaker gets its addresses back', async () => {
+  step('the speaker gets its addresses back', async () => {
     await speakers[1]!.start()
     await answeredAmong(NAMES)
   })

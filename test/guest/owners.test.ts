@@ -6,6 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import { address } from '../../src/net/address.ts'
 import { elect } from '../../src/reconciler/speaker/election/elect.ts'
 import { until } from '../../tools/lab/until.ts'
+import { story } from '../support/story.ts'
 import {
   gossipFlagsOf,
   nodeAddressOf,
@@ -30,6 +31,9 @@ suite('three nodes', () => {
   const speakers = new Map<string, SiteSpeaker>()
   const advertise = (...interfaces: string[]) =>
     site.put('ad', objectOf('L2Advertisement', 'lan', { interfaces }))
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     site = await Site.open(...NODES)
@@ -69,33 +73,39 @@ suite('three nodes', () => {
     await answeredBy(...NODES)
   }
 
-  test('each address has one owner', () => answeredBy(...NODES))
+  step('each address has one owner', () => answeredBy(...NODES))
 
-  test('a node without the VLAN leaves its addresses to the others, and one with the VLAN needs no address in it', async () => {
-    await site.ip('n2', 'address flush dev eth1.100 scope global')
-    await site.ip('n3', 'link del eth1.100')
-    await answeredBy('n1', 'n2')
-    const status = await speakers.get('n3')!.status()
-    const [{ layer2 } = {}] = status.speaker!.services.rows
-    assert.match(
-      JSON.stringify(layer2),
-      /other nodes have its subnet, and no interface here is in that LAN/,
-    )
-    await site.ip('n3', ...vlanOf('n3'))
-    await renewVlans('n2')
-  })
+  step(
+    'a node without the VLAN leaves its addresses to the others, and one with the VLAN needs no address in it',
+    async () => {
+      await site.ip('n2', 'address flush dev eth1.100 scope global')
+      await site.ip('n3', 'link del eth1.100')
+      await answeredBy('n1', 'n2')
+      const status = await speakers.get('n3')!.status()
+      const [{ layer2 } = {}] = status.speaker!.services.rows
+      assert.match(
+        JSON.stringify(layer2),
+        /other nodes have its subnet, and no interface here is in that LAN/,
+      )
+      await site.ip('n3', ...vlanOf('n3'))
+      await renewVlans('n2')
+    },
+  )
 
   for (const interfaces of [[], ['eth1.100']]) {
-    test(`the cable below the VLAN is pulled while the gossip lives, with interfaces: [${interfaces}]`, async () => {
-      advertise(...interfaces)
-      await site.sw.ip('link set n2-eth1 down')
-      await answeredBy('n1', 'n3')
-      await site.sw.ip('link set n2-eth1 up')
-      await renewVlans('n2')
-    })
+    step(
+      `the cable below the VLAN is pulled while the gossip lives, with interfaces: [${interfaces}]`,
+      async () => {
+        advertise(...interfaces)
+        await site.sw.ip('link set n2-eth1 down')
+        await answeredBy('n1', 'n3')
+        await site.sw.ip('link set n2-eth1 up')
+        await renewVlans('n2')
+      },
+    )
   }
 
-  test('a bridge with the port of a virtual machine loses its only cable', async () => {
+  step('a bridge with the port of a virtual machine loses its only cable', async () => {
     advertise('eth1.100', 'br0')
     const machine = ['link add vm up master br0 type veth peer name vm-end', 'link set vm-end up']
     await site.ip('n1', 'link add br0 up type bridge', 'link set eth1.100 master br0', ...machine)
@@ -126,28 +136,31 @@ suite('three nodes', () => {
       [ipv6],
     ],
   ] as const) {
-    test(`status, log and metrics report it when the named interface ${name} on all nodes`, async () => {
-      advertise('eth1.100')
-      const n3 = speakers.get('n3')!
-      const sentence = `cannot answer for "${unanswered[0]}": eth1.100: ${why}`
-      const warning = await n3.tells(new RegExp(`"warn".*${sentence.replaceAll('"', '\\\\"')}`))
-      for (const node of NODES) await site.ip(node, ...lines)
-      await warning.line()
-      const isReported = async () => {
-        const metrics = await n3.metrics()
-        assert.match(
-          metrics,
-          /^ferrule_speaker_services\{protocol="layer2",decision="noWorkingInterface"\} [1-9]/m,
-        )
-        const isMissing = (ip: string) => !metrics.includes(`node="n3",ip="${ip}"} 1`)
-        assert.deepEqual([ipv4, ipv6].filter(isMissing), unanswered)
-        assert.equal((await n3.status()).headline.mood, 'warn')
-        const status = (await n3.ferrule('status')).replaceAll(/\s+/g, ' ')
-        assert.ok(status.includes(sentence) && status.includes(`${unanswered[0]} nobody`), status)
-        return true
-      }
-      await until('n3 reports the fault', isReported, PATIENCE)
-      await renewVlans(...NODES)
-    })
+    step(
+      `status, log and metrics report it when the named interface ${name} on all nodes`,
+      async () => {
+        advertise('eth1.100')
+        const n3 = speakers.get('n3')!
+        const sentence = `cannot answer for "${unanswered[0]}": eth1.100: ${why}`
+        const warning = await n3.tells(new RegExp(`"warn".*${sentence.replaceAll('"', '\\\\"')}`))
+        for (const node of NODES) await site.ip(node, ...lines)
+        await warning.line()
+        const isReported = async () => {
+          const metrics = await n3.metrics()
+          assert.match(
+            metrics,
+            /^ferrule_speaker_services\{protocol="layer2",decision="noWorkingInterface"\} [1-9]/m,
+          )
+          const isMissing = (ip: string) => !metrics.includes(`node="n3",ip="${ip}"} 1`)
+          assert.deepEqual([ipv4, ipv6].filter(isMissing), unanswered)
+          assert.equal((await n3.status()).headline.mood, 'warn')
+          const status = (await n3.ferrule('status')).replaceAll(/\s+/g, ' ')
+          assert.ok(status.includes(sentence) && status.includes(`${unanswered[0]} nobody`), status)
+          return true
+        }
+        await until('n3 reports the fault', isReported, PATIENCE)
+        await renewVlans(...NODES)
+      },
+    )
   }
 })

@@ -1,7 +1,8 @@
-// Drill: kernel. BGP and BFD in real VRFs. The tests share one node, and each begins where the last one ended.
+// Drill: kernel. BGP and BFD in real VRFs. The steps share one node, and each begins where the last one ended.
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
+import { story } from '../support/story.ts'
 import { objectOf, servedObjects } from './support/site.ts'
 import { soon, VrfSite } from './support/vrf-site.ts'
 
@@ -10,6 +11,7 @@ const RED = [...ALL, '10.100.1.1']
 const MORE = '10.100.0.2'
 
 let lab: VrfSite
+
 before(async () => {
   lab = await VrfSite.open()
   lab.site.put(
@@ -29,6 +31,9 @@ before(async () => {
   await lab.startSpeaker()
 })
 after(() => lab[Symbol.asyncDispose]())
+
+const { step, runSteps } = story()
+test('BGP and BFD in VRFs: all steps pass, in order', runSteps)
 
 /** Fails at the end of the block if the session with one of these routers has restarted. */
 function keepsUp(...routers: readonly string[]): Disposable {
@@ -52,13 +57,13 @@ const logLines = async (text: string) =>
 const logs = (text: string) =>
   soon(async () => assert.ok((await logLines(text)).length > 0, `the log has ${text}`))
 
-test('peers with the same address in two VRFs have their own routes and BFD sessions', async () => {
+step('peers with the same address in two VRFs have their own routes and BFD sessions', async () => {
   await lab.isServed('default', ALL)
   await lab.isServed('red', RED)
   await lab.isServed('blue', ALL)
 })
 
-test('metrics have each session with its VRF', () =>
+step('metrics have each session with its VRF', () =>
   soon(async () => {
     const lines = (await lab.speaker.metrics()).split('\n')
     const expected = Object.entries({ red: RED, blue: ALL }).flatMap(([vrf, { length }]) => [
@@ -70,9 +75,10 @@ test('metrics have each session with its VRF', () =>
       expected.filter((line) => !lines.includes(line)),
       [],
     )
-  }))
+  }),
+)
 
-test('clear --vrf restarts only the session in that VRF', async () => {
+step('clear --vrf restarts only the session in that VRF', async () => {
   using _ = keepsUp('default', 'red')
   const [starts = 0] = lab.starts('blue')
   await lab.ferrule('clear', '10.1.0.254', '--vrf', 'blue', '--yes')
@@ -80,32 +86,35 @@ test('clear --vrf restarts only the session in that VRF', async () => {
   await lab.isServed('blue', ALL)
 })
 
-test('a new speaker leaves the sessions alone', async () => {
+step('a new speaker leaves the sessions alone', async () => {
   using _ = keepsUp('default', 'red', 'blue')
   await lab.speaker.kill('SIGKILL')
   await lab.speaker.start()
   await announceOneMore()
 })
 
-test('with the same IPv4 address in two VRFs, only the session with a lost next hop restarts', async () => {
-  await lab.site.ip(
-    'n1',
-    'address del fd00:1::1/64 dev to-red',
-    'address add fd00:1::11/64 dev to-red',
-  )
-  await soon(async () => {
-    const paths = await lab.router('red').paths()
-    assert.ok(paths.some(({ nextHop }) => nextHop === 'fd00:1::11'))
-  })
-  await lab.isServed('red', RED)
-  // The speaker looks at blue before red.
-  assert.deepEqual(
-    (await logLines('nextHopLost')).map((line) => JSON.parse(line).vrf),
-    ['red'],
-  )
-})
+step(
+  'with the same IPv4 address in two VRFs, only the session with a lost next hop restarts',
+  async () => {
+    await lab.site.ip(
+      'n1',
+      'address del fd00:1::1/64 dev to-red',
+      'address add fd00:1::11/64 dev to-red',
+    )
+    await soon(async () => {
+      const paths = await lab.router('red').paths()
+      assert.ok(paths.some(({ nextHop }) => nextHop === 'fd00:1::11'))
+    })
+    await lab.isServed('red', RED)
+    // The speaker looks at blue before red.
+    assert.deepEqual(
+      (await logLines('nextHopLost')).map((line) => JSON.parse(line).vrf),
+      ['red'],
+    )
+  },
+)
 
-test('a peer in a missing VRF says so, and holds up no other peer', async () => {
+step('a peer in a missing VRF says so, and holds up no other peer', async () => {
   using _ = keepsUp('default', 'red', 'blue')
   const lack = 'this node has no VRF green'
   lab.putPeer('green')
@@ -119,14 +128,14 @@ test('a peer in a missing VRF says so, and holds up no other peer', async () => 
   await announceOneMore()
 })
 
-test('a VRF that appears late gets its session', async () => {
+step('a VRF that appears late gets its session', async () => {
   using _ = keepsUp('default', 'red', 'blue')
   await lab.startRouterOf('green')
   await lab.addVrf('green')
   await lab.isServed('green', ALL)
 })
 
-test('a VRF that is deleted and made again gets a new session', async () => {
+step('a VRF that is deleted and made again gets a new session', async () => {
   using _ = keepsUp('default', 'red')
   const [starts = 0] = lab.starts('blue')
   await lab.site.ip('n1', 'link del blue')
@@ -136,7 +145,7 @@ test('a VRF that is deleted and made again gets a new session', async () => {
   await lab.isServed('blue', ALL)
 })
 
-test('a peer whose source address is in another VRF says so', async () => {
+step('a peer whose source address is in another VRF says so', async () => {
   const lack = 'this node has the source address 10.0.0.1 in the default VRF, not in VRF green'
   lab.putPeer('green', { sourceAddress: '10.0.0.1' })
   await logs(lack)
@@ -144,7 +153,7 @@ test('a peer whose source address is in another VRF says so', async () => {
   lab.deletePeer('green')
 })
 
-test('an unnumbered session runs on a VLAN, once the VLAN is in its VRF', async () => {
+step('an unnumbered session runs on a VLAN, once the VLAN is in its VRF', async () => {
   using _ = keepsUp('default', 'red', 'blue')
   const far = await lab.site.net.addNetns('far')
   await lab.site.ip('red', `link add link eth0 name vlan netns ${far.id} type vlan id 7`)
@@ -173,7 +182,7 @@ test('an unnumbered session runs on a VLAN, once the VLAN is in its VRF', async 
   await lab.hasRoutes('far', [])
 })
 
-test('peers with the same address in two VRFs have their own passwords', async () => {
+step('peers with the same address in two VRFs have their own passwords', async () => {
   using _ = keepsUp('default')
   for (const vrf of ['red', 'blue'] as const) {
     await lab.startRouterOf(vrf, `password "${vrf}-word";`)
@@ -183,7 +192,7 @@ test('peers with the same address in two VRFs have their own passwords', async (
   await lab.isServed('blue', ALL)
 })
 
-test('one of two peers with the same address is deleted', async () => {
+step('one of two peers with the same address is deleted', async () => {
   using _ = keepsUp('default', 'red')
   lab.deletePeer('blue')
   await lab.hasRoutes('blue', [])
@@ -191,7 +200,7 @@ test('one of two peers with the same address is deleted', async () => {
   await lab.isServed('red', RED)
 })
 
-test('a multihop session takes the default route of its VRF', async () => {
+step('a multihop session takes the default route of its VRF', async () => {
   using _ = keepsUp('default', 'red')
   await lab.site.ip('blue', 'address add 10.9.9.9/32 dev lo')
   await lab.site.ip('n1', 'route add default via 10.1.0.254 vrf blue')
@@ -200,20 +209,23 @@ test('a multihop session takes the default route of its VRF', async () => {
   await lab.isServed('blue', ALL)
 })
 
-test('the default VRF gets another AS number, loses its peer and gets it back, beside VRFs', async () => {
-  using _ = keepsUp('red', 'blue')
-  lab.putPeer('default', { myASN: 64600 })
-  await soon(async () =>
-    assert.deepEqual((await lab.router('default').paths())[0]?.asPath, [64600]),
-  )
-  lab.deletePeer('default')
-  await lab.hasRoutes('default', [])
-  await announceOneMore()
-  lab.putPeer('default')
-  await lab.isServed('default', ALL)
-})
+step(
+  'the default VRF gets another AS number, loses its peer and gets it back, beside VRFs',
+  async () => {
+    using _ = keepsUp('red', 'blue')
+    lab.putPeer('default', { myASN: 64600 })
+    await soon(async () =>
+      assert.deepEqual((await lab.router('default').paths())[0]?.asPath, [64600]),
+    )
+    lab.deletePeer('default')
+    await lab.hasRoutes('default', [])
+    await announceOneMore()
+    lab.putPeer('default')
+    await lab.isServed('default', ALL)
+  },
+)
 
-test('all VRFs have their sessions again after a restart of FRR', async () => {
+step('all VRFs have their sessions again after a restart of FRR', async () => {
   for (const daemon of lab.frr.daemons) await lab.frr.kill(daemon, 'SIGKILL')
   await lab.frr.startAll()
   await lab.isServed('default', ALL)
@@ -221,7 +233,7 @@ test('all VRFs have their sessions again after a restart of FRR', async () => {
   await lab.isServed('blue', ALL)
 })
 
-test('the router learns that the last BGPPeer of a VRF is deleted, without BFD', async () => {
+step('the router learns that the last BGPPeer of a VRF is deleted, without BFD', async () => {
   await lab.startRouterOf('green', 'bfd off;')
   lab.putPeer('green', { bfdProfile: undefined })
   await lab.hasRoutes('green', ALL)
@@ -231,7 +243,7 @@ test('the router learns that the last BGPPeer of a VRF is deleted, without BFD',
   assert.match(lab.routerLog('green').slice(length), /Received: Peer de-configured/)
 })
 
-test('a peer takes the default gateway of its own VRF', async () => {
+step('a peer takes the default gateway of its own VRF', async () => {
   using _ = keepsUp('default', 'red')
   await lab.site.ip(
     'n1',
@@ -244,11 +256,14 @@ test('a peer takes the default gateway of its own VRF', async () => {
   await lab.isServed('blue', ALL)
 })
 
-test('all is well in the end, and the speaker has logged no error but the restart of FRR', async () => {
-  await soon(async () => assert.match(await lab.ferrule('status'), /all is well/))
-  const errors = await logLines('"level":"error"')
-  assert.deepEqual(
-    errors.filter((line) => !/cannot reach FRR|\.vty closed the connection/.test(line)),
-    [],
-  )
-})
+step(
+  'all is well in the end, and the speaker has logged no error but the restart of FRR',
+  async () => {
+    await soon(async () => assert.match(await lab.ferrule('status'), /all is well/))
+    const errors = await logLines('"level":"error"')
+    assert.deepEqual(
+      errors.filter((line) => !/cannot reach FRR|\.vty closed the connection/.test(line)),
+      [],
+    )
+  },
+)

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { read } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
 import { ROUTER } from './support/network.ts'
@@ -35,6 +36,9 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
   let cluster: Cluster
   const own = (...args: string[]) => cluster.server.kubectl('-n', 'metallb-system', ...args)
 
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster({ nodes: ['n1'] })
     await cluster.server.apply(read('manifests/install.yaml'))
@@ -45,14 +49,14 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
   })
   after(() => cluster?.[Symbol.asyncDispose]())
 
-  test('a client behind the router reaches a Service', async () => {
+  step('a client behind the router reaches a Service', async () => {
     await cluster.server.apply(OBJECTS)
     await cluster.router.routes(`${ADDRESS}/32`, ['n1'])
     await using customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
     assert.match(await customer.served(), /^web-/)
   })
 
-  test('the container of FRR has the sockets, and its vtysh shows the route', async () => {
+  step('the container of FRR has the sockets, and its vtysh shows the route', async () => {
     const exec = ['exec', 'daemonset/speaker', '-c', 'frr', '--']
     assert.match(await own(...exec, 'ls', '-l', '/var/run/frr'), /^s.* bgpd\.vty$/m)
     const routes = await own(
@@ -64,7 +68,7 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
     assert.ok(routes.includes(`${ADDRESS}/32`), routes)
   })
 
-  test('the webhook in the Pod rejects a pool that overlaps another', async () => {
+  step('the webhook in the Pod rejects a pool that overlaps another', async () => {
     const [pool = ''] = OBJECTS.replace('name: routed', 'name: second').split('---')
     // The API server reaches the webhook a moment after its Pod is ready.
     await eventually(() =>
@@ -75,7 +79,7 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
     )
   })
 
-  test('the route goes with the Service, and no container has restarted', async () => {
+  step('the route goes with the Service, and no container has restarted', async () => {
     await cluster.server.kubectl('delete', 'service', 'web')
     await cluster.router.routes(`${ADDRESS}/32`, [])
     const counts = 'jsonpath={.items[*].status.containerStatuses[*].restartCount}'

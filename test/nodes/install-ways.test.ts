@@ -8,6 +8,7 @@ import { openHelm } from '../kube/support/helm.ts'
 import { skipWithoutHelm } from '../kube/support/programs.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
@@ -38,6 +39,9 @@ suite('other ways to install', { skip }, () => {
   let cluster: Cluster
   let [install, upgrade, migration]: FollowedPage[] = []
   let customer: Customer
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await openCluster({ tags: [V1, V2], bfd: { intervalMs: 300, multiplier: 3 } })
@@ -90,7 +94,7 @@ suite('other ways to install', { skip }, () => {
     await cluster.server.kubectl('delete', 'service', 'web')
   }
 
-  test('the operator installs Ferrule from one object', async () => {
+  step('the operator installs Ferrule from one object', async () => {
     await install!.follow('With the operator')
     // Here these commands replace Ferrule's own operator.
     await migration!.follow('From the operator')
@@ -98,45 +102,48 @@ suite('other ways to install', { skip }, () => {
     await serves(V1)
   })
 
-  test('a new operator upgrades controller and speakers', async () => {
+  step('a new operator upgrades controller and speakers', async () => {
     await upgrade!.follow('Upgrade', { blocks: [3] })
     await serves(V2)
   })
 
-  test('after the operator is removed, nothing of Ferrule is left', async () => {
+  step('after the operator is removed, nothing of Ferrule is left', async () => {
     await install!.follow('Remove', { blocks: [2] })
     await assertRemoved()
   })
 
-  test('Helm installs Ferrule', async () => {
+  step('Helm installs Ferrule', async () => {
     await install!.follow('With Helm', { blocks: [0] })
     await install!.follow('First address')
     await serves(V1)
   })
 
-  test('Helm upgrades controller and speakers', async () => {
+  step('Helm upgrades controller and speakers', async () => {
     await upgrade!.follow('Upgrade', { blocks: [2] })
     await serves(V2)
   })
 
-  test('after the chart, the CRDs and the namespace are removed, nothing of Ferrule is left', async () => {
-    await install!.follow('Remove', { blocks: [1] })
-    await assertRemoved()
-  })
+  step(
+    'after the chart, the CRDs and the namespace are removed, nothing of Ferrule is left',
+    async () => {
+      await install!.follow('Remove', { blocks: [1] })
+      await assertRemoved()
+    },
+  )
 
-  test('kustomize installs Ferrule with images from a registry', async () => {
+  step('kustomize installs Ferrule with images from a registry', async () => {
     await install!.follow('With Kustomize')
     await install!.follow('First address')
     await serves(V1)
   })
 
-  test('Helm takes over the installation of kustomize, and upgrades it', async () => {
+  step('Helm takes over the installation of kustomize, and upgrades it', async () => {
     await nameImages(install!, 'v2')
     await install!.follow('With Helm', { blocks: [1] })
     await serves(V2)
   })
 
-  test('after kustomize deletes its objects, nothing of Ferrule is left', async () => {
+  step('after kustomize deletes its objects, nothing of Ferrule is left', async () => {
     // Five seconds after the namespace, Kubernetes deletes its objects itself, and a slow kubectl finds them gone.
     await install!.run('kubectl delete --ignore-not-found -k .')
     await assertRemoved()

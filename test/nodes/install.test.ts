@@ -6,6 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import type { ApiServer } from '../kube/support/api-server.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
+import { story } from '../support/story.ts'
 import { ask } from './support/ask.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer, LOST_AT_MOST } from './support/customer.ts'
@@ -36,6 +37,9 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
   let customer: Customer
   const own = (...args: string[]) => cluster.server.kubectl('-n', 'metallb-system', ...args)
 
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     cluster = await openCluster({ tags: [UPGRADED], bfd: { intervalMs: 300, multiplier: 3 } })
     page = await FollowedPage.open(PAGE, cluster)
@@ -48,7 +52,7 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     await cluster?.[Symbol.asyncDispose]()
   })
 
-  test('Installing: both workloads come up, and no container restarts', async () => {
+  step('Installing: both workloads come up, and no container restarts', async () => {
     await page.follow('With kubectl')
     const pods = JSON.parse(await own('get', 'pods', '-o', 'json')).items
     assert.equal(pods.length, 2 + NODES.length)
@@ -59,31 +63,33 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     }
   })
 
-  test('First address: the router has the route over every node', async () => {
+  step('First address: the router has the route over every node', async () => {
     await cluster.server.apply(webText(cluster.images.ferrule))
     await page.follow('First address')
     await cluster.router.routes(PREFIX, NODES)
   })
 
-  test('a client behind the router gets an answer from a Pod', async () => {
+  step('a client behind the router gets an answer from a Pod', async () => {
     customer = new Customer(cluster.client, `http://${ADDRESS}/`, 20)
     assert.match(await customer.served(), /^web-/)
   })
 
-  test('Does it work?: the commands print what the page shows', async () =>
-    await page.follow('Does it work?'))
+  step(
+    'Does it work?: the commands print what the page shows',
+    async () => await page.follow('Does it work?'),
+  )
 
-  test('ferrule explains a Service with the permissions of a speaker', async () => {
+  step('ferrule explains a Service with the permissions of a speaker', async () => {
     const inPod = ['exec', 'daemonset/speaker', '-c', 'speaker', '--', 'ferrule', 'explain']
     assert.match(await own(...inPod, 'default/web'), /announced over BGP\n +198\.51\.100\.10/)
   })
 
-  test('the webhook converts a peer to an older API version', async () => {
+  step('the webhook converts a peer to an older API version', async () => {
     const old = await own('get', 'bgppeers.v1beta1.metallb.io', 'router', '-o', 'json')
     assert.equal(JSON.parse(old).apiVersion, 'metallb.io/v1beta1')
   })
 
-  test('metrics need a token with permission', async () => {
+  step('metrics need a token with permission', async () => {
     const token = await mayGetMetrics(cluster.server, 'prometheus')
     const url = `https://${addressesOf('n1').v4}:9120/metrics`
     assert.equal((await ask(cluster.neighbor, url)).status, 401)
@@ -94,42 +100,45 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     }, PATIENCE_MS)
   })
 
-  test('an upgrade: only one node at a time loses its session, and the Service answers', async (t) => {
-    const begin = Date.now()
-    await upgrade.follow('Upgrade', { blocks: [0] })
-    await upgrade.run(NAME_IMAGES)
-    await upgrade.follow('Upgrade', { blocks: [1] })
-    await cluster.router.routes(PREFIX, NODES)
-    assert.deepEqual(await imagesOf(), Object.values(UPGRADED).sort())
-    const outages = outagesOf(await cluster.router.sessionChanges())
-    for (const { peer, ms: value } of outages) {
-      assertWithinLimit(t, { what: `no session with ${peer}`, value, limit: 30_000, unit: 'ms' })
-    }
-    // On a busy machine, BFD may end any session once more, for a shorter time.
-    const restarts = [...Map.groupBy(outages, ({ peer }) => peer).values()].map((own) =>
-      own.reduce((longest, one) => (one.ms > longest.ms ? one : longest)),
-    )
-    assert.deepEqual(
-      restarts.map(({ peer }) => peer).sort(),
-      NODES.map((name) => addressesOf(name).v4),
-    )
-    restarts.sort((a, b) => a.from - b.from)
-    for (const [index, { from }] of restarts.slice(1).entries()) {
-      const before = restarts[index]!
-      assert.ok(before.from + before.ms < from, 'two nodes restarted at the same time')
-    }
-    await customer.served()
-    const what = `failed of ${customer.visits.length}`
-    const value = customer.failedSince(begin).length
-    assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
-  })
+  step(
+    'an upgrade: only one node at a time loses its session, and the Service answers',
+    async (t) => {
+      const begin = Date.now()
+      await upgrade.follow('Upgrade', { blocks: [0] })
+      await upgrade.run(NAME_IMAGES)
+      await upgrade.follow('Upgrade', { blocks: [1] })
+      await cluster.router.routes(PREFIX, NODES)
+      assert.deepEqual(await imagesOf(), Object.values(UPGRADED).sort())
+      const outages = outagesOf(await cluster.router.sessionChanges())
+      for (const { peer, ms: value } of outages) {
+        assertWithinLimit(t, { what: `no session with ${peer}`, value, limit: 30_000, unit: 'ms' })
+      }
+      // On a busy machine, BFD may end any session once more, for a shorter time.
+      const restarts = [...Map.groupBy(outages, ({ peer }) => peer).values()].map((own) =>
+        own.reduce((longest, one) => (one.ms > longest.ms ? one : longest)),
+      )
+      assert.deepEqual(
+        restarts.map(({ peer }) => peer).sort(),
+        NODES.map((name) => addressesOf(name).v4),
+      )
+      restarts.sort((a, b) => a.from - b.from)
+      for (const [index, { from }] of restarts.slice(1).entries()) {
+        const before = restarts[index]!
+        assert.ok(before.from + before.ms < from, 'two nodes restarted at the same time')
+      }
+      await customer.served()
+      const what = `failed of ${customer.visits.length}`
+      const value = customer.failedSince(begin).length
+      assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
+    },
+  )
 
-  test('Prepare once: the kustomization turns the hand-over on', async () => {
+  step('Prepare once: the kustomization turns the hand-over on', async () => {
     await upgrade.follow('Prepare once')
     await cluster.router.routes(PREFIX, NODES)
   })
 
-  test('A private registry: both accounts get the Secret', async () => {
+  step('A private registry: both accounts get the Secret', async () => {
     await page.follow('A private registry')
     const names = ['-o', 'jsonpath={..imagePullSecrets[0].name}']
     assert.equal(
@@ -138,7 +147,7 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     )
   })
 
-  test('Removing: the router removes the route, and no object of Ferrule is left', async () => {
+  step('Removing: the router removes the route, and no object of Ferrule is left', async () => {
     await own('create', 'secret', 'generic', 'word', '--type=kubernetes.io/basic-auth', SECRET_WORD)
     await page.follow('Back up')
     await page.follow('Remove', { blocks: [0] })
@@ -148,15 +157,18 @@ suite('from an empty cluster to a Service, and back', { skip: await skipWithoutN
     assert.doesNotMatch(left, /metallb/)
   })
 
-  test('Restoring: the saved objects and passwords are back, and the router has the route', async () => {
-    await page.follow('With kubectl')
-    await page.follow('Restore')
-    await cluster.router.routes(PREFIX, NODES)
-    assert.equal(
-      await own('get', 'secret', 'word', '-o', 'jsonpath={.data.password}'),
-      btoa('secret'),
-    )
-  })
+  step(
+    'Restoring: the saved objects and passwords are back, and the router has the route',
+    async () => {
+      await page.follow('With kubectl')
+      await page.follow('Restore')
+      await cluster.router.routes(PREFIX, NODES)
+      assert.equal(
+        await own('get', 'secret', 'word', '-o', 'jsonpath={.data.password}'),
+        btoa('secret'),
+      )
+    },
+  )
 
   /** The images of the speakers' containers, without duplicates. */
   async function imagesOf(): Promise<string[]> {

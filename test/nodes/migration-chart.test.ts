@@ -3,13 +3,14 @@
 // each announces the subnet of its Pods.
 
 import assert from 'node:assert/strict'
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import { type Helm, openHelm } from '../kube/support/helm.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { skipWithoutCheckout } from '../support/metallb-checkout.ts'
 import { CHART, type Step } from '../support/migration-steps.ts'
+import { type StepContext, story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
@@ -35,6 +36,9 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
   let cluster: Cluster
   let helm: Helm
   let migration: Migration
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     stack.use(folder)
@@ -75,7 +79,7 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     }
   }
 
-  async function step(t: TestContext, which: Step, node: NodeName): Promise<void> {
+  async function move(t: StepContext, which: Step, node: NodeName): Promise<void> {
     const begin = Date.now()
     await migration.step(t, which, node)
     for (const [node, watch] of watches) {
@@ -94,17 +98,17 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     }
   }
 
-  test('before the move, Ferrule accepts the objects', (t) => migration.quietStep(t, CHART.check))
+  step('before the move, Ferrule accepts the objects', (t) => migration.quietStep(t, CHART.check))
 
-  test('the CRDs and the controller change, and frr-k8s goes on', async (t) => {
+  step('the CRDs and the controller change, and frr-k8s goes on', async (t) => {
     await migration.quietStep(t, CHART.crds)
     await migration.quietStep(t, CHART.controller)
     await migration.quietStep(t, CHART.speakers)
   })
 
-  test('n1 changes to Ferrule', (t) => moveNode(t, 'n1'))
+  step('n1 changes to Ferrule', (t) => moveNode(t, 'n1'))
 
-  test('all nodes announce a new Service while MetalLB serves some of them', async () => {
+  step('all nodes announce a new Service while MetalLB serves some of them', async () => {
     await cluster.server.apply(LATE)
     const ip = 'jsonpath={.status.loadBalancer.ingress[0].ip}'
     const address = await eventually(async () => {
@@ -117,19 +121,20 @@ suite('from MetalLB’s chart with frr-k8s to Ferrule and back, under traffic', 
     await cluster.router.routes(`${address}/32`, [])
   })
 
-  test('n2 changes to Ferrule', (t) => moveNode(t, 'n2'))
-  test('n3 changes to Ferrule', (t) => moveNode(t, 'n3'))
+  step('n2 changes to Ferrule', (t) => moveNode(t, 'n2'))
+  step('n3 changes to Ferrule', (t) => moveNode(t, 'n3'))
 
-  const moveNode = (t: TestContext, node: NodeName) => step(t, CHART.node, node)
+  const moveNode = (t: StepContext, node: NodeName) => move(t, CHART.node, node)
 
-  test('MetalLB’s controller returns, and Ferrule’s speakers go on', (t) =>
-    migration.quietStep(t, CHART.controllerBack))
+  step('MetalLB’s controller returns, and Ferrule’s speakers go on', (t) =>
+    migration.quietStep(t, CHART.controllerBack),
+  )
 
   for (const node of NODES) {
-    test(`${node} changes back to MetalLB`, (t) => step(t, CHART.nodeBack, node))
+    step(`${node} changes back to MetalLB`, (t) => move(t, CHART.nodeBack, node))
   }
 
-  test('the rest of Ferrule is removed, and frr-k8s goes on', async (t) => {
+  step('the rest of Ferrule is removed, and frr-k8s goes on', async (t) => {
     await migration.quietStep(t, CHART.removeFerrule)
     await migration.quietStep(t, CHART.removeCrds)
   })

@@ -4,6 +4,7 @@
 import { after, before, suite, test } from 'node:test'
 import { temporaryFolder } from '../support/folder.ts'
 import { MANIFESTS } from '../support/migration-steps.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { provideMetallb } from './support/metallb.ts'
@@ -19,6 +20,9 @@ suite('from MetalLB’s manifests to Ferrule and back, under traffic', {
   let cluster: Cluster
   let page: FollowedPage
   let migration: Migration
+
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
 
   before(async () => {
     cluster = await openCluster()
@@ -39,30 +43,33 @@ suite('from MetalLB’s manifests to Ferrule and back, under traffic', {
     folder[Symbol.dispose]()
   })
 
-  test('before the move, Ferrule accepts the objects', (t) =>
-    migration.quietStep(t, MANIFESTS.check))
+  step('before the move, Ferrule accepts the objects', (t) =>
+    migration.quietStep(t, MANIFESTS.check),
+  )
 
-  test('the CRDs and the controller change, and the speakers go on', async (t) => {
+  step('the CRDs and the controller change, and the speakers go on', async (t) => {
     await migration.quietStep(t, MANIFESTS.crds)
     await migration.quietStep(t, MANIFESTS.controller)
     await migration.quietStep(t, MANIFESTS.speakers)
   })
 
   for (const node of NODES) {
-    test(`${node} changes to Ferrule`, (t) => migration.step(t, MANIFESTS.node, node))
+    step(`${node} changes to Ferrule`, (t) => migration.step(t, MANIFESTS.node, node))
   }
 
-  test('the plain installation starts no speaker again', (t) =>
-    migration.quietStep(t, MANIFESTS.finish))
+  step('the plain installation starts no speaker again', (t) =>
+    migration.quietStep(t, MANIFESTS.finish),
+  )
 
-  test('MetalLB’s objects return, and Ferrule’s speakers go on', (t) =>
-    migration.quietStep(t, MANIFESTS.controllerBack))
+  step('MetalLB’s objects return, and Ferrule’s speakers go on', (t) =>
+    migration.quietStep(t, MANIFESTS.controllerBack),
+  )
 
   for (const node of NODES) {
-    test(`${node} changes back to MetalLB`, (t) => migration.step(t, MANIFESTS.nodeBack, node))
+    step(`${node} changes back to MetalLB`, (t) => migration.step(t, MANIFESTS.nodeBack, node))
   }
 
-  test('the rest of Ferrule is removed, and MetalLB’s speakers go on', async (t) => {
+  step('the rest of Ferrule is removed, and MetalLB’s speakers go on', async (t) => {
     await migration.quietStep(t, MANIFESTS.removeFerrule)
     await migration.quietStep(t, MANIFESTS.removeCrds)
   })

@@ -9,6 +9,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { bundleSource, listOf, unpackBundle } from '../support/olm-bundle.ts'
 import { read } from '../support/source.ts'
+import { story } from '../support/story.ts'
 import { type Cluster, skipWithoutNodes } from './support/cluster.ts'
 import { LOST_AT_MOST } from './support/customer.ts'
 import { openServedCluster, type ServedCluster } from './support/served-cluster.ts'
@@ -42,6 +43,9 @@ async function install({ server, images }: Cluster): Promise<void> {
 
 suite('the content of the OLM bundle', { skip: await skipWithoutNodes() }, () => {
   let served: ServedCluster
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     const bfd = { intervalMs: 300, multiplier: 3 }
     served = await openServedCluster({ bfd, tags: [NEXT], install })
@@ -52,7 +56,7 @@ suite('the content of the OLM bundle', { skip: await skipWithoutNodes() }, () =>
   const rolledOut = () =>
     served.kubectl(...OWN, 'rollout', 'status', 'daemonset/speaker', '--timeout=300s')
 
-  test('the controller restores the caBundle of a CRD that is replaced', async () => {
+  step('the controller restores the caBundle of a CRD that is replaced', async () => {
     using folder = temporaryFolder({ 'crds.json': listOf(objectsWith(NEXT).crds!) })
     const caBundle = ['crd/bgppeers.metallb.io', '-o', 'jsonpath={..caBundle}']
     const before = await get(...caBundle)
@@ -63,7 +67,7 @@ suite('the content of the OLM bundle', { skip: await skipWithoutNodes() }, () =>
     await eventually(async () => assert.match(await get('bgppeers.v1beta1.metallb.io'), /v4/))
   })
 
-  test('the next bundle upgrades all Pods, and clients hardly notice', async (t) => {
+  step('the next bundle upgrades all Pods, and clients hardly notice', async (t) => {
     // Kubernetes replaces all speakers at once while they are too new to count as available.
     await rolledOut()
     const seen = await served.during(async () => {

@@ -1,8 +1,9 @@
 // Drill: maintenance. Follows docs/operations.md on a real cluster, while clients use six addresses all the time. They
 // hardly notice. Then a node fails in two ways, and the others take over.
 
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import { assertWithinLimit } from '../support/limit.ts'
+import { type StepContext, story } from '../support/story.ts'
 import { type Cluster, skipWithoutNodes } from './support/cluster.ts'
 import { type Experience, LOST_AT_MOST } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'
@@ -16,7 +17,7 @@ const FAILOVER_MS = 5_000
 /** An address with the policy Cluster. */
 const ROUTED = '198.51.100.10'
 
-function assertHardlyNoticed(t: TestContext, seen: ReadonlyMap<string, Experience>): void {
+function assertHardlyNoticed(t: StepContext, seen: ReadonlyMap<string, Experience>): void {
   for (const [name, { tried, failed: value, errors }] of seen) {
     const what = `${t.name}: ${name}, failed of ${tried}${value > 0 ? ` ${JSON.stringify(errors)}` : ''}`
     assertWithinLimit(t, { what, value, limit: LOST_AT_MOST, unit: 'connections' })
@@ -26,6 +27,9 @@ function assertHardlyNoticed(t: TestContext, seen: ReadonlyMap<string, Experienc
 suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () => {
   let served: ServedCluster
   let page: FollowedPage
+  const { step, runSteps } = story()
+  test('all steps pass, in order', runSteps)
+
   before(async () => {
     served = await openServedCluster({ bfd: { intervalMs: 300, multiplier: 3 } })
     page = await FollowedPage.open(PAGE, served.cluster, { names: [[/\bworker-1\b/g, 'n1']] })
@@ -35,15 +39,15 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
     await served?.[Symbol.asyncDispose]()
   })
 
-  async function hardlyNoticed(section: string, t: TestContext): Promise<void> {
+  async function hardlyNoticed(section: string, t: StepContext): Promise<void> {
     assertHardlyNoticed(t, await served.during(() => page.follow(section)))
   }
 
-  test('all speakers are replaced', (t) => hardlyNoticed('Restart', t))
+  step('all speakers are replaced', (t) => hardlyNoticed('Restart', t))
 
-  test('a node is drained and put back', (t) => hardlyNoticed('Reboot a node', t))
+  step('a node is drained and put back', (t) => hardlyNoticed('Reboot a node', t))
 
-  test('the Pods of a node are evicted before its traffic has moved', async (t) => {
+  step('the Pods of a node are evicted before its traffic has moved', async (t) => {
     const drain = () => served.kubectl('drain', 'n2', '--ignore-daemonsets', '--timeout=120s')
     assertHardlyNoticed(t, await served.during(drain))
   })
@@ -59,7 +63,7 @@ suite('planned changes under traffic', { skip: await skipWithoutNodes() }, () =>
     },
   }
   for (const [what, { fail, repair }] of Object.entries(FAILURES)) {
-    test(`${what}: the others serve every address, and the node comes back`, async (t) => {
+    step(`${what}: the others serve every address, and the node comes back`, async (t) => {
       const { cluster } = served
       const seen = await served.during(async () => {
         await fail(cluster)

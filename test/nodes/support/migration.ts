@@ -2,11 +2,11 @@
 // connections to a BGP Service and to a layer 2 Service all the time. Checks what must hold after every step.
 
 import assert from 'node:assert/strict'
-import type { TestContext } from 'node:test'
 import type { Names } from '../../support/docs/run.ts'
 import { eventually } from '../../support/eventually.ts'
 import { assertWithinLimit } from '../../support/limit.ts'
 import type { Step } from '../../support/migration-steps.ts'
+import type { StepContext } from '../../support/story.ts'
 import { ADVERTISEMENTS } from './advertisements.ts'
 import type { Cluster } from './cluster.ts'
 import { Customer, LOST_AT_MOST } from './customer.ts'
@@ -58,7 +58,7 @@ export class Migration implements AsyncDisposable {
   }
 
   /** Follows a part of the page, and checks what clients and the router noticed. */
-  async step(t: TestContext, { section, blocks }: Step, node: NodeName = 'n1'): Promise<void> {
+  async step(t: StepContext, { section, blocks }: Step, node: NodeName = 'n1'): Promise<void> {
     const { cluster, page } = this.#options
     const begin = Date.now()
     await page.follow(section, { blocks, names: namesOf(node) })
@@ -77,7 +77,7 @@ export class Migration implements AsyncDisposable {
   }
 
   /** Follows a part that starts no Pod with sessions again. */
-  async quietStep(t: TestContext, step: Step): Promise<void> {
+  async quietStep(t: StepContext, step: Step): Promise<void> {
     const before = await this.#pods()
     await this.step(t, step)
     assert.equal(await this.#pods(), before)

@@ -3,11 +3,12 @@
 // stay in conntrack, and disturb later ones with the same port.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { after, before, suite, type TestContext, test } from 'node:test'
+import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { EXCLUDE_FROM_LB } from '../../../src/api/annotations.ts'
 import { eventually } from '../../support/eventually.ts'
 import { ROOT } from '../../support/source.ts'
+import { type StepContext, story } from '../../support/story.ts'
 import { skipWithoutNodes } from './cluster.ts'
 import { NODES, type NodeName } from './network.ts'
 import type { ProxyMode } from './node-files.ts'
@@ -52,6 +53,9 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         PATIENCE_MS,
       )
 
+    const { step, runSteps } = story()
+    test('all steps pass, in order', runSteps)
+
     before(async () => {
       site = await openTalkingCluster({ proxyMode, bfd: { intervalMs: 300, multiplier: 3 } })
       // A session is up within some seconds here.
@@ -64,7 +68,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
       const title = (what: string) => `${isOn ? 'with' : 'without'} the hand-over: ${what}`
 
       /** `isLost` names the connections that nothing can save. New ones may fail only beside such a loss. */
-      function judge(t: TestContext, seen: TalkResult, isLost?: (open: Connection) => boolean) {
+      function judge(t: StepContext, seen: TalkResult, isLost?: (open: Connection) => boolean) {
         const broken = seen.broken.filter((open) => !isLost?.(open))
         const counts = TARGETS.map(
           ({ address }) => broken.filter((open) => open.address === address).length,
@@ -78,7 +82,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
       }
 
       if (isOn) {
-        test('the speakers get the flags and the capability', async () => {
+        step('the speakers get the flags and the capability', async () => {
           const at = '/spec/template/spec/containers/0'
           await patch(
             { op: 'add', path: `${at}/args/-`, value: '--handover=10m' },
@@ -96,7 +100,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
             )
         })
       } else {
-        test('the speakers lose the flags', async () => {
+        step('the speakers lose the flags', async () => {
           await kubectl(...OWN, 'rollout', 'undo', 'daemonset/speaker', '--to-revision=1')
           await rolledOut()
           // The tables would go on matching for two minutes.
@@ -106,7 +110,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         })
       }
 
-      test(title('each node is drained and undrained'), async (t) => {
+      step(title('each node is drained and undrained'), async (t) => {
         const seen = await site.during(async () => {
           for (const node of NODES) {
             const draining = ferrule('drain', node, `--timeout=${isOn ? '8s' : '2m'}`)
@@ -122,7 +126,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen)
       })
 
-      test(title('all speakers restart'), async (t) => {
+      step(title('all speakers restart'), async (t) => {
         const seen = await site.during(async () => {
           await kubectl(...OWN, 'rollout', 'restart', 'daemonset/speaker')
           await rolledOut()
@@ -131,7 +135,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen)
       })
 
-      test(title('a node is excluded'), async (t) => {
+      step(title('a node is excluded'), async (t) => {
         const seen = await site.during(async () => {
           await kubectl('label', 'node', 'n2', `${EXCLUDE_FROM_LB}=`)
           await routes(without('n2'))
@@ -141,7 +145,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen)
       })
 
-      test(title('the Pod of a node ends, and another one starts there'), async (t) => {
+      step(title('the Pod of a node ends, and another one starts there'), async (t) => {
         const seen = await site.during(async () => {
           await kubectl('label', 'node', 'n1', `${WITHOUT_POD}=`)
           await routes(without('n1'), LOCAL)
@@ -158,7 +162,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen, ({ node }) => node === 'n1')
       })
 
-      test(title('kube-proxy hangs while the first Pod of a node starts'), async () => {
+      step(title('kube-proxy hangs while the first Pod of a node starts'), async () => {
         const { n1 } = site.cluster.nodes
         const warnings = () =>
           kubectl('get', 'events', '--field-selector=reason=proxyNotReady', '-o', 'name')
@@ -183,7 +187,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         }
       })
 
-      test(title('a node loses its power'), async (t) => {
+      step(title('a node loses its power'), async (t) => {
         const { n3 } = site.cluster.nodes
         const through = new Set<string>()
         const podAddresses = await kubectl(
@@ -220,7 +224,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         )
       })
 
-      test(title('a node joins'), async (t) => {
+      step(title('a node joins'), async (t) => {
         const seen = await site.during(async () => {
           await site.cluster.nodes.n3.start()
           await routes(NODES)
@@ -229,7 +233,7 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
         judge(t, seen)
       })
 
-      test(title('all nodes are drained, and every address answers'), async (t) => {
+      step(title('all nodes are drained, and every address answers'), async (t) => {
         const seen = await site.during(async () => {
           await kubectl('label', 'node', '--all', 'ferrule.dev/drain=')
           // conntrack keeps a connection whose reset got lost in an earlier change. Then the node waits for the duration.
