@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
+import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pino } from 'pino'
 import { eventually } from '../../../test/support/eventually.ts'
 import { VtyServer, type VtyServerOptions } from '../../../test/support/frr/vty-server.ts'
+import { stopClock } from '../../../test/support/stopped-clock.ts'
 import { StartupLines } from './startup-lines.ts'
 
 const INFO = 'hostname n1\nlog stdout informational\n'
@@ -207,12 +209,22 @@ test('a refusal is logged once, with its line, and the level is tried again', as
   )
 })
 
-test('a daemon that hangs does not delay the others', async () => {
-  await using site = await Site.open({ silenceMs: 200 })
-  await site.start('zebra', { write: () => {} })
+test('a daemon that hangs does not delay the others', async (t) => {
+  stopClock(t)
+  await using site = await Site.open()
+  const asked = Promise.withResolvers<Socket>()
+  await site.start('zebra', { write: (socket) => asked.resolve(socket) })
   const bgpd = await site.start('bgpd')
   site.lines.follow(INFO)
   await eventually(() => assert.equal(bgpd.stdout, 'level informational'))
+  const hanging = await asked.promise
+  hanging.destroy()
+})
+
+test('a daemon that hangs is reported', async () => {
+  await using site = await Site.open({ silenceMs: 200 })
+  await site.start('zebra', { write: () => {} })
+  site.lines.follow(INFO)
   await eventually(() => assert.match(site.warnings.join(), /no answer from .*zebra\.vty/))
 })
 
