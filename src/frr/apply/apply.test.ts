@@ -611,3 +611,22 @@ test('a user’s line that FRR accepted before is not blamed for the end of bgpd
   isEnding = false
   assert.notEqual((await frr.apply(conf)).kind, 'rejected')
 })
+
+test('a bfdd that starts in the middle of a change keeps its profiles, and the raw text stays', async (t) => {
+  await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
+  let started: Promise<unknown> | undefined
+  await lab.serve('bgpd', {
+    override: (line) => {
+      if (line === 'configure terminal') started ??= lab.serve('bfdd')
+      return undefined
+    },
+    write: (socket, bytes) => void Promise.resolve(started).then(() => socket.write(bytes)),
+  })
+  // Both simulated daemons print everything, and frr.conf has given bfdd this profile.
+  lab.simulated.take(['bfd', 'profile fast'], 'receive-interval 100')
+  const frr = await lab.frr()
+  const conf = `${CONFIG}${EXTRAS_MARK}\nroute-map mine permit 10\n match old\nexit\n`
+  await assert.rejects(frr.apply(conf), /cannot reach FRR at .*bfdd\.vty/)
+  assert.ok(lab.simulated.profiles.has('fast'))
+  assert.notEqual((await frr.apply(conf)).kind, 'rejected')
+})

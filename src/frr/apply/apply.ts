@@ -333,7 +333,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     this.#accepted = undefined
     const treeOf = (text: string, overlay: Overlay): ConfigTree =>
       partOf([...base.vtys.keys()], parseTree(text, overlay))
-    const wanted = (overlay: Overlay): ConfigTree => treeOf(withRouteMapDelay(own), overlay)
+    // For all daemons: the raw text has its own connections, and may find a daemon that has started since `base`.
+    const wanted = (overlay: Overlay): ConfigTree =>
+      partOf(DAEMONS, parseTree(withRouteMapDelay(own), overlay))
     const send = (overlay: Overlay) =>
       this.#sendOwn(base, withoutStarts(diffTrees(base.tree, treeOf(own, overlay), version)))
     let rejection = await send((await this.#raw.observe()).overlay)
@@ -513,11 +515,11 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return snapshot
   }
 
-  /** Throws when one of these daemons went away in the middle of a change. */
+  /** The part of these daemons. Throws when one of them went away in the middle of a change. */
   async #readReachable(vtys: Vtys): Promise<ConfigTree> {
     const { tree, missing } = await this.#read()
     for (const daemon of vtys.keys()) if (missing.has(daemon)) throw missing.get(daemon)
-    return tree
+    return partOf([...vtys.keys()], tree)
   }
 }
 
