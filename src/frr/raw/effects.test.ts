@@ -28,7 +28,7 @@ const NUMBERED = 'ip prefix-list l seq 10 permit a'
 
 for (const [what, effects, copies, added] of [
   ['frr.conf has added one', [claim(LINE, fact(5))], [fact(10)], [[fact(5)]]],
-  ['frr.conf came first', [claim(LINE, fact(10))], [fact(5)], [[fact(10)]]],
+  ['frr.conf came first', [claim(LINE, fact(10))], [fact(10)], [[fact(5)]]],
   ['the speaker sent the line twice', [claim(LINE, fact(10), fact(5))], [fact(10)], [[fact(5)]]],
   [
     'the text has both',

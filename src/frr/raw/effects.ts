@@ -108,8 +108,9 @@ export function withoutCopies(
     .sort((a, b) => sequenceOf(a) - sequenceOf(b))
   const originals = new Map<Fact, Fact>()
   for (const alike of Map.groupBy(entries, (fact) => fact.replace(SEQUENCE, ' ')).values()) {
-    const original = alike.find((fact) => measured.has(fact))
-    if (original === undefined) continue
+    if (!alike.some((fact) => measured.has(fact))) continue
+    // The first one has the number that a fresh FRR gives it. In a tree it may be a line of Ferrule's own.
+    const original = alike.find((fact) => measured.has(fact) || !isInTree(fact))!
     for (const fact of alike) if (fact !== original) originals.set(fact, original)
   }
   return {

@@ -92,6 +92,8 @@ export class Walk {
       removed: [...new Set([...(before?.removed ?? []), ...gone])],
       needs: asWritten.length > 0 ? [] : replaced.map((other) => other.key),
     }
-    this.#effects.set(key, shownPart(effect, this.#shell))
+    // A daemon that was busy still has to get the line, so its part of the effect must not be forgotten.
+    const isTaken = [...replies.values()].every((reply) => !LOCKED.test(reply.text))
+    this.#effects.set(key, isTaken ? shownPart(effect, this.#shell) : effect)
   }
 }
