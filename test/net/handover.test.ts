@@ -176,6 +176,8 @@ suite('within the duration', { skip }, () => {
     await site.reports(owner, 'ConnectionsOpen', 'Ready')
     await eventually(async () => assert.doesNotMatch(await rulesOf(site, heir), /ttl set 16/))
     await assertAlive(talks)
+    for (const { close } of talks) close()
+    await site.ferrule('undrain', owner)
   })
 
   test('stray packets cause a bounded number of others, and starve no connection', {

@@ -204,6 +204,7 @@ suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () =
       }, PATIENCE_MS)
       await routersUse(site, ALL)
     })
+    await remove(site, 'flood.yaml')
   })
 })
 
