@@ -27,7 +27,7 @@ export interface LineOutcome {
 /** For a connection that may stand in any context. */
 const LOST: Frame = { path: [], commands: new Map() }
 
-/** zebra, staticd and mgmtd may hang or be missing, and routes must not wait for them. */
+/** The daemons beside bgpd may hang or be missing, and routes must not wait for them. */
 const FIRST_SILENCE_MS = 1_000
 
 /** Undoing these could cut the node off, because they also show what the kernel had before. */
@@ -43,7 +43,8 @@ export class Shell implements Printed, AsyncDisposable {
   /** Connects to the daemons that answer, and reads what they run. */
   static async open(runDir: string): Promise<Shell> {
     const connect = async (daemon: LoggingDaemon) => {
-      const vty = await Vty.open(socketOf(runDir, daemon), { firstSilenceMs: FIRST_SILENCE_MS })
+      const patience = daemon === 'bgpd' ? {} : { firstSilenceMs: FIRST_SILENCE_MS }
+      const vty = await Vty.open(socketOf(runDir, daemon), patience)
       await vty.request('enable')
       return [daemon, vty] as const
     }
@@ -129,7 +130,9 @@ export class Shell implements Printed, AsyncDisposable {
     const change = { added: [] as Fact[], removed: [] as Fact[] }
     for (const daemon of daemons) {
       const show = `${this.#at.has(daemon) ? 'do ' : ''}show running-config`
-      const { text } = await this.#vtys.get(daemon)!.request(show)
+      const vty = this.#vtys.get(daemon)
+      if (!vty) throw new Error(`${daemon} does not answer`)
+      const { text } = await vty.request(show)
       const before = this.#printed.get(daemon) ?? { text: '', facts: new Set<Fact>() }
       if (text === before.text) continue
       const lines = readLines(text).filter(isUndoable)
