@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LEFT_OVER, trustedEffects, WHOLE_TEXT, withoutCopies } from './effects.ts'
+import { LEFT_OVER, trustedEffects, undoOf, WHOLE_TEXT, withoutCopies } from './effects.ts'
 
 const entry = (name: string, seq: number, key = `ip prefix-list l permit ${name}`) => ({
   key,
@@ -45,5 +45,17 @@ for (const [what, effects, copies, added] of [
       found.effects.map((effect) => effect.added),
       added,
     )
+  })
+}
+
+for (const [opener, isRemoved] of [
+  ['route-map m permit 10', true],
+  ['interface lo', false],
+  ['vrf red', false],
+] as const) {
+  test(`the context "${opener}" ${isRemoved ? 'goes as a whole' : 'only loses its lines'}`, () => {
+    const [context, line] = [`mgmtd\n${opener}\n`, `mgmtd\n${opener}\ndescription old`]
+    const { added } = undoOf([claim(LINE, context, line)], [], [context, line])
+    assert.deepEqual(added, isRemoved ? [context, line] : [line])
   })
 }

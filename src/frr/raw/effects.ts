@@ -156,9 +156,12 @@ export function likelyKept(
 const listOf = ({ key, added: [fact = ''] }: LineEffect): string | undefined =>
   key === WHOLE_TEXT || key === LEFT_OVER ? undefined : /^\S+\n(.+) seq \d/.exec(fact)?.[1]
 
+/** zebra does not delete an interface or a VRF that the kernel has, and mgmtd 10.3 can crash when zebra says so. */
+const DEVICE = /^\S+\n(interface|vrf) .*\n$/
+
 /**
  * The commands that undo the effects of `stale` outside of the trees, in the order to send: the latest first. `printed` are
- * all facts. A context goes as a whole unless something else is in it.
+ * all facts. A context goes as a whole unless something else is in it, or it belongs to a device.
  */
 export function undoOf(
   stale: readonly LineEffect[],
@@ -175,7 +178,9 @@ export function undoOf(
   const isEmptied = (context: Fact): boolean =>
     printed.every((fact) => !fact.startsWith(context) || added.has(fact))
   // Contexts first: an entry of a route-map without its `match` would match every route.
-  const contexts = [...added].filter((fact) => isContext(fact) && isEmptied(fact))
+  const contexts = [...added].filter(
+    (fact) => isContext(fact) && !DEVICE.test(fact) && isEmptied(fact),
+  )
   const lines = [...added].filter((fact) => !isContext(fact))
   return {
     added: [...contexts.sort((a, b) => a.length - b.length), ...lines],

@@ -69,7 +69,7 @@ export async function sweep(
   }
   for (const placed of undo.removed.map(parseFact)) await send(shell, placed.daemon, placed)
   await read()
-  // FRR keeps the empty context of an interface or a VRF that exists.
+  // The empty context of an interface or a VRF stays, and configures nothing.
   const left = [...undo.added, ...unasked, ...needed].filter(
     (fact) => !fact.endsWith('\n') && shell.has(fact) !== false,
   )
