@@ -7,30 +7,9 @@ import { read } from '../support/source.ts'
 import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { Customer } from './support/customer.ts'
+import { ADDRESS, FIRST_ROUTE } from './support/first-route.ts'
 import { ROUTER } from './support/network.ts'
 import { webText } from './support/web.ts'
-
-const ADDRESS = '198.51.100.10'
-const OBJECTS = `
-apiVersion: metallb.io/v1beta1
-kind: IPAddressPool
-metadata: { name: routed, namespace: metallb-system }
-spec: { addresses: [${ADDRESS}/32] }
----
-apiVersion: metallb.io/v1beta2
-kind: BGPPeer
-metadata: { name: router, namespace: metallb-system }
-spec: { myASN: 64513, peerASN: 64512, peerAddress: ${ROUTER.v4} }
----
-apiVersion: metallb.io/v1beta1
-kind: BGPAdvertisement
-metadata: { name: all, namespace: metallb-system }
----
-apiVersion: v1
-kind: Service
-metadata: { name: web, namespace: default }
-spec: { type: LoadBalancer, selector: { app: web }, ports: [{ port: 80, targetPort: 8080 }] }
-`
 
 suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
   let cluster: Cluster
@@ -50,7 +29,7 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
   after(() => cluster?.[Symbol.asyncDispose]())
 
   step('a client behind the router reaches a Service', async () => {
-    await cluster.server.apply(OBJECTS)
+    await cluster.server.apply(FIRST_ROUTE)
     await cluster.router.routes(`${ADDRESS}/32`, ['n1'])
     await using customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
     assert.match(await customer.served(), /^web-/)
@@ -69,7 +48,7 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
   })
 
   step('the webhook in the Pod rejects a pool that overlaps another', async () => {
-    const [pool = ''] = OBJECTS.replace('name: routed', 'name: second').split('---')
+    const [pool = ''] = FIRST_ROUTE.replace('name: routed', 'name: second').split('---')
     // The API server reaches the webhook a moment after its Pod is ready.
     await eventually(() =>
       assert.rejects(
