@@ -51,7 +51,9 @@ suite('on a simulated Mac', { skip }, () => {
   })
 
   function ferrule(...args: string[]) {
-    const node = [process.execPath, `--import=${folder.path('darwin.mjs')}`, MAIN]
+    // Only a checkout builds images.
+    const main = args[0] === 'images' ? join(ROOT, 'src/main.ts') : MAIN
+    const node = [process.execPath, `--import=${folder.path('darwin.mjs')}`, main]
     return execa('unshare', ['--mount', 'sh', '-c', HIDE, 'sh', ...node, ...args], {
       env: { KUBECONFIG: kubeconfig },
       all: true,

@@ -67,11 +67,14 @@ export async function buildBundle(
       metafile: true,
       external: ['koffi'],
     }),
-    // One file that shares no chunk with the program, so that program.ts can leave it out of the image.
+    // Shares no chunk with the program, so that program.ts can leave it out of the image.
     build({
       ...BUNDLE_OPTIONS,
       entryPoints: { tools: join(ROOT, 'tools/commands.ts') },
       outdir,
+      // A single file would load koffi for every tool, also on a machine for which the package has none.
+      splitting: true,
+      chunkNames: 'tools-[hash]',
       // No tool reads a kubeconfig.
       external: ['koffi', '@kubernetes/client-node'],
     }),

@@ -10,7 +10,7 @@ import { buildBundle } from './build.ts'
 import { copyWithoutSymbols, findMachineCode, nodePackage } from './machine-code.ts'
 
 /** The commands of `tools/`, maps for debuggers, and koffi for other C libraries than Debian's. */
-const LEFT_OUT = ['tools.js', '**/*.map', 'node_modules/@koromix/*/musl_*']
+const LEFT_OUT = ['tools*.js', '**/*.map', 'node_modules/@koromix/*/musl_*']
 
 async function writeProgram(dir: string, architecture: Architecture): Promise<void> {
   for (const path of ['LICENSE', 'package.json', 'bin', 'templates', 'manifests']) {
