@@ -100,9 +100,12 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     })
     const found = await client.exec(['ndisc6', '-1', '-q', V6, 'eth0'])
     assert.equal(found.trim().toLowerCase(), mac)
-    for (const { address, requests, responses } of (await one.state()).counters) {
-      assert.ok(requests > 0 && requests === responses, `${address}: ${requests}, ${responses}`)
-    }
+    // The thread counts a response after the kernel took it, so the client can be faster.
+    await eventually(async () => {
+      for (const { address, requests, responses } of (await one.state()).counters) {
+        assert.ok(requests > 0 && requests === responses, `${address}: ${requests}, ${responses}`)
+      }
+    })
     await one.apply([V6])
     assert.equal(await whoHas(client, V4), undefined)
   })
@@ -144,7 +147,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     const one = await responder({ addresses: [[V4, 'eth1']] })
     await answered(V4, await macIn(node, 'eth1'), 'eth1')
     assert.equal(await whoHas(client, V4), undefined)
-    assert.ok((await one.state()).frames['other-interface'] > 0)
+    await eventually(async () => assert.ok((await one.state()).frames['other-interface'] > 0))
     await mislead(client, V4)
     await one.apply([V4, 'eth0', 'eth1'])
     await learns(V4, await macIn(node, 'eth0'))
