@@ -20,6 +20,13 @@ const FAILURE = {
     'conversion webhook for metallb.io/v1beta1, Kind=BGPPeer failed: no endpoints available for service "metallb-webhook-service"',
 }
 
+/** A timer that the signal starts fires only when standard input ends, however slow the machine is. */
+const HOLD_TIMERS = `process.prependListener('SIGTERM', () => {
+  const real = setTimeout
+  globalThis.setTimeout = (fire) => process.stdin.once('end', fire).resume()
+  setImmediate(() => { globalThis.setTimeout = real; console.log('signal seen') })
+})`
+
 /** Resolves with the status of the answer. */
 async function convert(port: number): Promise<number> {
   const options = { host: '127.0.0.1', port, path: '/convert', method: 'POST', agent: false }
@@ -62,8 +69,10 @@ test('BGPPeers stored in an old version are read, and the webhook outlives the s
     `--webhook-port=${webhook}`,
     '--port=0',
     '--metrics-plain-port=0',
+    '--log-level=none',
   ]
-  const controller = spawn(process.execPath, [MAIN, 'controller', ...flags], { stdio: 'ignore' })
+  const preload = `--import=data:text/javascript,${encodeURIComponent(HOLD_TIMERS)}`
+  const controller = spawn(process.execPath, [preload, MAIN, 'controller', ...flags])
   const ended = once(controller, 'exit')
   try {
     await eventually(async () => {
@@ -71,8 +80,10 @@ test('BGPPeers stored in an old version are read, and the webhook outlives the s
       assert.equal(answer.status, 200, await answer.text())
     })
     controller.kill('SIGTERM')
-    // The first answer may come before the process has seen the signal.
+    await once(controller.stdout, 'data')
+    // A controller that ends at once can still answer the first request.
     for (let count = 0; count < 4; count++) assert.equal(await convert(webhook), 400)
+    controller.stdin.end()
     assert.deepEqual(await ended, [0, null])
   } finally {
     controller.kill('SIGKILL')
