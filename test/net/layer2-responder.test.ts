@@ -76,6 +76,11 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     running.push(one)
     return one
   }
+  /** Stops the responder during `change`, so that none of its timers can end before the change is complete. */
+  async function unseenBy(one: Responding, change: () => Promise<void>): Promise<void> {
+    one.signal('SIGSTOP')
+    await change().finally(() => one.signal('SIGCONT'))
+  }
   const linkIs = (one: Responding, name: string, ndp = true) =>
     eventually(async () => assert.equal((await one.linkNamed(name))?.ndp, ndp))
   const answered = (target: string, mac: string | undefined, device = 'eth0') =>
@@ -212,9 +217,10 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
   test('a new interface announces, answers, and receives solicitations', async () => {
     await pair()
     const one = await responder({ addresses: [[V4], [V6]], refreshEveryMs: 0 })
-    await connect('late', 2)
-    await mislead(client, V4, 'late')
-    await mislead(client, V6, 'late')
+    await unseenBy(one, async () => {
+      await connect('late', 2)
+      for (const target of [V4, V6]) await mislead(client, target, 'late')
+    })
     const mac = await macIn(node, 'late')
     await learns(V4, mac, 'late')
     await learns(V6, mac, 'late')
@@ -351,7 +357,6 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     assert.equal(warnings(), 1)
   })
 
-  /** Makes the client send one gratuitous ARP for an address that its kernel has. */
   test('a node whose main thread hangs yields to another speaker, and answers again when it has applied its table', async () => {
     await pair()
     using folder = temporaryFolder()
@@ -389,7 +394,8 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
       const expected = [V4, V6].map((address) => {
         return { address, ...at, isSpeaker: true, isSilent: true }
       })
-      assert.deepEqual(found, expected)
+      // The speaker lists conflicts in the order in which it saw them.
+      assert.deepEqual(new Set(found), new Set(expected))
     })
     await better.run('close')
     await answered(V4, mac)
@@ -408,6 +414,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     await answered('192.0.2.101', await macIn(node, 'eth0'))
   })
 
+  /** Makes the client send one gratuitous ARP for an address that its kernel has. */
   const claim = () => client.exec(['arping', '-U', '-c', '1', '-I', 'eth0', '-s', V4, V4])
   const reportsConflict = async (one: Responding, address: string) => {
     const mac = await macIn(client, 'eth0')
@@ -449,8 +456,10 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     const one = await responder({ addresses: [[V4], ['192.0.2.101']] })
     await linkIs(one, 'eth0')
     await client.ip(`address add ${V4}/32 dev eth0`, 'address add 192.0.2.101/32 dev eth0')
-    await claim()
-    await client.ip(`address delete ${V4}/32 dev eth0`)
+    await unseenBy(one, async () => {
+      await claim()
+      await client.ip(`address delete ${V4}/32 dev eth0`)
+    })
     const other = '192.0.2.101'
     await client.exec(['arping', '-U', '-c', '1', '-I', 'eth0', '-s', other, other])
     // The responder checks claims in order, so the first one has been decided when this one is reported.
@@ -507,16 +516,16 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     // Without NET_ADMIN the receive buffer is small enough to overflow.
     const one = await responder({ addresses: [[V4]] }, ONLY_NET_RAW)
     await linkIs(one, 'gone')
-    one.signal('SIGSTOP')
-    await eventually(async () => {
-      await node.ip(...Array.from({ length: 1000 }, (_, i) => `link set lo alias n${i}`))
-      const sockets = await readFile(`/proc/${one.pid}/net/netlink`, 'utf8')
-      // The netlink socket for links and addresses. The last column but one counts dropped messages.
-      const lost = /^\S+ +0 +\d+ +00000111 +\d+ +\d+ +\d+ +\d+ +(\d+)/m.exec(sockets)?.[1]
-      assert.ok(Number(lost) > 0, sockets)
+    await unseenBy(one, async () => {
+      await eventually(async () => {
+        await node.ip(...Array.from({ length: 1000 }, (_, i) => `link set lo alias n${i}`))
+        const sockets = await readFile(`/proc/${one.pid}/net/netlink`, 'utf8')
+        // The netlink socket for links and addresses. The last column but one counts dropped messages.
+        const lost = /^\S+ +0 +\d+ +00000111 +\d+ +\d+ +\d+ +\d+ +(\d+)/m.exec(sockets)?.[1]
+        assert.ok(Number(lost) > 0, sockets)
+      })
+      await node.ip('link delete gone')
     })
-    await node.ip('link delete gone')
-    one.signal('SIGCONT')
     await eventually(async () => assert.equal(await one.linkNamed('gone'), undefined))
     assert.equal((await one.state()).restarts, 0)
   })
