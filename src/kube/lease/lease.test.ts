@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
-import test from 'node:test'
+import test, { type TestContext } from 'node:test'
 import { eventually } from '../../../test/support/eventually.ts'
 import {
   type FakeApiServer,
@@ -14,6 +14,7 @@ import type { AnswerRoute } from '../../http/routes.ts'
 import { openServer } from '../../http/server.ts'
 import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
+import { HEARD_MS, LATE_MS, SILENT_MS } from './election.ts'
 import { LEADER_PATH } from './leader-watch.ts'
 import { type Lease, openLease } from './lease.ts'
 
@@ -60,6 +61,19 @@ function candidate(
 const holder = (server: FakeApiServer) =>
   (server.get(PATH)?.spec as { holderIdentity?: string } | undefined)?.holderIdentity
 
+/**
+ * The election's limits pass only when the test adds to `nowMs`. Unlike with `stopClock`, the
+ * requests go on. Each reading adds a microsecond, because the election orders events by time.
+ */
+function electionClock({ mock }: TestContext) {
+  const clock = { nowMs: 0 }
+  mock.method(performance, 'now', () => {
+    clock.nowMs += 0.001
+    return clock.nowMs
+  })
+  return clock
+}
+
 test('one controller leads, renews and releases the Lease; then the other one leads at once', async () => {
   await using server = await startFakeApiServer()
   const first = candidate(server, 'a')
@@ -77,8 +91,7 @@ test('one controller leads, renews and releases the Lease; then the other one le
 })
 
 test('a leader that cannot renew stops before another one may start, and reports it once', async (t) => {
-  let now = 0
-  t.mock.method(performance, 'now', () => now)
+  const clock = electionClock(t)
   await using server = await startFakeApiServer()
   await using first = candidate(server, 'a')
   await eventually(() => assert.ok(first.lease.isLeading))
@@ -90,7 +103,7 @@ test('a leader that cannot renew stops before another one may start, and reports
   }
   await eventually(() => assert.ok(failures > 4))
   assert.deepEqual(first.changes, [true])
-  now = PATIENT.renewMs
+  clock.nowMs += PATIENT.renewMs
   await eventually(() => assert.deepEqual(first.changes, [true, false]))
   assert.equal(first.lease.leftMs(), 0)
   assert.deepEqual(first.errors, ['cannot read or write the Lease metallb-system/controller'])
@@ -153,9 +166,14 @@ test('the leader releases the Lease also when somebody has changed it since the 
 async function watched(server: FakeApiServer, identity: string) {
   const port = await freePort()
   const one = candidate(server, identity, PATIENT, `127.0.0.1:${port}`)
+  const afterNextAnswer: (() => void)[] = []
   const page: AnswerRoute = {
     isOpen: true,
-    answer: (query) => ({ text: one.lease.answerStandBy(query) ?? assert.fail('does not lead') }),
+    answer(query) {
+      const text = one.lease.answerStandBy(query) ?? assert.fail('does not lead')
+      for (const action of afterNextAnswer.splice(0)) action()
+      return { text }
+    },
   }
   const pages = await openServer({
     host: '127.0.0.1',
@@ -163,16 +181,36 @@ async function watched(server: FakeApiServer, identity: string) {
     routes: new Map([[LEADER_PATH, page]]),
     onError: () => {},
   })
-  return { ...one, pages }
+  return { ...one, pages, afterNextAnswer }
 }
 
-test('a stand-by that no longer hears the leader takes over long before the Lease expires', async () => {
+const watchIn = (lease: FakeObject | undefined) =>
+  (lease?.metadata.annotations as Record<string, string> | undefined)?.[LEADER_WATCH] ?? ''
+
+/** Opens controller b, and returns when leader a has accepted it as its stand-by. */
+async function acceptedStandBy(server: FakeApiServer, leader: Awaited<ReturnType<typeof watched>>) {
+  // The leader removes a key that has no proof at its next renewal, so the server holds that back.
+  server.intercept = ({ method, headers, body }, response) => {
+    if (method !== 'PUT' || headers['x-from'] !== 'a') return false
+    const watch = watchIn(body as FakeObject)
+    if (watch === '' || watch.endsWith(' a')) return false
+    const stored = server.put(dirname(PATH), body as FakeObject)
+    leader.afterNextAnswer.push(() => reply(response, 200, stored))
+    return true
+  }
+  // Only a controller with an address watches.
+  const standBy = candidate(server, 'b', PATIENT, `127.0.0.1:${await freePort()}`)
+  await eventually(() => assert.match(watchIn(server.get(PATH)), / a$/))
+  server.intercept = () => false
+  return standBy
+}
+
+test('a stand-by that no longer hears the leader takes over long before the Lease expires', async (t) => {
+  const clock = electionClock(t)
   await using server = await startFakeApiServer()
   const first = await watched(server, 'a')
   await eventually(() => assert.ok(first.lease.isLeading))
-  const second = await watched(server, 'b')
-  const note = () => server.get(PATH)?.metadata.annotations as Record<string, string> | undefined
-  await eventually(() => assert.match(note()?.[LEADER_WATCH] ?? '', / a$/))
+  const second = await acceptedStandBy(server, first)
   // The leader is cut off from the stand-by and from the API server, and goes on.
   server.intercept = ({ headers }, response) => {
     if (headers['x-from'] !== 'a') return false
@@ -180,22 +218,23 @@ test('a stand-by that no longer hears the leader takes over long before the Leas
     return true
   }
   await first.pages[Symbol.asyncDispose]()
-  await eventually(() => assert.ok(second.lease.isLeading), 30_000)
+  assert.ok(first.lease.isLeading)
+  clock.nowMs += HEARD_MS
   assert.equal(first.lease.leftMs(), 0)
+  clock.nowMs += SILENT_MS - HEARD_MS
+  await eventually(() => assert.ok(second.lease.isLeading))
+  assert.deepEqual(first.changes, [true, false])
   await first[Symbol.asyncDispose]()
   await second[Symbol.asyncDispose]()
-  await second.pages[Symbol.asyncDispose]()
 })
 
-test('a leader that may not write until it has released its stand-by reports when it may again', async () => {
+test('a leader that may not write until it has released its stand-by reports when it may again', async (t) => {
+  const clock = electionClock(t)
   await using server = await startFakeApiServer()
   await using first = await watched(server, 'a')
   await using _pages = first.pages
   await eventually(() => assert.ok(first.lease.isLeading))
-  const second = await watched(server, 'b')
-  const watchIn = (lease: FakeObject | undefined) =>
-    (lease?.metadata.annotations as Record<string, string> | undefined)?.[LEADER_WATCH] ?? ''
-  await eventually(() => assert.match(watchIn(server.get(PATH)), / a$/))
+  const second = await acceptedStandBy(server, first)
   const release = Promise.withResolvers<() => void>()
   server.intercept = ({ method, headers, body }, response) => {
     if (method !== 'PUT' || headers['x-from'] !== 'a') return false
@@ -204,14 +243,13 @@ test('a leader that may not write until it has released its stand-by reports whe
     return true
   }
   await second[Symbol.asyncDispose]()
-  await second.pages[Symbol.asyncDispose]()
+  clock.nowMs += LATE_MS
   const answer = await release.promise
-  await eventually(() => assert.equal(first.lease.isLeading, false))
-  const reported = first.changes.length
+  clock.nowMs += HEARD_MS - LATE_MS
+  await eventually(() => assert.deepEqual(first.changes, [true, false]))
   server.intercept = () => false
   answer()
-  await eventually(() => assert.ok(first.lease.isLeading))
-  assert.deepEqual(first.changes.slice(reported - 1), [false, true])
+  await eventually(() => assert.deepEqual(first.changes, [true, false, true]))
 })
 
 test('the leader names another program that keeps writing the Lease, once', async () => {
