@@ -34,6 +34,12 @@ export function addressesByInterface({ interfaces }: Machine): Map<string, strin
 export const interfacesWith = (address: string, machine: Machine): string[] =>
   [...addressesByInterface(machine)].flatMap(([name, all]) => (all.includes(address) ? name : []))
 
+/** The machine without the interfaces of other VRFs. */
+export function partInVrf({ interfaces, vrfOf }: Machine, vrf: string): Machine {
+  const own = Object.entries(interfaces).filter(([label]) => vrfOf(label.split(':')[0]!) === vrf)
+  return { interfaces: Object.fromEntries(own), vrfOf }
+}
+
 /** Whether the address is in a network of one of the interfaces. */
 export const isOnLink = (address: Address, { interfaces }: Machine): boolean =>
   Object.values(interfaces).some((list = []) =>

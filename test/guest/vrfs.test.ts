@@ -145,6 +145,18 @@ step('a VRF that is deleted and made again gets a new session', async () => {
   await lab.isServed('blue', ALL)
 })
 
+step('a peer to which FRR has no route in its VRF says why', async () => {
+  using _ = keepsUp('default', 'red', 'blue')
+  // Only red and blue have this network.
+  lab.putPeer('green', { peerAddress: '10.1.0.253' })
+  await logs('10.1.0.253 is in no network of VRF green')
+  // bgpd sees the same when zebra has lost the network.
+  await lab.site.ip('n1', 'address add 10.1.0.2/24 dev to-green noprefixroute')
+  await logs('FRR has no route to 10.1.0.253, although VRF green has an address in its network')
+  assert.match(await lab.ferrule('status'), /FRR has no route to 10\.1\.0\.253/)
+  await lab.site.ip('n1', 'address del 10.1.0.2/24 dev to-green')
+})
+
 step('a peer whose source address is in another VRF says so', async () => {
   const lack = 'this node has the source address 10.0.0.1 in the default VRF, not in VRF green'
   lab.putPeer('green', { sourceAddress: '10.0.0.1' })

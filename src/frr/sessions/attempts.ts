@@ -1,6 +1,7 @@
 // Reads what FRR knows about its attempts to open one session. `causes.ts` draws the conclusion. Separate from observer.ts,
 // because `ferrule status` asks FRR without an observer.
 import * as z from 'zod'
+import { DEFAULT_VRF } from '../../net/machine.ts'
 import { bgpIn } from './agreements.ts'
 import { lastResetOf, Neighbor, wasEndedForIpv6 } from './parse.ts'
 import type { SessionPlace } from './sessions.ts'
@@ -17,6 +18,8 @@ export interface SessionAttempt extends SessionPlace {
   readonly source?: string | undefined
   /** The latest attempt got a TCP connection. */
   readonly hasConnected: boolean
+  /** bgpd has no route to the neighbor, and makes no attempt. Read only in a VRF, where nobody can knock. */
+  readonly lacksRoute?: boolean
   /** FRR ended the latest attempt, because it found no IPv6 address for the next hop. */
   readonly isEndedForIpv6: boolean
   /** In FRR's words. It may be much older than the present failure. */
@@ -61,8 +64,14 @@ export async function readAttempt(
 ): Promise<SessionAttempt | undefined> {
   const command = `show ${bgpIn(place)} neighbors ${place.peer}`
   const attempt = parseAttempt(await show(`${command} json`), place)
-  const { notification } = attempt ?? {}
-  if (!attempt || !notification?.isSent || notification.code !== BAD_PEER_AS) return attempt
+  if (!attempt) return undefined
+  const { notification, state, hasConnected } = attempt
+  if (place.vrf !== DEFAULT_VRF && state === 'Active' && !hasConnected) {
+    // FRR 8.4 has no JSON for this.
+    const nextHops = await show(`show ${bgpIn(place)} nexthop`)
+    return { ...attempt, lacksRoute: nextHops.includes(`\n ${place.peer} invalid`) }
+  }
+  if (!notification?.isSent || notification.code !== BAD_PEER_AS) return attempt
   // Only the text has the message that FRR rejected.
   const routerAs = parseRejectedAs(await show(command))
   return { ...attempt, notification: { ...notification, routerAs } }

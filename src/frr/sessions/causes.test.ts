@@ -11,6 +11,11 @@ const NODE = {
 }
 const ALIVE = { session: { port: 179, bfd: { profile: 'fast', status: 'up' } } }
 const NO_PATH = { state: 'Active', lastReset: 'No path to specified Neighbor' }
+const NO_ROUTE_IN_RED = { state: 'Active', vrf: 'red', lacksRoute: true }
+const withEth0In = (vrf: string) => ({
+  ...ALIVE,
+  machine: { ...NODE, vrfOf: (name: string) => (name === 'eth0' ? vrf : name) },
+})
 const told = (code: string, more = {}) => ({
   hasConnected: true,
   notification: { isSent: false, code, reason: '', ...more },
@@ -49,6 +54,8 @@ const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | u
     'NoRoute',
   ],
   ['FRR 10.7 says the same of a missing neighbor', NO_PATH, { knock: 'noMachine' }, 'NoMachine'],
+  ['zebra has lost a network of a VRF', NO_ROUTE_IN_RED, withEth0In('red'), 'FRRLacksRoute'],
+  ['only another VRF has the network', NO_ROUTE_IN_RED, withEth0In('blue'), 'NoRoute'],
   ['a password only on the node', { hasPassword: true }, { knock: 'open' }, 'Password'],
   [
     'the router is back, and FRR has not tried yet',

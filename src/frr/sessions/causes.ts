@@ -1,8 +1,8 @@
 // Pure. The likely cause of a session that does not work, and its remedy. Log, events, status objects, commands and pages
 // all print these sentences. FRR's last reset may be hours old, so it counts only while the router still takes the connection.
-import { isLoopback, parseAddress } from '../../net/address.ts'
+import { type Address, isLoopback, parseAddress } from '../../net/address.ts'
 import type { KnockAnswer } from '../../net/knock.ts'
-import { isOnLink, type Machine } from '../../net/machine.ts'
+import { isOnLink, type Machine, partInVrf } from '../../net/machine.ts'
 import { BAD_PEER_AS, type BgpNotification, type SessionAttempt } from './attempts.ts'
 import { findLack } from './lacks.ts'
 import type { PeerSession, SessionCause } from './sessions.ts'
@@ -179,6 +179,7 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
       'correct peerAddress, or add a route; a router behind another one also needs ebgpMultiHop',
     )
   }
+  if (attempt.lacksRoute && address) return whyNoRouteInVrf(address, evidence)
   const waitsForPath = state !== 'Connect' && /^(Waiting for NHT|No path to)/.test(lastReset)
   if (waitsForPath && address && !isOnLink(address, machine) && knock !== 'refused') {
     const remedy = isSingleHop ? 'set ebgpMultiHop' : 'add a route to it'
@@ -214,6 +215,26 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
   // A router with a password ignores every knock, so only FRR's own attempt shows that it is silent.
   const isUnanswered = hasPassword ? state === 'Connect' : state !== 'Idle' || knock === 'silent'
   return isUnanswered ? whySilent(evidence, port) : undefined
+}
+
+/**
+ * zebra 10.7.1 sometimes never activates the network of an interface that joins a VRF with its
+ * addresses. Neither a route-map nor a restart of the link helps then, so the speaker cannot.
+ */
+function whyNoRouteInVrf(address: Address, { attempt, machine }: CauseEvidence): SessionCause {
+  const { peer, vrf } = attempt
+  if (!isOnLink(address, partInVrf(machine, vrf))) {
+    return cause(
+      'NoRoute',
+      `${peer} is in no network of VRF ${vrf}`,
+      'check the link, or correct peerAddress or vrf; a router behind another one needs a route and ebgpMultiHop',
+    )
+  }
+  return cause(
+    'FRRLacksRoute',
+    `FRR has no route to ${peer}, although VRF ${vrf} has an address in its network`,
+    "if the kernel has the route to that network, delete the speaker's Pod to restart FRR; otherwise add the route",
+  )
 }
 
 /** A wrong password and a firewall look the same from here, so the way in which the session ended decides the order. */

@@ -78,14 +78,22 @@ export class VrfSite implements AsyncDisposable {
     return ['--frr-run-dir', this.frr.runDir, '--frr-config-dir', this.frr.configDir]
   }
 
-  /** Creates the VRF on the node, with its cable and addresses. */
-  addVrf(vrf: Vrf): Promise<void> {
+  /** Creates the VRF on the node, with its cable and addresses, in the order of docs/bgp.md#vrf. */
+  async addVrf(vrf: Vrf): Promise<void> {
     const { ipv4, ipv6, table } = LINKS[vrf]
     const own = [`link add ${vrf} up type vrf table ${table}`, `link set to-${vrf} master ${vrf}`]
-    return this.site.ip(
+    await this.site.ip(
       'n1',
+      `address flush dev to-${vrf} scope global`,
       ...(vrf === 'default' ? [] : own),
       `link set to-${vrf} up`,
+    )
+    const joined = new RegExp(`^to-${vrf} +up +${vrf}\\b`, 'm')
+    await soon(async () =>
+      assert.match(await this.frr.vtysh('show interface vrf all brief'), joined),
+    )
+    await this.site.ip(
+      'n1',
       `address replace ${ipv4}.1/24 dev to-${vrf}`,
       `address replace ${ipv6}1/64 dev to-${vrf}`,
     )
