@@ -12,12 +12,13 @@ import {
 } from '../api/specs/from-node.ts'
 import { parseAddress } from '../net/address.ts'
 import { type Gateway, type GatewayQuery, printGatewayQuery } from '../net/default-routes.ts'
+import { isLinkLocal } from '../net/prefix.ts'
 import type { AcceptedObjects } from './acceptance.ts'
 import type { Peer } from './config.ts'
 import { type ConfigObjects, isInNamespace, type OwnNode, refOfKind } from './objects.ts'
 import { type ParsedObject, parseObject, writtenSpec } from './parse.ts'
 import { NODE_VALUE_INVALID, NODE_VALUE_MISSING, type Problem, problemAt } from './problem.ts'
-import { isLinkLocal, isOfNoRouter } from './remarks.ts'
+import { isOfNoRouter } from './remarks.ts'
 import { labelsOrHostname } from './world.ts'
 
 export interface FilledObjects {

@@ -4,7 +4,7 @@
 import { type Labels, matches, matchesAny, type Selector } from '../api/fields/selector.ts'
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
 import { type Address, parseAddress } from '../net/address.ts'
-import { prefix as cidr, contains, overlaps, type Prefix } from '../net/prefix.ts'
+import { prefix as cidr, contains, isLinkLocal, overlaps, type Prefix } from '../net/prefix.ts'
 import { remarksOnNeighbors } from './frr-configurations/remarks.ts'
 import { isOfMetalLB, unservedFields } from './frr-configurations/resolve.ts'
 import { loopbackPeers } from './loopback-peers.ts'
@@ -64,13 +64,11 @@ const prefixesOfPools = (
     }),
   )
 
-const LINK_LOCAL = cidr('fe80::/10')
 /** Unspecified, multicast and broadcast. FRR does connect to 169.254.0.0/16. */
 const NO_ROUTER = ['0.0.0.0/32', '::/128', '224.0.0.0/4', 'ff00::/8', '255.255.255.255/32'].map(
   cidr,
 )
 
-export const isLinkLocal = (at: Address): boolean => contains(LINK_LOCAL, at)
 export const isOfNoRouter = (at: Address): boolean => NO_ROUTER.some((range) => contains(range, at))
 
 function unreachable(path: string, at: Address | undefined, known: KnownObjects): Remark[] {

@@ -34,9 +34,11 @@ export function addressesByInterface({ interfaces }: Machine): Map<string, strin
 export const interfacesWith = (address: string, machine: Machine): string[] =>
   [...addressesByInterface(machine)].flatMap(([name, all]) => (all.includes(address) ? name : []))
 
-/** The machine without the interfaces of other VRFs. */
+/** The machine without the interfaces that are known to be in other VRFs. */
 export function partInVrf({ interfaces, vrfOf }: Machine, vrf: string): Machine {
-  const own = Object.entries(interfaces).filter(([label]) => vrfOf(label.split(':')[0]!) === vrf)
+  const own = Object.entries(interfaces).filter(
+    ([label]) => (vrfOf(label.split(':')[0]!) ?? vrf) === vrf,
+  )
   return { interfaces: Object.fromEntries(own), vrfOf }
 }
 

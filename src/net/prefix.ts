@@ -54,6 +54,9 @@ export function contains(p: Prefix, at: Address): boolean {
   return p.family === at.family && at.bits >= p.bits && at.bits <= lastBits(p)
 }
 
+const LINK_LOCAL = prefix('fe80::/10')
+export const isLinkLocal = (at: Address): boolean => contains(LINK_LOCAL, at)
+
 /** Two prefixes overlap exactly when one contains the other. */
 export function overlaps(a: Prefix, b: Prefix): boolean {
   if (a.family !== b.family) return false

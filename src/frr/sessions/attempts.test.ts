@@ -63,3 +63,20 @@ test('a notification counts only if it was the last reset', async () => {
     undefined,
   )
 })
+
+for (const [what, vrf, bgpState, nextHop, lacksRoute] of [
+  ['the last reset says so', 'default', 'Active', 'valid', true],
+  ['FRR connects again', 'default', 'Connect', 'valid', false],
+  ['the next hop in a VRF is invalid', 'red', 'Active', 'invalid', true],
+  ['it has become valid since the last reset', 'red', 'Idle', 'valid', false],
+] as const) {
+  test(`bgpd waits for a route, or not: ${what}`, async () => {
+    const row = { bgpState, lastResetDueTo: 'No path to specified Neighbor' }
+    const attempt = await readAttempt({ ...PLACE, vrf }, async (command) =>
+      command.endsWith('json')
+        ? JSON.stringify({ [PLACE.peer]: row })
+        : `Current BGP nexthop cache:\n ${PLACE.peer} ${nextHop}, #paths 0\n`,
+    )
+    assert.equal(attempt!.lacksRoute, lacksRoute)
+  })
+}

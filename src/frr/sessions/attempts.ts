@@ -18,7 +18,7 @@ export interface SessionAttempt extends SessionPlace {
   readonly source?: string | undefined
   /** The latest attempt got a TCP connection. */
   readonly hasConnected: boolean
-  /** bgpd has no route to the neighbor, and makes no attempt. Read only in a VRF, where nobody can knock. */
+  /** bgpd waits for a route to the neighbor. Outside a VRF, a missing machine can look the same. */
   readonly lacksRoute?: boolean
   /** FRR ended the latest attempt, because it found no IPv6 address for the next hop. */
   readonly isEndedForIpv6: boolean
@@ -66,8 +66,8 @@ export async function readAttempt(
   const attempt = parseAttempt(await show(`${command} json`), place)
   if (!attempt) return undefined
   const { notification, state, hasConnected } = attempt
-  if (place.vrf !== DEFAULT_VRF && state === 'Active' && !hasConnected) {
-    // FRR 8.4 has no JSON for this.
+  if (place.vrf !== DEFAULT_VRF && state !== 'Connect' && !hasConnected) {
+    // Nobody can knock in a VRF, so the last reset is too weak a sign. FRR 8.4 has no JSON here.
     const nextHops = await show(`show ${bgpIn(place)} nexthop`)
     return { ...attempt, lacksRoute: nextHops.includes(`\n ${place.peer} invalid`) }
   }
@@ -96,6 +96,7 @@ function parseAttempt(text: string, { vrf, peer }: SessionPlace): SessionAttempt
     reason: row.lastNotificationReason,
     message: row.lastShutdownDescription,
   }
+  const lastReset = lastResetOf(row)
   return {
     vrf,
     peer,
@@ -107,7 +108,8 @@ function parseAttempt(text: string, { vrf, peer }: SessionPlace): SessionAttempt
     source: row.updateSource,
     hasConnected: hasWritten || isPausing || state.startsWith('Open'),
     isEndedForIpv6: wasEndedForIpv6(peer, row),
-    lastReset: lastResetOf(row),
+    lacksRoute: state !== 'Connect' && /^(Waiting for NHT|No path to)/.test(lastReset),
+    lastReset,
     notifications: row.messageStats.notificationsSent + row.messageStats.notificationsRecv,
     notification: due.includes('Notification') ? notification : undefined,
   }

@@ -7,11 +7,16 @@ import { type CauseEvidence, decideCause } from './causes.ts'
 
 const NODE = {
   ...machine({}),
-  interfaces: { eth0: [{ address: '192.0.2.11', cidr: '192.0.2.11/24' }] },
+  interfaces: {
+    eth0: [
+      { address: '192.0.2.11', cidr: '192.0.2.11/24' },
+      { address: 'fe80::11', cidr: 'fe80::11/64' },
+    ],
+  },
 }
 const ALIVE = { session: { port: 179, bfd: { profile: 'fast', status: 'up' } } }
-const NO_PATH = { state: 'Active', lastReset: 'No path to specified Neighbor' }
-const NO_ROUTE_IN_RED = { state: 'Active', vrf: 'red', lacksRoute: true }
+const NO_PATH = { state: 'Active', lacksRoute: true }
+const NO_ROUTE_IN_RED = { ...NO_PATH, vrf: 'red' }
 const withEth0In = (vrf: string) => ({
   ...ALIVE,
   machine: { ...NODE, vrfOf: (name: string) => (name === 'eth0' ? vrf : name) },
@@ -56,6 +61,19 @@ const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | u
   ['FRR 10.7 says the same of a missing neighbor', NO_PATH, { knock: 'noMachine' }, 'NoMachine'],
   ['zebra has lost a network of a VRF', NO_ROUTE_IN_RED, withEth0In('red'), 'FRRLacksRoute'],
   ['only another VRF has the network', NO_ROUTE_IN_RED, withEth0In('blue'), 'NoRoute'],
+  ['the peer does not name the VRF of its network', NO_PATH, withEth0In('red'), 'NoRoute'],
+  [
+    'the VRFs of the node are unknown',
+    NO_ROUTE_IN_RED,
+    { machine: { ...NODE, vrfOf: () => undefined } },
+    'NoAnswer',
+  ],
+  [
+    'a link-local address needs no route',
+    { ...NO_ROUTE_IN_RED, peer: 'fe80::1' },
+    { machine: withEth0In('red').machine },
+    'NoAnswer',
+  ],
   ['a password only on the node', { hasPassword: true }, { knock: 'open' }, 'Password'],
   [
     'the router is back, and FRR has not tried yet',

@@ -1,10 +1,11 @@
 // Pure. The likely cause of a session that does not work, and its remedy. Log, events, status objects, commands and pages
 // all print these sentences. FRR's last reset may be hours old, so it counts only while the router still takes the connection.
-import { type Address, isLoopback, parseAddress } from '../../net/address.ts'
+import { isLoopback, parseAddress } from '../../net/address.ts'
 import type { KnockAnswer } from '../../net/knock.ts'
-import { isOnLink, type Machine, partInVrf } from '../../net/machine.ts'
+import { DEFAULT_VRF, isOnLink, type Machine, partInVrf } from '../../net/machine.ts'
+import { isLinkLocal } from '../../net/prefix.ts'
 import { BAD_PEER_AS, type BgpNotification, type SessionAttempt } from './attempts.ts'
-import { findLack } from './lacks.ts'
+import { findLack, vrfText } from './lacks.ts'
 import type { PeerSession, SessionCause } from './sessions.ts'
 
 export interface CauseEvidence {
@@ -168,9 +169,8 @@ function whyNodeRejects(
 }
 
 function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
-  const { session, attempt, machine, knock } = evidence
-  const { peer, state, hasPassword, isSingleHop, lastReset } = attempt
-  const address = parseAddress(peer)
+  const { session, attempt, knock } = evidence
+  const { peer, state, hasPassword } = attempt
   const port = `TCP port ${session.port}`
   if (knock === 'noRoute') {
     return cause(
@@ -179,16 +179,8 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
       'correct peerAddress, or add a route; a router behind another one also needs ebgpMultiHop',
     )
   }
-  if (attempt.lacksRoute && address) return whyNoRouteInVrf(address, evidence)
-  const waitsForPath = state !== 'Connect' && /^(Waiting for NHT|No path to)/.test(lastReset)
-  if (waitsForPath && address && !isOnLink(address, machine) && knock !== 'refused') {
-    const remedy = isSingleHop ? 'set ebgpMultiHop' : 'add a route to it'
-    return cause(
-      'NoRoute',
-      `${peer} is in no network of this node`,
-      `correct peerAddress; for a router behind another one, ${remedy}`,
-    )
-  }
+  const noRoute = attempt.lacksRoute && knock !== 'refused' && whyNoRoute(evidence)
+  if (noRoute) return noRoute
   if (knock === 'noMachine') {
     return cause(
       'NoMachine',
@@ -217,19 +209,26 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
   return isUnanswered ? whySilent(evidence, port) : undefined
 }
 
-/**
- * zebra 10.7.1 sometimes never activates the network of an interface that joins a VRF with its
- * addresses. Neither a route-map nor a restart of the link helps then, so the speaker cannot.
- */
-function whyNoRouteInVrf(address: Address, { attempt, machine }: CauseEvidence): SessionCause {
-  const { peer, vrf } = attempt
+function whyNoRoute({ attempt, machine }: CauseEvidence): SessionCause | undefined {
+  const { peer, vrf, isSingleHop } = attempt
+  const address = parseAddress(peer)
+  if (!address) return undefined
   if (!isOnLink(address, partInVrf(machine, vrf))) {
+    const isAboutVrfs = vrf !== DEFAULT_VRF || isOnLink(address, machine)
+    const near = isAboutVrfs
+      ? 'check the link, or correct peerAddress or vrf'
+      : 'correct peerAddress'
+    const far = isSingleHop ? 'set ebgpMultiHop' : 'add a route to it'
     return cause(
       'NoRoute',
-      `${peer} is in no network of VRF ${vrf}`,
-      'check the link, or correct peerAddress or vrf; a router behind another one needs a route and ebgpMultiHop',
+      `${peer} is in no network of ${isAboutVrfs ? vrfText(vrf) : 'this node'}`,
+      `${near}; for a router behind another one, ${far}`,
     )
   }
+  // zebra 10.7.1 sometimes never activates the network of an interface that joins a VRF with its
+  // addresses. Neither a route-map nor a restart of the link helps then, so the speaker cannot.
+  const isInKnownVrf = vrf !== DEFAULT_VRF && machine.vrfOf(vrf) === vrf
+  if (!isInKnownVrf || isLinkLocal(address)) return undefined
   return cause(
     'FRRLacksRoute',
     `FRR has no route to ${peer}, although VRF ${vrf} has an address in its network`,

@@ -29,4 +29,5 @@ export function findLack(needs: SessionNeeds, machine: Machine): string | undefi
   return address ? `no working interface of this node has the ${what}` : `this node has no ${what}`
 }
 
-const vrfText = (vrf: string): string => (vrf === DEFAULT_VRF ? 'the default VRF' : `VRF ${vrf}`)
+export const vrfText = (vrf: string): string =>
+  vrf === DEFAULT_VRF ? 'the default VRF' : `VRF ${vrf}`

@@ -2,7 +2,7 @@
 // IP family when a session opens, and keeps it when the node's address changes. That family would stay a black hole.
 import * as z from 'zod'
 import { watchInterfaces } from '../../net/interfaces.ts'
-import { addressesByInterface, DEFAULT_VRF, type Machine } from '../../net/machine.ts'
+import { addressesByInterface, type Machine, partInVrf } from '../../net/machine.ts'
 import type { Log } from '../../program/log.ts'
 import { DaemonLink } from '../daemons/daemon-links.ts'
 import { bgpIn } from './agreements.ts'
@@ -43,11 +43,9 @@ export function lostNextHop(
   const [family, nextHop] = hostLocal.includes(':')
     ? ([4, nexthop] as const)
     : ([6, nexthopGlobal] as const)
-  const offered = [...addressesByInterface(machine)]
-    .filter(
-      ([name, all]) => all.includes(hostLocal) && (machine.vrfOf(name) ?? DEFAULT_VRF) === vrf,
-    )
-    .flatMap(([, all]) => all)
+  const offered = [...addressesByInterface(partInVrf(machine, vrf)).values()]
+    .filter((all) => all.includes(hostLocal))
+    .flat()
     .filter((address) => address.includes(':') === (family === 6) && !NEVER_SENT.test(address))
   if (offered.length === 0 || offered.includes(nextHop)) return undefined
   return { family, nextHop, offered }
