@@ -1,6 +1,7 @@
 // Replaces a file as a whole, and never writes through a link. Root writes into directories of other users, such as
 // FRR's; a link there could lead to any file of the machine.
 import { randomUUID } from 'node:crypto'
+import type { BigIntStats } from 'node:fs'
 import { open, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 
@@ -16,16 +17,20 @@ export interface ReplaceOptions {
   readonly isSynced?: boolean
 }
 
-/** The draft has a hidden name, so that no reader of the directory takes it for a file of its own. */
+/**
+ * The draft has a hidden name, so that no reader of the directory takes it for a file of its own.
+ * Returns the draft's stats: under its final name, another program may have edited the file already.
+ */
 export async function replaceFile(
   path: string,
   text: string | Uint8Array,
   options: ReplaceOptions = {},
-): Promise<void> {
+): Promise<BigIntStats> {
   const draft = join(dirname(path), `.${basename(path)}.${randomUUID()}`)
   try {
-    await writeNew(draft, text, options)
+    const stats = await writeNew(draft, text, options)
     await rename(draft, path)
+    return stats
   } catch (error) {
     // On a full disk a part of the file remains.
     await rm(draft, { force: true }).catch(() => {})
@@ -37,11 +42,12 @@ async function writeNew(
   path: string,
   text: string | Uint8Array,
   { mode, owner, isSynced }: ReplaceOptions,
-): Promise<void> {
+): Promise<BigIntStats> {
   await using file = await open(path, 'wx', mode)
   await file.writeFile(text)
   // `open` applies this process's umask to the mode.
   if (mode !== undefined) await file.chmod(mode)
   if (isSynced) await file.sync()
   if (owner) await file.chown(owner.uid, owner.gid)
+  return await file.stat({ bigint: true })
 }

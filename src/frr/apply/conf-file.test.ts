@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import type { PathLike } from 'node:fs'
+import files, { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { mockBuiltin } from '../../../test/support/mock-builtin.ts'
 import { ConfFile } from './conf-file.ts'
 
 async function scratch() {
@@ -38,6 +40,31 @@ test('an edit by hand since the last call is overwritten', async () => {
   await writeFile(at.path, 'mine\n')
   await file.write(['ours\n'])
   assert.equal(await readFile(at.path, 'utf8'), 'ours\n')
+})
+
+test('an edit right after the replacement is overwritten by the next call', async (t) => {
+  await using at = await scratch()
+  const { rename } = files
+  mockBuiltin(t, ({ mock }) => {
+    const renameAndEmpty = async (from: PathLike, to: PathLike) => {
+      await rename(from, to)
+      await writeFile(to, '')
+    }
+    mock.method(files, 'rename').mock.mockImplementationOnce(renameAndEmpty)
+  })
+  const file = new ConfFile(at.dir)
+  await file.write(['ours\n'])
+  assert.equal(await readFile(at.path, 'utf8'), '')
+  await file.write(['ours\n'])
+  assert.equal(await readFile(at.path, 'utf8'), 'ours\n')
+})
+
+test('an untouched file is not read again', async (t) => {
+  await using at = await scratch()
+  const file = new ConfFile(at.dir)
+  await file.write(['ours\n'])
+  mockBuiltin(t, ({ mock }) => mock.method(files, 'readFile', () => assert.fail('it was read')))
+  assert.equal(await file.write(['ours\n']), false)
 })
 
 test('a failure names the file, keeps the old text and leaves no draft', async () => {

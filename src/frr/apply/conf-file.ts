@@ -1,5 +1,6 @@
 // Writes frr.conf, which FRR reads at its next start. Separate from apply.ts, because a full disk must not
 // keep a change from the running daemons.
+import type { BigIntStats } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hasSameItems } from '../../config/incremental/sorted-lists.ts'
@@ -31,21 +32,20 @@ export class ConfFile {
   /** Replaces the file as a whole, or leaves it as it was. Returns false when it has this text already. One call at a time. */
   async write(parts: Parts): Promise<boolean> {
     const path = join(this.#dir, 'frr.conf')
-    const stamp = await stampOf(path)
+    const stamp = await stat(path, { bigint: true }).then(stampOf, () => undefined)
     const last = stamp !== undefined && this.#last?.stamp === stamp ? this.#last : undefined
     const isSame = last
       ? isSameText(last.parts, parts)
       : (await readIfThere(path)) === parts.join('')
-    if (!isSame) await this.#replace(path, parts)
-    this.#last = { parts, stamp: isSame ? stamp : await stampOf(path) }
+    this.#last = { parts, stamp: isSame ? stamp : stampOf(await this.#replace(path, parts)) }
     return !isSame
   }
 
-  async #replace(path: string, parts: Parts): Promise<void> {
+  async #replace(path: string, parts: Parts): Promise<BigIntStats> {
     const { mode = 0o640, uid, gid } = this.#perms
     try {
       const owner = await stat(this.#dir)
-      await replaceFile(path, this.#encode(parts), {
+      return await replaceFile(path, this.#encode(parts), {
         mode,
         owner: { uid: uid ?? owner.uid, gid: gid ?? owner.gid },
         isSynced: true,
@@ -74,10 +74,8 @@ const isSameText = (a: Parts, b: Parts): boolean =>
 export const readConf = (dir: string): Promise<string | undefined> =>
   readIfThere(join(dir, 'frr.conf'))
 
-async function stampOf(path: string): Promise<string | undefined> {
-  const found = await stat(path, { bigint: true }).catch(() => undefined)
-  return found && [found.ino, found.size, found.mtimeNs, found.ctimeNs].join(' ')
-}
+/** Leaves out ctime, because the rename of a draft changes it. */
+const stampOf = ({ ino, size, mtimeNs }: BigIntStats): string => `${ino} ${size} ${mtimeNs}`
 
 async function readIfThere(path: string): Promise<string | undefined> {
   try {
