@@ -41,30 +41,25 @@ test('a change is noticed, even when the kubelet swaps a link', async () => {
   using folder = temporaryFolder({ ...inFolder('..1', ONE), ...inFolder('..2', TWO) })
   symlinkSync('..1', folder.path('..data'))
   for (const name of Object.keys(ONE)) symlinkSync(`..data/${name}`, folder.path(name))
-  const stop = new AbortController()
-  let changes = 0
-  const watching = watchCertificateFiles(folder.dir, () => changes++, stop.signal)
-  // The first look may come before or after that change. The next change counts in both cases.
-  let turn = 0
-  await eventually(() => {
-    symlinkSync(`..${(++turn % 2) + 1}`, folder.path('next'))
+  await assertNoticed(folder.dir, () => {
+    symlinkSync('..2', folder.path('next'))
     renameSync(folder.path('next'), folder.path('..data'))
-    assert.ok(changes > 0)
   })
-  stop.abort()
-  await watching
 })
 
 test('a missing folder is noticed when it appears', async () => {
   using folder = temporaryFolder()
-  const dir = folder.path('later')
+  await assertNoticed(folder.path('later'), () => folder.write('later/tls.crt', 'new'))
+})
+
+/** The first look also counts as a change, because the caller may have read the files before it. */
+async function assertNoticed(dir: string, change: () => void): Promise<void> {
   const stop = new AbortController()
   let changes = 0
   const watching = watchCertificateFiles(dir, () => changes++, stop.signal)
-  await eventually(() => {
-    folder.write('later/tls.crt', `${Math.random()}`)
-    assert.ok(changes > 0)
-  })
+  await eventually(() => assert.equal(changes, 1))
+  change()
+  await eventually(() => assert.ok(changes > 1))
   stop.abort()
   await watching
-})
+}

@@ -26,20 +26,20 @@ function belongs(certificate: string, key: string): boolean {
   return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key))
 }
 
-/** Calls `onChange` whenever a file has changed. */
+/** Calls `onChange` whenever a file has changed, and at the first look: the caller may have read older files. */
 export async function watchCertificateFiles(
   dir: string,
   onChange: () => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let seen = await stampOf(dir)
+  let seen: string | undefined
   while (!signal.aborted) {
-    await delay(LOOK_MS, undefined, { signal, ref: false }).catch((error: Error) => {
-      if (!signal.aborted) throw error
-    })
     const stamp = await stampOf(dir)
     if (stamp !== seen) onChange()
     seen = stamp
+    await delay(LOOK_MS, undefined, { signal, ref: false }).catch((error: Error) => {
+      if (!signal.aborted) throw error
+    })
   }
 }
 
