@@ -13,6 +13,7 @@ import { openAccess } from '../../src/kube/client/access.ts'
 import type { Access } from '../../src/kube/client/credentials.ts'
 import { parseExact, printExact } from '../../src/kube/client/exact-json.ts'
 import { makeCa, makeServer } from '../../src/webhook/x509.ts'
+import { resetSocket } from './reset-socket.ts'
 
 export interface FakeObject {
   apiVersion: string
@@ -121,7 +122,7 @@ export class FakeApiServer implements AsyncDisposable {
 
   /** Resets all connections. The server keeps listening. */
   breakConnections(): void {
-    for (const socket of this.#sockets) socket.resetAndDestroy()
+    for (const socket of this.#sockets) resetSocket(socket)
   }
 
   /** Asks clients to use another connection, and finishes what runs on this one. */
@@ -329,7 +330,7 @@ export function certificates() {
 /** Breaks off one answer: the connection of HTTP/1.1, or the stream of HTTP/2. */
 function reset(response: ServerResponse | Http2ServerResponse): void {
   if ('stream' in response) response.stream.close(constants.NGHTTP2_INTERNAL_ERROR)
-  else response.socket?.resetAndDestroy()
+  else if (response.socket) resetSocket(response.socket)
 }
 
 function send(

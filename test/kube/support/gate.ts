@@ -3,6 +3,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { pipeline } from 'node:stream'
+import { resetSocket } from '../../support/reset-socket.ts'
 
 export class Gate implements AsyncDisposable {
   readonly #target: number
@@ -28,7 +29,7 @@ export class Gate implements AsyncDisposable {
   async shut(): Promise<void> {
     const closed = once(this.#server, 'close')
     this.#server.close()
-    for (const client of this.#clients) client.resetAndDestroy()
+    for (const client of this.#clients) resetSocket(client)
     await closed
   }
 
