@@ -76,8 +76,28 @@ spec:
                   description: The VRF. Empty for the default VRF.
                   type: string
                 bgpPeer:
-                  description: Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.
+                  description: Name of the BGPPeer. frr-k8s does not write this field.
                   type: string
+                sentRoutes:
+                  description: "For each IP family that the session carries: how many of the planned routes FRR sends. `All`
+                    unless the session is down, or routes are missing for 10 s. frr-k8s does not write this
+                    field."
+                  type: object
+                  properties:
+                    ipv4:
+                      description: Of the IPv4 routes.
+                      type: string
+                      enum:
+                        - All
+                        - Some
+                        - None
+                    ipv6:
+                      description: Of the IPv6 routes.
+                      type: string
+                      enum:
+                        - All
+                        - Some
+                        - None
                 holdTime:
                   description: "The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is
                     down. frr-k8s does not write this field."
@@ -2136,6 +2156,123 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                   x-kubernetes-list-type: map
+                errors:
+                  description: The first 100 errors, without those of `conflicts` and `unanswered`.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        description: Kind of the object.
+                        type: string
+                      namespace:
+                        description: Its namespace.
+                        type: string
+                      name:
+                        description: Its name.
+                        type: string
+                      path:
+                        description: The field. Empty for the whole object.
+                        type: string
+                      code:
+                        description: The rule, as in `ferrule check --json`.
+                        type: string
+                      message:
+                        description: The error in words.
+                        type: string
+                    required:
+                      - kind
+                      - namespace
+                      - name
+                      - path
+                      - code
+                      - message
+                moreErrors:
+                  description: The number of further errors.
+                  type: integer
+                node:
+                  description: The node of a speaker. Only a speaker writes this field and the next ones.
+                  type: string
+                conflicts:
+                  description: Other machines that answer for an address of this node, at most 1,000.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      address:
+                        description: The address of the Service.
+                        type: string
+                      interface:
+                        description: The interface of this node on which the other machine answers.
+                        type: string
+                      mac:
+                        description: Hardware address of the other machine.
+                        type: string
+                      ip:
+                        description: Its own IPv4 address, if this node knows it.
+                        type: string
+                      otherNode:
+                        description: Its name, if it is a node.
+                        type: string
+                      isSpeaker:
+                        description: It runs a speaker of Ferrule, so the gossip is blocked.
+                        type: boolean
+                      isSilent:
+                        description: This node does not answer on that interface.
+                        type: boolean
+                      answersOn:
+                        description: Other interfaces on which this node still answers.
+                        type: array
+                        items:
+                          type: string
+                    required:
+                      - address
+                      - interface
+                      - mac
+                unanswered:
+                  description: Addresses that this node is elected for and does not answer for, at most 10,000.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      reason:
+                        description: The cause as one word.
+                        type: string
+                        enum:
+                          - noInterface
+                          - noWorkingInterface
+                          - addressOfGateway
+                      detail:
+                        description: The interfaces, and their state.
+                        type: string
+                      addresses:
+                        description: The addresses with this cause.
+                        type: array
+                        items:
+                          type: string
+                    required:
+                      - reason
+                      - detail
+                      - addresses
+                subnets:
+                  description: The subnets of the node's interfaces, at most 100.
+                  type: array
+                  items:
+                    type: string
+                gateways:
+                  description: Its default gateways. Only with an L2Advertisement.
+                  type: array
+                  items:
+                    type: string
+                lbClass:
+                  description: The flag `--lb-class` of the speaker.
+                  type: string
+                ignoreExcludeLB:
+                  description: The speaker has the flag `--ignore-exclude-lb`.
+                  type: boolean
+                omitsServiceBGPStatuses:
+                  description: The speaker writes none, because of `--service-bgp-status-max`.
+                  type: boolean
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -2410,8 +2547,9 @@ spec:
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
-                    - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
-                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'"
+                    - message: '"…" is not a duration; write a number and a unit, like 30m, 24h, or 168h for 7 days'
+                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 30m, 24h, or 168h for
+                        7 days'"
                       rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
                     - message: '"…" is negative; write a time like 24h, or 0s to retain nothing'
                       messageExpression: "'\"' + self + '\" is negative; write a time like 24h, or 0s to retain nothing'"
@@ -4346,8 +4484,8 @@ spec:
                         description: Name of the interface.
                         type: string
                 addresses:
-                  description: The addresses that this node answers for. Only for a Service whose addresses are spread over
-                    nodes.
+                  description: The addresses that this node answers for. Absent if it answers for all addresses of a Service
+                    that has one of each IP family.
                   type: array
                   items:
                     type: string

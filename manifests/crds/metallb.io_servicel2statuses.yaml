@@ -65,8 +65,8 @@ spec:
                         description: Name of the interface.
                         type: string
                 addresses:
-                  description: The addresses that this node answers for. Only for a Service whose addresses are spread
-                    over nodes.
+                  description: The addresses that this node answers for. Absent if it answers for all addresses of a
+                    Service that has one of each IP family.
                   type: array
                   items:
                     type: string

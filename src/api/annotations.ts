@@ -39,10 +39,10 @@ const READ = [...NAMES.flatMap((name) => [PREFIX + name, DEPRECATED_PREFIX + nam
 
 /** Annotations of a Service that are meant for Ferrule, and that it does not know. */
 export const unknownAnnotations = (annotations: Labels): string[] =>
-  Object.keys(annotations).filter(
-    (key) =>
-      /^(?:metallb\.io|metallb\.universe\.tf|ferrule\.dev)\//.test(key) && !READ.includes(key),
-  )
+  Object.keys(annotations).filter((key) => MEANT.test(key) && !READ.includes(key))
+
+/** Also `metalb.io/` and `metallb.org/`. A longer domain, such as `metallb.example.com/`, belongs to its user. */
+const MEANT = /^(?:metal{1,3}b(?:\.universe)?|ferrule)(?:\.\w+)?\//i
 
 /** The annotations that users write: value and meaning, for docs/addresses.md. */
 export const USER_ANNOTATIONS: Readonly<Record<string, readonly [value: string, about: string]>> = {
@@ -74,6 +74,15 @@ export function keptAnnotations(annotations: Labels): Record<string, string> {
     const value = annotations[name]
     if (value !== undefined) kept[name] = shortText(value)
   }
+  return kept
+}
+
+const UNKNOWN_MAX = 5
+
+/** The same for a Service, with the keys of its first unknown annotations, so that its user gets a warning. */
+export function serviceAnnotations(annotations: Labels): Record<string, string> {
+  const kept = keptAnnotations(annotations)
+  for (const key of unknownAnnotations(annotations).slice(0, UNKNOWN_MAX)) kept[shortText(key)] = ''
   return kept
 }
 

@@ -15,9 +15,9 @@ const NOISE = {
 }
 const LOAD_BALANCER = { spec: { type: 'LoadBalancer' } }
 
-test('a Service keeps no history and no annotation that Ferrule does not read', () => {
+test('a Service keeps no history, and only the key of an annotation that looks like one of Ferrule', () => {
   const { metadata } = serviceSchema.parse(typed('Service', NOISE, LOAD_BALANCER))
-  assert.deepEqual(metadata, { name: 'x', labels: {}, annotations: {} })
+  assert.deepEqual(metadata, { name: 'x', labels: {}, annotations: { 'metallb.io/x': '' } })
 })
 
 test('a Service keeps the annotations that Ferrule reads, with both prefixes', () => {

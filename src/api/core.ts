@@ -6,6 +6,7 @@ import {
   ANNOUNCED_CONDITION,
   ASSIGNED_CONDITION,
   SERVICE_NAME_LABEL,
+  serviceAnnotations,
   shortText,
 } from './annotations.ts'
 import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
@@ -84,16 +85,27 @@ const serviceSpec = z.object({
       z.object({
         protocol: z.string().default('TCP'),
         port: z.int().min(1).max(65535),
+        /** For `explain --probe`. */
+        nodePort: z.int().optional().catch(undefined),
+        /** These two are for the warning about a name that no Pod has. */
+        name: z.string().transform(shortText).optional().catch(undefined),
+        targetPort: z.string().regex(/\D/).transform(shortText).optional().catch(undefined),
       }),
     )
     .default([]),
 })
 const NO_SPEC = serviceSpec.parse({})
 
+const serviceMetadata = metadata.extend({
+  annotations: z.record(z.string(), z.string()).default({}).transform(serviceAnnotations),
+  /** Set while finalizers delay its deletion. It keeps its address until they are done. */
+  deletionTimestamp: z.string().nullish().catch(undefined),
+})
+
 export const serviceSchema = z
   .object({
     ...typeFields,
-    metadata,
+    metadata: serviceMetadata,
     spec: serviceSpec,
     status: orDefaults(
       z.object({
@@ -178,6 +190,13 @@ export const endpointSliceSchema = z.object({
     .array(endpoint)
     .nullish()
     .transform((list) => [...new Set(list)]),
+  /** Their names, which are those of the Service's ports. */
+  ports: z
+    .array(z.object({ name: z.string().nullish() }))
+    .nullable()
+    .transform((list) => list?.slice(0, 100).map(({ name }) => shortText(name ?? '')) ?? [])
+    .optional()
+    .catch(undefined),
 })
 export type EndpointSlice = z.output<typeof endpointSliceSchema>
 

@@ -19,6 +19,66 @@ export const CONDITION_MANAGERS: ReadonlyMap<string, string> = new Map([
   [SPEAKER_CONDITION, 'configReconciler'],
 ])
 
+const text = (description: string) => z.string().meta({ description })
+const texts = (description: string) => z.array(z.string()).meta({ description })
+const flag = (description: string) => z.boolean().optional().meta({ description })
+
+export const ReportedConflict = z.strictObject({
+  address: text('The address of the Service.'),
+  interface: text('The interface of this node on which the other machine answers.'),
+  mac: text('Hardware address of the other machine.'),
+  ip: text('Its own IPv4 address, if this node knows it.').optional(),
+  otherNode: text('Its name, if it is a node.').optional(),
+  isSpeaker: flag('It runs a speaker of Ferrule, so the gossip is blocked.'),
+  isSilent: flag('This node does not answer on that interface.'),
+  answersOn: texts('Other interfaces on which this node still answers.').optional(),
+})
+export type ReportedConflict = z.output<typeof ReportedConflict>
+
+/** MetalLB, and Ferrule before 0.4.0, write none of these fields. */
+const stateFacts = {
+  errors: z
+    .array(
+      z.strictObject({
+        kind: text('Kind of the object.'),
+        namespace: text('Its namespace.'),
+        name: text('Its name.'),
+        path: text('The field. Empty for the whole object.'),
+        code: text('The rule, as in `ferrule check --json`.'),
+        message: text('The error in words.'),
+      }),
+    )
+    .optional()
+    .meta({ description: 'The first 100 errors, without those of `conflicts` and `unanswered`.' }),
+  moreErrors: z.int().optional().meta({ description: 'The number of further errors.' }),
+  node: text(
+    'The node of a speaker. Only a speaker writes this field and the next ones.',
+  ).optional(),
+  conflicts: z.array(ReportedConflict).optional().meta({
+    description: 'Other machines that answer for an address of this node, at most 1,000.',
+  }),
+  unanswered: z
+    .array(
+      z.strictObject({
+        reason: z
+          .enum(['noInterface', 'noWorkingInterface', 'addressOfGateway'])
+          .meta({ description: 'The cause as one word.' }),
+        detail: text('The interfaces, and their state.'),
+        addresses: texts('The addresses with this cause.'),
+      }),
+    )
+    .optional()
+    .meta({
+      description:
+        'Addresses that this node is elected for and does not answer for, at most 10,000.',
+    }),
+  subnets: texts("The subnets of the node's interfaces, at most 100.").optional(),
+  gateways: texts('Its default gateways. Only with an L2Advertisement.').optional(),
+  lbClass: text('The flag `--lb-class` of the speaker.').optional(),
+  ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),
+  omitsServiceBGPStatuses: flag('The speaker writes none, because of `--service-bgp-status-max`.'),
+}
+
 /** Whether one process, the controller or a speaker, accepts the configuration. */
 export const ConfigurationStateStatus = z.strictObject({
   result: z.enum(['Valid', 'Invalid', 'Unknown']).optional().meta({
@@ -36,6 +96,7 @@ export const ConfigurationStateStatus = z.strictObject({
       'x-kubernetes-list-type': 'map',
       'x-kubernetes-list-map-keys': ['type'],
     }),
+  ...stateFacts,
 })
 export type ConfigurationStateStatus = z.output<typeof ConfigurationStateStatus>
 
@@ -59,7 +120,7 @@ export const ServiceL2StatusStatus = z.strictObject({
     .meta({ description: 'Interfaces that answer. Absent when all do.' }),
   addresses: z.array(z.string()).optional().meta({
     description:
-      'The addresses that this node answers for. Only for a Service whose addresses are spread over nodes.',
+      'The addresses that this node answers for. Absent if it answers for all addresses of a Service that has one of each IP family.',
   }),
 })
 export type ServiceL2StatusStatus = z.output<typeof ServiceL2StatusStatus>
@@ -86,6 +147,9 @@ export const FRR_K8S_GROUP = 'frrk8s.metallb.io'
 /** `bfdStatus` of a session without BFD. */
 export const NO_BFD = 'N/A'
 
+const SentRoutes = z.enum(['All', 'Some', 'None'])
+export type SentRoutes = z.output<typeof SentRoutes>
+
 /** One BGP session of a node, in FRR's words. */
 export const BgpSessionStateStatus = z.strictObject({
   bgpStatus: z.string().optional().meta({
@@ -105,8 +169,18 @@ export const BgpSessionStateStatus = z.strictObject({
   }),
   vrf: z.string().optional().meta({ description: 'The VRF. Empty for the default VRF.' }),
   bgpPeer: z.string().optional().meta({
-    description: 'Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.',
+    description: 'Name of the BGPPeer. frr-k8s does not write this field.',
   }),
+  sentRoutes: z
+    .strictObject({
+      ipv4: SentRoutes.optional().meta({ description: 'Of the IPv4 routes.' }),
+      ipv6: SentRoutes.optional().meta({ description: 'Of the IPv6 routes.' }),
+    })
+    .optional()
+    .meta({
+      description:
+        'For each IP family that the session carries: how many of the planned routes FRR sends. `All` unless the session is down, or routes are missing for 10 s. frr-k8s does not write this field.',
+    }),
   holdTime: z.string().optional().meta({
     description:
       'The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is down. frr-k8s does not write this field.',

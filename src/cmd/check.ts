@@ -11,18 +11,20 @@ import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import type { World } from '../config/world.ts'
 import { isObjectFile } from '../folder/read-tree.ts'
 import { problemsOfGrammar } from '../frr/daemons/grammar-problems.ts'
-import { remarksOnAddresses } from '../inspect/address-remarks.ts'
 import { folderChanges } from '../inspect/folder-changes.ts'
 import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, type ObjectsFlags, objectsFlags } from '../inspect/objects-flags.ts'
 import { formatOf, isData, outputFlags, printAs, watchFlag } from '../inspect/output.ts'
 import { remarksOnNodes, remarksOnServices } from '../inspect/service-remarks.ts'
+import { isUnread } from '../inspect/unread.ts'
 import type { ObjectChange } from '../kube/source.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { booleanFlag, onlyFlags, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { oneLine, print, warn } from '../program/print.ts'
 import { planController } from '../reconciler/controller/plan.ts'
+import { mergeRemarks, remarksOnSetUp } from '../report/remarks/set-up.ts'
+import { readStates } from '../report/reported-states.ts'
 
 const FLAGS = {
   ...objectsFlags,
@@ -57,7 +59,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     const remarks = findings.filter(({ severity }) => severity)
     const warnings = remarks.filter(({ severity }) => severity === 'warning')
     // Standard output has problems alone: scripts take each entry and each line there for one.
-    if (remarks.length > 0) warn(`${printGroups(remarks)}\n`)
+    if (remarks.length > 0) warn(`${printGroups(mergeRemarks(remarks))}\n`)
     if (isText) print(printText(problems, count))
     else printAs(format, printJson(flags.strict ? [...problems, ...warnings] : problems))
     if (isText && problems.length > 0 && (reader.isLive || hasSpeakers(flags))) warn(IN_FORCE)
@@ -107,19 +109,20 @@ async function again(
 }
 
 async function findingsIn(reader: ObjectReader, flags: ObjectsFlags) {
-  const read = await reader.objects({ component: 'controller' })
-  const snapshot = new WorldSnapshot({ ...flags, lbClass: '' })
-  snapshot.update(read.changes, read.problems)
+  const read = await reader.objects()
+  const snapshot = new WorldSnapshot({ ...flags, lbClass: '', ...read.running })
+  // Only one warning needs the endpoints, so the permission for them is optional.
+  const problems = read.problems.filter((some) => !isUnread(some) || some.name !== 'endpointslices')
+  snapshot.update(read.changes, problems)
   const world = snapshot.world(Date.now())
   const { decisions } = planController(world)
   const findings = [
     ...problemsWithNodes(world, world.nodes.keys()),
     ...(await problemsOfTexts(writtenTexts(snapshot.admissionContext().objects), world)),
-    ...(world.remarks?.() ?? []),
+    ...remarksOnSetUp(world, { decisions, states: readStates(read.states ?? []) }),
     ...read.changes.flatMap((change) => noteOnFrrConfiguration(change, world)),
     ...remarksOnServices(world, decisions),
-    ...remarksOnAddresses(world, decisions),
-    ...(await remarksOnNodes(world, reader)),
+    ...remarksOnNodes(world, read, reader),
     ...(flags.objects === '' ? [] : [...misnamedFiles(flags.objects), ...withoutEndpoints(world)]),
   ]
   return { findings: findings.sort(compareProblems), count: read.count }

@@ -56,6 +56,6 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
   )
   assert.match(
     await ferrule('explain', 'web'),
-    /Layer 2: node n2 answers.*\n {2}Node n1: this node is avoided/,
+    /Layer 2: node n2 would answer.*\n {2}Node n1: this node is avoided/,
   )
 })

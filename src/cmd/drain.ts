@@ -1,15 +1,17 @@
 // `ferrule drain`: moves the traffic of a node to other nodes, and waits until the node can be switched off.
 import { DRAIN_LABEL } from '../api/annotations.ts'
-import { nodeIn, readServiceReports, readWorld } from '../inspect/asked-world.ts'
+import { nodeIn, readClaims, readWorld } from '../inspect/asked-world.ts'
 import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { holdersIn } from '../kube/cluster/service-reports.ts'
 import { planFlags } from '../program/component-flags.ts'
 import { booleanFlag, durationFlag, type FlagValues, parseFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { print, warn } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
 import { previewDrain } from '../reconciler/speaker/drain-outlook.ts'
+import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
 
 const flags = {
   timeout: durationFlag(
@@ -69,10 +71,17 @@ async function preview(
   signal: AbortSignal,
 ): Promise<number> {
   using reader = await openReader(given, signal)
-  const { world } = await readWorld(reader, { ...given, nodeName: name })
-  const { knownCauses, holders } = await readServiceReports(reader, { node: name })
+  const { world, states = [], running } = await readWorld(reader, { ...given, nodeName: name })
+  const owners = await readClaims(reader, 'ServiceL2Status', { node: name })
+  // A folder without a speaker has no reports.
+  const isKnown = owners !== undefined && (reader.isLive || owners.length > 0)
+  const holders = isKnown ? holdersIn(owners.map((claim) => ({ ...claim, since: 0 }))) : undefined
+  const knownCauses = reportedAvoidance(reportedConditions(states))
   const node = nodeIn(world, name)
-  const rows = previewDrain({ ...world, ...given, knownCauses, node, hostname: node }, holders)
+  const rows = previewDrain(
+    { ...world, ...given, ...running, knownCauses, node, hostname: node },
+    holders,
+  )
   const cells = rows.map(({ service, isStaying }) => [
     service,
     isStaying ? 'stays: no other node serves it' : 'moves',

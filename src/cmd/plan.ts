@@ -1,11 +1,10 @@
 // `ferrule plan`: shows what a node would announce, to which peers, or why not. Changes nothing.
 import { printProblem } from '../config/problem.ts'
-import { askedNode, readWorld, type WorldRead } from '../inspect/asked-world.ts'
+import { askedNode, readClaims, readWorld, type WorldRead } from '../inspect/asked-world.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags, strictFlag } from '../inspect/objects-flags.ts'
 import { formatOf, isData, outputFlags, printAs } from '../inspect/output.ts'
 import { wholeSentence } from '../ipam/decision.ts'
-import { peersIn, type ServiceReport } from '../kube/cluster/service-reports.ts'
 import { nodeFlags, planFlags } from '../program/component-flags.ts'
 import { onlyFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
@@ -43,16 +42,17 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const given = onlyFlags(flags, args)
   const format = formatOf(given)
   using reader = await openReader(given, signal)
-  const { world: all, allocation } = await readWorld(reader, given)
+  const { world: all, allocation, running } = await readWorld(reader, given)
   const { name, world, isIncomplete } = askedNode(all, given.nodeName)
   const exitCode = given.strict && isIncomplete ? 1 : 0
-  const speaker = planSpeaker({ ...world, ...given, node: name, hostname: name })
+  const speaker = planSpeaker({ ...world, ...given, ...running, node: name, hostname: name })
   if (isData(format)) {
     printAs(format, printPlan({ controller: allocation, speaker }))
     return exitCode
   }
-  const servicePeers = peersIn(
-    (await reader.reports<ServiceReport>('ServiceBGPStatus', { node: name })) ?? [],
+  const claims = (await readClaims(reader, 'ServiceBGPStatus', { node: name })) ?? []
+  const reported = new Map(
+    claims.flatMap((claim) => (claim.node === name ? [[claim.service, claim.receivedBy]] : [])),
   )
   const peersOf = new Map(
     speaker.bgpStatuses.map(({ service, receivedBy }) => [service, receivedBy]),
@@ -63,11 +63,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const services = speaker.services.map((service) => {
     const { key, bgp } = service
     const wide = format === 'wide' ? [bgp.pool ?? '', peersOf.get(key)?.join(' ') ?? ''] : ['', '']
-    return serviceRow(service, pending.get(key), servicePeers.get(key)?.get(name)).toSpliced(
-      3,
-      0,
-      ...wide,
-    )
+    return serviceRow(service, pending.get(key), reported.get(key)).toSpliced(3, 0, ...wide)
   })
   // A terminal shows standard error, too.
   const problems = process.stdout.isTTY ? [] : world.problems

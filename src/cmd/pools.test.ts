@@ -60,7 +60,7 @@ test('check warns of a reservation, a count and an external address that do not 
   folder.write('web.yaml', web)
   const { all, exitCode } = await ferrule(folder, 'check')
   assert.match(all, /keeps 192.0.2.0, against the reservation of .*default\/shop/)
-  assert.match(all, /keeps 192.0.2.0: .*maxAddressesPerService/)
+  assert.match(all, /keeps what it has: .*maxAddressesPerService/)
   assert.match(all, /spec.externalIPs\[0\].*192.0.2.7 is in pool "p"/)
   assert.equal(exitCode, 0)
 })

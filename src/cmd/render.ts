@@ -32,7 +32,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   using reader = await openReader(given, signal)
   const read = await readWorld(reader, given)
   const { name, world, isIncomplete } = askedNode(read.world, given.nodeName)
-  const { frr } = planSpeaker({ ...world, ...given, node: name, hostname: name })
+  const { frr } = planSpeaker({ ...world, ...given, ...read.running, node: name, hostname: name })
   const text = renderFrrConf(frr, numberClasses(frr))
   // A file gets every byte.
   process.stdout.write(process.stdout.isTTY ? withoutControls(text) : text)

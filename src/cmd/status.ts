@@ -116,7 +116,8 @@ async function observerOf(
   const { poolRows } = await import('../status/controller-report.ts')
   const reader = stack.use(await openReader(given, signal))
   const observe = async (): Promise<Shown> => {
-    const { status, read } = await observeCluster(reader, given)
+    const { findings, read } = await observeCluster(reader, given)
+    const { status } = findings
     const isAll = given.all || given.output === 'wide'
     const pools = read ? poolRows(read.allocation) : []
     const report = isAll ? { ...status, pools } : status

@@ -64,15 +64,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return 0
 }
 
-const statusOf = ({ status: cluster, read }: ClusterView): ProcessStatus => ({
+const statusOf = ({ findings: cluster, read }: ClusterView): ProcessStatus => ({
   version: version(),
   cluster,
-  controller: read && {
-    kind: 'controller',
-    isLeading: true,
-    plan: read.allocation,
-    warnings: read.world.remarks?.().filter(({ severity }) => severity === 'warning'),
-  },
+  controller: read && { kind: 'controller', isLeading: true, plan: read.allocation },
 })
 
 async function openBrowser(named: string, url: string): Promise<void> {

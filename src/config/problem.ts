@@ -27,6 +27,8 @@ export interface Problem extends ObjectRef {
   readonly isInForce?: true
   /** A part of the object is in force. */
   readonly isPartlyInForce?: true
+  /** `namespace/name` of the Services that a warning or note concerns. */
+  readonly services?: readonly string[]
   /** The nodes that the problem concerns; any may match. Absent: all nodes. */
   readonly nodeSelectors?: readonly Selector[]
 }
@@ -40,6 +42,7 @@ export function problemAt(ref: ObjectRef, path: string, code: string, message: s
 /** The rules of `raw-text` have such codes. */
 export const isOfRawText = ({ code }: Problem): boolean => code.startsWith('raw-')
 
+export const REFUSED_BY_FRR = 'refused-by-frr'
 export const NODE_VALUE_MISSING = 'node-value-missing'
 export const NODE_VALUE_INVALID = 'node-value-invalid'
 

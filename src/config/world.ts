@@ -7,7 +7,7 @@ import type { Labels } from '../api/fields/selector.ts'
 import type { AnyObject, IpAddressPool, ObjectsByKind } from '../api/kinds.ts'
 import { FRR_K8S_CONFIGURATION_NAME } from '../api/specs/frr-k8s-configuration.ts'
 import { type LogLevel, METALLB_NAME } from '../api/specs/metallb.ts'
-import type { Address } from '../net/address.ts'
+import { type Address, parseAddress } from '../net/address.ts'
 import type { Accepted } from './acceptance.ts'
 import type { Config } from './config.ts'
 import { type HomeNamespaces, homeNamespaceOf } from './objects.ts'
@@ -55,6 +55,17 @@ export const labelsOfNode = (nodes: World['nodes'], name: string): Labels =>
 
 export const labelsOrHostname = (node: Node | undefined, name: string): Labels =>
   node?.metadata.labels ?? { 'kubernetes.io/hostname': name }
+
+/** Address → name of its Node. An ExternalIP may be on a NAT gateway, or be the address of a Service on purpose. */
+export const nodesByAddress = (nodes: World['nodes']): Map<string, string> =>
+  new Map(
+    [...nodes].flatMap(([name, node]) => internalAddresses(node).map(({ text }) => [text, name])),
+  )
+
+export const internalAddresses = ({ status }: Node): Address[] =>
+  status.addresses.flatMap(
+    ({ type, address }) => (type === 'InternalIP' && parseAddress(address)) || [],
+  )
 
 /** The objects that may have a log level, each with its only name that counts. The first one comes first. */
 const WITH_LOG_LEVEL = [

@@ -18,13 +18,13 @@ import { watchCollection } from '../kube/watch/collection.ts'
 import type { Log } from '../program/log.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import {
+  type ClusterFindings,
   type ClusterObjects,
-  type ClusterStatusReport,
   examineCluster,
 } from '../report/cluster-status.ts'
-import type { StateReport } from '../report/reported-problems.ts'
+import type { StateReport } from '../report/reported-states.ts'
 import type { ServiceVerdicts } from '../report/service-conditions.ts'
-import type { SessionReport } from '../report/sessions-down.ts'
+import type { SessionReport } from '../report/session-states.ts'
 
 export interface ClusterWatchOptions {
   readonly client: Client
@@ -55,7 +55,7 @@ export class ClusterWatch implements AsyncDisposable {
   #timer: NodeJS.Timeout | undefined
   #nextAt = 0
   #listener: () => void = () => {}
-  #status: ClusterStatusReport | undefined
+  #status: ClusterFindings | undefined
   #verdicts: ServiceVerdicts | undefined
 
   constructor(options: ClusterWatchOptions) {
@@ -63,7 +63,7 @@ export class ClusterWatch implements AsyncDisposable {
   }
 
   /** Undefined until all reports are read, like `verdicts`. */
-  get status(): ClusterStatusReport | undefined {
+  get status(): ClusterFindings | undefined {
     return this.#status
   }
 
@@ -167,8 +167,9 @@ export class ClusterWatch implements AsyncDisposable {
       world: { ...world, slices: Map.groupBy(slices.values(), serviceKeyOfSlice) },
       plan,
     }
-    const { status, confirmed } = examineCluster({
+    this.#status = examineCluster({
       at: Date.now(),
+      isLive: true,
       sessions: [...sessions.values()],
       states: [...states.values()],
       speakers: [...speakers.values()],
@@ -176,8 +177,6 @@ export class ClusterWatch implements AsyncDisposable {
       routes: routes.values(),
       objects,
     })
-    const unreached = new Map(status.unreached?.map((found) => [found.service, found]))
-    this.#status = status
-    this.#verdicts = { services: world.services, confirmed, unreached }
+    this.#verdicts = { services: world.services, byService: this.#status.verdicts }
   }
 }

@@ -1,5 +1,6 @@
 // The controller's pass: plans the addresses of all Services, hands them to the source, and reports what changed.
 import { problemsOfController } from '../config/concerned.ts'
+import { memoize } from '../config/incremental/memoize.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { GracePeriods } from '../ipam/grace-periods.ts'
@@ -18,6 +19,7 @@ import {
   planController,
 } from '../reconciler/controller/plan.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
+import { remarksOnNetwork } from '../report/remarks/network.ts'
 import {
   type ConditionWrites,
   ServiceConditions,
@@ -56,6 +58,10 @@ export class Controller implements ProcessComponent {
   readonly #memo = new ControllerMemo()
   readonly #last = new LastAddresses()
   readonly #retention = new Retention()
+  readonly #networkRemarks = memoize(
+    (config: World['config'], nodes: World['nodes'], namespace: string) =>
+      remarksOnNetwork({ config, nodes, namespace }, [], []),
+  )
   #grace: GracePeriods
   #conditions = new ServiceConditions()
   /** Only another leader can have written any, so later passes of a term need not look at all Services. */
@@ -185,9 +191,10 @@ export class Controller implements ProcessComponent {
   }
 
   /** Only the controller reports them, so that they appear once. */
-  #warn({ remarks }: World): void {
+  #warn({ remarks, config, nodes, namespace }: World): void {
     const known = new Set(this.#warnings.map(printProblem))
-    this.#warnings = remarks?.().filter(({ severity }) => severity === 'warning') ?? []
+    const all = [...(remarks?.() ?? []), ...this.#networkRemarks(config, nodes, namespace)]
+    this.#warnings = all.filter(({ severity }) => severity === 'warning')
     for (const warning of this.#warnings.map(printProblem)) {
       if (!known.has(warning)) this.#edges.log.warn({ op: 'config', event: 'warning' }, warning)
     }

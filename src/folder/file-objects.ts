@@ -1,9 +1,7 @@
 // Pure. Finds the objects in one parsed document of a file: an object, a list, or something else, which is a mistake.
-import { USER_ANNOTATIONS, unknownAnnotations } from '../api/annotations.ts'
-import type { Labels } from '../api/fields/selector.ts'
 import { GROUP, KINDS, type RawObject } from '../api/kinds.ts'
 import { isFormerConfig } from '../config/former-config.ts'
-import { didYouMean, nearest } from '../config/nearest.ts'
+import { nearest } from '../config/nearest.ts'
 import { isNearlyRead, isReadKind, refOf } from '../config/parse.ts'
 import { type ObjectRef, refKey, type Severity } from '../config/problem.ts'
 import { asStored, FORMER_CONFIG } from './as-stored.ts'
@@ -89,10 +87,7 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
   const { raw, remarks } = asStored(written as RawObject)
   const ref = refOf(raw, defaultNamespace)
   const place = `${kind} ${ref.namespace}/${name}`
-  const problems = [
-    ...remarks.map((remark) => warning('invalid-word', `${place}: ${remark}`)),
-    ...(kind === 'Service' ? remarksOnAnnotations(raw, place) : []),
-  ]
+  const problems = remarks.map((remark) => warning('invalid-word', `${place}: ${remark}`))
   return { entries: [{ key: refKey(ref), ref, raw }], problems }
 }
 
@@ -105,21 +100,6 @@ const warning = (code: string, message: string): ObjectMistake => ({
 /** Helm's values and kustomizations have none of these fields. */
 const isFieldOfObjects = (key: string): boolean =>
   /^(?:api_?versions?|kinds?|metadata|spec)$/i.test(key)
-
-function remarksOnAnnotations({ metadata }: RawObject, place: string): ObjectMistake[] {
-  const { annotations } = metadata as { readonly annotations?: unknown }
-  if (typeof annotations !== 'object' || annotations === null) return []
-  return unknownAnnotations(annotations as Labels)
-    .slice(0, UNKNOWN_MAX)
-    .map((key) => {
-      const written = key.replace('metallb.universe.tf/', 'metallb.io/')
-      const message = `${place}: unknown annotation "${key}"${didYouMean(written, Object.keys(USER_ANNOTATIONS))}`
-      return warning('unknown-annotation', message)
-    })
-}
-
-/** Nobody reads more of them. */
-const UNKNOWN_MAX = 20
 
 /** The items of a ServiceList are Services of its version, and the API server leaves both out. */
 function typedItems(

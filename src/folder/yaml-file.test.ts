@@ -311,18 +311,3 @@ for (const [type, isReported] of [
     assert.equal(entries.size + problems.length, isReported ? 1 : 0)
   })
 }
-
-test('warns about an annotation that looks like one of Ferrule', () => {
-  const annotations = { 'metallb.universe.tf/address-pol': 'a', 'example.com/address-pol': 'b' }
-  const metadata = { name: 'web', namespace: 'shop', annotations }
-  const { problems } = read(JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata }))
-  assert.deepEqual(problems, [
-    {
-      line: 1,
-      code: 'unknown-annotation',
-      severity: 'warning',
-      message:
-        'Service shop/web: unknown annotation "metallb.universe.tf/address-pol"; did you mean "metallb.io/address-pool"?',
-    },
-  ])
-})

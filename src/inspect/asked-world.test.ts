@@ -15,9 +15,9 @@ const flagsOf = (args: string[], env = {}) => onlyFlags(table, args, env)
 
 async function readWorld(flags: ReturnType<typeof flagsOf>, asked: { within?: string } = {}) {
   using reader = await openReader(flags, signal)
-  const reports = await readServiceReports(reader, { services: ['web'] })
-  const { count } = await reader.objects({ component: 'controller' })
-  return { ...(await readWorldOf(reader, flags, asked)), ...reports, isLive: reader.isLive, count }
+  const read = await readWorldOf(reader, flags, asked)
+  const { count } = await reader.objects()
+  return { ...read, ...(await readServiceReports(reader, read, 'default/web')), count }
 }
 
 const kubeconfig = (server: string): string =>
@@ -125,15 +125,11 @@ const REPORTS = [
   report('web', 'n2', { peers: ['r1'] }),
   report('web', 'n3', { peers: ['r1'], receivedBy: [] }),
 ]
-const REPORTED = new Map([
-  [
-    'default/web',
-    new Map([
-      ['n1', ['r1']],
-      ['n2', ['r1']],
-    ]),
-  ],
-])
+const REPORTED = [
+  { service: 'default/web', node: 'n1', receivedBy: ['r1'], peers: ['r1', 'r2'] },
+  { service: 'default/web', node: 'n2', receivedBy: ['r1'] },
+  { service: 'default/web', node: 'n3', receivedBy: [], peers: ['r1'] },
+]
 const SESSION = {
   apiVersion: 'frrk8s.metallb.io/v1beta1',
   kind: 'BGPSessionState',
@@ -148,8 +144,8 @@ test('the reports of the speakers come from the folder or the cluster', async ()
   const states = '/apis/frrk8s.metallb.io/v1beta1/namespaces/metallb-system/bgpsessionstates'
   cluster.server.put(states, SESSION)
   const ofCluster = await readWorld(cluster.flags)
-  assert.deepEqual(ofCluster.servicePeers, REPORTED)
-  assert.deepEqual(ofCluster.sessionReports[0]?.status, SESSION.status)
+  assert.deepEqual(ofCluster.routes, REPORTED)
+  assert.deepEqual(ofCluster.sessions?.[0]?.status, SESSION.status)
   using files = temporaryFolder({ 'a.yaml': serviceYaml('web') })
   for (const one of REPORTS) {
     const path = `.status/ServiceBGPStatus/metallb-system/${one.metadata.name}.yaml`
@@ -157,9 +153,31 @@ test('the reports of the speakers come from the folder or the cluster', async ()
   }
   files.write('.status/BGPSessionState/metallb-system/n1.yaml', JSON.stringify(SESSION))
   const ofFolder = await readWorld(flagsOf(['--objects', files.dir]))
-  assert.deepEqual(ofFolder.servicePeers, REPORTED)
-  assert.deepEqual(ofFolder.sessionReports[0]?.status, SESSION.status)
-  assert.equal(ofFolder.holders, undefined)
+  assert.deepEqual(ofFolder.routes, REPORTED)
+  assert.deepEqual(ofFolder.sessions?.[0]?.status, SESSION.status)
+  assert.deepEqual(ofFolder.owners, [])
+})
+
+test('a command takes the flags of the running speakers, unless the user gives others', async () => {
+  await using cluster = await startCluster()
+  const args = ['--lb-class', 'edge', '-ignore-exclude-lb', '--drain-on=$(CAUSES)', '--port=7472']
+  cluster.server.put('/api/v1/namespaces/metallb-system/pods', {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'a', namespace: 'metallb-system', labels: { component: 'speaker' } },
+    spec: { nodeName: 'n1', containers: [{ name: 'speaker', args }] },
+  })
+  const taken = await readWorld(cluster.flags)
+  assert.deepEqual(taken.running, { lbClass: 'edge', ignoreExcludeLb: true })
+  assert.equal(taken.world.lbClass, 'edge')
+  assert.equal((await readWorld({ ...cluster.flags, lbClass: 'mine' })).world.lbClass, 'mine')
+  const state = {
+    kind: 'ConfigurationState',
+    metadata: { name: 'speaker-n1' },
+    status: { lbClass: 'edge' },
+  }
+  using files = temporaryFolder({ '.status/ConfigurationState/a/n1.yaml': JSON.stringify(state) })
+  assert.equal((await readWorld(flagsOf(['--objects', files.dir]))).world.lbClass, 'edge')
 })
 
 test('a kind that the user may not read is listed as a problem', async () => {

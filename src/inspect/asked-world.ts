@@ -1,18 +1,14 @@
 // Builds the world for commands such as `plan` and `explain`. For files, Services get the addresses that the controller
 // would give. For a cluster, Services stay as they are, and some may still wait for an address.
-import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { nearest } from '../config/nearest.ts'
 import { hasNodeValues, worldOfNode } from '../config/node-world.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import {
-  claimIn,
-  holdersIn,
-  peersIn,
-  type ReportedPeers,
+  type ServiceClaim,
   type ServiceReport,
+  serviceClaimIn,
 } from '../kube/cluster/service-reports.ts'
-import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { UsageError } from '../program/flags.ts'
 import { oneLine, warn } from '../program/print.ts'
@@ -22,17 +18,14 @@ import {
   planController,
   withAddressesGiven,
 } from '../reconciler/controller/plan.ts'
-import type { KnownCauses } from '../reconciler/speaker/avoidance.ts'
-import type { Holders } from '../reconciler/speaker/election/l2-world.ts'
-import { type ReportedCondition, reportedConditions } from '../report/node-conditions.ts'
-import { frrRejectionsIn, type StateReport } from '../report/reported-problems.ts'
-import type { SessionReport } from '../report/sessions-down.ts'
+import type { SessionReport } from '../report/session-states.ts'
+import type { SpeakerReports } from '../report/verdict/evidence.ts'
 import type { ObjectReader, ObjectsRead, ReportFilter } from './object-reader.ts'
 import type { ObjectsFlags } from './objects-flags.ts'
 import { reportedNeighborsIn } from './reported-neighbors.ts'
 import { isUnread } from './unread.ts'
 
-export interface WorldRead {
+export interface WorldRead extends Pick<ObjectsRead, 'speakers' | 'states' | 'running'> {
   readonly world: World
   readonly allocation: ControllerPlan
   /** Kinds that could not be read, each with the consequence. They are also among the world's problems. */
@@ -48,7 +41,7 @@ export async function readWorld(
   flags: ReadWorldFlags & { readonly nodeName: string },
   asked: { readonly within?: string } = {},
 ): Promise<WorldRead> {
-  const read = await reader.objects({ ...asked, component: 'speaker', node: flags.nodeName })
+  const read = await reader.objects({ ...asked, node: flags.nodeName })
   // Without Services there is no answer. One readable namespace is enough.
   const services = read.problems.filter(isUnread).find(({ name }) => name === 'services')
   if (services && !read.changes.some(({ ref }) => ref.kind === 'Service')) {
@@ -56,11 +49,8 @@ export async function readWorld(
   }
   const built = buildWorld(read, flags, reader)
   if (!hasNodeValues(built.world)) return built
-  const [sessions = [], states = []] = await Promise.all([
-    reader.reports<SessionReport>('BGPSessionState'),
-    reader.reports<StateReport>('ConfigurationState'),
-  ])
-  const reportedNeighbors = reportedNeighborsIn(sessions, states)
+  const sessions = await reader.reports<SessionReport>('BGPSessionState')
+  const reportedNeighbors = reportedNeighborsIn(sessions ?? [], read.states ?? [])
   return { ...built, world: { ...built.world, reportedNeighbors } }
 }
 
@@ -82,11 +72,11 @@ export function askedNode(all: World, asked: string): AskedNode {
 }
 
 export function buildWorld(
-  { changes, problems, inForce = [] }: ObjectsRead,
+  { changes, problems, inForce = [], speakers, states, running = {} }: ObjectsRead,
   flags: ReadWorldFlags,
   { isLive }: Pick<ObjectReader, 'isLive'>,
 ): WorldRead {
-  const snapshot = new WorldSnapshot(flags)
+  const snapshot = new WorldSnapshot({ ...flags, ...running })
   if (inForce.length > 0) {
     snapshot.update(changes)
     snapshot.update(inForce)
@@ -97,50 +87,33 @@ export function buildWorld(
   const world = snapshot.world(Date.now())
   const allocation = planController(world)
   const unread = problems.filter(isUnread)
-  return { allocation, unread, world: isLive ? world : withAddressesGiven(world, allocation) }
+  const withAddresses = isLive ? world : withAddressesGiven(world, allocation)
+  return { allocation, unread, world: withAddresses, speakers, states, running }
 }
 
-/** The reports of controller and speakers. A list that could not be read is empty. */
-export interface ReportsRead {
-  /** The nodes that answer for each Service on layer 2. Undefined when this is not known. */
-  readonly holders?: Holders | undefined
-  /** The peers that have each Service from each node. */
-  readonly servicePeers: ReportedPeers
-  /** Problems that no plan contains, each with its reporter. */
-  readonly rejections: readonly string[]
-  /** Of all nodes. */
-  readonly sessionReports: readonly SessionReport[]
-  readonly speakers: readonly SpeakerPod[]
-  /** About drain and hand-over. */
-  readonly conditions: readonly ReportedCondition[]
-  /** The nodes whose speakers report that they are avoided. */
-  readonly knownCauses: KnownCauses
-}
-
+/** Everything that the speakers report about one Service, by `namespace/name`. */
 export async function readServiceReports(
   reader: ObjectReader,
-  filter: ReportFilter,
-): Promise<ReportsRead> {
-  const [bgp = [], layer2, sessionReports = [], states = [], speakers = []] = await Promise.all([
-    reader.reports<ServiceReport>('ServiceBGPStatus', filter),
-    reader.reports<ServiceReport>('ServiceL2Status', filter),
+  { speakers, states }: WorldRead,
+  service: string,
+): Promise<SpeakerReports> {
+  const filter = { services: [service.split('/')[1]!] }
+  const [routes, owners, sessions] = await Promise.all([
+    readClaims(reader, 'ServiceBGPStatus', filter),
+    readClaims(reader, 'ServiceL2Status', filter),
     reader.reports<SessionReport>('BGPSessionState'),
-    reader.reports<StateReport>('ConfigurationState'),
-    reader.speakers(),
   ])
-  // A folder without a speaker has no reports.
-  const isKnown = layer2 !== undefined && (reader.isLive || layer2.length > 0)
-  const conditions = reportedConditions(states)
-  const avoided = conditions.filter(({ type }) => type === DRAIN_CONDITION)
-  return {
-    holders: isKnown ? holdersIn(layer2.flatMap((report) => claimIn(report) ?? [])) : undefined,
-    servicePeers: peersIn(bgp),
-    rejections: frrRejectionsIn(states),
-    sessionReports,
-    speakers,
-    conditions,
-    knownCauses: new Map(avoided.map(({ node }) => [node, [{ because: 'reported' as const }]])),
-  }
+  return { isLive: reader.isLive, speakers, states, sessions, routes, owners }
+}
+
+/** Undefined when the kind may not be read. */
+export async function readClaims(
+  reader: ObjectReader,
+  kind: 'ServiceBGPStatus' | 'ServiceL2Status',
+  filter?: ReportFilter,
+): Promise<ServiceClaim[] | undefined> {
+  const reports = await reader.reports<ServiceReport>(kind, filter)
+  return reports?.flatMap((report) => serviceClaimIn(report) ?? [])
 }
 
 /** Prints on standard error what the answer of a command lacks. Returns whether it lacks anything. */

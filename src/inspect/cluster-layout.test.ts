@@ -12,6 +12,7 @@ const session = (node: string, peer: string, change: BgpSessionStateStatus = {})
 const ready = (...nodes: string[]) => nodes.map((node) => ({ node, isReady: true }))
 const HEALTHY: ClusterObservation = {
   at: NOW,
+  isLive: true,
   sessions: ['n1', 'n2', 'n3'].map((node) => session(node, '203.0.113.9')),
   states: [],
   speakers: ready('n1', 'n2', 'n3'),

@@ -1,8 +1,8 @@
 // Pure. Prints the output of `ferrule status --cluster` as lines for a terminal, faults first.
 import { someNames } from '../program/words.ts'
+import type { ClusterNode } from '../report/cluster-node.ts'
 import type { ClusterStatusReport } from '../report/cluster-status.ts'
 import { conditionLines, isFaulty } from '../report/node-conditions.ts'
-import type { ClusterNode } from '../report/verdict.ts'
 import type { PoolRow } from '../status/status-report.ts'
 import { placeText } from './node-status.ts'
 import { noteLines, section, since, toned, verdictLines } from './status-layout.ts'

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
-import { withConflicts } from '../report/address-conflicts.ts'
-import { oldReports } from '../report/cluster-status.ts'
 import type { Explanation, NodeExplanation, PeerWithRoute } from '../report/explain.ts'
-import { withUnanswered } from '../report/unanswered-addresses.ts'
 import { type ExplanationContext, printExplanation } from './explanation.ts'
 
 const decision = (fields: Partial<ServiceDecision>): ServiceDecision => ({
@@ -32,11 +29,13 @@ const peerWithRoute = (peer: string, more: Partial<PeerWithRoute> = {}): PeerWit
 const announcing = (node: string, ...peers: PeerWithRoute[]): NodeExplanation => ({
   node,
   announced: true,
+  state: 'announced',
   routes: [{ prefix: '192.0.2.1/32', peers, notTo: [] }],
 })
 const notAnnouncing = (node: string): NodeExplanation => ({
   node,
   announced: false,
+  state: 'notAnnounced',
   because: 'noEndpoints',
   sentence: 'no usable endpoint anywhere',
   routes: [],
@@ -115,72 +114,10 @@ test('another machine that has an address of the Service is reported', () => {
   assert.match(lines[at + 1]!, /speaker-n1: Service default\/web: it answers/)
 })
 
-for (const [who, expected] of [
-  ['another machine', 'no node answers on eth0, because another machine has 192.0.2.1'],
-  ['node "n2"', 'node n1 does not answer on eth0, because node "n2" has 192.0.2.1'],
-] as const) {
-  test(`an address that ${who} has is not answered by the elected node`, () => {
-    const { because, sentence } = OTHER
-    const nodes = [
-      { node: 'n1', answers: true, interfaces: [] },
-      { node: 'n3', answers: false, interfaces: [], because, sentence },
-    ]
-    const layer2 = { owner: 'n1', isAssumed: true, answering: ['n1'], nodes }
-    const planned = { service: 'default/web', allocation: HELD, nodes: [], layer2 }
-    const fact = `speaker-n1: Service default/web: ${who} (02:00:00:00:00:02) answers for "192.0.2.1" on interface "eth0" of node "n1" with protocol "layer2"`
-    const layer2Lines = (conflict: string) => print(withConflicts(planned, [conflict])).slice(4, 7)
-    assert.deepEqual(layer2Lines(`${fact}, so this node does not`), [
-      `Layer 2: ${expected}`,
-      '  Node n1: another machine has its address; this node answers when that machine has stopped',
-      '  Node n3: another node is elected',
-    ])
-    assert.deepEqual(layer2Lines(`${fact}, so this node does not; it still answers on "eth1"`), [
-      'Layer 2: node n1 answers, on eth1',
-      `  Not on eth0, because ${who} has 192.0.2.1`,
-      '  Node n3: another node is elected',
-    ])
-    assert.equal(layer2Lines(fact)[0], 'Layer 2: node n1 answers, on all its interfaces')
-  })
-}
-
-test('no node answers if the elected one reports that it cannot', () => {
-  const nodes = [
-    { node: 'n1', answers: true, interfaces: [] },
-    {
-      node: 'n3',
-      answers: false,
-      interfaces: [],
-      because: OTHER.because,
-      sentence: OTHER.sentence,
-    },
-  ]
-  const layer2 = { owner: 'n1', isAssumed: true, answering: [], nodes }
-  const unanswered = [
-    'speaker-n1: Service a/b: node "n1" is elected, but cannot answer for "192.0.2.1": eth0: it is down',
-  ]
-  const linesWith = (...addresses: string[]) => {
-    const planned = { service: 'a/b', allocation: decision({ addresses }), nodes: [], layer2 }
-    return print(withUnanswered(planned, unanswered), { unanswered })
-  }
-  const lines = linesWith('192.0.2.1')
-  assert.deepEqual(lines.slice(4, 6), [
-    'Layer 2: no node answers',
-    '  Nodes n1, n3: the elected node has no interface that can answer for it',
-  ])
-  assert.equal(
-    lines.slice(-3).join(' ').replaceAll(/ +/g, ' '),
-    `No node answers for an address of this Service: ${unanswered[0]}`,
-  )
-  assert.equal(
-    linesWith('192.0.2.1', 'fd00::1')[4],
-    'Layer 2: node n1 answers, on all its interfaces',
-  )
-})
-
-test('warnings about the configuration stand at the end', () => {
+test('warnings stand below the address', () => {
   const ref = { kind: 'L2Advertisement', namespace: 'n', name: 'l2', path: 'spec.x', code: 'x' }
   const lines = print({}, { warnings: [{ ...ref, message: 'no', severity: 'warning' }] })
-  assert.deepEqual(lines.slice(-2), ['Probably not meant:', '  L2Advertisement n/l2 spec.x: no'])
+  assert.equal(lines[4], 'warning: L2Advertisement n/l2 spec.x: no')
 })
 
 test('the refusals of FRR stand below the nodes', () => {
@@ -202,13 +139,6 @@ test('sessions that are down stand below the nodes, because the peer has no rout
     'These BGP sessions are down, so the peer has no route of the node:',
     '  nodes n1, n2, peer r1 (10.0.0.1): nobody listens. To fix: start BGP',
   ])
-})
-
-test('a node whose speaker is not ready may announce nothing', () => {
-  const doubts = oldReports([{ node: 'n1', isReady: false }])
-  const lines = print({ nodes: [announcing('n1', peerWithRoute('r1'))] }, { doubts })
-  const sentence = 'speakers that are not ready, so that their reports may be old: n1'
-  assert.equal(lines.at(-1), `In doubt: ${sentence}`)
 })
 
 test('a planned address is pending in a cluster, but shown as given in a folder', () => {
@@ -324,7 +254,7 @@ test('layer 2: prints the node that answers, its interfaces, and the reasons of 
   assert.deepEqual(lines.slice(-5), [
     'Node n1: not announced over BGP, no usable endpoint anywhere',
     '',
-    'Layer 2: node n2 answers, on eth0, eth1',
+    'Layer 2: node n2 would answer, on eth0, eth1',
     '  Nodes n1, n3: another node is elected',
     '  This assumes that a speaker runs on every node. Only the speakers themselves know which ones do.',
   ])
@@ -344,27 +274,12 @@ test('layer 2: names the owner even when only another node was asked about, or s
     nodes: [notAnnouncing('n1')],
     layer2: { owner: 'n2', isAssumed: true, nodes },
   })
-  assert.equal(lines.at(-3), 'Layer 2: node n2 is elected to answer')
+  assert.equal(lines.at(-3), 'Layer 2: node n2 would answer')
   const nobody = print({ nodes: [notAnnouncing('n1')], layer2: { isAssumed: true, nodes } }).slice(
     -2,
   )
-  assert.deepEqual(nobody, ['Layer 2: no node answers', '  Node n1: another node is elected'])
+  assert.deepEqual(nobody, ['Layer 2: no node would answer', '  Node n1: another node is elected'])
 })
-
-for (const [reporting, expected] of [
-  [undefined, /^$/],
-  [['n2'], /^$/],
-  [[], /^ {2}No node says that it answers \(no ServiceL2Status does\)\.$/],
-  [['n1'], /^ {2}Node n1 says that it answers \(ServiceL2Status\)\. With --l2-ownership/],
-  [['n1', 'n2'], /^ {2}Nodes n1, n2 say that they answer \(ServiceL2Status\)\./],
-] as [string[] | undefined, RegExp][]) {
-  test(`layer 2: compares the elected node with the nodes that report to answer: ${reporting ?? 'not known'}`, () => {
-    const layer2 = { owner: 'n2', isAssumed: false, nodes: [answering('n2')] }
-    const lines = print({ layer2: { ...layer2, ...(reporting && { answering: reporting }) } })
-    const at = lines.indexOf('Layer 2: node n2 answers, on all its interfaces')
-    assert.match(lines[at + 1] ?? '', expected)
-  })
-}
 
 test('layer 2: the owner is doubtful when L2Advertisements could not be read', () => {
   const ref = { kind: 'API', namespace: '', path: '', code: 'forbidden', message: 'no' }
@@ -386,18 +301,17 @@ test('says that a Service is announced when its speaker reports so, and what the
     '',
     'Node n2: not announced, no usable endpoint anywhere',
   ])
-  const layer2 = { isAssumed: true, answering: ['n3'], nodes: [{ node: 'n3', ...OTHER }] }
+  const layer2 = { isAssumed: false, nodes: [{ ...answering('n3'), sentence: 'no advertisement' }] }
   assert.deepEqual(print({ layer2 }).slice(4, 6), [
-    'Layer 2: node n3 answers, as it reports (ServiceL2Status)',
-    '  by the objects as they are written now: no node answers',
+    'Layer 2: node n3 answers, on all its interfaces',
+    '  by the objects as they are written now: no advertisement',
   ])
 })
 
 test('says that speakers wait after a deletion, unless a mistake explains why they still announce', () => {
   const gone = { because: 'notOwner', sentence: 'its pool has no advertisement' } as const
   const nodes = [{ ...notAnnouncing('n1'), ...gone, stillAnnouncedTo: ['r1'] }]
-  const silent = { node: 'n1', answers: false, interfaces: [], ...gone }
-  const layer2 = { isAssumed: true, answering: ['n1'], nodes: [silent] }
+  const layer2 = { isAssumed: false, nodes: [{ ...answering('n1'), ...gone }] }
   const sentence =
     'If you have just deleted an object: speakers act on that only after --grace-period-ms, because it may come back.'
   const endOf = (lines: readonly string[]) =>

@@ -6,7 +6,7 @@ import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
 import { wrapText } from '../program/help.ts'
 import { oneLine } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
-import { printCause } from '../program/words.ts'
+import { printCause, someNames } from '../program/words.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import type { AnnounceReason, PeerReason } from '../reconciler/speaker/announce-reasons.ts'
 import type {
@@ -18,15 +18,17 @@ import type {
   TakenAddress,
 } from '../report/explain.ts'
 import { conditionLines, type ReportedCondition } from '../report/node-conditions.ts'
+import { printRemark } from '../report/remarks/set-up.ts'
 import { type SessionDown, sessionDownLines } from '../report/sessions-down.ts'
-import type { UnreachedCause } from '../report/verdict.ts'
+import type { AddressVerdict } from '../report/verdict/findings.ts'
+import { withDetail } from '../report/verdict/unreached.ts'
 
 const WIDTH = 100
 
 export interface ExplanationContext {
   /** Problems of objects that do not take effect as they are written. */
   readonly problems: readonly Problem[]
-  /** Of the configuration: what is allowed and probably not meant. */
+  /** Warnings about the configuration, and all remarks that concern the Service. */
   readonly warnings?: readonly Problem[]
   /** Kinds that could not be read. */
   readonly unread: readonly Problem[]
@@ -49,16 +51,16 @@ export interface ExplanationContext {
   readonly isLive: boolean
   /** False when there is no EndpointSlice of the Service at all. */
   readonly hasSlices?: boolean
-  /** Speakers report their sessions. */
+  /** A speaker is known. */
   readonly isRunning?: boolean
-  /** Why the objects let no node announce the Service. */
-  readonly unreached?: UnreachedCause | undefined
+  /** Why Ferrule does not serve the Service. */
+  readonly whyNotServed?: string | undefined
   /** Each node gets a paragraph of its own. */
   readonly isWide?: boolean
 }
 
 export function printExplanation(
-  { service, allocation, nodes, layer2 }: Explanation,
+  { service, allocation, verdicts = [], nodes, layer2 }: Explanation,
   {
     problems,
     warnings = [],
@@ -74,14 +76,27 @@ export function printExplanation(
     isLive,
     hasSlices = true,
     isRunning = false,
-    unreached,
+    whyNotServed,
     isWide = false,
   }: ExplanationContext,
 ): string {
   const doubt = doubtOf(unread)
   const doubtOfLayer2 = doubtOf(unread, 'l2advertisements')
-  const lines = [`Service ${service}`, '', ...addressLines(allocation, isLive, doubt)]
-  if (layer2?.owner !== undefined && isUnused(nodes, doubt)) {
+  const lines = [`Service ${service}`, '']
+  if (allocation) lines.push(...addressLines(allocation, isLive, doubt))
+  else
+    lines.push(
+      ...hanging(
+        `Address: none; ${withDetail('Ferrule does not serve this Service', whyNotServed)}.`,
+        0,
+      ),
+    )
+  const said = verdicts.filter((verdict) => isRunning || verdict.state !== 'unknown')
+  if (said.length > 0) lines.push('', ...verdictLines(said, isRunning))
+  if (warnings.length > 0)
+    lines.push('', ...warnings.map(printRemark).flatMap((text) => hanging(text, 0)))
+  const hasLayer2 = layer2 && (layer2.owner !== undefined || !isUnused(layer2.nodes, doubtOfLayer2))
+  if (hasLayer2 && isUnused(nodes, doubt)) {
     lines.push('', 'BGP: not used, because no BGPAdvertisement of its pool includes a node')
   } else {
     for (const alike of Map.groupBy(nodes, (node) =>
@@ -91,8 +106,7 @@ export function printExplanation(
       lines.push('', ...titleOf(alike, not, doubt), ...routeLines(alike[0]!, doubt))
     }
   }
-  const isElsewhere = nodes.some(usesBgp) && !layer2?.answering?.length
-  if (layer2 && isElsewhere && isUnused(layer2.nodes, doubtOfLayer2)) {
+  if (layer2 && !hasLayer2 && !isUnused(nodes, doubt)) {
     lines.push('', 'Layer 2: not used, because no L2Advertisement of its pool includes a node')
   } else if (layer2) lines.push('', ...layer2Lines(layer2, doubtOfLayer2))
   if (conditions.length > 0) {
@@ -105,11 +119,11 @@ export function printExplanation(
   if (!hasSlices) lines.push('', ...hanging(isLive ? NO_PODS : NO_SLICES, 0))
   if (nodes.length === 0) lines.push('', 'No node is known; ask about one with --node NAME.')
   if (unread.length > 0) {
-    const said = unread.map(({ name, message }) => `${name}: ${message}`)
+    const effects = unread.map(({ name, message }) => `${name}: ${message}`)
     lines.push(
       '',
       'Kinds that you may not read, and the effect on this answer:',
-      ...said.flatMap(item),
+      ...effects.flatMap(item),
     )
   }
   if (rejections.length > 0) {
@@ -132,15 +146,7 @@ export function printExplanation(
       ...sessionDownLines(flawedSessions).flatMap(item),
     )
   }
-  if (
-    unreached &&
-    unreached.reason !== 'NoAddress' &&
-    hasSlices &&
-    !mayFollowDeletion({ nodes, layer2 })
-  ) {
-    lines.push('', ...hanging(`Not announced: ${printCause(unreached)}`, 0))
-  }
-  const sent = nodes.find(({ announced }) => announced)?.routes[0]
+  const sent = nodes.find(({ state }) => state === 'announced')?.routes[0]
   if (isRunning && sent && sessionsDown.length + flawedSessions.length === 0)
     lines.push('', ...hanging(mayBeFiltered(sent.prefix), 0))
   for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
@@ -162,14 +168,33 @@ export function printExplanation(
   if (problems.length === 0 && mayFollowDeletion({ nodes, layer2 })) {
     lines.push('', ...hanging(AFTER_DELETION, 0))
   }
-  if (warnings.length > 0) {
-    lines.push('', 'Probably not meant:', ...warnings.map(printProblem).flatMap(item))
-  }
   return lines.join('\n')
 }
 
+/** Addresses with the same verdict share a line. */
+function verdictLines(verdicts: readonly AddressVerdict[], isRunning: boolean): string[] {
+  const sentenceOf = ({ state, bgp, layer2, cause, detail }: AddressVerdict) => {
+    if (cause) {
+      const why = printCause({ ...cause, text: withDetail(cause.text, detail) })
+      const not = isRunning ? 'Not announced' : 'Would not be announced'
+      return { title: state === 'unknown' ? 'Unknown' : not, text: `: ${why}` }
+    }
+    const ways = [
+      ...(bgp.length > 0 ? [`over BGP by ${someNames(bgp)}`] : []),
+      ...(layer2.length > 0 ? [`on layer 2 by ${someNames(layer2)}`] : []),
+    ]
+    return { title: 'Announced', text: ` ${ways.join(', and ')}` }
+  }
+  const groups = Map.groupBy(verdicts, (verdict) => Object.values(sentenceOf(verdict)).join())
+  return [...groups.values()].flatMap((alike) => {
+    const { title, text } = sentenceOf(alike[0]!)
+    const which = groups.size > 1 ? ` (${alike.map(({ address }) => address).join(', ')})` : ''
+    return hanging(title + which + text, 0)
+  })
+}
+
 const mayBeFiltered = (prefix: string): string =>
-  `Ferrule cannot see whether a router accepts a route. If clients get no answer, look for ${prefix} on the router, and check its inbound filter. FRR: "show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix}". BIRD: "show route ${prefix}".`
+  `Ferrule cannot see whether a router accepts a route. If clients get no answer, add --probe, look for ${prefix} on the router, and check its inbound filter. FRR: "show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix}". BIRD: "show route ${prefix}".`
 
 /** Reasons that the deletion of a pool, an advertisement or a peer can cause. */
 const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([
@@ -184,16 +209,12 @@ const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReas
 /** Whether speakers still announce what the objects do not, as they do while they wait after a deletion. */
 function mayFollowDeletion({ nodes, layer2 }: Pick<Explanation, 'nodes' | 'layer2'>): boolean {
   const still = nodes.filter(({ stillAnnouncedTo }) => stillAnnouncedTo)
-  const answering = layer2?.owner === undefined ? (layer2?.answering ?? []) : []
-  const others = layer2?.nodes.filter(({ node }) => answering.includes(node)) ?? []
-  return [...still, ...others].some(({ because }) => OF_DELETED.has(because))
+  const answering = layer2?.nodes.some(({ answers, because }) => answers && OF_DELETED.has(because))
+  return answering || still.some(({ because }) => OF_DELETED.has(because))
 }
 
 const AFTER_DELETION =
   'If you have just deleted an object: speakers act on that only after --grace-period-ms, because it may come back.'
-
-const usesBgp = ({ routes, stillAnnouncedTo }: NodeExplanation): boolean =>
-  routes.length > 0 || stillAnnouncedTo !== undefined
 
 /** True if the pool does not use a protocol. Where the other one serves the Service, this is no fault. */
 const isUnused = (
@@ -248,12 +269,7 @@ function doubtOf(
   }
 }
 
-function addressLines(
-  decision: ServiceDecision | undefined,
-  isLive: boolean,
-  doubt: DoubtOf,
-): string[] {
-  if (!decision) return ['Address: none; Ferrule does not serve this Service.']
+function addressLines(decision: ServiceDecision, isLive: boolean, doubt: DoubtOf): string[] {
   const { addresses, fresh, pool, because, sentence, considered, lost } = decision
   const due = isLive ? fresh : []
   const held = addresses.filter((address) => !due.includes(address))
@@ -278,14 +294,18 @@ function addressLines(
 
 /** Equal for nodes with the same answer. */
 const digestOf = (node: NodeExplanation, doubt: DoubtOf): string =>
-  [node.sentence, node.avoided, node.stillAnnouncedTo, ...routeLines(node, doubt)].join('\n')
+  [node.state, node.sentence, node.avoided, node.stillAnnouncedTo, ...routeLines(node, doubt)].join(
+    '\n',
+  )
 
 function titleOf(alike: readonly NodeExplanation[], not: string, doubt: DoubtOf): string[] {
-  const { announced, because, sentence = '', avoided, stillAnnouncedTo } = alike[0]!
+  const { state, because, sentence = '', avoided, stillAnnouncedTo } = alike[0]!
   const whyNot = `${not}, ${sentence}${doubt(because)}`
   if (!stillAnnouncedTo) {
     const how = avoided ? `, but avoided, because ${avoided}` : ''
-    return hanging(`${namesOf(alike)}: ${announced ? `announced over BGP${how}` : whyNot}`, 0)
+    const would = `would announce over BGP${how}${sentence && `; ${sentence}`}`
+    const words = { announced: `announced over BGP${how}`, unknown: would, notAnnounced: whyNot }
+    return hanging(`${namesOf(alike)}: ${words[state]}`, 0)
   }
   const to = stillAnnouncedTo.join(', ')
   const who = alike.length > 1 ? 'their speakers report' : 'its speaker reports'
@@ -304,65 +324,54 @@ function namesOf(nodes: readonly { readonly node: string }[]): string {
 }
 
 function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
-  const { owner, isAssumed, nodes, taken, slots } = explanation
+  const { owner, isAssumed, nodes, slots } = explanation
   const lines = slots
     ? slots.flatMap((slot) => ownerLines(`Layer 2, ${slot.addresses.join(' and ')}`, slot))
     : ownerLines('Layer 2', explanation)
   const others = nodes.filter(({ answers }) => !answers)
-  for (const alike of Map.groupBy(others, ({ because }) => because).values()) {
+  for (const alike of Map.groupBy(others, ({ sentence }) => sentence).values()) {
     const { because, sentence = '' } = alike[0]!
     lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
   }
-  const isElected = owner !== undefined && isAssumed && !taken
+  const isElected = owner !== undefined && isAssumed
   return isElected ? [...lines, ...item(ASSUMED)] : lines
 }
 
 function ownerLines(title: string, explanation: Layer2Explanation): string[] {
-  const { owner, nodes, answering = [], taken, partlyTaken = [] } = explanation
-  if (owner === undefined && answering.length > 0) {
-    const who = `node ${answering.join(', ')} answers, as it reports (ServiceL2Status)`
-    return [...hanging(`${title}: ${who}`, 0), ...item(`${AS_WRITTEN} no node answers`)]
-  }
+  const { nodes, taken, partlyTaken = [] } = explanation
   if (taken) return taken.flatMap((address) => hanging(`${title}: ${whyTaken(address)}`, 0))
-  const here = nodes.find(({ answers }) => answers)
-  return [
-    ...hanging(`${title}: ${whoAnswers(here, owner)}`, 0),
-    ...saidLines(explanation),
-    ...partlyTaken.flatMap(({ address, interface: link, by }) =>
-      item(`Not on ${link}, because ${by} has ${address}`),
-    ),
-  ]
-}
-
-/** Only printed when other nodes answer than the hash elects. */
-function saidLines({ owner, answering }: Layer2Explanation): string[] {
-  if (!answering || answering.join() === (owner ?? '')) return []
-  if (answering.length === 0) return item('No node says that it answers (no ServiceL2Status does).')
-  const many = answering.length > 1
-  const who = `${many ? 'Nodes' : 'Node'} ${answering.join(', ')}`
-  const what = many ? 'say that they answer' : 'says that it answers'
-  const down =
-    owner === undefined
-      ? ''
-      : ` It also goes to another node while the interfaces of ${owner} cannot answer; the status page of ${owner} names them.`
-  return item(
-    `${who} ${what} (ServiceL2Status). With --l2-ownership=sticky or spread an address stays with the node that has it.${down}`,
+  const answering = nodes.filter(({ answers }) => answers)
+  const unplanned = answering.flatMap(({ sentence }) =>
+    sentence ? item(`${AS_WRITTEN} ${sentence}`) : [],
   )
+  return [
+    ...hanging(`${title}: ${whoAnswers(answering, explanation)}`, 0),
+    ...unplanned,
+    ...partlyTaken
+      .filter((some) => answering.some(({ node }) => node === some.node))
+      .flatMap(({ address, interface: link, by }) =>
+        item(`Not on ${link}, because ${by} has ${address}`),
+      ),
+  ]
 }
 
 const ASSUMED =
   'This assumes that a speaker runs on every node. Only the speakers themselves know which ones do.'
 
-function whoAnswers(here: Layer2OnNode | undefined, owner: string | undefined): string {
-  if (!here) return owner === undefined ? 'no node answers' : `node ${owner} is elected to answer`
-  const { node, interfaces } = here
-  const where = interfaces.length === 0 ? 'all its interfaces' : interfaces.join(', ')
-  return `node ${node} answers, on ${where}`
+function whoAnswers(
+  answering: readonly Layer2OnNode[],
+  { owner, isAssumed }: Layer2Explanation,
+): string {
+  const verb = isAssumed ? 'would answer' : 'answers'
+  if (answering.length === 0) return `${owner === undefined ? 'no node' : `node ${owner}`} ${verb}`
+  const each = answering.map(({ node, interfaces }) => {
+    return `node ${node} ${verb}, on ${interfaces.join(', ') || 'all its interfaces'}`
+  })
+  return each.join('; ')
 }
 
-/** A node or a speaker that has the address answers for the Service, too. */
-const whyTaken = ({ address, interface: link, node, by }: TakenAddress): string =>
-  `${by === 'another machine' ? 'no node answers' : `node ${node} does not answer`} on ${link}, because ${by} has ${address}`
+const whyTaken = ({ address, interface: link, by }: TakenAddress): string =>
+  `no node answers on ${link}, because ${by} has ${address}`
 
 const routeLines = ({ routes }: Pick<NodeExplanation, 'routes'>, doubt: DoubtOf): string[] =>
   routes.flatMap(({ prefix, peers, notTo }) => [
@@ -409,7 +418,7 @@ const peerRow = (heard: PeerWithRoute): string[] => [
 const item = (text: string): string[] => hanging(text, 2)
 
 /** Breaks lines between words, and indents all but the first by two more columns. */
-function hanging(text: string, indent: number): string[] {
+export function hanging(text: string, indent: number): string[] {
   const [first = '', ...more] = wrapText(oneLine(text), WIDTH - indent - 2)
   const margin = ' '.repeat(indent)
   return [margin + first, ...more.map((line) => `${margin}  ${line}`)]

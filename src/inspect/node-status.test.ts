@@ -323,23 +323,24 @@ test('an address of another node is listed, but no problem', () => {
   const status = nodeStatus({ ...GUIDE, speaker: { plan: planOf('layer2-and-bgp') } })
   const lines = layoutStatus(status, 80).map((line) => paint(line, false))
   assert.ok(lines.includes('Layer 2: 1 answered from here'))
-  assert.ok(lines.includes('192.0.2.2  this node    all         default/two'), lines.join('\n'))
-  assert.ok(lines.includes('192.0.2.1  n2                       default/one'), lines.join('\n'))
+  assert.ok(lines.includes('192.0.2.2  this node     all         default/two'), lines.join('\n'))
+  assert.ok(lines.includes('192.0.2.1  n2 (elected)              default/one'), lines.join('\n'))
 })
 
 test('an address that another machine has is not answered from here', () => {
   const plan = planOf('layer2-and-bgp')
-  const conflict = `Service default/two: another machine (02:00:00:00:00:02) answers for "192.0.2.2" on interface "eth0" of node "n1" with protocol "layer2"`
-  const seen = (problem: string) => {
-    const status = nodeStatus({ ...GUIDE, speaker: { plan: { ...plan, problems: [problem] } } })
+  const conflict = { node: 'n1', address: '192.0.2.2', interface: 'eth0', mac: '02:00:00:00:00:02' }
+  const seen = (more: object) => {
+    const conflicts = [{ ...conflict, ...more }]
+    const status = nodeStatus({ ...GUIDE, speaker: { plan: { ...plan, conflicts } } })
     return { status, lines: layoutStatus(status, 100).map((line) => paint(line, false)) }
   }
-  const { status, lines } = seen(`${conflict}, so this node does not`)
+  const { status, lines } = seen({ isSilent: true })
   assert.ok(lines.includes('Layer 2: 0 answered from here'), lines.join('\n'))
   assert.ok(lines.includes('192.0.2.2  another machine  eth0        default/two'), lines.join('\n'))
-  assert.equal(status.wrong.filter((one) => one.includes('default/two')).length, 1)
+  assert.equal(status.wrong.filter((one) => one.includes('192.0.2.2')).length, 1)
   // The machine is in one VLAN of several.
-  const partly = seen(`${conflict}, so this node does not; it still answers on "eth1, eth1.7"`)
+  const partly = seen({ isSilent: true, answersOn: ['eth1', 'eth1.7'] })
   const rows = partly.lines.filter((line) => line.startsWith('192.0.2.2'))
   assert.deepEqual(rows, [
     '192.0.2.2  this node        eth1 eth1.7  default/two',
@@ -347,31 +348,35 @@ test('an address that another machine has is not answered from here', () => {
   ])
   assert.equal(partly.status.services!.announced, status.services!.announced + 1)
   // This node defends the address.
-  const defended = seen(conflict)
+  const defended = seen({})
   assert.ok(defended.lines.includes('Layer 2: 1 answered from here'))
   assert.equal(defended.status.services!.announced, status.services!.announced + 1)
 })
 
 test('an address that the elected node cannot answer for is one problem, and nobody answers', () => {
   const plan = planOf('layer2-elected')
-  const problem =
-    'Service a/b: node "n1" is elected, but cannot answer for "fd00::1": eth0: it is down'
-  const seen = (addresses: string[], l2: object, problems = [problem]) => {
+  const fault = 'node "n1" is elected, but cannot answer for "fd00::1": eth0: it is down'
+  const seen = (addresses: string[], l2: object) => {
     const services = [{ ...plan.services[0]!, key: 'a/b', addresses, l2 }] as typeof plan.services
-    const status = nodeStatus({ ...GUIDE, speaker: { plan: { ...plan, services, problems } } })
+    const statuses = addresses.length > 1 ? [{ service: 'a/b', interfaces: [] }] : []
+    const status = nodeStatus({
+      ...GUIDE,
+      speaker: { plan: { ...plan, services, l2: { statuses } } },
+    })
     const owners = status.layer2!.map(({ owner = 'nobody' }) => owner)
-    return [owners, status.wrong.filter((line) => line.includes('a/b'))]
+    return [owners, status.wrong.filter((line) => line.includes('eth0: it is down'))]
   }
+  const unanswered = [{ address: 'fd00::1', why: 'eth0: it is down' }]
   const silent = { announce: false, because: 'noWorkingInterface', detail: 'eth0: it is down' }
-  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n1' }), [['nobody'], [problem]])
-  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n2' }, []), [
+  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n1', unanswered }), [['nobody'], [fault]])
+  assert.deepEqual(seen(['fd00::1'], { ...silent, owner: 'n2' }), [
     ['nobody'],
     [
       'Service a/b is not announced: the elected node has no interface that can answer for it (eth0: it is down)',
     ],
   ])
-  const half = { announce: true, interfaces: [], unanswered: [{ address: 'fd00::1' }] }
-  assert.deepEqual(seen(['192.0.2.2', 'fd00::1'], half), [['n1', 'nobody'], [problem]])
+  const half = { announce: true, interfaces: [], unanswered }
+  assert.deepEqual(seen(['192.0.2.2', 'fd00::1'], half), [['n1', 'nobody'], [fault]])
 })
 
 test('shows the first lines of a long difference', () => {

@@ -1,6 +1,7 @@
 // Pure. Computes the output of `ferrule status` from the answers of FRR and the speaker. It takes the
 // sessions from FRR itself, not from the speaker's `/status.json`, so that the command also works while the
 // speaker hangs. Then only Services and layer 2 are missing.
+import { printProblem } from '../config/problem.ts'
 import type { ConfSession, Drift } from '../frr/apply/drift.ts'
 import type { SessionAttempt } from '../frr/sessions/attempts.ts'
 import { decideCause, decideFlaw, unknownCause } from '../frr/sessions/causes.ts'
@@ -10,7 +11,6 @@ import {
   bfdOfPeer,
   isSameTime,
   type ObservedSessions,
-  type PeerSession,
   placeKey,
   type SessionCause,
   type SessionPlace,
@@ -24,18 +24,17 @@ import {
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
 import { bySlot } from '../reconciler/speaker/announcements.ts'
-import { takenAddressesIn, takerOf, withoutTaken } from '../report/address-conflicts.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
-import { unansweredServicesIn } from '../report/unanswered-addresses.ts'
-import { mayBeMeant, unreachedLines } from '../report/verdict.ts'
+import { faultLines, isAddressFault, printRival } from '../report/verdict/address-faults.ts'
+import { OwnNodeView } from '../report/verdict/own-node.ts'
 import {
-  answeringOwnerOf,
-  audienceOf,
-  bgpState,
-  noRouterBecause,
-  STATE_OF_REASON,
-} from '../status/speaker-report.ts'
+  explainedAddresses,
+  mayBeMeant,
+  type UnreachedService,
+  unreachedLines,
+} from '../report/verdict/unreached.ts'
+import { answeringOwnerOf, bgpState, STATE_OF_REASON } from '../status/speaker-report.ts'
 import type { AnnouncedState } from '../status/status-report.ts'
 import {
   type ServedPlan,
@@ -84,7 +83,7 @@ export interface NodeSession extends SessionPlace, Partial<SettingsInUse> {
 
 export interface Layer2Address {
   readonly address: string
-  /** The node that answers for the address; absent if none does. */
+  /** This node if it answers, or else the elected one. Absent if that cannot answer. */
   readonly owner?: string
   readonly isHere: boolean
   /** The machine that has the address, so that this node does not answer for it on the interfaces `takenOn`. */
@@ -140,16 +139,17 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     unreached = [],
   } = observation.memory ?? {}
   const sessions = withRemembered(found, settings).map((session) => withCause(session, observation))
-  const services = plan && servicesOf(plan, sessionsOf(plan, observation))
+  const judged = (plan ? sessionsOf(plan, observation) : []).map((session) => {
+    const cause = session.isUp && decideFlaw(session)
+    return cause ? { ...session, cause } : session
+  })
+  const view = plan && new OwnNodeView(plan, judged)
+  const services = plan && servicesOf(plan, view!)
   const drift = 'drift' in observation.conf ? observation.conf.drift : []
-  const explained = new Set([
-    ...unansweredServicesIn(plan?.problems ?? []),
-    ...unreached.map(({ service }) => service),
-  ])
   const unspread = plan?.services.flatMap(({ key, l2 }) => (l2?.isUnspread ? key : [])) ?? []
   return {
     at: observation.at,
-    ...(plan ? { node: plan.node, layer2: layer2Of(plan) } : {}),
+    ...(plan ? { node: plan.node, layer2: layer2Of(plan, view!) } : {}),
     sessions,
     bfd: observation.bfd,
     drift,
@@ -168,14 +168,46 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
       ...(conditions ?? []).filter(isFaulty).map(({ message }) => message),
       ...sessions.flatMap(sessionProblems),
       ...drift.map(driftSentence),
-      ...unreachedLines(unreached.filter((service) => !mayBeMeant(service))),
-      ...(services?.unannounced ?? [])
-        .filter(({ service, because }) => isProblem(because) && !explained.has(service))
-        .map(({ service, sentence }) => `Service ${service} is not announced: ${sentence}`),
-      ...(plan?.problems ?? []),
+      ...(plan ? serviceProblems(plan, view!, { unreached, ...services! }) : []),
     ],
   }
 }
+
+/** Each cause once. A session that is down is one problem, however many Services need it. */
+function serviceProblems(
+  { problems, conflicts = [] }: ServedPlan,
+  { evidence }: OwnNodeView,
+  found: {
+    readonly unreached: readonly UnreachedService[]
+    readonly unannounced: readonly UnannouncedService[]
+  },
+): string[] {
+  const unreached = found.unreached.filter(
+    (some) => !mayBeMeant(some) && !OF_SESSIONS.includes(some.reason),
+  )
+  const explained = explainedAddresses(unreached)
+  const isOpen = ({ address }: { readonly address: string }) => !explained.has(address)
+  const unanswered = [...evidence.unanswered.values()]
+    .flat()
+    .filter(({ reason }) => reason !== 'noInterface')
+  const silent = new Set(unanswered.map(({ address }) => address))
+  const listed = new Set(found.unreached.map(({ service }) => service))
+  const others = found.unannounced.filter(
+    ({ service, because, addresses }) =>
+      isProblem(because) && !listed.has(service) && !addresses.some((text) => silent.has(text)),
+  )
+  return [
+    ...unreachedLines(unreached),
+    ...[...Map.groupBy(others, ({ sentence }) => sentence)].map(([sentence, alike]) => {
+      const names = someNames(alike.map(({ service }) => service))
+      return `${alike.length === 1 ? `Service ${names} is` : `Services ${names} are`} not announced: ${sentence}`
+    }),
+    ...problems.filter((problem) => !isAddressFault(problem)).map(printProblem),
+    ...faultLines(conflicts.filter(isOpen), unanswered.filter(isOpen)),
+  ]
+}
+
+const OF_SESSIONS: readonly UnreachedService['reason'][] = ['SessionsDown', 'RoutesNotSent']
 
 /** False on the machine of an administrator, also if FRR is installed there. */
 export const isNode = (observation: NodeObservation): boolean =>
@@ -255,37 +287,31 @@ function confSessions({ conf, sessions, bfd }: NodeObservation): NodeSession[] {
   })
 }
 
-function layer2Of({ node, services, problems }: ServedPlan): Layer2Address[] {
-  const taken = takenAddressesIn(problems)
-  return services.flatMap(bySlot).flatMap(({ key: service, addresses, l2 }) => {
+function layer2Of({ node, services }: ServedPlan, view: OwnNodeView): Layer2Address[] {
+  return services.flatMap(bySlot).flatMap((row): Layer2Address[] => {
+    const { key: service, addresses, l2 } = row
     if (!l2 || (!l2.announce && l2.owner === undefined && !isProblem(l2.because))) return []
-    const owner = l2.announce ? node : answeringOwnerOf(l2)
-    return addresses.map((address) => {
-      if (l2.announce && l2.unanswered?.some((unanswered) => unanswered.address === address)) {
-        return { address, service, isHere: false, interfaces: [] }
-      }
-      const taker = l2.announce ? takerOf(address, l2.interfaces, taken) : undefined
-      if (taker) {
-        const { by: takenBy, takenOn, answersOn: interfaces } = taker
-        const isHere = interfaces.length > 0
-        return {
-          address,
-          service,
-          isHere,
-          takenBy,
-          takenOn,
-          interfaces,
-          ...(isHere && { owner: node }),
-        }
-      }
-      return {
+    if (!l2.announce) {
+      const owner = answeringOwnerOf(l2)
+      return addresses.map((address) => ({
         address,
         service,
-        isHere: l2.announce,
-        interfaces: l2.announce ? l2.interfaces : [],
-        ...(owner === undefined ? {} : { owner }),
-      }
-    })
+        isHere: false,
+        interfaces: [],
+        ...(owner && { owner }),
+      }))
+    }
+    return view.answersOf(row).map(({ address, because, interfaces = [], taken = [] }) => ({
+      address,
+      service,
+      isHere: !because,
+      interfaces,
+      ...(!because && { owner: node }),
+      ...(taken[0] && {
+        takenBy: printRival(taken[0]),
+        takenOn: taken.map((some) => some.interface),
+      }),
+    }))
   })
 }
 
@@ -305,6 +331,8 @@ const LISTED_ONLY: readonly AnnounceReason[] = [
   'noPeers',
   'sessionsDown',
   'sessionsUnknown',
+  'routesNotSent',
+  'routesPartlySent',
   'addressTaken',
 ]
 
@@ -313,23 +341,21 @@ const isProblem = (because: AnnounceReason): boolean =>
 
 function servicesOf(
   plan: ServedPlan,
-  sessions: readonly PeerSession[],
+  view: OwnNodeView,
 ): NonNullable<NodeStatusReport['services']> {
-  const audience = audienceOf(plan, sessions)
-  const silent = withoutTaken(plan.services, plan.problems).flatMap((service) => {
-    const because = noRouterBecause(service, audience)
-    return because && !service.l2?.announce ? [{ service, because }] : []
-  })
-  const unannounced = silent.flatMap(({ service, because: ofBgp }) => {
-    const { key, addresses, l2 } = service
-    const isOff = EXPECTED.includes(bgpState(service, audience))
-    const ofLayer2 = l2 && !l2.announce && !isExpected(l2.because) ? l2 : undefined
-    const reason = isOff ? ofLayer2 : { because: ofBgp }
-    // If another node answers on layer 2, the Service is reachable, whatever BGP does.
-    const isElsewhere = l2 && !l2.announce && STATE_OF_REASON[l2.because] === 'elsewhere'
-    if (reason === undefined || isElsewhere) return []
-    const { because } = reason
-    const sentence = because in ANNOUNCE_REASONS ? explainReason(reason) : because
+  const silent = plan.services.filter(
+    (row) => view.whyNoRoute(row) && (!row.l2 || view.whyNoAnswer(row)),
+  )
+  const unannounced = silent.flatMap((row) => {
+    const { key, addresses, l2 } = row
+    const ofLayer2 = view.whyNoAnswer(row)
+    // If another node is elected on layer 2, the Service does not depend on the routes of this one.
+    if (ofLayer2 && STATE_OF_REASON[ofLayer2] === 'elsewhere') return []
+    const isOff = EXPECTED.includes(bgpState(row, view))
+    const because = isOff ? ofLayer2 : view.whyNoRoute(row)
+    if (!because || (isOff && isExpected(because))) return []
+    const detail = isOff && l2 && !l2.announce ? l2.detail : undefined
+    const sentence = because in ANNOUNCE_REASONS ? explainReason({ because, detail }) : because
     return [{ service: key, addresses, because, sentence }]
   })
   const { length: count } = plan.services

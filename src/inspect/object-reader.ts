@@ -9,7 +9,9 @@ import { readNamedFiles } from '../folder/named-files.ts'
 import { readReports } from '../folder/status-folder.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { ObjectChange } from '../kube/source.ts'
+import { type RunningFlags, runningFlags } from '../program/component-flags.ts'
 import { UsageError } from '../program/flags.ts'
+import { flagsOfSpeakers, type StateReport } from '../report/reported-states.ts'
 import { accessTo, type ObjectsFlags } from './objects-flags.ts'
 
 export interface ObjectsRead {
@@ -20,11 +22,15 @@ export interface ObjectsRead {
   readonly count: number
   /** Of a folder: the last valid versions of objects that have a mistake now. The components of the folder use them on. */
   readonly inForce?: readonly ObjectChange[]
+  /** Undefined without a cluster, and without the permission. */
+  readonly speakers?: readonly SpeakerPod[] | undefined
+  /** Undefined when they may not be read. */
+  readonly states?: readonly StateReport[] | undefined
+  /** The flags of the running speakers that the user has not given. */
+  readonly running?: RunningFlags
 }
 
 export interface ObjectsQuestion {
-  /** `controller` leaves out endpoints, which its plan does not need. */
-  readonly component: 'controller' | 'speaker'
   /** Reads Services and endpoints of this namespace only, if the user may not read all. */
   readonly within?: string
   /** The node that the question is about. */
@@ -41,11 +47,11 @@ export interface ObjectReader extends Disposable {
   readonly isLive: boolean
   /** That of the kubeconfig's context. */
   readonly namespace?: string | undefined
-  objects(question: ObjectsQuestion): Promise<ObjectsRead>
+  objects(question?: ObjectsQuestion): Promise<ObjectsRead>
   /** Undefined when the kind may not be read, or is not installed. */
   reports<Report>(kind: ReportKind, filter?: ReportFilter): Promise<Report[] | undefined>
   /** Undefined without a cluster, and without the permission. */
-  speakers(): Promise<SpeakerPod[] | undefined>
+  controllers(): Promise<SpeakerPod[] | undefined>
 }
 
 export async function openReader(
@@ -66,19 +72,31 @@ export async function openReader(
       const { all, problems } = objects
         ? await readFolder(flags)
         : readNamedFiles(filename, flags.namespace)
-      return newestIn(
-        all.filter(({ ref }) => !isIgnored(ref.kind, flags)),
-        problems,
-      )
+      const states = objects ? readReports<StateReport>(objects, 'ConfigurationState', '') : []
+      const read = all.filter(({ ref }) => !isIgnored(ref.kind, flags))
+      return {
+        ...newestIn(read, problems),
+        states,
+        running: notGiven(flagsOfSpeakers([], states), flags),
+      }
     },
     reports: async <Report>(kind: ReportKind, filter?: ReportFilter) => {
       const words = !filter ? [] : 'node' in filter ? [filter.node] : filter.services
       return objects ? readReports<Report>(objects, kind, words.length === 1 ? words[0]! : '') : []
     },
-    speakers: async () => undefined,
+    controllers: async () => undefined,
     [Symbol.dispose]: () => {},
   }
 }
+
+/** A flag that differs from its default was given, and wins. */
+const notGiven = (running: RunningFlags, given: RunningFlags): RunningFlags =>
+  Object.fromEntries(
+    Object.entries(running).filter(([key]) => {
+      const name = key as keyof RunningFlags
+      return (given[name] ?? runningFlags[name].fallback) === runningFlags[name].fallback
+    }),
+  )
 
 async function readFolder({ objects: dir, namespace }: ObjectsFlags) {
   const onError = (error: Error) => {
@@ -105,28 +123,36 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
   const { warnOfUnreadNamespaces } = await import('./unread-namespaces.ts')
   const access = await accessTo(flags)
   const client = openClient(access)
-  const { namespace, frrk8sNamespace } = flags
+  const { namespace } = flags
   const place = { client, namespace, signal }
   return {
     isLive: true,
     namespace: access.namespace,
-    async objects({ component, node = '', ...asked }) {
-      const kinds = kindsOf('controller', 'speaker').filter(
-        (kind) => !isIgnored(kind, flags) && (component === 'speaker' || kind !== 'EndpointSlice'),
-      )
-      const { changes, unread } = await listOnce({ ...asked, ...place, frrk8sNamespace, kinds })
-      const elsewhere = flags.ignoreFrrConfigurations
-        ? []
-        : await warnOfUnreadNamespaces({ ...place, frrk8sNamespace })
+    async objects({ node = '', ...asked } = {}) {
+      const [speakers, states] = await Promise.all([
+        listSpeakers(place),
+        listReports<StateReport>({ ...place, kind: 'ConfigurationState' }),
+      ])
+      const running = notGiven(flagsOfSpeakers(speakers, states), flags)
+      const { frrk8sNamespace, ...ignored } = { ...flags, ...running }
+      const kinds = kindsOf('controller', 'speaker').filter((kind) => !isIgnored(kind, ignored))
+      const where = { ...place, frrk8sNamespace, kinds }
+      const [{ changes, unread }, elsewhere] = await Promise.all([
+        listOnce({ ...asked, ...where }),
+        warnOfUnreadNamespaces(where),
+      ])
       return {
         changes: [...changes, ...placeholdersFor(unread, changes, node)],
         problems: [...unread.map(problemOf), ...elsewhere],
         count: changes.length,
+        speakers,
+        states,
+        running,
       }
     },
     reports: (kind, filter) =>
       listReports({ ...place, kind, ...(filter ? { labelSelector: selectorOf(filter) } : {}) }),
-    speakers: () => listSpeakers(place),
+    controllers: () => listSpeakers({ ...place, component: 'controller' }),
     [Symbol.dispose]: () => client[Symbol.dispose](),
   }
 }

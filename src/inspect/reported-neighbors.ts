@@ -1,9 +1,8 @@
 // Pure. Finds in the reports of the speakers which neighbor each node has for a BGPPeer with `spec.fromNode`, or why it has none.
 import { ADDRESS_PATH } from '../config/node-world.ts'
 import { type Address, parseAddress } from '../net/address.ts'
-import { reportedProblems, type StateReport } from '../report/reported-problems.ts'
-import { peerFromState } from '../report/session-states.ts'
-import type { SessionReport } from '../report/sessions-down.ts'
+import { readStates, type StateReport } from '../report/reported-states.ts'
+import { peerFromState, type SessionReport } from '../report/session-states.ts'
 
 /** The value of `World.reportedNeighbors`. */
 export function reportedNeighborsIn(
@@ -11,9 +10,10 @@ export function reportedNeighborsIn(
   states: readonly StateReport[],
 ): Map<string, Address | string> {
   const found = new Map<string, Address | string>()
-  for (const { reporter, message } of reportedProblems(states)) {
-    const [, peer, path, sentence] = /^BGPPeer [^/]+\/(\S+) (\S+): (.+)$/.exec(message) ?? []
-    if (path === ADDRESS_PATH) found.set(`${reporter.replace(/^speaker-/, '')} ${peer}`, sentence!)
+  for (const { node, errors } of readStates(states)) {
+    for (const { name, path, message } of errors) {
+      if (path === ADDRESS_PATH) found.set(`${node} ${name}`, message)
+    }
   }
   for (const { status: { node, bgpPeer, peer = '' } = {} } of sessions) {
     const address = parseAddress(peerFromState(peer))

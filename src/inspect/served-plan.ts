@@ -2,6 +2,7 @@
 
 import * as z from 'zod'
 import { Condition } from '../api/fields/condition.ts'
+import { ReportedConflict } from '../api/status-kinds.ts'
 import { printProblem } from '../config/problem.ts'
 import {
   type ObservedSessions,
@@ -13,15 +14,25 @@ import type { SettingsInUse } from '../frr/sessions/settings-in-use.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
+import { parseErrorSummary } from '../report/released-sentences.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
-import type { UnreachedService } from '../report/verdict.ts'
+import type { UnreachedService } from '../report/verdict/unreached.ts'
 
 const reason = z.string().transform((word) => word as AnnounceReason)
+const unanswered = z
+  .array(
+    z.object({
+      address: z.string(),
+      why: z.string(),
+      because: z.literal('addressOfGateway').exactOptional(),
+    }),
+  )
+  .exactOptional()
 const Decision = z.discriminatedUnion('announce', [
   z.object({
     announce: z.literal(true),
     interfaces: z.array(z.string()).default([]),
-    unanswered: z.array(z.object({ address: z.string() })).exactOptional(),
+    unanswered,
   }),
   z.object({
     announce: z.literal(false),
@@ -29,6 +40,7 @@ const Decision = z.discriminatedUnion('announce', [
     owner: z.string().exactOptional(),
     detail: z.string().exactOptional(),
     isUnadvertised: z.literal(true).exactOptional(),
+    unanswered,
   }),
 ])
 const Spread = z.object({
@@ -80,14 +92,33 @@ const Speaker = z.object({
   services: z.array(Service),
   frr: z.object({ routers: z.array(Router) }),
   bgpStatuses: z.array(z.object({ service: z.string(), receivedBy: z.array(z.string()) })),
-  problems: z.array(Problem).transform((all) => all.map(printProblem)),
+  l2: z
+    .object({
+      statuses: z.array(
+        z.object({
+          service: z.string(),
+          interfaces: z.array(z.string()),
+          addresses: z.array(z.string()).exactOptional(),
+        }),
+      ),
+    })
+    .optional(),
+  problems: z.array(Problem),
+  conflicts: z.array(ReportedConflict.extend({ node: z.string() }).loose()).optional(),
 })
 const Plans = z.object({ speaker: Speaker })
 
 export type ServedPlan = z.output<typeof Speaker>
 
 export function readServedPlan(text: string): ServedPlan {
-  return Plans.parse(JSON.parse(text)).speaker
+  const { speaker } = Plans.parse(JSON.parse(text))
+  if (speaker.conflicts) return speaker
+  // A released speaker has them only as sentences.
+  const { conflicts } = parseErrorSummary(speaker.problems.map(printProblem).join('\n'))
+  return {
+    ...speaker,
+    conflicts: conflicts.map((conflict) => ({ ...conflict, node: speaker.node })),
+  }
 }
 
 const Pending = z.object({ setting: z.string(), inUse: z.string(), configured: z.string() })
@@ -126,6 +157,9 @@ const Unreached = z.object({
   reason: z.string().transform((word) => word as UnreachedService['reason']),
   text: z.string(),
   remedy: z.string(),
+  detail: z.string().exactOptional(),
+  only: z.array(z.string()).exactOptional(),
+  isUncertain: z.literal(true).exactOptional(),
 })
 const Report = z.object({
   troubles: z.array(z.object({ subject: z.string(), text: z.string() })).default([]),

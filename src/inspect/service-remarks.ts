@@ -1,11 +1,11 @@
-// The remarks of `ferrule check` about Services: those that get no address, and pools whose addresses nothing announces.
+// Pure. The remarks of `ferrule check` about Services: those that get no address, and pools whose addresses nothing announces.
 // A running controller says the first in events, in its log and on its status page.
 import { EXCLUDE_FROM_LB } from '../api/annotations.ts'
 import { type Problem, problemAt } from '../config/problem.ts'
 import { NOT_ANNOUNCED } from '../config/remarks.ts'
 import type { World } from '../config/world.ts'
 import { type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
-import type { ObjectReader } from './object-reader.ts'
+import type { ObjectReader, ObjectsRead } from './object-reader.ts'
 
 export function remarksOnServices(
   {
@@ -46,12 +46,14 @@ function remarkOnWaiting(decision: ServiceDecision): Problem[] {
 }
 
 /** kubeadm gives the label to the control plane, so a cluster of one node starts like this. */
-export async function remarksOnNodes({ nodes }: World, reader: ObjectReader): Promise<Problem[]> {
+export function remarksOnNodes(
+  { nodes }: World,
+  { speakers, running }: ObjectsRead,
+  reader: Pick<ObjectReader, 'isLive'>,
+): Problem[] {
   const [first] = nodes.keys()
   const isExcluded = nodes.values().every(({ metadata }) => EXCLUDE_FROM_LB in metadata.labels)
-  if (first === undefined || !isExcluded) return []
-  const speakers = await reader.speakers()
-  if (speakers?.some(({ ignoreExcludeLb }) => ignoreExcludeLb)) return []
+  if (first === undefined || !isExcluded || running?.ignoreExcludeLb) return []
   const message = `every Node has the label ${EXCLUDE_FROM_LB}, so none announces a Service; remove it from a Node, or give the speakers --ignore-exclude-lb`
   const problem = problemAt(
     { kind: 'Node', namespace: '', name: first },

@@ -2,9 +2,11 @@
 // terminal cuts the end.
 import { wrapText } from '../program/help.ts'
 import { someNames } from '../program/words.ts'
+import type { ClusterStatusReport } from '../report/cluster-status.ts'
 import { isFaulty } from '../report/node-conditions.ts'
+import { countRemarks, printRemark } from '../report/remarks/set-up.ts'
 import { STILL_LISTENING } from '../report/speaker-contacts.ts'
-import { mayBeMeant, unreachedLines, unreachedVerdict } from '../report/verdict.ts'
+import { mayBeMeant, unreachedHeadline, unreachedLines } from '../report/verdict/unreached.ts'
 import {
   countText,
   type Layer2Address,
@@ -24,6 +26,7 @@ import {
 /** Rows per table; `--json` has all of them. */
 const ROWS_MAX = 50
 const DRIFT_MAX = 8
+const REMARKS_MAX = 10
 
 export function layoutStatus(status: NodeStatusReport, width: number): TerminalLine[] {
   const name = status.node === undefined ? 'This node' : `Node ${status.node}`
@@ -64,11 +67,12 @@ function trafficLines(
   return noteLines(notes, width)
 }
 
-type Verdict = Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services' | 'unreached'>
+type Verdict = Pick<NodeStatusReport, 'wrong' | 'at' | 'isListening' | 'services' | 'unreached'> &
+  Pick<ClusterStatusReport, 'unconfirmed' | 'remarks'>
 
 /** The title, and each fault. Wraps, because a sentence ends with its remedy. */
 export function verdictLines(name: string, status: Verdict, width: number): TerminalLine[] {
-  const { at, wrong, unreached = [] } = status
+  const { at, wrong, unreached = [], remarks = [] } = status
   const clock = new Date(at).toISOString().slice(11, 19)
   const marked = (mark: string, tone?: TextTone) => (sentence: string) =>
     wrapText(sentence, width - 2).map((text, at) => [
@@ -78,12 +82,16 @@ export function verdictLines(name: string, status: Verdict, width: number): Term
     [{ text: name, tone: 'title' }, { text: `  ${clock} UTC  ` }, verdictOf(status)],
     ...wrong.flatMap(marked('!', 'bad')),
     ...unreachedLines(unreached.filter(mayBeMeant)).flatMap(marked('-')),
+    ...firstLines(remarks.map(printRemark), REMARKS_MAX).flatMap(marked('-')),
   ]
 }
 
-function verdictOf({ wrong, isListening, services, unreached = [] }: Verdict): TextSpan {
+function verdictOf(status: Verdict): TextSpan {
+  const { wrong, isListening, services, unreached = [], unconfirmed, remarks } = status
   if (wrong.length > 0) return { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
-  if (unreached.length > 0) return { text: unreachedVerdict(unreached) }
+  if (unreached.length > 0) return { text: unreachedHeadline(unreached) }
+  if (unconfirmed) return { text: `no speaker has confirmed ${someNames(unconfirmed, 1)} yet` }
+  if (remarks) return { text: `all addresses are announced, but see ${countRemarks(remarks)}` }
   if (isListening) return { text: STILL_LISTENING }
   // The list of these Services is at the end, where a small terminal may cut it.
   const [first, ...more] = services?.unannounced ?? []
@@ -226,7 +234,7 @@ function layer2Rows(layer2Address: Layer2Address): TableCell[][] {
     service,
   ]
   if (isHere) return takenBy ? [here, taken] : [here]
-  return [owner === undefined ? taken : [address, owner, '', service]]
+  return [owner === undefined ? taken : [address, `${owner} (elected)`, '', service]]
 }
 
 function serviceLines({ services }: NodeStatusReport, width: number): TerminalLine[] {

@@ -1,6 +1,6 @@
 // Pure. The controller's decision for one Service: addresses, pool, and the reason in words. Separate from the
 // rules, because events, status page, metrics and `explain` read decisions only.
-import { deprecatedAnnotations } from '../api/annotations.ts'
+import { deprecatedAnnotations, unknownAnnotations } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import { byKey, placeOf } from '../config/incremental/sorted-lists.ts'
 import type { AddressLoss } from './address-state.ts'
@@ -36,6 +36,8 @@ export interface ServiceDecision extends Partial<ExplainedReason> {
   readonly terms: string
   /** Its annotations with the deprecated prefix. */
   readonly deprecated: readonly string[]
+  /** The keys of annotations that are meant for Ferrule, and that it does not know. Absent without any. */
+  readonly unknownAnnotations?: readonly string[]
 }
 
 /** `decisions` are sorted by key. */
@@ -81,6 +83,7 @@ export function decisionOf(
   held: readonly string[],
   { addresses, pool, cause, loss }: AddressOutcome,
 ): ServiceDecision {
+  const unknown = unknownAnnotations(service.metadata.annotations)
   return {
     key: request.key,
     identity: identityOf(service),
@@ -93,6 +96,7 @@ export function decisionOf(
     ...(loss ? { lost: { addresses: loss.addresses, ...withSentence(loss) } } : {}),
     terms: printSharingTerms(request.terms),
     deprecated: deprecatedAnnotations(service.metadata.annotations),
+    ...(unknown.length > 0 && { unknownAnnotations: unknown }),
   }
 }
 

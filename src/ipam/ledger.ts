@@ -12,6 +12,7 @@ export interface AddressUser {
   /** `namespace/name` of the Service. */
   readonly key: string
   readonly terms: SharingTerms
+  readonly isDeleted?: true
 }
 
 interface UsedAddress {
@@ -78,6 +79,9 @@ export interface AddressConflict {
   readonly why: string
 }
 
+const BEING_DELETED =
+  'that Service is being deleted, and waits for a finalizer; if the program of the finalizer is gone, remove it from metadata.finalizers'
+
 /** Why a Service cannot have this address now; undefined when it can. */
 export function findConflict(
   ledger: AddressLedger,
@@ -86,9 +90,10 @@ export function findConflict(
 ): AddressConflict | undefined {
   const used = ledger[address.family].get(address.bits)
   if (!used || fits(used, user.terms)) return undefined
-  const conflicts = used.users.flatMap(({ key, terms }) => {
+  const conflicts = used.users.flatMap(({ key, terms, isDeleted }) => {
     const obstacle = whyNotShared(terms, user.terms)
-    return obstacle ? [{ address, with: key, ...obstacle }] : []
+    if (!obstacle) return []
+    return [{ address, with: key, ...obstacle, ...(isDeleted && { why: BEING_DELETED }) }]
   })
   // The first by name, not by time: the next pass may claim in another order, and the reason must not change.
   return conflicts.reduce((a, b) => (a.with <= b.with ? a : b))

@@ -38,6 +38,8 @@ export interface AddressRequest {
   readonly wanted: readonly Address[] | AddressCause
   /** The requested pool; empty: any pool. */
   readonly pool: string
+  /** The Service is deleted, and waits for its finalizers. */
+  readonly isDeleted?: true
 }
 
 export function addressRequestOf(service: Service, { allowsSeveral }: PoolIndex): AddressRequest {
@@ -58,6 +60,7 @@ export function addressRequestOf(service: Service, { allowsSeveral }: PoolIndex)
     terms: terms.sharing && hasSeveral(heldAddresses(service)) ? { ...terms, sharing: '' } : terms,
     ...countAndWanted(service, wantedAddresses(service, allowsSeveral), terms),
     pool: userAnnotation(metadata.annotations, ADDRESS_POOL) ?? '',
+    ...(metadata.deletionTimestamp && { isDeleted: true }),
   }
 }
 

@@ -96,12 +96,17 @@ export const CONTROLLER_METRICS = {
 export const SPEAKER_METRICS = {
   announced: gauge(
     'metallb_speaker_announced',
-    '1 for each address that this node announces, also while no session is up.',
+    '1 for each address that this node answers for on layer 2, or offers over BGP, also while no session is up.',
     ['service', 'protocol', 'node', 'ip'],
+  ),
+  unannounced: gauge(
+    'ferrule_speaker_unannounced',
+    '1 for each address that this node should announce and does not, for example because no session is up.',
+    ['service', 'protocol', 'node', 'ip', 'reason'],
   ),
   decisions: gauge(
     'ferrule_speaker_services',
-    'Services by the decision of this node: "announced", or the reason why not.',
+    'Services by what this node does: "announced", or the reason why not.',
     ['protocol', 'decision'],
   ),
   rejected: gauge('ferrule_frr_refused_bool', '1 while FRR rejects a line of its configuration.'),

@@ -11,6 +11,7 @@ const session = (peer: string, more: Partial<PeerSession> = {}): PeerSession => 
   peer,
   name: 'tor',
   port: 179,
+  families: [4],
   connectSeconds: 5,
   state: 'Established',
   isUp: true,

@@ -1,15 +1,12 @@
 // Metrics of a speaker: announcements, changes of FRR, layer 2, drain, hand-over and gossip. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
+import type { PeerSession } from '../frr/sessions/sessions.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
-import {
-  type AnnounceProtocol,
-  answeredAddresses,
-  type ServiceAnnouncement,
-} from '../reconciler/speaker/announcements.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
+import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
-import type { FrrReload } from '../report/process-status.ts'
+import type { FrrReload, ReportedPlan } from '../report/process-status.ts'
+import { type OwnAddress, OwnNodeView } from '../report/verdict/own-node.ts'
 import {
   FRR_METRICS,
   GOSSIP_METRICS,
@@ -21,53 +18,67 @@ import {
 import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
 export class SpeakerMetrics {
-  #plan: SpeakerPlan | undefined
+  sessions: () => readonly PeerSession[] = () => []
+  #plan: ReportedPlan | undefined
   #isRejected = false
 
   constructor(series: MetricSeries) {
+    const each = (
+      metric: Metric,
+      samples: (plan: ReportedPlan, view: OwnNodeView) => MetricSample[],
+    ) =>
+      series.sampled(metric, () =>
+        this.#plan ? samples(this.#plan, new OwnNodeView(this.#plan, this.sessions())) : [],
+      )
     series.single(SPEAKER_METRICS.rejected, () => Number(this.#isRejected))
-    series.sampled(SPEAKER_METRICS.announced, () => {
-      const { services = [], node = '' } = this.#plan ?? {}
-      return services.flatMap((service) => announcedSamples(service, node))
-    })
-    series.sampled(SPEAKER_METRICS.decisions, () => decisionSamples(this.#plan?.services ?? []))
+    // MetalLB has the series of a route also while no session is up, and 0.3.0 has promised the same.
+    each(SPEAKER_METRICS.announced, (plan, view) =>
+      addressSamples(plan, view, ({ protocol, because }) => (protocol === 'bgp' || !because) && {}),
+    )
+    each(SPEAKER_METRICS.unannounced, (plan, view) =>
+      addressSamples(plan, view, ({ because }) => isFault(because) && { reason: because }),
+    )
+    each(SPEAKER_METRICS.decisions, ({ services }, view) => decisionSamples(services, view))
   }
 
-  record(plan: SpeakerPlan, { isRejected }: { readonly isRejected: boolean }): void {
+  record(plan: ReportedPlan, { isRejected }: { readonly isRejected: boolean }): void {
     this.#plan = plan
     this.#isRejected = isRejected
   }
 }
 
-type ProtocolDecision = ServiceAnnouncement['bgp'] | NonNullable<ServiceAnnouncement['l2']>
+const isFault = (because: AnnounceReason | undefined): because is AnnounceReason =>
+  because !== undefined && because !== 'addressOfNode'
 
-/** Without an L2Advertisement in the configuration there is no decision for layer 2. */
-const decisionsOf = ({ bgp, l2 }: ServiceAnnouncement): [AnnounceProtocol, ProtocolDecision][] => [
-  ['bgp', bgp],
-  ...(l2 ? ([['layer2', l2]] as [AnnounceProtocol, ProtocolDecision][]) : []),
-]
-
-function announcedSamples(announcement: ServiceAnnouncement, node: string): MetricSample[] {
-  const protocols = decisionsOf(announcement).filter(([, { announce }]) => announce)
-  const unanswered = announcement.l2?.unanswered?.map(({ address }) => address) ?? []
-  return protocols.flatMap(([protocol]) =>
-    (protocol === 'bgp' ? announcement.addresses : answeredAddresses(announcement))
-      .filter((ip) => protocol === 'bgp' || !unanswered.includes(ip))
-      .map((ip): MetricSample => [{ service: announcement.key, protocol, node, ip }, 1]),
+/** `labelsOf` returns more labels, or false for no series. */
+const addressSamples = (
+  { node, services }: ReportedPlan,
+  view: OwnNodeView,
+  labelsOf: (address: OwnAddress) => Readonly<Record<string, string>> | false,
+): MetricSample[] =>
+  services.flatMap((row) =>
+    view.addressesOf(row).flatMap((own): MetricSample[] => {
+      const [labels, { protocol, address: ip }] = [labelsOf(own), own]
+      return labels ? [[{ service: row.key, protocol, node, ip, ...labels }, 1]] : []
+    }),
   )
-}
 
-/** One address without an answer is enough for an alert. */
-function labelOf(decision: ProtocolDecision): AnnounceReason | 'announced' {
-  if (!decision.announce) return decision.because
-  return 'unanswered' in decision ? 'noWorkingInterface' : 'announced'
-}
-
-function decisionSamples(services: readonly ServiceAnnouncement[]): MetricSample[] {
-  const all = services.flatMap(decisionsOf).map(([protocol, decision]) => ({
+function decisionSamples(
+  services: readonly ServiceAnnouncement[],
+  view: OwnNodeView,
+): MetricSample[] {
+  const labels = (protocol: AnnounceProtocol, decision: string = 'announced') => ({
     protocol,
-    decision: labelOf(decision),
-  }))
+    decision,
+  })
+  const all = services.flatMap((row) => {
+    const bgp = labels('bgp', view.whyNoRoute(row))
+    // Without an L2Advertisement in the configuration there is no decision for layer 2.
+    if (!row.l2) return [bgp]
+    // One address without an answer is enough for an alert.
+    const fault = view.answersOf(row).find(({ because }) => isFault(because))?.because
+    return [bgp, labels('layer2', fault ?? view.whyNoAnswer(row))]
+  })
   return [...Map.groupBy(all, ({ protocol, decision }) => `${protocol} ${decision}`).values()].map(
     (list): MetricSample => [{ ...list[0]! }, list.length],
   )

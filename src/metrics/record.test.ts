@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import {
   bgpAd,
+  l2Ad,
   node,
   PLAN_FLAGS,
   peer,
@@ -147,7 +148,8 @@ test('a speaker has series for announced addresses, rejected lines and problems'
   const lines = await series(metrics)
   for (const line of [
     'metallb_speaker_announced{service="default/web",protocol="bgp",node="n1",ip="192.0.2.1"} 1',
-    'ferrule_speaker_services{protocol="bgp",decision="announced"} 1',
+    'ferrule_speaker_unannounced{service="default/web",protocol="bgp",node="n1",ip="192.0.2.1",reason="sessionsUnknown"} 1',
+    'ferrule_speaker_services{protocol="bgp",decision="sessionsUnknown"} 1',
     'ferrule_frr_refused_bool 1',
     'ferrule_problems{kind="BGPPeer"} 2',
     'metallb_k8s_client_config_stale_bool 1',
@@ -156,6 +158,27 @@ test('a speaker has series for announced addresses, rejected lines and problems'
     assert.ok(lines.includes(line), `${line} in\n${lines.join('\n')}`)
   }
   assert.match(await metrics.text(), /ferrule_pass_duration_seconds_count 1/)
+})
+
+test('an address that another machine has is not announced, and the other address of its Service is', async () => {
+  const metrics = new Metrics({ speaker: true })
+  const ips = ['192.0.2.1', '2001:db8::1']
+  const given = world([
+    ...[pool('p', ['192.0.2.0/30', '2001:db8::/126']), l2Ad('a'), node('n1')],
+    service('web', { clusterIPs: ['10.96.0.1', 'fd00::1'] }, { ips }),
+    slice('web', [{ nodeName: 'n1' }]),
+  ])
+  const conflicts = [{ node: 'n1', address: ips[0]!, interface: 'eth0', mac: '', isSilent: true }]
+  const plan = planSpeaker({ ...given, node: 'n1', hostname: 'n1', ...PLAN_FLAGS })
+  metrics.recordSpeaker({ ...plan, conflicts }, { isRejected: false })
+  assert.deepEqual(
+    (await series(metrics)).filter((line) => line.includes('protocol="layer2"')),
+    [
+      'metallb_speaker_announced{service="default/web",protocol="layer2",node="n1",ip="2001:db8::1"} 1',
+      'ferrule_speaker_unannounced{service="default/web",protocol="layer2",node="n1",ip="192.0.2.1",reason="addressTaken"} 1',
+      'ferrule_speaker_services{protocol="layer2",decision="addressTaken"} 1',
+    ],
+  )
 })
 
 test('a process with both roles serves every metric of the catalogue', async () => {

@@ -5,9 +5,8 @@ import { type Counter, type Histogram, Registry } from 'prom-client'
 import type { Problem } from '../config/problem.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
-import type { FrrReload } from '../report/process-status.ts'
+import type { FrrReload, ReportedPlan } from '../report/process-status.ts'
 import type { UnplannedPrefixes } from '../report/session-warnings.ts'
 import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
 import { ControllerMetrics } from './record-controller.ts'
@@ -106,7 +105,7 @@ export class Metrics {
     this.#controller?.record(plan)
   }
 
-  recordSpeaker(plan: SpeakerPlan, frr: { readonly isRejected: boolean }): void {
+  recordSpeaker(plan: ReportedPlan, frr: { readonly isRejected: boolean }): void {
     this.#speaker?.record(plan, frr)
   }
 
@@ -146,6 +145,7 @@ export class Metrics {
 
   observeSessions(view: SessionView): void {
     this.#sessions?.observe(view)
+    if (this.#speaker) this.#speaker.sessions = () => view.sessions()
   }
 
   async #read(): Promise<string> {

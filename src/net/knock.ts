@@ -1,14 +1,17 @@
 // Opens a TCP connection without a password, and sends nothing. The answer tells apart faults that all look the same in FRR.
+import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 
 /**
  * `closed`: the other end accepted the connection and closed it. `open`: it spoke, or kept the connection. `noMachine`: nothing
- * answers ARP or NDP, or a router on the way says so. `silent`: no answer at all. `failed`: the node itself could not ask.
+ * answers ARP or NDP, or a router on the way says so. `rejected`: a firewall prohibits it.
+ * `silent`: no answer at all. `failed`: the node itself could not ask.
  */
 export type KnockAnswer =
   | 'open'
   | 'closed'
   | 'refused'
+  | 'rejected'
   | 'noRoute'
   | 'noMachine'
   | 'silent'
@@ -31,10 +34,25 @@ const ANSWERS: Readonly<Record<string, KnockAnswer>> = {
   ECONNRESET: 'closed',
   ENETUNREACH: 'noRoute',
   EHOSTUNREACH: 'noMachine',
+  EACCES: 'rejected',
+  EPERM: 'rejected',
 }
 
-export function knock({ localAddress, ...target }: KnockTarget): Promise<KnockAnswer> {
-  const socket = connect({ ...target, ...(localAddress ? { localAddress } : {}) }).unref()
+export async function knock(target: KnockTarget): Promise<KnockAnswer> {
+  const answer = await connectTo(target)
+  // For IPv4, Linux reports "administratively prohibited" with the error of a missing machine.
+  return answer === 'noMachine' && (await answersArp(target.host)) ? 'rejected' : answer
+}
+
+/** Reads lines such as `10.0.0.2  0x1  0x2  02:00:00:00:00:01  *  eth0`, where 0x2 is a complete entry. */
+async function answersArp(host: string): Promise<boolean> {
+  if (process.platform !== 'linux') return false
+  const rows = (await readFile('/proc/net/arp', 'utf8')).split('\n').map((row) => row.split(/\s+/))
+  return rows.some(([address, , flags]) => address === host && flags === '0x2')
+}
+
+function connectTo({ localAddress, ...target }: KnockTarget): Promise<KnockAnswer> {
+  const socket = connect({ ...target, ...(localAddress ? { localAddress } : {}) })
   return new Promise<KnockAnswer>((resolve) => {
     socket.setTimeout(SILENT_MS, () => resolve(socket.connecting ? 'silent' : 'open'))
     socket.once('connect', () => socket.setTimeout(OPEN_MS))

@@ -145,6 +145,15 @@ export const planFlags = {
 }
 export type PlanFlags = FlagValues<typeof planFlags>
 
+/** Commands take these from the running speakers, so that no user has to repeat them. */
+export const runningFlags = {
+  lbClass: sharedFlags.lbClass,
+  frrk8sNamespace: sharedFlags.frrk8sNamespace,
+  ignoreFrrConfigurations: sharedFlags.ignoreFrrConfigurations,
+  ...announceFlags,
+}
+export type RunningFlags = Partial<FlagValues<typeof runningFlags>>
+
 /** Takes them out of all flags of a command. */
 export const planFlagsIn = (flags: PlanFlags): PlanFlags =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => name in planFlags)) as PlanFlags

@@ -65,6 +65,25 @@ export function parseFlags<Table extends FlagTable>(
   return { flags: Object.fromEntries(values) as FlagValues<Table>, rest }
 }
 
+/** The flags of this table among the arguments of another program. Skips all others, and values that it cannot read. */
+export function flagsAmong<Table extends FlagTable>(
+  table: Table,
+  args: readonly string[],
+): Partial<FlagValues<Table>> {
+  const byName = namesOf(table)
+  const found = args.flatMap((arg, at) => {
+    const [, written = '', value] = /^--?([^=]+)(?:=(.*))?$/s.exec(arg) ?? []
+    const name = byName.get(written)
+    if (!name) return []
+    const flag = table[name]!
+    const text = value ?? (isBooleanFlag(flag) ? 'true' : args[at + 1])
+    // Only the kubelet knows the value of `$(VARIABLE)`.
+    const parsed = text === undefined || text.includes('$(') ? {} : flag.parse(text)
+    return 'value' in parsed ? [[name, parsed.value]] : []
+  })
+  return Object.fromEntries(found)
+}
+
 /** Go writes long names with one dash, too, so a whole name counts before a letter with its value. */
 function splitFlag(arg: string, table: FlagTable, byName: ReadonlyMap<string, string>) {
   const [, name = '', value] = /^--?([^=]*)(?:=(.*))?$/s.exec(arg)!

@@ -22,5 +22,3 @@ const withCommas = (digits: string): string =>
 
 /** A time as Kubernetes writes it: RFC 3339 in whole seconds. */
 export const printTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
-
-export const withoutRemedy = (sentence: string): string => sentence.split('. To fix: ')[0]!

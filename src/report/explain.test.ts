@@ -12,8 +12,8 @@ import {
   slice,
   world,
 } from '../../test/support/build.ts'
-import type { Holders } from '../reconciler/speaker/election/l2-world.ts'
 import { explainService } from './explain.ts'
+import { NO_EVIDENCE } from './verdict/evidence.ts'
 
 const OBJECTS: Given[] = [
   ...[pool('p', ['192.0.2.0/24']), node('n1'), node('n2'), node('n3')],
@@ -21,7 +21,13 @@ const OBJECTS: Given[] = [
   slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
 ]
 const options = { ...PLAN_FLAGS }
-const ask = { decisions: [], service: 'default/web', nodes: ['n1', 'n2', 'n3'] }
+const ask = {
+  decisions: [],
+  service: 'default/web',
+  nodes: ['n1', 'n2', 'n3'],
+  evidence: NO_EVIDENCE,
+  verdicts: [],
+}
 
 test('without an L2Advertisement the explanation has no part about layer 2', () => {
   const given = { ...world(OBJECTS), ...options }
@@ -41,27 +47,6 @@ test('the explanation names the owner, and for every other node the reason why i
       ['n3', 'otherOwner'],
     ],
   )
-})
-
-test('when the living speakers are known, the explanation names the owner without an assumption', () => {
-  const members = new Set(['n1', 'n3'])
-  const given = { ...world([...OBJECTS, l2Ad('a')]), ...options, members }
-  const { layer2 } = explainService({ ...ask, world: given, nodes: ['n2'] })
-  assert.equal(layer2?.isAssumed, false)
-  assert.equal(layer2?.owner, 'n1')
-  assert.equal(layer2?.nodes[0]?.because, 'speakerNotAlive')
-})
-
-test('the explanation lists the nodes that report to answer, when these are known', () => {
-  const given = { ...world([...OBJECTS, l2Ad('a')]), ...options }
-  const layer2With = (holders?: Holders) => explainService({ ...ask, world: given, holders }).layer2
-  const both = new Map([
-    ['n3', { since: 2 }],
-    ['n1', { since: 1 }],
-  ])
-  assert.deepEqual(layer2With(new Map([['default/web', both]]))?.answering, ['n1', 'n3'])
-  assert.deepEqual(layer2With(new Map())?.answering, [])
-  assert.ok(!('answering' in layer2With()!))
 })
 
 test('a Service of type ClusterIP has no owner', () => {

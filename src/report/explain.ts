@@ -1,9 +1,10 @@
 // Pure. Explains one Service for `ferrule explain`: its addresses, the routes and peers on every node, and the node that
-// answers on layer 2, each with the reason when there is none. This file decides nothing itself. It reads the plans that
-// controller and speakers make from the same world.
+// answers on layer 2, each with the reason when there is none. This file decides nothing itself. The verdict says what happens,
+// and the plans of the nodes add the routes and the reasons.
 
 import { type BgpAd, includesPeer } from '../config/config.ts'
-import { coversAddress, type ReportedPeers } from '../kube/cluster/service-reports.ts'
+import { coversAddress } from '../kube/cluster/service-reports.ts'
+import type { Family } from '../net/address.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import {
   ANNOUNCE_REASONS,
@@ -14,15 +15,22 @@ import {
 } from '../reconciler/speaker/announce-reasons.ts'
 import { explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
-import type { Holders, Holding, L2World } from '../reconciler/speaker/election/l2-world.ts'
+import type { L2World } from '../reconciler/speaker/election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { HeardAttributes } from '../render/model.ts'
+import { GOSSIP_BLOCKED, printRival } from './verdict/address-faults.ts'
+import { type Evidence, evidenceOn } from './verdict/evidence.ts'
+import type { AddressVerdict } from './verdict/findings.ts'
+import { betterFinding, FINDINGS, type VerdictState } from './verdict/findings.ts'
+import { findAnswer, findRoute, findWithoutClaim } from './verdict/on-node.ts'
 
 export interface Explanation {
   /** `namespace/name` */
   readonly service: string
   /** Undefined when Ferrule does not serve this Service. */
   readonly allocation?: ServiceDecision
+  /** One for each address. Absent if objects that it needs could not be read. */
+  readonly verdicts?: readonly AddressVerdict[]
   /** Each node's answer over BGP. */
   readonly nodes: readonly NodeExplanation[]
   /** Undefined in a configuration without an L2Advertisement. */
@@ -30,9 +38,9 @@ export interface Explanation {
 }
 
 export interface Layer2Explanation {
-  /** The elected node. Undefined when no node may answer. */
+  /** The node that answers, or else the elected one. Undefined when no node may answer. */
   readonly owner?: string
-  /** True when the living speakers are not known, so that the election takes every node for alive. */
+  /** True when no report is known. `owner` and `answers` then say what would happen with a speaker on every node. */
   readonly isAssumed: boolean
   /** Nodes with a ServiceL2Status for the Service. Undefined when these could not be read, or in a folder. */
   readonly answering?: readonly string[]
@@ -54,13 +62,16 @@ export interface Layer2OnNode {
   readonly answers: boolean
   /** The interfaces of a node that answers. Empty means all. */
   readonly interfaces: readonly string[]
+  /** On a node that answers: why the objects, as they are written, do not let it. */
   readonly because?: AnnounceReason
   readonly sentence?: string
 }
 
 export interface NodeExplanation {
   readonly node: string
+  /** Also true if the node should announce it, and `state` is `unknown`. */
   readonly announced: boolean
+  readonly state: VerdictState
   readonly because?: AnnounceReason
   readonly sentence?: string
   readonly routes: readonly RouteExplanation[]
@@ -100,72 +111,152 @@ export interface ExplainInput {
   readonly decisions: readonly ServiceDecision[]
   readonly service: string
   readonly nodes: readonly string[]
-  /** Known only for a running cluster. */
-  readonly holders?: Holders | undefined
-  readonly servicePeers?: ReportedPeers
+  readonly evidence: Evidence
+  readonly verdicts: readonly AddressVerdict[]
 }
 
-export function explainService({
-  world,
-  decisions,
-  service,
-  nodes,
-  holders,
-  servicePeers,
-}: ExplainInput): Explanation {
+export function explainService(input: ExplainInput): Explanation {
+  const { world, decisions, service, nodes, evidence } = input
   const allocation = decisions.find((decision) => decision.key === service)
   const plans = nodes.map((node) => planSpeaker({ ...world, node, hostname: node }))
-  const isAssumed = world.members === undefined
-  const holdings = holders && [...(holders.get(service) ?? [])]
   const decided = plans.map(({ node, services }) => {
     return { node, l2: services.find(({ key }) => key === service)?.l2 ?? NO_LOAD_BALANCER }
   })
-  const peersOf = servicePeers?.get(service)
+  // An L2Advertisement with an error may be in force all the same.
+  const usesLayer2 = plans.some(({ l2 }) => l2) || evidence.answers.has(service)
   return {
     service,
     ...(allocation ? { allocation } : {}),
-    nodes: plans.map((plan) => {
-      const explained = explainNode(plan, service)
-      const still = explained.announced ? undefined : peersOf?.get(plan.node)
-      return still ? { ...explained, stillAnnouncedTo: still } : explained
-    }),
-    // An L2Advertisement with a mistake may be in force all the same.
-    ...(plans.some(({ l2 }) => l2) || holdings?.length
-      ? { layer2: explainLayer2(decided, holdings, isAssumed) }
-      : {}),
+    nodes: plans.map((plan) => explainNode(plan, input)),
+    ...(usesLayer2 ? { layer2: explainLayer2(decided, input) } : {}),
   }
 }
 
-function explainLayer2(
-  found: readonly { readonly node: string; readonly l2: L2Decision }[],
-  holdings: readonly (readonly [node: string, Holding])[] | undefined,
-  isAssumed: boolean,
-): Layer2Explanation {
-  const owner = found.flatMap(({ node, l2 }) => (l2.announce ? node : (l2.owner ?? [])))[0]
-  const slots = found[0]?.l2.slots?.map(({ addresses }, at) => {
-    const ofSlot = found.map(({ node, l2 }) => ({ node, l2: l2.slots?.[at]?.l2 ?? l2 }))
-    const holding = holdings?.filter(([, some]) => coversAddress(some, addresses[0]!))
-    return { addresses, ...explainLayer2(ofSlot, holding, isAssumed) }
+interface DecidedOnNode {
+  readonly node: string
+  readonly l2: L2Decision
+}
+
+/** `verdicts` are those of the Service, or of one slot. */
+function explainLayer2(decided: readonly DecidedOnNode[], input: ExplainInput): Layer2Explanation {
+  const { service, evidence, verdicts } = input
+  const addresses = verdicts.map(({ address }) => address)
+  const slots = decided[0]?.l2.slots?.map((slot, at) => {
+    const ofSlot = decided.map(({ node, l2 }) => ({ node, l2: l2.slots?.[at]?.l2 ?? l2 }))
+    const own = verdicts.filter(({ address }) => slot.addresses.includes(address))
+    return { addresses: slot.addresses, ...explainLayer2(ofSlot, { ...input, verdicts: own }) }
   })
+  const elected = decided.flatMap(({ node, l2 }) => (l2.announce ? node : (l2.owner ?? [])))[0]
+  const [answering] = verdicts.flatMap(({ layer2 }) => layer2)
+  const taken = addresses.flatMap((address) => takenAddresses(address, evidence))
+  const isReported =
+    addresses.some((address) => evidence.unanswered.has(address)) || taken.length > 0
+  const isOpen = (node: string) => findWithoutClaim(evidenceOn(evidence, node)).state === 'unknown'
+  const isAssumed =
+    !answering &&
+    !isReported &&
+    (elected === undefined ? evidence.nodes.size === 0 : isOpen(elected))
+  const owner = answering ?? (isAssumed ? elected : taken[0]?.node)
+  const claims = (evidence.answers.get(service) ?? []).filter((claim) =>
+    addresses.some((address) => coversAddress(claim, address)),
+  )
   return {
     ...(owner === undefined ? {} : { owner }),
     isAssumed,
-    nodes: found.map(({ node, l2 }) => layer2On(node, l2)),
-    ...(holdings && { answering: holdings.map(([node]) => node).sort() }),
+    nodes: decided.map((row) => (isAssumed ? asPlanned(row) : asFound(row, input))),
+    ...(!isAssumed && { answering: [...new Set(claims.map(({ node }) => node))].sort() }),
+    ...(taken.length > 0 && (answering ? { partlyTaken: taken } : { taken })),
     ...(slots && { slots }),
   }
 }
 
+const takenAddresses = (address: string, { conflicts }: Evidence): TakenAddress[] =>
+  (conflicts.get(address) ?? [])
+    .filter(({ isSilent }) => isSilent)
+    .map((conflict) => {
+      const { node, interface: link, answersOn } = conflict
+      return {
+        address,
+        interface: link,
+        node,
+        by: printRival(conflict),
+        ...(answersOn && { answersOn }),
+      }
+    })
+
 const NO_LOAD_BALANCER: L2Decision = { announce: false, because: 'notLoadBalancer' }
 
-function layer2On(node: string, l2: L2Decision): Layer2OnNode {
-  if (l2.announce) return { node, answers: true, interfaces: l2.interfaces }
-  const { because } = l2
-  const sentence = ANNOUNCE_REASONS[because]
+function silentOn(
+  node: string,
+  because: AnnounceReason,
+  sentence: string = ANNOUNCE_REASONS[because],
+): Layer2OnNode {
   return { node, answers: false, interfaces: [], because, sentence }
 }
 
-function explainNode(plan: SpeakerPlan, service: string): NodeExplanation {
+const asPlanned = ({ node, l2 }: DecidedOnNode): Layer2OnNode =>
+  l2.announce ? { node, answers: true, interfaces: l2.interfaces } : silentOn(node, l2.because)
+
+/** With these reasons the objects let the node answer, and only the election does not. */
+const OF_ELECTION: readonly AnnounceReason[] = ['otherOwner', 'otherHolder', 'nodeAvoided']
+
+/** The speakers elect among the nodes that run and can answer, which no plan of a command knows. */
+function asFound(
+  { node, l2 }: DecidedOnNode,
+  { service, evidence, verdicts }: ExplainInput,
+): Layer2OnNode {
+  const found = verdicts.map(({ address }) => findAnswer(evidence, { node, service, address }))
+  const best = found.map(({ finding }) => finding).reduce(betterFinding, FINDINGS.notSelected)
+  const own = found.filter(({ finding }) => finding === best)
+  const { interfaces = [], taken = [] } = own.find((some) => some.taken.length > 0) ?? own[0] ?? {}
+  const ruledOut =
+    l2.announce || OF_ELECTION.includes(l2.because) ? undefined : silentOn(node, l2.because)
+  if (verdicts.some(({ layer2 }) => layer2.includes(node)))
+    return { node, ...(best === FINDINGS.confirmed && ruledOut), answers: true, interfaces }
+  if (ruledOut) return ruledOut
+  if (taken[0]?.isSpeaker)
+    return silentOn(node, 'addressTaken', `another speaker answers for it: ${GOSSIP_BLOCKED}`)
+  if (best.because) return silentOn(node, best.because)
+  const hasOwner = verdicts.some(
+    ({ address, layer2 }) => layer2.length > 0 || evidence.conflicts.has(address),
+  )
+  if (hasOwner) return silentOn(node, l2.announce ? 'otherOwner' : l2.because)
+  const [fault] = verdicts.flatMap(({ address }) => evidence.unanswered.get(address) ?? [])
+  return silentOn(
+    node,
+    fault?.reason === 'noWorkingInterface' ? fault.reason : fault ? 'otherOwner' : 'noAnswer',
+  )
+}
+
+function explainNode(
+  plan: SpeakerPlan,
+  { service, evidence, verdicts }: ExplainInput,
+): NodeExplanation {
+  const { node } = plan
+  const planned = planOnNode(plan, service)
+  const claim = evidence.routes.get(service)?.find((some) => some.node === node)
+  const isAnnouncing = verdicts.some(({ bgp }) => bgp.includes(node))
+  if (!planned.announced) {
+    if (!isAnnouncing || !claim) return planned
+    return { ...planned, state: 'announced', stillAnnouncedTo: claim.receivedBy }
+  }
+  if (isAnnouncing) return { ...planned, state: 'announced' }
+  const { state, because } = planned.routes
+    .map(({ prefix, peers }) => {
+      const family: Family = prefix.includes(':') ? 6 : 4
+      return findRoute(evidence, { node, family, peers: peers.map(({ peer }) => peer), claim })
+    })
+    .reduce(betterFinding)
+  const reason = because && { because, sentence: ANNOUNCE_REASONS[because] }
+  return {
+    ...planned,
+    announced: state !== 'notAnnounced' && because !== 'sessionsUnknown',
+    state,
+    ...reason,
+  }
+}
+
+function planOnNode(plan: SpeakerPlan, service: string): NodeExplanation {
   const { node } = plan
   const bgp = plan.services.find((announcement) => announcement.key === service)?.bgp
   if (!bgp) return notAnnounced(node, 'notLoadBalancer')
@@ -178,7 +269,7 @@ function explainNode(plan: SpeakerPlan, service: string): NodeExplanation {
   })
   const avoided = plan.avoided && { avoided: explainAvoidance(plan.avoided) }
   if (routes.some((route) => route.peers.length > 0))
-    return { node, announced: true, routes, ...avoided }
+    return { node, announced: true, state: 'unknown', routes, ...avoided }
   return notAnnounced(node, 'noPeers', whyNoPeers(routes.flatMap((route) => route.notTo)))
 }
 
@@ -194,6 +285,7 @@ function whyNoPeers(peers: readonly PeerWithoutRoute[]): string {
 const notAnnounced = (node: string, because: AnnounceReason, detail?: string): NodeExplanation => ({
   node,
   announced: false,
+  state: 'notAnnounced',
   because,
   sentence: explainReason({ because, detail }),
   routes: [],

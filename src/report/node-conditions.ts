@@ -6,7 +6,11 @@ import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
 import { compareText } from '../config/problem.ts'
 import { CIRCLE_MAX } from '../handover/circles.ts'
 import { someNames } from '../program/words.ts'
-import { type AvoidCause, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
+import {
+  type AvoidCause,
+  explainAvoidance,
+  type KnownCauses,
+} from '../reconciler/speaker/avoidance.ts'
 
 export interface NodeCondition {
   readonly type: string
@@ -64,7 +68,7 @@ export function drainCondition(facts: DrainFacts): NodeCondition {
   }
   if (staying.length > 0)
     return as('True', 'LastNode', `no other node serves ${someNames(staying, 20)}`)
-  return as('True', 'Drained', 'all traffic has moved to other nodes')
+  return as('True', 'Drained', 'routers and clients have had time to use other nodes')
 }
 
 export interface HandoverState {
@@ -132,6 +136,14 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
         }),
     )
     .sort((a, b) => compareText(a.node, b.node))
+
+/** For the plans of a command, which cannot see the health gate of a node. */
+export const reportedAvoidance = (conditions: readonly ReportedCondition[]): KnownCauses =>
+  new Map(
+    conditions
+      .filter(({ type }) => type === DRAIN_CONDITION)
+      .map(({ node }) => [node, [{ because: 'reported' }]]),
+  )
 
 /** One line for all nodes that report the same. */
 export const conditionLines = (conditions: readonly ReportedCondition[]): string[] =>

@@ -6,16 +6,23 @@ import type { LateSetting } from '../frr/diff/resets.ts'
 import type { PeerSession, SessionFall } from '../frr/sessions/sessions.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
-import type { ClusterStatusReport } from './cluster-status.ts'
+import type { ClusterFindings } from './cluster-status.ts'
 import type { NodeCondition } from './node-conditions.ts'
 import type { SpeakerContact } from './speaker-contacts.ts'
-import type { UnreachedService } from './verdict.ts'
+import type { NodeConflict } from './verdict/address-faults.ts'
+import type { UnreachedService } from './verdict/unreached.ts'
+
+/** The plan of a running speaker, with the other machines that have its addresses. */
+export interface ReportedPlan extends SpeakerPlan {
+  /** Absent without any. */
+  readonly conflicts?: readonly NodeConflict[]
+}
 
 export interface SpeakerStatus {
   readonly kind: 'speaker'
   readonly node: string
   /** Absent before the first pass. */
-  readonly plan?: SpeakerPlan | undefined
+  readonly plan?: ReportedPlan | undefined
   readonly sessions: readonly PeerSession[]
   /** False until FRR has answered once; the states in `sessions` are not known yet. */
   readonly hasPolled?: boolean | undefined
@@ -34,7 +41,7 @@ export interface SpeakerStatus {
   readonly conditions?: readonly NodeCondition[] | undefined
   /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
   readonly passesTo?: readonly string[] | undefined
-  /** The Services that no node announces, as far as the objects show it. Looks at all Services, so call it only for a reader. */
+  /** The Services that no node announces, as far as the objects and this node show it. Looks at all Services, so call it only for a reader. */
   readonly unreached?: (() => readonly UnreachedService[]) | undefined
   /** Why this node announces nothing. */
   readonly exclusion?: string | undefined
@@ -61,7 +68,7 @@ export interface ControllerStatus {
   /** Of the configuration, see `config/remarks.ts`. */
   readonly warnings?: readonly Problem[] | undefined
   /** With `--service-conditions`. */
-  readonly cluster?: ClusterStatusReport | undefined
+  readonly cluster?: ClusterFindings | undefined
 }
 
 export type ComponentStatus = SpeakerStatus | ControllerStatus
@@ -72,7 +79,7 @@ export interface ProcessStatus {
   readonly speaker?: SpeakerStatus | undefined
   readonly controller?: ControllerStatus | undefined
   /** Of the leader, or of `ferrule ui`. */
-  readonly cluster?: ClusterStatusReport | undefined
+  readonly cluster?: ClusterFindings | undefined
   /** Why the process is not ready yet. */
   readonly unready?: string | undefined
   /** Why the last pass failed, completely or in part. */

@@ -9,6 +9,7 @@ import {
   ServiceConditions,
   withoutConditions,
 } from './service-conditions.ts'
+import { FINDINGS } from './verdict/findings.ts'
 
 const KEY = 'default/web'
 type News = 'confirmed' | 'silent' | 'down' | 'unread'
@@ -21,18 +22,12 @@ function start(given: Service = service('web')) {
   function pass(now: number, news: News): string | undefined {
     const before = worldAt(now)
     const plan = planController(before)
-    const down = {
-      service: KEY,
-      addresses: [],
-      reason: 'SessionsDown',
-      text: '',
-      remedy: '',
-    } as const
-    const verdicts = {
-      services: before.services,
-      confirmed: new Set(news === 'confirmed' ? [KEY] : []),
-      unreached: new Map(news === 'down' ? [[KEY, down]] : []),
-    }
+    const finding =
+      FINDINGS[news === 'confirmed' ? news : news === 'down' ? 'sessionsDown' : 'unconfirmed']
+    const { state: said, cause } = finding
+    const address = { address: '192.0.2.0', state: said, isConfirmed: !cause, bgp: [], layer2: [] }
+    const verdict = { service: KEY, addresses: [{ ...address, ...(cause && { cause }) }] }
+    const verdicts = { services: before.services, byService: new Map([[KEY, verdict]]) }
     const {
       writes: [write, ...more],
       dueAt,

@@ -8,13 +8,13 @@ import { CONTROLLER_REASONS } from '../ipam/reasons.ts'
 import type { ServiceWrite } from '../kube/source.ts'
 import { printCause, printTime } from '../program/words.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
-import type { UnreachedService } from './verdict.ts'
+import type { ServiceVerdict } from './verdict/findings.ts'
+import { printOnly, unreachedOf } from './verdict/unreached.ts'
 
 /** The speakers' word on the Services of one world. */
 export interface ServiceVerdicts {
   readonly services: World['services']
-  readonly confirmed: ReadonlySet<string>
-  readonly unreached: ReadonlyMap<string, UnreachedService>
+  readonly byService: ReadonlyMap<string, ServiceVerdict>
 }
 
 export interface ConditionWrites {
@@ -48,6 +48,18 @@ const UNCONFIRMED = announced(
   'NotConfirmed',
   'no speaker has confirmed it yet; above --service-bgp-status-max, none confirms a route',
 )
+
+/** `kubectl wait` must not return before the router has the route, so a session that is up is not enough. */
+const isConfirmed = (verdict: ServiceVerdict | undefined): boolean =>
+  verdict !== undefined && !verdict.cause && verdict.addresses.every((some) => some.isConfirmed)
+
+function badNewsIn(verdict: ServiceVerdict | undefined): Untimed {
+  const unreached = verdict && unreachedOf(verdict)
+  if (!unreached) return UNCONFIRMED
+  const { isUncertain, reason, text, only, remedy } = unreached
+  const message = printCause({ text: text + printOnly(only), remedy })
+  return announced(isUncertain ? 'Unknown' : 'False', reason, message)
+}
 
 /** One for each term of a leader. */
 export class ServiceConditions {
@@ -90,9 +102,10 @@ export class ServiceConditions {
     { verdicts, since, now }: { verdicts: ServiceVerdicts | undefined; since: number; now: number },
   ): Untimed {
     const present = conditionOf(service, ANNOUNCED_CONDITION)
+    const verdict = verdicts?.byService.get(key)
     if (addresses.length === 0) return NO_ADDRESS
     if (fresh.length > 0) {
-      if (present?.status === 'True' || verdicts?.confirmed.has(key)) {
+      if (present?.status === 'True' || isConfirmed(verdict)) {
         this.#doubtedUntil.delete(key)
         this.#doubtedUntil.set(key, now + OLD_STATUS_MS)
       }
@@ -103,11 +116,8 @@ export class ServiceConditions {
       if (since < now) this.#differsSince.set(key, since)
       return present ?? UNCONFIRMED
     }
-    if (verdicts.confirmed.has(key)) return ANNOUNCED
-    const unreached = verdicts.unreached.get(key)
-    const news = unreached
-      ? announced('False', unreached.reason, printCause(unreached))
-      : UNCONFIRMED
+    if (isConfirmed(verdict)) return ANNOUNCED
+    const news = badNewsIn(verdict)
     if (!present || isSame(present, news) || now >= since + BAD_NEWS_WAITS_MS) {
       // The write may fail, and must not wait again then.
       if (present && !isSame(present, news)) this.#differsSince.set(key, since)

@@ -2,6 +2,7 @@
 // changes, however often a pass runs.
 
 import { listChange } from '../config/incremental/sorted-lists.ts'
+import { printUnknownAnnotation } from '../config/unknown-annotation.ts'
 import { type ExplainedReason, type ServiceDecision, wholeSentence } from '../ipam/decision.ts'
 import { ASKED_FOR, type ControllerReason } from '../ipam/reasons.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
@@ -59,7 +60,10 @@ const causeOf = ({ because, subject }: Partial<ExplainedReason>) => `${because}:
 
 /** All events that belong to a decision, sent before or not. */
 function eventsOf(decision: ServiceDecision): EventWithCause[] {
-  return [...lossEvents(decision), ...addressEvents(decision), ...causeEvents(decision)]
+  const unknown = (decision.unknownAnnotations ?? []).map((key) =>
+    warning('UnknownAnnotation', printUnknownAnnotation(key)),
+  )
+  return [...unknown, ...lossEvents(decision), ...addressEvents(decision), ...causeEvents(decision)]
 }
 
 function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {

@@ -8,6 +8,7 @@ const base: PeerSession = {
   peer: '192.0.2.1',
   name: 'tor',
   port: 179,
+  families: [4],
   connectSeconds: 5,
   state: 'Active',
   isUp: false,

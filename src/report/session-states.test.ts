@@ -9,6 +9,7 @@ const session = (change: Partial<PeerSession> = {}): PeerSession => ({
   peer: '192.0.2.1',
   name: 'tor',
   port: 179,
+  families: [4],
   connectSeconds: 5,
   state: 'Active',
   isUp: false,
@@ -37,7 +38,15 @@ for (const [name, change, peer, vrf] of [
 ] as const) {
   test(`a BGPSessionState describes its session: ${name}`, () => {
     const { object: one } = states()(session(change))
-    const status = { bgpStatus: 'Active', bfdStatus: 'N/A', node: 'n1', peer, vrf }
+    const status = {
+      bgpStatus: 'Active',
+      bfdStatus: 'N/A',
+      node: 'n1',
+      peer,
+      vrf,
+      bgpPeer: 'tor',
+      sentRoutes: { ipv4: 'None' },
+    }
     assert.deepEqual(BgpSessionStateStatus.parse(one.status), status)
     assert.partialDeepStrictEqual(one.metadata.labels, {
       'frrk8s.metallb.io/node': 'n1',
@@ -112,4 +121,19 @@ test('attempts of a session that was never up give a reason once a minute', () =
   const reasonAt = (now: number) =>
     stateOf(session(), now, { because: 'Bad Peer AS' }).object.status.lastReset
   assert.deepEqual([reasonAt(1), reasonAt(60_000)], [undefined, 'Bad Peer AS'])
+})
+
+test('a BGPSessionState says of which IP family routes are missing, once that has lasted', () => {
+  const half = {
+    isUp: true,
+    families: [4, 6] as const,
+    sent: { 4: 2, 6: 0 },
+    wanted: { 4: 2, 6: 1 },
+  }
+  const cause = { reason: 'PrefixesMissing', text: '', remedy: '' }
+  const sentOf = (change: Partial<PeerSession>) =>
+    states()(session(change)).object.status.sentRoutes
+  assert.deepEqual(sentOf(half), { ipv4: 'All', ipv6: 'All' })
+  assert.deepEqual(sentOf({ ...half, cause }), { ipv4: 'All', ipv6: 'None' })
+  assert.deepEqual(sentOf({ ...half, cause, sent: { 4: 1, 6: 1 } }), { ipv4: 'Some', ipv6: 'All' })
 })

@@ -3,13 +3,25 @@
 // written once a minute at most.
 
 import { nameWithHash, shortLabel } from '../api/short-name.ts'
-import { type BgpSessionStateStatus, FRR_K8S_GROUP, NO_BFD } from '../api/status-kinds.ts'
+import {
+  type BgpSessionStateStatus,
+  FRR_K8S_GROUP,
+  NO_BFD,
+  type SentRoutes,
+} from '../api/status-kinds.ts'
+import { isBgpPeer } from '../config/config.ts'
+import { sameValue } from '../config/incremental/same.ts'
 import { type PeerSession, placeKey, type SessionFall } from '../frr/sessions/sessions.ts'
-import { parseAddress } from '../net/address.ts'
+import { type Family, parseAddress } from '../net/address.ts'
 import { printTime } from '../program/words.ts'
 import { nodeLabel, type WrittenStatus } from './status-objects.ts'
 
 export type SessionState = WrittenStatus<BgpSessionStateStatus>
+
+/** A BGPSessionState. */
+export interface SessionReport {
+  readonly status?: BgpSessionStateStatus
+}
 
 export interface SessionStateList {
   /** An unchanged state is the same object as before, so that it is not written again. */
@@ -82,9 +94,11 @@ export class SessionStates {
 
 function statusOf(
   node: string,
-  { name, filledFor, peer, vrf, state, isUp, bfd, holdTime, pending, cause }: PeerSession,
+  session: PeerSession,
   reset: SessionFall | undefined,
 ): BgpSessionStateStatus {
+  const { name, peer, vrf, state, isUp, bfd, holdTime, pending, cause } = session
+  const { 4: ipv4, 6: ipv6 } = sentRoutesOf(session)
   const { because = '', at } = (isUp ? undefined : reset) ?? {}
   return {
     bgpStatus: state,
@@ -92,13 +106,25 @@ function statusOf(
     node,
     peer: peerInState(peer),
     vrf: vrf === 'default' ? '' : vrf,
-    ...(filledFor ? { bgpPeer: name } : {}),
+    ...(isBgpPeer(session) ? { bgpPeer: name } : {}),
+    sentRoutes: { ...(ipv4 && { ipv4 }), ...(ipv6 && { ipv6 }) },
     ...(holdTime ? { holdTime: `${holdTime.seconds}s` } : {}),
     ...(pending ? { pendingSettings: [...pending] } : {}),
     ...(at === undefined ? {} : { downSince: printTime(at) }),
     ...(because === '' ? {} : { lastReset: because }),
     ...(cause ? { reason: cause.reason, cause: cause.text, remedy: cause.remedy } : {}),
   }
+}
+
+/** The numbers also differ for a moment after each change, so they count only with the cause. */
+export function sentRoutesOf(session: PeerSession): { [Carried in Family]?: SentRoutes } {
+  const { families, isUp, sent, wanted, cause } = session
+  const shareOf = (family: Family): SentRoutes => {
+    if (!isUp) return 'None'
+    if (cause?.reason !== 'PrefixesMissing' || sent[family] >= wanted[family]) return 'All'
+    return sent[family] === 0 ? 'None' : 'Some'
+  }
+  return Object.fromEntries(families.map((family) => [family, shareOf(family)]))
 }
 
 /** frr-k8s writes IPv6 addresses with dashes, because a label cannot hold a colon. */
@@ -129,10 +155,17 @@ function isHeld(
   status: BgpSessionStateStatus,
   now: number,
 ) {
-  const { bfdStatus, lastReset, cause } = known.object.status
+  const { bfdStatus, lastReset, cause, bgpStatus, bgpPeer, sentRoutes } = known.object.status
   const isBfdSame = bfdStatus === status.bfdStatus
   // FRR says a moment later why a session went down.
   const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
-  const isNews = isReason || cause !== status.cause
+  // The verdict on addresses rests on these fields.
+  const evidence = [bgpStatus === 'Unknown', bgpPeer, sentRoutes]
+  const isEvidenceSame = sameValue(evidence, [
+    status.bgpStatus === 'Unknown',
+    status.bgpPeer,
+    status.sentRoutes,
+  ])
+  const isNews = isReason || cause !== status.cause || !isEvidenceSame
   return !known.isUp && !session.isUp && isBfdSame && !isNews && now < known.at + HOLD_MS
 }

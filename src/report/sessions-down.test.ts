@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { unknownCause } from '../frr/sessions/causes.ts'
 import type { NodeExplanation, PeerWithRoute } from './explain.ts'
-import { faultySessionsIn, sessionDownLines, withSessions } from './sessions-down.ts'
+import { faultySessionsIn, sessionDownLines } from './sessions-down.ts'
 
 const peerWithRoute = (peer: string, neighbor: string, vrf?: string): PeerWithRoute => ({
   peer,
@@ -16,6 +15,7 @@ const peerWithRoute = (peer: string, neighbor: string, vrf?: string): PeerWithRo
 const announcing = (node: string, ...peers: PeerWithRoute[]): NodeExplanation => ({
   node,
   announced: true,
+  state: 'unknown',
   routes: ['192.0.2.1/32', '2001:db8::1/128'].map((prefix) => ({ prefix, peers, notTo: [] })),
 })
 
@@ -43,21 +43,4 @@ test('finds each session once, on its node and in its VRF', () => {
     'node n1, peer r4 (10.0.0.1): no cause is known yet; earlier, FRR said "BFD down". To fix: ask again in ten seconds, then read the log of the router',
     'node n2, peer r6 (2001:db8::2 vrf red): no VRF red. To fix: add it',
   ])
-})
-
-test('a node without any session that is up announces nothing', () => {
-  const peers = [peerWithRoute('r4', '10.0.0.1'), peerWithRoute('r5', '10.0.0.2')]
-  const explanation = { service: 'a/b', nodes: [announcing('n1', ...peers)] }
-  const down = (neighbor: string) => ({
-    node: 'n1',
-    peer: '',
-    neighbor,
-    state: 'Active',
-    cause: unknownCause('Active'),
-  })
-  const [first, second] = [down('10.0.0.1'), down('10.0.0.2')]
-  assert.deepEqual(withSessions(explanation, [first]), explanation)
-  const [node] = withSessions(explanation, [first, second]).nodes
-  assert.deepEqual([node!.announced, node!.because], [false, 'sessionsDown'])
-  assert.deepEqual(node!.routes, explanation.nodes[0]!.routes)
 })

@@ -3,14 +3,8 @@ import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
 import { unknownCause } from '../frr/sessions/causes.ts'
 import type { SessionCause } from '../frr/sessions/sessions.ts'
 import { printCause, someNames } from '../program/words.ts'
-import { ANNOUNCE_REASONS, unheardBecause } from '../reconciler/speaker/announce-reasons.ts'
-import type { Explanation, NodeExplanation } from './explain.ts'
-import { peerInState } from './session-states.ts'
-
-/** A BGPSessionState. */
-export interface SessionReport {
-  readonly status?: BgpSessionStateStatus
-}
+import type { Explanation } from './explain.ts'
+import { peerInState, type SessionReport } from './session-states.ts'
 
 export interface SessionDown {
   readonly node: string
@@ -64,28 +58,6 @@ export const sessionDownLines = (sessions: readonly SessionDown[]): string[] =>
     const nodes = `${alike.length > 1 ? 'nodes' : 'node'} ${someNames(alike.map(({ node }) => node))}`
     return `${nodes}, peer ${peer} (${vrf ? `${neighbor} vrf ${vrf}` : neighbor}): ${printCause(cause)}`
   })
-
-/** A node without any session that is up announces its routes to no router. */
-export function withSessions(
-  { nodes, ...rest }: Explanation,
-  sessionsDown: readonly SessionDown[],
-): Explanation {
-  const states = new Map(
-    sessionsDown.map(({ node, neighbor, vrf, state }) => [keyOf(node, neighbor, vrf), state]),
-  )
-  const heard = nodes.map((node): NodeExplanation => {
-    if (!node.announced) return node
-    const peers = node.routes.flatMap((route) => route.peers)
-    const because = unheardBecause(
-      peers.map(
-        ({ neighbor, vrf }) => states.get(keyOf(node.node, neighbor, vrf)) ?? 'Established',
-      ),
-    )
-    if (!because) return node
-    return { ...node, announced: false, because, sentence: ANNOUNCE_REASONS[because] }
-  })
-  return { ...rest, nodes: heard }
-}
 
 const keyOf = (...place: readonly (string | undefined)[]): string =>
   place.map((part) => part ?? '').join(' ')

@@ -17,8 +17,7 @@ import {
   answeredAddresses,
   type ServiceAnnouncement,
 } from '../reconciler/speaker/announcements.ts'
-import type { ServiceSentence } from './address-conflicts.ts'
-import { unansweredIn } from './unanswered-addresses.ts'
+import { type ServiceSentence, unansweredSentences } from './verdict/address-faults.ts'
 
 type Services = Pick<World, 'services'>
 /** With the decision of one protocol, or of both. */
@@ -147,9 +146,9 @@ export class SpeakerNews {
     const { node, log } = this.#options
     const { gone, fresh } = listChange(before?.services ?? [], after.services)
     const known = new Set(
-      unansweredIn(gone, node).map(({ service, sentence }) => service + sentence),
+      unansweredSentences(gone, node).map(({ service, sentence }) => service + sentence),
     )
-    for (const { service, sentence } of unansweredIn(fresh, node)) {
+    for (const { service, sentence } of unansweredSentences(fresh, node)) {
       if (known.has(service + sentence)) continue
       log.warn({ event: 'announceFailed', service, protocol: 'layer2' }, sentence)
       this.#warn(service, 'announceFailed', sentence, world)

@@ -18,6 +18,7 @@ import type { AnsweredService } from '../reconciler/speaker/election/plan-layer2
 import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
 import type { NodeCondition } from './node-conditions.ts'
+import { isAddressFault } from './verdict/address-faults.ts'
 
 export interface WrittenStatus<Status> {
   readonly apiVersion: string
@@ -154,9 +155,15 @@ export const reporterLabels = ({ node }: ConfigurationReporter): Record<string, 
     ? { [`${GROUP}/component-type`]: 'controller' }
     : { [`${GROUP}/component-type`]: 'speaker', [`${GROUP}/node-name`]: shortLabel(node) }
 
-/** Returns `before` while the findings are the same. With warnings alone the configuration is valid. */
+/** Only a speaker reports these. */
+export type SpeakerFacts = Omit<
+  ConfigurationStateStatus,
+  'result' | 'errorSummary' | 'conditions' | 'errors' | 'moreErrors'
+>
+
+/** Returns `before` while nothing differs. With warnings alone the configuration is valid. */
 export function configurationState(
-  reporter: ConfigurationReporter,
+  reporter: ConfigurationReporter & { readonly facts?: SpeakerFacts },
   findings: readonly Problem[],
   now: number,
   before?: ConfigurationState,
@@ -164,7 +171,6 @@ export function configurationState(
   const problems = findings.filter(({ severity }) => !severity)
   const message = printProblems(problems.length > 0 ? problems : findings, MESSAGE_MAX)
   const was = before?.status.conditions?.[0]
-  if (before && was?.message === message) return before
   const isValid = problems.length === 0
   const status = isValid ? 'True' : 'False'
   const condition = {
@@ -174,7 +180,7 @@ export function configurationState(
     message,
     lastTransitionTime: was?.status === status ? was.lastTransitionTime : printTime(now),
   } as const
-  return {
+  return keepIdentity(before, {
     apiVersion,
     kind: 'ConfigurationState',
     metadata: {
@@ -184,10 +190,21 @@ export function configurationState(
     },
     status: {
       result: isValid ? 'Valid' : 'Invalid',
-      ...(isValid ? {} : { errorSummary: message }),
+      ...(isValid ? {} : { errorSummary: message, ...errorFields(problems) }),
       conditions: [condition],
+      ...reporter.facts,
     },
-  }
+  })
+}
+
+const ERRORS_MAX = 100
+
+function errorFields(problems: readonly Problem[]): ConfigurationStateStatus {
+  const all = problems.filter((problem) => !isAddressFault(problem))
+  const errors = all.slice(0, ERRORS_MAX).map(({ kind, namespace, name, path, code, message }) => {
+    return { kind, namespace, name, path: shortened(path), code, message: shortened(message) }
+  })
+  return { errors, ...(all.length > ERRORS_MAX && { moreErrors: all.length - ERRORS_MAX }) }
 }
 
 /** Adds conditions after the first one. Returns `before` while nothing differs. */
@@ -222,16 +239,16 @@ export function printProblems(problems: readonly Problem[], max: number): string
   if (whole.length <= max) return whole
   const fitting: string[] = []
   // Leaves room for the last line, whatever number it has.
-  let left = max - more(lines.length).length
+  let left = max - printMoreErrors(lines.length).length
   for (const line of lines) {
     left -= line.length + 1
     if (left < 0) break
     fitting.push(line)
   }
-  return [...fitting, more(lines.length - fitting.length)].join('\n')
+  return [...fitting, printMoreErrors(lines.length - fitting.length)].join('\n')
 }
 
-const more = (count: number): string =>
+export const printMoreErrors = (count: number): string =>
   `and ${count} more; "ferrule check" on these objects lists all of them`
 
 /** Removes line breaks. Never cuts a character in two that has two code units. */

@@ -12,6 +12,7 @@ import { booleanFlag, durationFlag, type FlagValues } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
 import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
 import { CauseWatch } from './bgp/cause-watch.ts'
+import { SubnetWatch } from './bgp/own-subnets.ts'
 import { openHealthEdge } from './health/health-gate.ts'
 import {
   followExcludedInterfaces,
@@ -21,6 +22,7 @@ import {
 import { gossipFlags, openGossip } from './layer2/gossip.ts'
 import { l2OptionsOf, layer2Flags } from './layer2/layer2-flags.ts'
 import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
+import { loadRouteKernel } from './layer2/own-gateways.ts'
 import { livezRoute } from './livez.ts'
 import { bgpStatusFlags } from './report/bgp-status-limit.ts'
 import { Speaker } from './speaker.ts'
@@ -55,6 +57,9 @@ export interface OpenedSpeaker extends AsyncDisposable {
   readonly component: Speaker
   readonly livez: AnswerRoute
 }
+
+/** Only notes of commands depend on them. */
+const SUBNETS_EVERY_MS = 10_000
 
 /** The order matters, because everything is closed in reverse. */
 export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSpeaker> {
@@ -97,6 +102,8 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     { ...flags, node },
     {
       ...edges,
+      loadRoutes: loadRouteKernel,
+      subnets: stack.use(new SubnetWatch(SUBNETS_EVERY_MS)),
       handover: kernel && { durationMs, kernel, gossip, address, port },
       health: flags.healthGate && !once ? openHealthEdge() : undefined,
     },

@@ -15,12 +15,12 @@ import { PassLoop } from '../process/pass-loop.ts'
 import { type PlanFlags, planFlagsIn } from '../program/component-flags.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import type { SpeakerWorld } from '../reconciler/speaker/announce.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { classesOf } from '../render/classes.ts'
-import { lostAddressesIn } from '../report/address-conflicts.ts'
-import type { SpeakerStatus } from '../report/process-status.ts'
-import { exclusionOf, findUnreached } from '../report/reach.ts'
-import type { UnreachedService } from '../report/verdict.ts'
+import { exclusionOf } from '../report/cluster-status.ts'
+import type { ReportedPlan, SpeakerStatus } from '../report/process-status.ts'
+import { OwnNodeView } from '../report/verdict/own-node.ts'
+import { type UnreachedService, unreachedAmong } from '../report/verdict/unreached.ts'
+import { decideVerdicts } from '../report/verdict/verdicts.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
 import type { CauseWatch } from './bgp/cause-watch.ts'
@@ -39,7 +39,7 @@ export type SpeakerOptions = PlanFlags &
 export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
-    Pick<ReportLoopOptions, 'source' | 'record'> {
+    Pick<ReportLoopOptions, 'source' | 'record' | 'subnets'> {
   readonly causes?: CauseWatch | undefined
   /** Undefined without `--handover`. */
   readonly handover?: HandoverEdge | undefined
@@ -181,7 +181,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     await together([bgp.next(), layer2.next()]).finally(() => report.next())
   }
 
-  plan(): SpeakerPlan | undefined {
+  plan(): ReportedPlan | undefined {
     return this.#report.plan
   }
 
@@ -219,17 +219,14 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   readonly #unreached = (): readonly UnreachedService[] => {
     const world = this.#world
     // Without Node objects the nodes are not known.
-    if (!world?.nodes.has(world.node)) return []
+    const plan = this.plan()
+    if (!plan || !world?.nodes.has(world.node)) return []
     const source = this.#source
     const slices = source.latestSlices ? { get: source.latestSlices.bind(source) } : world.slices
-    const lost = lostAddressesIn(this.plan()?.problems.map(({ message }) => message) ?? [])
-    const reports = { isTaken: (address: string) => lost.has(address) }
-    return findUnreached({
-      ...world,
-      slices,
-      reports,
-      decisions: () => this.#allocationOf(world).decisions,
-    })
+    // Before FRR's first answer, every session is unknown for a moment.
+    const { evidence } = new OwnNodeView(plan, this.#sessions.hasPolled ? this.sessions() : [])
+    const decisions = () => this.#allocationOf(world).decisions
+    return unreachedAmong(decideVerdicts({ ...world, slices, decisions }, evidence).values())
   }
 
   problems(): readonly Problem[] {
@@ -253,6 +250,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     await together([bgp.stop(), layer2.stop(), handover.stop()])
     this.#handover?.finish()
     this.#bgp.finish()
+    this.#layer2.finish()
     if (this.#world) await report.next().finally(() => report.stop())
     await this.#report.finish()
   }

@@ -3,7 +3,7 @@
 
 import { hasSameItems, listChange } from '../config/incremental/sorted-lists.ts'
 import { type Problem, printRef } from '../config/problem.ts'
-import { countedNoun, withoutRemedy } from '../program/words.ts'
+import { countedNoun } from '../program/words.ts'
 import { bySlot, type ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
 import {
   type ControllerStatus,
@@ -53,18 +53,21 @@ function clusterChanges(
   after: ProcessStatus['cluster'],
 ): UntimedChange[] {
   if (!before || !after) return []
-  const [old, now] = [new Set(before.wrong), new Set(after.wrong)]
-  const change =
-    (tone: StatusChange['tone'], subject: string) =>
-    (line: string): UntimedChange => ({
-      topic: 'trouble',
-      tone,
-      subject,
-      text: withoutRemedy(line),
-    })
+  const subjectsOf = ({ faults }: typeof before) =>
+    new Set(faults.flatMap(({ subjects }) => subjects))
+  const [old, now] = [subjectsOf(before), subjectsOf(after)]
+  const known = new Set(before.faults.map(({ text }) => text))
+  const topic = 'trouble'
+  // A fault whose cause changes is not over.
+  const over = before.faults.filter(({ subjects }) => !subjects.some((some) => now.has(some)))
   return [
-    ...[...now.difference(old)].map(change('bad', 'New:')),
-    ...[...old.difference(now)].map(change('good', 'Over:')),
+    ...after.faults
+      .filter(({ text }) => !known.has(text))
+      .map(({ text, subjects }): UntimedChange => {
+        const subject = subjects.every((some) => old.has(some)) ? 'Still:' : 'New:'
+        return { topic, tone: 'bad', subject, text }
+      }),
+    ...over.map(({ text }): UntimedChange => ({ topic, tone: 'good', subject: 'Over:', text })),
   ]
 }
 

@@ -1,22 +1,20 @@
 // Pure. The part of the report about all nodes, and its headline.
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
-import { countedNoun, withoutRemedy } from '../program/words.ts'
-import type { ClusterStatusReport } from '../report/cluster-status.ts'
-import { type ClusterNode, unreachedLines } from '../report/verdict.ts'
+import { countedNoun, someNames } from '../program/words.ts'
+import type { ClusterNode } from '../report/cluster-node.ts'
+import { type ClusterFindings, printFault } from '../report/cluster-status.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type { ClusterReport, Headline } from './status-report.ts'
 
 export function clusterReport(
-  { wrong, nodes, unreached = [] }: ClusterStatusReport,
+  { faults, status: { nodes } }: ClusterFindings,
   query: ReportQuery,
 ): ClusterReport {
-  const ofServices = new Set(unreachedLines(unreached))
   return {
-    wrong: listRows(
-      wrong.filter((line) => !ofServices.has(line)),
-      query,
-      { textOf: (line) => line, rowOf: (line) => line },
-    ),
+    wrong: listRows(faults.filter(({ isOfServices }) => !isOfServices).map(printFault), query, {
+      textOf: (line) => line,
+      rowOf: (line) => line,
+    }),
     ...countsOf(nodes),
     nodes: listRows(nodes, query, {
       textOf: ({ node, version, avoided }) => [node, version, avoided].join(' '),
@@ -44,24 +42,22 @@ function stateOf({ speaker, sessions, sessionsUp, avoided }: ClusterNode): strin
 }
 
 /** Leaves the Services to `headline.ts`. */
-export function clusterHeadline({
-  wrong,
-  nodes,
-  unreached,
-  conditions = [],
-}: ClusterStatusReport): Headline {
-  const [first] = wrong
+export function clusterHeadline({ status, faults }: ClusterFindings): Headline {
+  const { nodes, unreached, unconfirmed, conditions = [] } = status
+  const [first] = faults
   if (first)
     return {
       mood: 'bad',
-      text: `${countedNoun(wrong.length, 'thing')} wrong`,
-      because: withoutRemedy(first),
+      text: `${countedNoun(faults.length, 'thing')} wrong`,
+      because: first.text,
     }
   if (!unreached)
     return {
       mood: 'idle',
       text: 'No fault of a node; you may not read all Services or their configuration',
     }
+  if (unconfirmed)
+    return { mood: 'warn', text: `No speaker has confirmed ${someNames(unconfirmed, 1)} yet` }
   const { sessions } = countsOf(nodes)
   const avoided = conditions.filter(({ type }) => type === DRAIN_CONDITION).length
   const parts = [

@@ -4,14 +4,22 @@ import { printProblem } from '../config/problem.ts'
 import type { ServiceDecision } from '../ipam/decision.ts'
 import { controllerSentence } from '../ipam/reasons.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
+import type { ClusterFindings } from '../report/cluster-status.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
+import type { ServiceVerdict } from '../report/verdict/findings.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type { AddressRow, ControllerReport, PoolRow } from './status-report.ts'
 
 export function controllerReport(
-  { isLeading, plan, warnings = [] }: ControllerStatus,
+  { isLeading, plan, warnings: own = [] }: ControllerStatus,
+  cluster: ClusterFindings | undefined,
   query: ReportQuery,
 ): ControllerReport {
+  const verdictOf = ({ key }: ServiceDecision) => cluster?.verdicts.get(key)
+  const warnings =
+    cluster?.remarks.filter(
+      ({ severity, services }) => severity === 'warning' || services?.length,
+    ) ?? own
   const services = plan ? servedDecisions(plan.decisions) : []
   return {
     isLeading,
@@ -22,18 +30,23 @@ export function controllerReport(
       rowOf: (pool) => pool,
     }),
     services: listRows(services, query, {
-      textOf: ({ key, addresses, pool, because }) => [key, ...addresses, pool, because].join(' '),
+      textOf: (decision) => {
+        const { key, addresses, pool, because } = decision
+        const nodes = verdictOf(decision)?.addresses.flatMap(({ layer2 }) => layer2) ?? []
+        return [key, ...addresses, pool, because, ...nodes].join(' ')
+      },
       states: { order: STATE_ORDER, of: addressState },
-      rowOf: addressRow,
+      rowOf: (decision) => addressRow(decision, verdictOf(decision)),
     }),
     warnings: listRows(warnings, query, {
       textOf: printProblem,
-      rowOf: ({ kind, namespace, name, path, message }) => ({
+      rowOf: ({ kind, namespace, name, path, message, severity }) => ({
         kind,
         namespace,
         name,
         path,
         message,
+        ...(severity === 'note' && { isNote: true as const }),
       }),
     }),
   }
@@ -53,8 +66,9 @@ function addressState(decision: ServiceDecision): AddressRow['state'] {
 }
 
 const CONSIDERED_MAX = 8
+const NODES_MAX = 3
 
-function addressRow(decision: ServiceDecision): AddressRow {
+function addressRow(decision: ServiceDecision, verdict: ServiceVerdict | undefined): AddressRow {
   const { key, addresses, pool, because, sentence, considered } = decision
   const some = considered.slice(0, CONSIDERED_MAX)
   return {
@@ -63,6 +77,11 @@ function addressRow(decision: ServiceDecision): AddressRow {
     addresses,
     ...(pool === undefined ? {} : { pool }),
     ...(because === undefined ? {} : { because, sentence: sentence ?? '' }),
+    ...(verdict && {
+      verdicts: verdict.addresses.map(({ bgp, ...rest }) => {
+        return { ...rest, bgp: bgp.slice(0, NODES_MAX), bgpNodes: bgp.length }
+      }),
+    }),
     considered: some.map((pool) => ({
       pool: pool.pool,
       sentence: controllerSentence(pool.because),

@@ -1,5 +1,5 @@
 // Pure. Describes the state of a process in one sentence. Of several problems it names the worst.
-import { printRef } from '../config/problem.ts'
+import { printProblem, printRef } from '../config/problem.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import { wholeSentence } from '../ipam/decision.ts'
 import { countedNoun } from '../program/words.ts'
@@ -9,8 +9,13 @@ import {
   type SpeakerStatus,
   statusProblems,
 } from '../report/process-status.ts'
+import { countRemarks } from '../report/remarks/set-up.ts'
 import { isListening, isMissing, STILL_LISTENING } from '../report/speaker-contacts.ts'
-import { mayBeMeant, type UnreachedService, unreachedVerdict } from '../report/verdict.ts'
+import {
+  mayBeMeant,
+  type UnreachedService,
+  unreachedHeadline,
+} from '../report/verdict/unreached.ts'
 import { clusterHeadline } from './cluster-report.ts'
 import { isWaiting, servedDecisions } from './controller-report.ts'
 import type { StatusMemory } from './memory.ts'
@@ -21,7 +26,7 @@ export const unreachedIn = ({
   speaker,
   cluster,
 }: StatusMemory['status']): readonly UnreachedService[] | undefined =>
-  cluster?.unreached ?? speaker?.unreached?.()
+  cluster?.status.unreached ?? speaker?.unreached?.()
 
 export function headlineOf(
   memory: StatusMemory,
@@ -32,11 +37,13 @@ export function headlineOf(
   const { unready, speaker, controller, cluster } = status
   const [trouble] = troubles
   if (unready !== undefined && !trouble) return { mood: 'idle', text: `Starting: ${unready}` }
+  // The headline of a speaker has the cause of its sessions.
+  const others = speaker ? unreached.filter(({ reason }) => reason !== 'SessionsDown') : unreached
   const components = [
-    ...(unreached.length > 0 ? [ofUnreached(unreached)] : []),
+    ...(others.length > 0 ? [ofUnreached(others)] : []),
     ...(cluster ? [clusterHeadline(cluster)] : []),
     ...(speaker ? [ofSpeaker(speaker, memory, now)] : []),
-    ...(controller ? [ofController(controller, cluster?.unreached?.length === 0)] : []),
+    ...(controller ? [ofController(controller, cluster?.status.unreached?.length === 0)] : []),
   ]
   const [worst] = components.toSorted((a, b) => MOODS.indexOf(a.mood) - MOODS.indexOf(b.mood))
   if (worst?.mood === 'bad') return worst
@@ -54,11 +61,17 @@ export function headlineOf(
   if (!worst) return { mood: 'idle', text: 'This process only serves webhooks' }
   if (components.every(({ mood }) => mood === 'idle'))
     return { mood: 'idle', text: joinTexts(components) }
-  if (cluster && !cluster.unreached) return clusterHeadline(cluster)
+  if (cluster && !cluster.status.unreached) return clusterHeadline(cluster)
   // The controller alone does not know whether a node announces the addresses.
   if (!speaker && !cluster) return worst
   if (speaker?.speakers && isListening(speaker.speakers, now)) {
     return { mood: 'idle', text: `${joinTexts(components)}, ${STILL_LISTENING}` }
+  }
+  const { remarks = [] } = cluster?.status ?? {}
+  if (remarks[0]) {
+    const text = `${joinTexts(components)}, but see ${countRemarks(remarks)}`
+    const hasWarning = remarks.some(({ severity }) => severity === 'warning')
+    return { mood: hasWarning ? 'warn' : 'well', text, because: printProblem(remarks[0]) }
   }
   const because = components.find((part) => part.because)?.because
   return {
@@ -76,7 +89,7 @@ const joinTexts = (components: readonly Headline[]): string =>
 
 function ofUnreached(unreached: readonly UnreachedService[]): Headline {
   const fault = unreached.find((service) => !mayBeMeant(service))
-  const text = unreachedVerdict(unreached).replace(/^n/, 'N')
+  const text = unreachedHeadline(unreached).replace(/^n/, 'N')
   return { mood: fault ? 'bad' : 'warn', text, because: (fault ?? unreached[0]!).text }
 }
 

@@ -102,10 +102,10 @@ for (const [name, status, key, state] of [
 
 test('a Service whose address another machine has is not announced on layer 2', () => {
   const { plan, ...rest } = speakerIn({ down: { 'tor-a': '', 'tor-b': '', 'tor-c': '' } })
-  const message = `another machine (02:00:00:00:00:02) answers for "192.0.2.18" on interface "eth1" of node "${NODE}" with protocol "layer2", so this node does not`
-  const ref = { kind: 'Service', namespace: 'office', name: 'wiki', path: '' }
-  const problems = [{ ...ref, code: 'address-conflict', message }]
-  const taken = { speaker: { ...rest, plan: { ...plan!, problems } } }
+  const conflicts = [
+    { node: NODE, address: '192.0.2.18', interface: 'eth1', mac: '', isSilent: true },
+  ]
+  const taken = { speaker: { ...rest, plan: { ...plan!, conflicts } } }
   const { state, layer2 } = rowOf(taken, 'office/wiki')
   const because = 'addressTaken'
   const sentence = ANNOUNCE_REASONS[because]

@@ -3,7 +3,7 @@ import { IN_FORCE } from '../config/acceptance.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { statusProblems } from '../report/process-status.ts'
-import { mayBeMeant, type UnreachedService } from '../report/verdict.ts'
+import { mayBeMeant, type UnreachedService } from '../report/verdict/unreached.ts'
 import { clusterReport } from './cluster-report.ts'
 import { controllerReport } from './controller-report.ts'
 import { headlineOf, unreachedIn } from './headline.ts'
@@ -26,7 +26,7 @@ export function reportOf(
 ): StatusReport {
   const { status, troubles, changes } = memory
   const speaker = status.speaker && speakerReport(status.speaker, memory, query)
-  const controller = status.controller && controllerReport(status.controller, query)
+  const controller = status.controller && controllerReport(status.controller, status.cluster, query)
   const unreached = unreachedIn(status)
   return {
     ...moment,

@@ -7,16 +7,12 @@ import {
   type AnnounceReason,
   explainReason,
   PEER_REASONS,
-  unheardBecause,
 } from '../reconciler/speaker/announce-reasons.ts'
 import { bySlot, type ServiceAnnouncement } from '../reconciler/speaker/announcements.ts'
-import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
-import type { SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import { addressesOfNode } from '../reconciler/speaker/plan-bgp.ts'
-import type { ServicePeers } from '../reconciler/speaker/route-table.ts'
-import { withoutTaken } from '../report/address-conflicts.ts'
-import type { SpeakerStatus } from '../report/process-status.ts'
+import type { ReportedPlan, SpeakerStatus } from '../report/process-status.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
+import { type OwnAddress, OwnNodeView, type OwnPlan } from '../report/verdict/own-node.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
 import type {
@@ -36,7 +32,7 @@ export function speakerReport(
 ): SpeakerReport | undefined {
   const { node, plan, sessions, conditions = [], passesTo, exclusion } = status
   if (!plan) return undefined
-  const { audience, services, states, counts, addresses } = overviewOf(status, plan)
+  const { view, states, counts, addresses } = overviewOf(status, plan)
   const others = plan.peers.flatMap(({ name, because }) => (because ? [{ name, because }] : []))
   return {
     node,
@@ -59,10 +55,10 @@ export function speakerReport(
       textOf: ({ name, because }) => `${name} ${because}`,
       rowOf: ({ name, because }) => ({ name, because, sentence: PEER_REASONS[because] }),
     }),
-    services: listRows(services, query, {
-      textOf: (announcement) => searchText(announcement, audience),
+    services: listRows(plan.services, query, {
+      textOf: (announcement) => searchText(announcement, view),
       states: { order: STATE_ORDER, of: (announcement) => states.get(announcement)! },
-      rowOf: (announcement) => announcedRow(announcement, audience),
+      rowOf: (announcement) => announcedRow(announcement, view),
     }),
   }
 }
@@ -117,9 +113,7 @@ function sessionRow(session: PeerSession, { sessions }: StatusMemory): SessionRo
 
 /** Facts about all Services that headline and report both need. */
 interface ServiceOverview {
-  readonly audience: BgpAudience
-  /** Those of the plan, apart from layer 2 where another machine has the address. */
-  readonly services: readonly ServiceAnnouncement[]
+  readonly view: OwnNodeView
   readonly states: ReadonlyMap<ServiceAnnouncement, AnnouncedState>
   readonly counts: Readonly<Record<AnnouncedState, number>>
   /** Number of addresses that this node announces, by any protocol. */
@@ -129,39 +123,28 @@ interface ServiceOverview {
 /** One overview for each status: an unchanged status is asked for several times. */
 const overviews = new WeakMap<SpeakerStatus, ServiceOverview>()
 
-export function overviewOf(status: SpeakerStatus, plan: SpeakerPlan): ServiceOverview {
+export function overviewOf(status: SpeakerStatus, plan: ReportedPlan): ServiceOverview {
   const known = overviews.get(status)
   if (known) return known
-  const audience = audienceOf(plan, status.sessions)
-  const problems = plan.problems.map(({ message }) => message)
-  const services = withoutTaken(plan.services, problems)
-  const states = new Map(services.map((service) => [service, announcedState(service, audience)]))
+  const view = new OwnNodeView(plan, status.sessions)
+  const states = new Map(plan.services.map((service) => [service, announcedState(service, view)]))
   const counts = Object.fromEntries(STATE_ORDER.map((state) => [state, 0])) as Record<
     AnnouncedState,
     number
   >
   for (const state of states.values()) counts[state] += 1
-  const addresses = countAnnounced(services, audience)
-  const overview = { audience, services, states, counts, addresses }
+  const announced = plan.services.flatMap((row) => view.addressesOf(row)).filter(isAnnounced)
+  const overview = {
+    view,
+    states,
+    counts,
+    addresses: new Set(announced.map(({ address }) => address)).size,
+  }
   overviews.set(status, overview)
   return overview
 }
 
-/** Counts what the plan announces, also to peers that are down at the moment, but not routes without any peer. */
-function countAnnounced(
-  services: readonly ServiceAnnouncement[],
-  { peersOf }: BgpAudience,
-): number {
-  const announced = new Set<string>()
-  for (const { key, addresses, l2 } of services.flatMap(bySlot)) {
-    if (!peersOf.get(key)?.length && !l2?.announce) continue
-    const missing = peersOf.get(key)?.length ? [] : (l2?.announce && l2.unanswered) || []
-    for (const address of addresses) {
-      if (!missing.some((some) => some.address === address)) announced.add(address)
-    }
-  }
-  return announced.size
-}
+const isAnnounced = ({ because }: OwnAddress): boolean => because === undefined
 
 const STATE_ORDER: readonly AnnouncedState[] = [
   'fault',
@@ -202,95 +185,62 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   noWorkingInterface: 'fault',
   interfaceDown: 'elsewhere',
   addressTaken: 'fault',
+  addressOfNode: 'elsewhere',
+  addressOfGateway: 'fault',
+  noSpeaker: 'fault',
+  speakerNotReady: 'fault',
+  noAnswer: 'fault',
+  routesNotSent: 'fault',
+  routesPartlySent: 'fault',
   noPeers: 'fault',
   sessionsDown: 'fault',
   sessionsUnknown: 'fault',
 }
 
-/** The peers that get routes of this node. */
-export interface BgpAudience {
-  /** Service → names of its peers. */
-  readonly peersOf: ReadonlyMap<string, readonly string[]>
-  /** Name of a peer → state of its session. */
-  readonly states: ReadonlyMap<string, string>
-}
-
-export function audienceOf(
-  {
-    bgpStatuses,
-  }: { readonly bgpStatuses: readonly Pick<ServicePeers, 'service' | 'receivedBy'>[] },
-  sessions: readonly PeerSession[],
-): BgpAudience {
-  // A peer with two sessions gets the routes while one of them is up.
-  const upLast = sessions.toSorted((a, b) => Number(a.isUp) - Number(b.isUp))
-  return {
-    peersOf: new Map(bgpStatuses.map(({ service, receivedBy }) => [service, receivedBy])),
-    states: new Map(upLast.map(({ name, state }) => [name, state])),
-  }
-}
-
-/** The announcement as the plan has it. */
-interface PlannedRoutes {
-  /** `namespace/name` */
-  readonly key: string
-  readonly bgp:
-    | { readonly announce: true }
-    | {
-        readonly announce: false
-        readonly because: AnnounceReason
-        readonly isUnadvertised?: true
-      }
-}
-
-/** Why no router has the routes of the Service from this node. Undefined if one has them. */
-export function noRouterBecause(
-  { key, bgp }: PlannedRoutes,
-  { peersOf, states }: BgpAudience,
-): AnnounceReason | undefined {
-  if (!bgp.announce) return bgp.because
-  const peers = peersOf.get(key) ?? []
-  return peers.length === 0
-    ? 'noPeers'
-    : unheardBecause(peers.map((name) => states.get(name) ?? 'Unknown'))
-}
-
-function announcedState(announcement: ServiceAnnouncement, audience: BgpAudience): AnnouncedState {
-  const bgp = bgpState(announcement, audience)
-  const { l2 } = announcement
-  if (!l2) return bgp
-  if (l2.announce && l2.unanswered) return 'degraded'
-  const states = [bgp, l2.announce ? 'announced' : STATE_OF_REASON[l2.because]]
-  if (!states.includes('announced')) return STATE_ORDER.find((state) => states.includes(state))!
+function announcedState(row: ServiceAnnouncement, view: OwnNodeView): AnnouncedState {
+  const bgp = bgpState(row, view)
+  if (!row.l2) return bgp
+  const states = [bgp, layer2State(row, view)]
+  if (!states.includes('announced') && !states.includes('degraded'))
+    return STATE_ORDER.find((state) => states.includes(state))!
   return states.includes('fault') || states.includes('degraded') ? 'degraded' : 'announced'
 }
 
-export function bgpState(item: PlannedRoutes, audience: BgpAudience): AnnouncedState {
+export function bgpState(row: OwnPlan['services'][number], view: OwnNodeView): AnnouncedState {
   // An advertisement may leave out this node, but a Service without any is probably not meant.
-  if (!item.bgp.announce && item.bgp.isUnadvertised) return 'waiting'
-  const because = noRouterBecause(item, audience)
+  if ('isUnadvertised' in row.bgp) return 'waiting'
+  const because = view.whyNoRoute(row)
   // A node without any session has no BGP by configuration, which is no fault.
-  if (because === 'noPeers' && audience.states.size === 0) return 'off'
+  if (because === 'noPeers' && !view.hasSessions) return 'off'
   if (because) return STATE_OF_REASON[because]
-  return audience.peersOf.get(item.key)!.every(isUpIn(audience)) ? 'announced' : 'degraded'
+  const areAllUp = view.peersOf(row.key).every((peer) => view.isUp(peer))
+  return areAllUp && view.routesOf(row).every(isAnnounced) ? 'announced' : 'degraded'
 }
 
-const isUpIn =
-  ({ states }: BgpAudience) =>
-  (peer: string): boolean =>
-    states.get(peer) === 'Established'
+function layer2State(row: ServiceAnnouncement, view: OwnNodeView): AnnouncedState {
+  const because = view.whyNoAnswer(row)
+  if (because) return STATE_OF_REASON[because]
+  const hasFault = view
+    .answersOf(row)
+    .some((own) => own.because && STATE_OF_REASON[own.because] === 'fault')
+  return hasFault ? 'degraded' : 'announced'
+}
 
-function announcedRow(announcement: ServiceAnnouncement, audience: BgpAudience): AnnouncedRow {
-  const { key, addresses, bgp, l2 } = announcement
+function announcedRow(row: ServiceAnnouncement, view: OwnNodeView): AnnouncedRow {
+  const { key, addresses, bgp, l2 } = row
   const pool = bgp.pool ?? l2?.pool
   return {
     service: key,
-    state: announcedState(announcement, audience),
+    state: announcedState(row, view),
     addresses,
     ...(pool === undefined ? {} : { pool }),
-    bgp: bgpCell(announcement, audience),
-    ...(l2 ? { layer2: layer2Cell(l2) } : {}),
+    bgp: bgpCell(row, view),
+    ...(l2 ? { layer2: layer2Cell(row, view) } : {}),
     ...(l2?.slots && {
-      slots: l2.slots.map((slot) => ({ addresses: slot.addresses, layer2: layer2Cell(slot.l2) })),
+      slots: bySlot(row).map((slot) => ({
+        addresses: slot.addresses,
+        layer2: layer2Cell(slot, view),
+      })),
     }),
   }
 }
@@ -298,16 +248,12 @@ function announcedRow(announcement: ServiceAnnouncement, audience: BgpAudience):
 /** Peers in one row. /plan.json has all of them. */
 const PEERS_MAX = 12
 
-function bgpCell(
-  announcement: ServiceAnnouncement,
-  audience: BgpAudience,
-): BgpAnnounced | NotAnnounced {
-  const { key, bgp } = announcement
-  const because = noRouterBecause(announcement, audience)
-  const names = audience.peersOf.get(key) ?? []
+function bgpCell(row: ServiceAnnouncement, view: OwnNodeView): BgpAnnounced | NotAnnounced {
+  const { key, bgp } = row
+  const because = view.whyNoRoute(row)
+  const names = view.peersOf(key)
   if (!bgp.announce || names.length === 0) return notAnnounced(because!)
-  const isUp = isUpIn(audience)
-  const peers = names.map((name) => ({ name, isUp: isUp(name) }))
+  const peers = names.map((name) => ({ name, isUp: view.isUp(name) }))
   const up = peers.filter(({ isUp }) => isUp)
   const downFirst = [...peers.filter(({ isUp }) => !isUp), ...up]
   return {
@@ -316,18 +262,31 @@ function bgpCell(
     peers: downFirst.slice(0, PEERS_MAX),
     peersUp: up.length,
     peersTotal: peers.length,
-    ...(because ? { sentence: ANNOUNCE_REASONS[because] } : {}),
+    ...(because ? { sentence: ANNOUNCE_REASONS[because] } : leftOut(view.routesOf(row))),
   }
 }
 
-function layer2Cell(l2: L2Decision): Layer2Announced | NotAnnounced {
-  if (l2.announce) {
-    const { interfaces, insteadOf } = l2
-    return { announced: true, interfaces, ...(insteadOf === undefined ? {} : { insteadOf }) }
+/** For a Service of which the node announces some addresses. */
+function leftOut(addresses: readonly OwnAddress[]): Pick<BgpAnnounced, 'except'> {
+  const except = addresses.flatMap(({ address, because }) =>
+    because ? { address, because, sentence: ANNOUNCE_REASONS[because] } : [],
+  )
+  return except.length > 0 ? { except } : {}
+}
+
+function layer2Cell(row: ServiceAnnouncement, view: OwnNodeView): Layer2Announced | NotAnnounced {
+  const l2 = row.l2!
+  if (!l2.announce) {
+    const reason = { ...notAnnounced(l2.because), sentence: explainReason(l2) }
+    const owner = answeringOwnerOf(l2)
+    return owner === undefined ? reason : { ...reason, owner }
   }
-  const reason = { ...notAnnounced(l2.because), sentence: explainReason(l2) }
-  const owner = answeringOwnerOf(l2)
-  return owner === undefined ? reason : { ...reason, owner }
+  const answers = view.answersOf(row)
+  const answered = answers.filter(isAnnounced)
+  if (answered.length === 0) return notAnnounced(view.whyNoAnswer(row)!)
+  const { interfaces = [] } = answered.find(({ taken }) => taken?.length) ?? answered[0]!
+  const { insteadOf } = l2
+  return { announced: true, interfaces, ...(insteadOf && { insteadOf }), ...leftOut(answers) }
 }
 
 /** The elected node, unless it cannot answer. */
@@ -338,7 +297,7 @@ export const answeringOwnerOf = ({
   readonly because: AnnounceReason
   readonly owner?: string
 }): string | undefined =>
-  because === 'noInterface' || because === 'noWorkingInterface' ? undefined : owner
+  ['noInterface', 'noWorkingInterface', 'addressOfGateway'].includes(because) ? undefined : owner
 
 const notAnnounced = (because: AnnounceReason): NotAnnounced => ({
   announced: false,
@@ -347,12 +306,13 @@ const notAnnounced = (because: AnnounceReason): NotAnnounced => ({
 })
 
 /** Everything that the row shows. */
-function searchText(announcement: ServiceAnnouncement, audience: BgpAudience): string {
-  const { key, addresses, bgp, l2 } = announcement
-  const reasons = [bgp, l2].map((by) => (by && !by.announce ? by.because : ''))
+function searchText(row: ServiceAnnouncement, view: OwnNodeView): string {
+  const { key, addresses, bgp, l2 } = row
+  const reasons = [view.whyNoRoute(row), view.whyNoAnswer(row)]
   const owner = l2 && !l2.announce ? l2.owner : ''
   const interfaces = l2?.announce ? l2.interfaces : []
-  const peers = audience.peersOf.get(key) ?? []
   const pools = [bgp.pool, l2?.pool]
-  return [key, owner, ...addresses, ...pools, ...reasons, ...interfaces, ...peers].join(' ')
+  return [key, owner, ...addresses, ...pools, ...reasons, ...interfaces, ...view.peersOf(key)].join(
+    ' ',
+  )
 }

@@ -3,7 +3,9 @@
 // milliseconds since 1970.
 import type { Condition } from '../api/fields/condition.ts'
 import type { HoldTimeInUse, PendingSetting } from '../frr/sessions/settings-in-use.ts'
-import type { ClusterNode, UnreachedService } from '../report/verdict.ts'
+import type { ClusterNode } from '../report/cluster-node.ts'
+import type { AddressVerdict } from '../report/verdict/findings.ts'
+import type { UnreachedService } from '../report/verdict/unreached.ts'
 
 /**
  * `warn`: all Services are served, but something needs attention. `idle`: nothing to do, or not ready yet.
@@ -202,9 +204,15 @@ export interface BgpAnnounced {
   readonly peersTotal: number
   /** Why no router has the routes. Absent if one has them. */
   readonly sentence?: string
+  /** The addresses that this node does not announce, while it announces another one. */
+  readonly except?: readonly {
+    readonly address: string
+    readonly because: string
+    readonly sentence: string
+  }[]
 }
 
-export interface Layer2Announced {
+export interface Layer2Announced extends Pick<BgpAnnounced, 'except'> {
   readonly announced: true
   /** Empty: all interfaces. */
   readonly interfaces: readonly string[]
@@ -217,7 +225,7 @@ export interface NotAnnounced {
   /** Reason code; `sentence` explains it. */
   readonly because: string
   readonly sentence: string
-  /** The node that answers for the address. */
+  /** The node that is elected for the address. Only its own page says whether it answers. */
   readonly owner?: string
 }
 
@@ -232,7 +240,10 @@ export interface ControllerReport {
   readonly warnings: ListedRows<WarningRow>
 }
 
-export type WarningRow = Omit<ProblemRow, 'since' | 'inForce'>
+export interface WarningRow extends Omit<ProblemRow, 'since' | 'inForce'> {
+  /** The set-up can be meant. */
+  readonly isNote?: true
+}
 
 export interface PoolRow {
   readonly name: string
@@ -260,6 +271,8 @@ export interface AddressRow {
   readonly pool?: string
   readonly because?: string
   readonly sentence?: string
+  /** Only on the page of all nodes. `bgp` has the first nodes, and `bgpNodes` their number. */
+  readonly verdicts?: readonly (AddressVerdict & { readonly bgpNodes: number })[]
   /** The first of the pools that did not fit, each with the reason. */
   readonly considered: readonly { readonly pool: string; readonly sentence: string }[]
 }

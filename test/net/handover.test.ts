@@ -150,7 +150,7 @@ suite('within the duration', { skip }, () => {
     const { exitCode, stdout } = await draining
     assert.deepEqual(
       [exitCode, stdout],
-      [0, `Node ${owner} is drained: all traffic has moved to other nodes.`],
+      [0, `Node ${owner} is drained: routers and clients have had time to use other nodes.`],
     )
     assert.equal(
       (await site.ferrule('undrain', owner)).stdout,

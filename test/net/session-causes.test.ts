@@ -70,6 +70,12 @@ const CAUSES: readonly Cause[] = [
     router: neighbor(NODES, 'remote-as 64999'),
     says: /expects another AS number than 64513/,
   },
+  {
+    what: 'the session is shut down on the node',
+    peer: ROUTER,
+    node: neighbor(ROUTER, 'shutdown'),
+    says: /shut down on this node/,
+  },
 ]
 
 for (const version of await frrVersions()) {

@@ -2,7 +2,9 @@
 // A Service gets an address, the router gets its route, and a client behind the router gets an answer from the Pod.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { execa } from 'execa'
 import { eventually } from '../support/eventually.ts'
+import { MAIN } from '../support/program.ts'
 import { read } from '../support/source.ts'
 import { story } from '../support/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
@@ -33,6 +35,44 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
     await cluster.router.routes(`${ADDRESS}/32`, ['n1'])
     await using customer = new Customer(cluster.client, `http://${ADDRESS}/`, 100)
     assert.match(await customer.served(), /^web-/)
+  })
+
+  /** Runs `explain --probe` on the client, until it names this end of the path. */
+  async function probeEnds(words: RegExp, expected: number): Promise<void> {
+    const { kubeconfig } = await cluster.server.access(undefined, 'inside')
+    const explain = [
+      process.execPath,
+      MAIN,
+      'explain',
+      'default/web',
+      '--probe',
+      '--kubeconfig',
+      kubeconfig,
+    ]
+    const [file, ...args] = cluster.client.command(explain)
+    await eventually(async () => {
+      const { all, exitCode } = await execa(file!, args, { all: true, reject: false })
+      assert.match(all.replaceAll(/\s+/g, ' '), words)
+      assert.equal(exitCode, expected)
+    })
+  }
+
+  const patchWeb = (patch: object) =>
+    cluster.server.kubectl('patch', 'service', 'web', '--type=merge', '-p', JSON.stringify(patch))
+
+  step('explain --probe says where the path ends, with a real kube-proxy', async () => {
+    await probeEnds(/Announced over BGP by n1 .*:80 works/, 0)
+    await patchWeb({ spec: { loadBalancerSourceRanges: ['10.9.9.0/24'] } })
+    await probeEnds(/ends before the node.*loadBalancerSourceRanges/, 1)
+    const to = (targetPort: number | string) => ({ ports: [{ port: 80, targetPort }] })
+    await patchWeb({ spec: { loadBalancerSourceRanges: null, ...to(8081) } })
+    await probeEnds(/ends at the Pod.*targetPort/, 1)
+    await patchWeb({ spec: to('htpp') })
+    await probeEnds(/no Pod of the Service has a port with the name "htpp"/, 1)
+    // kube-proxy leaves such a Service to another proxy.
+    const labels = { 'service.kubernetes.io/service-proxy-name': 'other' }
+    await patchWeb({ metadata: { labels }, spec: to(8080) })
+    await probeEnds(/ends in the proxy of the node/, 1)
   })
 
   step('the container of FRR has the sockets, and its vtysh shows the route', async () => {

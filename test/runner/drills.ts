@@ -52,8 +52,11 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     answers: withOtherFrr(
       'answers',
-      '25 everyday faults, and what commands, log and page say about each',
+      '26 everyday faults, and what commands, log and page say about each',
     ),
+    verdicts: {
+      about: 'drawn failures: no command, page, condition or metric contradicts the wire',
+    },
     migration: { about: 'from MetalLB and back, and one gossip ring with memberlist' },
     manual: { about: 'the commands of the pages at an API server, and the status page' },
     random: {

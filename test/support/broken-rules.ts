@@ -51,7 +51,7 @@ const SET_ASIDE: readonly Row[] = [
   ],
   [
     'retainFor',
-    '"1d" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms',
+    '"1d" is not a duration; write a number and a unit, like 30m, 24h, or 168h for 7 days',
     { retainFor: '1d' },
   ],
   [

@@ -29,7 +29,11 @@ function speakerMetrics(): Metrics {
   const endpoints = slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }])
   const objects = [POOL, bgpAd('a'), l2Ad('b'), peer('tor'), node('n1'), served, endpoints]
   const own = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
-  metrics.recordSpeaker(planSpeaker({ ...world(objects), ...own }), { isRejected: true })
+  const conflicts = [
+    { node: 'n1', address: '192.0.2.1', interface: 'eth0', mac: '', isSilent: true },
+  ]
+  const plan = { ...planSpeaker({ ...world(objects), ...own }), conflicts }
+  metrics.recordSpeaker(plan, { isRejected: true })
   metrics.recordReload({ ms: 10, commands: 3, resets: 1, isDrift: true })
   metrics.observeLayer2({
     counters: () => [
@@ -77,6 +81,7 @@ const SESSION: PeerSession = {
   peer: '10.0.0.1',
   name: 'tor',
   port: 179,
+  families: [4],
   connectSeconds: 5,
   isUp: true,
   state: 'Established',

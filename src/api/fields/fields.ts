@@ -15,14 +15,17 @@ export const isDurationInCel = (cel: string): string => `${cel}.matches('${DURAT
  * A Go duration, still as text, so that all problems of an object are found at once. The API server needs the maximal
  * length to estimate the cost of the rule.
  */
-export const duration = withRules(z.string().max(DURATION_CHARACTERS_MAX), [
-  {
-    code: 'invalid-duration',
-    message: '"{}" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms',
-    cel: isDurationInCel('self'),
-    holds: (text) => parseDuration(text) !== undefined,
-  },
-]).meta({ title: 'duration' })
+export const durationLike = (examples: string) =>
+  withRules(z.string().max(DURATION_CHARACTERS_MAX), [
+    {
+      code: 'invalid-duration',
+      message: `"{}" is not a duration; write a number and a unit, like ${examples}`,
+      cel: isDurationInCel('self'),
+      holds: (text) => parseDuration(text) !== undefined,
+    },
+  ]).meta({ title: 'duration' })
+
+export const duration = durationLike('90s, 1m30s or 300ms')
 
 /** An AS number, RFC 6793. */
 export const asn = z.int().min(0).max(4294967295).meta({ format: 'int64' })

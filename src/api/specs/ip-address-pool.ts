@@ -4,7 +4,7 @@ import { type Address, parseAddress } from '../../net/address.ts'
 import { ADDRESS_COUNT, ADDRESSES_PER_SERVICE_MAX } from '../annotations.ts'
 import { addressBlocks } from '../fields/address-block.ts'
 import { parseDuration } from '../fields/duration.ts'
-import { duration, nameList, selector, selectors } from '../fields/fields.ts'
+import { durationLike, nameList, selector, selectors } from '../fields/fields.ts'
 import { addIssue, withRules } from '../fields/rules.ts'
 
 const ServiceAllocation = z.strictObject({
@@ -69,7 +69,7 @@ const Reservation = withRules(
 )
 export type Reservation = z.output<typeof Reservation>
 
-const retainFor = withRules(duration, [
+const retainFor = withRules(durationLike('30m, 24h, or 168h for 7 days'), [
   {
     code: 'too-small',
     message: '"{}" is negative; write a time like 24h, or 0s to retain nothing',

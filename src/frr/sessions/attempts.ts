@@ -55,6 +55,7 @@ const AttemptRow = Neighbor.extend({
   nextStartTimerDueInMsecs: z.number().optional(),
   lastErrorCodeSubcode: z.string().default(''),
   lastShutdownDescription: z.string().optional(),
+  adminShutDown: z.boolean().default(false),
 })
 
 /** `show` runs a command in bgpd. Undefined when FRR does not have the neighbor. */
@@ -100,7 +101,8 @@ function parseAttempt(text: string, { vrf, peer }: SessionPlace): SessionAttempt
   return {
     vrf,
     peer,
-    state,
+    // Only FRR's summary has this word.
+    state: row.adminShutDown ? 'Idle (Admin)' : state,
     localAs: row.localAs,
     remoteAs: row.remoteAs,
     hasPassword: row.authenticationEnabled > 0,

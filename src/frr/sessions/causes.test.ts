@@ -15,6 +15,7 @@ const NODE = {
   },
 }
 const ALIVE = { session: { port: 179, bfd: { profile: 'fast', status: 'up' } } }
+const WORKED = { port: 179, dropped: 1 }
 const NO_PATH = { state: 'Active', lacksRoute: true }
 const NO_ROUTE_IN_RED = { ...NO_PATH, vrf: 'red' }
 const withEth0In = (vrf: string) => ({
@@ -81,6 +82,25 @@ const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | u
     { knock: 'open' },
     undefined,
   ],
+  [
+    'a router that has closed its session and gone',
+    {},
+    { knock: 'silent', session: WORKED },
+    'NoAnswer',
+  ],
+  [
+    'an edit of a session that has worked',
+    {},
+    { knock: 'silent', session: WORKED, isEdited: true },
+    'Password',
+  ],
+  [
+    'a silent gateway hides whether a far router exists',
+    { peer: '10.9.9.9' },
+    { knock: 'silent' },
+    'NoAnswer',
+  ],
+  ['a firewall rejects the port', {}, { knock: 'rejected' }, 'PortFiltered'],
   ['a machine that ignores TCP', {}, { knock: 'silent' }, 'Password'],
   ['the same in a VRF, where BFD shows it', {}, ALIVE, 'Password'],
   [
@@ -121,3 +141,10 @@ for (const [what, facts, evidence, reason] of ROWS) {
       reason,
     ))
 }
+
+test('a session that has worked and lost its route points at the link, not at peerAddress', () => {
+  const remedyOf = (session: CauseEvidence['session']) =>
+    decideCause({ session, machine: NODE, attempt: attempt(), knock: 'noRoute' })!.remedy
+  assert.match(remedyOf(WORKED), /^check the link(?!.*peerAddress)/)
+  assert.match(remedyOf({ port: 179 }), /correct peerAddress/)
+})

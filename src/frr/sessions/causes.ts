@@ -9,7 +9,7 @@ import { findLack, vrfText } from './lacks.ts'
 import type { PeerSession, SessionCause } from './sessions.ts'
 
 export interface CauseEvidence {
-  readonly session: Pick<PeerSession, 'port' | 'bfd' | 'filledFor'>
+  readonly session: Pick<PeerSession, 'port' | 'bfd' | 'filledFor'> & { readonly dropped?: number }
   readonly attempt: SessionAttempt
   readonly machine: Machine
   /** Absent if nobody has knocked at the router's port. */
@@ -26,9 +26,11 @@ const cause = (reason: string, text: string, remedy: string): SessionCause => ({
   remedy,
 })
 
-/** For a session that is down. Undefined when the evidence shows nothing. */
-export function decideCause(evidence: CauseEvidence): SessionCause | undefined {
-  const { attempt, machine, knock } = evidence
+/** The causes that the node shows by itself, so that the router needs no knock. */
+export function decideCauseOnNode(
+  attempt: SessionAttempt,
+  machine: Machine,
+): SessionCause | undefined {
   const lack = findLack(attempt, machine)
   if (lack) {
     const remedy =
@@ -56,6 +58,14 @@ export function decideCause(evidence: CauseEvidence): SessionCause | undefined {
       'enable IPv6 on that interface',
     )
   }
+  return undefined
+}
+
+/** For a session that is down. Undefined when the evidence shows nothing. */
+export function decideCause(evidence: CauseEvidence): SessionCause | undefined {
+  const { attempt, machine, knock } = evidence
+  const own = decideCauseOnNode(attempt, machine)
+  if (own) return own
   // FRR 8.4 learns the link of such an address only from a connection of the router, and nodes do not listen.
   const isReached = evidence.session.filledFor?.link && (knock === 'open' || knock === 'closed')
   if (isReached && attempt.lastReset.startsWith('Waiting for NHT')) {
@@ -168,6 +178,20 @@ function whyNodeRejects(
     : undefined
 }
 
+/** The session was up with its present settings, so they are not the cause. */
+const hasWorked = ({ session: { dropped = 0 }, isEdited }: CauseEvidence): boolean =>
+  dropped > 0 && !isEdited
+
+/** The kernel notices a missing machine only in a network of the node. */
+function isNear({ attempt: { peer, vrf }, machine }: CauseEvidence): boolean {
+  const address = parseAddress(peer)
+  return !address || isOnLink(address, partInVrf(machine, vrf))
+}
+
+const CHECK_LINK =
+  'check the link of this node to the router, and its routes: the session has worked before'
+const CHECK_ROUTER = 'check the router and its link'
+
 function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
   const { session, attempt, knock } = evidence
   const { peer, state, hasPassword } = attempt
@@ -176,17 +200,26 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
     return cause(
       'NoRoute',
       `this node has no route to ${peer}`,
-      'correct peerAddress, or add a route; a router behind another one also needs ebgpMultiHop',
+      hasWorked(evidence)
+        ? CHECK_LINK
+        : 'check the links of this node, correct peerAddress, or add a route; a router behind another one also needs ebgpMultiHop',
     )
   }
+  if (knock === 'rejected')
+    return cause(
+      'PortFiltered',
+      `a firewall rejects ${port}`,
+      `open ${port} in the firewall of the router`,
+    )
   const noRoute = attempt.lacksRoute && knock !== 'refused' && whyNoRoute(evidence)
   if (noRoute) return noRoute
   if (knock === 'noMachine') {
-    return cause(
-      'NoMachine',
-      `no machine answers at ${peer}`,
-      'correct peerAddress, or check the router and its link',
-    )
+    // A firewall that rejects the port looks the same from another subnet.
+    const firewall = isNear(evidence) ? '' : `; otherwise open ${port} in the firewall`
+    const remedy = hasWorked(evidence)
+      ? CHECK_ROUTER
+      : 'correct peerAddress, or check the router and its link'
+    return cause('NoMachine', `no machine answers at ${peer}`, remedy + firewall)
   }
   if (knock === 'refused') {
     return cause(
@@ -209,7 +242,8 @@ function whyNoConnection(evidence: CauseEvidence): SessionCause | undefined {
   return isUnanswered ? whySilent(evidence, port) : undefined
 }
 
-function whyNoRoute({ attempt, machine }: CauseEvidence): SessionCause | undefined {
+function whyNoRoute(evidence: CauseEvidence): SessionCause | undefined {
+  const { attempt, machine } = evidence
   const { peer, vrf, isSingleHop } = attempt
   const address = parseAddress(peer)
   if (!address) return undefined
@@ -222,7 +256,7 @@ function whyNoRoute({ attempt, machine }: CauseEvidence): SessionCause | undefin
     return cause(
       'NoRoute',
       `${peer} is in no network of ${isAboutVrfs ? vrfText(vrf) : 'this node'}`,
-      `${near}; for a router behind another one, ${far}`,
+      hasWorked(evidence) ? CHECK_LINK : `${near}; for a router behind another one, ${far}`,
     )
   }
   // zebra 10.7.1 sometimes never activates the network of an interface that joins a VRF with its
@@ -237,10 +271,8 @@ function whyNoRoute({ attempt, machine }: CauseEvidence): SessionCause | undefin
 }
 
 /** A wrong password and a firewall look the same from here, so the way in which the session ended decides the order. */
-function whySilent(
-  { session, attempt, knock, isEdited }: CauseEvidence,
-  port: string,
-): SessionCause {
+function whySilent(evidence: CauseEvidence, port: string): SessionCause {
+  const { session, attempt, knock, isEdited } = evidence
   const isAlive = session.bfd?.status === 'up'
   const hasFallenSilent = !isEdited && /Hold Timer Expired|BFD/i.test(attempt.lastReset)
   const password = attempt.hasPassword
@@ -255,7 +287,8 @@ function whySilent(
     )
   }
   // The kernel would have reported a missing machine, unless it still remembers one that has just died.
-  if (isAlive || (knock === 'silent' && !hasFallenSilent)) {
+  const isThere = knock === 'silent' && isNear(evidence) && !hasFallenSilent && !hasWorked(evidence)
+  if (isAlive || isThere) {
     const likely = attempt.hasPassword ? 'the passwords differ' : 'it expects a password'
     return cause(
       'Password',
@@ -265,8 +298,8 @@ function whySilent(
   }
   return cause(
     'NoAnswer',
-    `the router does not answer on ${port}`,
-    `check the router and its link; otherwise ${firewall}, or ${password}`,
+    `the router does not answer on ${port}: it is off or unreachable, or drops the packets`,
+    `${CHECK_ROUTER}${hasWorked(evidence) ? '' : ', and peerAddress'}; otherwise ${firewall}, or ${password}`,
   )
 }
 

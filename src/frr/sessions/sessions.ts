@@ -136,6 +136,8 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly name: string
   /** Only for a BGPPeer with `spec.fromNode`. */
   readonly filledFor?: Peer['filledFor']
+  /** The IP families whose routes it is to carry. */
+  readonly families: readonly Family[]
   /** The configured port. FRR reports the port of the connection, which changes. */
   readonly port: number
   /** The time between two attempts to connect. */
@@ -217,7 +219,7 @@ export const placeOfPeer = ({ vrf, peerAddress, interface: link = '' }: Peer): S
 })
 
 function viewOf(place: SessionPlace, neighbor: BgpNeighbor, session: BgpSession | undefined) {
-  const { peer, connectSeconds } = neighbor
+  const { peer, connectSeconds, families } = neighbor
   const {
     state = UNKNOWN,
     isUp = false,
@@ -230,6 +232,7 @@ function viewOf(place: SessionPlace, neighbor: BgpNeighbor, session: BgpSession 
   return {
     ...place,
     name: peer.name,
+    families,
     port: peer.peerPort,
     connectSeconds,
     timers: peer.timers,

@@ -13,6 +13,7 @@ import {
   pathOf,
   RESOURCES,
   type Resource,
+  type ServedKind,
   type StatusKind,
   type VersionedObject,
 } from '../client/resources.ts'
@@ -107,7 +108,7 @@ export async function listReports<Report = ServiceReport>(options: {
   readonly client: Client
   /** Absent: every namespace. */
   readonly namespace?: string
-  readonly kind: StatusKind | 'FRRConfiguration'
+  readonly kind: StatusKind | ServedKind
   readonly labelSelector?: string
   readonly signal: AbortSignal
 }): Promise<Report[] | undefined> {

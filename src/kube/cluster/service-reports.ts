@@ -10,7 +10,7 @@ export interface ServiceReport {
     readonly resourceVersion?: string
     readonly labels?: Readonly<Record<string, string>>
   }
-  readonly status?: ServiceBgpStatusStatus & Pick<ServiceL2StatusStatus, 'addresses'>
+  readonly status?: ServiceBgpStatusStatus & Pick<ServiceL2StatusStatus, 'addresses' | 'interfaces'>
 }
 
 /** `since` is the status' resourceVersion. It orders claims better than the creation time, which has whole seconds. */
@@ -48,25 +48,28 @@ export function holdersIn(claims: Iterable<Claim>): Holders {
   return holders
 }
 
-/** By Service and node: the BGPPeers whose routers have its routes from this node. */
-export type ReportedPeers = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>
-
 /** A node that announces a Service. */
 export interface ServiceClaim extends Pick<Claim, 'service' | 'node' | 'addresses'> {
   /** The BGPPeers whose routers have its routes. Empty on layer 2. */
   readonly receivedBy: readonly string[]
+  /** The BGPPeers that are to get them. Absent if all have them. */
+  readonly peers?: readonly string[]
+  /** Those that answer on layer 2. Absent or empty: all. */
+  readonly interfaces?: readonly string[]
 }
 
 export function serviceClaimIn(report: ServiceReport): ServiceClaim | undefined {
   const claim = claimIn(report)
   // Speakers of MetalLB do not write `receivedBy`.
-  const { peers = [], receivedBy = peers, addresses } = report.status ?? {}
+  const { peers = [], receivedBy = peers, addresses, interfaces } = report.status ?? {}
   return (
     claim && {
       service: claim.service,
       node: claim.node,
       receivedBy,
+      ...(peers.length > receivedBy.length && { peers }),
       ...(addresses && { addresses }),
+      ...(interfaces && { interfaces: interfaces.flatMap(({ name }) => name ?? []) }),
     }
   )
 }
@@ -74,13 +77,3 @@ export function serviceClaimIn(report: ServiceReport): ServiceClaim | undefined 
 /** A status without addresses is about all addresses of its Service. */
 export const coversAddress = ({ addresses }: Pick<Holding, 'addresses'>, text: string): boolean =>
   !addresses?.length || addresses.includes(text)
-
-export function peersIn(reports: readonly ServiceReport[]): ReportedPeers {
-  const found = new Map<string, Map<string, readonly string[]>>()
-  for (const claim of reports.map(serviceClaimIn)) {
-    if (!claim?.receivedBy.length) continue
-    const nodes = found.get(claim.service) ?? new Map<string, readonly string[]>()
-    found.set(claim.service, nodes.set(claim.node, claim.receivedBy))
-  }
-  return found
-}

@@ -1,5 +1,5 @@
 // Reads the default routes of this machine from the kernel, and reports when they may have changed. For BGPPeers whose
-// address is the default gateway; layer 2 does not use it.
+// address is the default gateway, and for layer 2, which must not answer for it.
 import type { DefaultRoute } from '../../net/default-routes.ts'
 import { decodeDefaultRoutes, encodeGatewayDump, mayChangeDefault } from '../wire/gateway-dumps.ts'
 import { decodeRoute, encodeDump, type LinkMessage } from '../wire/rtnetlink.ts'
@@ -15,14 +15,15 @@ export function readDefaultRoutes(): DefaultRoute[] {
   return datagrams.flatMap((datagram) => decodeDefaultRoutes(datagram, links)).toArray()
 }
 
-export function watchDefaultRoutes(onChange: () => void): Disposable {
+/** `mayMatter` takes each datagram of notifications. */
+export function watchDefaultRoutes(onChange: () => void, mayMatter = mayChangeDefault): Disposable {
   const buffer = memoryOf(DUMP_BYTES)
   const fd = openRouteSocket({ withRoutes: true })
   // The event loop calls again while messages wait, so a flood of routes does not block it.
   const watch = watchSocket(fd, () => {
     try {
       const length = receiveBytes(fd, buffer) ?? 0
-      if (mayChangeDefault(buffer.bytes.subarray(0, length))) onChange()
+      if (mayMatter(buffer.bytes.subarray(0, length))) onChange()
     } catch (error) {
       if (!isSystemError(error, 'ENOBUFS')) throw error
       // The kernel has dropped messages.

@@ -114,6 +114,10 @@ export const mayChangeDefault = (datagram: Uint8Array): boolean =>
     (message) => (message[4] !== RTM_NEWROUTE && message[4] !== RTM_DELROUTE) || isDefault(message),
   )
 
+/** The same, for a reader that need not know when a route vanishes. */
+export const addsDefault = (datagram: Uint8Array): boolean =>
+  recordsIn(datagram).some((message) => message[4] === RTM_NEWROUTE && isDefault(message))
+
 /** `rtm_dst_len`, `rtm_src_len` and `rtm_tos` are 0: the route is for all packets. */
 const isDefault = (message: Uint8Array): boolean =>
   message[17] === 0 && message[18] === 0 && message[19] === 0

@@ -6,6 +6,7 @@ import { printExplanation } from '../../inspect/explanation.ts'
 import { remarksOnServices } from '../../inspect/service-remarks.ts'
 import { explainService } from '../../report/explain.ts'
 import { serviceEvents } from '../../report/service-events.ts'
+import { NO_EVIDENCE } from '../../report/verdict/evidence.ts'
 import { remember, startMemory } from '../../status/memory.ts'
 import { reportOf } from '../../status/report.ts'
 import { parseReportQuery } from '../../status/report-list.ts'
@@ -72,6 +73,8 @@ for (const [title, given, reason] of CASES) {
       decisions: plan.decisions,
       service: 'default/web',
       nodes: [],
+      evidence: NO_EVIDENCE,
+      verdicts: [],
     })
     const status = { controller: { kind: 'controller', isLeading: true, plan } } as const
     const report = reportOf(

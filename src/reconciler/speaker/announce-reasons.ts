@@ -32,21 +32,20 @@ export const ANNOUNCE_REASONS = {
   noWorkingInterface: 'the elected node has no interface that can answer for it',
   interfaceDown: 'the interfaces that may answer for it on this node cannot do so now',
   addressTaken: 'another machine has its address; this node answers when that machine has stopped',
+  addressOfNode: 'the address belongs to another node, whose kernel answers for it',
+  addressOfGateway: 'the address is a default gateway of this node, so no speaker answers for it',
+  // A plan knows nothing of sessions and of other speakers, so only the verdict gives the reasons from here on.
+  noSpeaker: 'no speaker is ready on this node',
+  speakerNotReady: 'its speaker is not ready, so its last report may be old',
+  noAnswer: 'its speaker does not report that it answers',
+  routesNotSent: 'its BGP sessions are up, but FRR sends no route of this IP family',
+  routesPartlySent: 'FRR does not send all routes of this IP family',
   noPeers: 'no BGP peer of this node is to get its routes',
   sessionsDown: 'no BGP session with its peers is up, so no router has its routes',
   sessionsUnknown: 'FRR does not report the BGP sessions with its peers',
 } as const
 
 export type AnnounceReason = keyof typeof ANNOUNCE_REASONS
-
-/**
- * Why no router has the routes that a node announces, from the states of the sessions that should carry them. Undefined if
- * one has them. A plan knows nothing of sessions, so only reports give these two reasons.
- */
-export function unheardBecause(states: readonly string[]): AnnounceReason | undefined {
-  if (states.includes('Established')) return undefined
-  return states.every((state) => state === 'Unknown') ? 'sessionsUnknown' : 'sessionsDown'
-}
 
 export interface ReasonInCase {
   readonly because: AnnounceReason

@@ -18,7 +18,7 @@ import { indexPools } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import type { Prefix } from '../../net/prefix.ts'
 import { buildFrrModel, NetworkMemo } from '../../render/build.ts'
-import { classesOf } from '../../render/classes.ts'
+import { CLASS_MAX, classesOf, TOO_MANY_CLASSES } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import {
   type BgpContext,
@@ -120,7 +120,12 @@ export class BgpPlanner {
 
   /** `without` are the prefixes that FRR rejects. */
   plan(world: SpeakerWorld, without: ReadonlySet<string> = new Set()): BgpPlan {
-    return this.#planFor(this.inputOf(world), without)
+    const input = this.inputOf(world)
+    const plan = this.#planFor(input, without)
+    const surplus = surplusPrefixes(plan.frr)
+    if (surplus.size === 0) return plan
+    const fitting = this.#planFor(input, without.union(surplus))
+    return { ...fitting, problems: [...fitting.problems, tooManyClasses(plan, surplus, input)] }
   }
 
   #planFor(input: BgpInput, without: ReadonlySet<string>): BgpPlan {
@@ -231,6 +236,26 @@ export function withRejections(plan: BgpPlan, wanted: BgpPlan): BgpPlan {
     peers: [...peers, ...plan.peers.filter((peer) => !isBgpPeer(peer))],
     services: plan.services === wanted.services ? plan.services : plan.services.map(withReason),
   }
+}
+
+/** The routes of the classes that FRR has no number for. New Services mostly have the highest addresses, so these give way. */
+function surplusPrefixes(frr: FrrModel): ReadonlySet<string> {
+  if (classesOf(frr).length <= CLASS_MAX) return new Set()
+  const networks = frr.routers.flatMap((router) => router.networks)
+  const kept = new Set([...new Set(networks.map((some) => some.class.key))].slice(0, CLASS_MAX))
+  return new Set(networks.filter((some) => !kept.has(some.class.key)).map(({ prefix }) => prefix))
+}
+
+function tooManyClasses(
+  { services }: BgpPlan,
+  surplus: ReadonlySet<string>,
+  input: BgpInput,
+): Problem {
+  const routes = services.flatMap(({ bgp }) => (bgp.announce ? bgp.routes : []))
+  const name = routes.find(({ prefix }) => surplus.has(prefix.text))?.ad.name ?? ''
+  const message = `${surplus.size} routes are left out, such as ${[...surplus][0]}: ${TOO_MANY_CLASSES}`
+  const ref = { kind: 'BGPAdvertisement', namespace: input.namespace, name }
+  return { ...problemAt(ref, '', 'too-many-route-classes', message), isPartlyInForce: true }
 }
 
 /** Only a route itself shows that it gets too many: several advertisements or Services may add communities to it. */

@@ -76,6 +76,7 @@ export class BgpLoop {
   }
 
   async pass(given: SpeakerWorld): Promise<void> {
+    // Only a node that may learn routes needs them.
     const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
     const holdFallbacks = await this.#holdTimes.fallbacks(given.config.peers)
     const world = { ...given, subnets, holdFallbacks, withoutIpv6: await this.#ipv6.of(given) }
@@ -94,7 +95,7 @@ export class BgpLoop {
 
   finish(): void {
     this.#driver.finish()
-    this.#subnets.finish()
+    this.#subnets[Symbol.dispose]()
     this.#holdTimes.finish()
     this.#ipv6.finish()
   }

@@ -5,7 +5,13 @@ import { machine } from '../../../test/support/machine.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { InterfaceWatchOptions } from '../../net/interfaces.ts'
 import type { KnockAnswer } from '../../net/knock.ts'
-import { AGAIN_MS, CauseWatch, DOWN_SETTLES_MS, UP_SETTLES_MS } from './cause-watch.ts'
+import {
+  AGAIN_MS,
+  CauseWatch,
+  DOWN_SETTLES_MS,
+  KNOCK_PAUSE_MAX_MS,
+  UP_SETTLES_MS,
+} from './cause-watch.ts'
 
 const NONE = { 4: 0, 6: 0 }
 const DOWN: PeerSession = {
@@ -13,6 +19,7 @@ const DOWN: PeerSession = {
   vrf: 'default',
   peer: '192.0.2.1',
   port: 179,
+  families: [4],
   connectSeconds: 5,
   state: 'Active',
   isUp: false,
@@ -115,4 +122,22 @@ test('silence after a knock does not count if FRR has connected meanwhile', asyn
   })
   causes.follow([DOWN])
   assert.equal(await reasonAfter(DOWN_SETTLES_MS), 'WrongMyASN')
+})
+
+test('a session that is shut down on this node gets no knock', async () => {
+  const { causes, reasonAfter, router } = watch()
+  router.attempt = attempt({ state: 'Idle (Admin)' })
+  causes.follow([DOWN])
+  assert.deepEqual([await reasonAfter(DOWN_SETTLES_MS), router.knocks], ['ShutDownHere', 0])
+})
+
+test('the pause between knocks grows while the answer stays, and another answer is found all the same', async () => {
+  const { causes, reasonAfter, router } = watch()
+  router.attempt = attempt()
+  causes.follow([DOWN])
+  for (let ms = 0; ms < 600_000; ms += AGAIN_MS)
+    assert.equal(await reasonAfter(AGAIN_MS), 'PortClosed')
+  assert.equal(router.knocks, 9)
+  router.answer = 'noMachine'
+  assert.equal(await reasonAfter(KNOCK_PAUSE_MAX_MS), 'NoMachine')
 })

@@ -2,7 +2,7 @@
 // knocks at a router that FRR cannot connect to. Separate from session-monitor.ts, because FRR's summary shows none of this.
 import { keepIdentity, sameValue } from '../../config/incremental/same.ts'
 import type { SessionAttempt } from '../../frr/sessions/attempts.ts'
-import { decideCause, decideFlaw } from '../../frr/sessions/causes.ts'
+import { decideCause, decideCauseOnNode, decideFlaw } from '../../frr/sessions/causes.ts'
 import {
   type PeerSession,
   placeKey,
@@ -29,8 +29,19 @@ const EVERY_MS = 1_000
 export const DOWN_SETTLES_MS = 3_000
 /** BFD comes up after BGP, and FRR needs seconds for thousands of prefixes. */
 export const UP_SETTLES_MS = 10_000
-/** A cause is at most this old, plus the time of one knock. */
+/** The time between two examinations. */
 export const AGAIN_MS = 5_000
+/**
+ * A router logs or counts each knock, and one with a password takes it for an attack. So the pause doubles while the answer
+ * stays, up to this time.
+ */
+export const KNOCK_PAUSE_MAX_MS = 120_000
+
+interface LastKnock {
+  readonly answer: KnockAnswer
+  readonly pauseMs: number
+  readonly nextAt: number
+}
 
 interface Suspect {
   session: PeerSession
@@ -39,6 +50,7 @@ interface Suspect {
   /** Ends the examination that runs. */
   running?: AbortController | undefined
   cause?: SessionCause | undefined
+  knock?: LastKnock | undefined
   isEdited: boolean
   /** The number of notifications at the last examination. */
   notifications: number
@@ -147,7 +159,10 @@ export class CauseWatch implements Disposable {
     const { session, isEdited } = suspect
     const first = await this.#edges.attempt(session)
     if (!first || first.state === 'Established') return undefined
-    const answer = first.hasConnected ? undefined : await this.#knock(session, first, signal)
+    const own = decideCauseOnNode(first, machine)
+    if (own) return own
+    if (first.hasConnected) suspect.knock = undefined
+    const answer = first.hasConnected ? undefined : await this.#answerOf(suspect, first, signal)
     // FRR may have connected during the seconds of silence.
     const read = answer === 'silent' ? await this.#edges.attempt(session) : first
     if (!read || read.state === 'Established') return undefined
@@ -164,6 +179,23 @@ export class CauseWatch implements Disposable {
       isEdited,
       wasRejected: isEdited && isOutdated && read.notifications > 0,
     })
+  }
+
+  /** Between two knocks, the last answer stands. */
+  async #answerOf(
+    suspect: Suspect,
+    attempt: SessionAttempt,
+    signal: AbortSignal,
+  ): Promise<KnockAnswer | undefined> {
+    const last = suspect.knock
+    if (last && this.#now() < last.nextAt) return last.answer
+    const answer = await this.#knock(suspect.session, attempt, signal)
+    // Without a route, no packet has left the node.
+    const isSame = last && last.answer === answer && answer !== 'noRoute'
+    const pauseMs = isSame ? Math.min(2 * last.pauseMs, KNOCK_PAUSE_MAX_MS) : AGAIN_MS
+    suspect.knock =
+      answer && !signal.aborted ? { answer, pauseMs, nextAt: this.#now() + pauseMs } : undefined
+    return answer
   }
 
   /** Not in a VRF or from an interface, to which Node.js cannot bind a socket. */

@@ -16,23 +16,27 @@ export function ownSubnets(interfaces: Machine['interfaces']): readonly Prefix[]
   return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1))
 }
 
-const LOOK_EVERY_MS = 1000
 const NONE: readonly Prefix[] = []
 
 /** Reports a new interface, for which no object changes. */
-export class SubnetWatch {
+export class SubnetWatch implements Disposable {
+  readonly #everyMs: number
   #subnets = NONE
   #watch: Disposable | undefined
   #changed: (() => void) | undefined
+
+  constructor(everyMs = 1000) {
+    this.#everyMs = everyMs
+  }
 
   onChange(changed: () => void): void {
     this.#changed = changed
   }
 
-  /** The same list as before while nothing changes. Only a node that may learn routes needs it. */
+  /** The same list as before while nothing changes. */
   of({ isNeeded }: { readonly isNeeded: boolean }): readonly Prefix[] {
     if (!isNeeded) {
-      this.finish()
+      this[Symbol.dispose]()
       return NONE
     }
     if (this.#watch) return this.#subnets
@@ -42,12 +46,12 @@ export class SubnetWatch {
       const onRead = (machine: Machine) => {
         if (this.#take(machine)) changed()
       }
-      this.#watch = watchInterfaces({ everyMs: LOOK_EVERY_MS, onRead })
+      this.#watch = watchInterfaces({ everyMs: this.#everyMs, onRead })
     }
     return this.#subnets
   }
 
-  finish(): void {
+  [Symbol.dispose](): void {
     this.#watch?.[Symbol.dispose]()
     this.#watch = undefined
   }

@@ -1,7 +1,7 @@
 // Pure. The problems that users read when FRR rejected a line.
 import type { Accepted } from '../../config/acceptance.ts'
 import { draftIn, type RejectedVersion } from '../../config/frr-rejections.ts'
-import { type Problem, problemAt } from '../../config/problem.ts'
+import { type Problem, problemAt, REFUSED_BY_FRR } from '../../config/problem.ts'
 import type { ApplyResult } from '../../frr/apply/apply.ts'
 import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
 
@@ -14,8 +14,6 @@ export interface BlamedVersion extends RejectedVersion {
   /** The number of the rejected line in a raw text. */
   readonly line?: number | undefined
 }
-
-const REFUSED_BY_FRR = 'refused-by-frr'
 
 /** On one line. Long lines and answers are cut: FRR repeats the line that it does not know. */
 const SHOWN_MAX = 300

@@ -165,3 +165,15 @@ test('FRR is asked again while a session stays down, and its time stays', async 
     assert.ok(Math.abs(Date.now() - 1_000_000 - at) < 60_000, String(at))
   })
 })
+
+test('a session that was seen to fall is down since then, whatever time FRR has', async () => {
+  const { sessions: counted, bfd } = answer('Interface down')
+  const resets = new SessionResets(async () => ({
+    sessions: [{ ...counted[0]!, sinceResetMs: 420_000 }],
+    bfd,
+  }))
+  resets.follow([{ ...down, isUp: true }])
+  const before = Date.now()
+  resets.follow([down])
+  assert.ok((await resets.latest([down])).get(placeKey(down))!.at! >= before)
+})

@@ -177,6 +177,8 @@ export class SessionResets {
   /** The sessions at the last question that FRR answered, by place. */
   #askedAt: ReadonlyMap<string, PeerSession> = new Map()
   #reasons: ReadonlyMap<string, SessionFall> = new Map()
+  /** By place: when the session was seen to go down. FRR's own time may be that of an earlier reset. */
+  #fellAt: ReadonlyMap<string, number | undefined> = new Map()
   #question: Promise<void> | undefined
   #listener: () => void = () => {}
 
@@ -192,6 +194,15 @@ export class SessionResets {
 
   /** Takes each new state. A bgpd that restarts counts from 0 again, so the reasons that the last one gave must go. */
   follow(sessions: readonly PeerSession[]): void {
+    const before = this.#fellAt
+    // A session that is up has an entry without a time.
+    this.#fellAt = new Map(
+      sessions.flatMap((session): [string, number | undefined][] => {
+        const key = placeKey(session)
+        if (session.isUp) return [[key, undefined]]
+        return before.has(key) ? [[key, before.get(key) ?? Date.now()]] : []
+      }),
+    )
     const isRestarted = (session: PeerSession) =>
       session.dropped < (this.#askedAt.get(placeKey(session))?.dropped ?? 0)
     if (!sessions.some(isRestarted)) return
@@ -232,9 +243,10 @@ export class SessionResets {
       const key = placeKey(place)
       const known = before.get(key)
       const isSameFall = known && this.#askedAt.get(key)?.dropped === askedAt.get(key)?.dropped
-      if (isSameFall && because === known.because) return [key, known] as const
-      const at = sinceResetMs === undefined ? undefined : Date.now() - sinceResetMs
-      return [key, { because, at: isSameFall ? known.at : at }] as const
+      const ofFrr = sinceResetMs === undefined ? undefined : Date.now() - sinceResetMs
+      const at = this.#fellAt.get(key) ?? (isSameFall ? known.at : ofFrr)
+      const isSame = isSameFall && because === known.because && at === known.at
+      return [key, isSame ? known : { because, at }] as const
     })
     this.#askedAt = askedAt
     this.#answeredAt = performance.now()

@@ -7,6 +7,7 @@ import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
+import type { RouteKernel } from '../../process/gateway-watch.ts'
 import { allocatedAddresses, type SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import { whyAvoided } from '../../reconciler/speaker/avoidance.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
@@ -22,8 +23,9 @@ import { runInTurns, type Steps } from '../../tasks/steps.ts'
 import type { Gossip } from './gossip.ts'
 import { addLastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
+import { OwnGateways } from './own-gateways.ts'
 
-export interface Layer2State extends Pick<L2World, 'members' | 'avoided'> {
+export interface Layer2State extends Pick<L2World, 'members' | 'avoided' | 'gateways'> {
   /** The Services that the plan decides about. */
   readonly services: World['services']
   readonly plan: Layer2Decisions
@@ -55,6 +57,8 @@ export interface Layer2LoopOptions {
   readonly gossip?: GossipEdge | undefined
   /** Undefined with `--l2-ownership=hash`. */
   readonly ownership?: OwnershipEdge | undefined
+  /** Undefined in tests without a kernel. */
+  readonly loadRoutes?: (() => Promise<RouteKernel>) | undefined
   readonly metrics: Metrics
 }
 
@@ -67,6 +71,8 @@ const NO_MEMBERS: ReadonlySet<string> = new Set()
 export class Layer2Loop {
   readonly #options: Layer2LoopOptions
   readonly #planner = new Layer2Planner()
+  readonly #gatewayWatch: OwnGateways | undefined
+  #gateways: ReadonlySet<string> | undefined
   /** Undefined until the responder has started. */
   #links: readonly L2Link[] | undefined
   /** The input of the last pass. Undefined after a failure, and after news from the responder or the gossip. */
@@ -85,6 +91,7 @@ export class Layer2Loop {
       this.#done = undefined
       wake()
     }
+    this.#gatewayWatch = options.loadRoutes && new OwnGateways(wake, options.loadRoutes)
     l2.on('change', () => {
       // The other speakers take over at once, while this one may have thousands of Services to decide about.
       if (this.#joined) this.#joinElection(this.#joined)
@@ -134,6 +141,10 @@ export class Layer2Loop {
     await nextTurn()
   }
 
+  finish(): void {
+    this.#gatewayWatch?.[Symbol.dispose]()
+  }
+
   /** A node that cannot answer leaves the elections, and the pass fails so that it tries again. */
   async #follow(
     given: SpeakerWorld,
@@ -141,7 +152,12 @@ export class Layer2Loop {
   ): Promise<void> {
     const { gossip, metrics } = this.#options
     const startFailure = usesLayer2(given) ? await this.#start() : undefined
-    const interfaces = { links: this.#links, unable: gossip?.unable(), lans: gossip?.lans() }
+    const interfaces = {
+      links: this.#links,
+      gateways: this.#gateways,
+      unable: gossip?.unable(),
+      lans: gossip?.lans(),
+    }
     // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
     const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
     const { config, node } = world
@@ -149,7 +165,16 @@ export class Layer2Loop {
     const plan = await runInTurns(planOf(world), nextTurn)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
-    const input = { plan, pools: config.pools, startFailure, waiting, isAvoided, ...options }
+    const { gateways } = world
+    const input = {
+      plan,
+      pools: config.pools,
+      startFailure,
+      waiting,
+      isAvoided,
+      gateways,
+      ...options,
+    }
     if (hasSameFields(this.#done, input)) return
     this.#done = input
     try {
@@ -171,11 +196,13 @@ export class Layer2Loop {
     const { l2 } = this.#options
     try {
       await l2.start()
+      await this.#gatewayWatch?.load()
     } catch (error) {
       return error as Error
     }
     // Another list would make the planner decide about all Services again.
     this.#links = keepIdentity(this.#links, l2.links())
+    this.#gateways = this.#gatewayWatch?.of(this.#links)
     return undefined
   }
 
@@ -230,9 +257,9 @@ export class Layer2Loop {
     if (this.#planner.isDraft) return
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
-    const { members, avoided } = world
+    const { members, avoided, gateways } = world
     const conflicts = this.#options.l2.conflicts()
-    this.#state = { services, plan, isTaken, conflicts, members, avoided }
+    this.#state = { services, plan, isTaken, conflicts, members, avoided, gateways }
   }
 }
 

@@ -10,18 +10,19 @@ import type { ObjectSource } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
+import { isLinkLocal } from '../../net/prefix.ts'
 import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
+import type { Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
-import { joinPlans, type SpeakerPlan } from '../../reconciler/speaker/plan.ts'
-import type { ServiceSentence } from '../../report/address-conflicts.ts'
-import { conflictProblem, serviceConflicts } from '../../report/address-conflicts.ts'
+import { joinPlans } from '../../reconciler/speaker/plan.ts'
 import {
   type HandoverState,
   handoverCondition,
   type NodeCondition,
 } from '../../report/node-conditions.ts'
+import type { ReportedPlan } from '../../report/process-status.ts'
 import { sessionWarnings } from '../../report/session-warnings.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
 import {
@@ -31,13 +32,24 @@ import {
   L2Statuses,
   nodeLabel,
   reporterLabels,
+  type SpeakerFacts,
   withConditions,
 } from '../../report/status-objects.ts'
-import { unansweredProblems } from '../../report/unanswered-addresses.ts'
+import {
+  CONFLICT_CODE,
+  conflictSentences,
+  conflictsOfNode,
+  faultFields,
+  serviceProblems,
+  UNANSWERED_CODE,
+  unansweredOfService,
+  unansweredSentences,
+} from '../../report/verdict/address-faults.ts'
 import { together } from '../../tasks/at-once.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
 import type { FrrEdge } from '../bgp/conf-sender.ts'
 import { holdTimeWarnings } from '../bgp/hold-times.ts'
+import type { SubnetWatch } from '../bgp/own-subnets.ts'
 import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'
@@ -60,6 +72,8 @@ export interface ReportLoopOptions {
   readonly metrics: Metrics
   /** Sends a Kubernetes event to the users of an object. */
   readonly record?: ((event: ObjectEvent) => void) | undefined
+  /** Undefined in tests without a kernel. */
+  readonly subnets?: Pick<SubnetWatch, 'of' | 'onChange'> | undefined
   readonly connections?: DrainWatchOptions['connections']
 }
 
@@ -82,9 +96,10 @@ export class ReportLoop {
   readonly #l2Statuses: L2Statuses
   readonly #drain: DrainWatch
   readonly #joined = new JoinedAnnouncements()
-  readonly #unansweredOf = memoize(unansweredProblems)
+  readonly #unansweredOf = memoize(unansweredIn)
   #reported: LoopStates = {}
-  #plan: SpeakerPlan | undefined
+  #plan: ReportedPlan | undefined
+  #facts: SpeakerFacts | undefined
   #configurationState: ConfigurationState | undefined
   #conditions: readonly NodeCondition[] = []
   /** The ConfigurationState with these conditions. */
@@ -101,12 +116,13 @@ export class ReportLoop {
     this.#bgpStatuses = new BgpStatuses(namespace)
     this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax, log)
     this.#l2Statuses = new L2Statuses(namespace)
+    options.subnets?.onChange(wake)
     const isSending = () => options.sessions.isSending()
     this.#drain = new DrainWatch({ isSending, connections: options.connections }, wake)
   }
 
   /** Undefined until the BGP loop has a state. */
-  get plan(): SpeakerPlan | undefined {
+  get plan(): ReportedPlan | undefined {
     return this.#plan
   }
 
@@ -130,8 +146,10 @@ export class ReportLoop {
     if (isTaken || rejected.length > 0) this.#nodeStates.report(world, { rejected, change, bytes })
     const { unplanned } = this.#sessions
     this.#reportSessions(world, bgp, reportsEachService)
+    const facts = this.#facts
+    this.#facts = keepIdentity(facts, this.#factsOf(world, layer2, reportsEachService))
     const isSame = hasSameFields(before, states) && unplanned === this.#sessions.unplanned
-    if (!isSame) this.#reportPlan(world, bgp, layer2)
+    if (!isSame || facts !== this.#facts) this.#reportPlan(world, bgp, layer2)
     this.#reportConditions(world, { plan: this.#plan!, bgp, layer2, handover: states.handover })
   }
 
@@ -175,7 +193,8 @@ export class ReportLoop {
     this.#news.reportUnanswered(before?.plan, plan, state)
     const known = new Set(before?.conflicts.map(identityOf))
     const fresh = conflicts.filter((conflict) => !known.has(identityOf(conflict)))
-    this.#news.reportConflicts(this.#conflictsOfServices(world, state, fresh), state)
+    const named = conflictsOfNode(fresh, { node, nodes: world.nodes })
+    this.#news.reportConflicts(conflictSentences(named, plan.services), state)
     // A cluster that never used layer 2 has no ServiceL2Status to watch or remove.
     if (!plan.l2 && !before?.plan.l2) return
     const objects = this.#l2Statuses.of({ node, ...plan })
@@ -184,8 +203,14 @@ export class ReportLoop {
 
   #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
     const { node, namespace, metrics, log } = this.#options
-    const plan = joinPlans(bgp.plan, layer2?.plan ?? NO_LAYER2_DECISIONS, this.#joined)
-    const conflicts = layer2 ? this.#conflictsOfServices(world, layer2, layer2.conflicts) : []
+    const decisions = layer2?.plan ?? NO_LAYER2_DECISIONS
+    const plan = joinPlans(bgp.plan, decisions, this.#joined)
+    // The responder remembers a conflict for minutes, also after the address has left this node.
+    const own = layer2?.conflicts.filter(({ address }) =>
+      decisions.l2?.addresses.some((some) => some.address.text === address),
+    )
+    const conflicts = conflictsOfNode(own ?? [], { node, nodes: world.nodes })
+    const unanswered = this.#unansweredOf(decisions.services, node)
     const { unplanned } = this.#sessions
     const warnings = sessionWarnings(plan.frr, unplanned, world)
     const logged = new Set(this.#plan?.problems.map(printProblem))
@@ -195,14 +220,15 @@ export class ReportLoop {
     const problems: Problem[] = [
       ...plan.problems,
       ...bgp.rejected,
-      ...conflicts.map(conflictProblem),
-      ...(layer2 ? this.#unansweredOf(layer2.plan.services, node) : []),
+      ...serviceProblems(conflictSentences(conflicts, decisions.services), CONFLICT_CODE),
+      ...unanswered.problems,
       ...warnings,
     ]
-    this.#plan = { ...plan, problems }
-    metrics.recordSpeaker(plan, { isRejected: bgp.rejected.length > 0 })
+    this.#plan = { ...plan, problems, ...(conflicts.length > 0 && { conflicts }) }
+    metrics.recordSpeaker(this.#plan, { isRejected: bgp.rejected.length > 0 })
     metrics.recordUnplanned(unplanned)
-    const reporter = { namespace, node }
+    const facts = { ...this.#facts, ...faultFields(conflicts, unanswered.faults) }
+    const reporter = { namespace, node, facts }
     this.#configurationState = configurationState(
       reporter,
       [...problems, ...(world.apiWarnings ?? []), ...holdTimeWarnings(plan.frr, namespace)],
@@ -241,15 +267,32 @@ export class ReportLoop {
     source.setStatusObjects('ConfigurationState', reporterLabels(this.#options), [state])
   }
 
-  #conflictsOfServices(
-    world: World,
-    { plan }: Layer2State,
-    conflicts: readonly L2Conflict[],
-  ): ServiceSentence[] {
-    const { node } = this.#options
-    return serviceConflicts(conflicts, { node, nodes: world.nodes, services: plan.services })
+  /** Commands and the controller need these for their verdicts and notes. */
+  #factsOf(
+    { node, lbClass, ignoreExcludeLb }: SpeakerWorld,
+    layer2: Layer2State | undefined,
+    reportsEachService: boolean,
+  ): SpeakerFacts {
+    const subnets = this.#options.subnets
+      ?.of({ isNeeded: true })
+      .filter((subnet) => !isLinkLocal(subnet))
+    return {
+      node,
+      ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
+      ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),
+      ...(lbClass && { lbClass }),
+      ...(ignoreExcludeLb && { ignoreExcludeLB: true }),
+      ...(!reportsEachService && { omitsServiceBGPStatuses: true }),
+    }
   }
 }
+
+const SUBNETS_MAX = 100
+
+const unansweredIn = (services: readonly Layer2Announcement[], node: string) => ({
+  faults: services.flatMap((row) => unansweredOfService(row, node)),
+  problems: serviceProblems(unansweredSentences(services, node), UNANSWERED_CODE),
+})
 
 const identityOf = ({ address, interface: link, mac }: L2Conflict): string =>
   [address, link, mac].join(' ')

@@ -9,7 +9,8 @@ import { amount, ZONE } from './words.js'
  *   AddressRow, AnnouncedRow, AnnouncedState, Layer2Announced, NotAnnounced, PoolRow, ProblemRow, SessionRow,
  *   BgpAnnounced, SpeakerContactRow, WarningRow,
  * } from '../status-report.ts'
- * @import { ClusterNode, UnreachedService } from '../../report/verdict.ts'
+ * @import { ClusterNode } from '../../report/cluster-node.ts'
+ * @import { UnreachedService } from '../../report/verdict/unreached.ts'
  * @import { HoldTimeInUse, PendingSetting } from '../../frr/sessions/settings-in-use.ts'
  */
 
@@ -205,7 +206,7 @@ const saysMore = (first, other) =>
   (other.because === NOT_ASKED && first.because !== NOT_ASKED)
 
 /** @param {BgpAnnounced} bgp @param {readonly string[]} addresses @returns {Child[]} */
-function heardBy({ peers, peersTotal, prefixes: routes, sentence }, addresses) {
+function heardBy({ peers, peersTotal, prefixes: routes, sentence, except }, addresses) {
   if (sentence !== undefined) {
     return [h('span', { class: 'why' }, `${sentence}: `), ...joined(peers.map(({ name }) => name))]
   }
@@ -218,19 +219,26 @@ function heardBy({ peers, peersTotal, prefixes: routes, sentence }, addresses) {
   return [
     ...joined(more > 0 ? [...names, `${amount(more)} more`] : names),
     ...(wider.length === 0 ? [] : [' ', quiet(`as ${wider.join(', ')}`)]),
+    ...exceptions(except),
   ]
 }
+
+/** @param {BgpAnnounced['except']} except */
+const exceptions = (except = []) =>
+  except.map(({ address, sentence }) =>
+    h('span', { class: 'line-of-its-own why' }, `not ${address}: ${sentence}`),
+  )
 
 /** @param {Layer2Announced | NotAnnounced} layer2 @returns {Child[]} */
 function answeredBy(layer2) {
   if (layer2.announced) {
-    const { interfaces, insteadOf } = layer2
+    const { interfaces, insteadOf, except } = layer2
     const where = `answers on ${interfaces.length === 0 ? 'all interfaces' : interfaces.join(', ')}`
-    if (insteadOf === undefined) return [where]
-    return [where, ' ', quiet(`instead of ${insteadOf}, whose interfaces cannot answer now`)]
+    const instead = [' ', quiet(`instead of ${insteadOf}, whose interfaces cannot answer now`)]
+    return [where, ...(insteadOf === undefined ? [] : instead), ...exceptions(except)]
   }
   const { owner } = layer2
-  return owner === undefined ? why(layer2) : [h('b', {}, owner), ' answers ', ...why(layer2)]
+  return owner === undefined ? why(layer2) : [h('b', {}, owner), ': ', ...why(layer2)]
 }
 
 /** @type {readonly Column<PoolRow>[]} */
@@ -298,11 +306,33 @@ const ADDRESS_WORDS = {
   given: ['well', 'assigned'],
 }
 
+/** @param {AddressRow} row @returns {readonly [Shape, string]} */
+function addressWords({ state: word, verdicts = [] }) {
+  if (verdicts.some((verdict) => verdict.state === 'notAnnounced')) return ['bad', 'not announced']
+  if (verdicts.some((verdict) => verdict.state === 'unknown')) return ['idle', 'unknown']
+  return word === 'given' && verdicts.length > 0 ? ['well', 'announced'] : ADDRESS_WORDS[word]
+}
+
+/** One line for each address. @param {NonNullable<AddressRow['verdicts']>[number]} verdict */
+function announcers({ layer2, bgp, bgpNodes, cause }) {
+  const more = bgpNodes > bgp.length ? ` and ${amount(bgpNodes - bgp.length)} more` : ''
+  const parts = [
+    ...(layer2.length > 0 ? [h('span', {}, h('b', {}, layer2.join(', ')), ' on layer 2')] : []),
+    ...(bgp.length > 0 ? [`${bgp.join(', ')}${more} over BGP`] : []),
+  ]
+  return h('span', { class: 'line-of-its-own' }, ...(cause ? [quiet(cause.text)] : joined(parts)))
+}
+
 /** @type {readonly Column<AddressRow>[]} */
 export const ADDRESS_COLUMNS = [
   { head: 'Service', cell: ({ service }) => serviceName(service) },
-  { head: 'State', cell: ({ state: word }) => [state(...ADDRESS_WORDS[word])] },
+  { head: 'State', cell: (row) => [state(...addressWords(row))] },
   { head: 'Addresses', cell: ({ addresses }) => addressList(addresses) },
+  {
+    head: 'Announced by',
+    isUsed: (rows) => rows.some(({ verdicts }) => verdicts),
+    cell: ({ verdicts = [] }) => verdicts.map(announcers),
+  },
   { head: 'Pool', cell: ({ pool }) => poolName(pool) },
   {
     head: 'Why',
@@ -321,8 +351,8 @@ const considered = ({ considered: pools }) =>
 export const WARNING_COLUMNS = [
   {
     head: 'Object',
-    cell: ({ kind, namespace, name }) => [
-      icon('warn'),
+    cell: ({ kind, namespace, name, isNote }) => [
+      icon(isNote ? 'idle' : 'warn'),
       ' ',
       quiet(`${kind} ${namespace === '' ? '' : `${namespace}/`}`),
       h('b', {}, name),
@@ -363,8 +393,15 @@ export const SPEAKER_COLUMNS = [
 /** @type {readonly Column<UnreachedService>[]} */
 export const UNREACHED_COLUMNS = [
   { head: 'Service', cell: ({ service }) => serviceName(service) },
-  { head: 'Addresses', cell: ({ addresses }) => addressList(addresses) },
-  { head: 'Cause', cell: ({ text, remedy }) => [text, ...toFix(remedy)] },
+  { head: 'Addresses', cell: ({ addresses, only = addresses }) => addressList(only) },
+  {
+    head: 'Cause',
+    cell: ({ text, detail, remedy, isUncertain }) => [
+      isUncertain ? `probably not announced: ${text}` : text,
+      ...(detail === undefined ? [] : [' ', quiet(`(${detail})`)]),
+      ...toFix(remedy),
+    ],
+  },
 ]
 
 /** @type {Readonly<Record<ClusterNode['speaker'], readonly [Shape, string]>>} */

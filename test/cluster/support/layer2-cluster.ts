@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { startFrr } from '../../../tools/lab/frr.ts'
+import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { Component } from '../../net/support/component-process.ts'
@@ -38,6 +38,9 @@ export interface Layer2Node {
   readonly name: NodeName
   readonly netns: Netns
   readonly speaker: Component
+  readonly frr: LabFrr | undefined
+  /** The flags by which a command finds its FRR. */
+  readonly paths: readonly string[]
   /** Other machines on the LAN know the node by its hardware address. */
   readonly mac: string
 }
@@ -127,8 +130,8 @@ async function addNode(
   const netns = await addMachine(site, name, [`${address}/24`])
   const card = servingCard(serving, site)
   if (card === 'eth1') await site.net.attach(serving, netns, { ifname: card })
-  if (hasFrr) stack.use(await startFrr({ netns, dir }))
-  else await Promise.all(['run', 'etc'].map((part) => mkdir(join(dir, part))))
+  const frr = hasFrr ? stack.use(await startFrr({ netns, dir })) : undefined
+  if (!frr) await Promise.all(['run', 'etc'].map((part) => mkdir(join(dir, part))))
   const start = await startOf(name)
   const paths = ['--frr-run-dir', join(dir, 'run'), '--frr-config-dir', join(dir, 'etc')]
   const gossip = ['--ml-bindaddr', address, '--ml-labels', 'app=metallb,component=speaker']
@@ -136,7 +139,7 @@ async function addNode(
   const args = [...start.args, ...own, ...paths, ...gossip, '--ml-secret-key-path', keyDir]
   const speaker = new Component({ netns, dir, name: 'speaker', ...start, args, preload, entry })
   stack.defer(() => speaker.end())
-  return { name, netns, speaker, mac: macOf(netns.name, card) }
+  return { name, netns, speaker, frr, paths, mac: macOf(netns.name, card) }
 }
 
 const servingCard = (serving: Lan, { lan }: Site) => (serving === lan ? 'eth0' : 'eth1')

@@ -252,6 +252,18 @@ export const FAULTS: readonly Fault[] = [
     by: SESSION,
   },
   {
+    what: 'a firewall rejects BGP',
+    async cause(site) {
+      await site.run('r1', firewall('add'), firewall('delete'))
+      const chain = 'add chain inet drill in { type filter hook input priority 0; }'
+      const rule = 'add rule inet drill in tcp dport 179 reject with icmpx admin-prohibited'
+      await site.run('r1', ['nft', `${chain}; ${rule}`], ['true'])
+      await site.run('r1', ['vtysh', '-c', 'clear bgp *'], ['true'])
+    },
+    says: /a firewall rejects TCP port 179.*open TCP port 179/,
+    by: SESSION,
+  },
+  {
     what: 'the session is shut down on the router',
     cause: (site) =>
       site.onRouter(['neighbor NODES shutdown message until five'], ['no neighbor NODES shutdown']),

@@ -59,8 +59,28 @@ spec:
                   description: The VRF. Empty for the default VRF.
                   type: string
                 bgpPeer:
-                  description: Name of the BGPPeer, if it has `fromNode`. frr-k8s does not write this field.
+                  description: Name of the BGPPeer. frr-k8s does not write this field.
                   type: string
+                sentRoutes:
+                  description: "For each IP family that the session carries: how many of the planned routes FRR sends. `All`
+                    unless the session is down, or routes are missing for 10 s. frr-k8s does not write this
+                    field."
+                  type: object
+                  properties:
+                    ipv4:
+                      description: Of the IPv4 routes.
+                      type: string
+                      enum:
+                        - All
+                        - Some
+                        - None
+                    ipv6:
+                      description: Of the IPv6 routes.
+                      type: string
+                      enum:
+                        - All
+                        - Some
+                        - None
                 holdTime:
                   description: "The hold time in use, such as `30s`: the smaller one of both sides. Absent while the session is
                     down. frr-k8s does not write this field."

@@ -263,8 +263,9 @@ spec:
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
-                    - message: '"…" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'
-                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 90s, 1m30s or 300ms'"
+                    - message: '"…" is not a duration; write a number and a unit, like 30m, 24h, or 168h for 7 days'
+                      messageExpression: "'\"' + self + '\" is not a duration; write a number and a unit, like 30m, 24h, or 168h for
+                        7 days'"
                       rule: self.matches('^[+-]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$')
                     - message: '"…" is negative; write a time like 24h, or 0s to retain nothing'
                       messageExpression: "'\"' + self + '\" is negative; write a time like 24h, or 0s to retain nothing'"

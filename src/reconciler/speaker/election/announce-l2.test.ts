@@ -379,3 +379,29 @@ for (const [name, situation, views, winner] of [
     assert.equal(isFirst ? 'iris1' : 'iris2', winner)
   })
 }
+
+const having = (name: string, address: string) =>
+  node(name, {}, { addresses: [{ type: 'InternalIP', address }] })
+const BOTH = {
+  spec: { clusterIPs: ['10.96.0.1', 'fd00::1'] },
+  meta: { ips: ['10.20.30.1', 'fd00:1::1'] },
+}
+const GATEWAY = { options: { gateways: new Set(['10.20.30.1']) } }
+const OF_IRIS1 = { nodes: [having('iris1', '10.20.30.1'), node('iris2')] }
+
+for (const [what, situation, expected] of [
+  ['the address of another node', OF_IRIS1, 'addressOfNode iris1'],
+  ['its own address', { nodes: [node('iris1'), having('iris2', '10.20.30.1')] }, '10.20.30.1'],
+  ['its gateway', GATEWAY, 'addressOfGateway iris2'],
+  ['the address of another node, and a second one', { ...OF_IRIS1, ...BOTH }, 'fd00:1::1'],
+  ['its gateway, and a second address', { ...GATEWAY, ...BOTH }, 'fd00:1::1'],
+] as [string, Situation, string][]) {
+  test(`the elected node leaves to the network what it needs: ${what}`, () => {
+    const [, elected] = decide(situation)
+    const answered = elected!.announce
+      ? elected!.addresses.map(({ text }) => text).join()
+      : undefined
+    assert.equal(answered ?? textOf(elected!), expected)
+    assert.ok(!('standby' in elected!), 'the responder must not get the address either')
+  })
+}

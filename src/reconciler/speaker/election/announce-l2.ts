@@ -34,10 +34,12 @@ export interface L2Answer {
   readonly rank: Uint8Array
 }
 
-/** This node is elected for the address, and no interface can answer for it. */
+/** This node is elected for the address, and does not answer for it. */
 export interface UnansweredAddress {
   readonly address: string
   readonly why: string
+  /** Absent: no interface can answer. */
+  readonly because?: 'addressOfGateway'
 }
 
 export type L2Decision = (
@@ -77,6 +79,9 @@ export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
   readonly homes: SlotHomes | undefined
   /** Undefined until layer 2 has read them. */
   readonly links: OwnLinks | undefined
+  /** By address in a pool: the Node that has it. */
+  readonly nodeAt: ReadonlyMap<string, string>
+  readonly gateways: ReadonlySet<string>
   /** Why this node takes part in no election. */
   readonly whyNoCandidate: AnnounceReason | undefined
   /** Lower for a larger ring. It counts in powers of two, so that the ranks stay the same while single nodes come and go. */
@@ -169,21 +174,43 @@ function decideSlot(
     const detail = isOwnFault && { detail: faultsOf(links, questionOf(context, ads, address)) }
     return { ...no(because, pool, owner), ...insteadOf, ...detail }
   }
+  // The election stays as it is, because speakers of MetalLB and of earlier versions take part in it.
+  const { nodeAt, gateways } = context
+  const own = addresses.filter(
+    ({ text }) => (nodeAt.get(text) ?? owner) === owner && !gateways.has(text),
+  )
+  const ofGateways = addresses
+    .filter(({ text }) => gateways.has(text) && !nodeAt.has(text))
+    .map(({ text }) => ({ address: text, ...OF_GATEWAY }))
+  if (own.length === 0) {
+    if (ofGateways.length === 0) return no('addressOfNode', pool, nodeAt.get(address.text))
+    return { ...no('addressOfGateway', pool, owner), unanswered: ofGateways }
+  }
   const interfaces = interfacesOf(ads, owner)
   if (areAllMissing(interfaces, links)) return no('noInterface', pool, owner)
   const score = candidates.listFor(ads, address).scores.get(owner) ?? 0
-  const answer = { addresses, interfaces, rank: rankOf(context, address, { score, priority }) }
-  const unanswered = addresses.flatMap((each) => {
+  const answer = {
+    addresses: own.length < addresses.length ? own : addresses,
+    interfaces,
+    rank: rankOf(context, address, { score, priority }),
+  }
+  const faulty = own.flatMap((each) => {
     const why = links && whyNoAnswer(links, questionOf(context, ads, each))
     return why === undefined ? [] : { address: each.text, why }
   })
+  const unanswered = [...faulty, ...ofGateways]
   const faults = unanswered.length > 0 && { unanswered }
-  if (unanswered.length < addresses.length) {
+  if (faulty.length < own.length) {
     return { announce: true, pool: pool.name, ...answer, ...insteadOf, ...faults }
   }
   const detail = unanswered[0]!.why
   return { ...no('noWorkingInterface', pool, owner), detail, standby: answer, ...faults }
 }
+
+const OF_GATEWAY = {
+  why: 'the address is its default gateway',
+  because: 'addressOfGateway',
+} as const
 
 const questionOf = (
   { node, candidates }: L2Context,

@@ -13,6 +13,8 @@ export interface L2World extends SpeakerWorld {
   readonly isCutOff?: boolean | undefined
   /** This node's interfaces, the same list until it changes. Absent until layer 2 has read them. */
   readonly links?: readonly L2Link[] | undefined
+  /** The addresses of this node's default gateways, the same set until it changes. Commands do not know them. */
+  readonly gateways?: ReadonlySet<string> | undefined
   /**
    * The same object until it changes. Absent: not all living speakers know what this node knows, or there is no gossip.
    * Then the election is exactly that of MetalLB.

@@ -2,10 +2,10 @@
 // responder.
 import { memoize } from '../../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../../config/incremental/same.ts'
-import type { World } from '../../../config/world.ts'
-import { indexPools } from '../../../ipam/pool-index.ts'
+import { nodesByAddress, type World } from '../../../config/world.ts'
+import { indexPools, type PoolIndex, poolHolding } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
-import { compareAddresses } from '../../../net/address.ts'
+import { compareAddresses, parseAddress } from '../../../net/address.ts'
 import { runAtOnce, type Steps } from '../../../tasks/steps.ts'
 import { whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
@@ -54,6 +54,7 @@ export class Layer2Planner {
   readonly #allowedNodesOf = memoize(eligibleNodes)
   readonly #homesOf = memoize(slotHomesOf)
   readonly #hasSlots = memoize(hasSlots)
+  readonly #nodesInPools = memoize(nodesInPools)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -69,6 +70,7 @@ export class Layer2Planner {
     avoidedNodes({ nodes, drainOn, knownCauses }),
   )
   #avoided: ReadonlySet<string> | undefined
+  #nodeAt: L2Context['nodeAt'] | undefined
   #draft = new ElectionDraft(this.#elections)
 
   /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
@@ -121,6 +123,8 @@ export class Layer2Planner {
       ? world.avoided
       : this.#avoidedOf(nodes, world.drainOn, world.knownCauses)
     this.#avoided = keepIdentity(this.#avoided, avoided)
+    const inPools = this.#nodesInPools(nodes, this.#indexOf(world.config.pools))
+    this.#nodeAt = keepIdentity(this.#nodeAt, inPools)
     return {
       ...this.#serviceContextOf(world),
       candidates: this.#candidatesOf(
@@ -139,6 +143,8 @@ export class Layer2Planner {
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
       hasOwnership: world.ownership !== undefined,
       links: this.#linksOf(world.links),
+      nodeAt: this.#nodeAt,
+      gateways: world.gateways ?? NO_GATEWAYS,
     }
   }
 
@@ -169,6 +175,12 @@ const announce = (context: L2Context, input: ServiceInput<SlotPriorities>): Laye
   l2: decideL2(context, input),
 })
 
+const NO_GATEWAYS: ReadonlySet<string> = new Set()
+
+/** Without the other nodes, whose coming and going would have every Service decided again. */
+const nodesInPools = (nodes: L2World['nodes'], pools: PoolIndex): L2Context['nodeAt'] =>
+  new Map([...nodesByAddress(nodes)].filter(([text]) => poolHolding(pools, parseAddress(text)!)))
+
 function whyNoCandidate(world: L2World): L2Context['whyNoCandidate'] {
   const { node, nodes, members } = world
   if (world.areOwnersUnknown) return 'ownersUnknown'
@@ -187,15 +199,16 @@ export interface AnsweredService {
   readonly service: string
   /** Empty: all interfaces. */
   readonly interfaces: readonly string[]
-  /** Only of a Service with several slots: the addresses that this node answers for. */
+  /** Those that this node answers for. Only of a Service with several slots, or with the address of a node or a gateway. */
   readonly addresses?: readonly string[]
 }
 
 export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan {
   const statuses: AnsweredService[] = []
-  for (const { key: service, l2 } of services) {
+  for (const { key: service, addresses, l2 } of services) {
     if (!l2?.announce) continue
-    const own = l2.slots && { addresses: l2.addresses.map(({ text }) => text) }
+    const isPart = l2.slots || l2.addresses.length < addresses.length
+    const own = isPart && { addresses: l2.addresses.map(({ text }) => text) }
     statuses.push({ service, interfaces: l2.interfaces, ...own })
   }
   const answered = new Map<string, L2Address>()

@@ -1,0 +1,118 @@
+// Pure. Puts together everything that `ferrule explain` prints about one Service, from the objects and the reports.
+import { hasNodeValues, problemsWithNodes, worldOfNode } from '../config/node-world.ts'
+import { type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
+import type { World } from '../config/world.ts'
+import { STATUS_REFUSED } from '../kube/source.ts'
+import type { PlanFlags } from '../program/component-flags.ts'
+import { printUnready, unreadySpeakers } from '../report/cluster-status.ts'
+import { type Explanation, explainService } from '../report/explain.ts'
+import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
+import { remarksOnSetUp } from '../report/remarks/set-up.ts'
+import { printReported, readStates } from '../report/reported-states.ts'
+import { faultySessionsIn } from '../report/sessions-down.ts'
+import { printConflict, printUnanswered } from '../report/verdict/address-faults.ts'
+import { evidenceIn, type SpeakerReports } from '../report/verdict/evidence.ts'
+import type { AddressVerdict } from '../report/verdict/findings.ts'
+import { decideVerdicts } from '../report/verdict/verdicts.ts'
+import type { WorldRead } from './asked-world.ts'
+import type { ExplanationContext } from './explanation.ts'
+import { isNeededForVerdict } from './unread.ts'
+
+export interface ExplainedService {
+  readonly explanation: Explanation
+  readonly context: ExplanationContext
+  /** If the user may not read all that a cause needs, it is `unknown` here, and absent from `explanation`. */
+  readonly verdicts: readonly AddressVerdict[]
+}
+
+export interface ServiceAsked {
+  /** `namespace/name` */
+  readonly service: string
+  /** Absent: all nodes. */
+  readonly node?: string | undefined
+  readonly flags: PlanFlags
+}
+
+export function explainedService(
+  { service, node, flags: given }: ServiceAsked,
+  { world: objects, allocation: { decisions }, unread, running }: WorldRead,
+  reports: SpeakerReports,
+): ExplainedService {
+  const { isLive, speakers, sessions } = reports
+  const evidence = evidenceIn(reports, objects)
+  const states = readStates(reports.states ?? [])
+  const conditions = reportedConditions(reports.states ?? [])
+  const knownCauses = reportedAvoidance(conditions)
+  const world = { ...objects, ...given, ...running, knownCauses }
+  const nodes = node === undefined ? [...world.nodes.keys()] : [node]
+  const asked = world.services.get(service)!
+  const all = decideVerdicts(
+    {
+      ...world,
+      services: new Map([[service, asked]]),
+      decisions: () => decisions,
+      ...(hasNodeValues(world) && { peersOf: (node) => worldOfNode(world, node).config.peers }),
+    },
+    evidence,
+  )
+  const verdicts = all.get(service)?.addresses ?? []
+  const explanation = explainService({ world, decisions, service, nodes, evidence, verdicts })
+  const hasNodes = world.nodes.size + evidence.nodes.size > 0
+  const isCertain =
+    (hasNodes && !unread.some(isNeededForVerdict)) || verdicts.every(({ cause }) => !cause)
+  const { sessionsDown = [], flawedSessions = [] } = Object.groupBy(
+    faultySessionsIn(explanation, sessions ?? []),
+    ({ state }) => (state === 'Established' ? 'flawedSessions' : 'sessionsDown'),
+  )
+  const reported = (isMeant: (error: Problem) => boolean): string[] =>
+    states.flatMap(({ reporter, errors }) =>
+      errors.filter(isMeant).map((error) => `${reporter}: ${printReported(error)}`),
+    )
+  const ofAddresses = <Fault extends { readonly node: string }>(
+    faults: ReadonlyMap<string, readonly Fault[]>,
+    print: (fault: Fault) => string,
+  ): string[] =>
+    verdicts
+      .flatMap(({ address }) => faults.get(address) ?? [])
+      .map((fault) => `speaker-${fault.node}: Service ${service}: ${print(fault)}`)
+  const doubtful = unreadySpeakers(speakers).filter((node) =>
+    explanation.nodes.some((row) => row.node === node && row.announced),
+  )
+  const remarks = remarksOnSetUp(world, { decisions, states, verdicts: all, conditions })
+  const context = {
+    problems: problemsWithNodes(world, nodes).filter((problem) => !unread.includes(problem)),
+    warnings: remarks.filter(({ services, severity }) =>
+      services ? services.includes(service) : severity === 'warning',
+    ),
+    unread,
+    frrRejections: reported(({ code }) => code === REFUSED_BY_FRR),
+    sessionsDown,
+    flawedSessions,
+    doubts: doubtful.length > 0 ? [printUnready(doubtful)] : [],
+    conditions: conditions.filter(({ node }) => nodes.includes(node)),
+    conflicts: ofAddresses(evidence.conflicts, printConflict),
+    unanswered: ofAddresses(evidence.unanswered, printUnanswered),
+    rejections: reported(
+      ({ code, kind, namespace, name }) =>
+        code === STATUS_REFUSED && kind === 'Service' && `${namespace}/${name}` === service,
+    ),
+    isLive,
+    isRunning: evidence.nodes.size > 0 || speakers !== undefined,
+    hasSlices: world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
+    whyNotServed: whyNotServed(service, world),
+  }
+  if (isCertain) return { explanation: { ...explanation, verdicts }, context, verdicts }
+  const open = verdicts.map(
+    (some): AddressVerdict => (some.cause ? { ...some, state: 'unknown' } : some),
+  )
+  return { explanation, context, verdicts: open }
+}
+
+function whyNotServed(key: string, { services, lbClass }: World): string | undefined {
+  const { type, loadBalancerClass = '' } = services.get(key)!.spec
+  if (type !== 'LoadBalancer') return `its type is ${type}`
+  if (loadBalancerClass === lbClass) return undefined
+  const named = (name: string) =>
+    name === '' ? 'no loadBalancerClass' : `the loadBalancerClass "${name}"`
+  return `it has ${named(loadBalancerClass)}, and Ferrule serves Services with ${named(lbClass)}`
+}

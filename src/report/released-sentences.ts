@@ -1,0 +1,55 @@
+// Pure. Parses the sentences in which speakers and controllers up to 0.3.0 report their errors. Later ones report fields, too,
+// but an old CRD drops those. No other file reads a fact out of a sentence.
+import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import { NODE_VALUE_MISSING, type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
+import { API_REJECTS, STATUS_REFUSED } from '../kube/source.ts'
+
+type SummaryFields = Required<Pick<ConfigurationStateStatus, 'errors' | 'conflicts' | 'unanswered'>>
+
+const PROBLEM = /^([A-Z]\w+) (?:([^/ ]+)\/)?([^ :]+)(?: ([^ :]+))?: (.+)$/
+const CONFLICT =
+  /^(another machine|another speaker|node "([^"]+)") \(([^,)]+)(?:, ([^)]+))?\) answers for "([^"]+)" on interface "([^"]+)" of node "[^"]+" with protocol "layer2"(, so this node does not)?(?:; it still answers on "([^"]+)")?(: the gossip)?/
+const UNANSWERED = /^node "[^"]+" is elected, but cannot answer for "([^"]+)": (.+)$/
+
+/** Takes `errorSummary` of a ConfigurationState. */
+export function parseErrorSummary(summary: string): SummaryFields {
+  const fields: SummaryFields = { errors: [], conflicts: [], unanswered: [] }
+  for (const problem of summary.split('\n').filter(Boolean).map(parseProblem)) {
+    const conflict = parseConflict(problem.message)
+    const [, address, detail] = UNANSWERED.exec(problem.message) ?? []
+    if (conflict) fields.conflicts.push(conflict)
+    else if (!address || !detail) fields.errors.push(problem)
+    else fields.unanswered.push({ reason: 'noWorkingInterface', detail, addresses: [address] })
+  }
+  return fields
+}
+
+/** A line of MetalLB names no object, and has an empty kind here. */
+function parseProblem(line: string): Problem {
+  const [, kind = '', namespace = '', name = '', path = '', message = line] =
+    PROBLEM.exec(line) ?? []
+  return { kind, namespace, name, path, code: codeOf(path, message), message }
+}
+
+/** Only the codes that a reader of reports asks for. */
+function codeOf(path: string, message: string): string {
+  if (message.startsWith('FRR refused "')) return REFUSED_BY_FRR
+  if (message.startsWith(API_REJECTS)) return STATUS_REFUSED
+  return path.startsWith('spec.fromNode.') ? NODE_VALUE_MISSING : ''
+}
+
+function parseConflict(message: string): SummaryFields['conflicts'][number] | undefined {
+  const [, rival, otherNode, mac, ip, address, link, silence, others, gossip] =
+    CONFLICT.exec(message) ?? []
+  if (!rival || !mac || !address || !link) return undefined
+  return {
+    address,
+    interface: link,
+    mac,
+    ...(ip && { ip }),
+    ...(otherNode && { otherNode }),
+    ...(gossip && { isSpeaker: true }),
+    ...(silence && { isSilent: true }),
+    ...(others && { answersOn: others.split(', ') }),
+  }
+}

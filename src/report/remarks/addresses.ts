@@ -1,0 +1,113 @@
+// Pure. The warnings about addresses in use: a reservation that they contradict, a count that is not met,
+// and `externalIPs` inside a pool. None of these moves an address.
+import { ADDRESS_COUNT } from '../../api/annotations.ts'
+import type { Service } from '../../api/core.ts'
+import { didYouMean, nearest } from '../../config/nearest.ts'
+import { refOfKind } from '../../config/objects.ts'
+import { type Problem, problemAt } from '../../config/problem.ts'
+import { serviceKey, type World } from '../../config/world.ts'
+import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
+import { indexPools, type PoolIndex, poolHolding } from '../../ipam/pool-index.ts'
+import { type AddressRequest, addressRequestOf } from '../../ipam/request.ts'
+import { isReservedFor, SetAside } from '../../ipam/set-aside.ts'
+import { parseAddress } from '../../net/address.ts'
+import { someNames } from '../../program/words.ts'
+
+/** `others` are more Services that it concerns. */
+type Remark = readonly [path: string, code: string, message: string, others?: readonly string[]]
+
+export function remarksOnAddresses(
+  { config, services, namespace }: Pick<World, 'config' | 'services' | 'namespace'>,
+  decisions: readonly ServiceDecision[],
+): Problem[] {
+  const index = indexPools(config.pools)
+  const aside = new SetAside(index)
+  const waiting = decisions.flatMap(({ key, addresses }) => {
+    const service = addresses.length === 0 && services.get(key)
+    return service ? addressRequestOf(service, index) : []
+  })
+  const ofServices = [...services.values()].flatMap((service) => {
+    const decision = decisionAt(decisions, serviceKey(service))
+    const remarks = [
+      ...externalAddresses(service, index, decision?.addresses ?? []),
+      ...(decision?.addresses.length ? unmet(service, decision, { index, aside, waiting }) : []),
+    ]
+    const ref = refOfKind(service, 'Service')
+    return remarks.map(([path, code, message, others = []]): Problem => {
+      const concerned = [serviceKey(service), ...others]
+      return { ...problemAt(ref, path, code, message), severity: 'warning', services: concerned }
+    })
+  })
+  return [...ofServices, ...misspeltNames(aside, decisions, namespace)]
+}
+
+/** The search for the nearest name costs time. */
+const NAMES_MAX = 20
+
+/** A reservation often comes before its Service, so only a similar name gets a note. */
+function misspeltNames(
+  { reservations }: SetAside,
+  decisions: readonly ServiceDecision[],
+  home: string,
+): Problem[] {
+  const named = reservations.flatMap(({ namespace, serviceName, pool }) =>
+    serviceName ? { namespace, serviceName, pool, key: `${namespace}/${serviceName}` } : [],
+  )
+  const reserved = new Set(named.map(({ key }) => key))
+  const unknown = named.filter(({ key }) => !decisionAt(decisions, key)).slice(0, NAMES_MAX)
+  return unknown.flatMap(({ namespace, serviceName, pool, key }): Problem[] => {
+    const names = decisions
+      .filter((other) => other.key.startsWith(`${namespace}/`) && !reserved.has(other.key))
+      .map((other) => other.key.slice(namespace.length + 1))
+    const guess = nearest(serviceName, names)
+    if (guess === undefined) return []
+    const message = `there is no Service ${key}${didYouMean(serviceName, [guess])}`
+    const ref = { kind: pool.kind, namespace: home, name: pool.name }
+    const problem = problemAt(ref, 'spec.reservations', 'unknown-name', message)
+    return [{ ...problem, severity: 'note', services: [`${namespace}/${guess}`] }]
+  })
+}
+
+/** Some Gateways write their address there. */
+const externalAddresses = ({ spec }: Service, index: PoolIndex, own: readonly string[]): Remark[] =>
+  (spec.externalIPs ?? []).flatMap((text, at): Remark[] => {
+    const address = parseAddress(text)
+    const pool = address && !own.includes(address.text) && poolHolding(index, address)
+    if (!pool) return []
+    const message = `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; use the annotation metallb.io/loadBalancerIPs instead`
+    return [[`spec.externalIPs[${at}]`, 'external-ip-in-pool', message]]
+  })
+
+interface Inventory {
+  readonly index: PoolIndex
+  readonly aside: SetAside
+  /** The Services without an address. */
+  readonly waiting: readonly AddressRequest[]
+}
+
+function unmet(
+  service: Service,
+  { addresses, because, sentence }: ServiceDecision,
+  { index, aside, waiting }: Inventory,
+): Remark[] {
+  const request = addressRequestOf(service, index)
+  const remarks: Remark[] = []
+  const keeps = `keeps ${someNames(addresses)}`
+  if (because && (request.count > 1 || ADDRESS_COUNT in service.metadata.annotations))
+    remarks.push(['metadata.annotations', 'too-few-addresses', `keeps what it has: ${sentence}`])
+  const [ofOther] = addresses.flatMap((text) => aside.whyNot(parseAddress(text)!, request) ?? [])
+  if (ofOther) {
+    const held = aside.reservations.filter((entry) =>
+      entry.addresses.some(({ text }) => addresses.includes(text)),
+    )
+    const blocked = waiting.filter((other) => held.some((entry) => isReservedFor(entry, other)))
+    const message = `${keeps}, against the reservation of ${ofOther.detail}`
+    remarks.push(['', 'reservation-mismatch', message, blocked.map(({ key }) => key)])
+  }
+  const own = aside.ownOf(request)?.addresses.map(({ text }) => text)
+  if (own && !own.some((text) => addresses.includes(text))) {
+    const message = `${keeps}, and not its reserved ${someNames(own)}; to move it, name that address in metallb.io/loadBalancerIPs`
+    remarks.push(['', 'reservation-mismatch', message])
+  }
+  return remarks
+}

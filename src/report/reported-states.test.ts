@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { problemAt } from '../config/problem.ts'
+import { printReported, readStates } from './reported-states.ts'
+import { configurationState } from './status-objects.ts'
+import {
+  CONFLICT_CODE,
+  faultFields,
+  faultLines,
+  type NodeConflict,
+  printConflict,
+  printUnanswered,
+  serviceProblems,
+  UNANSWERED_CODE,
+} from './verdict/address-faults.ts'
+
+const released = (errorSummary: string, name = 'speaker-n1') =>
+  readStates([{ metadata: { name }, status: { errorSummary } }])[0]!
+
+const CONFLICT = { node: 'n1', address: '192.0.2.1', interface: 'eth0', mac: '02:00:00:00:00:02' }
+const FACT = 'answers for "192.0.2.1" on interface "eth0" of node "n1" with protocol "layer2"'
+
+// The sentences are those of 0.3.0. Its commands and controllers parse them, so today's must be the same.
+const CONFLICTS: [Partial<NodeConflict>, string][] = [
+  [{}, `another machine (02:00:00:00:00:02) ${FACT}`],
+  [
+    { isSilent: true, ip: '10.0.0.9' },
+    `another machine (02:00:00:00:00:02, 10.0.0.9) ${FACT}, so this node does not`,
+  ],
+  [
+    { isSilent: true, answersOn: ['eth1', 'eth1.7'] },
+    `another machine (02:00:00:00:00:02) ${FACT}, so this node does not; it still answers on "eth1, eth1.7"`,
+  ],
+  [
+    { isSpeaker: true, isSilent: true, ip: '10.0.0.2', otherNode: 'n2' },
+    `node "n2" (02:00:00:00:00:02, 10.0.0.2) ${FACT}, so this node does not: the gossip between the two nodes is blocked, so open port 7946 for TCP and UDP between all nodes, and give all speakers the same key`,
+  ],
+  [
+    { isSpeaker: true },
+    `another speaker (02:00:00:00:00:02) ${FACT}: the gossip between the two nodes is blocked, so open port 7946 for TCP and UDP between all nodes, and give all speakers the same key`,
+  ],
+  [
+    { ip: '10.0.0.2', otherNode: 'n2' },
+    `node "n2" (02:00:00:00:00:02, 10.0.0.2) ${FACT}: if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration`,
+  ],
+]
+
+for (const [fields, sentence] of CONFLICTS) {
+  test(`a conflict is the same as fields and as a released sentence: ${JSON.stringify(fields)}`, () => {
+    const conflict = { ...CONFLICT, ...fields }
+    assert.equal(printConflict(conflict), sentence)
+    const { conflicts, errors } = released(`Service default/web: ${sentence}`)
+    assert.deepEqual([conflicts, errors], [[conflict], []])
+  })
+}
+
+test('the errors of released processes get the codes that readers ask for', () => {
+  const lines = [
+    'BGPPeer ns/r1 spec.localASN: FRR refused "neighbor 10.0.0.1 local-as 1": % no',
+    'Service shop/web: the API server rejects the write of its address: a policy',
+    'BGPPeer ns/r2 spec.myASN: is required',
+    'configuration error: parsing peer r1: a text of MetalLB',
+  ]
+  const { errors } = released(lines.join('\n'))
+  assert.deepEqual(errors.map(printReported), lines)
+  assert.deepEqual(
+    errors.map(({ code, name }) => `${code} ${name}`),
+    ['refused-by-frr r1', 'status-refused web', ' r2', ' '],
+  )
+})
+
+const DEAD = {
+  node: 'n1',
+  reason: 'noWorkingInterface',
+  detail: 'eth0: it has no carrier',
+} as const
+const unanswered = Array.from({ length: 115 }, (_, at) => ({ ...DEAD, address: `192.0.2.${at}` }))
+
+test('the fields have every address, also beyond the hundred of the sentences', () => {
+  const sentences = unanswered.map((fault) => ({
+    service: 'a/b',
+    sentence: printUnanswered(fault),
+  }))
+  const error = problemAt({ kind: 'BGPPeer', namespace: 'ns', name: 'r1' }, 'spec.x', 'bad', 'no')
+  const problems = [
+    error,
+    ...serviceProblems(sentences, UNANSWERED_CODE),
+    ...serviceProblems([{ service: 'a/b', sentence: printConflict(CONFLICT) }], CONFLICT_CODE),
+  ]
+  const reporter = { namespace: 'ns', node: 'n1', facts: faultFields([CONFLICT], unanswered) }
+  const state = configurationState(reporter, problems, 0)
+  const [read] = readStates([state])
+  assert.deepEqual(
+    [read!.errors, read!.conflicts, read!.unanswered],
+    [[error], [CONFLICT], unanswered],
+  )
+  // An old CRD drops the fields.
+  const pruned = released(state.status.errorSummary!)
+  assert.deepEqual([pruned.conflicts, pruned.unanswered], [[CONFLICT], unanswered.slice(0, 100)])
+})
+
+test('one dead interface is one sentence', () => {
+  assert.deepEqual(faultLines([], unanswered), [
+    'node "n1" is elected, but cannot answer for "192.0.2.0": eth0: it has no carrier (the same for 114 more addresses: 192.0.2.1, 192.0.2.2, 192.0.2.3 and 111 more)',
+  ])
+})

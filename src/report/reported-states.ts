@@ -1,0 +1,58 @@
+// Pure. Reads the ConfigurationStates of the controller and the speakers. Only these processes know some of the facts: what FRR
+// rejects on a node, which addresses other machines have, and which Services the API server does not let the controller write.
+import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import { type Problem, printProblem } from '../config/problem.ts'
+import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
+import type { RunningFlags } from '../program/component-flags.ts'
+import type { SpeakerStateReport } from './node-conditions.ts'
+import { parseErrorSummary } from './released-sentences.ts'
+import type { NodeConflict, NodeUnanswered } from './verdict/address-faults.ts'
+
+export interface StateReport extends SpeakerStateReport {
+  readonly status?: Omit<ConfigurationStateStatus, 'conditions'> & SpeakerStateReport['status']
+}
+
+export interface ReportedState
+  extends Omit<ConfigurationStateStatus, 'conditions' | 'errors' | 'conflicts' | 'unanswered'> {
+  /** `controller`, or `speaker-` and the name of the node. */
+  readonly reporter: string
+  /** Undefined for the controller. */
+  readonly node: string | undefined
+  readonly errors: readonly Problem[]
+  readonly conflicts: readonly NodeConflict[]
+  readonly unanswered: readonly NodeUnanswered[]
+}
+
+export const readStates = (states: readonly StateReport[]): ReportedState[] =>
+  states.map(({ metadata: { name: reporter }, status = {} }) => {
+    // The name of the object has only the beginning of a long name.
+    const node = status.node ?? /^speaker-(.+)/.exec(reporter)?.[1]
+    const hasFields = status.errors ?? status.conflicts ?? status.unanswered
+    const fields = hasFields ? status : parseErrorSummary(status.errorSummary ?? '')
+    const { errors = [], conflicts = [], unanswered = [] } = fields
+    return {
+      ...status,
+      reporter,
+      node,
+      errors,
+      conflicts: conflicts.map((conflict) => ({ ...conflict, node: node ?? reporter })),
+      unanswered: unanswered.flatMap(({ addresses, ...cause }) =>
+        addresses.map((address) => ({ ...cause, address, node: node ?? reporter })),
+      ),
+    }
+  })
+
+export const printReported = (problem: Problem): string =>
+  problem.kind === '' ? problem.message : printProblem(problem)
+
+/** The flags of the running speakers. A report is newer than the arguments of a Pod, and a folder has no Pods. */
+export function flagsOfSpeakers(
+  pods: readonly SpeakerPod[] = [],
+  states: readonly StateReport[] = [],
+): RunningFlags {
+  const reported = states.map(({ status: { lbClass, ignoreExcludeLB } = {} }) => ({
+    ...(lbClass && { lbClass }),
+    ...(ignoreExcludeLB && { ignoreExcludeLb: true }),
+  }))
+  return Object.assign({}, ...pods.map(({ flags }) => flags), ...reported)
+}

@@ -1,0 +1,176 @@
+// Pure. The facts that a verdict rests on, as typed values: which speakers run, their sessions, and what they report about
+// each Service and address. This file builds them from the reports of a cluster or a folder; `own-node.ts` from a speaker's own.
+import type { Node } from '../../api/core.ts'
+import type { BgpSessionStateStatus, SentRoutes } from '../../api/status-kinds.ts'
+import type { Peer } from '../../config/config.ts'
+import type { World } from '../../config/world.ts'
+import { placeKey, placeOfPeer } from '../../frr/sessions/sessions.ts'
+import type { ServiceClaim } from '../../kube/cluster/service-reports.ts'
+import type { SpeakerPod } from '../../kube/cluster/speaker-pods.ts'
+import { type Family, parseAddress } from '../../net/address.ts'
+import { DEFAULT_VRF } from '../../net/machine.ts'
+import { sessionFamilies } from '../../render/neighbor.ts'
+import { type ReportedState, readStates, type StateReport } from '../reported-states.ts'
+import { peerFromState, type SessionReport } from '../session-states.ts'
+import type { NodeConflict, NodeUnanswered } from './address-faults.ts'
+
+export interface Evidence {
+  /** By name. Empty while no speaker is known. */
+  readonly nodes: ReadonlyMap<string, NodeEvidence>
+  /** Stands for every other node. */
+  readonly others: NodeEvidence
+  /** By name of the BGPPeer, for a session that no speaker reports. */
+  readonly families: ReadonlyMap<string, readonly Family[]>
+  /** By Service: its ServiceBGPStatuses, and its ServiceL2Statuses. */
+  readonly routes: ReadonlyMap<string, readonly ServiceClaim[]>
+  readonly answers: ReadonlyMap<string, readonly ServiceClaim[]>
+  /** By address. */
+  readonly conflicts: ReadonlyMap<string, readonly NodeConflict[]>
+  readonly unanswered: ReadonlyMap<string, readonly NodeUnanswered[]>
+}
+
+export interface NodeEvidence {
+  /**
+   * `stopped`: the kubelet says that the speaker does not run. `doubtful`: its Pod is not ready, but it may work, for example
+   * on a node that has only lost the API server. `none`: the node has no speaker.
+   */
+  readonly speaker: 'ready' | 'stopped' | 'doubtful' | 'none' | 'unknown'
+  /** By name of the BGPPeer. */
+  readonly sessions: ReadonlyMap<string, SessionEvidence>
+  /** Whether a missing ServiceBGPStatus means that the speaker has written none. */
+  readonly reportsRoutes: boolean
+  /** Its ServiceL2Statuses. `absent`: the folder has no report of this node, which may have a copy of its own. */
+  readonly answers: 'read' | 'absent' | 'unread'
+}
+
+export interface SessionEvidence {
+  /** FRR's word. */
+  readonly state: string
+  /** A family that the session does not carry is absent. */
+  readonly sent: { readonly [Carried in Family]?: SentRoutes }
+}
+
+const UNKNOWN_NODE: NodeEvidence = {
+  speaker: 'unknown',
+  sessions: new Map(),
+  reportsRoutes: false,
+  answers: 'unread',
+}
+
+/** Of files. Every verdict that the objects leave open is then `unknown`. */
+export const NO_EVIDENCE: Evidence = {
+  nodes: new Map(),
+  others: UNKNOWN_NODE,
+  families: new Map(),
+  routes: new Map(),
+  answers: new Map(),
+  conflicts: new Map(),
+  unanswered: new Map(),
+}
+
+export const evidenceOn = ({ nodes, others }: Evidence, node: string): NodeEvidence =>
+  nodes.get(node) ?? others
+
+/** A list is undefined when it may not be read. */
+export interface SpeakerReports {
+  /** False for a folder. */
+  readonly isLive: boolean
+  readonly sessions: readonly SessionReport[] | undefined
+  readonly states: readonly StateReport[] | undefined
+  readonly speakers?: readonly SpeakerPod[] | undefined
+  /** Of the ServiceL2Statuses. */
+  readonly owners?: readonly ServiceClaim[] | undefined
+  /** Of the ServiceBGPStatuses. */
+  readonly routes?: Iterable<ServiceClaim> | undefined
+  /** They were too many, so `routes` has only those of some Services. */
+  readonly areRoutesPartial?: boolean
+}
+
+type EvidenceWorld = Pick<World, 'nodes'> & { readonly config: Pick<World['config'], 'peers'> }
+
+export function evidenceIn(reports: SpeakerReports, { config, nodes }: EvidenceWorld): Evidence {
+  const { isLive, speakers, owners, routes, areRoutesPartial = false } = reports
+  const states = readStates(reports.states ?? [])
+  const stateOf = new Map(states.flatMap((state) => (state.node ? [[state.node, state]] : [])))
+  const podsOf = Map.groupBy(speakers ?? [], ({ node }) => node)
+  const statuses = (reports.sessions ?? []).flatMap(({ status }) => (status?.node ? status : []))
+  const sessionsOf = Map.groupBy(statuses, ({ node }) => node!)
+  // During a migration, Pods of MetalLB may have other labels. Their reports go when they do, so a report stands for the Pod.
+  const reporting = new Set([...stateOf.keys(), ...(owners ?? []).map(({ node }) => node)])
+  const others: NodeEvidence = {
+    ...UNKNOWN_NODE,
+    speaker: speakers ? 'none' : 'unknown',
+    answers: !owners ? 'unread' : isLive ? 'read' : 'absent',
+  }
+  const peersAt = Map.groupBy(config.peers, (peer) => placeKey(placeOfPeer(peer)))
+  const withValues = reports.sessions ? config.peers.filter(({ fromNode }) => fromNode) : []
+  const evidenceOf = (node: string): NodeEvidence => {
+    const pods = podsOf.get(node)
+    const state = stateOf.get(node)
+    const withoutPod = reporting.has(node) ? 'ready' : others.speaker
+    return {
+      speaker: pods ? speakerWith(pods, nodes.get(node)) : withoutPod,
+      sessions: new Map([
+        // A node that lacks a value for such a peer has no session with it.
+        ...(state ? withValues : []).map(({ name }) => [name, NO_SESSION] as const),
+        ...(sessionsOf.get(node) ?? []).flatMap((status) => namedSessions(status, peersAt)),
+      ]),
+      reportsRoutes: routes !== undefined && !areRoutesPartial && !state?.omitsServiceBGPStatuses,
+      answers: owners ? 'read' : 'unread',
+    }
+  }
+  const names = new Set([...reporting, ...podsOf.keys(), ...sessionsOf.keys()])
+  return {
+    nodes: new Map([...names].map((node) => [node, evidenceOf(node)])),
+    others,
+    families: new Map(config.peers.map((peer) => [peer.name, sessionFamilies(peer)])),
+    routes: Map.groupBy(routes ?? [], ({ service }) => service),
+    answers: Map.groupBy(owners ?? [], ({ service }) => service),
+    ...faultsByAddress(states),
+  }
+}
+
+export const faultsByAddress = (
+  states: readonly Pick<ReportedState, 'conflicts' | 'unanswered'>[],
+): Pick<Evidence, 'conflicts' | 'unanswered'> => ({
+  conflicts: Map.groupBy(
+    states.flatMap(({ conflicts }) => conflicts),
+    ({ address }) => address,
+  ),
+  unanswered: Map.groupBy(
+    states.flatMap(({ unanswered }) => unanswered),
+    ({ address }) => address,
+  ),
+})
+
+const NO_SESSION: SessionEvidence = { state: 'Unknown', sent: {} }
+
+function speakerWith(pods: readonly SpeakerPod[], node: Node | undefined): NodeEvidence['speaker'] {
+  if (pods.some(({ isReady }) => isReady)) return 'ready'
+  return isLost(node) || pods.some(({ isRunning }) => isRunning) ? 'doubtful' : 'stopped'
+}
+
+/** Its kubelet does not report any more, or reports a failure. */
+export const isLost = (node: Node | undefined): boolean =>
+  node?.status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True') ?? false
+
+/** Released speakers name neither the families of a session nor every BGPPeer, so the peers at its place stand in. */
+function namedSessions(
+  status: BgpSessionStateStatus,
+  peersAt: ReadonlyMap<string, readonly Peer[]>,
+): (readonly [string, SessionEvidence])[] {
+  const { bgpPeer, sentRoutes, bgpStatus: state = 'Unknown' } = status
+  const peer = peerFromState(status.peer ?? '')
+  const peers = peersAt.get(placeKey({ vrf: status.vrf || DEFAULT_VRF, peer })) ?? []
+  const names = bgpPeer ? [bgpPeer] : peers.map(({ name }) => name)
+  if (sentRoutes) {
+    const { ipv4, ipv6 } = sentRoutes
+    const sent = { ...(ipv4 && { 4: ipv4 }), ...(ipv6 && { 6: ipv6 }) }
+    return names.map((name) => [name, { state, sent }])
+  }
+  const family = parseAddress(peer)?.family
+  const hasBoth = !family || peers.some(({ dualStackAddressFamily }) => dualStackAddressFamily)
+  const share = status.reason === 'PrefixesMissing' ? 'Some' : 'All'
+  const sent = hasBoth ? { 4: share, 6: share } : { [family]: share }
+  return names.map((name) => [name, { state, sent } as SessionEvidence])
+}

@@ -1,0 +1,24 @@
+// Drill: verdicts. Alone. Draws one or two faults at a time. SEED=… repeats a run, and ROUNDS=… sets its length.
+import { randomInt } from 'node:crypto'
+import { test } from 'node:test'
+import { skipWithoutCluster } from './support/cluster.ts'
+import { playRounds } from './support/verdict-rounds.ts'
+
+const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
+const ROUNDS = Number(process.env.ROUNDS ?? 40)
+/** A round mostly waits for timers. */
+const CLUSTERS = 2
+
+const skip = await skipWithoutCluster()
+
+test(`seed ${SEED}: no command, page, condition or metric contradicts the wire`, {
+  skip,
+}, async () => {
+  const play = async (_: unknown, at: number) => {
+    for await (const { faults, states, seconds } of playRounds(SEED + at, ROUNDS / CLUSTERS))
+      console.log(`${seconds.toFixed(0)} s: ${faults}: ${JSON.stringify(states)}`)
+  }
+  // A cluster that fails must not leave the other one running.
+  for (const result of await Promise.allSettled(Array.from({ length: CLUSTERS }, play)))
+    if (result.status === 'rejected') throw result.reason
+})
