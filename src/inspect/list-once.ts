@@ -105,9 +105,13 @@ async function fill(
   if (!last) return undefined
   const { status, message } = last
   if (status === 403 || status === 404) return { status, message }
-  if (status === 401) throw new Error(`the API server rejects the credentials: ${message}`)
-  throw new Error(`cannot read the cluster: ${message}`)
+  throw readFailure(last)
 }
+
+export const readFailure = ({ status, message }: Pick<WatchFailure, 'status' | 'message'>): Error =>
+  new Error(
+    `${status === 401 ? 'the API server rejects the credentials' : 'cannot read the cluster'}: ${message}`,
+  )
 
 /** A person waits for the answer, so an error that will hardly change ends the list at once. */
 function isFinal({ status, failures }: WatchFailure): boolean {

@@ -116,7 +116,7 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
   // Imported only here, because a folder needs none of these modules.
   const { openClient } = await import('../kube/client/client.ts')
   const { kindsOf } = await import('../kube/client/resources.ts')
-  const { listOnce } = await import('./list-once.ts')
+  const { listOnce, readFailure } = await import('./list-once.ts')
   const { placeholdersFor, problemOf } = await import('./unread.ts')
   const { listReports } = await import('../kube/cluster/layer2-holders.ts')
   const { listSpeakers } = await import('../kube/cluster/speaker-pods.ts')
@@ -132,7 +132,10 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
       const [speakers, states] = await Promise.all([
         listSpeakers(place),
         listReports<StateReport>({ ...place, kind: 'ConfigurationState' }),
-      ])
+      ]).catch((error: Error) => {
+        signal.throwIfAborted()
+        throw readFailure(error)
+      })
       const running = notGiven(flagsOfSpeakers(speakers, states), flags)
       const { frrk8sNamespace, ...ignored } = { ...flags, ...running }
       const kinds = kindsOf('controller', 'speaker').filter((kind) => !isIgnored(kind, ignored))

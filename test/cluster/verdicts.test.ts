@@ -14,9 +14,17 @@ const skip = await skipWithoutCluster()
 test(`seed ${SEED}: no command, page, condition or metric contradicts the wire`, {
   skip,
 }, async () => {
+  let hasFailed = false
   const play = async (_: unknown, at: number) => {
-    for await (const { faults, states, seconds } of playRounds(SEED + at, ROUNDS / CLUSTERS))
-      console.log(`${seconds.toFixed(0)} s: ${faults}: ${JSON.stringify(states)}`)
+    try {
+      for await (const { faults, states, seconds } of playRounds(SEED + at, ROUNDS / CLUSTERS)) {
+        console.log(`${seconds.toFixed(0)} s: ${faults}: ${JSON.stringify(states)}`)
+        if (hasFailed) return
+      }
+    } catch (error) {
+      hasFailed = true
+      throw error
+    }
   }
   // A cluster that fails must not leave the other one running.
   for (const result of await Promise.allSettled(Array.from({ length: CLUSTERS }, play)))

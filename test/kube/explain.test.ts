@@ -78,7 +78,7 @@ kind: ClusterRole
 metadata: {name: read-configuration}
 rules:
   - {apiGroups: [metallb.io], resources: ['*'], verbs: [list]}
-  - {apiGroups: [''], resources: [configmaps], verbs: [list]}
+  - {apiGroups: [''], resources: [configmaps, pods], verbs: [list]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -147,8 +147,8 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   test('a cluster gives the same answer as a folder with the same objects, and stderr names the cluster', async () => {
     using files = await copyObjects()
     for (const args of [
-      ['explain', 'shop/web'],
-      ['explain', 'service', 'shop/web', '--node', 'n1'],
+      ['explain', 'shop/db'],
+      ['explain', 'service', 'shop/db', '--node', 'n1'],
       ['explain', 'shop/db', '--json'],
       ['plan', '--node', 'n2', '--json'],
       ['render', '--node', 'n2'],
@@ -163,7 +163,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     }
   })
 
-  test('explain shows the address and the peers of each node, and why another Service is pending', async () => {
+  test('explain shows the address, that no speaker runs, the peers of each node, and why another Service is pending', async () => {
     const { stdout } = await ferrule(['explain', 'shop/web'])
     assert.equal(
       stdout,
@@ -172,13 +172,16 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
         '',
         'Address: 192.0.2.1 from pool blue',
         '',
-        'Node n1: announced over BGP',
+        'Not announced: none of its nodes has a speaker that is ready (nodes n1, n2). To fix: check the',
+        '  Pods of their speakers; on a node with a taint, the speaker needs a toleration',
+        '',
+        'Node n1: not announced, no speaker is ready on this node',
         '  192.0.2.1/32',
         '    PEER  NEIGHBOR  AS     LOCAL-PREF  COMMUNITIES  ADVERTISEMENT',
         '    r1    10.0.0.1  64512  200         64512:7      all',
         '    not to r2: its nodeSelectors leave this node out',
         '',
-        'Node n2: announced over BGP',
+        'Node n2: not announced, no speaker is ready on this node',
         '  192.0.2.1/32',
         '    PEER  NEIGHBOR  AS     LOCAL-PREF  COMMUNITIES  ADVERTISEMENT',
         '    r1    10.0.0.1  64512  200         64512:7      all',

@@ -56,7 +56,13 @@ const REJECTED = 'refused'
 function meaningOf(raw: RawObject): string {
   const parsed = parseObject(raw, NAMESPACE)
   if (!('object' in parsed)) return REJECTED
-  const { metadata, spec, ...rest } = parsed.object as unknown as Record<string, object>
+  // Files often leave out the ports of an EndpointSlice, so only an empty list there leads to a warning.
+  const {
+    metadata,
+    spec,
+    ports: _ports,
+    ...rest
+  } = parsed.object as unknown as Record<string, object>
   const { name, namespace, annotations, labels } = metadata as RawObject['metadata'] & {
     annotations?: object
     labels: object
@@ -71,6 +77,10 @@ function meaningOf(raw: RawObject): string {
   } = (spec ?? {}) as Record<string, unknown>
   const given =
     parsed.object.kind === 'Service' ? { ipFamilyPolicy: 'SingleStack', ...fields } : fields
+  for (const port of (fields.ports ?? []) as Fields[]) {
+    delete port.nodePort
+    port.targetPort ??= undefined
+  }
   if (parsed.object.kind === 'Node') delete (rest.status as Fields).nodeInfo
   const shown = { ...rest, name, namespace, annotations, labels: others, spec: given }
   return inspect(shown, { depth: 20, sorted: true })

@@ -97,3 +97,27 @@ test('creates an object that was deleted again when its time has come', async ()
   await eventually(() => assert.deepEqual(server.get(path)?.status, status))
   assert.ok(performance.now() - startedAt >= 300, 'not at once')
 })
+
+test('removes a field inside an object of the status', async () => {
+  await using server = await startFakeApiServer()
+  using client = openClient(openAccess(server.url))
+  const resource = RESOURCES.BGPSessionState
+  const metadata = { name: 'n1', namespace: 'ours', labels: LABELS }
+  await using mirror = new StatusMirror({
+    client,
+    fence: NO_FENCE,
+    resource,
+    namespace: 'ours',
+    labels: LABELS,
+    owner: async () => undefined,
+    trouble: { failed: assert.fail, recovered: () => {}, expired: assert.fail },
+    onChange: assert.fail,
+  })
+  const { apiVersion, kind } = resource
+  for (const sentRoutes of [{ ipv4: 'All', ipv6: 'All' }, { ipv4: 'All' }]) {
+    mirror.set([{ apiVersion, kind, metadata, status: { sentRoutes } }])
+    await eventually(() =>
+      assert.deepEqual(server.get(pathOf(resource, metadata))?.status, { sentRoutes }),
+    )
+  }
+})

@@ -139,9 +139,20 @@ function hasMetadata(current: CurrentStatus, { desired, owner }: StatusObjectWri
 /** The merge patch that turns the current status into the desired one; undefined when they are equal. */
 function differenceOf(current: object, desired: object): object | undefined {
   if (isDeepStrictEqual(withoutTimes(current), withoutTimes(desired))) return undefined
-  const removed = Object.keys(current).filter((key) => !(key in desired))
-  return { ...Object.fromEntries(removed.map((key) => [key, null])), ...desired }
+  return withRemovals(current, desired) as object
 }
+
+/** RFC 7386: a patch leaves every field as it is unless it has `null` for it, also inside an object. */
+function withRemovals(current: unknown, desired: unknown): unknown {
+  if (!isFields(current) || !isFields(desired)) return desired
+  const keys = new Set([...Object.keys(current), ...Object.keys(desired)])
+  return Object.fromEntries(
+    [...keys].map((key) => [key, withRemovals(current[key], desired[key]) ?? null]),
+  )
+}
+
+const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** A new transition time alone is no difference. Otherwise every restart of Ferrule would write each status. */
 function withoutTimes(status: object): object {
