@@ -79,10 +79,11 @@ export function explainedService(
     explanation.nodes.some((row) => row.node === node && row.announced),
   )
   const remarks = remarksOnSetUp(world, { decisions, states, verdicts: all, conditions })
+  const isAnnounced = verdicts.length > 0 && verdicts.every(({ cause }) => !cause)
   const context = {
     problems: problemsWithNodes(world, nodes).filter((problem) => !unread.includes(problem)),
     warnings: remarks.filter(({ services, severity }) =>
-      services ? services.includes(service) : severity === 'warning',
+      services ? services.includes(service) : severity === 'warning' && !isAnnounced,
     ),
     unread,
     frrRejections: reported(({ code }) => code === REFUSED_BY_FRR),

@@ -110,7 +110,7 @@ test('prints no line longer than 100 columns', () => {
 
 test('another machine that has an address of the Service is reported', () => {
   const lines = print({}, { conflicts: ['speaker-n1: Service default/web: it answers'] })
-  const at = lines.indexOf('Another machine has an address of this Service:')
+  const at = lines.indexOf('Conflicts about an address of this Service:')
   assert.match(lines[at + 1]!, /speaker-n1: Service default\/web: it answers/)
 })
 

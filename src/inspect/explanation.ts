@@ -28,7 +28,7 @@ const WIDTH = 100
 export interface ExplanationContext {
   /** Problems of objects that do not take effect as they are written. */
   readonly problems: readonly Problem[]
-  /** Warnings about the configuration, and all remarks that concern the Service. */
+  /** The remarks that concern the Service. Unless it is announced, also all warnings that name no Services. */
   readonly warnings?: readonly Problem[]
   /** Kinds that could not be read. */
   readonly unread: readonly Problem[]
@@ -130,7 +130,7 @@ export function printExplanation(
     lines.push('', 'The controller cannot write to this Service:', ...rejections.flatMap(item))
   }
   if (conflicts.length > 0) {
-    lines.push('', 'Another machine has an address of this Service:', ...conflicts.flatMap(item))
+    lines.push('', 'Conflicts about an address of this Service:', ...conflicts.flatMap(item))
   }
   if (unanswered.length > 0) {
     lines.push('', 'No node answers for an address of this Service:', ...unanswered.flatMap(item))

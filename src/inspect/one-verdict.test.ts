@@ -474,6 +474,20 @@ test('a note about a Service replaces "all is well", and is nothing wrong', () =
   assert.doesNotMatch(status + page.headline.text, /is well/)
 })
 
+test('a missing address is named, and only warnings that may explain it are printed', () => {
+  const states = [state('n1', { subnets: ['192.0.2.128/25'] })]
+  const reports = { routes: [claim('n1', 'r1')], states }
+  const { findings, page, status } = ask([...BGP, DUAL], reports)
+  assert.equal(page.headline.text, 'No node announces 2001:db8::1 of default/web')
+  assert.match(status, /no BGPPeer of its advertisements carries IPv6/)
+  assert.ok(findings.remarks.some(({ code }) => code === 'pool-has-broadcast'))
+  assert.doesNotMatch(status, /broadcast/)
+  const other = [
+    service('b', { clusterIPs: ['10.96.0.2', 'fd00::2'] }, { ips: ['192.0.2.2', '2001:db8::2'] }),
+  ]
+  assert.doesNotMatch(ask([...BGP, web(), ...other], reports).explain, /carries IPv6/)
+})
+
 test('status and explain say that only an avoided node has a route', () => {
   const conditions = [
     { type: 'TrafficDrained', status: 'True', reason: 'Drained', message: '' } as const,

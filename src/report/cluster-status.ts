@@ -134,11 +134,11 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
         remarksOnSetUp(objects.world, { decisions: decisions(), states, verdicts, conditions }),
       )
     : []
-  // Any warning about the configuration may be the cause of a Service that is not announced.
-  const telling = remarks.filter(
-    ({ services, severity, code }) =>
-      services?.length ||
-      (unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED),
+  // A warning that does not know its Services may be the cause of any that is not announced.
+  const telling = remarks.filter(({ services, severity, code }) =>
+    services
+      ? services.length > 0
+      : unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED,
   )
   const faults = [
     ...processFaults(observation),

@@ -39,13 +39,18 @@ export function remarksOnRoutes(
   const remarks = [...aggregatedLocal(routed), ...withoutFamily(routed, world), ...tooMany(routed)]
   return remarks.map(({ pool, code, message, services }) => {
     const ref = { kind: pool.kind, namespace: world.namespace, name: pool.name }
-    return { ...problemAt(ref, '', code, message), severity: 'warning', services }
+    return {
+      ...problemAt(ref, '', code, message),
+      severity: 'warning',
+      ...(services && { services }),
+    }
   })
 }
 
 interface RouteRemark extends Pick<Problem, 'code' | 'message'> {
   readonly pool: Pool
-  readonly services: readonly string[]
+  /** Absent where the verdict on each Service says the same. */
+  readonly services?: readonly string[]
 }
 
 const keysOf = (some: readonly RoutedAddress[]): string[] => [
@@ -86,7 +91,7 @@ function withoutFamily(routed: readonly RoutedAddress[], { config }: RoutesWorld
     if (peers.length === 0 || peers.some((peer) => sessionFamilies(peer).includes(address.family)))
       return []
     const message = `Services have IPv${address.family} addresses of this pool, but no BGPPeer of its advertisements carries IPv${address.family}; add a peer with such an address, or set dualStackAddressFamily`
-    return { pool, code: 'no-peer-of-family', message, services: [] }
+    return { pool, code: 'no-peer-of-family', message }
   })
 }
 
@@ -96,5 +101,5 @@ function tooMany(routed: readonly RoutedAddress[]): RouteRemark[] {
   const { size } = new Set(routed.map(({ ads }) => ads.map(({ name }) => name).join()))
   if (size <= CLASS_MAX) return []
   const message = `the Services have ${size} different combinations of BGPAdvertisements, and ${TOO_MANY_CLASSES}`
-  return [{ pool: routed.at(-1)!.pool, code: 'too-many-route-classes', message, services: [] }]
+  return [{ pool: routed.at(-1)!.pool, code: 'too-many-route-classes', message }]
 }

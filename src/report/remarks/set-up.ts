@@ -99,7 +99,9 @@ export function mergeRemarks(remarks: readonly Problem[]): Problem[] {
     return {
       ...first!,
       message: `${first!.message} (the same for ${countedNoun(more.length, 'more Service')}: ${names})`,
-      services: [first!, ...more].flatMap(({ services = [] }) => services),
+      ...(first!.services && {
+        services: [first!, ...more].flatMap((some) => some.services ?? []),
+      }),
     }
   })
 }

@@ -49,9 +49,9 @@ export const mayBeMeant = ({ reason }: VerdictCause): boolean =>
   reason === 'NoEndpoints' || reason === 'NoAdvertisement'
 
 export function unreachedHeadline(all: readonly UnreachedService[]): string {
-  const { service, isUncertain } = all.find((some) => !mayBeMeant(some)) ?? all[0]!
+  const { service, only, isUncertain } = all.find((some) => !mayBeMeant(some)) ?? all[0]!
   const more = all.length > 1 ? ` and ${all.length - 1} more` : ''
-  return `no node ${isUncertain ? 'is known to announce' : 'announces'} ${service}${more}`
+  return `no node ${isUncertain ? 'is known to announce' : 'announces'} ${only ? `${only[0]} of ` : ''}${service}${more}`
 }
 
 export const printOnly = (only: readonly string[] | undefined): string =>

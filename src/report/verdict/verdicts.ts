@@ -181,6 +181,7 @@ class Judge {
   #reportedLead(node: string, service: string, address: string): Lead {
     const { finding, taken, detail } = findAnswer(this.#evidence, { node, service, address })
     const [conflict] = finding === FINDINGS.addressTaken ? taken : []
+    if (finding === FINDINGS.noInterface) return { finding, nodes: [node], detail: `node ${node}` }
     if (!conflict) return { finding, nodes: [node], detail: detail && `node ${node}: ${detail}` }
     // The node has seen the answers of that other node, and clients get them, too.
     if (conflict.otherNode) return { finding: FINDINGS.confirmed, nodes: [conflict.otherNode] }

@@ -31,7 +31,13 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
   await using site = await openVerdictSite()
   await using ui = await openUi(site)
   const random = seededRandom(seed)
+  const addresses = Object.values(SERVICES).flatMap(({ address }) => address!.split(','))
+  const isWhole = (wire: Wire) =>
+    NAMES.every((node) => wire.get('2001:db8:64::2')!.bgp.includes(node)) &&
+    wire.values().every(({ bgp, layer2 }) => bgp.length + layer2.length > 0)
+  await until('all Services', async () => isWhole(await site.readWire(addresses)), AGREES_WITHIN)
   await agreement({ site, ui, faults: [] })
+  const healthy = await site.readWire(addresses)
   for (let round = 0; round < rounds; round++) {
     const [first, second] = [drawFault(site, random), drawFault(site, random)]
     const faults = random.chance(0.6) && first.target !== second.target ? [first, second] : [first]
@@ -47,6 +53,14 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
     const states = Object.fromEntries([...byState].map(([state, { length }]) => [state, length]))
     yield { faults: what, states, seconds: (performance.now() - started) / 1000 }
     for (const fault of faults) await fault.undo()
+    await until(
+      `seed ${seed}, round ${round + 1}: the wire is as before ${what}`,
+      async () => {
+        assert.deepEqual(await site.readWire(addresses), healthy)
+        return true
+      },
+      AGREES_WITHIN,
+    )
   }
 }
 
