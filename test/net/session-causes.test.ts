@@ -1,8 +1,10 @@
 // Creates causes for a session that is down, with a real router, and checks the conclusion from the answers of this FRR.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { DaemonLink } from '../../src/frr/daemons/daemon-links.ts'
 import { readAttempt } from '../../src/frr/sessions/attempts.ts'
 import { decideCause } from '../../src/frr/sessions/causes.ts'
+import { startSession } from '../../src/frr/sessions/session-restart.ts'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/eventually.ts'
 import { story } from '../support/story.ts'
@@ -100,6 +102,19 @@ for (const version of await frrVersions()) {
     step('before: the session is up', () =>
       eventually(async () => assert.equal(stateOf(await show(ROUTER)), 'Established')),
     )
+
+    step('starts end the pause after rejected attempts, however often they come', async () => {
+      await using bgpd = new DaemonLink({ runDir: node.runDir, daemon: 'bgpd', onLost: () => {} })
+      const pauseOf = async () =>
+        Number(/Next start timer due in (\d+)/.exec(await show(ROUTER))?.[1] ?? 0)
+      await configure(node, 64513, neighbor(ROUTER, 'remote-as 64999'))
+      await eventually(async () => assert.ok((await pauseOf()) > 4))
+      await configure(node, 64513, neighbor(ROUTER, 'remote-as 64512'))
+      await eventually(async () => {
+        if ((await pauseOf()) > 2) await startSession(bgpd, { vrf: 'default', peer: ROUTER })
+        assert.equal(stateOf(await show(ROUTER)), 'Established')
+      })
+    })
 
     for (const { what, peer, says, ...lines } of CAUSES) {
       step(what, async () => {

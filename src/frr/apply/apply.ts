@@ -207,7 +207,8 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       const { tree, vtys } = known
         ? this.#knownBase(known)
         : await this.#readBase({ isCorrection: false })
-      return await sendSessionStart(vtys, tree, place)
+      const bgpd = { show: (command: string) => this.#links.show('bgpd', command) }
+      return await sendSessionStart(bgpd, vtys, tree, place)
     })
   }
 

@@ -184,7 +184,7 @@ const kindOf = (tree: ConfigTree, kind: ConfigContext['kind']): [string, ConfigC
   [...tree.contexts].filter(([, context]) => context.kind === kind)
 
 /**
- * Makes bgpd start a session now, whatever timer it waits for: it does so when `timers connect` is sent
+ * Makes bgpd start a session now, unless it pauses after a rejection: it does so when `timers connect` is sent
  * again, and the configuration stays the same. `clear bgp` does not help a neighbor that FRR 10.3 keeps
  * idle. Empty when FRR has no such neighbor, or one without `timers connect`.
  */

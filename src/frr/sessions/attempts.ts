@@ -18,6 +18,8 @@ export interface SessionAttempt extends SessionPlace {
   readonly source?: string | undefined
   /** The latest attempt got a TCP connection. */
   readonly hasConnected: boolean
+  /** FRR waits before its next attempt, because the last one was rejected. */
+  readonly isPausing?: boolean
   /** bgpd waits for a route to the neighbor. Outside a VRF, a missing machine can look the same. */
   readonly lacksRoute?: boolean
   /** FRR ended the latest attempt, because it found no IPv6 address for the next hop. */
@@ -109,6 +111,7 @@ function parseAttempt(text: string, { vrf, peer }: SessionPlace): SessionAttempt
     isSingleHop: row.externalBgpNbrMaxHopsAway === 1,
     source: row.updateSource,
     hasConnected: hasWritten || isPausing || state.startsWith('Open'),
+    isPausing,
     isEndedForIpv6: wasEndedForIpv6(peer, row),
     lacksRoute: state !== 'Connect' && /^(Waiting for NHT|No path to)/.test(lastReset),
     lastReset,

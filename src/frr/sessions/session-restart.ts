@@ -6,10 +6,14 @@ import { describeFailure, sendGroups, type Vtys } from '../daemons/send.ts'
 import { stepsToStartSession } from '../diff/diff.ts'
 import type { ConfigTree } from '../syntax/tree.ts'
 import { bgpIn } from './agreements.ts'
+import { readAttempt } from './attempts.ts'
 import type { SessionPlace } from './sessions.ts'
 
 /** Ends the session. FRR sends the neighbor a notification: "Cease/Administrative Reset". */
-export async function endSession(bgpd: DaemonLink, place: SessionPlace): Promise<void> {
+export async function endSession(
+  bgpd: Pick<DaemonLink, 'show'>,
+  place: SessionPlace,
+): Promise<void> {
   await bgpd.show(`clear ${bgpIn(place)} ${place.peer}`)
 }
 
@@ -19,17 +23,26 @@ export async function endSession(bgpd: DaemonLink, place: SessionPlace): Promise
  */
 export async function startSession(bgpd: DaemonLink, place: SessionPlace): Promise<void> {
   const { tree } = await bgpd.running()
-  await sendSessionStart(new Map([['bgpd', await bgpd.vty()]]), tree, place)
+  await sendSessionStart(bgpd, new Map([['bgpd', await bgpd.vty()]]), tree, place)
 }
 
 /** False when bgpd does not have the neighbor. */
 export async function sendSessionStart(
+  bgpd: Pick<DaemonLink, 'show'>,
   vtys: Vtys,
   running: ConfigTree,
   place: SessionPlace,
 ): Promise<boolean> {
   const groups = stepsToStartSession(running, place)
+  if (groups.length === 0) return false
+  const read = () => readAttempt(place, (command) => bgpd.show(command))
+  const before = await read()
   const { failure } = await sendGroups(vtys, groups)
   if (failure) throw new Error(`FRR refused to start a session: ${describeFailure(failure)}`)
-  return groups.length > 0
+  if (!before?.isPausing) return true
+  // FRR may only begin its pause again, so repeated starts would prevent every attempt. A reset shortens the pause to 1 s.
+  const after = await read()
+  if (after?.isPausing && after.notifications === before.notifications)
+    await endSession(bgpd, place)
+  return true
 }

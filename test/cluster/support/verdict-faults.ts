@@ -193,14 +193,13 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
         onRouter(NAMES, (neighbor) => `${neighbor} activate`, 'address-family ipv6 unicast'),
       shows: (wire) => wire.get('2001:db8:64::2')!.bgp.length === 0,
     },
-    {
-      what: 'the peer has a wrong AS number',
-      target: 'sessions',
-      cause: () => cluster.apply(routerPeerText({ peerASN: 64999 })),
-      // After many rejected attempts the router would wait for up to two minutes.
-      undo: () => cluster.apply(routerPeerText()).then(() => site.router.vtysh('clear bgp *')),
-      shows: withoutRoutes,
-    },
+    edited(
+      'the peer has a wrong AS number',
+      'sessions',
+      routerPeerText({ peerASN: 64999 }),
+      routerPeerText(),
+      withoutRoutes,
+    ),
     edited(
       'the peer carries only IPv4',
       'sessions',
