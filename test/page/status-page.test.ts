@@ -466,7 +466,7 @@ page(
 )
 
 const row = { speaker: 'ready', version: '0.3.0', sessions: 2, sessionsUp: 2, layer2: 1 } as const
-const cluster = {
+const status = {
   at: 0,
   sessions: 4,
   down: [],
@@ -485,6 +485,8 @@ const cluster = {
     },
   ],
 } as const
+const faults = [{ text: 'n2 is not ready', subjects: ['n2'] }]
+const cluster = { status, faults, verdicts: new Map(), remarks: [] }
 
 page(
   'all nodes: faults come first, each Service with its remedy',

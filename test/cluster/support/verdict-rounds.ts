@@ -104,8 +104,8 @@ async function agreement(round: Round): Promise<AddressVerdict[]> {
       assert.deepEqual(inShort(verdictsIn(page)), inShort(verdicts), 'ui')
       if (all.some(({ cause }) => cause))
         for (const { headline } of [leader, page]) assert.notEqual(headline.mood, 'well')
-      await compareCommands(site, verdicts)
       for (const node of running) await compareNode(node, wire, faults)
+      await compareCommands(site, verdicts)
       assert.deepEqual(await site.readWire(addresses), wire, 'the wire has changed meanwhile')
       return all
     },

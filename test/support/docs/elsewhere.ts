@@ -14,6 +14,12 @@ export interface Elsewhere {
 
 export const ELSEWHERE: readonly Elsewhere[] = [
   {
+    // It opens connections, so it runs only in a network that a test has made.
+    lines: /^ferrule explain .*--probe/,
+    test: 'test/nodes/first-route.test.ts',
+    says: "'--probe'",
+  },
+  {
     lines: /^ferrule status --cluster$/,
     test: 'test/kube/explain.test.ts',
     says: "['status', '--cluster']",
