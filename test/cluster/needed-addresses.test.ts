@@ -4,16 +4,18 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/eventually.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
-import { ownerOf } from './support/layer2-objects.ts'
-import { addressOfNode, NAMES, ROUTER } from './support/objects.ts'
-import { openVerdictSite, servedText } from './support/verdict-site.ts'
+import { addressOfNode, ROUTER } from './support/objects.ts'
+import { lanAdText, openVerdictSite, servedText } from './support/verdict-site.ts'
 
 test('no speaker answers for its gateway or for another node', {
   skip: await skipWithoutCluster(),
 }, async () => {
   await using site = await openVerdictSite()
   const { cluster } = site
-  const node = NAMES.find((name) => ownerOf(addressOfNode(name), NAMES) !== name)!
+  // Another node must win the election for the address of this one.
+  const node = 'n1'
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: [node] }]
+  await cluster.apply(lanAdText({ nodeSelectors: [{ matchExpressions }] }))
   const addresses = [ROUTER.address, addressOfNode(node)]
   const machines = [cluster.visitor.netns, cluster.node(node).netns]
   const answering = async () =>

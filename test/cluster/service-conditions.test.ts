@@ -24,9 +24,7 @@ import {
 } from './support/objects.ts'
 
 const FLAG = '--service-conditions'
-const READY_PODS = NAMES.map(
-  (name) => `${podText(name)}  conditions: [{ type: Ready, status: "True" }]\n`,
-).join('')
+const READY_PODS = NAMES.map((name) => podText(name)).join('')
 const skip = await skipWithoutCluster()
 
 const conditionsOf = async (cluster: ControlPlane, name: string): Promise<string[]> =>

@@ -57,7 +57,15 @@ test('a node with a name of 253 characters writes all its statuses', {
     bgpStatuses,
     l2: { statuses: [{ service, interfaces: [] }] },
   } as unknown as SpeakerPlan
-  const sessions = [{ vrf: 'default', peer: '192.0.2.1', state: 'Active' } as PeerSession]
+  const sessions = [
+    {
+      name: 'r1',
+      vrf: 'default',
+      peer: '192.0.2.1',
+      state: 'Active',
+      families: [],
+    } as unknown as PeerSession,
+  ]
   const labels = nodeLabel(node)
   const nodeState = {
     apiVersion: 'frrk8s.metallb.io/v1beta1',

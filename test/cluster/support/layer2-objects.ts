@@ -42,6 +42,7 @@ status:
   phase: Running
   podIP: ${address}
   podIPs: [{ ip: ${address} }]
+  conditions: [{ type: Ready, status: "True" }]
 `
 
 /** The node that MetalLB's hash elects for the address among these nodes. */

@@ -1,13 +1,12 @@
 // The faults that the drill `verdicts` draws. Where no kubelet runs, a fault writes the Pods and Nodes as Kubernetes would.
 import type { Random } from '../../sim/random.ts'
-import { podName } from './layer2-objects.ts'
+import { podName, podText } from './layer2-objects.ts'
 import { addressOfNode, endpointsText, NAMES, NAMESPACE, type NodeName, ROUTER } from './objects.ts'
 import {
   ipv6Of,
   lanAdText,
   type OnWire,
   PRINTER,
-  readyPodText,
   routedAdText,
   routerPeerText,
   SERVICES,
@@ -44,7 +43,8 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
   const { speaker, netns, frr } = cluster.node(name)
   const service = random.oneOf(Object.keys(SERVICES))
   const kubectl = (...args: string[]) => cluster.server.kubectl(...args)
-  const setPod = (isReady: boolean) => cluster.applyWithStatus(readyPodText(name, isReady))
+  const setPod = (isReady: boolean) =>
+    cluster.applyWithStatus(podText(name).replace('True', isReady ? 'True' : 'False'))
   const setNode = (status: string) => {
     const patch = JSON.stringify({ status: { conditions: [{ type: 'Ready', status }] } })
     return kubectl('patch', 'node', name, '--subresource=status', '-p', patch)

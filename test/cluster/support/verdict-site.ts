@@ -10,7 +10,6 @@ import {
   layer2Text,
   POOL4,
   POOL6,
-  podText,
 } from './layer2-objects.ts'
 import {
   addressOfNode,
@@ -65,9 +64,6 @@ export const routerPeerText = (spec: object = {}): string =>
     'v1beta2',
   )
 
-export const readyPodText = (node: NodeName, isReady = true): string =>
-  `${podText(node)}  conditions: [{ type: Ready, status: "${isReady ? 'True' : 'False'}" }]\n`
-
 const POOLS = [
   objectText('IPAddressPool', 'all', { addresses: [POOL4, POOL6], maxAddressesPerService: 3 }),
   objectText('IPAddressPool', 'routed', { addresses: ['198.51.100.0/24', '2001:db8:64::/120'] }),
@@ -116,7 +112,6 @@ export async function openVerdictSite(speakerFlags: readonly string[] = []): Pro
     'address-family ipv6 unicast',
     ...neighbors.map((neighbor) => `${neighbor} activate`),
   )
-  await cluster.applyWithStatus(NAMES.map((name) => readyPodText(name)).join(''))
   await cluster.apply(lanAdText() + POOLS + routedAdText() + routerPeerText())
   await cluster.apply(
     Object.entries(SERVICES)
