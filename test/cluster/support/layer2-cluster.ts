@@ -213,10 +213,10 @@ export class Layer2Cluster extends ControlPlane {
   }
 
   /** Adds a second client machine, for questions that must not disturb the first one. */
-  async addVisitor(name: string, address: string): Promise<Visitor> {
+  async addVisitor(name: string, address: string, everyMs?: number): Promise<Visitor> {
     const place = { net: this.#site.net, lan: this.#serving }
     const netns = await addMachine(place, name, [`${address}/24`])
-    return this.#site.stack.use(await openVisitor({ netns }))
+    return this.#site.stack.use(await openVisitor({ netns, everyMs }))
   }
 
   /**

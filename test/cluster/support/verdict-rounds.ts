@@ -18,7 +18,7 @@ import { type DrawnFault, drawFault } from './verdict-faults.ts'
 import { type OnWire, openVerdictSite, SERVICES, type VerdictSite } from './verdict-site.ts'
 
 /** The speaker names missing routes after 10 s, and the condition follows 10 s later. */
-const AGREES_WITHIN = { timeoutMs: 120_000, everyMs: 500 }
+const AGREES_WITHIN = { timeoutMs: 120_000, everyMs: 2_000 }
 
 export interface PlayedRound {
   readonly faults: string

@@ -93,7 +93,8 @@ export async function openVerdictSite(speakerFlags: readonly string[] = []): Pro
   const { dir } = stack.use(temporaryFolder())
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES, speakerFlags }))
   const router = stack.use(await startFrr({ netns: cluster.visitor.netns, dir, listen: true }))
-  const client = await cluster.addVisitor('client', '192.0.2.50')
+  // The capture keeps every frame, and a long run would fill the memory at the usual pace.
+  const client = await cluster.addVisitor('client', '192.0.2.50', 300)
   await client.netns.addAddresses('eth0', ['fd00:2::50/64'])
   await cluster.addVisitor('printer', PRINTER)
   for (const { name, netns } of cluster.nodes) {

@@ -12,7 +12,7 @@ const EVERY_MS = 10
 
 export interface VisitorOptions {
   readonly netns: Netns
-  readonly everyMs?: number
+  readonly everyMs?: number | undefined
 }
 
 export async function openVisitor({ netns, everyMs = EVERY_MS }: VisitorOptions): Promise<Visitor> {
