@@ -10,7 +10,7 @@ import type { AddressVerdict } from '../../../src/report/verdict/findings.ts'
 import type { StatusReport } from '../../../src/status/status-report.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { seededRandom } from '../../sim/random.ts'
+import { type Random, seededRandom } from '../../sim/random.ts'
 import { MAIN } from '../../support/program.ts'
 import type { Layer2Node } from './layer2-cluster.ts'
 import { NAMES, SHOP } from './objects.ts'
@@ -31,12 +31,13 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
   await using site = await openVerdictSite()
   await using ui = await openUi(site)
   const random = seededRandom(seed)
+  const parts = { site, ui, random: seededRandom(seed) }
   const addresses = Object.values(SERVICES).flatMap(({ address }) => address!.split(','))
   const isWhole = (wire: Wire) =>
     NAMES.every((node) => wire.get('2001:db8:64::2')!.bgp.includes(node)) &&
     wire.values().every(({ bgp, layer2 }) => bgp.length + layer2.length > 0)
   await until('all Services', async () => isWhole(await site.readWire(addresses)), AGREES_WITHIN)
-  await agreement({ site, ui, faults: [] })
+  await agreement({ ...parts, faults: [] })
   const healthy = await site.readWire(addresses)
   for (let round = 0; round < rounds; round++) {
     const [first, second] = [drawFault(site, random), drawFault(site, random)]
@@ -46,7 +47,7 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
     // A stopped speaker leaves its routes as they are, so the other fault comes first.
     for (const fault of faults.toSorted((a, b) => Number(!!a.blind) - Number(!!b.blind)))
       await fault.cause()
-    const verdicts = await agreement({ site, ui, faults }).catch((error: Error) => {
+    const verdicts = await agreement({ ...parts, faults }).catch((error: Error) => {
       throw new Error(`seed ${seed}, round ${round + 1}: ${what}`, { cause: error.cause })
     })
     const byState = Map.groupBy(verdicts, ({ state }) => state)
@@ -68,6 +69,8 @@ interface Round {
   readonly site: VerdictSite
   readonly ui: { read(): Promise<StatusReport> }
   readonly faults: readonly DrawnFault[]
+  /** Not the one that draws the faults, because the number of checks varies. */
+  readonly random: Random
 }
 
 type Wire = ReadonlyMap<string, OnWire>
@@ -105,7 +108,7 @@ async function agreement(round: Round): Promise<AddressVerdict[]> {
       if (all.some(({ cause }) => cause))
         for (const { headline } of [leader, page]) assert.notEqual(headline.mood, 'well')
       for (const node of running) await compareNode(node, wire, faults)
-      await compareCommands(site, verdicts)
+      await compareCommands(round, verdicts)
       assert.deepEqual(await site.readWire(addresses), wire, 'the wire has changed meanwhile')
       return all
     },
@@ -179,7 +182,10 @@ async function compareConditions({ cluster }: VerdictSite, verdicts: Verdicts): 
 const ferrule = (argv: readonly string[]) => execa(argv[0]!, argv.slice(1), { reject: false })
 const PROGRAM = [process.execPath, MAIN]
 
-async function compareCommands({ cluster }: VerdictSite, verdicts: Verdicts): Promise<void> {
+async function compareCommands(
+  { site: { cluster }, random }: Round,
+  verdicts: Verdicts,
+): Promise<void> {
   const ask = async (...args: string[]) => {
     const { stdout, exitCode } = await ferrule([
       ...PROGRAM,
@@ -200,7 +206,9 @@ async function compareCommands({ cluster }: VerdictSite, verdicts: Verdicts): Pr
   )
   assert.deepEqual([listed.sort(), unconfirmed], [expected.sort(), undefined], 'status --cluster')
   if (expected.length > 0) assert.equal(exitCode, 1)
-  for (const [name, own] of verdicts) {
+  // Each `explain` costs a second, so one drawn Service stands for all with the same causes.
+  const alike = Map.groupBy(verdicts, ([, own]) => own.map(({ cause }) => cause?.text).join(''))
+  for (const [name, own] of alike.values().map((some) => random.oneOf(some))) {
     const explained: Explanation = (await ask('explain', `${SHOP}/${name}`)).json
     assert.deepEqual(
       inShort(new Map([[name, explained.verdicts!]])),
