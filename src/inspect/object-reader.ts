@@ -1,5 +1,6 @@
 // Reads objects and reports for commands that answer a question: from files, from a folder, or from a cluster. A reader stays
 // open, so that `--watch` can ask again.
+
 import { GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
 import { isIgnored } from '../config/objects.ts'
@@ -9,6 +10,7 @@ import { readNamedFiles } from '../folder/named-files.ts'
 import { readReports } from '../folder/status-folder.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { ObjectChange } from '../kube/source.ts'
+import { describe } from '../net/describe.ts'
 import { type RunningFlags, runningFlags } from '../program/component-flags.ts'
 import { UsageError } from '../program/flags.ts'
 import { flagsOfSpeakers, type StateReport } from '../report/reported-states.ts'
@@ -132,9 +134,9 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
       const [speakers, states] = await Promise.all([
         listSpeakers(place),
         listReports<StateReport>({ ...place, kind: 'ConfigurationState' }),
-      ]).catch((error: Error) => {
+      ]).catch((error: Error & { status?: number }) => {
         signal.throwIfAborted()
-        throw readFailure(error)
+        throw readFailure({ ...error, message: describe(error) })
       })
       const running = notGiven(flagsOfSpeakers(speakers, states), flags)
       const { frrk8sNamespace, ...ignored } = { ...flags, ...running }

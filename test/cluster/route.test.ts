@@ -74,7 +74,9 @@ suite(`from objects to routes at ${apiServerVersion()}`, {
           vrf: '',
           bgpStatus: 'Established',
           bfdStatus: 'N/A',
-          // Ferrule's own field.
+          // Ferrule's own fields.
+          bgpPeer: 'router',
+          sentRoutes: { ipv4: 'All' },
           holdTime: '90s',
         }
         const expected = NAMES.map((node) => ({ node, ...up }))

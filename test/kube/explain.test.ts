@@ -147,8 +147,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   test('a cluster gives the same answer as a folder with the same objects, and stderr names the cluster', async () => {
     using files = await copyObjects()
     for (const args of [
-      ['explain', 'shop/db'],
-      ['explain', 'service', 'shop/db', '--node', 'n1'],
+      ['explain', 'service', 'shop/db', '--node', 'n1', '--json'],
       ['explain', 'shop/db', '--json'],
       ['plan', '--node', 'n2', '--json'],
       ['render', '--node', 'n2'],

@@ -80,6 +80,7 @@ function meaningOf(raw: RawObject): string {
   for (const port of (fields.ports ?? []) as Fields[]) {
     delete port.nodePort
     port.targetPort ??= undefined
+    port.name ||= undefined
   }
   if (parsed.object.kind === 'Node') delete (rest.status as Fields).nodeInfo
   const shown = { ...rest, name, namespace, annotations, labels: others, spec: given }

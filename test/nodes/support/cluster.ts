@@ -19,7 +19,7 @@ import {
   type Outside,
   routeToPods,
 } from './machines.ts'
-import { CONTROL_PLANE, NODES, type NodeName } from './network.ts'
+import { CLIENT, CONTROL_PLANE, NODES, type NodeName, ROUTER } from './network.ts'
 import type { ClusterNode, NodePlace } from './node.ts'
 import type { ProxyMode } from './node-files.ts'
 import { type ImageChoice, type NodeImages, saveNodeImages } from './node-images.ts'
@@ -79,6 +79,8 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
     address: CONTROL_PLANE.v4,
   })
   const { router, client, neighbor } = await addOutside(stack, { net, lan, dir, ...options })
+  // Commands on the client ask the API server.
+  await control.addRoute(CLIENT.v4, ROUTER.v4)
   const { proxyMode } = options
   const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode })
   return {

@@ -94,6 +94,7 @@ class Connection {
     // Each kind of context has its own commands.
     if (line === 'list') return [this.path.map((opener) => opener.split(' ')[0]).join(), 0]
     if (line === 'enable' || line.startsWith('clear ')) return ['', 0]
+    if (/^show bgp .*neighbors \S+ json$/.test(line)) return ['{}', 0]
     if (line === '!') return ['', 0]
     if (line === 'configure terminal') this.#path = []
     else if (line === 'end') this.#path = undefined
