@@ -86,11 +86,15 @@ for (const [where, setUp, table] of [
         assert.ok(site.wire.senders('announcement', address, 0).some(({ vlan }) => vlan === 100))
       }
     }, PATIENCE.timeoutMs)
-    // The gateway's own address is a conflict. Its report takes longer than a report about the other addresses would.
-    site.put('taken', ...servedObjects('taken', '10.100.0.254'))
-    await reportsConflict(speaker, '10.100.0.254')
+    // The address of a real machine is a conflict. Its report takes longer than a report about the other addresses would.
+    await other.ip(
+      'link add host link eth0.100 up type macvlan',
+      'address add 10.100.0.253/32 dev host',
+    )
+    site.put('taken', ...servedObjects('taken', '10.100.0.253'))
+    await reportsConflict(speaker, '10.100.0.253')
     assert.deepEqual(
-      (await conflictsOf(speaker)).filter((line) => !line.includes('"ip":"10.100.0.254"')),
+      (await conflictsOf(speaker)).filter((line) => !line.includes('"ip":"10.100.0.253"')),
       [],
     )
     await other.sysctl({ 'ipv4/conf/eth0.100/proxy_arp': 0, 'ipv6/conf/eth0.100/proxy_ndp': 0 })
