@@ -153,7 +153,7 @@ suite('three nodes', () => {
           )
           const isMissing = (ip: string) => !metrics.includes(`node="n3",ip="${ip}"} 1`)
           assert.deepEqual([ipv4, ipv6].filter(isMissing), unanswered)
-          assert.equal((await n3.status()).headline.mood, 'warn')
+          assert.equal((await n3.status()).headline.mood, 'bad')
           const status = (await n3.ferrule('status')).replaceAll(/\s+/g, ' ')
           assert.ok(status.includes(sentence) && status.includes(`${unanswered[0]} nobody`), status)
           return true
