@@ -38,7 +38,7 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
     wire.values().every(({ bgp, layer2 }) => bgp.length + layer2.length > 0)
   await until('all Services', async () => isWhole(await site.readWire(addresses)), AGREES_WITHIN)
   await agreement({ ...parts, faults: [] })
-  const healthy = await site.readWire(addresses)
+  const healthy = withoutOwners(await site.readWire(addresses))
   for (let round = 0; round < rounds; round++) {
     const [first, second] = [drawFault(site, random), drawFault(site, random)]
     const faults = random.chance(0.6) && first.target !== second.target ? [first, second] : [first]
@@ -57,13 +57,17 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
     await until(
       `seed ${seed}, round ${round + 1}: the wire is as before ${what}`,
       async () => {
-        assert.deepEqual(await site.readWire(addresses), healthy)
+        assert.deepEqual(withoutOwners(await site.readWire(addresses)), healthy)
         return true
       },
       AGREES_WITHIN,
     )
   }
 }
+
+/** A node whose interface has failed twice leaves its addresses to the others for three minutes. */
+const withoutOwners = (wire: Wire) =>
+  [...wire].map(([address, { bgp, layer2 }]) => ({ address, bgp, answers: layer2.length }))
 
 interface Round {
   readonly site: VerdictSite
