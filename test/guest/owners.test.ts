@@ -155,7 +155,8 @@ suite('three nodes', () => {
           assert.deepEqual([ipv4, ipv6].filter(isMissing), unanswered)
           assert.equal((await n3.status()).headline.mood, 'bad')
           const status = (await n3.ferrule('status')).replaceAll(/\s+/g, ' ')
-          assert.ok(status.includes(sentence) && status.includes(`${unanswered[0]} nobody`), status)
+          for (const words of [`(node n3: eth1.100: ${why})`, `${unanswered[0]} nobody`])
+            assert.ok(status.includes(words), status)
           return true
         }
         await until('n3 reports the fault', isReported, PATIENCE)
