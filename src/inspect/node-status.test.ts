@@ -379,6 +379,20 @@ test('an address that the elected node cannot answer for is one problem, and nob
   assert.deepEqual(seen(['192.0.2.2', 'fd00::1'], half), [['n1', 'nobody'], [fault]])
 })
 
+test('a fault of this node and of another elected node is one cause', () => {
+  const plan = planOf('layer2-elected')
+  const l2 = { announce: false, because: 'noWorkingInterface', owner: 'n2', detail: 'eth0: down' }
+  const services = [{ ...plan.services[0]!, key: 'a/there', l2 }] as typeof plan.services
+  const text = ANNOUNCE_REASONS.noWorkingInterface
+  const here = { service: 'a/here', addresses: [], reason: 'NoNode', text, remedy: 'wait' } as const
+  const memory = { settings: new Map(), unreached: [here] }
+  const status = nodeStatus({ ...GUIDE, memory, speaker: { plan: { ...plan, services } } })
+  assert.deepEqual(
+    status.wrong.filter((line) => line.includes(text)),
+    [`Services a/here, a/there are not announced: ${text}. To fix: wait`],
+  )
+})
+
 test('shows the first lines of a long difference', () => {
   const missing = Array.from({ length: 20 }, (_, at) => `line ${at}`)
   const conf = { sessions: [], drift: [{ daemon: 'bgpd' as const, missing, extra: [] }] }

@@ -27,6 +27,7 @@ import { bySlot } from '../reconciler/speaker/announcements.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
 import { faultLines, isAddressFault, printRival } from '../report/verdict/address-faults.ts'
+import { verdictCause } from '../report/verdict/findings.ts'
 import { OwnNodeView } from '../report/verdict/own-node.ts'
 import {
   explainedAddresses,
@@ -196,9 +197,17 @@ function serviceProblems(
     ({ service, because, addresses }) =>
       isProblem(because) && !listed.has(service) && !addresses.some((text) => silent.has(text)),
   )
+  // The gossip may show that another elected node has the fault of this one.
+  const causeOf = ({ because }: UnannouncedService) =>
+    unreached.find(({ text }) => text === ANNOUNCE_REASONS[because])
+  const joined = others.flatMap((some) => {
+    const cause = causeOf(some)
+    return cause ? { ...verdictCause(cause.reason, cause.text, cause.remedy), ...some } : []
+  })
+  const apart = others.filter((some) => !causeOf(some))
   return [
-    ...unreachedLines(unreached),
-    ...[...Map.groupBy(others, ({ sentence }) => sentence)].map(([sentence, alike]) => {
+    ...unreachedLines([...unreached, ...joined]),
+    ...[...Map.groupBy(apart, ({ sentence }) => sentence)].map(([sentence, alike]) => {
       const names = someNames(alike.map(({ service }) => service))
       return `${alike.length === 1 ? `Service ${names} is` : `Services ${names} are`} not announced: ${sentence}`
     }),
