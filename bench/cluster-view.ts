@@ -213,7 +213,7 @@ async function moveAddresses(from: string): Promise<void> {
 
 await setStatus(POD, own('node-43'), ready('False'))
 await moveAddresses('node-43')
-await openPage('No node announces', 'cluster-node-down')
+await openPage('No node is known to announce', 'cluster-node-down')
 await setStatus(POD, own('node-43'), ready('True'))
 await moveAddresses('node-18')
 const drained = drainCondition({

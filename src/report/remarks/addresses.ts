@@ -90,6 +90,8 @@ function unmet(
   { addresses, because, sentence }: ServiceDecision,
   { index, aside, waiting }: Inventory,
 ): Remark[] {
+  // Most Services end here, which saves reading their requests again.
+  if (!because && aside.reservations.length === 0) return []
   const request = addressRequestOf(service, index)
   const remarks: Remark[] = []
   const keeps = `keeps ${someNames(addresses)}`
