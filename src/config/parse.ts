@@ -88,6 +88,14 @@ export function parseObject(raw: RawObject, ownNamespace: string): ParsedObject 
   return { object: named as AnyObject }
 }
 
+/** The fields, at any depth, that the schema of the object's kind lacks. */
+export function unknownPaths(raw: RawObject): PropertyKey[][] {
+  const issues = SCHEMAS.get(`${raw.apiVersion}/${raw.kind}`)?.safeParse(raw).error?.issues ?? []
+  return issues.flatMap((issue) =>
+    issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key]) : [],
+  )
+}
+
 /** Read apart from the other fields, because the mistake is usually in one of those. */
 function nodeSelectorsOf(raw: RawObject): Pick<Problem, 'nodeSelectors'> {
   const { spec } = raw as { spec?: { nodeSelectors?: unknown; nodeSelector?: unknown } | null }

@@ -17,6 +17,7 @@ import { parseObject, refOf, writtenSpec } from './parse.ts'
 import type { PeerDraft } from './peers.ts'
 import { type ObjectRef, refKey } from './problem.ts'
 import { acceptAll } from './resolve.ts'
+import { withoutUnknownFields } from './unknown-fields.ts'
 
 /** Leaves out the objects that only other nodes use, if they may have a password. A raw text may have one anywhere. */
 export function objectsOfNode({ objects, config }: Accepted, labels: Labels): Accepted {
@@ -116,9 +117,9 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
   return [...stored.values()]
 }
 
-/** Leaves out objects that this version does not accept. */
+/** Leaves out objects that this version does not accept, and fields that a later version has written. */
 export function parseStored(stored: readonly RawObject[], namespace: string): ConfigObjects {
-  const objects = stored.flatMap((raw) => {
+  const objects = stored.map(withoutUnknownFields).flatMap((raw) => {
     const filledFor = FilledFor.safeParse((raw as { filledFor?: unknown }).filledFor).data
     const parsed = filledFor ? parseFilled(raw, filledFor, namespace) : parseObject(raw, namespace)
     return 'object' in parsed ? [parsed.object] : []

@@ -3,8 +3,9 @@
 import type { FrrConfiguration, RawObject } from '../api/kinds.ts'
 import { isOfMetalLB } from '../config/frr-configurations/resolve.ts'
 import { type HomeNamespaces, homeNamespaceOf, OWN_KINDS, type OwnKind } from '../config/objects.ts'
-import { parseObject, refOf } from '../config/parse.ts'
+import { refOf } from '../config/parse.ts'
 import { type Problem, problemAt } from '../config/problem.ts'
+import { parseStoredObject } from '../config/unknown-fields.ts'
 import type { Client } from '../kube/client/client.ts'
 import { RESOURCES, type ServedKind } from '../kube/client/resources.ts'
 import { listReports } from '../kube/cluster/layer2-holders.ts'
@@ -52,6 +53,6 @@ async function warnOfKind(kind: OwnKind, asked: NamespaceQuestion): Promise<Prob
 }
 
 function isWrittenByMetalLB(raw: RawObject): boolean {
-  const parsed = parseObject(raw, '')
+  const parsed = parseStoredObject(raw, '')
   return 'object' in parsed && isOfMetalLB(parsed.object as FrrConfiguration)
 }

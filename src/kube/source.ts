@@ -16,6 +16,8 @@ export interface ObjectChange {
   readonly object?: AnyObject
   /** Why the schema rejects the object. */
   readonly problems?: readonly Problem[]
+  /** About fields that the API server has stored and this version does not know. */
+  readonly warnings?: readonly Problem[]
 }
 
 /** A status that the controller planned. Other annotations of the Service stay as they are. */

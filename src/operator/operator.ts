@@ -4,8 +4,8 @@
 import type { Condition } from '../api/fields/condition.ts'
 import type { MetalLb, RawObject } from '../api/kinds.ts'
 import { METALLB_NAME } from '../api/specs/metallb.ts'
-import { parseObject } from '../config/parse.ts'
 import { printProblem } from '../config/problem.ts'
+import { parseStoredObject } from '../config/unknown-fields.ts'
 import { ApiError, isStatus } from '../kube/client/api-error.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { LASTING_MS } from '../kube/watch/outages.ts'
@@ -106,7 +106,7 @@ export class Operator {
     }
     this.#isInstalled = true
     const { namespace } = this.#options.given
-    const parsed = parseObject(metallb as RawObject, namespace)
+    const parsed = parseStoredObject(metallb as RawObject, namespace)
     if ('problems' in parsed) {
       const message = parsed.problems.map(printProblem).join('; ')
       await this.#report(metallb, { kind: 'failed', reason: 'InvalidSpec', message })
@@ -123,10 +123,15 @@ export class Operator {
       await this.#report(metallb, { kind: 'failed', reason: 'PortConflict', message: conflict })
       return
     }
-    await this.#install(metallb, spec)
+    const unknown = (parsed.warnings ?? []).map(({ path }) => `${path} (of a later version)`)
+    await this.#install(metallb, spec, [...fieldsWithoutEffect(spec), ...unknown])
   }
 
-  async #install(metallb: MetalLbObject, spec: MetalLb['spec']): Promise<void> {
+  async #install(
+    metallb: MetalLbObject,
+    spec: MetalLb['spec'],
+    notes: readonly string[],
+  ): Promise<void> {
     const { given, base } = this.#options
     const owners = await this.#owners(metallb)
     const installed = this.#installedObjects()
@@ -157,7 +162,7 @@ export class Operator {
       }
       throw error
     }
-    await this.#report(metallb, resultOf(this.#rollouts(), fieldsWithoutEffect(spec)))
+    await this.#report(metallb, resultOf(this.#rollouts(), notes))
   }
 
   /**

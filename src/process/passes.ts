@@ -100,7 +100,7 @@ export class Passes implements Disposable {
     const { problems } = world
     const concerning = components.flatMap((component) => component.problemsIn?.(world) ?? problems)
     metrics.recordProblems(problems, concerning)
-    this.#logProblems(problems)
+    this.#logProblems([...problems, ...(world.ignored ?? [])])
     this.#progress = this.#progressOfLoops()
     const failures = [...errors.map(describe), ...this.#progress.failures]
     this.#failure = failures.length > 0 ? failures.join('; ') : undefined

@@ -5,6 +5,8 @@ import type { AnyObject, RawObject } from '../api/kinds.ts'
 import { OWN_KINDS, refOfKind } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'
 import { refKey } from '../config/problem.ts'
+import { RESOURCES } from '../kube/client/resources.ts'
+import { KindCopy } from '../kube/cluster/kind-copy.ts'
 import type { ObjectChange } from '../kube/source.ts'
 import { WorldSnapshot } from './snapshot.ts'
 
@@ -268,4 +270,23 @@ test('a namespace that cannot be read is a problem only while FRRConfigurations 
   assert.deepEqual(problemsAfter(), [])
   const inForce = change('frrk8s.metallb.io/v1beta1', 'FRRConfiguration', 'a', { spec: {} })
   assert.deepEqual(problemsAfter(inForce), [forbidden])
+})
+
+test('a pool of the API server stays in force with an unknown field, and has a warning meanwhile', () => {
+  const snapshot = open()
+  const copy = new KindCopy(RESOURCES.IPAddressPool, NAMESPACE)
+  for (const [version, fields] of [{ later: 1 }, {}].entries()) {
+    const pool = build.raw('IPAddressPool', 'p', { spec: { addresses: ['::/64'], ...fields } })
+    copy.put({ ...pool, metadata: { ...pool.metadata, resourceVersion: `${version + 1}` } })
+    snapshot.update(copy.take())
+    const { config, problems, ignored = [], remarks } = snapshot.world(0)
+    assert.deepEqual([config.pools.length, problems], [1, []])
+    const paths = Object.keys(fields).map((field) => `spec.${field}`)
+    for (const warnings of [ignored, remarks!().filter(({ code }) => code === 'unknown-field')]) {
+      assert.deepEqual(
+        warnings.map(({ path }) => path),
+        paths,
+      )
+    }
+  }
 })

@@ -72,6 +72,7 @@ export class WorldSnapshot {
   /** Every object by kind, then by `namespace/name`. */
   readonly #objects = new Map<string, SortedMap<AnyObject>>()
   readonly #rejected = new Map<string, readonly Problem[]>()
+  readonly #unknownFields = new Map<string, readonly Problem[]>()
   #slices = new SortedMap<readonly EndpointSlice[]>()
   #sourceProblems: readonly Problem[] = []
   #deleted: ReadonlySet<string> = new Set()
@@ -172,6 +173,7 @@ export class WorldSnapshot {
       ...withForce(problems, accepted.objects, this.#options),
     ].sort(compareProblems)
     const warnings = ofSource.filter(({ severity }) => severity)
+    const ignored = [...this.#unknownFields.values()].flat()
     return {
       now,
       ...this.#options,
@@ -184,7 +186,12 @@ export class WorldSnapshot {
       storedPools: this.#all('IPAddressPool'),
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
-      remarks: () => [...warnings, ...(this.#remarks ??= remarksOn(this.#configObjects()))],
+      ignored,
+      remarks: () => [
+        ...warnings,
+        ...ignored,
+        ...(this.#remarks ??= remarksOn(this.#configObjects())),
+      ],
       secrets: this.#node === undefined ? () => [...this.#all('Secret').values()] : undefined,
       services: this.#all('Service') as ReadonlyMap<string, Service>,
       slices: this.#slices,
@@ -195,11 +202,13 @@ export class WorldSnapshot {
 
   /** Remembers the problems of a rejected object. Returns true when the configuration must be resolved again. */
   #note(change: ObjectChange): boolean {
-    const { ref, object, problems } = change
+    const { ref, object, problems, warnings } = change
     const key = refKey(ref)
     if (problems || this.#rejected.has(key)) this.#problems = undefined
     if (problems) this.#rejected.set(key, problems)
     else this.#rejected.delete(key)
+    if (warnings) this.#unknownFields.set(key, warnings)
+    else this.#unknownFields.delete(key)
     if (!CONFIG_KINDS.has(ref.kind)) return false
     if (this.#rejectedBefore.has(key) && this.#isEdit(change)) this.#rejectedBefore.delete(key)
     if (ref.kind !== 'Node' && ref.kind !== 'Namespace') return true

@@ -596,3 +596,16 @@ test('a raw text that breaks a rule is denied, and one that another object decid
   assert.match(String(edit.warnings), /^FRRConfiguration metallb-system\/own .* line 2: no BGPPeer/)
   assert.deepEqual(update('BGPPeer', 'tor', moved, peer('tor', moved), own), ALLOWED)
 })
+
+test('an update may keep a field of a later version, and may not add one', () => {
+  const poolWith = (fields: Fields) =>
+    written('IPAddressPool', 'p', { addresses: ['192.0.2.0/24'], later: 1, ...fields })
+  const edit = (fields: Fields) =>
+    answerTo(asked('UPDATE', poolWith(fields), { oldObject: poolWith({}) }))
+  const kept = edit({ autoAssign: false })
+  assert.equal(kept.allowed, true)
+  assert.match(kept.warnings?.join() ?? '', /^spec\.later: this version .* ignores it/)
+  assertDenied(edit({ another: 1 }), /spec\.another: unknown field/)
+  assertDenied(edit({ addresses: ['nonsense'] }), /spec\.addresses\[0\]/)
+  assertDenied(answerTo(asked('CREATE', poolWith({}))), /^spec\.later: unknown field/)
+})

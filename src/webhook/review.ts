@@ -19,12 +19,12 @@ import {
   OWN_KINDS,
   type OwnKind,
 } from '../config/objects.ts'
-import { parseObject } from '../config/parse.ts'
 import { isOfRawText, type Problem, printProblem } from '../config/problem.ts'
 import { problemsOfReferences } from '../config/raw-text/references.ts'
 import { type WrittenText, writtenTexts } from '../config/raw-text/texts.ts'
 import { NOT_ANNOUNCED, remarksOn } from '../config/remarks.ts'
 import { type Accepted, resolveConfig } from '../config/resolve.ts'
+import { parseWrite } from '../config/unknown-fields.ts'
 import type { ControllerWorld } from '../reconciler/controller/plan.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
 import { adviceOnOverlap, warningsOnLosses } from './pool-edits.ts'
@@ -89,7 +89,7 @@ export function newTextIn(body: unknown, objects: ConfigObjects): WrittenText | 
   const { request } = Review.parse(body)
   if (request.kind.kind !== 'FRRConfiguration' || request.subResource) return undefined
   if (rawConfigOf(request.object) === rawConfigOf(request.oldObject)) return undefined
-  const parsed = request.object && parseObject(named(request), objects.namespace)
+  const parsed = request.object && parseWrite(named(request), request.oldObject, objects.namespace)
   if (!parsed || 'problems' in parsed) return undefined
   const FRRConfiguration = [parsed.object as FrrConfiguration]
   return writtenTexts({ ...objects, ConfigMap: [], FRRConfiguration })[0]
@@ -141,10 +141,10 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
     return { allowed: true, warnings: [`Ferrule reads FRRConfigurations in ${namespace} only`] }
   }
   const raw = named(request)
-  const parsed = parseObject(raw, context.objects.namespace)
+  const parsed = parseWrite(raw, request.oldObject, context.objects.namespace)
   if ('problems' in parsed) return rejectUnread(parsed.problems)
   const { object } = parsed
-  const warnings = deprecations(request, kind, object)
+  const warnings = [...deprecations(request, kind, object), ...(parsed.warnings ?? []).map(print)]
   if (!isInNamespace(object, namespace)) return judgeOtherNamespace(request, namespace, warnings)
   const found = problemsOf(object, kind, context)
   const here = found.filter((problem) => !isElsewhere(problem))

@@ -134,8 +134,8 @@ const RetainedAddress = z.strictObject({
 })
 export type RetainedAddress = z.output<typeof RetainedAddress>
 
-/** A status with another shape has no entries, and the controller's next write corrects it. */
-const WithRetained = z.object({ retained: z.array(RetainedAddress).optional() }).catch({})
+/** A status with another shape has no entries, and the controller's next write corrects it. A later version may add fields. */
+const WithRetained = z.object({ retained: z.array(RetainedAddress.strip()).optional() }).catch({})
 
 export const retainedIn = (status: unknown): RetainedAddress[] =>
   WithRetained.parse(status).retained ?? []

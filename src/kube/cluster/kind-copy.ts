@@ -12,8 +12,9 @@ import {
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
 import { retainedIn } from '../../api/specs/ip-address-pool.ts'
 import { sameValue } from '../../config/incremental/same.ts'
-import { parseObject, refOf } from '../../config/parse.ts'
+import { refOf } from '../../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../../config/problem.ts'
+import { parseStoredObject } from '../../config/unknown-fields.ts'
 import type { Resource, VersionedObject } from '../client/resources.ts'
 import type { ObjectChange } from '../source.ts'
 import { Store } from '../watch/store.ts'
@@ -140,7 +141,7 @@ export class KindCopy {
     const version = object.metadata.resourceVersion ?? ''
     if (!isNews(key, version)) return undefined
     const before = this.#store.get(key)
-    const change = { ref, ...parseObject(whole, this.namespace) }
+    const change = { ref, ...parseStoredObject(whole, this.namespace) }
     this.#store[how](key, version, change)
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
@@ -181,14 +182,19 @@ function isSameToPasses(before: ObjectChange, now: ObjectChange): boolean {
   return now.ref.kind !== 'Service' && sameValue(readByPasses(before), readByPasses(now))
 }
 
-function readByPasses({ object, problems }: ObjectChange): unknown {
+function readByPasses({ object, problems, warnings }: ObjectChange): unknown {
   if (!object) return problems
   const { metadata, ...fields } = object
   const written = 'status' in object ? object.status : undefined
   // Ferrule itself writes the status of its own kinds, and passes read only the retained addresses from it.
   const status =
     object.kind === 'Node' ? written : object.kind === 'IPAddressPool' && retainedIn(written)
-  return { ...fields, status, metadata: { ...metadata, resourceVersion: '', generation: 0 } }
+  return {
+    ...fields,
+    status,
+    warnings,
+    metadata: { ...metadata, resourceVersion: '', generation: 0 },
+  }
 }
 
 /** Most Services are no load balancers. Passes need one of them only while the controller has to take its address back. */

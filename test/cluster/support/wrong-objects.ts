@@ -11,6 +11,8 @@ const MALFORMED = join(import.meta.dirname, '../../malformed')
 export const LABEL = 'ferrule.test/wrong'
 /** Objects of a version that only the webhook converts. No webhook answers here. */
 const CONVERTED = /^peer-v1beta1-/
+/** An unknown field is no mistake of an object that the API server has stored. */
+const UNKNOWN_FIELD = /-(unknown-field|ttl-misspelt|many-mistakes)$/
 /** Names that several inputs use. */
 const SHARED: ReadonlySet<unknown> = new Set(['wrong', 'router', 'elsewhere'])
 
@@ -23,7 +25,9 @@ export function goodObjects(): RawObject[] {
 
 /** Returns the objects in the order of the inputs. `beside` are valid, and mistakes refer to them. */
 export function wrongObjects(): { readonly wrong: RawObject[]; readonly beside: RawObject[] } {
-  const objects = MISTAKES.filter((name) => !CONVERTED.test(name)).flatMap((name) =>
+  const objects = MISTAKES.filter(
+    (name) => !CONVERTED.test(name) && !UNKNOWN_FIELD.test(name),
+  ).flatMap((name) =>
     documentsIn(`inputs/${name}.yaml`).map((one) => labelled(withUniqueNames(one, name))),
   )
   const { true: wrong = [], false: beside = [] } = Object.groupBy(objects, (one) =>
