@@ -41,6 +41,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
   readonly #listeners = new Set<() => void>()
   /** The signal of the last term in which the lists were complete. */
   #term = AbortSignal.abort()
+  #isStopping = false
 
   constructor(options: LeadershipOptions) {
     const { client, flags, log, port } = options
@@ -75,6 +76,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.#isStopping = true
     return this.lease[Symbol.asyncDispose]()
   }
 
@@ -89,7 +91,8 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
   }
 
   #report(isLeading: boolean): void {
-    this.#options.log.info({ op: 'lease', isLeading }, isLeading ? 'leading' : 'standing by')
+    const role = isLeading ? 'leading' : 'standing by'
+    if (!this.#isStopping) this.#options.log.info({ op: 'lease', isLeading }, role)
     for (const listener of this.#listeners) listener()
   }
 

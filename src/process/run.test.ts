@@ -105,6 +105,17 @@ test('a change causes a pass of every component, and a stop finishes every compo
   )
 })
 
+test('only a process with a speaker says that FRR keeps its configuration', async () => {
+  using files = temporaryFolder({})
+  const lastWords = async (name: string) => {
+    const { end, messages } = await start(files.dir, [], [new Probe(name)])
+    await end()
+    return messages().at(-1)
+  }
+  assert.equal(await lastWords('controller'), 'stopped')
+  assert.equal(await lastWords('speaker'), 'stopped; FRR keeps its configuration')
+})
+
 for (const [what, ending, reason] of [
   ['fails', () => Promise.reject(new Error('no disk')), 'no disk'],
   ['hangs', () => new Promise<void>(() => {}), 'not finished within 0.05 s'],

@@ -81,7 +81,8 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
   await aborted(signal)
   await loop.stop()
   await finishInTime(running)
-  log.info({ op: 'shutdown' }, 'stopped; FRR keeps its configuration')
+  const hasFrr = components.some(({ name }) => name === 'speaker')
+  log.info({ op: 'shutdown' }, hasFrr ? 'stopped; FRR keeps its configuration' : 'stopped')
   return 0
 }
 
