@@ -29,13 +29,31 @@ export const DRAIN_LABEL = `${OWN_PREFIX}drain`
 export const ADDRESS_COUNT = `${OWN_PREFIX}address-count`
 export const ADDRESSES_PER_SERVICE_MAX = 16
 
+/** On a configuration object: the write is part of a change of several objects. */
+export const CHANGE = `${OWN_PREFIX}change`
+/** A value of `CHANGE`: the object is about to be edited or deleted, by a write that cannot carry an annotation. */
+export const PENDING = 'pending'
+
+export const isPending = (annotations: Labels): boolean => annotations[CHANGE] === PENDING
+
+/**
+ * A value counts for the one write that sets it, so an annotation that stays in Git hides no later mistake. Its removal
+ * counts too, because a rollback removes it.
+ */
+export const isDeliberate = (now: Labels, before: Labels = {}): boolean =>
+  now[CHANGE] !== before[CHANGE] || isPending(now)
+
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
 
 const NAMES = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP, 'ip-allocated-from-pool']
 
 /** Ferrule reads no other annotation of an object that it keeps in memory. */
-const READ = [...NAMES.flatMap((name) => [PREFIX + name, DEPRECATED_PREFIX + name]), ADDRESS_COUNT]
+const READ = [
+  ...NAMES.flatMap((name) => [PREFIX + name, DEPRECATED_PREFIX + name]),
+  ADDRESS_COUNT,
+  CHANGE,
+]
 
 /** Annotations of a Service that are meant for Ferrule, and that it does not know. */
 export const unknownAnnotations = (annotations: Labels): string[] =>

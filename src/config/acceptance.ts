@@ -1,6 +1,7 @@
 // Pure. Decides which version of each object is served: the text as it is now, or the text that was accepted
 // last. Objects go one after the other, and each must fit beside those before it. Objects in service go first,
 // so a mistake in one object never takes another one out of service. A deleted object gives way to later writes.
+import { isDeliberate, isPending } from '../api/annotations.ts'
 import type { ObjectsByKind } from '../api/kinds.ts'
 import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
@@ -61,8 +62,11 @@ export interface Accepted {
 export const noAcceptedObjects = (): AcceptedObjects =>
   Object.fromEntries(OWN_KINDS.map((kind) => [kind, new Map()])) as AcceptedObjects
 
-/** Only a running component knows this, so `ferrule check` and the webhook do not say it. */
-export const IN_FORCE = '; the version accepted last stays in force'
+/** Only a running component knows this, so `ferrule check` does not say it of files. */
+export const IN_FORCE = 'the version accepted last stays in force'
+
+const inForceAfter = (message: string): string =>
+  message.endsWith('?') ? ' The version accepted last stays in force' : `; ${IN_FORCE}`
 
 /** Says of each problem whether its object is in force all the same. */
 export function withForce(
@@ -81,13 +85,16 @@ export function withForce(
     // A raw text gives way alone.
     if (isOfRawText(problem) || isPartly(inForce.draft))
       return { ...problem, isPartlyInForce: true }
-    return { ...problem, message: message + IN_FORCE, isInForce: true }
+    return { ...problem, message: message + inForceAfter(message), isInForce: true }
   })
 }
 
 /** A FRRConfiguration may count on some nodes only, or lack a neighbor that waits for its Secret. */
 const isPartly = (draft: Drafts[OwnKind]): boolean =>
-  'exceptOn' in draft && (draft.exceptOn.size > 0 || draft.isIncomplete)
+  lacksNodes(draft) || ('isIncomplete' in draft && draft.isIncomplete)
+
+const lacksNodes = (draft: Drafts[OwnKind]): boolean =>
+  'exceptOn' in draft && draft.exceptOn.size > 0
 
 /** How the objects of one kind are resolved, checked and served. */
 export interface KindRules<Kind extends OwnKind> {
@@ -120,9 +127,10 @@ export interface Round {
 /** An object in the order of admission. */
 export interface Candidate {
   readonly ref: ObjectRef
-  readonly history: 'unchanged' | 'edited' | 'new'
+  /** `wantsMore`: the text is the same, but has a new meaning, or was left out on some nodes. */
+  readonly history: 'unchanged' | 'wantsMore' | 'edited' | 'new'
   /** Such an object comes after all others. */
-  readonly late?: keyof GracePeriod
+  readonly late?: keyof GracePeriod | 'deletedOnPurpose'
   /** Empty when unknown; then the object counts as the youngest. */
   readonly created: string
   /** Problems of the current text, apart from conflicts with other objects. */
@@ -161,16 +169,31 @@ export function admissionCandidates<Kind extends OwnKind>(
       // Without an age the kind decides, so a deleted advertisement never takes the place of a deleted pool or peer.
       return {
         ...candidateOf(round, rules, { ref, now: undefined, last }),
-        late: 'deleted',
+        late: isPending(current.get(name)?.metadata.annotations ?? {})
+          ? 'deletedOnPurpose'
+          : 'deleted',
         created: '',
       }
     }
-    const candidate = candidateOf(round, rules, { ref, now: current.get(name), last })
+    const now = current.get(name)
+    const candidate = candidateOf(round, rules, { ref, now, last })
+    // The replacement of a deleted object must not wait for it: advertisements may already name the new one.
+    if (now && isInDeliberateChange(now, last)) return candidate
     const isServed = candidate.history === 'unchanged' && last && !isPartly(last.draft)
     const waits = !isServed && gracePeriod?.rejectedBefore.has(refKey(ref))
     return waits ? { ...candidate, late: 'rejectedBefore' } : candidate
   })
   return [...candidates, ...duplicates.map(duplicateCandidate)]
+}
+
+/** True from the write that changes the annotation until that version is in force as a whole. */
+export function isInDeliberateChange(
+  now: ObjectsByKind[OwnKind],
+  last: AcceptedObject<OwnKind> | undefined,
+): boolean {
+  const { annotations } = now.metadata
+  if (isDeliberate(annotations, last?.object.metadata.annotations)) return true
+  return last !== undefined && isPartly(last.draft) && isDeliberate(annotations)
 }
 
 interface ObjectHistory<Kind extends OwnKind> {
@@ -199,14 +222,15 @@ function candidateOf<Kind extends OwnKind>(
     if (draft !== undefined) versions.push({ isCurrent: false, object: last.object, draft })
   }
   if (resolved?.isIncomplete) versions.reverse()
-  const isEdited = versions.some(
-    ({ isCurrent, draft }) =>
-      (isCurrent && !isUnchanged) || (last && rules.hasNewMeaning?.(draft, last.draft)),
-  )
+  const isEdited = !isUnchanged && versions.some(({ isCurrent }) => isCurrent)
+  const wantsMore =
+    last !== undefined &&
+    (lacksNodes(last.draft) ||
+      versions.some(({ draft }) => rules.hasNewMeaning?.(draft, last.draft)))
   const accepted = round.accepted[ref.kind as Kind] as Map<string, AcceptedObject<Kind>>
   return {
     ref,
-    history: !last ? 'new' : isEdited ? 'edited' : 'unchanged',
+    history: !last ? 'new' : isEdited ? 'edited' : wantsMore ? 'wantsMore' : 'unchanged',
     created: (now ?? last?.object)?.metadata.creationTimestamp ?? '',
     problems: setAside ?? resolved?.problems ?? [],
     versions: [...versions.map(versionOf), ...versions.slice(0, 1).flatMap(versionOnSomeNodes)],
@@ -312,7 +336,8 @@ export function admitInOrder(candidates: readonly Candidate[]): Admission {
     const { isAccepted, conflicts } = admit(candidate)
     const all = [...candidate.problems, ...conflicts]
     problems.push(...all)
-    if (!isAccepted && candidate.history === 'edited') displaced.set(refKey(candidate.ref), all)
+    const hasChanged = candidate.history === 'edited' || candidate.history === 'wantsMore'
+    if (!isAccepted && hasChanged) displaced.set(refKey(candidate.ref), all)
   }
   return { problems, displaced }
 }
@@ -330,8 +355,8 @@ function admit({ versions }: Candidate): { isAccepted: boolean; conflicts: reado
   return { isAccepted: false, conflicts: currentConflicts }
 }
 
-const HISTORIES = ['unchanged', 'edited', 'new']
-const TURNS = [undefined, 'deleted', 'rejectedBefore']
+const HISTORIES = ['unchanged', 'wantsMore', 'edited', 'new']
+const TURNS = [undefined, 'deleted', 'rejectedBefore', 'deletedOnPurpose']
 
 function bySeniority(a: Candidate, b: Candidate): number {
   return (

@@ -20,6 +20,10 @@ export function didYouMean(written: string, known: readonly string[]): string {
   return guess === undefined ? '' : `; did you mean "${guess}"?`
 }
 
+/** Puts a semicolon between the clauses, except after a question. Keeps their letters, because one may begin with a field. */
+export const joinClauses = (clauses: readonly string[]): string =>
+  clauses.reduce((text, clause) => `${text}${text.endsWith('?') ? '' : ';'} ${clause}`)
+
 /** At least two, because two swapped letters count as two edits. */
 const editsMax = (word: string): number => Math.max(2, Math.floor(word.length / 3))
 

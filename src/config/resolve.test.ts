@@ -306,3 +306,14 @@ test('problems are sorted and have no duplicates', () => {
     }),
   )
 })
+
+test('a peer whose profile turns echo mode on is not displaced by the edit of an older peer', () => {
+  const objects = (myASN: number, echoMode: boolean) => [
+    bfdProfile('fast', { echoMode }),
+    peer('old', { myASN, peerAddress: '10.0.0.2' }, { created: 1 }),
+    peer('young', { bfdProfile: 'fast' }, { created: 2 }),
+  ]
+  const { peers, problems } = after(objects(64500, false), objects(64600, true))
+  assert.deepEqual(peers, ['old', 'young'])
+  assert.deepEqual(problems, ['BGPPeer/old spec.myASN asn-conflict'])
+})

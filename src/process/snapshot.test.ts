@@ -290,3 +290,56 @@ test('a pool of the API server stays in force with an unknown field, and has a w
     }
   }
 })
+
+test('a deleted pool gets no warning when its advertisement has gone before it', () => {
+  const snapshot = open()
+  const lan = pool('lan', LOW)
+  const ad = change('metallb.io/v1beta1', 'L2Advertisement', 'other', {
+    spec: { ipAddressPools: ['other'] },
+  })
+  const codes = () => snapshot.world(0).remarks!().map(({ code }) => code)
+  snapshot.update([lan, pool('other', HIGH), ad])
+  assert.deepEqual(codes(), ['not-announced'])
+  snapshot.update([], [], new Set([refKey(lan.ref)]))
+  assert.deepEqual(codes(), [])
+})
+
+test('the webhook does not see a deleted object whose last edit had a mistake', () => {
+  const snapshot = open()
+  const wrong = pool('lan', 'wrong')
+  snapshot.update([wrong], [], new Set([refKey(wrong.ref)]))
+  assert.deepEqual(snapshot.admissionContext().objects.rejected, [])
+})
+
+for (const [what, ofOld, ofNew] of [
+  ['the new pool has the annotation', {}, { 'ferrule.dev/change': 'rename' }],
+  ['the old pool is pending', { 'ferrule.dev/change': 'pending' }, {}],
+] as const) {
+  test(`a renamed pool takes over without a grace period if ${what}`, () => {
+    const snapshot = open()
+    const poolWith = (name: string, annotations: object) =>
+      change('metallb.io/v1beta1', 'IPAddressPool', name, {
+        metadata: { annotations },
+        spec: { addresses: [LOW] },
+      })
+    const namesAfter = (changes: ObjectChange[], deleted?: Set<string>) => {
+      snapshot.update(changes, [], deleted)
+      return snapshot.world(0).config.pools.map(({ name }) => name)
+    }
+    const old = poolWith('old', ofOld)
+    assert.deepEqual(namesAfter([old]), ['old'])
+    assert.deepEqual(namesAfter([poolWith('new', ofNew)]), ['old'])
+    assert.deepEqual(namesAfter([], new Set([refKey(old.ref)])), ['new'])
+  })
+}
+
+test('no semicolon follows the question of a suggestion', () => {
+  const snapshot = open()
+  for (const bfdProfile of ['fast', 'fsat']) {
+    const objects = [build.bfdProfile('fast'), build.peer('tor', { bfdProfile })]
+    snapshot.update(objects.map(written))
+    snapshot.world(0)
+  }
+  const [problem] = snapshot.world(0).problems
+  assert.match(problem!.message, /did you mean "fast"\? The version accepted last stays in force$/)
+})

@@ -187,17 +187,18 @@ export class WorldSnapshot {
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
       ignored,
-      remarks: () => [
-        ...warnings,
-        ...ignored,
-        ...(this.#remarks ??= remarksOn(this.#configObjects())),
-      ],
+      remarks: () => [...warnings, ...ignored, ...(this.#remarks ??= this.#remarksOnObjects())],
       secrets: this.#node === undefined ? () => [...this.#all('Secret').values()] : undefined,
       services: this.#all('Service') as ReadonlyMap<string, Service>,
       slices: this.#slices,
       nodes: this.#all('Node') as ReadonlyMap<string, Node>,
       namespaces: this.#all('Namespace') as ReadonlyMap<string, Namespace>,
     }
+  }
+
+  /** A deleted pool counts longer than its advertisement, and nobody needs advice on a deleted object. */
+  #remarksOnObjects(): Problem[] {
+    return remarksOn(this.#configObjects()).filter((remark) => !this.#deleted.has(refKey(remark)))
   }
 
   /** Remembers the problems of a rejected object. Returns true when the configuration must be resolved again. */
@@ -249,7 +250,7 @@ export class WorldSnapshot {
     )
     const rejected = [...this.#rejected.values()]
       .flat()
-      .filter((problem) => CONFIG_KINDS.has(problem.kind))
+      .filter((problem) => CONFIG_KINDS.has(problem.kind) && exists(problem))
     const { namespace, frrk8sNamespace } = this.#options
     return { ...objects, namespace, frrk8sNamespace, rejected } as ConfigObjects
   }

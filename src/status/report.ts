@@ -66,7 +66,7 @@ function roleNames({ speaker, controller, cluster }: StatusMemory['status']): st
 
 function problemRow(problem: Problem, { problems }: StatusMemory, now: number): ProblemRow {
   const { kind, namespace, name, path } = problem
-  const message = problem.message.replace(IN_FORCE, '')
+  const message = problem.message.replace(new RegExp(`;? ${IN_FORCE}`, 'i'), '')
   const since = problems.get(printProblem(problem)) ?? now
   const inForce = inForceOf(problem)
   return { kind, namespace, name, path, message, since, ...(inForce ? { inForce } : {}) }

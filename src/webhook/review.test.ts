@@ -451,7 +451,7 @@ const users = [
 test('a BFD profile in use cannot be deleted; the answer names both objects', () => {
   assertDenied(
     remove('fast', NAMESPACE, ...users),
-    /^failed to delete BFDProfile "fast": it is used by BGPPeer "r1"; "r2"$/,
+    /^failed to delete BFDProfile "fast": it is used by BGPPeer "r1"; "r2"; change or delete these peers first/,
   )
 })
 
@@ -608,4 +608,104 @@ test('an update may keep a field of a later version, and may not add one', () =>
   assertDenied(edit({ another: 1 }), /spec\.another: unknown field/)
   assertDenied(edit({ addresses: ['nonsense'] }), /spec\.addresses\[0\]/)
   assertDenied(answerTo(asked('CREATE', poolWith({}))), /^spec\.later: unknown field/)
+})
+
+const CHANGE = 'ferrule.dev/change'
+const marked = (value?: string) => (value === undefined ? {} : { annotations: { [CHANGE]: value } })
+const THE_WAY =
+  /; to change several objects together, give the annotation ferrule.dev\/change a new value/
+
+for (const [what, before, now, isAllowed] of [
+  ['without the annotation', undefined, undefined, false],
+  ['with the value of an earlier change', 'a', 'a', false],
+  ['that adds the annotation', undefined, 'a', true],
+  ['that changes its value', 'a', 'b', true],
+  ['that removes it, as a rollback does', 'a', undefined, true],
+] as const) {
+  test(`an edit with a conflict is ${isAllowed ? 'allowed' : 'denied'}: one ${what}`, () => {
+    const oldObject = written('BGPPeer', 'r2', PEER, marked(before))
+    const object = written('BGPPeer', 'r2', { ...PEER, myASN: 64600 }, marked(now))
+    const beside = contextOf(peer('r1'), peer('r2', PEER, marked(before)))
+    const answer = answerTo(asked('UPDATE', object, { oldObject }), beside)
+    if (!isAllowed) return assertDenied(answer, THE_WAY)
+    assert.equal(answer.allowed, true)
+    assert.match(
+      answer.warnings!.join('\n'),
+      /^BGPPeer "r2" conflicts with other objects; until they change too, the version accepted last stays in force\nspec.myASN: myASN 64600 differs/,
+    )
+  })
+}
+
+const createPool = (addresses: string[], meta: Fields, ...beside: Given[]) =>
+  answerTo(
+    asked('CREATE', written('IPAddressPool', 'new', { addresses }, meta)),
+    contextOf(...beside),
+  )
+
+test('the annotation lets no error of the object itself pass, and no rejection of one names it', () => {
+  for (const meta of [marked(), marked('a')]) {
+    const answer = createPool(['10.0.0.0/24', '10.0.0.0/25'], meta, web)
+    assertDenied(answer, /of the same pool; an address may be in one pool only$/)
+  }
+})
+
+test('a misspelt annotation gets a suggestion', () => {
+  const answer = createPool(['192.0.2.0/24'], { annotations: { 'metallb.io/chnage': 'a' } }, web)
+  assertDenied(answer, THE_WAY)
+  assert.match(
+    answer.warnings![0]!,
+    /"metallb.io\/chnage" has no effect; did you mean "ferrule.dev\/change"\?$/,
+  )
+})
+
+test('a pending object excuses only conflicts with itself, and the warning names it', () => {
+  const beside = [
+    pool('web', ['192.0.2.0/24'], marked('pending')),
+    pool('lan', ['10.0.0.0/24'], marked('a')),
+  ]
+  assert.deepEqual(createPool(['192.0.2.0/24'], {}, ...beside).warnings?.slice(0, 2), [
+    'IPAddressPool "new" conflicts with other objects; until they change too, it has no effect',
+    'after the change, remove ferrule.dev/change=pending from IPAddressPool "web"',
+  ])
+  assertDenied(createPool(['192.0.2.0/24', '10.0.0.0/24'], {}, ...beside), /^spec.addresses\[1\]/)
+})
+
+test('a BFD profile in use may be deleted when it is pending, not because of an earlier change', () => {
+  const isAllowed = (value: string) =>
+    answerTo(asked('DELETE', written('BFDProfile', 'fast', {}, marked(value))), contextOf(...users))
+      .allowed
+  assert.deepEqual(['pending', 'a'].map(isAllowed), [true, false])
+})
+
+for (const [what, spec] of [
+  ['a profile that comes later', { bfdProfile: 'plain' }],
+  ['the deleted profile', { bfdProfile: 'echo' }],
+  ['a conflict of its own', { myASN: 64600 }],
+] as const) {
+  test(`a deleted peer with echo mode rejects no advertisement, if its successor has ${what}`, () => {
+    const rest = [pool('six', ['2001:db8::/120']), peer('r2', PEER)]
+    const deleted = [
+      peer('r1', { bfdProfile: 'echo' }, { uid: '1' }),
+      bfdProfile('echo', { echoMode: true }),
+    ]
+    const before = resolveConfig(configObjects([...rest, ...deleted])).accepted
+    const objects = configObjects([...rest, peer('r1', spec, { uid: '2' })])
+    const { accepted } = resolveConfig(objects, before)
+    const answer = answerTo(asked('CREATE', written('BGPAdvertisement', 'all', {})), {
+      objects,
+      accepted,
+    })
+    assert.equal(answer.allowed, true)
+    assert.match(String(answer.warnings), /it has no effect.*uses echo mode/)
+  })
+}
+
+test('a peer whose Secret was deleted still rejects its twin', () => {
+  const r1 = peer('r1', { ...PEER, passwordSecret: { name: 's' } })
+  const { accepted } = resolveConfig(configObjects([r1, basicAuth('s', 'word')]))
+  const context = { ...contextOf(r1), accepted }
+  assertDenied(
+    answerTo(asked('CREATE', written('BGPPeer', 'twin', PEER)), context),
+    /already exists/,
+  )
 })

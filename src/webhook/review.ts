@@ -1,17 +1,16 @@
 // Pure. Answers the API server's admission requests: would this write cause a problem beside the objects that
 // exist? `config/resolve.ts` decides, so webhook, speaker, controller and `ferrule check` always agree.
 import * as z from 'zod'
+import { isDeliberate, isPending } from '../api/annotations.ts'
+import type { Labels } from '../api/fields/selector.ts'
 import { parseApiVersion, versionsOf } from '../api/kind-descriptor.ts'
 import {
-  type AddressPool,
-  type AnyObject,
-  type BgpAdvertisement,
-  type BgpPeer,
   DESCRIPTORS,
   type FrrConfiguration,
   type ObjectsByKind,
   type RawObject,
 } from '../api/kinds.ts'
+import { joinClauses } from '../config/nearest.ts'
 import {
   type ConfigObjects,
   homeNamespaceOf,
@@ -27,7 +26,23 @@ import { type Accepted, resolveConfig } from '../config/resolve.ts'
 import { parseWrite } from '../config/unknown-fields.ts'
 import type { ControllerWorld } from '../reconciler/controller/plan.ts'
 import { type BadRequest, parseBody } from './bad-request.ts'
+import {
+  misspeltChange,
+  pendingIn,
+  printWaiting,
+  TO_CHANGE_SEVERAL,
+  TO_DELETE_USED,
+} from './deliberate-changes.ts'
 import { adviceOnOverlap, warningsOnLosses } from './pool-edits.ts'
+import {
+  isWrongAlone,
+  type NameAndNamespace,
+  type OwnObject,
+  problemsOfWrite,
+  withObject,
+  withoutLeaving,
+  withoutObject,
+} from './write-problems.ts'
 
 /** The objects that exist before the write. */
 export interface AdmissionContext {
@@ -143,21 +158,31 @@ function judgeWrite(request: Request, kind: OwnKind, context: AdmissionContext):
   const raw = named(request)
   const parsed = parseWrite(raw, request.oldObject, context.objects.namespace)
   if ('problems' in parsed) return rejectUnread(parsed.problems)
-  const { object } = parsed
+  const object = parsed.object as OwnObject
   const warnings = [...deprecations(request, kind, object), ...(parsed.warnings ?? []).map(print)]
   if (!isInNamespace(object, namespace)) return judgeOtherNamespace(request, namespace, warnings)
-  const found = problemsOf(object, kind, context)
-  const here = found.filter((problem) => !isElsewhere(problem))
-  const elsewhere = found.filter(isElsewhere).map(print)
-  if (here.length > 0) {
-    return { ...denied(here.map(print)), ...asWarnings([...warnings, ...adviceOnOverlap(here)]) }
+  const { objects, accepted = resolveConfig(objects).accepted } = context
+  const stored = { objects, accepted }
+  const found = problemsOfWrite(object, stored)
+  const errors = found.errors.map(print)
+  if (errors.length > 0) {
+    if (isWrongAlone(object, stored)) return { ...denied(errors), ...asWarnings(warnings) }
+    const [now, before] = [annotationsOf(request.object), annotationsOf(request.oldObject)]
+    const lasting = isDeliberate(now, before)
+      ? []
+      : problemsOfWrite(object, withoutLeaving(stored)).errors
+    if (lasting.length > 0) {
+      const advice = [...warnings, ...misspeltChange(now), ...adviceOnOverlap(lasting)]
+      return { ...denied(lasting.map(print), TO_CHANGE_SEVERAL), ...asWarnings(advice) }
+    }
+    warnings.push(printWaiting(object, found.inForce), ...pendingIn(objects), ...errors)
   }
-  const remarks = warningsOn(object, kind, context.objects)
+  const remarks = warningsOn(object, kind, objects)
   return {
     allowed: true,
     ...asWarnings([
       ...warnings,
-      ...elsewhere,
+      ...found.elsewhere.map(print),
       ...remarks,
       ...lossesAfter(object.metadata, kind, context, object),
     ]),
@@ -171,42 +196,24 @@ function named({ object, name, namespace }: Request): RawObject {
   return { ...written, metadata: { ...metadata, ...(namespace ? { namespace } : {}) } }
 }
 
+const Annotated = z.object({
+  metadata: z.object({ annotations: z.record(z.string(), z.string()) }),
+})
+const annotationsOf = (object: Request['object']): Labels =>
+  Annotated.safeParse(object).data?.metadata.annotations ?? {}
+
 const isSameText = (a: Request['object'], b: Request['oldObject']) => textOf(a) === textOf(b)
 function textOf(object: Request['object']): string {
   const { metadata, spec, apiVersion } = (object ?? {}) as Record<string, unknown>
   return JSON.stringify([apiVersion, spec, (metadata as { labels?: unknown } | undefined)?.labels])
 }
 
-function problemsOf(
-  object: AnyObject,
-  kind: OwnKind,
-  context: AdmissionContext,
-): readonly Problem[] {
-  const accepted = context.accepted ?? resolveConfig(context.objects).accepted
-  const blamed = (candidate: AnyObject) =>
-    resolveConfig(replaced(context.objects, kind, candidate), accepted).problems.filter(
-      (problem) =>
-        problem.kind === kind &&
-        problem.name === candidate.metadata.name &&
-        problem.namespace === candidate.metadata.namespace,
-    )
-  const found = blamed(object)
-  const missing = found.filter(isElsewhere)
-  if (missing.length === 0) return found
-  // `resolve` does not compare an object with missing references to the others. Check it without these
-  // references too, so that its conflicts show now and not when the missing object is created.
-  return [
-    ...missing,
-    ...blamed(withoutReferences(object, missing)).filter((problem) => !isElsewhere(problem)),
-  ]
-}
-
 /**
  * Names and selectors of the object that match nothing, and raw texts of other objects that this write breaks. The next write
  * may correct each of them, and its advertisement may come after a pool.
  */
-function warningsOn(object: AnyObject, kind: OwnKind, objects: ConfigObjects): string[] {
-  const after = replaced(objects, kind, object)
+function warningsOn(object: OwnObject, kind: OwnKind, objects: ConfigObjects): string[] {
+  const after = withObject(objects, object)
   const isOwn = (problem: Problem) => problem.kind === kind && problem.name === object.metadata.name
   const remarks = remarksOn(after).filter(
     ({ severity, code }) => severity !== 'note' && code !== NOT_ANNOUNCED,
@@ -219,34 +226,17 @@ function warningsOn(object: AnyObject, kind: OwnKind, objects: ConfigObjects): s
   ]
 }
 
-type ObjectPlace = Pick<AnyObject['metadata'], 'name' | 'namespace'>
-
 /** Without `written`, the object is deleted. */
 function lossesAfter(
-  place: ObjectPlace,
+  place: NameAndNamespace,
   kind: OwnKind,
   { objects, accepted, world }: AdmissionContext,
-  written?: AnyObject,
+  written?: OwnObject,
 ): string[] {
   const isPool = kind === 'IPAddressPool' || kind === 'AddressPool'
   if (!world || !isPool || place.namespace !== objects.namespace) return []
-  const after = written ? replaced(objects, kind, written) : without(objects, kind, place)
+  const after = written ? withObject(objects, written) : withoutObject(objects, kind, place)
   return warningsOnLosses(place.name, world, resolveConfig(after, accepted))
-}
-
-function without(objects: ConfigObjects, kind: OwnKind, place: ObjectPlace): ConfigObjects {
-  const others = ((objects[kind] ?? []) as ObjectsByKind[OwnKind][]).filter(
-    ({ metadata }) => metadata.name !== place.name || metadata.namespace !== place.namespace,
-  )
-  const rejected = (objects.rejected ?? []).filter(
-    (problem) => problem.kind !== kind || problem.name !== place.name,
-  )
-  return { ...objects, rejected, [kind]: others }
-}
-
-function replaced(objects: ConfigObjects, kind: OwnKind, candidate: AnyObject): ConfigObjects {
-  const rest = without(objects, kind, candidate.metadata)
-  return { ...rest, [kind]: [...(rest[kind] ?? []), candidate] }
 }
 
 /** Objects outside Ferrule's namespace have no effect. Users may not create them, but may clean them up. */
@@ -265,17 +255,19 @@ function judgeDelete(
   { BGPPeer: peers = [], namespace }: ConfigObjects,
 ): Judgement {
   if (request.namespace !== namespace) return { allowed: true }
-  const users = peers
-    .filter((peer) => isInNamespace(peer, namespace) && peer.spec.bfdProfile === request.name)
-    .map((peer) => `"${peer.metadata.name}"`)
-    .sort()
+  const users = peers.filter(
+    (peer) => isInNamespace(peer, namespace) && peer.spec.bfdProfile === request.name,
+  )
   if (users.length === 0) return { allowed: true }
-  return denied([
-    `failed to delete BFDProfile "${request.name}": it is used by BGPPeer ${listed(users)}`,
-  ])
+  const names = users.map((peer) => `"${peer.metadata.name}"`).sort()
+  const use = `BFDProfile "${request.name}": it is used by BGPPeer ${listed(names)}`
+  if (!isPending(annotationsOf(request.oldObject))) {
+    return denied([`failed to delete ${use}`], TO_DELETE_USED)
+  }
+  return { allowed: true, ...asWarnings([`peers keep the last values of ${use}`]) }
 }
 
-function deprecations(request: Request, kind: OwnKind, object: AnyObject): string[] {
+function deprecations(request: Request, kind: OwnKind, object: OwnObject): string[] {
   const { group, version } = request.requestKind ?? request.kind
   const versions = versionsOf(DESCRIPTORS[kind])
   // The CRD has the same text. The API server also warns with it, and drops the second of two equal warnings.
@@ -303,9 +295,10 @@ const invalid = (message: string): Judgement => ({
   status: { code: 400, reason: 'BadRequest', message },
 })
 
-const denied = (sentences: readonly string[]): Judgement => ({
+/** The `remedy` stays when the list is shortened. */
+const denied = (sentences: readonly string[], ...remedy: string[]): Judgement => ({
   allowed: false,
-  status: { code: 403, reason: 'Forbidden', message: listed(sentences) },
+  status: { code: 403, reason: 'Forbidden', message: joinClauses([listed(sentences), ...remedy]) },
 })
 
 /** Keeps the answer readable, and far below the size that the API server accepts. */
@@ -314,7 +307,7 @@ const SENTENCES_MAX = 20
 function listed(sentences: readonly string[]): string {
   const more = sentences.length - SENTENCES_MAX
   const shown = sentences.slice(0, SENTENCES_MAX)
-  return [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join('; ')
+  return joinClauses([...shown, ...(more > 0 ? [`and ${more} more`] : [])])
 }
 
 /** The API server cuts longer warnings. */
@@ -325,54 +318,4 @@ const asWarnings = (warnings: readonly string[]) => {
     text.length <= WARNING_MAX ? text : `${text.slice(0, WARNING_MAX - 1)}…`,
   )
   return short.length > 0 ? { warnings: short.slice(0, SENTENCES_MAX) } : {}
-}
-
-/** The mistake is in the Secret that a peer names, not in the peer. */
-const OF_A_SECRET: ReadonlySet<string> = new Set([
-  'wrong-secret-type',
-  'missing-secret-key',
-  'invalid-password',
-])
-
-/** A user can solve these problems in another object, now or later, so they never deny a write. */
-const isElsewhere = (problem: Problem): boolean =>
-  problem.transient === true || OF_A_SECRET.has(problem.code)
-
-/** The object without the references that cause these problems. */
-function withoutReferences(object: AnyObject, problems: readonly Problem[]): AnyObject {
-  const paths = new Set(problems.map((problem) => problem.path))
-  switch (object.kind) {
-    case 'BGPPeer':
-      return withoutFields(object as BgpPeer, paths)
-    case 'BGPAdvertisement': {
-      const { spec, ...rest } = object as BgpAdvertisement
-      return { ...rest, spec: withoutNames(spec, 'spec', paths) }
-    }
-    case 'AddressPool': {
-      const { spec, ...rest } = object as AddressPool
-      const bgpAdvertisements = spec.bgpAdvertisements.map((advertisement, index) =>
-        withoutNames(advertisement, `spec.bgpAdvertisements[${index}]`, paths),
-      )
-      return { ...rest, spec: { ...spec, bgpAdvertisements } }
-    }
-    default:
-      return object
-  }
-}
-
-function withoutFields({ spec, ...rest }: BgpPeer, paths: ReadonlySet<string>): BgpPeer {
-  const isLeft = ([field]: [string, unknown]) => !paths.has(`spec.${field}`)
-  return {
-    ...rest,
-    spec: Object.fromEntries(Object.entries(spec).filter(isLeft)) as BgpPeer['spec'],
-  }
-}
-
-function withoutNames<Ad extends { readonly communities: readonly string[] }>(
-  ad: Ad,
-  at: string,
-  paths: ReadonlySet<string>,
-): Ad {
-  const isLeft = (_: string, index: number) => !paths.has(`${at}.communities[${index}]`)
-  return { ...ad, communities: ad.communities.filter(isLeft) }
 }

@@ -1,6 +1,7 @@
 // Pure. Finds where a FRRConfiguration contradicts an object that a node already serves: a BGPPeer or another
 // FRRConfiguration with the same neighbor. The later object has no effect on these nodes, and counts everywhere else.
 
+import { CHANGE } from '../../api/annotations.ts'
 import { type Selector, selectorOfLabels } from '../../api/fields/selector.ts'
 import { timersOf } from '../../api/specs/bgp-peer-rules.ts'
 import type { AcceptedObjects } from '../acceptance.ts'
@@ -97,6 +98,8 @@ function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
 
 /** Statements of one object that no other may contradict. */
 export interface Claims {
+  /** The object may add settings to the session of a BGPPeer in service. */
+  readonly mayChangeSessions: boolean
   readonly nodeSelectors: readonly Selector[]
   readonly sessions: readonly ResolvedSession[]
   readonly routers: readonly {
@@ -108,7 +111,8 @@ export interface Claims {
   }[]
 }
 
-export const claimsOfPart = (part: ResolvedFrrConfiguration): Claims => ({
+export const claimsOfPart = (part: ResolvedFrrConfiguration, isDeliberate: boolean): Claims => ({
+  mayChangeSessions: isDeliberate,
   nodeSelectors: part.nodeSelectors,
   sessions: sessionsOfFrrConfiguration(part),
   routers: part.routers.map(({ vrf, asn, routerID, path }) => ({
@@ -120,6 +124,7 @@ export const claimsOfPart = (part: ResolvedFrrConfiguration): Claims => ({
 })
 
 export const claimsOfPeer = (peer: Peer): Claims => ({
+  mayChangeSessions: true,
   nodeSelectors: peer.nodeSelectors,
   sessions: [opinionOf(peer)],
   routers: [
@@ -209,6 +214,7 @@ function contradictionsOn(
         add(session.path, 'session-conflict', difference, rest)
       }
     }
+    if (claims.mayChangeSessions) continue
     for (const { field, owner } of additionsTo(places, `${node} ${place}`, session)) {
       const neighbor = session.peer.peerAddress?.text ?? session.peer.interface
       const difference = `for neighbour ${neighbor}, ${field} would change the session`
@@ -216,7 +222,7 @@ function contradictionsOn(
         session.path,
         'session-conflict',
         difference,
-        `${owner}; set it there first, or leave it out`,
+        `${owner}; confirm that with a new value of the annotation ${CHANGE}, or set it there first, or leave it out`,
       )
     }
   }
@@ -231,7 +237,6 @@ const settingsOf = ({ peer, sourceInterface }: ResolvedSession) =>
  * a session that needs the setting, so objects that arrive together may complete each other.
  */
 function* additionsTo(places: PartsByNode, place: string, session: ResolvedSession) {
-  if (isBgpPeer(session.peer)) return
   for (const field of settingsOf(session)) {
     const before = places.sessionsBefore().get(place) ?? []
     const owner = before.find((opinion) => isBgpPeer(opinion.session.peer))?.owner

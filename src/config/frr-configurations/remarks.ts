@@ -1,4 +1,5 @@
 // Pure. Remarks on neighbors of a FRRConfiguration: fields that Ferrule serves, but not quite as frr-k8s does.
+import { isDeliberate } from '../../api/annotations.ts'
 import { type Labels, matchesAny } from '../../api/fields/selector.ts'
 import type { BgpPeer, FrrConfiguration } from '../../api/kinds.ts'
 import type { FrrNeighbor } from '../../api/specs/frr-configuration.ts'
@@ -34,7 +35,7 @@ export function remarksOnNeighbors(
         return peer ? addedSetting(field, peer) : []
       })
       return [
-        ...additions,
+        ...(isDeliberate(object.metadata.annotations) ? [] : additions),
         ...withoutDefaultRoute(neighbor),
         ...withoutImports(neighbor, [...prefixesOfVrf(routers, router.vrf).imported.keys()]),
       ].map((remark) => ({
