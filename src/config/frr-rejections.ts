@@ -5,6 +5,10 @@ import type { Peer } from './config.ts'
 import { sameValue } from './incremental/same.ts'
 import type { OwnKind } from './objects.ts'
 import { type ObjectRef, refKey } from './problem.ts'
+import { validPart } from './raw-text/admission.ts'
+import { textForFrr } from './raw-text/commands.ts'
+import { repairText } from './raw-text/repairs.ts'
+import { hasSettings } from './raw-text/texts.ts'
 import { type NodeAdmission, readmit } from './resolve.ts'
 
 /** FRR rejected a line of this version of an object. */
@@ -18,6 +22,8 @@ export interface RejectedVersion {
   readonly taken?: Accepted | undefined
   /** The text of `bgpextras` in frr.conf. After an upgrade only this file may have a text that FRR takes. */
   readonly storedExtras?: string
+  /** The number of the rejected line in a raw text. */
+  readonly line?: number | undefined
 }
 
 export const RAW_CONFIG = 'raw.rawConfig'
@@ -38,12 +44,13 @@ export function resolveWithRejections(
     const isUntried = (version: unknown) =>
       !own.some(({ ref, sent }) => sameValue(draftIn(sent, ref), version))
     if (last.ref.kind === 'ConfigMap') {
-      extras =
-        [last.taken?.config.extras, last.storedExtras].find(
-          (text) => text !== undefined && isUntried(text),
-        ) ?? ''
+      const earlier = [
+        last.taken?.config.extras ?? '',
+        validPart(textForFrr(last.storedExtras ?? '')),
+      ]
+      extras = [...earlier, ...repairedTexts(own)].filter(hasSettings).find(isUntried) ?? ''
     } else {
-      const untried = replacementsOf(last).filter(({ draft }) => isUntried(draft))
+      const untried = replacementsOf(last, own).filter(({ draft }) => isUntried(draft))
       replacements.set(key, untried)
     }
   }
@@ -60,19 +67,43 @@ const entryIn = (accepted: Accepted | undefined, { kind, name }: ObjectRef) =>
   accepted?.objects[kind as OwnKind].get(name)
 
 /** The preferred one first. */
-function replacementsOf(rejection: RejectedVersion): AnyAccepted[] {
+function replacementsOf(
+  rejection: RejectedVersion,
+  all: readonly RejectedVersion[],
+): AnyAccepted[] {
   const { ref, field, sent, taken } = rejection
   if (field === RAW_CONFIG) {
     // The sessions and routes of the object stay as they are now.
     const { object, draft } = sent.objects.FRRConfiguration.get(ref.name)!
     const before = taken?.objects.FRRConfiguration.get(ref.name)?.draft.raw
-    const texts = [before ?? [], { priority: 0, text: '' }].flat()
+    const repaired = repairedTexts(all).map((text) => ({ ...draft.raw, text }))
+    const useful = [before ?? [], repaired].flat().filter(({ text }) => hasSettings(text))
+    const texts = [...useful, { priority: 0, text: '' }]
     return texts.map((raw) => ({ object, draft: { ...draft, raw } }))
   }
   const draft = withoutField(rejection)
   const reduced = draft && { object: entryIn(sent, ref)!.object, draft }
   return [entryIn(taken, ref), reduced].filter((version) => version !== undefined)
 }
+
+/** Each rejected line costs one more attempt. */
+const REPAIRS_MAX = 100
+
+/** For a raw text without an earlier version that FRR takes. The latest comes first, because it has the earlier repairs. */
+function repairedTexts(rejections: readonly RejectedVersion[]): string[] {
+  if (rejections.length > REPAIRS_MAX) return []
+  return rejections.toReversed().flatMap(({ ref, sent, line }) => {
+    const text = textIn(sent, ref)
+    return (text && line && repairText(text, line)) || []
+  })
+}
+
+/** The raw text of `bgpextras` or of a FRRConfiguration. */
+export const textIn = (
+  { config, objects }: Accepted,
+  { kind, name }: ObjectRef,
+): string | undefined =>
+  kind === 'ConfigMap' ? config.extras : objects.FRRConfiguration.get(name)?.draft.raw.text
 
 /** A session is useful without BFD, and with the router ID that FRR chooses. Other fields decide whom it connects, and how. */
 const OPTIONAL_IN_PEER: Readonly<Record<string, keyof Peer>> = {

@@ -42,6 +42,8 @@ export function problemAt(ref: ObjectRef, path: string, code: string, message: s
 /** The rules of `raw-text` have such codes. */
 export const isOfRawText = ({ code }: Problem): boolean => code.startsWith('raw-')
 
+/** A working speaker stays unready because of this object. */
+export const STOPS_ROLLOUT = 'stops-rollout'
 export const REFUSED_BY_FRR = 'refused-by-frr'
 export const NODE_VALUE_MISSING = 'node-value-missing'
 export const NODE_VALUE_INVALID = 'node-value-invalid'

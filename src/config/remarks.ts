@@ -19,6 +19,7 @@ import {
   refOfKind,
 } from './objects.ts'
 import { compareProblems, type Problem, type Severity } from './problem.ts'
+import { warningsOnTexts } from './raw-text/admission.ts'
 import { problemsOfReferences } from './raw-text/references.ts'
 import { writtenTexts } from './raw-text/texts.ts'
 
@@ -37,6 +38,7 @@ export function remarksOn(objects: ConfigObjects): Problem[] {
   return [
     ...OWN_KINDS.flatMap(remarksOfKind),
     ...problemsOfReferences(objects),
+    ...warningsOnTexts(objects),
     ...loopbackPeers(objects),
   ].sort(compareProblems)
 }

@@ -15,11 +15,7 @@ import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
-import {
-  resolveFrrConfiguration,
-  sessionsOfFrrConfiguration,
-  withoutObjectsOfMetalLB,
-} from './frr-configurations/resolve.ts'
+import { resolveFrrConfiguration, withoutObjectsOfMetalLB } from './frr-configurations/resolve.ts'
 import { keepIdentity } from './incremental/same.ts'
 import { withNodeValues } from './node-values.ts'
 import {
@@ -33,8 +29,7 @@ import {
 import { resolvePeer } from './peers.ts'
 import { type PoolDraft, resolveLegacyPool, resolvePool } from './pools.ts'
 import { compareProblems, compareText, type Problem, problemAt, refKey } from './problem.ts'
-import { faultsOfText, outboundMapOf } from './raw-text/rules.ts'
-import { problemsOfLines, writtenTexts } from './raw-text/texts.ts'
+import { admitTexts, problemsOfTexts, readmitTexts } from './raw-text/admission.ts'
 import {
   addAd,
   addPart,
@@ -119,7 +114,7 @@ export function readmit(
     readmissionCandidates(replacements),
     [{ name: node, labels: labelsOfNode(nodes, node) }],
   )
-  const config = assemble(round, admitTexts(round, extras), inForce.config)
+  const config = assemble(round, readmitTexts(round, extras), inForce.config)
   // The peers of a profile that is left out must not bring it back.
   const isServed = ({ name }: BfdProfile) =>
     accepted.BFDProfile.has(name) ||
@@ -242,38 +237,6 @@ function editsToSetAside(
   // aside the profile alone.
   if (profileEdits.size > 0) return profileEdits
   return new Map(admissions.flatMap((admission) => [...admission.displaced]))
-}
-
-/**
- * Replaces each raw text that breaks a rule by its last accepted version, or by none; the rest of a FRRConfiguration counts. This
- * follows the round, because the peers in service decide which route-maps are Ferrule's. So a new peer may end an old text.
- * Returns the text of `bgpextras`.
- */
-function admitTexts(round: RoundResult, extras: string, previous?: Accepted): string {
-  const { served, accepted } = round
-  const maps = outboundMapsOf(round)
-  const isValid = (text: string) => faultsOfText(text, maps).length === 0
-  for (const [name, { object, draft }] of accepted.FRRConfiguration) {
-    if (isValid(draft.raw.text)) continue
-    const before = previous?.objects.FRRConfiguration.get(name)?.draft.raw
-    const raw = before && isValid(before.text) ? before : { priority: 0, text: '' }
-    const part = { ...draft, raw }
-    accepted.FRRConfiguration.set(name, { object, draft: part })
-    served.parts.set(name, part)
-  }
-  return [extras, previous?.config.extras ?? ''].find(isValid) ?? ''
-}
-
-function problemsOfTexts(round: RoundResult, objects: ConfigObjects): Problem[] {
-  const maps = outboundMapsOf(round)
-  return writtenTexts(objects).flatMap(({ ref, text }) =>
-    problemsOfLines(ref, faultsOfText(text, maps)),
-  )
-}
-
-function outboundMapsOf({ served: { peers, parts } }: RoundResult): ReadonlySet<string> {
-  const all = [...peers.values(), ...[...parts.values()].flatMap(sessionsOfFrrConfiguration)]
-  return new Set(all.map(({ peer }) => outboundMapOf(peer)))
 }
 
 /** A rejected ConfigMap leaves the extra configuration as it was. */

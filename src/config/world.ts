@@ -33,8 +33,8 @@ export interface World extends HomeNamespaces {
   readonly problems: readonly Problem[]
   /** Warnings about the permissions of this process. A speaker reports them too, because it has its own. */
   readonly apiWarnings?: readonly Problem[]
-  /** Warnings about the parts of objects in force that have no effect. Every process logs them, and `remarks` has them, too. */
-  readonly ignored?: readonly Problem[]
+  /** Warnings about unknown fields and raw texts. Every process logs them, and `remarks` has them, too. */
+  readonly objectWarnings?: readonly Problem[]
   /** Warnings and notes, see `config/remarks.ts`. Computed on request, because speakers do not need it. */
   readonly remarks?: () => readonly Problem[]
   /** For `worldOfNode`. Absent in a world that has the values of one node already. */

@@ -14,6 +14,7 @@ import {
   world,
 } from '../../test/support/build.ts'
 import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
+import { problemAt, STOPS_ROLLOUT } from '../config/problem.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import { type ClusterObservation, examineCluster } from '../report/cluster-status.ts'
 import { flagsOfSpeakers, type StateReport } from '../report/reported-states.ts'
@@ -534,4 +535,22 @@ test('explain names both classes of a Service that Ferrule does not serve', () =
     context.whyNotServed,
     'it has the loadBalancerClass "example.com/other", and Ferrule serves Services with no loadBalancerClass',
   )
+})
+
+test('a speaker that stops a rollout is not ready, and its reports count', () => {
+  const stop = problemAt(
+    { kind: 'BGPPeer', namespace: 'm', name: 'r1' },
+    '',
+    STOPS_ROLLOUT,
+    'fix it',
+  )
+  const { findings, condition, status } = ask([...LAYER2, web()], {
+    owners: [claim('n2')],
+    speakers: pods(true, false).map((pod) => ({ ...pod, isRunning: true })),
+    states: [state('n2', { result: 'Invalid', errors: [stop] })],
+  })
+  assert.match(condition, /^True/)
+  const { speaker, layer2 } = findings.status.nodes[1]!
+  assert.deepEqual([speaker, layer2], ['notReady', 1])
+  assert.match(status, /BGPPeer m\/r1: fix it/)
 })

@@ -8,10 +8,14 @@ import * as z from 'zod'
 import type { Labels } from '../api/fields/selector.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { sameValue } from '../config/incremental/same.ts'
+import type { Succession } from '../config/lost-objects.ts'
+import { isReadKind, refOf } from '../config/parse.ts'
+import { printRef } from '../config/problem.ts'
 import type { Accepted, ConfigObjects } from '../config/resolve.ts'
 import { isOfOtherCluster, objectsOfNode, storedObjectsOf } from '../config/stored-objects.ts'
 import { labelsOfNode, type World } from '../config/world.ts'
 import { WriteQueue } from '../kube/write/write-queue.ts'
+import { version } from '../program/installed-file.ts'
 import type { Log } from '../program/log.ts'
 import { replaceFile } from '../tasks/replace-file.ts'
 import { logWriteError } from './object-source.ts'
@@ -19,6 +23,8 @@ import { logWriteError } from './object-source.ts'
 /** All later versions read this format. A new field is optional, and earlier versions ignore it. */
 const Stored = z.object({
   format: z.literal(1),
+  /** Of the Ferrule that wrote the file. Absent in files of releases 0.2.0 and 0.3.0. */
+  version: z.string().optional(),
   /** Of Ferrule's Namespace. Absent in files of release 0.2.0, and without Kubernetes. */
   namespaceUid: z.string().optional(),
   objects: z.array(
@@ -56,6 +62,7 @@ export class AcceptedFile implements AsyncDisposable {
   readonly objects: readonly RawObject[] | undefined
   /** The path of a file that exists and cannot be read. An object that was in force may then be unknown. */
   readonly unreadable: string | undefined
+  readonly predecessor: Succession['predecessor']
   readonly #namespaceUid: string | undefined
   readonly #options: AcceptedFileOptions
   readonly #queue: WriteQueue<FileContent>
@@ -78,6 +85,15 @@ export class AcceptedFile implements AsyncDisposable {
     if (text !== undefined && !stored) options.log.warn({ op: 'config', path }, UNKNOWN)
     this.objects = stored?.objects
     this.unreadable = !stored && existsSync(path) ? path : undefined
+    this.predecessor = predecessorOf(stored)
+    const unknown =
+      this.objects?.filter(({ apiVersion, kind }) => !isReadKind(apiVersion, kind)) ?? []
+    // This speaker cannot see whether they still exist, so they cannot stop the rollout.
+    if (unknown.length > 0)
+      options.log.warn(
+        { op: 'config', objects: unknown.map((raw) => printRef(refOf(raw))) },
+        UNKNOWN_KINDS,
+      )
     this.#namespaceUid = stored?.namespaceUid
     this.#options = options
     this.#text = text
@@ -113,7 +129,7 @@ export class AcceptedFile implements AsyncDisposable {
 
   async #write({ accepted, nodeLabels, namespaceUid }: FileContent): Promise<boolean> {
     const objects = storedObjectsOf(objectsOfNode(accepted, nodeLabels), this.#options.namespace)
-    const text = `${JSON.stringify({ format: 1, namespaceUid, objects })}\n`
+    const text = `${JSON.stringify({ format: 1, version: version(), namespaceUid, objects })}\n`
     if (text === this.#text) return false
     try {
       await replaceFile(pathOf(this.#options), text, { mode: 0o600, isSynced: true })
@@ -135,6 +151,13 @@ function parse(text: string): Stored | undefined {
   }
 }
 
+function predecessorOf(stored: Stored | undefined): Succession['predecessor'] {
+  if (stored?.version === undefined) return 'early'
+  return stored.version === version() ? 'same' : 'other'
+}
+
+const UNKNOWN_KINDS =
+  'the last speaker served objects of kinds that this version does not know; they have no effect any more'
 const UNKNOWN =
   'cannot read which versions of the objects were accepted before; an invalid object is left out'
 const OTHER_CLUSTER = 'ignoring the accepted objects of another cluster or an earlier installation'

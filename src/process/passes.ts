@@ -2,7 +2,8 @@
 // The readiness of the process follows from the passes.
 import type { LogLevel } from '../api/specs/metallb.ts'
 import { hasSameFields } from '../config/incremental/memoize.ts'
-import { type ConfigObjects, OWN_KINDS } from '../config/objects.ts'
+import { sameValue } from '../config/incremental/same.ts'
+import type { ConfigObjects } from '../config/objects.ts'
 import { type ObjectRef, type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { AnswerRoute, HttpRoutes } from '../http/routes.ts'
@@ -19,6 +20,7 @@ import { GatewayWatch } from './gateway-watch.ts'
 import { HeldDeletions } from './held-deletions.ts'
 import { type ComponentPages, componentRoutes } from './listening.ts'
 import type { SharedFlags } from './object-source.ts'
+import { RolloutGate } from './rollout-gate.ts'
 import { WorldSnapshot } from './snapshot.ts'
 
 export interface PassesOptions {
@@ -49,10 +51,8 @@ export class Passes implements Disposable {
   readonly #snapshot: WorldSnapshot
   readonly #version = version()
   #isReady = false
-  /** Whether it is known which objects were in force before this process. */
-  #isSettled = false
-  /** An object that is left out, and may be in the file of accepted objects that cannot be read. */
-  #lost: Problem | undefined
+  /** Undefined without a file of accepted objects. */
+  readonly #gate: RolloutGate | undefined
   #world: World | undefined
   #failure: string | undefined
   #progress: ComponentProgress | undefined
@@ -69,6 +69,7 @@ export class Passes implements Disposable {
     this.#dirty = dirty
     this.#logLevel = running.flags.logLevel
     const { flags, source, accepted, node } = running
+    this.#gate = accepted && new RolloutGate(accepted)
     this.#gateways = new GatewayWatch(dirty)
     this.#deletions = new HeldDeletions(flags.gracePeriodMs)
     const isUnread = (ref: ObjectRef) => source.isUnread?.(ref) ?? false
@@ -100,12 +101,12 @@ export class Passes implements Disposable {
     const { problems } = world
     const concerning = components.flatMap((component) => component.problemsIn?.(world) ?? problems)
     metrics.recordProblems(problems, concerning)
-    this.#logProblems([...problems, ...(world.ignored ?? [])])
+    this.#logProblems([...problems, ...(world.objectWarnings ?? [])])
     this.#progress = this.#progressOfLoops()
     const failures = [...errors.map(describe), ...this.#progress.failures]
     this.#failure = failures.length > 0 ? failures.join('; ') : undefined
     if (errors.length > 0) throw errors.length === 1 ? errors[0] : new AggregateError(errors)
-    if (this.#progress.hasPassed && failures.length === 0) this.#succeed(concerning)
+    if (this.#progress.hasPassed && failures.length === 0) this.#succeed()
   }
 
   /** Readiness follows from the loops of the components, so the process needs a pass when their progress changes. */
@@ -121,19 +122,31 @@ export class Passes implements Disposable {
     }
   }
 
-  #succeed(concerning: readonly Problem[]): void {
-    const { accepted } = this.#running
+  #succeed(): void {
     this.#isReady = true
-    this.#lost = accepted?.unreadable && !this.#isSettled ? concerning.find(isLeftOut) : undefined
-    if (this.#lost) return
-    this.#isSettled = true
     this.keepAccepted()
   }
 
-  /** Not while an object of the last process may be lost: the next process would take the file for complete. */
+  /** A loop that has failed does not know what FRR rejects. */
+  #followGate(gate: RolloutGate, world: World): void {
+    if (gate.isPassed || this.#progressOfLoops().failures.length > 0) return
+    const { components } = this.#running
+    const before = gate.problems()
+    const [served = world.accepted] = components.flatMap((it) => it.accepted?.() ?? [])
+    const problems = components.flatMap((component) => [
+      ...(component.problemsIn?.(world) ?? world.problems),
+      ...(component.problems?.() ?? []),
+    ])
+    gate.follow({ world, served, problems, deleted: this.#deletions.keys })
+    // The next world has these problems, so that log and statuses show them.
+    if (!sameValue(before, gate.problems())) this.#dirty()
+  }
+
   keepAccepted(): void {
     const { components, accepted: file } = this.#running
-    if (!this.#isSettled || !this.#world) return
+    if (!this.#gate || !this.#isReady || !this.#world) return
+    this.#followGate(this.#gate, this.#world)
+    if (!this.#gate.isPassed) return
     for (const component of components) {
       const accepted = component.accepted?.()
       if (accepted) file?.keep(accepted, this.#world)
@@ -159,15 +172,12 @@ export class Passes implements Disposable {
   }
 
   #unready(serving?: SideServer): string | undefined {
-    const { source, accepted } = this.#running
+    const { source } = this.#running
     // Kubernetes sends conversions only to a process that is ready, and some objects cannot be read without them.
     const isAwaited =
       serving !== undefined && source.outage?.()?.includes(CONVERSION_FAILED) === true
     if (!this.#isReady && !isAwaited) return 'no pass has succeeded yet'
-    // An update of the speakers stops here, before every node has lost the object.
-    if (this.#lost)
-      return `${accepted?.unreadable} cannot be read, and an object that may have been in force is left out: ${printProblem(this.#lost)}`
-    return serving?.unready()
+    return this.#gate?.reason ?? serving?.unready()
   }
 
   status(serving?: SideServer): ProcessStatus {
@@ -214,7 +224,7 @@ export class Passes implements Disposable {
     if (dueAt !== undefined) this.#timer = setTimeout(this.#dirty, dueAt - now + 1).unref()
     this.#snapshot.update(
       changes,
-      [...source.problems(), ...(background?.problems() ?? [])],
+      [...source.problems(), ...(background?.problems() ?? []), ...(this.#gate?.problems() ?? [])],
       deleted,
     )
   }
@@ -235,6 +245,3 @@ export class Passes implements Disposable {
     this.#logLevel = level
   }
 }
-
-const isLeftOut = ({ kind, isInForce }: Problem): boolean =>
-  !isInForce && OWN_KINDS.some((ownKind) => ownKind === kind)

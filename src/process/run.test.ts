@@ -266,7 +266,7 @@ test('an object that is left out keeps a speaker from being ready only when its 
   const run = () => startWithFile(files.dir, state.dir, [`--port=${port}`])
   {
     await using _damaged = await run()
-    await answers(/accepted-objects.* cannot be read.* left out: IPAddressPool .*\/p spec/)
+    await answers(/^IPAddressPool .*\/p spec.*accepted-objects.* cannot be read/)
     assert.equal(readFileSync(state.path(ACCEPTED), 'utf8'), 'damaged')
     files.write('pool.yaml', pool('192.0.2.0/24'))
     await answers(/^ok/)

@@ -279,10 +279,13 @@ test('a pool of the API server stays in force with an unknown field, and has a w
     const pool = build.raw('IPAddressPool', 'p', { spec: { addresses: ['::/64'], ...fields } })
     copy.put({ ...pool, metadata: { ...pool.metadata, resourceVersion: `${version + 1}` } })
     snapshot.update(copy.take())
-    const { config, problems, ignored = [], remarks } = snapshot.world(0)
+    const { config, problems, objectWarnings = [], remarks } = snapshot.world(0)
     assert.deepEqual([config.pools.length, problems], [1, []])
     const paths = Object.keys(fields).map((field) => `spec.${field}`)
-    for (const warnings of [ignored, remarks!().filter(({ code }) => code === 'unknown-field')]) {
+    for (const warnings of [
+      objectWarnings,
+      remarks!().filter(({ code }) => code === 'unknown-field'),
+    ]) {
       assert.deepEqual(
         warnings.map(({ path }) => path),
         paths,

@@ -20,11 +20,13 @@ import {
 } from '../config/objects.ts'
 import {
   compareProblems,
+  isOfRawText,
   keyInKind,
   type ObjectRef,
   type Problem,
   refKey,
 } from '../config/problem.ts'
+import { warningsOnTexts } from '../config/raw-text/admission.ts'
 import { remarksOn } from '../config/remarks.ts'
 import { type Accepted, type Resolution, resolveConfig } from '../config/resolve.ts'
 import { acceptedBefore, parseStored, withUnread } from '../config/stored-objects.ts'
@@ -73,6 +75,7 @@ export class WorldSnapshot {
   readonly #objects = new Map<string, SortedMap<AnyObject>>()
   readonly #rejected = new Map<string, readonly Problem[]>()
   readonly #unknownFields = new Map<string, readonly Problem[]>()
+  #warningsOnTexts: readonly Problem[] = []
   #slices = new SortedMap<readonly EndpointSlice[]>()
   #sourceProblems: readonly Problem[] = []
   #deleted: ReadonlySet<string> = new Set()
@@ -173,7 +176,7 @@ export class WorldSnapshot {
       ...withForce(problems, accepted.objects, this.#options),
     ].sort(compareProblems)
     const warnings = ofSource.filter(({ severity }) => severity)
-    const ignored = [...this.#unknownFields.values()].flat()
+    const unknownFields = [...this.#unknownFields.values()].flat()
     return {
       now,
       ...this.#options,
@@ -186,8 +189,12 @@ export class WorldSnapshot {
       storedPools: this.#all('IPAddressPool'),
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
-      ignored,
-      remarks: () => [...warnings, ...ignored, ...(this.#remarks ??= this.#remarksOnObjects())],
+      objectWarnings: [...unknownFields, ...this.#warningsOnTexts],
+      remarks: () => [
+        ...warnings,
+        ...unknownFields,
+        ...(this.#remarks ??= this.#remarksOnObjects()),
+      ],
       secrets: this.#node === undefined ? () => [...this.#all('Secret').values()] : undefined,
       services: this.#all('Service') as ReadonlyMap<string, Service>,
       slices: this.#slices,
@@ -198,7 +205,15 @@ export class WorldSnapshot {
 
   /** A deleted pool counts longer than its advertisement, and nobody needs advice on a deleted object. */
   #remarksOnObjects(): Problem[] {
-    return remarksOn(this.#configObjects()).filter((remark) => !this.#deleted.has(refKey(remark)))
+    const remarks = this.#withoutRejected(remarksOn(this.#configObjects()))
+    return remarks.filter((remark) => !this.#deleted.has(refKey(remark)))
+  }
+
+  /** A line of raw text with a problem needs no warning. */
+  #withoutRejected(remarks: readonly Problem[]): Problem[] {
+    const placeOf = (problem: Problem) => `${refKey(problem)} ${problem.path}`
+    const rejected = new Set(this.#resolution?.problems.filter(isOfRawText).map(placeOf))
+    return remarks.filter((remark) => !remark.severity || !rejected.has(placeOf(remark)))
   }
 
   /** Remembers the problems of a rejected object. Returns true when the configuration must be resolved again. */
@@ -273,6 +288,7 @@ export class WorldSnapshot {
       { ...objects, gracePeriod, ownNode },
       this.#resolution?.accepted ?? (stored && acceptedBefore(stored, found)),
     )
+    this.#warningsOnTexts = this.#withoutRejected(warningsOnTexts(found))
     this.#rejectedBefore = new Set(this.#resolution.problems.map(refKey))
     const { namespace } = this.#options
     const deletedPools = this.#resolution.config.pools

@@ -198,10 +198,11 @@ function nodesOf(
     const pod = pods.find(({ isReady }) => isReady) ?? pods[0]
     const { speaker: state } = evidenceOn(context.evidence, node)
     const isHeard = state === 'ready' || state === 'unknown'
+    const isReady = pod?.isReady ?? isHeard
     const all = sessionsOf.get(node) ?? []
     return {
       node,
-      speaker: !speakers ? 'unknown' : isHeard ? 'ready' : pod ? 'notReady' : 'none',
+      speaker: !speakers ? 'unknown' : isReady ? 'ready' : pod ? 'notReady' : 'none',
       version: pod?.version,
       avoided: exclusionOf(context, nodes?.get(node)) ?? drainOf.get(node),
       sessions: all.length,

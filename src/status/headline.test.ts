@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bgpAd, node, pool, service, slice, world } from '../../test/support/build.ts'
 import { BAD_POOL, controllerIn, speakerIn, worldOf } from '../../test/support/status-scenes.ts'
+import { problemAt, STOPS_ROLLOUT } from '../config/problem.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { headlineOf } from './headline.ts'
 import { remember, startMemory } from './memory.ts'
@@ -21,10 +22,15 @@ const down = (...names: string[]) =>
 const silent = speakerIn({ silent: new Map([['bgpd', 'connection refused']]) })
 const bad = worldOf(BAD_POOL)
 const asking = worldOf([service('asks', { loadBalancerIP: '203.0.113.9' }, { namespace: 'shop' })])
+const STOP = problemAt({ kind: 'BGPPeer', namespace: 'm', name: 'tor' }, '', STOPS_ROLLOUT, '')
 const given = controllerIn(worldOf())
 
 for (const [status, expected] of [
   [{ unready: 'no pass has succeeded yet' }, 'idle: Starting: no pass has succeeded yet'],
+  [
+    { unready: 'wrong', speaker: { ...well, plan: { ...well.plan!, problems: [STOP] } } },
+    'bad: BGPPeer m/tor stops the rollout (wrong)',
+  ],
   [{ speaker: well }, 'well: All is well: 3 of 3 sessions up, 11 addresses announced'],
   [
     { speaker: down('tor-b') },

@@ -1,5 +1,5 @@
 // Pure. Describes the state of a process in one sentence. Of several problems it names the worst.
-import { printProblem, printRef } from '../config/problem.ts'
+import { printProblem, printRef, STOPS_ROLLOUT } from '../config/problem.ts'
 import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
 import { wholeSentence } from '../ipam/decision.ts'
 import { countedNoun } from '../program/words.ts'
@@ -36,6 +36,15 @@ export function headlineOf(
   const { status, troubles, problems } = memory
   const { unready, speaker, controller, cluster } = status
   const [trouble] = troubles
+  const stop = statusProblems(status)
+    .values()
+    .find(({ code }) => code === STOPS_ROLLOUT)
+  if (stop)
+    return {
+      mood: 'bad',
+      text: `${printRef(stop)} stops the rollout`,
+      because: unready ?? stop.message,
+    }
   if (unready !== undefined && !trouble) return { mood: 'idle', text: `Starting: ${unready}` }
   // The headline of a speaker has the cause of its sessions.
   const others = speaker ? unreached.filter(({ reason }) => reason !== 'SessionsDown') : unreached

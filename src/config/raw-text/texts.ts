@@ -78,3 +78,14 @@ export const splitLines = (text: string): TextLine[] =>
 /** Whether FRR may read the first words as these keywords. It accepts any abbreviation that is not ambiguous. */
 export const mayBeginWith = (words: LineWords, ...keywords: string[]): boolean =>
   keywords.every((keyword, at) => Boolean(words[at]) && keyword.startsWith(words[at]!))
+
+export const hasSettings = (text: string): boolean => splitLines(text).length > 0
+
+/** A comment takes the place of each line, so the other lines keep their numbers. It repeats nothing, because of passwords. */
+export function withoutLines(text: string, lines: readonly number[]): string {
+  const skipped = new Set(lines)
+  return text
+    .split('\n')
+    .map((written, at) => (skipped.has(at + 1) ? '! Ferrule skips this line.' : written))
+    .join('\n')
+}

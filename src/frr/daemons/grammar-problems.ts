@@ -1,14 +1,16 @@
 // The verdict of vtysh on a raw text, in the words that `ferrule check` and the webhook show.
 import { type Problem, problemAt } from '../../config/problem.ts'
+import { textForFrr } from '../../config/raw-text/commands.ts'
 import { fieldOfText, problemsOfLines, type WrittenText } from '../../config/raw-text/texts.ts'
 import { describe } from '../../net/describe.ts'
 import { checkDaemons, checkSyntax, vtyshVersion } from './vtysh.ts'
 
 /** A warning says that the text stays unchecked. */
 export async function problemsOfGrammar(
-  { ref, text }: WrittenText,
+  { ref, text: written }: WrittenText,
   signal?: AbortSignal,
 ): Promise<Problem[]> {
+  const text = textForFrr(written)
   try {
     signal?.throwIfAborted()
     const version = await vtyshVersion()

@@ -6,7 +6,7 @@ import { access, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { whyNoConfiguration } from '../../config/raw-text/rules.ts'
+import { whyNoConfiguration } from '../../config/raw-text/commands.ts'
 import { withoutSecrets } from '../../render/print.ts'
 
 export interface VtyshOptions {

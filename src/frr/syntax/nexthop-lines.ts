@@ -25,11 +25,11 @@ function kernelCommands(conf: string, config: string): string[] {
 /** Commands that bring the running zebra to what `conf` says. They touch no session. */
 export function nexthopCommands(conf: string, running: RunningNexthops): string[] {
   const runs = new Map([
-    ...settingsIn(running.config),
+    ...textForFrr(running.config),
     ...shownIn('ip', running.ip),
     ...shownIn('ipv6', running.ipv6),
   ])
-  const resolving = [...settingsIn(conf)].flatMap(([place, isOn]) => {
+  const resolving = [...textForFrr(conf)].flatMap(([place, isOn]) => {
     if ((runs.get(place) ?? false) === isOn) return []
     const [line = '', vrf = ''] = place.split(' of ')
     const command = isOn ? line : `no ${line}`
@@ -42,7 +42,7 @@ const placeOf = (family: string, vrf: string): string =>
   `${family} nht resolve-via-default of ${vrf}`
 
 /** Place → whether it is on. Later lines win. */
-function settingsIn(config: string): Map<string, boolean> {
+function textForFrr(config: string): Map<string, boolean> {
   const settings = new Map<string, boolean>()
   let vrf = 'default'
   for (const raw of config.split('\n')) {

@@ -3,6 +3,7 @@
 import type { Node } from '../../api/core.ts'
 import type { BgpSessionStateStatus, SentRoutes } from '../../api/status-kinds.ts'
 import type { Peer } from '../../config/config.ts'
+import { STOPS_ROLLOUT } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import { placeKey, placeOfPeer } from '../../frr/sessions/sessions.ts'
 import type { ServiceClaim } from '../../kube/cluster/service-reports.ts'
@@ -109,7 +110,7 @@ export function evidenceIn(reports: SpeakerReports, { config, nodes }: EvidenceW
     const state = stateOf.get(node)
     const withoutPod = reporting.has(node) ? 'ready' : others.speaker
     return {
-      speaker: pods ? speakerWith(pods, nodes.get(node)) : withoutPod,
+      speaker: pods ? speakerWith(pods, nodes.get(node), state) : withoutPod,
       sessions: new Map([
         // A node that lacks a value for such a peer has no session with it.
         ...(state ? withValues : []).map(({ name }) => [name, NO_SESSION] as const),
@@ -145,9 +146,16 @@ export const faultsByAddress = (
 
 const NO_SESSION: SessionEvidence = { state: 'Unknown', sent: {} }
 
-function speakerWith(pods: readonly SpeakerPod[], node: Node | undefined): NodeEvidence['speaker'] {
+function speakerWith(
+  pods: readonly SpeakerPod[],
+  node: Node | undefined,
+  state: ReportedState | undefined,
+): NodeEvidence['speaker'] {
   if (pods.some(({ isReady }) => isReady)) return 'ready'
-  return isLost(node) || pods.some(({ isRunning }) => isRunning) ? 'doubtful' : 'stopped'
+  if (isLost(node)) return 'doubtful'
+  if (!pods.some(({ isRunning }) => isRunning)) return 'stopped'
+  // Such a speaker is unready on purpose, and goes on reporting.
+  return state?.errors.some(({ code }) => code === STOPS_ROLLOUT) ? 'ready' : 'doubtful'
 }
 
 /** Its kubelet does not report any more, or reports a failure. */

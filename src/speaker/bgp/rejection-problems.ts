@@ -11,8 +11,6 @@ export interface BlamedVersion extends RejectedVersion {
   readonly rejection: FrrRejection
   /** The line has no known origin, and this raw text may have caused it. */
   readonly isSuspect: boolean
-  /** The number of the rejected line in a raw text. */
-  readonly line?: number | undefined
 }
 
 /** On one line. Long lines and answers are cut: FRR repeats the line that it does not know. */
