@@ -2471,7 +2471,8 @@ spec:
                             x-kubernetes-list-type: atomic
                         x-kubernetes-map-type: atomic
                 reservations:
-                  description: Addresses that only certain Services get. A reservation never moves an address in use.
+                  description: Addresses that only certain Services get. A reservation moves only an address that is younger
+                    than the grace period.
                   type: array
                   maxItems: 1000
                   items:
@@ -2542,7 +2543,7 @@ spec:
                       - message: a reservation needs either serviceName or serviceSelector
                         rule: has(self.serviceName) != has(self.serviceSelector)
                 retainFor:
-                  description: "How long the address of a deleted Service waits for a Service of the same namespace and name.
+                  description: "How long an address that a Service loses waits for a Service of the same namespace and name.
                     Default: 0s."
                   type: string
                   maxLength: 64
@@ -2586,7 +2587,8 @@ spec:
                   type: integer
                   format: int64
                 retained:
-                  description: The addresses that wait for their Services because of `retainFor`, newest first.
+                  description: The addresses that wait for their Services because of `retainFor`, newest first. A shared address
+                    has an entry for each Service.
                   type: array
                   items:
                     type: object
@@ -2595,13 +2597,13 @@ spec:
                         description: The address.
                         type: string
                       namespace:
-                        description: The namespace of the Service that had it last.
+                        description: The namespace of a Service that had it.
                         type: string
                       serviceName:
                         description: The name of that Service.
                         type: string
                       since:
-                        description: When the Service went away.
+                        description: When the Service lost it.
                         type: string
                         format: date-time
                     required:

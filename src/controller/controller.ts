@@ -122,9 +122,8 @@ export class Controller implements ProcessComponent {
     return problemsOfController(world)
   }
 
-  /** The leader may end before it has written the addresses that it retains. */
   standBy(world: World): void {
-    this.#retention.follow(world, this.#memo.indexOf(world.config.pools))
+    this.#retention.standBy(world, this.#memo.indexOf(world.config.pools))
   }
 
   async pass(world: World): Promise<void> {

@@ -1,5 +1,7 @@
 // Pure. Removes secrets from gathered texts in two ways. It recognises the place: a field, a line of FRR, a
 // PEM key. And it remembers each secret that it found, to remove the same text from all other files.
+import { LAST_APPLIED } from '../api/annotations.ts'
+
 const MASK = '***'
 
 /** Keys of Secrets whose values are not secret. They stay readable in other files. */
@@ -16,7 +18,6 @@ const SECRET_KEY =
 const SECRET_VARIABLE = /PASS|TOKEN|SECRET|KEY|CREDENTIAL/i
 /** Such a variable names a secret, but does not contain it. */
 const REFERENCE_VARIABLE = /_(?:NAME|PATH|FILE|DIR|LABELS)$/i
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 
 /** A shorter secret is part of many words; removing it would make the files unreadable. */
 const KNOWN_MIN = 4

@@ -20,6 +20,7 @@ import {
   ofFamily,
   statusAddresses,
 } from './request.ts'
+import type { SetAside } from './set-aside.ts'
 
 /** Addresses in the Service's status that it loses, and why. */
 export interface AddressLoss extends AddressCause {
@@ -47,6 +48,8 @@ export type AddressState =
 export interface AllocationContext {
   readonly lbClass: string
   readonly index: PoolIndex
+  /** The reservations of the index. */
+  readonly reserved: SetAside
   /** Names of pools that are missing in the index because they have a problem. */
   readonly rejectedPools: ReadonlySet<string>
 }

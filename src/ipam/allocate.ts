@@ -11,6 +11,7 @@ import {
   findConflict,
   findFree,
   findShared,
+  usersOf,
 } from './ledger.ts'
 import {
   hasFamily,
@@ -111,8 +112,7 @@ export function allocate(
   if (held.length > 0) return addMissing(inventory, request, held)
   const own = inventory.aside.ownOf(request)
   const fromOwn = own && fromOwnPool(inventory, request, families, own)
-  // A Service waits for its reservation, because a reservation never moves an address in use.
-  if (fromOwn && (own.isReserved || isAllocation(fromOwn))) return fromOwn
+  if (fromOwn) return fromOwn
   if (request.pool !== '') return fromNamedPool(inventory, request, families)
   return fromAnyPool(inventory, request, families)
 }
@@ -159,7 +159,7 @@ export function allocateExactly(
     return reject(misfit, `pool "${pool.name}" holds ${list}`, considered)
   }
   for (const at of missing) {
-    const setAside = aside.whyNot(at, request)
+    const setAside = aside.whyNot(at, request, usersOf(ledger, at))
     if (setAside) return { ...setAside, considered: [] }
     const conflict = findConflict(ledger, at, request)
     if (conflict) return { ...addressInUse(conflict), subject: list, considered: [] }
@@ -183,7 +183,8 @@ export function allocateAgain(
   const own = inventory.aside.ownOf(request)
   const isOfMeantPool = request.pool === '' ? pool?.autoAssign : request.pool === pool?.name
   const isMeant = own ? pool === own.pool && !passesOver(own, addresses) : isOfMeantPool
-  const answer = isMeant ? allocateExactly(inventory, request, addresses) : undefined
+  const isTaken = addresses.some((at) => inventory.aside.waitsForOthers(at, request.key))
+  const answer = isMeant && !isTaken ? allocateExactly(inventory, request, addresses) : undefined
   return answer && isAllocation(answer) ? answer : undefined
 }
 
@@ -206,14 +207,22 @@ function fromNamedPool(
   return fromPool(inventory, request, families, pool, `${printFamilies(families)} in`)
 }
 
+/** Undefined when the Service has to look elsewhere, because none of its retained addresses is free. */
 function fromOwnPool(
   inventory: AddressInventory,
   request: AddressRequest,
   families: Families,
-  { pool, addresses }: OwnAddresses,
-): Allocation | AllocationRejection {
-  const list = someNames(addresses.map(({ text }) => text))
-  return fromPool(inventory, request, families, pool, `${list}, reserved for it in`)
+  { pool, addresses, reserved }: OwnAddresses,
+): Allocation | AllocationRejection | undefined {
+  const isReserved = reserved.length > 0
+  const list = someNames((isReserved ? reserved : addresses).map(({ text }) => text))
+  const what = `${list}, ${isReserved ? 'reserved' : 'retained'} for it in`
+  const answer = fromPool(inventory, request, families, pool, what)
+  // A Service waits for its reservation, and for a deleted pool: Helm creates the Service again before its pool.
+  if (isReserved || inventory.deletedPools.has(pool.name)) return answer
+  const hasOwn =
+    isAllocation(answer) && withoutAddresses(addresses, answer.addresses).length < addresses.length
+  return hasOwn ? answer : undefined
 }
 
 /** `what` precedes the pool's name in the sentence of a rejection. */
@@ -331,7 +340,7 @@ function fill(
   request: AddressRequest,
   held: readonly Address[] = [],
 ): Address[] {
-  const { ledger } = inventory
+  const { ledger, aside } = inventory
   const { count, terms } = request
   const kept = ofFamily(held, family)
   if (kept.length === count) return kept
@@ -339,7 +348,7 @@ function fill(
   const { addresses: own, isReserved } = ownIn(inventory, pool, family, request)
   const shared = isReserved ? undefined : findShared(ledger, pool, family, terms)
   const found = [
-    ...own.filter((at) => !findConflict(ledger, at, request)),
+    ...own.filter((at) => !findConflict(ledger, at, request) && !aside.whyNot(at, request)),
     ...(shared ? [shared] : isReserved ? [] : findFree(ledger, pool, family, count)),
   ]
   const all = [...kept, ...withoutAddresses(found, kept)]
@@ -349,8 +358,9 @@ function fill(
 /** A reservation with addresses of one family leaves the other family open. */
 function ownIn({ aside }: AddressInventory, pool: Pool, family: Family, request: AddressRequest) {
   const own = aside.ownOf(request)
-  const addresses = own?.pool === pool ? ofFamily(own.addresses, family) : []
-  return { addresses, isReserved: own?.isReserved === true && addresses.length > 0 }
+  if (own?.pool !== pool) return { addresses: [], isReserved: false }
+  const isReserved = ofFamily(own.reserved, family).length > 0
+  return { addresses: ofFamily(own.addresses, family), isReserved }
 }
 
 function whyMissing(
@@ -369,12 +379,14 @@ function whyMissing(
     return families.length === 2 && families.some(has) ? 'onlyOneFamily' : 'noSuchFamily'
   if (missing.some((family) => ownIn(inventory, pool, family, request).isReserved))
     return 'reservationInUse'
-  const { index, ledger } = inventory
+  const { index, ledger, aside } = inventory
   const capacity = index.capacity.get(pool.name)!
   if (missing.every((family) => capacity[family] === 0n)) return 'allExcluded'
   if (request.count > 1) return 'tooFewAddresses'
   const usage = ledger.usage.get(pool.name)
-  const isFull = missing.every((family) => capacity[family] <= (usage?.[family] ?? 0))
+  const used = (family: Family) =>
+    (usage?.[family] ?? 0) + ofFamily(aside.in(pool).foreign, family).length
+  const isFull = missing.every((family) => capacity[family] <= used(family))
   return isFull ? 'exhausted' : 'onlySetAside'
 }
 

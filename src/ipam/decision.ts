@@ -6,7 +6,7 @@ import { byKey, placeOf } from '../config/incremental/sorted-lists.ts'
 import type { AddressLoss } from './address-state.ts'
 import type { ConsideredPool } from './allocate.ts'
 import { type AddressCause, type ControllerReason, controllerSentence } from './reasons.ts'
-import type { AddressRequest } from './request.ts'
+import { type AddressRequest, isMetBy } from './request.ts'
 import { printSharingTerms } from './sharing.ts'
 
 export interface ExplainedReason {
@@ -26,12 +26,16 @@ export interface ServiceDecision extends Partial<ExplainedReason> {
   readonly addresses: readonly string[]
   /** The addresses that are new: the Service's status did not show them. */
   readonly fresh: readonly string[]
+  /** It keeps addresses, but too few, or others than it names. One IP family is enough with PreferDualStack. */
+  readonly isUnmet?: true
   /** The pool of the addresses. */
   readonly pool?: string
   /** Pools that gave no address, each with its reason. */
   readonly considered: readonly ConsideredPool[]
   /** Addresses in its status that the Service loses. */
   readonly lost?: ExplainedReason & { readonly addresses: readonly string[] }
+  /** How the addresses that it keeps contradict a reservation. */
+  readonly mismatch?: string
   /** Its sharing terms as text. Equal texts mean that nothing about sharing changed. */
   readonly terms: string
   /** Its annotations with the deprecated prefix. */
@@ -48,6 +52,9 @@ export function decisionAt(
   const found = decisions[placeOf({ key }, decisions, byKey)]
   return found?.key === key ? found : undefined
 }
+
+export const lacksAddresses = ({ addresses, because, isUnmet }: ServiceDecision): boolean =>
+  because !== undefined && (addresses.length === 0 || isUnmet === true)
 
 /** A sentence in a log, an event or a headline has no room for more pools. */
 const CONSIDERED_MAX = 4
@@ -75,25 +82,29 @@ export interface AddressOutcome {
   readonly pool?: string | undefined
   readonly cause?: (AddressCause & { readonly considered?: readonly ConsideredPool[] }) | undefined
   readonly loss?: AddressLoss | undefined
+  readonly mismatch?: string | undefined
 }
 
 export function decisionOf(
   service: Service,
   request: AddressRequest,
   held: readonly string[],
-  { addresses, pool, cause, loss }: AddressOutcome,
+  { addresses, pool, cause, loss, mismatch }: AddressOutcome,
 ): ServiceDecision {
   const unknown = unknownAnnotations(service.metadata.annotations)
+  const isUnmet = cause && addresses.length > 0 && !isMetBy(request, addresses)
   return {
     key: request.key,
     identity: identityOf(service),
     type: service.spec.type,
     addresses,
     fresh: addresses.filter((address) => !held.includes(address)),
+    ...(isUnmet && { isUnmet }),
     ...(pool === undefined ? {} : { pool }),
     ...(cause ? withSentence(cause) : {}),
     considered: cause?.considered ?? [],
     ...(loss ? { lost: { addresses: loss.addresses, ...withSentence(loss) } } : {}),
+    ...(mismatch && { mismatch }),
     terms: printSharingTerms(request.terms),
     deprecated: deprecatedAnnotations(service.metadata.annotations),
     ...(unknown.length > 0 && { unknownAnnotations: unknown }),

@@ -16,7 +16,7 @@ type Times = Map<string, number>
 
 /** The periods of one term of a leader. The next leader begins them again. */
 export class GracePeriods {
-  readonly #periodMs: number
+  readonly periodMs: number
   #passes = 0
   #now = 0
   #previous: readonly ServiceDecision[] = []
@@ -28,13 +28,13 @@ export class GracePeriods {
   #deletedAtBefore: Times = new Map()
 
   constructor(periodMs: number) {
-    this.#periodMs = periodMs
+    this.periodMs = periodMs
   }
 
   /** When the first period ends. The plan changes then, although no object does. */
   get dueAt(): number | undefined {
     if (this.#since.size === 0) return undefined
-    return this.#since.values().reduce((a, b) => Math.min(a, b)) + this.#periodMs
+    return this.#since.values().reduce((a, b) => Math.min(a, b)) + this.periodMs
   }
 
   /** Call this once in each pass, before `keep`. `previous` are the decisions of the last plan. */
@@ -67,7 +67,7 @@ export class GracePeriods {
     // The Service of a deleted pool has waited since the deletion.
     const begun = this.#sinceBefore.get(identity) ?? this.#deletedAtBefore.get(pool ?? '')
     const since = Math.min(begun ?? this.#now, this.#now)
-    if (this.#now >= since + this.#periodMs) return undefined
+    if (this.#now >= since + this.periodMs) return undefined
     const addresses = loss.addresses.flatMap((text) => parseAddress(text) ?? [])
     const last = decisionAt(this.#previous, request.key)
     const before = last?.identity === identity ? last : undefined
@@ -83,7 +83,7 @@ export class GracePeriods {
       return undefined
     this.#since.set(identity, since)
     for (const at of addresses) claim(ledger, poolHolding(index, at)?.name, [at], request)
-    const until = new Date(since + this.#periodMs).toISOString()
+    const until = new Date(since + this.periodMs).toISOString()
     const detail = `until ${until}, although ${controllerSentence(loss.because, loss.detail)}`
     const cause = { because: 'gracePeriod', detail, subject: until } as const
     return settleService(serviceCase, { addresses: loss.addresses, pool, cause })

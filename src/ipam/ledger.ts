@@ -71,6 +71,9 @@ export function skipInSearches(ledger: AddressLedger, aside: SetAside): void {
 export const isInUse = (ledger: AddressLedger, { family, bits }: Address): boolean =>
   ledger[family].has(bits)
 
+export const usersOf = (ledger: AddressLedger, { family, bits }: Address): readonly AddressUser[] =>
+  ledger[family].get(bits)?.users ?? []
+
 export interface AddressConflict {
   readonly address: Address
   /** The Service that uses the address; of several, the first by name. */
@@ -203,7 +206,8 @@ export function findShared(
   const list = ledger.shared.get(group) ?? []
   const search = `${group}${terms.ports.join()}`
   let at = ledger.sharedCursors.get(search) ?? 0
-  const isOpen = (used: UsedAddress) => fits(used, terms) && !ledger.aside?.isReserved(used.address)
+  const isOpen = (used: UsedAddress) =>
+    fits(used, terms) && (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
   while (at < list.length && !isOpen(list[at]!)) at++
   ledger.sharedCursors.set(search, at)
   return list[at]?.address

@@ -1,11 +1,12 @@
 // Pure. Counts the used, reserved, retained and available addresses of every pool, for the pools' status and for metrics.
 import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
-import type { Family } from '../net/address.ts'
+import type { Address, Family } from '../net/address.ts'
 import type { AddressInventory } from './allocate.ts'
 import { isInUse } from './ledger.ts'
 import type { PoolCapacity } from './pool-index.ts'
 import { ofFamily } from './request.ts'
 import { printRetained } from './retention.ts'
+import { NOT_YET_LOST } from './set-aside.ts'
 
 export interface PoolStatus {
   readonly assignedIPv4: bigint
@@ -19,6 +20,8 @@ export interface PoolStatus {
   readonly reserved?: number
   /** Only for a pool with `retainFor`. */
   readonly retained?: readonly RetainedAddress[]
+  /** The addresses among them that are neither in use nor reserved, each counted once. */
+  readonly unusedRetained?: number
   readonly isDisabled?: true
 }
 
@@ -31,17 +34,17 @@ export function poolStatuses(
   for (const [name, pool] of index.byName) {
     const capacity = index.capacity.get(name)!
     const usage = ledger.usage.get(name)
-    const retained = aside.retained.filter((entry) => entry.pool === pool)
-    const reserved = (pool.reservations ?? [])
-      .flatMap(({ addresses }) => addresses)
-      .filter((at) => !isInUse(ledger, at))
-    // An entry stays until the status of its Service shows the address.
-    const unused = retained.flatMap(({ address }) => (isInUse(ledger, address) ? [] : address))
+    const retained = aside.retained.filter(
+      (entry) => entry.pool === pool && entry.since !== NOT_YET_LOST,
+    )
+    const unusedOf = (addresses: readonly Address[]) =>
+      addresses.filter((at) => !isInUse(ledger, at))
+    const reserved = unusedOf(aside.in(pool).reserved)
+    const unused = unusedOf(aside.in(pool).retained)
+    const unavailable = [...reserved, ...unused, ...unusedOf(aside.in(pool).foreign)]
     const assigned = (family: Family) => BigInt(usage?.[family] ?? 0)
     const available = (family: Family) =>
-      capacity[family] -
-      assigned(family) -
-      BigInt(ofFamily([...reserved, ...unused], family).length)
+      capacity[family] - assigned(family) - BigInt(ofFamily(unavailable, family).length)
     statuses.set(name, {
       assignedIPv4: assigned(4),
       assignedIPv6: assigned(6),
@@ -50,7 +53,9 @@ export function poolStatuses(
       capacity,
       services: served.get(name) ?? 0,
       ...(pool.reservations && { reserved: reserved.length }),
-      ...(pool.retainFor ? { retained: retained.map(printRetained) } : {}),
+      ...(pool.retainFor
+        ? { retained: retained.map(printRetained), unusedRetained: unused.length }
+        : {}),
       ...(pool.disabled && { isDisabled: true }),
     })
   }

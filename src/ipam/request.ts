@@ -140,18 +140,28 @@ function countAndWanted(
 ): Pick<AddressRequest, 'count' | 'wanted'> {
   const reject = (cause: AddressCause) => ({ count: 1, wanted: cause })
   if ('because' in wanted) return reject(wanted)
-  const written = metadata.annotations[ADDRESS_COUNT]
-  if (written === undefined) {
-    const count = wanted[0] ? ofFamily(wanted, wanted[0].family).length : 1
-    if (count === 1 || sharing === '') return { count, wanted }
+  const written = metadata.annotations[ADDRESS_COUNT] ?? '1'
+  const count = /^\s*\d+\s*$/.test(written) ? Number(written) : 0
+  const listed = wanted[0] ? ofFamily(wanted, wanted[0].family).length : 1
+  // A chart may write its default of 1 into every Service.
+  if (count === 1 || count === listed) {
+    if (listed === 1 || sharing === '') return { count: listed, wanted }
     return reject(invalid(`several addresses of one family ${NOT_SHARED}`))
   }
   const wrong = (detail: string) => reject({ because: 'invalidCount', detail })
-  const count = /^\s*\d+\s*$/.test(written) ? Number(written) : 0
   if (count < 1 || count > ADDRESSES_PER_SERVICE_MAX)
     return wrong(`"${written}" is not a number from 1 to ${ADDRESSES_PER_SERVICE_MAX}`)
   if (wanted.length > 0) return wrong('the Service also names its addresses; remove one of the two')
   return sharing === '' ? { count, wanted } : wrong(`it ${NOT_SHARED}`)
+}
+
+/** Whether these are the addresses that the Service names, or as many of each of their families as it asks for. */
+export function isMetBy({ wanted, count }: AddressRequest, texts: readonly string[]): boolean {
+  // Such a Service has named its address in one place before, and kept it.
+  if ('because' in wanted) return wanted.because === 'requestedTwice'
+  if (wanted.length > 0) return wanted.every(({ text }) => texts.includes(text))
+  const addresses = texts.flatMap((text) => parseAddress(text) ?? [])
+  return addresses.every(({ family }) => ofFamily(addresses, family).length >= count)
 }
 
 /** The addresses that the Service names. */

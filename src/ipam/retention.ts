@@ -1,33 +1,39 @@
-// Pure. Retains the addresses of Services that go away, for `retainFor` of their pool. Every controller notes them, also a
-// stand-by, and the leader writes them to the status of the pool. So a new leader knows them from both.
+// Pure. Retains every address that a Service loses, for `retainFor` of its pool, with one entry for each Service that held it.
+// Every controller notes them, also a stand-by, and the leader writes them to the status of the pool. So a new leader knows
+// them from both.
 
-import type { Service } from '../api/core.ts'
+import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import { type RetainedAddress, retainedIn } from '../api/specs/ip-address-pool.ts'
+import type { Pool } from '../config/config.ts'
 import { memoize } from '../config/incremental/memoize.ts'
-import { changedKeys } from '../config/incremental/sorted-map.ts'
-import { hasServedClass, type World } from '../config/world.ts'
-import { compareAddresses, parseAddress } from '../net/address.ts'
+import { keepIdentity } from '../config/incremental/same.ts'
+import type { World } from '../config/world.ts'
+import { type Address, parseAddress } from '../net/address.ts'
 import { printTime } from '../program/words.ts'
-import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
+import type { ServiceDecision } from './decision.ts'
+import { type AddressLedger, usersOf } from './ledger.ts'
 import { type PoolIndex, poolHolding } from './pool-index.ts'
-import { heldAddresses, statusAddresses } from './request.ts'
-import { type RetainedEntry, retainedUntil } from './set-aside.ts'
+import type { ServiceCase } from './service-case.ts'
+import { keyOfOwner, NOT_YET_LOST, type RetainedEntry, retainedUntil } from './set-aside.ts'
+import { ifServed, StatusChanges, type StatusWorld } from './status-changes.ts'
 
 /** For each pool. More entries would make its object too large. */
 const RETAINED_MAX = 1_000
 
-export type RetentionWorld = Pick<
-  World,
-  'now' | 'namespace' | 'lbClass' | 'services' | 'storedPools'
->
+export type RetentionWorld = StatusWorld & Pick<World, 'namespace' | 'storedPools'>
 
 export class Retention {
-  #services: World['services'] = new Map()
+  readonly changes = new StatusChanges()
   /** By the name of the pool: the status that was read last. */
   #statuses = new Map<string, unknown>()
-  /** By address. An address outside all pools stays, because its range may be moving to another pool. */
+  /** The pools with `retainFor`, by name. A deleted one stays for that time, because it may return. */
+  readonly #pools = new Map<string, { readonly pool: Pool; readonly goneAt?: number }>()
+  /** By address and Service, the latest last. An address outside all pools stays, because its range may return or move. */
   readonly #entries = new Map<string, RetainedEntry>()
-  readonly #sorted = memoize((entries: readonly RetainedEntry[]) => entries.toSorted(newestFirst))
+  readonly #sorted = memoize((entries: readonly RetainedEntry[]) =>
+    entries.toReversed().sort((a, b) => b.since - a.since),
+  )
+  #leaving: readonly RetainedEntry[] = []
 
   /** When the first entry expires. The plan changes then, although no object does. */
   get dueAt(): number | undefined {
@@ -37,98 +43,120 @@ export class Retention {
       .reduce((at, entry) => Math.min(at, retainedUntil(entry)), Infinity)
   }
 
-  /**
-   * Returns the retained addresses, newest first. `previous` are the decisions of the last plan, whose writes may have arrived.
-   * `isHeld` tells whether a Service still has the address, as one does that shared it.
-   */
+  /** The leader may end before it has written the addresses that it retains. */
+  standBy(world: RetentionWorld, index: PoolIndex): void {
+    this.follow(world, index, undefined)
+    this.#dropEntries(world, () => false)
+  }
+
+  /** Begins a pass. `previous` are the decisions of the last plan. */
   follow(
     world: RetentionWorld,
     index: PoolIndex,
-    { previous = [], isHeld = () => false }: KnownAddresses = {},
-  ): readonly RetainedEntry[] {
-    const before = this.#services
-    this.#services = world.services
-    if (this.#entries.size === 0 && !index.byName.values().some((pool) => pool.retainFor)) return []
+    previous: readonly ServiceDecision[] | undefined,
+  ): void {
+    this.#notePools(index, world.now)
+    for (const [id, entry] of this.#entries) {
+      const named = index.byName.get(entry.pool.name)
+      const pool = poolHolding(index, entry.address) ?? named ?? entry.pool
+      if (pool !== entry.pool) this.#entries.set(id, { ...entry, pool })
+    }
     this.#readStatuses(world, index)
-    const changed = [...changedKeys(before, world.services)]
-    for (const key of changed) this.#noteDeparture(world, index, before.get(key), previous)
-    for (const service of changed.flatMap((key) => servedAt(world, key) ?? [])) {
-      for (const { text } of heldAddresses(service)) this.#entries.delete(text)
+    if (this.#pools.size === 0 && !index.byName.values().some((pool) => pool.reservations)) {
+      this.changes.reset(world)
     }
-    for (const [text, entry] of this.#entries) {
-      const pool = poolHolding(index, entry.address) ?? entry.pool
-      const now = pool === entry.pool ? entry : { ...entry, pool }
-      if (isHeld(now) || retainedUntil(now) <= world.now) this.#entries.delete(text)
-      else this.#entries.set(text, now)
+    const since = printTime(world.now)
+    for (const { service, address } of this.changes.follow(world, previous).toReversed()) {
+      const { namespace = '', name: serviceName, annotations } = service.metadata
+      const entry = { address, namespace, serviceName, since }
+      this.#add(index, entry, annotations[ALLOCATED_FROM_POOL] ?? '', { isLatest: true })
     }
-    return this.#newest(index)
+    for (const [id, entry] of this.#entries) {
+      if (retainedUntil(entry) <= world.now) this.#entries.delete(id)
+    }
+  }
+
+  /** Call this once the ledger shows which Services keep their addresses. */
+  settle(world: RetentionWorld, ledger: AddressLedger): void {
+    this.changes.accept((key, text) => isKept(ledger, key, parseAddress(text)!))
+    // A Service that shares with no other has taken the address over, by naming it or by a reservation.
+    this.#dropEntries(world, ({ address }) => usersOf(ledger, address)[0]?.terms.sharing === '')
+  }
+
+  /**
+   * The entries, newest first. Then follow the addresses of the `unsettled` Services that the ledger lacks. They count as lost
+   * already, or another Service would get them in this pass.
+   */
+  entriesWith(
+    { index, ledger }: { readonly index: PoolIndex; readonly ledger: AddressLedger },
+    unsettled: readonly ServiceCase[],
+  ): readonly RetainedEntry[] {
+    const leaving = (this.#pools.size === 0 ? [] : unsettled).flatMap(({ service, request }) =>
+      this.changes.heldBy(request.key, service).flatMap((text): RetainedEntry[] => {
+        const address = parseAddress(text)!
+        const pool = poolHolding(index, address)
+        if (!pool?.retainFor || isKept(ledger, request.key, address)) return []
+        const { namespace = '', name: serviceName } = service.metadata
+        return [{ address, pool, namespace, serviceName, since: NOT_YET_LOST }]
+      }),
+    )
+    this.#leaving = keepIdentity(this.#leaving, leaving)
+    return [...this.#sorted([...this.#entries.values()]), ...this.#leaving]
+  }
+
+  #notePools({ byName }: PoolIndex, now: number): void {
+    for (const [name, pool] of byName) this.#pools.set(name, { pool })
+    for (const [name, { pool, goneAt = now }] of this.#pools) {
+      if (retainedUntil({ pool, since: goneAt }) <= now) this.#pools.delete(name)
+      else if (!byName.has(name)) this.#pools.set(name, { pool, goneAt })
+    }
   }
 
   #readStatuses({ storedPools, namespace }: RetentionWorld, index: PoolIndex): void {
     const before = this.#statuses
     this.#statuses = new Map()
-    for (const name of index.byName.keys()) {
+    for (const name of index.byName.keys().filter((name) => this.#pools.has(name))) {
       const { status } = (storedPools.get(`${namespace}/${name}`) ?? {}) as { status?: unknown }
       this.#statuses.set(name, status)
-      if (status !== before.get(name))
-        for (const entry of retainedIn(status)) this.#add(index, entry)
+      if (status === before.get(name)) continue
+      for (const entry of retainedIn(status).toReversed()) this.#add(index, entry, name)
     }
   }
 
-  #noteDeparture(
-    world: RetentionWorld,
+  /** `lastPool` counts if no pool contains the address. Times have whole seconds, so the order decides between equal ones. */
+  #add(
     index: PoolIndex,
-    was: Service | undefined,
-    previous: readonly ServiceDecision[],
+    written: RetainedAddress,
+    lastPool: string,
+    { isLatest = false } = {},
   ): void {
-    if (!was || !isServed(world, was)) return
-    const { namespace = '', name: serviceName } = was.metadata
-    const key = `${namespace}/${serviceName}`
-    const now = servedAt(world, key)
-    if (now && identityOf(now) === identityOf(was)) return
-    const planned = decisionAt(previous, key)
-    const addresses =
-      planned?.identity === identityOf(was) ? planned.addresses : statusAddresses(was)
-    const since = printTime(world.now)
-    for (const address of addresses) this.#add(index, { address, namespace, serviceName, since })
-  }
-
-  /** Of two entries for an address, the newer one counts. */
-  #add(index: PoolIndex, written: RetainedAddress): void {
     const address = parseAddress(written.address)
-    const pool = address && poolHolding(index, address)
+    const pool = address && (poolHolding(index, address) ?? this.#pools.get(lastPool)?.pool)
+    if (!pool) return
+    const id = `${address.text} ${keyOfOwner(written)}`
     const since = Date.parse(written.since)
-    if (!pool || !(since >= (this.#entries.get(address.text)?.since ?? 0))) return
-    this.#entries.set(address.text, { ...written, address, pool, since })
+    if (!isLatest && !(since > (this.#entries.get(id)?.since ?? 0))) return
+    this.#entries.delete(id)
+    this.#entries.set(id, { ...written, address, pool, since })
   }
 
-  #newest({ byName }: PoolIndex): RetainedEntry[] {
+  /** Drops the entries of Services that have their address again, and the oldest ones of a pool with too many. */
+  #dropEntries(world: RetentionWorld, isTakenOver: (entry: RetainedEntry) => boolean): void {
     const counts = new Map<string, number>()
-    return this.#sorted([...this.#entries.values()]).filter(({ pool, address }) => {
-      if (byName.get(pool.name) !== pool) return false
-      const count = (counts.get(pool.name) ?? 0) + 1
-      counts.set(pool.name, count)
-      if (count > RETAINED_MAX) this.#entries.delete(address.text)
-      return count <= RETAINED_MAX
-    })
+    for (const entry of this.#sorted([...this.#entries.values()])) {
+      const { address, pool } = entry
+      const key = keyOfOwner(entry)
+      const held = this.changes.heldBy(key, ifServed(world, world.services.get(key)))
+      const count = counts.get(pool.name) ?? 0
+      const isOver = held.includes(address.text) || isTakenOver(entry) || count === RETAINED_MAX
+      if (isOver) this.#entries.delete(`${address.text} ${key}`)
+      else counts.set(pool.name, count + 1)
+    }
   }
 }
 
-interface KnownAddresses {
-  readonly previous?: readonly ServiceDecision[]
-  readonly isHeld?: (entry: RetainedEntry) => boolean
-}
-
-const isServed = (world: RetentionWorld, service: Service): boolean =>
-  service.spec.type === 'LoadBalancer' && hasServedClass(world, service)
-
-function servedAt(world: RetentionWorld, key: string): Service | undefined {
-  const service = world.services.get(key)
-  return service && isServed(world, service) ? service : undefined
-}
-
-const newestFirst = (a: RetainedEntry, b: RetainedEntry): number =>
-  b.since - a.since || compareAddresses(a.address, b.address)
+const isKept = (ledger: AddressLedger, key: string, address: Address): boolean =>
+  usersOf(ledger, address).some((user) => user.key === key)
 
 export const printRetained = (entry: RetainedEntry): RetainedAddress => ({
   address: entry.address.text,

@@ -4,14 +4,24 @@
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress, Service } from '../api/core.ts'
 import { type Address, parseAddress } from '../net/address.ts'
-import { type AddressState, type AllocationContext, addressStateOf } from './address-state.ts'
+import {
+  type AddressLoss,
+  type AddressState,
+  type AllocationContext,
+  addressStateOf,
+} from './address-state.ts'
 import { type AddressOutcome, decisionOf, type ServiceDecision } from './decision.ts'
 import { type AddressRequest, addressRequestOf, statusAddresses } from './request.ts'
+import { reservationMismatches } from './reservation-mismatch.ts'
 
 export interface ServiceCase {
   readonly service: Service
   readonly request: AddressRequest
   readonly state: AddressState
+  /** How the addresses that it holds contradict a reservation. */
+  readonly mismatch?: string | undefined
+  /** New addresses that it gives up at once. `state` is that of a status without them. */
+  readonly yielded?: AddressLoss
   /** Filled by `undisputed` on its first call. */
   undisputedOutcome?: ServiceOutcome
 }
@@ -33,7 +43,22 @@ export interface StatusWrite {
 
 export function serviceCaseOf(service: Service, context: AllocationContext): ServiceCase {
   const request = addressRequestOf(service, context.index)
-  return { service, request, state: addressStateOf(service, request, context) }
+  const state = addressStateOf(service, request, context)
+  if (state.kind !== 'holder') return { service, request, state }
+  const [mismatch] = reservationMismatches(context.reserved, request, state.addresses)
+  return { service, request, state, mismatch: mismatch?.message }
+}
+
+export function afterYielding(
+  { service, request }: ServiceCase,
+  yielded: AddressLoss,
+  context: AllocationContext,
+): ServiceCase {
+  const ingress = service.status.loadBalancer.ingress.filter(
+    ({ ip = '' }) => !yielded.addresses.includes(parseAddress(ip)?.text ?? ip),
+  )
+  const rest = { ...service, status: { loadBalancer: { ingress } } }
+  return { service, request, state: addressStateOf(rest, request, context), yielded }
 }
 
 /** The outcome when no other Service contests the addresses that this one holds. */
@@ -51,11 +76,12 @@ function addressOutcomeOf(state: AddressState): AddressOutcome {
 }
 
 export function settleService(serviceCase: ServiceCase, outcome: AddressOutcome): ServiceOutcome {
+  const loss = serviceCase.yielded ?? outcome.loss
   const decision = decisionOf(
     serviceCase.service,
     serviceCase.request,
     statusAddresses(serviceCase.service),
-    outcome,
+    { ...outcome, loss, mismatch: loss ? undefined : serviceCase.mismatch },
   )
   return { decision, write: statusWriteFor(serviceCase.service, decision) }
 }

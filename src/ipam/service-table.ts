@@ -4,7 +4,7 @@ import { hasSameFields } from '../config/incremental/memoize.ts'
 import { byKey, withRows } from '../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../config/incremental/sorted-map.ts'
 import type { World } from '../config/world.ts'
-import type { AllocationContext } from './address-state.ts'
+import type { AddressLoss, AllocationContext } from './address-state.ts'
 import type { ServiceDecision } from './decision.ts'
 import {
   type AddressLedger,
@@ -14,13 +14,17 @@ import {
   release,
   undoClaims,
 } from './ledger.ts'
+import { poolHolding } from './pool-index.ts'
+import { heldAddresses } from './request.ts'
 import {
+  afterYielding,
   type ServiceCase,
   type ServiceOutcome,
   type StatusWrite,
   serviceCaseOf,
   undisputed,
 } from './service-case.ts'
+import type { ForeignAddress } from './set-aside.ts'
 
 type Services = World['services']
 
@@ -45,6 +49,11 @@ export class ServiceTable {
   #open = new Set<ServiceCase>()
   /** Services that the table decides about, and whose status is not as decided. */
   #unwritten = new Set<ServiceCase>()
+  /** By the key of a Service that Ferrule does not serve. Most of them have no address of a pool, and no entry. */
+  #foreign = new Map<string, readonly ForeignAddress[]>()
+  #foreignList: readonly ForeignAddress[] | undefined
+  /** The Services of the last `takeAway`. */
+  #yielding: readonly string[] = []
   #ledger = emptyLedger()
   #decisions: readonly ServiceDecision[] = []
   #served = new Map<string, number>()
@@ -61,6 +70,22 @@ export class ServiceTable {
     return [...this.#open].sort((a, b) => byKey(a.request, b.request))
   }
 
+  /** The Services whose status may have addresses that they do not keep. */
+  get unsettled(): readonly ServiceCase[] {
+    return [...this.#open, ...this.#unwritten]
+      .filter(({ service }) => service.status.loadBalancer.ingress.length > 0)
+      .sort((a, b) => byKey(a.request, b.request))
+  }
+
+  /** Sorted by key. */
+  get foreign(): readonly ForeignAddress[] {
+    return (this.#foreignList ??= [...this.#foreign.values()].flat().sort(byKey))
+  }
+
+  caseOf(key: string): ServiceCase | undefined {
+    return this.#cases.get(key)
+  }
+
   /** The addresses of a Service that other Services hold, too. */
   contested({ state }: ServiceCase): string[] {
     if (state.kind !== 'holder') return []
@@ -71,15 +96,33 @@ export class ServiceTable {
     undoClaims(this.#ledger)
     if (!hasSameFields(this.#context, context)) this.#forget()
     this.#context = context
-    const touched = new Set<ServiceCase>()
-    for (const key of changedKeys(this.#services, services)) {
-      this.#changed.add(key)
-      const before = this.#cases.get(key)
-      if (before) this.#remove(before, touched)
-      const service = services.get(key)
-      if (service) this.#add(key, serviceCaseOf(service, context), touched)
-    }
+    const keys = changedKeys(this.#services, services)
+    for (const key of this.#yielding) keys.add(key)
+    this.#yielding = []
     this.#services = services
+    this.#replace(keys, (key) => {
+      const service = services.get(key)
+      return service && serviceCaseOf(service, context)
+    })
+  }
+
+  /** Treats the Services as if their statuses lacked these addresses, until the next `update`. Call it before any claim. */
+  takeAway(losses: ReadonlyMap<string, AddressLoss>): void {
+    if (losses.size === 0) return
+    this.#yielding = [...losses.keys()]
+    this.#replace(this.#yielding, (key) =>
+      afterYielding(this.#cases.get(key)!, losses.get(key)!, this.#context!),
+    )
+  }
+
+  #replace(keys: Iterable<string>, caseOf: (key: string) => ServiceCase | undefined): void {
+    const touched = new Set<ServiceCase>()
+    for (const key of keys) {
+      this.#changed.add(key)
+      const [before, after] = [this.#cases.get(key), caseOf(key)]
+      if (before) this.#remove(before, touched)
+      if (after) this.#add(key, after, touched)
+    }
     this.#settle(touched)
     keepClaims(this.#ledger)
   }
@@ -113,6 +156,8 @@ export class ServiceTable {
     this.#claimed = new Set()
     this.#open = new Set()
     this.#unwritten = new Set()
+    this.#foreign = new Map()
+    this.#foreignList = undefined
     this.#ledger = emptyLedger()
   }
 
@@ -120,6 +165,7 @@ export class ServiceTable {
   #add(key: string, serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
     this.#cases.set(key, serviceCase)
     touched.add(serviceCase)
+    if (serviceCase.state.kind === 'ignored') this.#addForeign(key, serviceCase)
     if (serviceCase.state.kind !== 'holder') return
     for (const { text } of serviceCase.state.addresses) {
       const others = this.#holders.get(text) ?? []
@@ -128,7 +174,18 @@ export class ServiceTable {
     }
   }
 
+  #addForeign(key: string, { service }: ServiceCase): void {
+    const entries = heldAddresses(service).flatMap((address) => {
+      const pool = poolHolding(this.#context!.index, address)
+      return pool ? { address, pool, key } : []
+    })
+    if (entries.length === 0) return
+    this.#foreign.set(key, entries)
+    this.#foreignList = undefined
+  }
+
   #remove(serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
+    if (this.#foreign.delete(serviceCase.request.key)) this.#foreignList = undefined
     this.#cases.delete(serviceCase.request.key)
     this.#open.delete(serviceCase)
     this.#unwritten.delete(serviceCase)

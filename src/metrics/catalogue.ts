@@ -76,7 +76,7 @@ export const CONTROLLER_METRICS = {
   ),
   pending: gauge(
     'ferrule_services_pending',
-    'Services of type LoadBalancer without an address, by reason.',
+    'Services of type LoadBalancer without an address, or without all that they ask for, by reason.',
     ['reason'],
   ),
   total: ofPool('addresses_total', 'Addresses of the pool.'),

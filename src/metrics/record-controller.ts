@@ -1,5 +1,6 @@
 // Pure. Metrics of a controller: pools, Services, and whether it leads.
 import type { Problem } from '../config/problem.ts'
+import { lacksAddresses } from '../ipam/decision.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { ControllerPlan, PoolStatus, ServiceDecision } from '../reconciler/controller/plan.ts'
 import { CONTROLLER_METRICS, type Metric } from './catalogue.ts'
@@ -54,8 +55,8 @@ export class ControllerMetrics {
     each(CONTROLLER_METRICS.inUse6, (pool) => pool.assignedIPv6)
     each(CONTROLLER_METRICS.services, ({ services }) => services)
     series.sampled(CONTROLLER_METRICS.setAside, () =>
-      [...(this.#currentPlan()?.pools ?? [])].flatMap(([pool, { reserved, retained }]) =>
-        Object.entries({ reserved, retained: retained?.length }).flatMap(
+      [...(this.#currentPlan()?.pools ?? [])].flatMap(([pool, { reserved, unusedRetained }]) =>
+        Object.entries({ reserved, retained: unusedRetained }).flatMap(
           ([reason, count]): MetricSample[] =>
             count === undefined ? [] : [[{ pool, reason }, count]],
         ),
@@ -67,8 +68,8 @@ export class ControllerMetrics {
 const hasAddress = ({ type, addresses }: ServiceDecision): boolean =>
   type === 'LoadBalancer' && addresses.length > 0
 
-const isPending = ({ type, addresses, because }: ServiceDecision): boolean =>
-  type === 'LoadBalancer' && addresses.length === 0 && because !== undefined
+const isPending = (decision: ServiceDecision): boolean =>
+  decision.type === 'LoadBalancer' && lacksAddresses(decision)
 
 /** The Service is not pending for the plan, but the API server rejects its address. */
 const isRejectedService = ({ kind, code }: Problem): boolean =>

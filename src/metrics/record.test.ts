@@ -59,6 +59,17 @@ test('a pool with reservations counts the unused ones', async () => {
   )
 })
 
+test('a Service with too few addresses is pending', async () => {
+  const metrics = new Metrics({ controller: true })
+  const annotations = { 'ferrule.dev/address-count': '2' }
+  const web = service('web', {}, { annotations, ips: ['192.0.2.0'] })
+  metrics.recordController(planController(world([pool('p', ['192.0.2.0/30']), web])))
+  assert.deepEqual(
+    (await series(metrics)).filter((line) => line.includes('pending')),
+    ['ferrule_services_pending{reason="tooManyAddresses"} 1'],
+  )
+})
+
 test('a deleted pool has no series', async () => {
   const metrics = new Metrics({ controller: true })
   metrics.recordController(planController(world([pool('p', ['192.0.2.0/30'])])))

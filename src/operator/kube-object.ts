@@ -1,6 +1,7 @@
 // Pure. The Kubernetes objects of an installation: their types, the order to apply them in, the kinds that
 // the operator reads and installs, and how it marks its own. The ClusterRole and Role in manifests/operator
 // grant permissions for the same kinds.
+import { LAST_APPLIED } from '../api/annotations.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { RESOURCES } from '../kube/client/resources.ts'
 import type { OwnerReference } from '../kube/cluster/status-mirror.ts'
@@ -131,8 +132,6 @@ export function resourceOfKind({ kind }: KubeObject): { readonly plural: string 
   if (!found) throw new Error(`the operator does not install objects of kind ${kind}`)
   return found
 }
-
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 
 /** Drops fields that the operator never reads: values of Secrets, and most of each Pod. */
 export function slimInstalled(object: RawObject): RawObject {

@@ -52,6 +52,21 @@ function announced() {
   return started
 }
 
+for (const [annotations, spec, expected] of [
+  [{ 'ferrule.dev/address-count': '6' }, {}, 'False TooManyAddresses'],
+  [{ 'metallb.io/loadBalancerIPs': '192.0.2.x' }, {}, 'False InvalidRequest'],
+  [
+    {},
+    { clusterIPs: ['10.96.0.1', 'fd00::1'], ipFamilyPolicy: 'PreferDualStack' },
+    'True Assigned',
+  ],
+] as const) {
+  test(`with one address and ${JSON.stringify({ ...annotations, ...spec })}, AddressAssigned is ${expected}`, () => {
+    const { pass } = start(service('web', spec, { annotations, ips: ['192.0.2.0'] }))
+    assert.equal(pass(0, 'silent')?.split(',')[0], expected)
+  })
+}
+
 test('a Service without an address has the reason of the controller', () => {
   const { pass } = start(service('web', { loadBalancerIP: '10.0.0.1' }))
   assert.deepEqual(

@@ -3,7 +3,7 @@
 import { ALLOCATED_FROM_POOL, ANNOUNCED_CONDITION, ASSIGNED_CONDITION } from '../api/annotations.ts'
 import type { Service, ServiceCondition } from '../api/core.ts'
 import { hasServedClass, type World } from '../config/world.ts'
-import type { ServiceDecision } from '../ipam/decision.ts'
+import { lacksAddresses, type ServiceDecision } from '../ipam/decision.ts'
 import { CONTROLLER_REASONS } from '../ipam/reasons.ts'
 import type { ServiceWrite } from '../kube/source.ts'
 import { printCause, printTime } from '../program/words.ts'
@@ -159,9 +159,10 @@ const NONE: readonly ServiceCondition[] = []
 /** The earliest time, because the times were set in their order. */
 const firstOf = (times: ReadonlyMap<string, number>): number[] => times.values().take(1).toArray()
 
-function assignedOf({ addresses, because }: ServiceDecision): Untimed {
+function assignedOf(decision: ServiceDecision): Untimed {
+  const { because } = decision
   const type = ASSIGNED_CONDITION
-  if (addresses.length > 0 || !because) {
+  if (!because || !lacksAddresses(decision)) {
     return { type, status: 'True', reason: 'Assigned', message: 'the Service has its addresses' }
   }
   const reason = because[0]!.toUpperCase() + because.slice(1)

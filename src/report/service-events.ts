@@ -63,7 +63,15 @@ function eventsOf(decision: ServiceDecision): EventWithCause[] {
   const unknown = (decision.unknownAnnotations ?? []).map((key) =>
     warning('UnknownAnnotation', printUnknownAnnotation(key)),
   )
-  return [...unknown, ...lossEvents(decision), ...addressEvents(decision), ...causeEvents(decision)]
+  const { key, mismatch } = decision
+  const mismatches = mismatch ? [warning('ReservationMismatch', `"${key}" ${mismatch}`, '')] : []
+  return [
+    ...unknown,
+    ...lossEvents(decision),
+    ...addressEvents(decision),
+    ...causeEvents(decision),
+    ...mismatches,
+  ]
 }
 
 function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {

@@ -97,7 +97,7 @@ export function poolRows({
 }: Pick<ControllerPlan, 'pools' | 'decisions'>): PoolRow[] {
   const served = Map.groupBy(decisions, ({ pool }) => pool)
   return [...pools].map(([name, pool]) => {
-    const { services, capacity, assignedIPv4, assignedIPv6, reserved, retained } = pool
+    const { services, capacity, assignedIPv4, assignedIPv6, reserved, unusedRetained } = pool
     const users = (served.get(name) ?? []).map(({ key }) => key)
     const byNamespace = Map.groupBy(users, (key) => key.slice(0, key.indexOf('/')))
     const namespaces = [...byNamespace].map(([namespace, { length }]) => ({
@@ -111,7 +111,7 @@ export function poolRows({
       capacity: { 4: Number(capacity[4]), 6: Number(capacity[6]) },
       available: { 4: Number(pool.availableIPv4), 6: Number(pool.availableIPv6) },
       ...(reserved !== undefined && { reserved }),
-      ...(retained && { retained: retained.length }),
+      ...(unusedRetained !== undefined && { retained: unusedRetained }),
       ...(pool.isDisabled && { disabledUsers: users.slice(0, NAMES_MAX) }),
       namespaces: namespaces.sort((a, b) => b.services - a.services).slice(0, NAMES_MAX),
     }

@@ -574,10 +574,12 @@ test('an edit or a deletion of a pool is allowed, with a warning that names the 
     answer('UPDATE', 'web', { addresses: ['192.0.2.128-192.0.3.9', '192.0.2.0/25'] }),
     ALLOWED,
   )
-  const reservations = [{ addresses: ['192.0.2.1'], namespace: 'shop', serviceName: 'web' }]
+  const reservations = [{ addresses: ['192.0.2.1'], namespace: 'default', serviceName: 's2' }]
   assert.deepEqual(
     answer('UPDATE', 'web', { addresses: ['192.0.2.0/24'], disabled: true, reservations }),
-    ALLOWED,
+    warning(
+      '2 Services would keep an address against a reservation, unless the address is younger than the grace period: default/s1, default/s2',
+    ),
   )
 })
 

@@ -14,21 +14,29 @@ import {
 } from '../../src/reconciler/controller/plan.ts'
 import { NAMESPACE } from './build.ts'
 
-const newMemory = () => ({
+const newMemory = (gracePeriodMs = 0) => ({
   memo: new ControllerMemo(),
   last: new LastAddresses(),
-  grace: new GracePeriods(0),
+  grace: new GracePeriods(gracePeriodMs),
   retention: new Retention(),
 })
 
 export class ControllerRun {
   now = Date.UTC(2026, 0, 2)
+  #gracePeriodMs = 0
   memory = newMemory()
   plan: ControllerPlan | undefined
   readonly snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
 
   constructor(...objects: AnyObject[]) {
     this.apply(...objects)
+  }
+
+  /** Restarts the controller with this period. Deleted pools still go at once. */
+  withGracePeriod(ms: number): this {
+    this.#gracePeriodMs = ms
+    this.restart()
+    return this
   }
 
   /** Like `kubectl apply`: an object keeps its status, and a Service the annotation of its pool. */
@@ -46,7 +54,7 @@ export class ControllerRun {
 
   /** A new process knows only the objects. */
   restart() {
-    this.memory = newMemory()
+    this.memory = newMemory(this.#gracePeriodMs)
     this.plan = undefined
     return this.pass()
   }

@@ -99,14 +99,14 @@ export const IpAddressPoolSpec = z.strictObject({
   }),
   reservations: z.array(Reservation).max(1000).optional().meta({
     description:
-      'Addresses that only certain Services get. A reservation never moves an address in use.',
+      'Addresses that only certain Services get. A reservation moves only an address that is younger than the grace period.',
   }),
   retainFor: retainFor
     .transform((text) => parseDuration(text)!)
     .optional()
     .meta({
       description:
-        'How long the address of a deleted Service waits for a Service of the same namespace and name. Default: 0s.',
+        'How long an address that a Service loses waits for a Service of the same namespace and name. Default: 0s.',
     }),
   disabled: z.boolean().optional().meta({
     description:
@@ -128,9 +128,9 @@ const count = z.bigint().meta({ type: 'integer', format: 'int64' })
 
 const RetainedAddress = z.strictObject({
   address: z.string().meta({ description: 'The address.' }),
-  namespace: z.string().meta({ description: 'The namespace of the Service that had it last.' }),
+  namespace: z.string().meta({ description: 'The namespace of a Service that had it.' }),
   serviceName: z.string().meta({ description: 'The name of that Service.' }),
-  since: z.string().meta({ description: 'When the Service went away.', format: 'date-time' }),
+  since: z.string().meta({ description: 'When the Service lost it.', format: 'date-time' }),
 })
 export type RetainedAddress = z.output<typeof RetainedAddress>
 
@@ -139,6 +139,16 @@ const WithRetained = z.object({ retained: z.array(RetainedAddress.strip()).optio
 
 export const retainedIn = (status: unknown): RetainedAddress[] =>
   WithRetained.parse(status).retained ?? []
+
+/** The entries in the JSON text of a whole pool. Any user may write the text, and one that is no JSON has none. */
+export function retainedInFile(text: string): RetainedAddress[] {
+  try {
+    return retainedIn(JSON.parse(text)?.status)
+  } catch (error) {
+    if (error instanceof SyntaxError) return []
+    throw error
+  }
+}
 
 export const IpAddressPoolStatus = z.strictObject({
   assignedIPv4: count.meta({ description: 'IPv4 addresses of the pool in use.' }),
@@ -150,7 +160,8 @@ export const IpAddressPoolStatus = z.strictObject({
     description: 'The same for IPv6; counts no further than 2^63-1.',
   }),
   retained: z.array(RetainedAddress).optional().meta({
-    description: 'The addresses that wait for their Services because of `retainFor`, newest first.',
+    description:
+      'The addresses that wait for their Services because of `retainFor`, newest first. A shared address has an entry for each Service.',
   }),
 })
 export type IpAddressPoolStatus = z.output<typeof IpAddressPoolStatus>

@@ -35,6 +35,7 @@ import {
   KindCopy,
   lacksAddress,
   nodeFilter,
+  withRestoredStatus,
 } from './kind-copy.ts'
 import { removeRivalsOf } from './layer2-holders.ts'
 import { OwnFrrConfigurations } from './own-frr-configurations.ts'
@@ -227,6 +228,7 @@ export class Cluster implements ObjectSource {
       EndpointSlice: this.#slices,
       Service: { isNeeded: isServiceNeeded },
       Node: nodeFilter(this.#options.node),
+      IPAddressPool: { isNeeded: () => true, slim: withRestoredStatus },
     }
     const copy = new KindCopy(RESOURCES[kind], namespace, filters[kind])
     this.#copies.push(copy)

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RawObject } from '../../api/kinds.ts'
 import { RESOURCES, type ServedKind } from '../client/resources.ts'
-import { isServiceNeeded, KindCopy, lacksAddress, nodeFilter } from './kind-copy.ts'
+import {
+  isServiceNeeded,
+  KindCopy,
+  lacksAddress,
+  nodeFilter,
+  withRestoredStatus,
+} from './kind-copy.ts'
 
 let version = 0
 const object = (kind: string, fields: object = {}, labels = {}): RawObject => {
@@ -86,6 +92,25 @@ test('a speaker keeps the annotations of its own Node only, and the controller n
     return 'annotations' in change!.object!.metadata
   })
   assert.deepEqual(kept, [true, false, false])
+})
+
+test('a pool without a status gets the retained addresses of the file that kubectl applied', () => {
+  const entry = {
+    address: '192.0.2.1',
+    namespace: 'a',
+    serviceName: 'web',
+    since: '2026-01-02T00:00:00Z',
+  }
+  const statusOf = (applied: string, fields = {}) => {
+    const made = pool('192.0.2.0/24', fields)
+    const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': applied }
+    const annotated = { ...made, metadata: { ...made.metadata, annotations } }
+    return (withRestoredStatus(annotated) as { status?: unknown }).status
+  }
+  const backup = JSON.stringify({ status: { assignedIPv4: 7, retained: [entry] } })
+  assert.deepEqual(statusOf(backup), { retained: [entry] })
+  assert.deepEqual(statusOf(backup, { status: { assignedIPv4: 1 } }), { assignedIPv4: 1 })
+  for (const text of ['{}', 'null', '{"status']) assert.equal(statusOf(text), undefined)
 })
 
 test('only a new Service without an address may wait for its pass; one that lost its address may not', () => {

@@ -1,7 +1,7 @@
 // Pure. Copies of the objects of one kind for the passes: parsed once per version, and reported to a pass
 // once per change. A new version without a difference that Ferrule reads is no change, and neither is one of
 // a Service that gets no address, or of its EndpointSlices.
-import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
+import { ALLOCATED_FROM_POOL, LAST_APPLIED } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import {
   type Labels,
@@ -10,7 +10,7 @@ import {
   type WrittenSelector,
 } from '../../api/fields/selector.ts'
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
-import { retainedIn } from '../../api/specs/ip-address-pool.ts'
+import { retainedIn, retainedInFile } from '../../api/specs/ip-address-pool.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { refOf } from '../../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../../config/problem.ts'
@@ -206,6 +206,17 @@ export function isServiceNeeded({ object }: ObjectChange): boolean {
     ALLOCATED_FROM_POOL in metadata.annotations ||
     Boolean(status.conditions?.length)
   return spec.type === 'LoadBalancer' || hasTrace || Boolean(spec.externalIPs?.length)
+}
+
+/**
+ * The API server drops the status of a new pool, but `kubectl apply` keeps the whole file in an annotation. So a pool from a
+ * backup retains the same addresses as before.
+ */
+export function withRestoredStatus(pool: VersionedObject): VersionedObject {
+  const { annotations } = pool.metadata as { readonly annotations?: Labels }
+  const applied = 'status' in pool ? undefined : annotations?.[LAST_APPLIED]
+  const retained = applied === undefined ? [] : retainedInFile(applied)
+  return retained.length > 0 ? ({ ...pool, status: { retained } } as VersionedObject) : pool
 }
 
 export const lacksAddress = (service: AnyObject): boolean =>

@@ -27,7 +27,8 @@ import {
   type WaitingService,
 } from '../../ipam/holders.ts'
 import type { LastAddresses } from '../../ipam/last-addresses.ts'
-import { claim, findConflict, isInUse, skipInSearches } from '../../ipam/ledger.ts'
+import { claim, findConflict, skipInSearches } from '../../ipam/ledger.ts'
+import { checkNewAddresses } from '../../ipam/new-addresses.ts'
 import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
 import { type PoolStatus, poolStatuses } from '../../ipam/pool-status.ts'
 import { wantedBy } from '../../ipam/request.ts'
@@ -41,7 +42,7 @@ import {
 } from '../../ipam/service-case.ts'
 import { ServiceTable } from '../../ipam/service-table.ts'
 import { serveInBestOrder } from '../../ipam/serving-order.ts'
-import { type RetainedEntry, SetAside } from '../../ipam/set-aside.ts'
+import { type ForeignAddress, type RetainedEntry, SetAside } from '../../ipam/set-aside.ts'
 import { type Address, parseAddress, withoutAddresses } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
@@ -78,9 +79,11 @@ export type ControllerWorld = RetentionWorld & Pick<World, 'config' | 'problems'
 export class ControllerMemo {
   readonly table = new ServiceTable()
   readonly indexOf = memoize(indexPools)
+  readonly reservedOf = memoize((index: PoolIndex) => new SetAside(index))
   readonly setOf = memoize((names: readonly string[]) => new Set(names))
   readonly asideOf = memoize(
-    (index: PoolIndex, retained: readonly RetainedEntry[]) => new SetAside(index, retained),
+    (index: PoolIndex, retained: readonly RetainedEntry[], foreign: readonly ForeignAddress[]) =>
+      new SetAside(index, retained, foreign),
   )
 }
 
@@ -102,15 +105,22 @@ export function planController(
   const { ledger } = table
   const outcomes: ServiceOutcomes = new Map()
   const history = { previous: previous?.decisions ?? [], last, now: world.now }
+  retention.follow(world, index, history.previous)
+  const asideWith = (unsettled: readonly ServiceCase[]) =>
+    memo.asideOf(index, retention.entriesWith({ index, ledger }, unsettled), table.foreign)
+  // Holders of one address settle their dispute next, but a Service in its grace period takes no part in that.
+  const asideNow = () => asideWith(table.unsettled.filter(({ state }) => state.kind === 'seeker'))
+  const gifts = { last, pools: world.config.pools, after: world.now - (grace?.periodMs ?? 0) }
+  checkNewAddresses({ table, index, asideNow }, retention.changes, gifts)
   const waiting = settleHolders(ledger, table, history, outcomes)
-  const isHeld = ({ address }: RetainedEntry) => isInUse(ledger, address)
-  const aside = memo.asideOf(index, retention.follow(world, index, { ...history, isHeld }))
+  retention.settle(world, ledger)
+  const aside = asideWith(table.unsettled)
   skipInSearches(ledger, aside)
   const inventory: AddressInventory = { ...context, ledger, deletedPools, aside }
   grace?.begin(world, history.previous)
   serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
-  last?.note(decisions, world.now)
+  last?.note(decisions, world.now, world.config.pools)
   return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
 }
 
@@ -129,6 +139,7 @@ function allocationContextOf(
   return {
     lbClass: world.lbClass,
     index,
+    reserved: memo.reservedOf(index),
     rejectedPools: memo.setOf(rejected.map((problem) => problem.name)),
   }
 }

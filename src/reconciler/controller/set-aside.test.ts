@@ -1,10 +1,13 @@
 // Reservations, retention and disabled pools, step by step with a clock of the test's own.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, service } from '../../../test/support/build.ts'
+import { namespace, pool, service } from '../../../test/support/build.ts'
 import { ControllerRun } from '../../../test/support/controller-run.ts'
+import type { Service } from '../../api/core.ts'
+import { refOf } from '../../config/parse.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import { Retention } from '../../ipam/retention.ts'
+import { serviceEvents } from '../../report/service-events.ts'
 import { planController } from './plan.ts'
 
 const HOUR = 3_600_000
@@ -138,6 +141,43 @@ for (const [title, given, expected] of [
       sharer('c', 3, { labels: { app: 'gateway' } }),
     ],
     { a: '10.0.0.2', b: '10.0.0.0', c: '10.0.0.2' },
+  ],
+  [
+    'Services of two namespaces share an address that is reserved for each',
+    [
+      reserving([forName('a', '10.0.0.2'), { ...forName('b', '10.0.0.2'), namespace: 'shop' }]),
+      sharer('a', 1),
+      sharer('b', 2, { namespace: 'shop' }),
+    ],
+    { a: '10.0.0.2', 'shop/b': '10.0.0.2' },
+  ],
+  [
+    'a reservation in a disabled pool does not hide the next one',
+    [
+      reserving([forName('web', '10.0.0.2')], { disabled: true }),
+      pool('b', { addresses: ['10.1.0.0/30'], reservations: [forName('web', '10.1.0.1')] }),
+      service('web'),
+    ],
+    { web: '10.1.0.1' },
+  ],
+  [
+    'no Service gets an address that one of another class has, and a holder keeps it',
+    [
+      reserving([forName('reserved', '10.0.0.2')]),
+      service('x', { loadBalancerClass: 'other' }, { ips: ['10.0.0.0', '10.0.0.2', '10.0.0.3'] }),
+      service('any'),
+      service('holder', {}, { ips: ['10.0.0.3'] }),
+      service('last', {}, inPool('a')),
+      service('named', {}, wants('10.0.0.0')),
+      service('reserved'),
+    ],
+    {
+      any: '10.0.0.1',
+      holder: '10.0.0.3',
+      last: 'exhausted',
+      named: 'addressInUse',
+      reserved: 'reservationInUse',
+    },
   ],
   [
     'a pool says when only reserved addresses are left',
@@ -287,12 +327,12 @@ test('a shorter retainFor, none, or a reservation releases an address early', ()
   }
 })
 
-test('a change of the type retains the address, and a wish for another address does not', () => {
+test('a change of the type retains the address, and so does a wish for another address', () => {
   const run = new ControllerRun(retaining(), service('a'), service('b'))
   run.apply(service('a', { type: 'ClusterIP' }), service('b', {}, wants('10.0.0.3')))
   assert.deepEqual(
     run.pool('a').retained?.map(({ address }) => address),
-    ['10.0.0.0'],
+    ['10.0.0.1', '10.0.0.0'],
   )
 })
 
@@ -310,13 +350,170 @@ test('a Service that is replaced between two passes keeps its address', () => {
   )
 })
 
-test('a shared address is retained for its last Service, and the others may join it again', () => {
-  const run = new ControllerRun(retaining(), sharer('a', 1), sharer('b', 2))
-  run.delete(sharer('a', 1))
-  assert.deepEqual(run.pool('a').retained, [])
-  run.delete(sharer('b', 2))
+test('the address of another class is not available, until its Service is deleted', () => {
+  const other = service('x', { loadBalancerClass: 'other' }, { ips: ['10.0.0.0'] })
+  const run = new ControllerRun(retaining({ addresses: ['10.0.0.0/32'] }), other, service('web'))
+  assert.equal(run.pool('a').availableIPv4, 0n)
+  assert.deepEqual(run.delete(other), { web: '10.0.0.0' })
+})
+
+test('a shared address is retained for all its Services, and counts once', () => {
+  const [tcp, udp] = [sharer('tcp', 1), sharer('udp', 2, { namespace: 'shop' })]
+  const run = new ControllerRun(retaining(), tcp, udp)
+  run.delete(tcp)
+  assert.equal(run.apply(sharer('same-port', 1))['same-port'], '10.0.0.1')
+  run.delete(udp)
+  assert.partialDeepStrictEqual(run.pool('a'), { unusedRetained: 1, availableIPv4: 2n })
   run.restart()
-  assert.deepEqual(run.apply(sharer('a', 1), sharer('b', 2)), { a: '10.0.0.0', b: '10.0.0.0' })
+  assert.equal(run.apply(tcp).tcp, '10.0.0.0')
+  assert.equal(run.apply(udp)['shop/udp'], '10.0.0.0')
+  assert.deepEqual(run.pool('a').retained, [])
+})
+
+test('a new Service may share a retained address as soon as all its Services are back', () => {
+  const run = new ControllerRun(retaining(), sharer('old', 1))
+  run.delete(sharer('old', 1))
+  assert.deepEqual(run.apply(sharer('new', 2), sharer('old', 1)), {
+    new: '10.0.0.0',
+    old: '10.0.0.0',
+  })
+})
+
+const PUBLIC = { namespaceSelectors: [{ matchLabels: { tier: 'public' } }] }
+const ONLY = { addresses: ['10.0.0.0/32'], serviceAllocation: PUBLIC }
+const labelled = (name: string) => namespace(name, { tier: 'public' })
+
+for (const [title, mistake, correction] of [
+  [
+    'a mistyped address',
+    service('web', {}, wants('10.0.20.0')),
+    service('web', {}, wants('10.0.0.0')),
+  ],
+  ['a lost label', namespace('default'), labelled('default')],
+  ['another IP family', service('web', { clusterIPs: ['fd00::1'] }), service('web')],
+  ['a wrong range', retaining({ ...ONLY, addresses: ['fd00:1::/128'] }), retaining(ONLY)],
+] as const) {
+  test(`a waiting stranger does not get the address that a Service loses by ${title}`, () => {
+    const run = new ControllerRun(
+      retaining(ONLY),
+      labelled('default'),
+      labelled('shop'),
+      service('web'),
+    )
+    run.apply(service('other', {}, { namespace: 'shop' }))
+    assert.doesNotMatch(Object.values(run.apply(mistake)).join(), /10\.0\.0\.0/)
+    run.restart()
+    assert.deepEqual(run.apply(correction), { web: '10.0.0.0', 'shop/other': 'noPoolFits' })
+  })
+}
+
+test('a Service gets its address again from a pool that was away for long', () => {
+  const only = retaining({ addresses: ['10.0.0.0/32'] })
+  const run = new ControllerRun(only, service('web'))
+  run.apply(service('other', {}, wants('10.0.0.0', { namespace: 'shop' })))
+  run.after(48 * HOUR)
+  run.delete(only)
+  assert.deepEqual(run.apply(only), { web: '10.0.0.0', 'shop/other': 'addressInUse' })
+})
+
+test('a reservation of one family goes with retained addresses of the other', () => {
+  const spec = { addresses: [...RANGE, 'fd00:1::/126'], reservations: [forName('web', '10.0.0.2')] }
+  const run = new ControllerRun(retaining(spec), service('web', DUAL))
+  run.delete(service('web'))
+  run.restart()
+  assert.deepEqual(run.apply(service('web', DUAL)), { web: '10.0.0.2 fd00:1::' })
+})
+
+test('the Services of one reservation get their own addresses of it again', () => {
+  const reservations = [forGateways('10.0.0.2', '10.0.0.3')]
+  const run = new ControllerRun(retaining({ reservations }), gateway('a'), gateway('b'))
+  run.delete(gateway('a'), gateway('b'))
+  run.restart()
+  assert.deepEqual(run.apply(gateway('b')), { b: '10.0.0.3' })
+})
+
+test('a restored status keeps its own address, and takes no reserved or retained one', () => {
+  const spec = { addresses: ['10.0.0.0/29'], reservations: [forName('web', '10.0.0.5')] }
+  const run = new ControllerRun(retaining(spec), service('db'), service('own')).withGracePeriod(
+    10_000,
+  )
+  run.delete(service('db'), service('own'))
+  const restored = (name: string, ip: string) => service(name, {}, { namespace: 'shop', ips: [ip] })
+  assert.deepEqual(
+    run.apply(
+      restored('db', '10.0.0.0'),
+      restored('web', '10.0.0.5'),
+      service('own', {}, { ips: ['10.0.0.1'] }),
+    ),
+    { own: '10.0.0.1', 'shop/db': '10.0.0.2', 'shop/web': '10.0.0.3' },
+  )
+  assert.deepEqual(
+    run.pool('a').retained?.map(({ namespace, serviceName }) => [namespace, serviceName]),
+    [['default', 'db']],
+  )
+})
+
+for (const [age, expected, events] of [
+  [9_999, { other: '10.0.0.1', web: '10.0.0.0' }, []],
+  [10_000, { other: '10.0.0.0', web: '10.0.0.1' }, ['ReservationMismatch', 'ReservationMismatch']],
+] as const) {
+  test(`a reservation that comes ${age} ms after its Service leads to ${expected.web}`, () => {
+    const run = new ControllerRun(reserving([])).withGracePeriod(10_000)
+    run.apply(service('other'), service('web'))
+    const before = run.plan
+    run.now += age
+    assert.deepEqual(run.apply(reserving([forName('web', '10.0.0.0')])), expected)
+    assert.deepEqual(
+      serviceEvents(before, run.plan!).map(({ reason }) => reason),
+      events,
+    )
+  })
+}
+
+test('a new address yields to a reservation also while the write fails', () => {
+  const run = new ControllerRun(reserving([])).withGracePeriod(10_000)
+  run.apply(service('web'))
+  const object = reserving([forName('web', '10.0.0.3')])
+  run.snapshot.update([{ ref: refOf(object), object }])
+  let previous = run.plan
+  for (const ms of [0, 1, HOUR]) {
+    previous = planController(run.snapshot.world(run.now + ms), { ...run.memory, previous })
+    assert.partialDeepStrictEqual(previous.decisions, [
+      { addresses: ['10.0.0.3'], lost: { addresses: ['10.0.0.0'] } },
+    ])
+  }
+})
+
+test('a Service waits for its deleted pool, and returns to it from a new address of another pool', () => {
+  const general = pool('b', { addresses: ['10.1.0.0/30'], retainFor: '1h' })
+  const run = new ControllerRun(retaining(), general, service('web')).withGracePeriod(10_000)
+  run.delete(service('web'))
+  const world = run.snapshot.world(run.now)
+  const services = new Map([['default/web', service('web')]])
+  const { decisions } = planController({ ...world, services, deletedPools: new Set(['a']) })
+  assert.equal(decisions[0]?.because, 'poolDeleted')
+  run.delete(retaining())
+  assert.deepEqual(run.apply(service('web')), { web: '10.1.0.0' })
+  assert.deepEqual(run.apply(retaining()), { web: '10.0.0.0' })
+})
+
+test('a stand-by retains no address for a Service whose status had it for a moment', () => {
+  const { snapshot, now } = new ControllerRun(retaining())
+  const retention = new Retention()
+  const see = (ms: number, ...objects: Service[]) => {
+    snapshot.update(objects.map((object) => ({ ref: refOf(object), object })))
+    const world = snapshot.world(now + ms)
+    retention.standBy(world, indexPools(world.config.pools))
+  }
+  see(0)
+  see(0, service('copy', {}, { ips: ['10.0.0.0'] }), service('web', {}, { ips: ['10.0.0.1'] }))
+  see(1000, service('copy', { type: 'ClusterIP' }))
+  see(10_000, service('web', { type: 'ClusterIP' }))
+  const { pools } = planController(snapshot.world(now + 10_000), { retention })
+  assert.deepEqual(
+    pools.get('a')?.retained?.map(({ serviceName }) => serviceName),
+    ['web'],
+  )
 })
 
 test('a retained address follows its range to another pool', () => {
@@ -345,7 +542,7 @@ test('a stand-by retains an address that the leader has not written', () => {
   const { snapshot, now } = new ControllerRun(retaining(), service('web'))
   const retention = new Retention()
   const follow = () =>
-    retention.follow(snapshot.world(now), indexPools(snapshot.world(now).config.pools))
+    retention.standBy(snapshot.world(now), indexPools(snapshot.world(now).config.pools))
   follow()
   snapshot.update([{ ref: { kind: 'Service', namespace: 'default', name: 'web' } }])
   follow()

@@ -15,6 +15,17 @@ const wide = (more = {}) =>
 const THREE = '10.0.0.0 10.0.0.1 10.0.0.2'
 
 for (const [title, given, expected] of [
+  [
+    'a count of 1 goes with a named address',
+    [wide(), web({ [COUNT]: '1', [LIST]: '10.0.0.5' })],
+    '10.0.0.5',
+  ],
+  ['a count of 1 goes with sharing', [wide(), web({ [COUNT]: '1', [SHARED]: 'k' })], '10.0.0.0'],
+  [
+    'a count goes with a list of its length',
+    [wide(), web({ [COUNT]: '2', [LIST]: '10.0.0.5,10.0.0.1' })],
+    '10.0.0.5 10.0.0.1',
+  ],
   ['a count gives so many addresses', [wide(), web({ [COUNT]: '3' })], THREE],
   [
     'a count applies to each family, IPv4 first',

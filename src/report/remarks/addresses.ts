@@ -1,6 +1,5 @@
 // Pure. The warnings about addresses in use: a reservation that they contradict, a count that is not met,
 // and `externalIPs` inside a pool. None of these moves an address.
-import { ADDRESS_COUNT } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
 import { refOfKind } from '../../config/objects.ts'
@@ -9,9 +8,9 @@ import { serviceKey, type World } from '../../config/world.ts'
 import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../ipam/pool-index.ts'
 import { type AddressRequest, addressRequestOf } from '../../ipam/request.ts'
+import { reservationMismatches } from '../../ipam/reservation-mismatch.ts'
 import { isReservedFor, SetAside } from '../../ipam/set-aside.ts'
 import { parseAddress } from '../../net/address.ts'
-import { someNames } from '../../program/words.ts'
 
 /** `others` are more Services that it concerns. */
 type Remark = readonly [path: string, code: string, message: string, others?: readonly string[]]
@@ -94,22 +93,15 @@ function unmet(
   if (!because && aside.reservations.length === 0) return []
   const request = addressRequestOf(service, index)
   const remarks: Remark[] = []
-  const keeps = `keeps ${someNames(addresses)}`
-  if (because && (request.count > 1 || ADDRESS_COUNT in service.metadata.annotations))
+  if (because && (request.count > 1 || because === 'invalidCount'))
     remarks.push(['metadata.annotations', 'too-few-addresses', `keeps what it has: ${sentence}`])
-  const [ofOther] = addresses.flatMap((text) => aside.whyNot(parseAddress(text)!, request) ?? [])
-  if (ofOther) {
-    const held = aside.reservations.filter((entry) =>
-      entry.addresses.some(({ text }) => addresses.includes(text)),
+  const held = addresses.map((text) => parseAddress(text)!)
+  for (const { blocksOthers, message } of reservationMismatches(aside, request, held)) {
+    const entries = aside.reservations.filter(
+      (entry) => blocksOthers && entry.addresses.some(({ text }) => addresses.includes(text)),
     )
-    const blocked = waiting.filter((other) => held.some((entry) => isReservedFor(entry, other)))
-    const message = `${keeps}, against the reservation of ${ofOther.detail}`
+    const blocked = waiting.filter((other) => entries.some((entry) => isReservedFor(entry, other)))
     remarks.push(['', 'reservation-mismatch', message, blocked.map(({ key }) => key)])
-  }
-  const own = aside.ownOf(request)?.addresses.map(({ text }) => text)
-  if (own && !own.some((text) => addresses.includes(text))) {
-    const message = `${keeps}, and not its reserved ${someNames(own)}; to move it, name that address in metallb.io/loadBalancerIPs`
-    remarks.push(['', 'reservation-mismatch', message])
   }
   return remarks
 }

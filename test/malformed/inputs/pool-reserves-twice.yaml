@@ -13,4 +13,4 @@ spec:
       serviceName: web-0
     - addresses: [198.51.100.1]
       namespace: shop
-      serviceName: web-1
+      serviceName: web-0
