@@ -81,7 +81,10 @@ function yieldToOwn(
   if (!own || 'because' in request.wanted || !isOpenTo(own.pool, request)) return undefined
   const { pool, reserved } = own
   if (reserved.length === 0 && poolsBefore.some(({ name }) => name === pool.name)) return undefined
-  const wrong = withoutAddresses(heldAddresses(service), own.addresses).filter(
+  const others = withoutAddresses(heldAddresses(service), own.addresses)
+  // It has an address of another of its reservations, for example in a pool that is disabled now.
+  if (others.some((at) => aside.reserves(at, request))) return undefined
+  const wrong = others.filter(
     (at) => poolHolding(index, at) !== pool || ofFamily(reserved, at.family).length > 0,
   )
   if (wrong.length === 0) return undefined

@@ -17,8 +17,7 @@ export function reservationMismatches(
   addresses: readonly Address[],
 ): ReservationMismatch[] {
   if (reserved.reservations.length === 0) return []
-  const texts = addresses.map(({ text }) => text)
-  const keeps = `keeps ${someNames(texts)}`
+  const keeps = `keeps ${someNames(addresses.map(({ text }) => text))}`
   const mismatches: ReservationMismatch[] = []
   const [ofOther] = addresses.flatMap((at) => reserved.whyNot(at, request) ?? [])
   if (ofOther) {
@@ -27,7 +26,7 @@ export function reservationMismatches(
   }
   const own = reserved.ownOf(request)?.addresses ?? []
   const hasOther = own.some(({ family }) => ofFamily(addresses, family).length > 0)
-  if (hasOther && !own.some(({ text }) => texts.includes(text))) {
+  if (hasOther && !addresses.some((at) => reserved.reserves(at, request))) {
     const message = `${keeps}, and not its reserved ${someNames(own.map(({ text }) => text))}; to move it, name that address in metallb.io/loadBalancerIPs`
     mismatches.push({ blocksOthers: false, message })
   }

@@ -138,6 +138,11 @@ export class SetAside {
     return !owners || (!owners.foreign && !owners.reservations[0] && !firstAway(owners, users))
   }
 
+  reserves(address: Address, service: Asking): boolean {
+    const { reservations = [] } = this.#ownersOf(address) ?? {}
+    return reservations.some((entry) => isReservedFor(entry, service))
+  }
+
   /** Whether the address is retained, but not for this Service. */
   waitsForOthers(address: Address, key: string): boolean {
     const { retained = [] } = this.#ownersOf(address) ?? {}
@@ -155,7 +160,7 @@ export class SetAside {
     }
     const [reservation] = owners.reservations
     if (reservation) {
-      if (owners.reservations.some((entry) => isReservedFor(entry, request))) return undefined
+      if (this.reserves(address, request)) return undefined
       const detail = `${text} for ${printReservedFor(reservation)}, in pool "${reservation.pool.name}"`
       return { because: 'addressReserved', detail }
     }

@@ -105,7 +105,8 @@ class Owners {
   disabled: string | undefined
   ofOtherClass: string | undefined
   readonly #held = new Map<string, Set<string>>()
-  #retained: { address: string; key: string; until: number }[] = []
+  /** A Service that lost an address lately is no stranger to it, even if a takeover has ended the retention. */
+  #losses: { address: string; key: string; until: number; isKept: boolean }[] = []
 
   addressesOf(key: string): string[] {
     return [...(this.#held.get(key) ?? [])].sort()
@@ -117,22 +118,25 @@ class Owners {
         if (statuses.get(key)?.includes(address)) continue
         held.delete(address)
         if (poolOf(address) !== 'plain')
-          this.#retained.push({ address, key, until: now + RETAIN_MS })
+          this.#losses.push({ address, key, until: now + RETAIN_MS, isKept: true })
       }
     }
-    this.#retained = this.#retained.filter(({ until }) => now < until)
+    this.#losses = this.#losses.filter(({ until }) => now < until)
     const gifts = [...statuses].flatMap(([key, addresses]) =>
       addresses.flatMap((address) => (this.#held.get(key)?.has(address) ? [] : { key, address })),
     )
     for (const { key, address } of gifts)
       this.#held.set(key, (this.#held.get(key) ?? new Set<string>()).add(address))
     for (const gift of gifts) this.#check(gift)
-    this.#retained = this.#retained.filter(({ address, key }) => {
+    for (const loss of this.#losses) {
+      const { address, key } = loss
       const reservations = this.#reservationsOf(address)
       const isOwn = (entry: Reserved) => this.#selects(entry, key, true)
-      if (reservations.length > 0 && !reservations.some(isOwn)) return false
-      return this.#holdersOf(address).every((holder) => holder !== key && this.#shares(holder))
-    })
+      const isTaken = this.#holdersOf(address).some(
+        (holder) => holder === key || !this.#shares(holder),
+      )
+      if (isTaken || (reservations.length > 0 && !reservations.some(isOwn))) loss.isKept = false
+    }
   }
 
   /** Whether it has all that it asks for. */
@@ -168,16 +172,19 @@ class Owners {
   }
 
   #check({ key, address }: { key: string; address: string }): void {
-    const owners = this.#retained.flatMap((entry) => (entry.address === address ? entry.key : []))
+    const losses = this.#losses.filter((loss) => loss.address === address)
+    const owners = losses.flatMap((loss) => (loss.isKept ? loss.key : []))
     const isReserved = this.#reservationsOf(address).length > 0
     checks.gifts++
     if (isReserved || owners.length > 0) checks.giftsOfSetAside++
     assert.notEqual(address, this.ofOtherClass, `${key} got the address of another class`)
     assert.ok(this.#mayHaveReserved(key, address), `${key} got the reserved ${address}`)
     const others = this.#holdersOf(address).filter((holder) => holder !== key)
-    if (isReserved || owners.includes(key) || owners.every((owner) => others.includes(owner)))
-      return
-    const isOfNamespace = [...owners, ...others].map(namespaceOf).includes(namespaceOf(key))
+    const hasHeld = losses.some((loss) => loss.key === key)
+    if (isReserved || hasHeld || owners.every((owner) => others.includes(owner))) return
+    const isOfNamespace = [...losses.map((loss) => loss.key), ...others]
+      .map(namespaceOf)
+      .includes(namespaceOf(key))
     const namesIt = this.wishes.get(key)!.named !== undefined
     assert.ok(isOfNamespace && namesIt, `${key} got ${address}, which is retained for ${owners}`)
   }

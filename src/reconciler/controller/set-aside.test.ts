@@ -470,6 +470,17 @@ for (const [age, expected, events] of [
   })
 }
 
+test('a new reserved address stays when its pool is disabled and another one reserves for its Service', () => {
+  const reservations = [forName('web', '10.0.0.3')]
+  const run = new ControllerRun(reserving(reservations)).withGracePeriod(10_000)
+  run.apply(service('web'))
+  const next = pool('b', { addresses: ['10.1.0.0/30'], reservations: [forName('web', '10.1.0.1')] })
+  assert.deepEqual(run.apply(reserving(reservations, { disabled: true }), next), {
+    web: '10.0.0.3',
+  })
+  assert.equal(run.decision('default/web').mismatch, undefined)
+})
+
 test('a new address yields to a reservation also while the write fails', () => {
   const run = new ControllerRun(reserving([])).withGracePeriod(10_000)
   run.apply(service('web'))
