@@ -2,7 +2,7 @@
 // last. Objects go one after the other, and each must fit beside those before it. Objects in service go first,
 // so a mistake in one object never takes another one out of service. A deleted object gives way to later writes.
 import { isDeliberate, isPending } from '../api/annotations.ts'
-import type { ObjectsByKind } from '../api/kinds.ts'
+import type { BgpPeer, ObjectsByKind } from '../api/kinds.ts'
 import type { AdDraft } from './advertisements.ts'
 import type { CommunityDraft } from './communities.ts'
 import type { BfdProfile, BgpAd, Config, L2Ad, ResolvedFrrConfiguration } from './config.ts'
@@ -187,13 +187,32 @@ export function admissionCandidates<Kind extends OwnKind>(
 }
 
 /** True from the write that changes the annotation until that version is in force as a whole. */
-export function isInDeliberateChange(
+function isInDeliberateChange(
   now: ObjectsByKind[OwnKind],
   last: AcceptedObject<OwnKind> | undefined,
 ): boolean {
   const { annotations } = now.metadata
   if (isDeliberate(annotations, last?.object.metadata.annotations)) return true
   return last !== undefined && isPartly(last.draft) && isDeliberate(annotations)
+}
+
+/** Names of the BGPPeers in service to whose sessions a FRRConfiguration may add a setting, such as a password. */
+export function peersOpenTo(
+  part: ObjectRef,
+  { objects, previous }: Pick<Round, 'objects' | 'previous'>,
+): ReadonlySet<string> {
+  const { BGPPeer: peers = [], FRRConfiguration: parts = [], gracePeriod } = objects
+  const now = parts.find(
+    (object) => object.metadata.name === part.name && isInNamespace(object, part.namespace),
+  )
+  if (now && isInDeliberateChange(now, previous.FRRConfiguration.get(part.name))) {
+    return new Set(previous.BGPPeer.keys())
+  }
+  const givesWay = (peer: BgpPeer) =>
+    gracePeriod?.deleted.has(refKey(refOfKind(peer, 'BGPPeer'))) &&
+    !gracePeriod.rejectedBefore.has(refKey(part))
+  const open = peers.filter((peer) => isPending(peer.metadata.annotations) || givesWay(peer))
+  return new Set(open.map(({ metadata }) => metadata.name))
 }
 
 interface ObjectHistory<Kind extends OwnKind> {

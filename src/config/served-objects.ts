@@ -1,10 +1,9 @@
 // Pure. The objects served so far while `resolve.ts` admits them one by one, and the conflicts of a further
 // object with them. Changed in place, because copying it for each of a thousand objects would be slow.
 
-import { isPending } from '../api/annotations.ts'
 import { attributeOf, type RouteAttribute } from '../api/fields/route-fields.ts'
 import { matchesAny } from '../api/fields/selector.ts'
-import { isInDeliberateChange, type Round } from './acceptance.ts'
+import { peersOpenTo, type Round } from './acceptance.ts'
 import { type AdDraft, announcesSameRoutes, contradictions, shareNode } from './advertisements.ts'
 import { COMMUNITY_LIMIT, fitOnRoute } from './communities.ts'
 import {
@@ -57,8 +56,8 @@ export interface ServedObjects {
   readonly parts: Map<string, ResolvedFrrConfiguration>
   /** What BGPPeers and FRRConfigurations say. Undefined in a cluster without FRRConfigurations. */
   readonly partsByNode: PartsByNode | undefined
-  /** Names of the FRRConfigurations that are part of a deliberate change. */
-  readonly deliberateParts: ReadonlySet<string>
+  /** See `peersOpenTo`. */
+  openPeersOf(part: ObjectRef): ReadonlySet<string>
   readonly bgp: AdsByPool<BgpAd>
   readonly l2: AdsByPool<L2Ad>
   /** BFD profiles whose echo mode caused a conflict, with the sentence about it. */
@@ -86,13 +85,6 @@ export function noServedObjects(
   const peerNodes = isKnown
     ? known
     : [...known, { name: own, labels: labelsOrHostname(undefined, own) }]
-  const deliberate = parts.filter((part) =>
-    isInDeliberateChange(part, previous.FRRConfiguration.get(part.metadata.name)),
-  )
-  // A FRRConfiguration may change the session of a peer that is marked as pending.
-  const settled = new Map(previous.BGPPeer)
-  for (const { metadata } of peers)
-    if (isPending(metadata.annotations)) settled.delete(metadata.name)
   return {
     nodes,
     peerNodes,
@@ -101,9 +93,8 @@ export function noServedObjects(
     peers: new Map(),
     peersByNode: emptyPeersByNode(),
     parts: new Map(),
-    partsByNode:
-      parts.length > 0 ? emptyPartsByNode({ ...previous, BGPPeer: settled }, peerNodes) : undefined,
-    deliberateParts: new Set(deliberate.map(({ metadata }) => metadata.name)),
+    partsByNode: parts.length > 0 ? emptyPartsByNode(previous, peerNodes) : undefined,
+    openPeersOf: (part) => peersOpenTo(part, { objects, previous }),
     bgp: noAds(),
     l2: noAds(),
     echoConflicts: new Map(),
@@ -243,9 +234,7 @@ export const partConflicts = (
   served: ServedObjects,
   part: ResolvedFrrConfiguration,
   ref: ObjectRef,
-): Problem[] => [
-  ...conflictsOf(served, claimsOfPart(part, served.deliberateParts.has(part.name)), ref).problems,
-]
+): Problem[] => [...conflictsOf(served, claimsOfPart(part, served.openPeersOf(ref)), ref).problems]
 
 /** On a node where it contradicts an older object, a FRRConfiguration has no effect at all. */
 export function partWithoutConflicts(
@@ -253,11 +242,7 @@ export function partWithoutConflicts(
   part: ResolvedFrrConfiguration,
   ref: ObjectRef,
 ): ResolvedFrrConfiguration | undefined {
-  const exceptOn = conflictsOf(
-    served,
-    claimsOfPart(part, served.deliberateParts.has(part.name)),
-    ref,
-  ).nodes
+  const exceptOn = conflictsOf(served, claimsOfPart(part, served.openPeersOf(ref)), ref).nodes
   const isLeft = [...namesMatching(part.nodeSelectors, served.nodes)].some(
     (node) => !exceptOn.has(node),
   )

@@ -90,6 +90,7 @@ test('the leader tells every listener about changes, and releases the Lease at i
   await opened[Symbol.asyncDispose]()
   assert.deepEqual(notified.slice(-2), ['a', 'b'])
   assert.deepEqual([leadership.isLeading, leadership.leftMs()], [false, 0])
+  assert.equal(running.logged.at(-1), 'leading', 'a process that stops does not stand by')
 })
 
 test('a process that only serves webhooks does not use the Lease', async () => {

@@ -98,8 +98,8 @@ function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
 
 /** Statements of one object that no other may contradict. */
 export interface Claims {
-  /** The object may add settings to the session of a BGPPeer in service. */
-  readonly mayChangeSessions: boolean
+  /** Names of the BGPPeers in service to whose sessions the object may add settings. */
+  readonly openPeers?: ReadonlySet<string>
   readonly nodeSelectors: readonly Selector[]
   readonly sessions: readonly ResolvedSession[]
   readonly routers: readonly {
@@ -111,8 +111,11 @@ export interface Claims {
   }[]
 }
 
-export const claimsOfPart = (part: ResolvedFrrConfiguration, isDeliberate: boolean): Claims => ({
-  mayChangeSessions: isDeliberate,
+export const claimsOfPart = (
+  part: ResolvedFrrConfiguration,
+  openPeers: ReadonlySet<string>,
+): Claims => ({
+  openPeers,
   nodeSelectors: part.nodeSelectors,
   sessions: sessionsOfFrrConfiguration(part),
   routers: part.routers.map(({ vrf, asn, routerID, path }) => ({
@@ -124,7 +127,6 @@ export const claimsOfPart = (part: ResolvedFrrConfiguration, isDeliberate: boole
 })
 
 export const claimsOfPeer = (peer: Peer): Claims => ({
-  mayChangeSessions: true,
   nodeSelectors: peer.nodeSelectors,
   sessions: [opinionOf(peer)],
   routers: [
@@ -214,8 +216,7 @@ function contradictionsOn(
         add(session.path, 'session-conflict', difference, rest)
       }
     }
-    if (claims.mayChangeSessions) continue
-    for (const { field, owner } of additionsTo(places, `${node} ${place}`, session)) {
+    for (const { field, owner } of additionsTo(places, `${node} ${place}`, session, claims)) {
       const neighbor = session.peer.peerAddress?.text ?? session.peer.interface
       const difference = `for neighbour ${neighbor}, ${field} would change the session`
       add(
@@ -236,10 +237,18 @@ const settingsOf = ({ peer, sourceInterface }: ResolvedSession) =>
  * The settings that a FRRConfiguration would add to the session of a BGPPeer in service. Only the time before tells a mistake from
  * a session that needs the setting, so objects that arrive together may complete each other.
  */
-function* additionsTo(places: PartsByNode, place: string, session: ResolvedSession) {
+function* additionsTo(
+  places: PartsByNode,
+  place: string,
+  session: ResolvedSession,
+  { openPeers }: Claims,
+) {
+  if (isBgpPeer(session.peer)) return
   for (const field of settingsOf(session)) {
     const before = places.sessionsBefore().get(place) ?? []
-    const owner = before.find((opinion) => isBgpPeer(opinion.session.peer))?.owner
+    const owner = before.find(
+      ({ session: { peer } }) => isBgpPeer(peer) && !openPeers?.has(peer.name),
+    )?.owner
     const isInUse = before.some((opinion) => settingsOf(opinion.session).includes(field))
     if (owner && !isInUse) yield { field, owner }
   }

@@ -216,6 +216,39 @@ for (const [field, value] of Object.entries(ADDITIONS)) {
   })
 }
 
+test('a new value of the annotation, or a pending peer, lets a FRRConfiguration add a setting', () => {
+  const marked = <T extends { metadata: object }>(object: T, value: string): T => ({
+    ...object,
+    metadata: { ...object.metadata, annotations: { 'ferrule.dev/change': value } },
+  })
+  const { accepted } = run([peer('r1'), marked(part('a', {}), 'one')])
+  const problemsWith = (...given: Given[]) => run(given, accepted).problems.length
+  const adding = marked(part('a', { port: 1179 }), 'one')
+  assert.equal(problemsWith(peer('r1'), adding), 1)
+  assert.equal(problemsWith(peer('r1'), marked(adding, 'two')), 0)
+  assert.equal(problemsWith(marked(peer('r1'), 'pending'), adding), 0)
+})
+
+test('the session of a deleted peer gives way to a new setting, but not to one that was rejected before', () => {
+  const objects = configObjects([peer('r1'), part('a', { port: 1179 })])
+  const problemsWith = (...rejected: string[]) => {
+    const deleted = new Set([`BGPPeer/${NAMESPACE}/r1`])
+    const gracePeriod = { deleted, rejectedBefore: new Set(rejected) }
+    return resolveConfig({ ...objects, gracePeriod }, run([peer('r1')]).accepted).problems.length
+  }
+  assert.equal(problemsWith(), 0)
+  assert.equal(problemsWith(`FRRConfiguration/${NAMESPACE}/a`), 1)
+})
+
+test('an object that is left out on a node does not displace a younger peer there', () => {
+  const nodes = [node('n1', { rack: '1' }), node('n2', { rack: '2' })]
+  const young = peer('r1', { nodeSelectors: [rack('2').nodeSelector] }, { created: 9 })
+  const { accepted } = run([...nodes, young])
+  const { config } = run([...nodes, young, part('a', { asn: 64999 })], accepted)
+  assert.equal(config.peers.length, 1)
+  assert.deepEqual([...config.frrConfigurations[0]!.exceptOn], ['n2'])
+})
+
 test('a password that only a FRRConfiguration has stays after an upgrade, and others may repeat or change it', () => {
   const given = [peer('r1', {}, { created: 0 }), part('a', { password: 'word' })]
   // The speaker may start without its file of accepted objects.
