@@ -126,6 +126,12 @@ test('the first pass applies everything and reports the rollout; the second send
   )
 })
 
+test('a field of a later version does not stop the installation', async () => {
+  const cluster = new Cluster()
+  cluster.put('metallb', { later: 1 })
+  assert.ok((await cluster.pass()).includes('PATCH daemonsets/speaker'))
+})
+
 const failing = (cluster: Cluster, expected: RegExp) =>
   assert.rejects(cluster.pass(), (error) => {
     assert.match(describe(error), expected)

@@ -146,3 +146,11 @@ for (const text of ['hush', '{"format":2}']) {
     assert.equal(readFileSync(folder.path(FILE), 'utf8'), text)
   })
 }
+
+test('a speaker names the stored objects whose kinds it does not know', async () => {
+  using folder = temporaryFolder({ [FILE]: STORED })
+  const { lines, opened } = open(folder.dir)
+  await using _file = await opened
+  const named = lines.map((line) => (JSON.parse(line) as { objects: string[] }).objects)
+  assert.deepEqual(named, [['Unknown of a later version']])
+})

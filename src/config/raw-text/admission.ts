@@ -8,14 +8,8 @@ import { textForFrr, warningsOnCommands } from './commands.ts'
 import { AFTER_CLASSES, leakOf, peerMapOf } from './leaks.ts'
 import { openEntries } from './open-entries.ts'
 import { faultsOfText, type LeakCheck } from './rules.ts'
-import { sectionLines } from './sections.ts'
-import {
-  hasSettings,
-  type LineFault,
-  problemsOfLines,
-  withoutLines,
-  writtenTexts,
-} from './texts.ts'
+import { sectionLines, withoutSettings } from './sections.ts'
+import { hasSettings, type LineFault, problemsOfLines, writtenTexts } from './texts.ts'
 
 interface Admitted {
   readonly served: ServedObjects
@@ -67,7 +61,7 @@ function replaceTexts({ served, accepted }: Admitted, extras: string, choose: Te
 
 /** The text without the lines that break a rule. Empty if the rest must not run alone, or has no setting. */
 export function validPart(text: string, leak: LeakCheck = () => undefined): string {
-  const rest = withoutLines(
+  const rest = withoutSettings(
     text,
     faultsOfText(text, leak).flatMap(({ expendable = [] }) => expendable),
   )

@@ -1,13 +1,13 @@
 // Pure. Changes a raw text so that FRR may take it although it rejects one line. Release 0.2.0 ran such texts: it sorted the
 // lines of a router, and gave FRR no line beside those of BGP and BFD.
-import { expendableLines, type SectionLine, sectionLines } from './sections.ts'
-import { type LineWords, mayBeginWith, withoutLines } from './texts.ts'
+import { expendableLines, type SectionLine, sectionLines, withoutSettings } from './sections.ts'
+import { type LineWords, mayBeginWith } from './texts.ts'
 
 /** Undefined if no change is safe. */
 export function repairText(text: string, rejected: number): string | undefined {
   const lines = sectionLines(text)
   const expendable = expendableLines(lines, rejected)
-  if (expendable) return withoutLines(text, expendable)
+  if (expendable) return withoutSettings(text, expendable)
   const found = lines.find(({ line }) => line === rejected)
   if (found?.kind !== 'router' || !mayBeginWith(found.words, 'neighbor')) return undefined
   return withDeclarationsFirst(text, lines, found) ?? withinFamily(text, found)

@@ -179,13 +179,18 @@ test('an open entry that takes the place of the classes has a warning', () => {
 })
 
 for (const [text, line, expected] of [
-  ['router bgp;router ospf; redistribute kernel;exit;log stdout', 2, 'router bgp;log stdout'],
+  ['router bgp;router ospf; redistribute kernel;exit;log stdout', 2, 'router bgp;exit;log stdout'],
+  [
+    'router bgp; addr ipv4;ip route x;redistribute kernel',
+    3,
+    'router bgp;addr ipv4;exit;exit;redistribute kernel',
+  ],
   ['router ospf; network x;ip prefix-list a permit any', 1, 'ip prefix-list a permit any'],
   ['vrf red; ip route x;exit-vrf;ip route y', 1, 'ip route y'],
   ['interface a; ip ospf cost 5; description b', 2, 'interface a;description b'],
   ['router bgp; addr ipv4; exit;exit;nonsense', 5, 'router bgp;addr ipv4;exit;exit'],
   ['router bgp; addr ipv4; exit; nonsense', 4, undefined],
-  ['route-map a permit 1; neighbor a solo', 2, 'route-map a permit 1'],
+  ['route-map a permit 1; neighbor a solo', 2, 'route-map a permit 1;exit'],
   ['router bgp; nei a solo; nei a remote-as 1', 2, 'router bgp;nei a remote-as 1;nei a solo'],
   [
     'router bgp; nei a peer-group g; nei g peer-group',

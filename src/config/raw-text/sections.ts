@@ -1,6 +1,6 @@
 // Pure. Divides a raw text into sections, such as a router or an entry of a route-map, to decide which lines the rest can do
 // without. Only FRR knows the real contexts. In doubt a line stays in the section before it.
-import { type LineWords, mayBeginWith, splitLines, type TextLine } from './texts.ts'
+import { type LineWords, mayBeginWith, splitLines, type TextLine, withoutLines } from './texts.ts'
 
 /** `other`: a context that says nothing about BGP, such as an interface. `top`: a line outside all contexts. */
 export type SectionKind = 'router' | 'route-map' | 'bfd' | 'other' | 'top'
@@ -11,6 +11,8 @@ export interface SectionLine extends TextLine {
   readonly start: number
   /** The line stands in an address family, or in a profile or peer of BFD. */
   readonly isNested: boolean
+  /** The first line of the section that this line ends without an `exit`. */
+  readonly ends: number | undefined
 }
 
 export function sectionLines(text: string): SectionLine[] {
@@ -18,7 +20,9 @@ export function sectionLines(text: string): SectionLine[] {
   let isNested = false
   return splitLines(text).map(({ line, words }) => {
     const kind = kindOpenedBy(words)
-    if (kind || (open && standsOutside(words, open.kind))) {
+    const isOutside = kind !== undefined || (open !== undefined && standsOutside(words, open.kind))
+    const ends = isOutside ? open?.start : undefined
+    if (isOutside) {
       open = kind && { kind, start: line }
       isNested = false
     }
@@ -28,7 +32,7 @@ export function sectionLines(text: string): SectionLine[] {
       open = undefined
     if (/^(exit|quit)/.test(first)) isNested = false
     else if (opensNested(words)) isNested = true
-    return { line, words, isNested, ...section }
+    return { line, words, isNested, ends, ...section }
   })
 }
 
@@ -75,4 +79,16 @@ export function expendableLines(lines: readonly SectionLine[], line: number): nu
   const found = lines.find((some) => some.line === line)
   if (found && decidesRoutes(found)) return undefined
   return [line, ...lines.filter(({ start }) => start === line).map((inner) => inner.line)]
+}
+
+/** A line that ends a section leaves an `exit` behind. Otherwise later lines would join that section. */
+export function withoutSettings(text: string, skipped: readonly number[]): string {
+  const written = withoutLines(text, skipped).split('\n')
+  const gone = new Set(skipped)
+  const lines = sectionLines(text)
+  for (const [at, { line, ends }] of lines.entries()) {
+    if (!gone.has(line) || ends === undefined || gone.has(ends)) continue
+    written[line - 1] = lines[at - 1]!.isNested ? 'exit\nexit' : 'exit'
+  }
+  return written.join('\n')
 }
