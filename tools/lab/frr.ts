@@ -24,7 +24,7 @@ const DAEMON_DIR = '/usr/lib/frr'
  * As in a Pod: a new zebra keeps the routes that the last one learned until they are learned again. Without the second
  * option, FRR 8 doubles such an IPv6 route, and never removes the copy.
  */
-export const ZEBRA_ARGS: readonly string[] = ['-K', '120', '--v6-rr-semantics']
+export const ZEBRA_ARGS: readonly string[] = ['-K120', '--v6-rr-semantics']
 
 export class LabFrr implements AsyncDisposable {
   readonly runDir: string
