@@ -15,6 +15,8 @@ export interface BgpNeighbor {
   readonly localAs?: number | undefined
   /** The neighbor has the same AS number as the one that the node shows to it. */
   readonly isInternal: boolean
+  /** The neighbor has the node's AS number, and the node shows it another one. */
+  readonly isExternalByLocalAs: boolean
   readonly families: readonly Family[]
   /** Allows more than one hop. FRR ignores the line for an internal or unnumbered session, and never shows it. */
   readonly allowMultihop: boolean
@@ -48,6 +50,7 @@ export function buildNeighbor(peer: Session, unlearned: Unlearned): BgpNeighbor 
     remoteAs: peer.dynamicASN ?? String(peer.peerASN),
     localAs: peer.localASN === peer.myASN ? undefined : peer.localASN,
     isInternal,
+    isExternalByLocalAs: peer.peerASN === peer.myASN && !isInternal,
     families,
     allowMultihop: mayBeFar && !isInternal && peer.peerAddress !== undefined,
     connectSeconds: peer.connectTime ?? CONNECT_SECONDS,

@@ -36,6 +36,12 @@ for (const [name, before, now, expected] of [
     ['sessionStands'],
   ],
   ['a session is down at the first look', beforeFirstLook(session()), afterLook(session()), []],
+  [
+    'an edit has restarted a session between two looks',
+    afterLook(up({ startedAt: 1_000 })),
+    afterLook(up({ startedAt: 60_000 })),
+    ['sessionDown', 'sessionUp'],
+  ],
   ['a session comes up', afterLook(session()), afterLook(up()), ['sessionUp']],
   ['a session goes down', afterLook(up()), afterLook(session()), ['sessionDown']],
   [

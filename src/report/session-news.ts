@@ -6,6 +6,7 @@ import type { Session } from '../config/frr-configurations/joined-sessions.ts'
 import type { HomeNamespaces } from '../config/objects.ts'
 import {
   endpointOf,
+  isSameStart,
   type PeerSession,
   placeKey,
   type SessionFall,
@@ -75,8 +76,9 @@ export function sessionChanges(
 
 function transitionsOf(last: PeerSession | undefined, session: PeerSession): SessionChange[] {
   const wasUp = last?.isUp ?? false
-  // A session can go down and come up again between two looks. Only FRR's counter shows that.
-  const hasFlapped = wasUp && session.isUp && session.dropped > last!.dropped
+  // A session can go down and come up again between two looks. After an edit, FRR's counters begin again.
+  const hasFlapped =
+    wasUp && session.isUp && (session.dropped > last!.dropped || !isSameStart(last!, session))
   const changes: SessionChange[] = []
   const [hadBfd, hasBfd] = [isBfdUp(last), isBfdUp(session)]
   if (hadBfd && !hasBfd) changes.push({ kind: 'bfdDown', session })
@@ -114,6 +116,9 @@ export interface SessionNewsContext {
   readonly silence: string | undefined
 }
 
+/** FRR remembers nothing of the session before. */
+const RENEWED = 'FRR has started it again with new settings'
+
 export class SessionNews {
   readonly #options: SessionNewsOptions
   /** Keeps the reports in order. The chain stays short, because the speaker looks at FRR four times a second. */
@@ -139,9 +144,10 @@ export class SessionNews {
     const needsReason = changes.some(({ kind }) => kind === 'sessionDown') && !silence
     const resets = needsReason ? await latestResets() : new Map<string, SessionFall>()
     for (const change of changes) {
-      const reason =
-        silence ?? (resets.get(placeKey(change.session))?.because || 'FRR does not say why')
-      this.#reportOne(change, reason, context)
+      const { session } = change
+      const isRenewed = session.dropped === 0 && session.state !== 'Unknown'
+      const because = isRenewed ? RENEWED : resets.get(placeKey(session))?.because
+      this.#reportOne(change, silence ?? (because || 'FRR does not say why'), context)
     }
   }
 

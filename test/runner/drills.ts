@@ -18,7 +18,7 @@ const withApiServer = (TEST_KUBE: string): Drill => ({
 })
 
 /** These parts repeat their own files with the other versions of FRR, because `frr` would take too long with them. */
-const LONG_WITH_FRR = ['frr-raw', 'answers']
+const LONG_WITH_FRR = ['frr-raw', 'edits', 'answers']
 
 const withOtherFrr = (part: string, about: string): Drill => ({
   about,
@@ -33,6 +33,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
   Object.entries<Drill>({
     frr: withOtherFrr('frr', 'the tests of FRR with the installed version and with 10.3'),
     'frr-raw': withOtherFrr('frr-raw', 'every raw text with three versions of FRR'),
+    edits: withOtherFrr('edits', 'edits of running sessions, compared with a fresh FRR'),
     'kube-oldest': withApiServer('oldest'),
     'kube-newest': withApiServer('newest'),
     images: { about: 'content, permissions, SBOM and push of both images' },

@@ -64,6 +64,7 @@ export class FakeFrr extends EventEmitter {
   running = async () => parseTree(this.texts.at(-1) ?? this.#before)
   stored = async () => parseTree('')
   startSession = async () => true
+  repairSession = async () => true
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()

@@ -17,6 +17,7 @@ import {
 } from '../daemons/send.ts'
 import { withoutCommonRoutes } from '../diff/common-routes.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
+import { endedSessions, planRenewal, type SessionsAroundEdit } from '../diff/renewal.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
@@ -24,11 +25,18 @@ import { RawKeeper, type RawKeeperOptions } from '../raw/raw-text.ts'
 import type { RawRejection } from '../raw/screen.ts'
 import { extrasIn, splitConf } from '../raw/split.ts'
 import { readSessions } from '../sessions/parse.ts'
+import {
+  flushQueue,
+  registerBfd,
+  type SessionStall,
+  type StalledSession,
+} from '../sessions/session-repairs.ts'
 import { sendSessionStart } from '../sessions/session-restart.ts'
 import type { BgpSession, SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import {
   type ConfigTree,
+  commonTree,
   equalTrees,
   isEmptyTree,
   mergeOwned,
@@ -123,6 +131,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   #bytes = 0
   #version: string | undefined
   readonly #conf: ConfWriter
+  readonly #bgpd = { show: (command: string): Promise<string> => this.#links.show('bgpd', command) }
   readonly #checks = new CheckTimer(() => this.#checkNow())
 
   constructor(options: FrrClientOptions, watch: DaemonWatch) {
@@ -203,13 +212,23 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   /** Makes bgpd start this session now, whatever timer it waits for. False when bgpd does not have it. */
   startSession(place: SessionPlace): Promise<boolean> {
     return this.#enqueue(async () => {
-      const known = await this.#known()
-      const { tree, vtys } = known
-        ? this.#knownBase(known)
-        : await this.#readBase({ isCorrection: false })
-      const bgpd = { show: (command: string) => this.#links.show('bgpd', command) }
-      return await sendSessionStart(bgpd, vtys, tree, place)
+      const { tree, vtys } = await this.#presentBase()
+      return await sendSessionStart(this.#bgpd, vtys, tree, place)
     })
+  }
+
+  /** False when there is nothing to repair any more. */
+  repairSession(session: StalledSession, stall: SessionStall): Promise<boolean> {
+    return this.#enqueue(async () => {
+      if (stall === 'queue') return await flushQueue(this.#bgpd, session, await this.sessions())
+      const { tree, vtys } = await this.#presentBase()
+      return await registerBfd(vtys, tree, session)
+    })
+  }
+
+  async #presentBase(): Promise<BaseConfig> {
+    const known = await this.#known()
+    return known ? this.#knownBase(known) : await this.#readBase({ isCorrection: false })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -260,17 +279,23 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       raw !== this.#raw.text ||
       (raw !== '' && changesSessions(difference)) ||
       (!this.#applied && !(await this.#raw.observe()).isWhole)
-    if (isRawDue && known) return await this.#applyAfresh(text)
+    const mayReset = isRawDue || resets.length > 0
+    const needsReading = mayReset || (this.#readBack.hasForms && changesSessions(difference))
+    if (needsReading && known) return await this.#applyAfresh(text)
     this.#applied = undefined
+    const before = mayReset ? await this.sessions() : []
     const rejection = isRawDue
       ? await this.#sendWithRaw(base, own, raw)
       : await this.#sendOwn(base, difference, known)
     // A known base may be out of date because a person changed FRR.
-    if (rejection) return known ? await this.#applyAfresh(text) : rejection
+    if (rejection && known) return await this.#applyAfresh(text)
+    if (rejection) return (await this.#renew(base, base.tree, { before, resets })) ?? rejection
     const target = partOf(daemons, isRawDue ? parseTree(own, this.#raw.overlay) : wanted)
     const done = isRawDue ? diffTrees(base.tree, target, this.#version) : difference
     const commands = Math.max(countCommands(done), Number(isRawDue))
     const ignoredLines = commands > 0 && !known ? await this.#confirm(base.vtys, target) : []
+    const ofRenewal = await this.#renew(base, target, { before, resets: done.resets })
+    if (ofRenewal) return ofRenewal
     // The reachable daemons have their part. The caller must still learn that another one has not.
     const lacking = DAEMONS.find(
       (daemon) => !base.vtys.has(daemon) && !isEmptyTree(ownedBy(daemon, wanted)),
@@ -323,6 +348,26 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       restored,
       ...(difference.resets.length > 0 ? { isCostly: true } : {}),
     }
+  }
+
+  /**
+   * Creates the neighbors again whose sessions the change has ended. FRR runs `target` before and afterwards, unless it rejects a
+   * line that it took as an edit.
+   */
+  async #renew(
+    base: BaseConfig,
+    target: ConfigTree,
+    { before, resets }: Omit<SessionsAroundEdit, 'after'>,
+  ): Promise<Rejection | undefined> {
+    if (before.length === 0) return undefined
+    const ended = endedSessions({ before, after: await this.sessions(), resets })
+    if (ended.size === 0) return undefined
+    // FRR may reject a line that it has dropped, and one that it prints by itself.
+    const after = commonTree(await this.#readReachable(base.vtys), target)
+    const rejection = await this.#sendOwn(base, planRenewal(ended, { before: base.tree, after }))
+    if (rejection) return { ...rejection, isCostly: true }
+    await this.#confirm(base.vtys, target)
+    return undefined
   }
 
   /** Ferrule's own lines first, as in the file. They stay when FRR rejects the raw text. */

@@ -16,6 +16,7 @@ import {
   type ConfigTree,
   commonTree,
   equalTrees,
+  isEmptyTree,
   mergeTrees,
   parseTree,
   subtractTree,
@@ -59,6 +60,8 @@ export class ReadBack {
 
   /** Makes FRR run `target`. Returns the commands that would still be needed, if FRR does not keep a line. */
   async confirm(target: ConfigTree, edge: ReadBackEdge): Promise<readonly string[]> {
+    // FRR may have dropped a line because another one stood in its way, which has gone now.
+    this.#forms = this.#forms.filter(({ printed }) => !isEmptyTree(printed))
     const first = await this.#left(target, edge)
     if (!first) return []
     await edge.send(first)

@@ -3,6 +3,7 @@
 // another.
 import type { ConfigStep } from '../diff/change.ts'
 import type { StepGroup } from '../diff/diff.ts'
+import { ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
@@ -71,10 +72,11 @@ export const reasonOf = ({ step, reply }: Omit<SendFailure, 'daemon'>): string =
 
 /**
  * FRR 8.4 answers 13 when a line changes nothing: `no network` of an absent network, and graceful restart
- * that is set already. Reading the configuration back finds a real rejection.
+ * that is set already. Reading the configuration back finds a real rejection. No change depends on the delay of route-maps.
  */
 export const isAccepted: ReplyCheck = ({ status }, line) =>
   status === VTY_STATUS.success ||
+  line === ROUTE_MAP_DELAY ||
   (status === VTY_STATUS.rejected && /^no network |^(no )?neighbor \S+ graceful-restart/.test(line))
 
 interface GroupReplies {

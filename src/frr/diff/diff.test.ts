@@ -155,7 +155,7 @@ test('a new class needs new maps, then its networks, then removal of the old map
     'route-map a-out permit 20 > set community 65001:2 additive',
     `${FAMILY} > network 198.18.0.1/32 route-map svc-2`,
     `${FAMILY} > network 198.18.0.2/32 route-map svc-2`,
-    'no route-map svc-1 permit 1',
+    'no route-map svc-1',
     'no route-map a-out permit 10',
   ])
 })

@@ -6,7 +6,8 @@ import type { Daemon } from '../syntax/grammar.ts'
 import { type ConfigContext, type ConfigTree, ownedBy } from '../syntax/tree.ts'
 import { type ConfigStep, changedLines, contextSteps, removeStep, stepFor } from './change.ts'
 import { withImportsPaused } from './imports.ts'
-import { declaredNeighbors } from './neighbor.ts'
+import { stepsToRemoveMaps } from './map-removal.ts'
+import { declaredNeighbors, linesOfNeighbor } from './neighbor.ts'
 import { editedMaps, refreshCommands } from './refresh.ts'
 import type { LateSetting, SessionReset } from './resets.ts'
 import {
@@ -78,7 +79,7 @@ class Plan {
   }
 }
 
-function groupsOf(steps: readonly ConfigStep[]): StepGroup[] {
+export function groupsOf(steps: readonly ConfigStep[]): StepGroup[] {
   const groups: (StepGroup & { steps: ConfigStep[] })[] = []
   for (const step of steps) {
     const last = groups.at(-1)
@@ -116,9 +117,7 @@ function diffMaps(running: ConfigTree, wanted: ConfigTree, plan: Plan): void {
   for (const [key, entry] of kindOf(wanted, 'route-map')) {
     plan.add('maps', contextSteps([], running.contexts.get(key), entry))
   }
-  for (const [key, entry] of kindOf(running, 'route-map')) {
-    if (!wanted.contexts.has(key)) plan.add('cleanup', [removeStep([], entry)])
-  }
+  plan.add('cleanup', stepsToRemoveMaps(running, wanted))
 }
 
 interface RouterTrees {
@@ -188,16 +187,31 @@ const kindOf = (tree: ConfigTree, kind: ConfigContext['kind']): [string, ConfigC
  * again, and the configuration stays the same. `clear bgp` does not help a neighbor that FRR 10.3 keeps
  * idle. Empty when FRR has no such neighbor, or one without `timers connect`.
  */
-export function stepsToStartSession(
-  { contexts }: ConfigTree,
-  { vrf, peer }: SessionPlace,
-): readonly StepGroup[] {
-  return [...contexts.values()]
-    .filter((context) => context.kind === 'router' && (vrfOf(context) ?? 'default') === vrf)
-    .flatMap(({ opener, lines }) => {
-      const line = lines.get(`neighbor ${peer} timers connect`)
-      if (line === undefined) return []
-      const path = [opener]
-      return [{ daemon: 'bgpd', path, steps: [{ path, line, undo: [] }] }]
-    })
+export const stepsToStartSession = (tree: ConfigTree, place: SessionPlace): readonly StepGroup[] =>
+  stepsInRouter(tree, place, ({ lines }) => {
+    const line = lines.get(`neighbor ${place.peer} timers connect`)
+    return line === undefined ? [] : [line]
+  })
+
+/** Makes bgpd ask bfdd for the session again. The configuration stays the same. Empty for a neighbor without BFD. */
+export const stepsToRegisterBfd = (tree: ConfigTree, place: SessionPlace): readonly StepGroup[] =>
+  stepsInRouter(tree, place, (router) => {
+    const lines = linesOfNeighbor(router, place.peer).map(({ line }) => line)
+    const ofBfd = lines.filter((line) => line.split(' ')[2] === 'bfd')
+    return ofBfd.length > 0 ? [`no neighbor ${place.peer} bfd`, ...ofBfd] : []
+  })
+
+function stepsInRouter(
+  tree: ConfigTree,
+  { vrf }: SessionPlace,
+  linesFor: (router: ConfigContext) => readonly string[],
+): StepGroup[] {
+  const routers = kindOf(tree, 'router').filter(
+    ([, router]) => (vrfOf(router) ?? 'default') === vrf,
+  )
+  return groupsOf(
+    routers.flatMap(([, router]) =>
+      linesFor(router).map((line) => ({ path: [router.opener], line, undo: [] })),
+    ),
+  )
 }

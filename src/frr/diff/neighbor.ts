@@ -28,9 +28,12 @@ export const isPeerGroup = (router: ConfigContext, name: string): boolean =>
   router.lines.get(`neighbor ${name} peer-group`) === `neighbor ${name} peer-group`
 
 /** Lines from this rank on start sessions. They are sent last, when the address families are active. */
-export const STARTING_RANK = 6
+export const STARTING_RANK = 7
 
-/** FRR accepts lines in this order: groups, each neighbor's AS, its membership in a group, the rest. */
+/**
+ * FRR accepts lines in this order: groups, each neighbor's AS, its membership in a group, the rest. BFD follows, because it
+ * takes its addresses and its hop limit from the other lines.
+ */
 export function neighborLineRank(router: ConfigContext, slot: string): number {
   const name = neighborOf(slot)
   if (name === undefined) return slot.startsWith('bgp listen') ? STARTING_RANK : 0
@@ -39,7 +42,8 @@ export function neighborLineRank(router: ConfigContext, slot: string): number {
   if (key === 'peer-group') return group ? 0 : 3
   if (key === 'remote-as' || key === 'interface') return group ? 1 : 2
   if (slot.endsWith(' timers connect')) return STARTING_RANK + 1
-  return key === 'bfd' && !slot.endsWith(' bfd') ? 5 : 4
+  if (key !== 'bfd') return 4
+  return slot.endsWith(' bfd') ? 5 : 6
 }
 
 /** Every line of a neighbor, in the order that creates it again. */

@@ -68,7 +68,7 @@ export function diffRouter(
   for (const name of moves) {
     const line = wanted.lines.get(`neighbor ${name} interface`)!
     resets.push(resetOf(wanted, name, line, 'the neighbor is on another link'))
-    steps.resets.push(...leaveSteps(running!, new Set([name])), ...stepsToJoin(wanted, name))
+    steps.resets.push(...stepsToRenew({ running: running!, wanted }, name))
   }
   postponeMed(steps)
   // End-of-RIB makes a peer delete the routes that it kept during a graceful restart and has not got again (RFC 4724 §4.2).
@@ -99,12 +99,17 @@ function changesLink(running: ConfigContext, wanted: ConfigContext, name: string
   return name.includes(':') && before !== undefined && after !== undefined && before !== after
 }
 
-/** The first line declares the neighbor, so its rollback removes all others. */
-const stepsToJoin = (router: ConfigContext, name: string): ConfigStep[] =>
-  linesOfNeighbor(router, name).map((placed, at) => ({
+/** Removes the neighbor and creates it again. The first line declares it, so its rollback removes all others. */
+export function stepsToRenew(
+  { running, wanted }: Record<'running' | 'wanted', ConfigContext>,
+  name: string,
+): ConfigStep[] {
+  const joins = linesOfNeighbor(wanted, name).map((placed, at) => ({
     ...placed,
     undo: at === 0 ? [{ path: placed.path, line: `no neighbor ${name}` }] : [],
   }))
+  return [...leaveSteps(running, new Set([name])), ...joins]
+}
 
 const isChangedByLine = ({ leaves, moves }: Sides, { slot }: LineChange): boolean =>
   ![leaves, moves].some((names) => names.has(neighborOf(slot) ?? ''))

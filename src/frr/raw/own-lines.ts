@@ -1,5 +1,6 @@
 // Pure. How Ferrule's own lines make room for raw text while FRR gets it.
 import type { ConfigDifference } from '../diff/diff.ts'
+import { NO_ROUTE_MAP_DELAY, ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
 
 /** Raw text may depend on every line of a router but its routes. */
 export const changesSessions = ({ groups }: ConfigDifference): boolean =>
@@ -19,11 +20,6 @@ export const withoutStarts = (difference: ConfigDifference): ConfigDifference =>
   })),
 })
 
-/**
- * With a delay, FRR notes the route-maps and lists that change. When the delay becomes 0 again, it applies them wherever they are
- * used. So no peer gets the policy of half a text. Not 5, the default: a user's line with that value must show an effect.
- */
-export const ROUTE_MAP_DELAY = 'bgp route-map delay-timer 6'
-
+/** So no peer gets the policy of half a text. */
 export const withRouteMapDelay = (own: string): string =>
-  own.replace('bgp route-map delay-timer 0', ROUTE_MAP_DELAY)
+  own.replace(NO_ROUTE_MAP_DELAY, ROUTE_MAP_DELAY)

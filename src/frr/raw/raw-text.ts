@@ -1,6 +1,7 @@
 // Makes FRR run the raw text of users as it would from a file, or none of a new text. Ferrule cannot know what a line means,
 // so it gives FRR the new lines, measures their effects, and then undoes the effects of the lines that have gone.
 import type { Logger } from 'pino'
+import { ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
 import { linesIn } from '../diff/printed-forms.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import {
@@ -28,7 +29,6 @@ import {
 } from './effects.ts'
 import { type RawInForce, readEffects, writeEffects } from './effects-file.ts'
 import { FatalLines } from './fatal-lines.ts'
-import { ROUTE_MAP_DELAY } from './own-lines.ts'
 import { type RawRejection, screenText } from './screen.ts'
 import { Shell } from './shell.ts'
 import { commandsIn, type RawLine, splitConf } from './split.ts'

@@ -59,6 +59,12 @@ const ROWS: [string, Partial<SessionAttempt>, Partial<CauseEvidence>, string | u
     { knock: 'open' },
     'NoRoute',
   ],
+  [
+    'a far router that answers, and may be far',
+    { ...NO_PATH, peer: '10.9.9.9', isSingleHop: false },
+    { knock: 'open' },
+    undefined,
+  ],
   ['FRR 10.7 says the same of a missing neighbor', NO_PATH, { knock: 'noMachine' }, 'NoMachine'],
   ['zebra has lost a network of a VRF', NO_ROUTE_IN_RED, withEth0In('red'), 'FRRLacksRoute'],
   ['only another VRF has the network', NO_ROUTE_IN_RED, withEth0In('blue'), 'NoRoute'],

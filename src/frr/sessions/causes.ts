@@ -248,6 +248,8 @@ function whyNoRoute(evidence: CauseEvidence): SessionCause | undefined {
   const address = parseAddress(peer)
   if (!address) return undefined
   if (!isOnLink(address, partInVrf(machine, vrf))) {
+    // FRR needs a moment to find the route of a new neighbor.
+    if (!isSingleHop && (evidence.knock === 'open' || evidence.knock === 'closed')) return undefined
     const isAboutVrfs = vrf !== DEFAULT_VRF || isOnLink(address, machine)
     const near = isAboutVrfs
       ? 'check the link, or correct peerAddress or vrf'

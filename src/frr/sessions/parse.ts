@@ -19,6 +19,7 @@ const SummaryPeer = z.object({
   state: z.string(),
   pfxSnt: count,
   msgRcvd: count,
+  msgSent: count,
   outq: count,
   peerUptimeMsec: count,
   peerUptimeEstablishedEpoch: z.number().optional(),
@@ -60,7 +61,7 @@ function sessionOf(
     ...(isUp && epoch !== undefined ? { upAt: epoch * 1000 } : {}),
     established: row.connectionsEstablished,
     dropped: row.connectionsDropped,
-    ...(isUp && row.outq > 0 ? { isSending: true } : {}),
+    ...(isUp && row.outq > 0 ? { queuedAfter: row.msgSent } : {}),
     ...(isAnswered ? { answers: row.msgRcvd } : {}),
   }
 }

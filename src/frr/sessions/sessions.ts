@@ -38,8 +38,8 @@ export interface BgpSession extends SessionPlace {
    * between attempts.
    */
   readonly answers?: number
-  /** Messages wait for the neighbor to read them. */
-  readonly isSending?: true
+  /** Present while messages wait for the neighbor: the number of those that bgpd has sent before them. */
+  readonly queuedAfter?: number
   /** Numbers of prefixes that the neighbor has from FRR, by IP family. */
   readonly sent: { readonly 4: number; readonly 6: number }
   /** Undefined while the session is not up. */
@@ -151,6 +151,7 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly established: number
   readonly dropped: number
   readonly answers?: number
+  readonly queuedAfter?: number
   /** Numbers of prefixes that FRR sent, and that it should send. */
   readonly sent: BgpSession['sent']
   readonly wanted: BgpSession['sent']
@@ -228,6 +229,7 @@ function viewOf(place: SessionPlace, neighbor: BgpNeighbor, session: BgpSession 
     established = 0,
     dropped = 0,
     answers,
+    queuedAfter,
   } = session ?? {}
   return {
     ...place,
@@ -244,6 +246,7 @@ function viewOf(place: SessionPlace, neighbor: BgpNeighbor, session: BgpSession 
     established,
     dropped,
     ...(answers === undefined ? {} : { answers }),
+    ...(queuedAfter === undefined ? {} : { queuedAfter }),
     sent: session?.sent ?? { 4: 0, 6: 0 },
   }
 }

@@ -32,8 +32,9 @@ export function isDefault(kind: ContextKind, line: string): boolean {
   return kind === 'bfd-session' && BFD_DEFAULTS.get(line.slice(0, at)) === line.slice(at + 1)
 }
 
-/** With this ID FRR chooses one itself. FRR 10.4.1 to 10.6.1 prints the other line for every unnumbered neighbor. */
-const ROUTER_DEFAULT = /^(bgp router-id 0\.0\.0\.0|no neighbor \S+ capability link-local)$/
+/** With this ID FRR chooses one itself. FRR 10.4.1 to 10.6.1 prints the line about `link-local` for every unnumbered neighbor. */
+const ROUTER_DEFAULT =
+  /^(bgp router-id 0\.0\.0\.0|no neighbor \S+ (capability link-local|ebgp-multihop 255))$/
 
 /** BFD values have no `no` form. To remove one, Ferrule sets the default. */
 export const BFD_DEFAULTS: ReadonlyMap<string, string> = new Map([

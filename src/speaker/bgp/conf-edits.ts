@@ -58,8 +58,11 @@ export function textOfKept(running: ConfigTree, rejected: ReportedLine): string 
   const place = placeOf(running, rejected.context)
   if (!place) return undefined
   const { context, line } = rejected
-  // FRR may also refuse to enter a context in which something else is removed.
-  const opened = [...place.contexts].filter(([, { opener }]) => line.replace(/^no /, '') === opener)
+  // FRR may also refuse to enter a context in which something else is removed. A route-map goes with all its entries.
+  const named = line.replace(/^no /, '')
+  const isNamed = ({ kind, opener }: ConfigContext): boolean =>
+    opener === named || (kind === 'route-map' && opener.startsWith(`${named} `))
+  const opened = [...place.contexts].filter(([, context]) => isNamed(context))
   if (opened.length > 0) {
     const text = renderTree({ ...place, lines: new Map(), contexts: new Map(opened) })
     return printLines(

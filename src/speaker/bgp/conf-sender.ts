@@ -6,6 +6,7 @@ import type { ApplyResult, ShortChange } from '../../frr/apply/apply.ts'
 import type { ConfSession } from '../../frr/apply/drift.ts'
 import type { RouterIdInUse } from '../../frr/apply/router-ids.ts'
 import { splitConf } from '../../frr/raw/split.ts'
+import type { SessionStall, StalledSession } from '../../frr/sessions/session-repairs.ts'
 import type { SessionPlace } from '../../frr/sessions/sessions.ts'
 import {
   adoptNumberedClasses,
@@ -41,6 +42,8 @@ export interface FrrEdge {
   sessions(): Promise<readonly SessionLook[]>
   /** Starts a session now, whatever timer it waits for. False when FRR does not have the neighbor. */
   startSession(place: SessionPlace): Promise<boolean>
+  /** Makes FRR finish the work of a session that is up. False when there is nothing to repair any more. */
+  repairSession(session: StalledSession, stall: SessionStall): Promise<boolean>
   /** A daemon of FRR was started or restarted. */
   on(event: 'change', listener: () => void): unknown
 }
@@ -208,10 +211,8 @@ export class ConfSender {
     if (isDrift) {
       log.warn({ op: 'frr', commands }, 'FRR no longer ran its configuration; corrected')
     }
-    const sessions = resets.map((reset) => JSON.stringify(reset))
-    // Sessions that are up use these settings only after their next start.
-    const waiting = late.map((setting) => JSON.stringify(setting))
-    const effects = { resets: sessions, ...(waiting.length > 0 ? { waiting } : {}) }
+    // Sessions that are up use the late settings only after their next start.
+    const effects = { resets, ...(late.length > 0 ? { waiting: late } : {}) }
     log.info(
       { op: 'frr', event: 'config reloaded', commands, ms: Math.round(ms), ...effects },
       'FRR runs the new configuration',

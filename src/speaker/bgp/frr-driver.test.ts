@@ -60,6 +60,7 @@ class PickyFrr implements FrrEdge {
 
   stored = async () => parseTree('')
   startSession = async () => true
+  repairSession = async () => true
   storedSessions = async () => []
   storedExtras = async () => ''
   routerIds = async () => new Map()
@@ -557,6 +558,22 @@ test('route classes keep the numbers that FRR runs when it changes while the spe
   }
   await apply(world(objects(good)))
   assert.match(frr.text, /set tag 7/)
+})
+
+test('the log has MetalLB’s line about a reload whenever its result changes', async () => {
+  const { frr, apply, lines } = start()
+  frr.rejected = NEIGHBOR_LINE
+  for (const peers of [[good], [good], [good, bad], [good, bad], [good]])
+    await apply(world(objects(...peers)))
+  const results = lines
+    .map((line) => JSON.parse(line))
+    .filter(({ op }) => op === 'reload-validate')
+    .map(({ level, success, error }) => `${level} ${success ?? error}`)
+  assert.deepEqual(results, [
+    'info reloaded config',
+    'error refused-by-frr',
+    'info reloaded config',
+  ])
 })
 
 test('a missing FRR is logged once, and is no error until the node needs FRR', async () => {

@@ -33,6 +33,8 @@ export class FrrDriver {
   readonly #fallbackPlanner = new BgpPlanner()
   /** The rejections since FRR last took everything. */
   readonly #logged = new Set<string>()
+  /** Whether FRR took everything at the last attempt. */
+  #wasValid: boolean | undefined
 
   constructor(options: FrrDriverOptions) {
     this.#options = options
@@ -123,7 +125,9 @@ export class FrrDriver {
   }
 
   #outcome(plan: BgpPlan, isTaken: boolean): FrrOutcome {
-    if (this.#rejections.problems().length > 0) this.#retry.plan()
+    const [rejected] = this.#rejections.problems()
+    if (isTaken || rejected) this.#logValidity(rejected)
+    if (rejected) this.#retry.plan()
     else {
       this.#retry.reset()
       this.#logged.clear()
@@ -131,6 +135,16 @@ export class FrrDriver {
     // FRR runs the plan, but would not after a restart, so the loop has to try again.
     const fileError = this.#sender.taken?.fileError
     return { plan, isTaken, error: fileError ? new Error(fileError) : undefined }
+  }
+
+  /** Logs MetalLB's line about a reload, for which users have alerts, whenever the result changes. */
+  #logValidity(rejected: Problem | undefined): void {
+    if (this.#wasValid === !rejected) return
+    this.#wasValid = !rejected
+    const { log } = this.#options
+    const op = 'reload-validate'
+    if (rejected) log.error({ op, error: rejected.code }, 'FRR rejects a part of the configuration')
+    else log.info({ op, success: 'reloaded config' }, 'FRR accepts the whole configuration')
   }
 
   #forgetRejections(): void {

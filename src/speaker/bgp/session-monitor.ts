@@ -113,7 +113,8 @@ export class SessionMonitor {
 
   /** Whether messages wait for a neighbor. */
   isSending(): boolean {
-    return this.#observer?.observed.sessions.some(({ isSending }) => isSending) ?? false
+    const { sessions } = this.#observer?.observed ?? NOTHING_OBSERVED
+    return sessions.some(({ queuedAfter }) => queuedAfter !== undefined)
   }
 
   get isObserved(): boolean {

@@ -42,7 +42,7 @@ function watch(t: TestContext, startSession: FrrEdge['startSession']) {
   const starter = new SessionStarter({
     observer,
     log,
-    frr: { startSession },
+    frr: { startSession, repairSession: async () => true },
     sessions: () => sessions,
   })
   return {

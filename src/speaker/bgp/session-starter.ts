@@ -1,12 +1,13 @@
 // Makes FRR start the sessions that it would otherwise leave down. FRR doubles its pause after each rejected attempt,
 // up to two minutes, also if the peer or the router is corrected meanwhile. FRR 10.2 and 10.3 keep a neighbor `Idle`
 // without any timer while its BFD session is down, so a router without BFD would never get a session. See
-// docs/design.md#sessions-that-wait-for-bfd.
+// docs/design.md#sessions-that-wait-for-bfd. Also runs the repairs of session-stalls.ts.
 
 import { endpointOf, type PeerSession, placeKey, wasEdited } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
 import type { FrrEdge } from './conf-sender.ts'
 import type { ObserverEdge } from './session-monitor.ts'
+import { NO_REPAIRS, planSessionRepairs, type SessionRepair } from './session-stalls.ts'
 
 /**
  * The longest pause of an idle session, unless `connectTime` is longer. When a router with BFD is back, so is BFD, and FRR
@@ -76,9 +77,14 @@ export function planSessionStarts(
   return { watched, start, nextAt }
 }
 
+const REPAIRS = {
+  queue: 'messages for the router stood still in FRR; sent its routes again',
+  bfd: 'FRR had lost the BFD session; started it again',
+} as const
+
 export interface SessionStarterOptions {
-  readonly frr: Pick<FrrEdge, 'startSession'>
-  readonly observer?: Pick<ObserverEdge, 'on'> | undefined
+  readonly frr: Pick<FrrEdge, 'startSession' | 'repairSession'>
+  readonly observer?: Pick<ObserverEdge, 'on' | 'observed'> | undefined
   /** The sessions as FRR showed them last. */
   readonly sessions: () => readonly PeerSession[]
   readonly log: Log
@@ -88,6 +94,7 @@ export interface SessionStarterOptions {
 export class SessionStarter {
   readonly #options: SessionStarterOptions
   #starts: SessionStarts = { watched: new Map(), start: [], nextAt: undefined }
+  #repairs = NO_REPAIRS
   #timer: NodeJS.Timeout | undefined
   #isFinished = false
 
@@ -106,14 +113,27 @@ export class SessionStarter {
     if (this.#isFinished) return
     const now = performance.now()
     const { watched } = this.#starts
-    this.#starts = planSessionStarts(watched, this.#options.sessions(), now)
+    const sessions = this.#options.sessions()
+    this.#starts = planSessionStarts(watched, sessions, now)
     for (const session of this.#starts.start) {
       void this.#start(session, watched.get(placeKey(session))?.isStarted ?? false)
     }
-    const { nextAt } = this.#starts
+    const isBfddSilent = this.#options.observer?.observed.silent.has('bfdd') ?? true
+    this.#repairs = planSessionRepairs(this.#repairs.watched, { sessions, isBfddSilent }, now)
+    for (const repair of this.#repairs.repair) void this.#repair(repair)
+    const nextAt = Math.min(this.#starts.nextAt ?? Infinity, this.#repairs.nextAt ?? Infinity)
     clearTimeout(this.#timer)
-    if (nextAt !== undefined) {
-      this.#timer = setTimeout(() => this.look(), nextAt - now + 1).unref()
+    if (nextAt !== Infinity) this.#timer = setTimeout(() => this.look(), nextAt - now + 1).unref()
+  }
+
+  async #repair({ session, stall }: SessionRepair): Promise<void> {
+    const { log, frr } = this.#options
+    const { vrf, name } = session
+    const fields = { op: 'session', event: 'sessionRepaired', peer: endpointOf(session), vrf, name }
+    try {
+      if (await frr.repairSession(session, stall)) log.info(fields, REPAIRS[stall])
+    } catch (error) {
+      log.warn({ ...fields, stall, error }, 'FRR leaves the work of a BGP session undone')
     }
   }
 

@@ -93,8 +93,15 @@ export class SimulatedFrr {
     if (isDelay(line)) this.globals.delete([...this.globals].find(isDelay) ?? '')
     if (!line.startsWith('no ')) this.globals.add(line)
     else if (entry) drop(this.entries, `${entry[1]} ${entry[3]}`)
+    else if (/^no route-map \S+$/.test(line)) this.#dropMap(line.split(' ')[2]!)
     else if (router) drop(this.routers, router[2] ?? '')
     else if (!this.globals.delete(line.slice(3))) reject(`nothing to remove: ${line}`)
+  }
+
+  #dropMap(name: string): void {
+    const keys = [...this.entries.keys()].filter((key) => key.startsWith(`${name} `))
+    if (keys.length === 0) reject(`no such route-map: ${name}`)
+    for (const key of keys) this.entries.delete(key)
   }
 
   #takeBfd(inner: string | undefined, line: string): void {

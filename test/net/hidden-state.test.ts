@@ -1,0 +1,84 @@
+// FRR has state that it does not print. These are the quick cases; edits.test.ts tries every field.
+import assert from 'node:assert/strict'
+import { suite, test } from 'node:test'
+import { eventually } from '../support/eventually.ts'
+import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { RoutedNode } from './support/routed-node.ts'
+import { bgpPeerText } from './support/text-node.ts'
+
+const ROUTER = '192.0.2.1'
+const PROFILE =
+  '{apiVersion: metallb.io/v1beta1, kind: BFDProfile, metadata: {name: fast}, spec: {}}'
+const WITH_SOURCE = { bfdProfile: 'fast', sourceAddress: '192.0.2.11' }
+
+interface Neighbor {
+  readonly bgpState: string
+  readonly updateSource?: string
+}
+
+const neighborOf = async (node: RoutedNode): Promise<Neighbor> =>
+  (await node.frr.show<Record<string, Neighbor>>('show bgp neighbors'))[ROUTER]!
+
+async function hasBfd(node: RoutedNode, source?: string): Promise<void> {
+  const { bgpState, updateSource } = await neighborOf(node)
+  const bfd = await node.frr.show<{ status: string }[]>('show bfd peers')
+  const states = [bgpState, updateSource, ...bfd.map(({ status }) => status)]
+  assert.deepEqual(states, ['Established', source, 'up'])
+}
+
+for (const version of await frrVersions()) {
+  async function start(session: readonly string[], spec: object): Promise<RoutedNode> {
+    await using stack = new AsyncDisposableStack()
+    const node = stack.use(await RoutedNode.open(version, session))
+    await node.write('profile.yaml', PROFILE)
+    await node.write('peer.yaml', bgpPeerText('router', ROUTER, spec))
+    node.speaker.setFlags('--grace-period-ms', '0')
+    await node.speaker.start()
+    stack.move()
+    return node
+  }
+
+  suite(`state that FRR does not print, with ${version.name}`, { skip: skipOf(version) }, () => {
+    test('a running peer gets a source address, and keeps BFD without a repair', async () => {
+      await using node = await start(['bfd'], { bfdProfile: 'fast' })
+      await eventually(() => hasBfd(node))
+      await node.write('peer.yaml', bgpPeerText('router', ROUTER, WITH_SOURCE))
+      await eventually(() => hasBfd(node, '192.0.2.11'))
+      assert.doesNotMatch(await node.speaker.log(), /lost the BFD session/)
+    })
+
+    test('BFD comes back after a person has added the source address', async () => {
+      await using node = await start(['bfd'], { bfdProfile: 'fast' })
+      await eventually(() => hasBfd(node))
+      await node.speaker.kill('SIGTERM')
+      const line = `neighbor ${ROUTER} update-source 192.0.2.11`
+      await node.frr.vtysh('configure terminal', 'router bgp 64513', line)
+      await node.write('peer.yaml', bgpPeerText('router', ROUTER, WITH_SOURCE))
+      await node.speaker.start()
+      await eventually(() => hasBfd(node, '192.0.2.11'))
+    })
+
+    test('a field takes effect when the raw text in its way has gone', async () => {
+      await using node = await start([], {})
+      const running = () => node.frr.vtysh('show running-config')
+      const extras = `router bgp 64513\n neighbor ${ROUTER} ttl-security hops 1\n`
+      const metadata = { name: 'bgpextras', namespace: 'metallb-system' }
+      const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { extras } }
+      await node.write('extras.yaml', JSON.stringify(map))
+      await eventually(async () => assert.match(await running(), /ttl-security/))
+      const answer = await node.speaker.tells(/config reloaded|FRR refused/)
+      await node.write('peer.yaml', bgpPeerText('router', ROUTER, { ebgpMultiHop: true }))
+      await answer.line()
+      await node.write('extras.yaml')
+      await eventually(async () => assert.match(await running(), /ebgp-multihop/))
+    })
+
+    test('a removed peer leaves no route-map in bgpd', async () => {
+      await using node = await start([], {})
+      const maps = () => node.frr.vtysh('show route-map')
+      await eventually(async () => assert.match(await maps(), /192\.0\.2\.1-out/))
+      await node.write('peer.yaml')
+      await eventually(async () => assert.doesNotMatch(await maps(), /192\.0\.2\.1/))
+    })
+  })
+}
