@@ -30,10 +30,11 @@ export function parseStoredObject(raw: RawObject, ownNamespace: string): ParsedS
 /** For the webhook. A write may keep the unknown fields of the stored object, and may add none, because it would have no effect. */
 export function parseWrite(
   raw: RawObject,
-  stored: object | null | undefined,
+  stored: { readonly spec?: unknown } | null | undefined,
   ownNamespace: string,
 ): ParsedStoredObject {
-  const kept = new Set(stored ? unknownPaths(stored as RawObject).map(fieldOf) : [])
+  const before = stored && { ...raw, spec: stored.spec }
+  const kept = new Set(before ? unknownPaths(before).map(fieldOf) : [])
   const addsNone = kept.size > 0 && unknownPaths(raw).every((path) => kept.has(fieldOf(path)))
   return addsNone ? parseStoredObject(raw, ownNamespace) : parseObject(raw, ownNamespace)
 }
