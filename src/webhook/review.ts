@@ -64,7 +64,7 @@ const Request = z.looseObject({
   namespace: z.string().default(''),
   operation: z.enum(['CREATE', 'UPDATE', 'DELETE', 'CONNECT']),
   object: z.record(z.string(), z.unknown()).nullish(),
-  oldObject: z.looseObject({ apiVersion: z.string(), kind: z.string() }).partial().nullish(),
+  oldObject: z.record(z.string(), z.unknown()).nullish(),
 })
 type Request = z.output<typeof Request>
 
