@@ -212,5 +212,7 @@ export class SetAside {
   }
 }
 
-const firstAway = ({ retained }: AddressOwners, users: Users): RetainedEntry | undefined =>
-  retained.find((entry) => !users.some(({ key }) => key === keyOfOwner(entry)))
+function firstAway({ retained }: AddressOwners, users: Users): RetainedEntry | undefined {
+  const present = new Set(users.map(({ key }) => key))
+  return retained.find((entry) => !present.has(keyOfOwner(entry)))
+}

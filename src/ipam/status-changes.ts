@@ -19,7 +19,7 @@ interface DoubtedAddresses {
   readonly until?: number | undefined
 }
 
-export interface LostAddress {
+interface LostAddress {
   readonly service: Service
   readonly address: string
 }

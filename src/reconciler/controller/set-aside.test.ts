@@ -495,6 +495,17 @@ test('a new address yields to a reservation also while the write fails', () => {
   }
 })
 
+test('an address yields to a reservation that came while its write was under way', () => {
+  const run = new ControllerRun(reserving([])).withGracePeriod(10_000)
+  for (const object of [service('web'), reserving([forName('web', '10.0.0.3')])]) {
+    run.snapshot.update([{ ref: refOf(object), object }])
+    run.plan = planController(run.snapshot.world(run.now), { ...run.memory, previous: run.plan })
+  }
+  const written = service('web', {}, { ips: ['10.0.0.0'] })
+  run.snapshot.update([{ ref: refOf(written), object: written }])
+  assert.deepEqual(run.pass(), { web: '10.0.0.3' })
+})
+
 test('a Service waits for its deleted pool, and returns to it from a new address of another pool', () => {
   const general = pool('b', { addresses: ['10.1.0.0/30'], retainFor: '1h' })
   const run = new ControllerRun(retaining(), general, service('web')).withGracePeriod(10_000)
