@@ -166,9 +166,7 @@ export class SetAside {
     }
     const away = firstAway(owners, users)
     if (!away || !this.waitsForOthers(address, request.key)) return undefined
-    const isOfNamespace =
-      owners.retained.some(({ namespace }) => namespace === request.namespace) ||
-      users.some(({ key }) => key.startsWith(`${request.namespace}/`))
+    const isOfNamespace = owners.retained.some(({ namespace }) => namespace === request.namespace)
     if (isOfNamespace && wantedBy(request).length > 0) return undefined
     const subject = `${text} for ${keyOfOwner(away)}`
     const until =

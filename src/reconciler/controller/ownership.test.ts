@@ -79,7 +79,7 @@ const anyStep = fc.oneof(
   step(3, 'delete', { key: anyKey }),
   step(1, 'restore', { key: anyKey, wish: anyWish, address: anyAddress }),
   step(1, 'other class', { address: rarely(anyAddress) }),
-  step(1, 'label', { name: fc.constantFrom('a', 'b'), isOn: fc.boolean() }),
+  step(1, 'label', { name: fc.constantFrom<string>('a', 'b'), isOn: fc.boolean() }),
   step(2, 'pools', {
     reserved: fc.subarray([...RESERVATIONS]),
     disabled: rarely(fc.constantFrom('main', 'next')),
@@ -182,9 +182,7 @@ class Owners {
     const others = this.#holdersOf(address).filter((holder) => holder !== key)
     const hasHeld = losses.some((loss) => loss.key === key)
     if (isReserved || hasHeld || owners.every((owner) => others.includes(owner))) return
-    const isOfNamespace = [...losses.map((loss) => loss.key), ...others]
-      .map(namespaceOf)
-      .includes(namespaceOf(key))
+    const isOfNamespace = losses.some((loss) => namespaceOf(loss.key) === namespaceOf(key))
     const namesIt = this.wishes.get(key)!.named !== undefined
     assert.ok(isOfNamespace && namesIt, `${key} got ${address}, which is retained for ${owners}`)
   }
@@ -246,7 +244,7 @@ class Users {
   readonly #owners = new Owners()
   readonly #run = new ControllerRun(
     ...poolsOf(this.#owners),
-    ...['a', 'b', 'c', 'stranger'].map((name) => namespace(name, { tier: 'public' })),
+    ...['a', 'b', 'c'].map((name) => namespace(name, { tier: 'public' })),
   ).withGracePeriod(GRACE_MS)
   readonly #uids = new Map<string, string>()
   #created = 0
@@ -292,7 +290,9 @@ class Users {
     const before = gone.map((key) => [key, owners.addressesOf(key)])
     for (const key of gone) this.#delete(key)
     if (step.restarts) this.#run.restart()
-    this.#apply([[`stranger/s${this.#created}`, step.stranger]])
+    const name = `stranger-${this.#created}`
+    this.take({ does: 'label', name, isOn: true })
+    this.#apply([[`${name}/web`, step.stranger]])
     for (const batch of step.isAtOnce ? [wishes] : wishes.map((wish) => [wish])) this.#apply(batch)
     checks.returns += gone.length
     assert.deepEqual(

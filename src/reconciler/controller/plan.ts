@@ -108,8 +108,10 @@ export function planController(
   retention.follow(world, index, history.previous)
   const asideWith = (unsettled: readonly ServiceCase[]) =>
     memo.asideOf(index, retention.entriesWith({ index, ledger }, unsettled), table.foreign)
-  // Holders of one address settle their dispute next, but a Service in its grace period takes no part in that.
-  const asideNow = () => asideWith(table.unsettled.filter(({ state }) => state.kind === 'seeker'))
+  // Holders of one address settle their dispute next, but a Service in its grace period would lose every one.
+  const isLeaving = ({ state, request }: ServiceCase) =>
+    state.kind === 'seeker' || decisionAt(history.previous, request.key)?.because === 'gracePeriod'
+  const asideNow = () => asideWith(table.unsettled.filter(isLeaving))
   const gifts = { last, pools: world.config.pools, after: world.now - (grace?.periodMs ?? 0) }
   checkNewAddresses({ table, index, asideNow }, retention.changes, gifts)
   const waiting = settleHolders(ledger, table, history, outcomes)

@@ -453,6 +453,16 @@ test('a restored status keeps its own address, and takes no reserved or retained
   )
 })
 
+test('a restored status does not end the grace period of another Service', () => {
+  const run = new ControllerRun(retaining(), sharer('a', 1), sharer('b', 2)).withGracePeriod(10_000)
+  run.apply(service('b', { ports: [2] }))
+  assert.deepEqual(run.apply(sharer('copy', 2, { namespace: 'shop', ips: ['10.0.0.0'] })), {
+    a: '10.0.0.0',
+    b: '10.0.0.0 gracePeriod',
+    'shop/copy': '10.0.0.1',
+  })
+})
+
 for (const [age, expected, events] of [
   [9_999, { other: '10.0.0.1', web: '10.0.0.0' }, []],
   [10_000, { other: '10.0.0.0', web: '10.0.0.1' }, ['ReservationMismatch', 'ReservationMismatch']],
