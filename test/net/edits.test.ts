@@ -1,10 +1,12 @@
-// Drill: edits. Alone. An edit of a BGPPeer or BFDProfile must end as a fresh start with the same objects does. FRR has state that it
+// Drill: edits. An edit of a BGPPeer or BFDProfile must end as a fresh start with the same objects does. FRR has state that it
 // does not print, so this compares behaviour. SEED=… repeats the drawn edits, and ROUNDS=… sets their number.
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { suite, test } from 'node:test'
+import { isOlderThan } from '../../src/frr/syntax/old-versions.ts'
 import { seededRandom } from '../sim/random.ts'
 import { EditedNode, numberOf } from './support/edits/edited-node.ts'
+import type { SiteState } from './support/edits/lanes.ts'
 import {
   drawnRounds,
   fieldsWithoutEdit,
@@ -17,9 +19,9 @@ import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr
 const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 10)
 
-async function play(version: FrrVersion, rounds: Iterable<Round>): Promise<void> {
+async function play(version: FrrVersion, first: SiteState, rounds: Iterable<Round>): Promise<void> {
   assertThere(version)
-  await using node = await EditedNode.open(version, firstState(numberOf(version)))
+  await using node = await EditedNode.open(version, first)
   const total = { edits: 0, faults: 0 }
   for (const round of rounds) {
     const { edits, faults } = await node.play(round)
@@ -36,9 +38,15 @@ test('every field has edits', () => assert.deepEqual(fieldsWithoutEdit(), []))
 for (const version of await frrVersions()) {
   const number = numberOf(version)
   suite(`edits of running sessions, with ${version.name}`, { skip: skipOf(version) }, () => {
-    test('each field is set, changed and removed', () => play(version, sweepRounds(number)))
+    test('each field is set, changed and removed', async () => {
+      const first = firstState(isOlderThan(number, '10') ? 2 : 4)
+      await play(version, first, sweepRounds(first, number))
+    })
 
-    test(`drawn edits from seed ${SEED}`, () =>
-      play(version, drawnRounds(number, seededRandom(SEED), ROUNDS)))
+    test(`drawn edits from seed ${SEED}`, async () => {
+      const first = firstState(2)
+      const draws = { random: seededRandom(SEED), count: ROUNDS }
+      await play(version, first, drawnRounds(first, number, draws))
+    })
   })
 }

@@ -17,7 +17,7 @@ const OF_THE_MOMENT = new RegExp(
     'messageStats|prefixStats|^connections|^portLocal|^(downL|l)ast|Epoch|^bgpTimer(Up|Last)|InUpdateElapsed',
     'GroupId|QueueLength|^estimatedRtt|^(read|write)Thread|^next(Start|Connect)Timer|^mraiTimer',
     '^(remote-)?(id|diagnostic)$|^(up|down)time|^rtt-|^shutdownDescription|-actual$',
-    '^capabilityErrors|^selectionDeferral|^endOfRibSentAfter',
+    '^capabilityErrors|^selectionDeferral|^endOfRib',
   ].join('|'),
 )
 

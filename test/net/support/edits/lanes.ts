@@ -130,9 +130,14 @@ export const sessionsOf = ({ lanes, shared }: SiteState): Session[] =>
 export const shouldWork = ({ lane, isSelected, isMultihop }: Session): boolean =>
   isSelected && (isMultihop || lane.path !== 'far')
 
-/** False for the combinations that docs/limits.md excludes. */
-export function isSupported({ lane, spec }: Session, version: string): boolean {
+/** Echo mode is for IPv4 and one hop, and Ferrule rejects it for a peer that gets IPv6 routes. */
+const mayEcho = ({ family, path, hasBfd }: Lane): boolean =>
+  family === 4 && path === 'near' && hasBfd
+
+/** False for the combinations that the manual excludes. */
+export function isSupported({ lane, spec, profile }: Session, version: string): boolean {
   const { localASN, peerASN, myASN, dynamicASN } = spec
+  if (profile.echoMode && !mayEcho(lane)) return false
   if (spec.holdTime === '0s' && spec.bfdProfile) return false
   if (localASN === undefined) return true
   if (dynamicASN === 'internal') return !isOlderThan(version, '10.7')
@@ -147,37 +152,35 @@ export function peerOf({ lane, spec }: Session) {
 export const NODE_ADDRESS = '10.0.0.11'
 
 /**
- * All objects, as the text of one file. Each route has all attributes that depend on the kind of session. `mark` names one more
- * peer, which shows in frr.conf when the speaker has finished.
+ * All objects, as the text of one file. `mark` names one more peer, which shows in frr.conf when the speaker has finished.
  */
 export function objectsText(state: SiteState, mark = 'mark'): string {
   const sessions = sessionsOf(state)
   const sources = sessions.map(({ lane, source }) => [`example.com/${nameOf(lane)}`, source])
   const status = { addresses: [{ type: 'InternalIP', address: NODE_ADDRESS }] }
   const meta = { labels: { rack: 'own' }, annotations: Object.fromEntries(sources) }
-  const attributes = { localPref: 200, med: 7, asPathPrepend: 2, communities: ['64500:1'] }
+  const lanes = sessions.map(({ lane }) => lane)
   const objects = [
     raw('Node', 'n1', { status }, meta),
-    raw('IPAddressPool', 'all', { spec: { addresses: ['198.51.100.1/32', '2001:db8::1/128'] } }),
-    raw('BGPAdvertisement', 'all', { spec: attributes }),
-    raw('Service', 'web', {
-      spec: {
-        type: 'LoadBalancer',
-        ipFamilyPolicy: 'RequireDualStack',
-        clusterIPs: ['10.96.0.1', 'fd00:96::1'],
-        ports: [{ port: 80 }],
-      },
-    }),
-    raw(
-      'EndpointSlice',
-      'web-1',
-      { endpoints: [{ nodeName: 'n1', addresses: ['10.244.0.9'] }] },
-      { labels: { 'kubernetes.io/service-name': 'web' } },
-    ),
+    ...routeObjects('four', '198.51.100.1/32', []),
+    ...routeObjects('six', '2001:db8::1/128', lanes.filter((lane) => !mayEcho(lane)).map(nameOf)),
     raw('BGPPeer', mark, { spec: { ...state.shared, peerASN: 64999, peerAddress: '192.0.2.1' } }),
     ...sessions.flatMap(objectsOfSession),
   ]
   return objects.map((object) => JSON.stringify(object)).join('\n---\n')
+}
+
+/** A route with all attributes that depend on the kind of session. */
+function routeObjects(name: string, prefix: string, peers: readonly string[]) {
+  const attributes = { localPref: 200, med: 7, asPathPrepend: 2, communities: ['64500:1'] }
+  const clusterIPs = [prefix.includes(':') ? 'fd00:96::1' : '10.96.0.1']
+  const endpoints = [{ nodeName: 'n1', addresses: ['10.244.0.9'] }]
+  return [
+    raw('IPAddressPool', name, { spec: { addresses: [prefix] } }),
+    raw('BGPAdvertisement', name, { spec: { ...attributes, ipAddressPools: [name], peers } }),
+    raw('Service', name, { spec: { type: 'LoadBalancer', clusterIPs, ports: [{ port: 80 }] } }),
+    raw('EndpointSlice', name, { endpoints }, { labels: { 'kubernetes.io/service-name': name } }),
+  ]
 }
 
 function objectsOfSession(session: Session) {

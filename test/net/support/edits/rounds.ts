@@ -2,7 +2,6 @@
 import { BFD_PROFILE_FIELDS } from '../../../../src/api/specs/bfd-profile.ts'
 import { BGP_PEER_FIELDS } from '../../../../src/api/specs/bgp-peer.ts'
 import { parseObject } from '../../../../src/config/parse.ts'
-import { isOlderThan } from '../../../../src/frr/syntax/old-versions.ts'
 import type { Random } from '../../../sim/random.ts'
 import { NAMESPACE } from '../../../support/build.ts'
 import {
@@ -71,14 +70,12 @@ export function fieldsWithoutEdit(): string[] {
   return fields.filter((field) => field !== 'vrf' && !edited.has(field))
 }
 
-/** So many lanes of each kind share the list of edits. FRR 8 needs a minute for the route-maps of 100 neighbors. */
-const copiesFor = (version: string): number => (isOlderThan(version, '10') ? 2 : 5)
-
 const FIRST_SHARED: Fields = { myASN: 64500 }
 
-export const firstState = (version: string): SiteState => ({
+/** With this many lanes of each kind. FRR's time for the route-maps grows with the square of their number. */
+export const firstState = (copies: number): SiteState => ({
   shared: FIRST_SHARED,
-  lanes: Array.from({ length: copiesFor(version) * LANE_KINDS.length }, (_, at) => {
+  lanes: Array.from({ length: copies * LANE_KINDS.length }, (_, at) => {
     const lane = { ...LANE_KINDS[at % LANE_KINDS.length]!, at: at + 1 }
     return { lane, fields: firstFields(lane) }
   }),
@@ -100,11 +97,15 @@ const andBack = (edits: readonly Fields[], first: Fields): Fields[] => [
   Object.fromEntries(edits.flatMap(Object.keys).map((field) => [field, first[field]])),
 ]
 
-export function* sweepRounds(version: string): Generator<Round> {
-  const { shared, lanes: first } = firstState(version)
+/** The lanes of one kind share the list of edits. */
+export function* sweepRounds(
+  { shared, lanes: first }: SiteState,
+  version: string,
+): Generator<Round> {
+  const copies = first.length / LANE_KINDS.length
   const lists = first.map(({ fields }, at) => {
     const copy = Math.floor(at / LANE_KINDS.length)
-    const own = EDITS.filter((_, index) => index % copiesFor(version) === copy)
+    const own = EDITS.filter((_, index) => index % copies === copy)
     return own.flatMap((edits) => andBack(edits, fields))
   })
   let lanes = first
@@ -117,8 +118,12 @@ export function* sweepRounds(version: string): Generator<Round> {
 }
 
 /** A round has up to three steps, each with up to three edits for each lane. */
-export function* drawnRounds(version: string, random: Random, count: number): Generator<Round> {
-  let { shared, lanes } = firstState(version)
+export function* drawnRounds(
+  first: SiteState,
+  version: string,
+  { random, count }: { random: Random; count: number },
+): Generator<Round> {
+  let { shared, lanes } = first
   const upToThree = () => Array.from({ length: random.oneOf([1, 1, 2, 3]) })
   const drawn = (lists: typeof EDITS, first: Fields) =>
     random.oneOf(andBack(random.oneOf(lists), first))
