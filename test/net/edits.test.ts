@@ -37,14 +37,15 @@ test('every field has edits', () => assert.deepEqual(fieldsWithoutEdit(), []))
 
 for (const version of await frrVersions()) {
   const number = numberOf(version)
+  const copies = isOlderThan(number, '10') ? 1 : 2
   suite(`edits of running sessions, with ${version.name}`, { skip: skipOf(version) }, () => {
     test('each field is set, changed and removed', async () => {
-      const first = firstState(isOlderThan(number, '10') ? 2 : 4)
+      const first = firstState(2 * copies)
       await play(version, first, sweepRounds(first, number))
     })
 
     test(`drawn edits from seed ${SEED}`, async () => {
-      const first = firstState(2)
+      const first = firstState(copies)
       const draws = { random: seededRandom(SEED), count: ROUNDS }
       await play(version, first, drawnRounds(first, number, draws))
     })

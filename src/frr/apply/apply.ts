@@ -17,6 +17,7 @@ import {
 } from '../daemons/send.ts'
 import { withoutCommonRoutes } from '../diff/common-routes.ts'
 import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
+import { withModesInUse } from '../diff/graceful-restart.ts'
 import { endedSessions, planRenewal, type SessionsAroundEdit } from '../diff/renewal.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
@@ -465,7 +466,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   /** Stops at the first rejected line. */
   async #send(vtys: Vtys, { groups, refresh }: ConfigDifference): Promise<SendResult> {
     const { log } = this.#options
-    const sent = await sendGroups(vtys, groups)
+    const sent = await sendGroups(vtys, withModesInUse(groups, this.#version))
     for (const remark of sent.remarks) log.debug({ remark }, 'FRR remarks')
     if (sent.failure) return sent
     for (const command of refresh) {
