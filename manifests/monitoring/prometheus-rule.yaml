@@ -113,8 +113,8 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: Services have no address
-            description: "{{ $value }} Services have no address: {{ $labels.reason }}."
+            summary: Services lack addresses
+            description: "{{ $value }} Services lack addresses: {{ $labels.reason }}."
             runbook_url: docs/alerts.md#ferruleservicespending
         - alert: FerrulePassesFail
           expr: increase(metallb_k8s_client_update_errors_total[5m]) > 0
