@@ -93,7 +93,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await using stack = new AsyncDisposableStack()
   const client = stack.use(openClient(access))
   const changes = new ChangeListeners()
-  const lease = stack.use(openOperatorLease(client, flags, log, changes))
+  const lease = stack.use(openOperatorLease(client, flags, log, changes, signal))
   const copies = stack.use(openCopies(client, given, log, changes))
   const events = stack.use(
     openEvents({
@@ -166,6 +166,7 @@ function openOperatorLease(
   { namespace, podName }: OperatorFlags,
   log: Log,
   changes: ChangeListeners,
+  stopping: AbortSignal,
 ) {
   return openLease({
     client,
@@ -173,7 +174,8 @@ function openOperatorLease(
     name: LEASE,
     identity: podName || `${hostname()}-${process.pid}`,
     onChange: (isLeading) => {
-      log.info({ op: 'lease', isLeading }, isLeading ? 'leading' : 'standing by')
+      if (!stopping.aborted)
+        log.info({ op: 'lease', isLeading }, isLeading ? 'leading' : 'standing by')
       changes.tell()
     },
     onError: (error) => log.error({ op: 'lease', error }, 'cannot read or renew the Lease'),
