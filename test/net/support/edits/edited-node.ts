@@ -4,7 +4,6 @@ import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { confForVersion } from '../../../../src/frr/syntax/old-versions.ts'
 import { numberClasses } from '../../../../src/render/classes.ts'
 import { renderFrrConf } from '../../../../src/render/templates.ts'
@@ -240,16 +239,10 @@ function editsOfLane(states: readonly SiteState[], at: number): Fields[] {
 }
 
 function staysConnected(states: readonly SiteState[], at: number): boolean {
-  const all = states.map((state) => {
+  const routers = states.map((state) => {
     const session = resolve(state.lanes[at]!, state.shared)
-    return {
-      router: [protocolOf(session), session.isMultihop],
-      hasBfd: 'bfdProfile' in session.spec,
-    }
+    return `${session.isMultihop} ${protocolOf(session)}`
   })
   const fields = editsOfLane(states, at).flatMap(Object.keys)
-  // The router ends the session when BFD ends.
-  const isKept = ({ router, hasBfd }: (typeof all)[number], before: number) =>
-    isDeepStrictEqual(router, all[before]!.router) && (hasBfd || !all[before]!.hasBfd)
-  return fields.every((field) => QUIET.test(field)) && all.slice(1).every(isKept)
+  return fields.every((field) => QUIET.test(field)) && new Set(routers).size === 1
 }

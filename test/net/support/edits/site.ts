@@ -82,22 +82,39 @@ const routerLines = (lane: Lane): string[] =>
       : `address add ${withLength(lane, addressOf(lane, 'router', choice))} dev ${deviceOf(lane)}`,
   )
 
-/** The router offers BFD, graceful restart and both families to all, so that most edits leave this text as it is. */
-export function protocolOf(session: Session): string {
-  const { lane, spec, neighbor, source, password, shownAs, routerAs, isMultihop } = session
-  const link = CHOICES.findIndex((choice) => linkOf(lane, choice) === neighbor)
+/** The two ends as the router sees them. */
+function endsOf({ lane, neighbor, source, isMultihop }: Session) {
+  const at = CHOICES.findIndex((choice) => linkOf(lane, choice) === neighbor)
   const [local, remote] =
-    link < 0 ? [neighbor, source] : [1, 2].map((host) => linkLocalOf(lane, link, host))
+    at < 0 ? [neighbor, source] : [1, 2].map((host) => linkLocalOf(lane, at, host))
+  return {
+    local,
+    remote,
+    link: at < 0 ? undefined : neighbor,
+    isFar: isMultihop || lane.path === 'far',
+  }
+}
+
+/** The router offers graceful restart and both families to all, so that most edits leave this text as it is. */
+export function protocolOf(session: Session): string {
+  const { lane, spec, password, shownAs, routerAs } = session
+  const { local, remote, link, isFar } = endsOf(session)
   return `protocol bgp ${nameOf(lane)} {
   local ${local} port ${spec.peerPort ?? 179} as ${routerAs};
   neighbor ${remote} as ${shownAs};
-  ${link < 0 ? '' : `interface "${neighbor}";`}
-  ${isMultihop || lane.path === 'far' ? 'multihop' : 'direct'};
+  ${link ? `interface "${link}";` : ''}
+  ${isFar ? 'multihop' : 'direct'};
   ${password ? `password "${password}";` : ''}
-  passive; bfd on; graceful restart aware; error wait time 1, 2;
+  passive; graceful restart aware; error wait time 1, 2;
   ipv4 { import all; export none; extended next hop; };
   ipv6 { import all; export none; };
 }`
+}
+
+/** Independent of BGP. Otherwise BIRD would end BFD with each session, and FRR the next session because of that. */
+function bfdOf(session: Session): string {
+  const { local, remote, link = 'eth0', isFar } = endsOf(session)
+  return `neighbor ${remote} ${isFar ? `local ${local} multihop` : `dev "${link}" local ${local}`};`
 }
 
 const routerConf = (sessions: readonly Session[]): string => `router id 10.0.0.1;
@@ -106,6 +123,7 @@ protocol radv { interface "u*" { min ra interval 3; max ra interval 4; default l
 protocol bfd {
   interface "*" { interval 300 ms; multiplier 20; };
   multihop { interval 300 ms; multiplier 20; };
+  ${sessions.map(bfdOf).join('\n')}
 }
 ${sessions.map(protocolOf).join('\n')}
 `
