@@ -11,6 +11,14 @@ const PROFILE =
   '{apiVersion: metallb.io/v1beta1, kind: BFDProfile, metadata: {name: fast}, spec: {}}'
 const WITH_SOURCE = { bfdProfile: 'fast', sourceAddress: '192.0.2.11' }
 
+const extrasText = (line: string): string =>
+  JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'bgpextras', namespace: 'metallb-system' },
+    data: { extras: `router bgp 64513\n ${line}\n` },
+  })
+
 interface Neighbor {
   readonly bgpState: string
   readonly updateSource?: string
@@ -61,16 +69,24 @@ for (const version of await frrVersions()) {
     test('a field takes effect when the raw text in its way has gone', async () => {
       await using node = await start([], {})
       const running = () => node.frr.vtysh('show running-config')
-      const extras = `router bgp 64513\n neighbor ${ROUTER} ttl-security hops 1\n`
-      const metadata = { name: 'bgpextras', namespace: 'metallb-system' }
-      const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { extras } }
-      await node.write('extras.yaml', JSON.stringify(map))
+      await node.write('extras.yaml', extrasText(`neighbor ${ROUTER} ttl-security hops 1`))
       await eventually(async () => assert.match(await running(), /ttl-security/))
       const answer = await node.speaker.tells(/config reloaded|FRR refused/)
       await node.write('peer.yaml', bgpPeerText('router', ROUTER, { ebgpMultiHop: true }))
       await answer.line()
       await node.write('extras.yaml')
       await eventually(async () => assert.match(await running(), /ebgp-multihop/))
+    })
+
+    test('an edit that comes with rejected raw text takes effect, and keeps BFD', async () => {
+      await using node = await start(['bfd'], { bfdProfile: 'fast' })
+      await eventually(() => hasBfd(node))
+      const extras = extrasText(`neighbor ${ROUTER} local-as 64513`)
+      await node.write('peer.yaml', `${bgpPeerText('router', ROUTER, WITH_SOURCE)}---\n${extras}`)
+      await eventually(() => hasBfd(node, '192.0.2.11'))
+      const log = await node.speaker.log()
+      assert.match(log, /FRR refused.*local-as/)
+      assert.doesNotMatch(log, /lost the BFD session/)
     })
 
     test('a removed peer leaves no route-map in bgpd', async () => {

@@ -290,12 +290,16 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       : await this.#sendOwn(base, difference, known)
     // A known base may be out of date because a person changed FRR.
     if (rejection && known) return await this.#applyAfresh(text)
-    if (rejection) return (await this.#renew(base, base.tree, { before, resets })) ?? rejection
+    if (rejection) {
+      // The lines before the rejected one may have ended sessions.
+      const failure = await this.#renew(base, { before, resets })
+      return failure ? { ...rejection, restored: false, isCostly: true } : rejection
+    }
     const target = partOf(daemons, isRawDue ? parseTree(own, this.#raw.overlay) : wanted)
     const done = isRawDue ? diffTrees(base.tree, target, this.#version) : difference
     const commands = Math.max(countCommands(done), Number(isRawDue))
     const ignoredLines = commands > 0 && !known ? await this.#confirm(base.vtys, target) : []
-    const ofRenewal = await this.#renew(base, target, { before, resets: done.resets })
+    const ofRenewal = await this.#renew(base, { before, resets: done.resets })
     if (ofRenewal) return ofRenewal
     // The reachable daemons have their part. The caller must still learn that another one has not.
     const lacking = DAEMONS.find(
@@ -352,21 +356,23 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   }
 
   /**
-   * Creates the neighbors again whose sessions the change has ended. FRR runs `target` before and afterwards, unless it rejects a
+   * Creates the neighbors again whose sessions the change has ended. FRR runs the same lines afterwards, unless it rejects a
    * line that it took as an edit.
    */
   async #renew(
     base: BaseConfig,
-    target: ConfigTree,
     { before, resets }: Omit<SessionsAroundEdit, 'after'>,
   ): Promise<Rejection | undefined> {
     if (before.length === 0) return undefined
     const ended = endedSessions({ before, after: await this.sessions(), resets })
     if (ended.size === 0) return undefined
+    const printed = await this.#readReachable(base.vtys)
+    const target = this.#readBack.asSent(printed)
     // FRR may reject a line that it has dropped, and one that it prints by itself.
-    const after = commonTree(await this.#readReachable(base.vtys), target)
+    const after = commonTree(printed, target)
     const rejection = await this.#sendOwn(base, planRenewal(ended, { before: base.tree, after }))
     if (rejection) return { ...rejection, isCostly: true }
+    // FRR adds lines of its own to some new neighbors.
     await this.#confirm(base.vtys, target)
     return undefined
   }

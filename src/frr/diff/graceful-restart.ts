@@ -14,7 +14,7 @@ export function withModesInUse(
   return groups.map((group) => {
     const { path, steps } = group
     if (!steps.some(({ line }) => MODE.test(line))) return group
-    const vrf = / vrf \S+$/.exec(path[0]!)?.[0] ?? ''
+    const vrf = / (vrf|view) \S+$/.exec(path[0]!)?.[0] ?? ''
     const reset = { path, line: `do clear bgp${vrf} ipv4 multicast * soft out`, undo: [] }
     return {
       ...group,
