@@ -271,7 +271,8 @@ test('check names every field in a cluster that Ferrule’s CRDs would drop', as
   using files = temporaryFolder({
     config: `{current-context: c, contexts: [{name: c, context: {cluster: c}}], clusters: [{name: c, cluster: {server: '${server.url}'}}]}`,
   })
-  const { stdout } = await ferrule(['check', '--json', '--kubeconfig', files.path('config')])
+  const flags = ['--strict', '--json', '--kubeconfig', files.path('config')]
+  const { stdout } = await ferrule(['check', ...flags])
   const named = (JSON.parse(stdout) as Problem[])
     .filter(({ code }) => code === 'unknown-field')
     .map(({ kind, path }) => `${kind} ${path}`)

@@ -269,7 +269,7 @@ export function startSpeaker(
     /** The log lines about Services since the start. */
     serviceLog: () =>
       lines.flatMap(({ op, event, service: of, protocol, reason }) =>
-        event === 'config reloaded' || op === 'session'
+        event === 'config reloaded' || op === 'session' || op === 'reload-validate'
           ? []
           : [[event, of, protocol, reason].filter(Boolean).join(' ')],
       ),
