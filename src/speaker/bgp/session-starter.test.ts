@@ -39,15 +39,17 @@ function watch(t: TestContext, startSession: FrrEdge['startSession']) {
   const log = openLog('info', { write: (line) => lines.push(line) })
   const observer = new FakeObserver()
   let sessions: readonly PeerSession[] = [HELD]
+  const repaired: string[] = []
   const starter = new SessionStarter({
     observer,
     log,
-    frr: { startSession, repairSession: async () => true },
+    frr: { startSession, repairSession: async (_, stall) => repaired.push(stall) > 0 },
     sessions: () => sessions,
   })
   return {
     starter,
     lines,
+    repaired,
     see(seen: readonly PeerSession[]): void {
       sessions = seen
       observer.see({})
@@ -72,6 +74,14 @@ test('a session that stays idle is started after its waiting time, without any f
   await pass(GONE_MS + 1)
   assert.equal(started.length, 2)
   assert.equal(lines.length, 1)
+})
+
+test('a queue that stands still is flushed without any further event', async (t) => {
+  const { see, pass, repaired, lines } = watch(t, async () => true)
+  see([{ ...HELD, state: 'Established', isUp: true, queuedAfter: 2 }])
+  await pass(201)
+  assert.deepEqual(repaired, ['queue'])
+  assert.match(lines.join(), /stood still/)
 })
 
 test('a session that leaves the state Idle in time is not started', async (t) => {
