@@ -91,7 +91,8 @@ function configWith(lineOf: (edit: Edit) => string, networks: readonly string[])
 
 interface NeighborSeen {
   readonly bgpState: string
-  readonly connectionsDropped: number
+  /** Names the connection. FRR's counters begin again after a reset. */
+  readonly portLocal?: number
   readonly addressFamilyInfo?: { ipv4Unicast?: { sentPrefixCounter?: number } }
 }
 
@@ -143,7 +144,7 @@ for (const version of await frrVersions()) {
         const now = await seen()
         return EDITS.map((edit, at) => {
           const [old, one] = [before[addressOf(at)]!, now[addressOf(at)]]
-          const isReset = one?.connectionsDropped !== old.connectionsDropped
+          const isReset = one?.bgpState !== 'Established' || one.portLocal !== old.portLocal
           assert.ok(isReset || has(one, 2), `${edit}: ${JSON.stringify(one)?.slice(0, 200)}`)
           return isReset
         })
