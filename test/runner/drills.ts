@@ -20,12 +20,12 @@ const withApiServer = (TEST_KUBE: string): Drill => ({
 /** These parts repeat their own files with the other versions of FRR, because `frr` would take too long with them. */
 const LONG_WITH_FRR = ['frr-raw', 'edits', 'answers']
 
-const withOtherFrr = (part: string, about: string): Drill => ({
+const withOtherFrr = (part: string, about: string, others = ['installed', 'trixie']): Drill => ({
   about,
   repeats: {
     when: ({ hasFrrVersions, drill = '' }) =>
       hasFrrVersions && part === (LONG_WITH_FRR.includes(drill) ? drill : 'frr'),
-    envs: [{ TEST_FRR: 'installed' }, { TEST_FRR: 'trixie' }],
+    envs: others.map((TEST_FRR) => ({ TEST_FRR })),
   },
 })
 
@@ -33,7 +33,10 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
   Object.entries<Drill>({
     frr: withOtherFrr('frr', 'the tests of FRR with the installed version and with 10.3'),
     'frr-raw': withOtherFrr('frr-raw', 'every raw text with three versions of FRR'),
-    edits: withOtherFrr('edits', 'edits of running sessions, compared with a fresh FRR'),
+    // A fresh FRR 10.3 is no measure: without a speaker, it leaves some sessions with BFD down.
+    edits: withOtherFrr('edits', 'edits of running sessions, compared with a fresh FRR', [
+      'installed',
+    ]),
     'kube-oldest': withApiServer('oldest'),
     'kube-newest': withApiServer('newest'),
     images: { about: 'content, permissions, SBOM and push of both images' },
