@@ -1,5 +1,5 @@
 // A running speaker that gets one round of edits after the other, and after each round a fresh FRR with a fresh router on
-// equal machines. Returns how the two differ.
+// equal machines. Prints how the two differ.
 import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import { eventually } from '../../../support/eventually.ts'
 import { type TemporaryFolder, temporaryFolder } from '../../../support/folder.ts'
 import { givenIn } from '../../../support/world-of-files.ts'
 import { Component } from '../component-process.ts'
-import type { FrrVersion } from '../frr-versions.ts'
+import { assertThere, type FrrVersion } from '../frr-versions.ts'
 import { planOf } from '../node.ts'
 import { AGREED, type Behaviour, observe } from './behaviour.ts'
 import {
@@ -36,7 +36,7 @@ const PATIENCE_MS = 45_000
 /** An edit of only these fields must keep the connection, unless the router's configuration changes with it. */
 const QUIET = /^(holdTime|keepaliveTime|connectTime|disableMP|bfdProfile|profile\..*)$/
 
-export interface RoundResult {
+interface RoundResult {
   /** The number of fields that changed, in all lanes and steps. */
   readonly edits: number
   readonly faults: readonly string[]
@@ -49,7 +49,25 @@ interface Parts {
   readonly machines: readonly [edited: Machines, fresh: Machines]
 }
 
-export class EditedNode implements AsyncDisposable {
+export async function playRounds(
+  version: FrrVersion,
+  first: SiteState,
+  rounds: Iterable<Round>,
+): Promise<void> {
+  assertThere(version)
+  await using node = await EditedNode.open(version, first)
+  const total = { edits: 0, faults: 0 }
+  for (const round of rounds) {
+    const { edits, faults } = await node.play(round)
+    for (const fault of faults) console.log(fault)
+    total.edits += edits
+    total.faults += faults.length
+    console.log(`${version.name}: ${total.edits} edits, ${total.faults} faults`)
+  }
+  assert.equal(total.faults, 0)
+}
+
+class EditedNode implements AsyncDisposable {
   readonly #parts: Parts
   #state: SiteState
   #running: { readonly site: Site; readonly speaker: Component } | undefined

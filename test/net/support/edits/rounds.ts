@@ -2,6 +2,7 @@
 import { BFD_PROFILE_FIELDS } from '../../../../src/api/specs/bfd-profile.ts'
 import { BGP_PEER_FIELDS } from '../../../../src/api/specs/bgp-peer.ts'
 import { parseObject } from '../../../../src/config/parse.ts'
+import { isOlderThan } from '../../../../src/frr/syntax/old-versions.ts'
 import type { Random } from '../../../sim/random.ts'
 import { NAMESPACE } from '../../../support/build.ts'
 import {
@@ -72,14 +73,15 @@ export function fieldsWithoutEdit(): string[] {
 
 const FIRST_SHARED: Fields = { myASN: 64500 }
 
-/** With this many lanes of each kind. FRR's time for the route-maps grows with the square of their number. */
-export const firstState = (copies: number): SiteState => ({
-  shared: FIRST_SHARED,
-  lanes: Array.from({ length: copies * LANE_KINDS.length }, (_, at) => {
+/** FRR 8 gets this many lanes of each kind, and later versions twice as many: they are faster with route-maps. */
+export function firstState(version: string, copies: number): SiteState {
+  const length = copies * LANE_KINDS.length * (isOlderThan(version, '10') ? 1 : 2)
+  const lanes = Array.from({ length }, (_, at) => {
     const lane = { ...LANE_KINDS[at % LANE_KINDS.length]!, at: at + 1 }
     return { lane, fields: firstFields(lane) }
-  }),
-})
+  })
+  return { shared: FIRST_SHARED, lanes }
+}
 
 /** The states that the speaker gets one after the other. The drill waits only after the last one. */
 export type Round = readonly SiteState[]

@@ -1,0 +1,20 @@
+// Drill: edits. Drawn sequences of the edits of edits.test.ts. SEED=… repeats a run, and ROUNDS=… sets its length.
+import { randomInt } from 'node:crypto'
+import { test } from 'node:test'
+import { seededRandom } from '../sim/random.ts'
+import { numberOf, playRounds } from './support/edits/edited-node.ts'
+import { drawnRounds, firstState } from './support/edits/rounds.ts'
+import { frrVersions, skipOf } from './support/frr-versions.ts'
+
+const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
+const ROUNDS = Number(process.env.ROUNDS ?? 10)
+
+for (const version of await frrVersions()) {
+  test(`drawn edits from seed ${SEED}, with ${version.name}`, {
+    skip: skipOf(version),
+  }, async () => {
+    const first = firstState(numberOf(version), 1)
+    const draws = { random: seededRandom(SEED), count: ROUNDS }
+    await playRounds(version, first, drawnRounds(first, numberOf(version), draws))
+  })
+}
