@@ -1,6 +1,6 @@
 // The machines of the differential drill: a node with FRR, and BIRD as the router of all lanes. BIRD starts a protocol again
 // when its configuration changes, so the router has no history of its own.
-import { rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Bird, startBird } from '../../../../tools/lab/bird.ts'
 import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
@@ -128,6 +128,9 @@ protocol bfd {
 ${sessions.map(protocolOf).join('\n')}
 `
 
+/** The output of a daemon that has crashed ends with its stack. */
+const endOf = (log: string): string => log.split('\n').slice(-80).join('\n')
+
 export class Site implements AsyncDisposable {
   readonly frr: LabFrr
   readonly bird: Bird
@@ -161,7 +164,10 @@ export class Site implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.bird[Symbol.asyncDispose]()
     // An orderly end takes longer than the start.
-    await Promise.all(this.frr.daemons.map((daemon) => this.frr.kill(daemon, 'SIGKILL')))
+    for (const daemon of this.frr.daemons) {
+      if (await this.frr.pid(daemon)) await this.frr.kill(daemon, 'SIGKILL')
+      else console.log(await readFile(join(this.frr.runDir, `${daemon}.out`), 'utf8').then(endOf))
+    }
     await rm(this.#dir, { recursive: true })
   }
 }
