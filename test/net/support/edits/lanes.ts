@@ -140,6 +140,8 @@ export function isSupported({ lane, spec, profile }: Session, version: string): 
   if (profile.echoMode && !mayEcho(lane)) return false
   if (spec.holdTime === '0s' && spec.bfdProfile) return false
   if (localASN === undefined) return true
+  // The router changes first, and may have the number of `localASN` for a moment.
+  if (dynamicASN === 'external') return isOlderThan(version, '10')
   if (dynamicASN === 'internal') return !isOlderThan(version, '10.7')
   if (localASN === peerASN && lane.path === 'far') return false
   return (localASN !== peerASN && peerASN !== myASN) || !isOlderThan(version, '10')
