@@ -12,7 +12,7 @@ const RETAIN_MS = 3_600_000
 const RUNS = Number(process.env.RUNS ?? 150)
 const KEYS = ['a/web', 'a/dns', 'a/gate', 'a/db', 'b/web', 'b/mail', 'b/gate', 'c/web']
 
-/** What a user asks for. */
+/** The request of a user. */
 interface Wish {
   readonly stack: 'v4' | 'v6' | 'RequireDualStack' | 'PreferDualStack'
   readonly port: number
