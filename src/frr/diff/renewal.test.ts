@@ -70,3 +70,12 @@ test('a neighbor gets BFD after its source address, its filter before its family
 test('the neighbors of a router with a new AS number are new already', () => {
   assert.deepEqual(linesOf(ROUTER.replace('64512', '64511')), [])
 })
+
+test('a link-local neighbor on another interface is new already', () => {
+  const on = (link: string) =>
+    parseTree(`router bgp 1\n neighbor fe80::1 remote-as 2\n neighbor fe80::1 interface ${link}`)
+  const groupsAfter = (link: string) =>
+    planRenewal(new Set(['default fe80::1']), { before: on('eth0'), after: on(link) }).groups
+  assert.deepEqual(groupsAfter('eth1'), [])
+  assert.notDeepEqual(groupsAfter('eth0'), [])
+})

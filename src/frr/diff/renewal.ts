@@ -6,7 +6,7 @@ import type { ConfigTree } from '../syntax/tree.ts'
 import { type ConfigDifference, groupsOf } from './diff.ts'
 import { declaredNeighbors } from './neighbor.ts'
 import type { SessionReset } from './resets.ts'
-import { stepsToRenew, vrfOf } from './router-diff.ts'
+import { changesLink, stepsToRenew, vrfOf } from './router-diff.ts'
 
 export interface SessionsAroundEdit {
   readonly before: readonly BgpSession[]
@@ -36,11 +36,12 @@ export function planRenewal(
   { before, after }: Record<'before' | 'after', ConfigTree>,
 ): ConfigDifference {
   const steps = [...after.contexts].flatMap(([key, router]) => {
-    // The neighbors of a new router are new.
-    if (router.kind !== 'router' || before.contexts.get(key)?.opener !== router.opener) return []
+    const earlier = before.contexts.get(key)
+    // The edit itself has created the neighbors of a new router, and those on another link.
+    if (router.kind !== 'router' || earlier?.opener !== router.opener) return []
     const vrf = vrfOf(router) ?? DEFAULT_VRF
     return [...declaredNeighbors(router)]
-      .filter((peer) => ended.has(placeKey({ vrf, peer })))
+      .filter((peer) => ended.has(placeKey({ vrf, peer })) && !changesLink(earlier, router, peer))
       .flatMap((name) => stepsToRenew({ running: router, wanted: router }, name))
   })
   return { groups: groupsOf(steps), refresh: [], resets: [], late: [] }
