@@ -1,24 +1,13 @@
-// Makes FRR run a configuration: reads what FRR runs, sends the difference, reads it back, and rolls back
-// when FRR rejects a line. ../raw does the same for users' text. frr.conf, which FRR reads at its next start,
-// gets only accepted configurations.
+// Makes FRR run a configuration: reads what FRR runs, has change-sender.ts send the difference, and checks it again later.
+// ../raw does the same for users' text. frr.conf, which FRR reads at its next start, gets only accepted configurations.
 import { EventEmitter } from 'node:events'
 import type { Logger } from 'pino'
 import { sameValue } from '../../config/incremental/same.ts'
 import { DaemonLinks, type RunningSnapshot, type ShortenConf } from '../daemons/daemon-links.ts'
 import { DaemonWatch } from '../daemons/daemons.ts'
-import {
-  describeFailure,
-  findUnsendable,
-  reasonOf,
-  type SendResult,
-  sendAnyway,
-  sendGroups,
-  type Vtys,
-} from '../daemons/send.ts'
+import { findUnsendable, type Vtys } from '../daemons/send.ts'
 import { withoutCommonRoutes } from '../diff/common-routes.ts'
-import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
-import { withModesInUse } from '../diff/graceful-restart.ts'
-import { endedSessions, planRenewal, type SessionsAroundEdit } from '../diff/renewal.ts'
+import { countCommands, diffTrees } from '../diff/diff.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
@@ -37,7 +26,6 @@ import type { BgpSession, SessionPlace } from '../sessions/sessions.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import {
   type ConfigTree,
-  commonTree,
   equalTrees,
   isEmptyTree,
   mergeOwned,
@@ -45,6 +33,7 @@ import {
   ownedBy,
   parseTree,
 } from '../syntax/tree.ts'
+import { ChangeSender, type RejectedLine } from './change-sender.ts'
 import { CheckTimer } from './check-timer.ts'
 import { type ConfPerms, readConf } from './conf-file.ts'
 import { ConfWriter } from './conf-writer.ts'
@@ -86,21 +75,7 @@ export type ApplyResult =
       readonly ms: number
       readonly fileError?: string
     }
-  | {
-      readonly kind: 'rejected'
-      readonly daemon: Daemon
-      readonly context: readonly string[]
-      /** The rejected line, without its password. */
-      readonly line: string
-      /** FRR's own text. */
-      readonly text: string
-      /** True when FRR runs its earlier configuration again. */
-      readonly restored: boolean
-      /** For a line of raw text: its number in `ConfParts.raw`, from 0. */
-      readonly rawAt?: number
-      /** True when the change would also have reset sessions, so another attempt may cost them. */
-      readonly isCostly?: boolean
-    }
+  | RejectedLine
 
 /** A configuration up to this size, some 300 routes, reads in a millisecond: read it around each change of more than routes. */
 const SMALL_BYTES = 16 * 1024
@@ -120,8 +95,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   /** FRR has no transactions, so tasks run one after another. */
   #queue: Promise<unknown> = Promise.resolve()
   readonly #readBack = new ReadBack()
-  /** The lines that FRR accepted and did not keep when it was last read. */
-  #ignoredLines: readonly string[] = []
+  readonly #sender: ChangeSender
   /** The configuration that FRR accepted last; undefined when FRR may run something else by now. */
   #applied: AppliedConfig | undefined
   /** The last configuration that FRR accepted since its start. It may run another one by now. */
@@ -143,6 +117,12 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     // The next pass writes the file again, and reports why that fails.
     this.#conf = new ConfWriter({ ...options, onLateFailure: () => this.#forgetApplied() })
     this.#raw = new RawKeeper(options)
+    this.#sender = new ChangeSender(this.#readBack, {
+      log: options.log,
+      version: () => this.#version,
+      read: (vtys) => this.#readReachable(vtys),
+      sessions: () => this.sessions(),
+    })
     const onLost = (): void => {
       this.#startupLines.forget()
       this.#readBack.forget()
@@ -287,19 +267,19 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const before = mayReset ? await this.sessions() : []
     const rejection = isRawDue
       ? await this.#sendWithRaw(base, own, raw)
-      : await this.#sendOwn(base, difference, known)
+      : await this.#sender.send(base, difference, { rollsBack: !known })
     // A known base may be out of date because a person changed FRR.
     if (rejection && known) return await this.#applyAfresh(text)
     if (rejection) {
       // The lines before the rejected one may have ended sessions.
-      const failure = await this.#renew(base, { before, resets })
+      const failure = await this.#sender.renew(base, { before, resets })
       return failure ? { ...rejection, restored: false, isCostly: true } : rejection
     }
     const target = partOf(daemons, isRawDue ? parseTree(own, this.#raw.overlay) : wanted)
     const done = isRawDue ? diffTrees(base.tree, target, this.#version) : difference
     const commands = Math.max(countCommands(done), Number(isRawDue))
-    const ignoredLines = commands > 0 && !known ? await this.#confirm(base.vtys, target) : []
-    const ofRenewal = await this.#renew(base, { before, resets: done.resets })
+    const ignoredLines = commands > 0 && !known ? await this.#sender.confirm(base.vtys, target) : []
+    const ofRenewal = await this.#sender.renew(base, { before, resets: done.resets })
     if (ofRenewal) return ofRenewal
     // The reachable daemons have their part. The caller must still learn that another one has not.
     const lacking = DAEMONS.find(
@@ -334,51 +314,12 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     return this.#apply(text)
   }
 
-  /** Stops at the first rejected line. The caller rolls back a change of a known configuration by reading FRR again. */
-  async #sendOwn(
-    { vtys, tree }: BaseConfig,
-    difference: ConfigDifference,
-    known?: KnownConfig,
-  ): Promise<Rejection | undefined> {
-    const { failure, done } = await this.#send(vtys, difference)
-    if (!failure) return undefined
-    const restored = !known && (await this.#rollBack(vtys, tree, done))
-    const { daemon, step } = failure
-    return {
-      kind: 'rejected',
-      daemon,
-      context: step.line === '' ? step.path.slice(0, -1) : step.path,
-      line: withoutPassword(step.line || step.path.at(-1)!),
-      text: reasonOf(failure),
-      restored,
-      ...(difference.resets.length > 0 ? { isCostly: true } : {}),
-    }
-  }
-
-  /**
-   * Creates the neighbors again whose sessions the change has ended. FRR runs the same lines afterwards, unless it rejects a
-   * line that it took as an edit.
-   */
-  async #renew(
-    base: BaseConfig,
-    { before, resets }: Omit<SessionsAroundEdit, 'after'>,
-  ): Promise<Rejection | undefined> {
-    if (before.length === 0) return undefined
-    const ended = endedSessions({ before, after: await this.sessions(), resets })
-    if (ended.size === 0) return undefined
-    const printed = await this.#readReachable(base.vtys)
-    const target = this.#readBack.asSent(printed)
-    // FRR may reject a line that it has dropped, and one that it prints by itself.
-    const after = commonTree(printed, target)
-    const rejection = await this.#sendOwn(base, planRenewal(ended, { before: base.tree, after }))
-    if (rejection) return { ...rejection, isCostly: true }
-    // FRR adds lines of its own to some new neighbors.
-    await this.#confirm(base.vtys, target)
-    return undefined
-  }
-
   /** Ferrule's own lines first, as in the file. They stay when FRR rejects the raw text. */
-  async #sendWithRaw(base: BaseConfig, own: string, raw: string): Promise<Rejection | undefined> {
+  async #sendWithRaw(
+    base: BaseConfig,
+    own: string,
+    raw: string,
+  ): Promise<RejectedLine | undefined> {
     if (!base.vtys.has('bgpd')) throw base.missing.get('bgpd')
     const version = this.#version
     const screened = raw !== this.#raw.text && (await this.#raw.screen(raw, version))
@@ -390,7 +331,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const wanted = (overlay: Overlay): ConfigTree =>
       partOf(DAEMONS, parseTree(withRouteMapDelay(own), overlay))
     const send = (overlay: Overlay) =>
-      this.#sendOwn(base, withoutStarts(diffTrees(base.tree, treeOf(own, overlay), version)))
+      this.#sender.send(base, withoutStarts(diffTrees(base.tree, treeOf(own, overlay), version)))
     let rejection = await send((await this.#raw.observe()).overlay)
     // A line that the user has just removed from the raw text may have stood in the way.
     if (rejection?.restored && raw !== this.#raw.text)
@@ -403,7 +344,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const target = treeOf(own, this.#raw.overlay)
     // This ends the delay, and FRR may still reject one of Ferrule's lines that had to wait.
     const tree = asSent(await this.#readReachable(base.vtys))
-    const late = await this.#sendOwn({ ...base, tree }, diffTrees(tree, target, version))
+    const late = await this.#sender.send({ ...base, tree }, diffTrees(tree, target, version))
     if (!failure) return late && { ...late, restored: false }
     const isCostly = diffTrees(target, treeOf(own, failure.tried), version).resets.length > 0
     return {
@@ -455,7 +396,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   #leaveForeign(read: ConfigTree, accepted: ConfigTree | undefined): boolean {
     this.#readBack.foreign = []
     const isLoading = performance.now() < this.#checks.loadedAt
-    if (!accepted || isLoading || this.#ignoredLines.length > 0) return false
+    if (!accepted || isLoading || this.#sender.ignoredLines.length > 0) return false
     const running = this.#readBack.asSent(read)
     const { forms, lines } = this.#otherWriter.waiting(running, accepted, performance.now())
     this.#readBack.foreign = forms
@@ -467,53 +408,6 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
       this.#foreignLines = text
     }
     return lines.length === 0 && !equalTrees(running, accepted)
-  }
-
-  /** Stops at the first rejected line. */
-  async #send(vtys: Vtys, { groups, refresh }: ConfigDifference): Promise<SendResult> {
-    const { log } = this.#options
-    const sent = await sendGroups(vtys, withModesInUse(groups, this.#version))
-    for (const remark of sent.remarks) log.debug({ remark }, 'FRR remarks')
-    if (sent.failure) return sent
-    for (const command of refresh) {
-      const { status, text } = await vtys.get('bgpd')!.request(command)
-      if (status !== 0) log.warn({ command, status, text }, 'FRR did not refresh a peer')
-    }
-    return sent
-  }
-
-  /** Returns the lines that FRR accepts and does not keep. */
-  async #confirm(vtys: Vtys, target: ConfigTree): Promise<readonly string[]> {
-    const ignoredLines = await this.#readBack.confirm(target, {
-      read: () => this.#readReachable(vtys),
-      send: async (difference) => {
-        const { failure } = await this.#send(vtys, difference)
-        if (failure)
-          this.#options.log.debug({ line: describeFailure(failure) }, 'FRR refuses a repair')
-        return failure === undefined
-      },
-    })
-    const isNew = ignoredLines.some((line) => !this.#ignoredLines.includes(line))
-    this.#ignoredLines = ignoredLines
-    if (isNew) {
-      const sentence = 'FRR accepts these lines and does not run them; trying again later'
-      this.#options.log.warn({ lines: ignoredLines }, sentence)
-    }
-    return ignoredLines
-  }
-
-  /** True when FRR runs `base` again. */
-  async #rollBack(vtys: Vtys, base: ConfigTree, done: SendResult['done']): Promise<boolean> {
-    await sendAnyway(
-      vtys,
-      done.toReversed().flatMap((step) => step.undo),
-    )
-    let running = this.#readBack.asSent(await this.#readReachable(vtys))
-    if (!equalTrees(running, base)) {
-      await sendGroups(vtys, diffTrees(running, base).groups)
-      running = this.#readBack.asSent(await this.#readReachable(vtys))
-    }
-    return equalTrees(running, base)
   }
 
   #checkNow(): void {
@@ -535,14 +429,14 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     if (isLoaded && this.#readBack.hasFormsFrom(loadedAt)) {
       // Lines of the old frr.conf may have appeared during the measurement.
       this.#readBack.forget()
-      await this.#confirm(vtys, target)
+      await this.#sender.confirm(vtys, target)
     }
     const read = await this.#readReachable(vtys)
     this.#leaveForeign(read, target)
     if (runsRaw && equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
     const sentence =
       'FRR does not run the configuration that it received; the next pass corrects it'
-    const isNews = isLoaded && this.#ignoredLines.length === 0
+    const isNews = isLoaded && this.#sender.ignoredLines.length === 0
     this.#options.log[isNews ? 'warn' : 'debug']({}, sentence)
     this.#forgetApplied()
   }
@@ -583,8 +477,6 @@ interface AppliedConfig {
   readonly daemons: readonly Daemon[]
 }
 
-type Rejection = Extract<ApplyResult, { kind: 'rejected' }>
-
 interface KnownConfig extends AppliedConfig {
   readonly vtys: Vtys
 }
@@ -593,9 +485,9 @@ interface KnownConfig extends AppliedConfig {
 type BaseConfig = Pick<RunningSnapshot, 'tree' | 'vtys' | 'missing'>
 
 const rawRejection = (
-  { at, context, line, text }: RawRejection & Pick<Rejection, 'context'>,
+  { at, context, line, text }: RawRejection & Pick<RejectedLine, 'context'>,
   restored: boolean,
-): Rejection => ({
+): RejectedLine => ({
   kind: 'rejected',
   daemon: 'bgpd',
   context,
