@@ -154,7 +154,7 @@ function speakerWith(
   if (pods.some(({ isReady }) => isReady)) return 'ready'
   if (isLost(node)) return 'doubtful'
   if (!pods.some(({ isRunning }) => isRunning)) return 'stopped'
-  // Such a speaker is unready on purpose, and goes on reporting.
+  // Such a speaker is unready on purpose, and goes on reporting. If it hangs, its liveness probe ends it after a minute.
   return state?.errors.some(({ code }) => code === STOPS_ROLLOUT) ? 'ready' : 'doubtful'
 }
 
