@@ -1,5 +1,5 @@
 // Pure. Says how the addresses that a Service keeps contradict the reservations. Events, the webhook and `check` report it.
-import type { Address } from '../net/address.ts'
+import { parseAddress } from '../net/address.ts'
 import { someNames } from '../program/words.ts'
 import { type AddressRequest, ofFamily } from './request.ts'
 import type { SetAside } from './set-aside.ts'
@@ -14,10 +14,11 @@ export interface ReservationMismatch {
 export function reservationMismatches(
   reserved: SetAside,
   request: AddressRequest,
-  addresses: readonly Address[],
+  texts: readonly string[],
 ): ReservationMismatch[] {
   if (reserved.reservations.length === 0) return []
-  const keeps = `keeps ${someNames(addresses.map(({ text }) => text))}`
+  const addresses = texts.map((text) => parseAddress(text)!)
+  const keeps = `keeps ${someNames(texts)}`
   const mismatches: ReservationMismatch[] = []
   const [ofOther] = addresses.flatMap((at) => reserved.whyNot(at, request) ?? [])
   if (ofOther) {

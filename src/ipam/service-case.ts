@@ -18,8 +18,7 @@ export interface ServiceCase {
   readonly service: Service
   readonly request: AddressRequest
   readonly state: AddressState
-  /** How the addresses that it holds contradict a reservation. */
-  readonly mismatch?: string | undefined
+  readonly reserved: AllocationContext['reserved']
   /** New addresses that it gives up at once. `state` is that of a status without them. */
   readonly yielded?: AddressLoss
   /** Filled by `undisputed` on its first call. */
@@ -44,13 +43,11 @@ export interface StatusWrite {
 export function serviceCaseOf(service: Service, context: AllocationContext): ServiceCase {
   const request = addressRequestOf(service, context.index)
   const state = addressStateOf(service, request, context)
-  if (state.kind !== 'holder') return { service, request, state }
-  const [mismatch] = reservationMismatches(context.reserved, request, state.addresses)
-  return { service, request, state, mismatch: mismatch?.message }
+  return { service, request, state, reserved: context.reserved }
 }
 
 export function afterYielding(
-  { service, request }: ServiceCase,
+  { service, request, reserved }: ServiceCase,
   yielded: AddressLoss,
   context: AllocationContext,
 ): ServiceCase {
@@ -58,7 +55,7 @@ export function afterYielding(
     ({ ip = '' }) => !yielded.addresses.includes(parseAddress(ip)?.text ?? ip),
   )
   const rest = { ...service, status: { loadBalancer: { ingress } } }
-  return { service, request, state: addressStateOf(rest, request, context), yielded }
+  return { service, request, state: addressStateOf(rest, request, context), reserved, yielded }
 }
 
 /** The outcome when no other Service contests the addresses that this one holds. */
@@ -76,14 +73,16 @@ function addressOutcomeOf(state: AddressState): AddressOutcome {
 }
 
 export function settleService(serviceCase: ServiceCase, outcome: AddressOutcome): ServiceOutcome {
-  const loss = serviceCase.yielded ?? outcome.loss
-  const decision = decisionOf(
-    serviceCase.service,
-    serviceCase.request,
-    statusAddresses(serviceCase.service),
-    { ...outcome, loss, mismatch: loss ? undefined : serviceCase.mismatch },
-  )
-  return { decision, write: statusWriteFor(serviceCase.service, decision) }
+  const { service, request, reserved, yielded: loss = outcome.loss } = serviceCase
+  // A Service in its grace period moves by itself.
+  const lasting = outcome.cause?.because === 'gracePeriod' ? [] : outcome.addresses
+  const mismatch = reservationMismatches(reserved, request, lasting)[0]?.message
+  const decision = decisionOf(service, request, statusAddresses(service), {
+    ...outcome,
+    loss,
+    mismatch,
+  })
+  return { decision, write: statusWriteFor(service, decision) }
 }
 
 export const textsOfAddresses = (addresses: readonly Address[]): string[] =>

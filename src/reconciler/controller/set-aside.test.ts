@@ -480,6 +480,18 @@ for (const [age, expected, events] of [
   })
 }
 
+test('the plan that adds a family from another pool already reports the unused reservation', () => {
+  const run = new ControllerRun(
+    reserving([forName('web', '10.0.0.3')]),
+    pool('b', ['10.1.0.0/30', 'fd00:1::/126']),
+  )
+  const spec = { ...DUAL, ipFamilyPolicy: 'PreferDualStack' }
+  assert.deepEqual(run.apply(service('web', spec, { ips: ['fd00:1::1'] })), {
+    web: '10.1.0.0 fd00:1::1',
+  })
+  assert.match(run.plan!.decisions[0]!.mismatch ?? '', /not its reserved 10\.0\.0\.3/)
+})
+
 test('a new reserved address stays when its pool is disabled and another one reserves for its Service', () => {
   const reservations = [forName('web', '10.0.0.3')]
   const run = new ControllerRun(reserving(reservations)).withGracePeriod(10_000)

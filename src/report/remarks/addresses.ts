@@ -95,8 +95,7 @@ function unmet(
   const remarks: Remark[] = []
   if (because && (request.count > 1 || because === 'invalidCount'))
     remarks.push(['metadata.annotations', 'too-few-addresses', `keeps what it has: ${sentence}`])
-  const held = addresses.map((text) => parseAddress(text)!)
-  for (const { blocksOthers, message } of reservationMismatches(aside, request, held)) {
+  for (const { blocksOthers, message } of reservationMismatches(aside, request, addresses)) {
     const entries = aside.reservations.filter(
       (entry) => blocksOthers && entry.addresses.some(({ text }) => addresses.includes(text)),
     )
