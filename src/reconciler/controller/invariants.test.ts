@@ -178,11 +178,12 @@ const replacesSeveral = (one: Service) =>
 test('a plan that was applied leads to no further writes and events', () => {
   fc.assert(
     fc.property(anyWorld, (w) => {
-      const first = planController(w)
+      const retention = new Retention()
+      const first = planController(w, { retention })
       // A Service keeps several addresses until it has its whole new list, so others get the old ones a plan later.
       fc.pre(!first.writes.some(({ key }) => replacesSeveral(w.services.get(key)!)))
       const then = withAddressesGiven(w, first)
-      const second = planController(then, { previous: first })
+      const second = planController(then, { previous: first, retention })
       assert.deepEqual(second.writes, [])
       assert.deepEqual(addressesIn(second), addressesIn(first))
       assert.deepEqual(serviceEvents(first, second), [])
