@@ -19,6 +19,9 @@ suite('a client on the LAN of three nodes', { skip: await skipWithoutKubelets() 
   const owners = new Map<string, string>()
   before(async () => {
     fleet = await openFleet({ name: 'layer2', say: (line) => console.log(line) })
+    // An address moves while further nodes get their speaker and their endpoint.
+    for (const { name } of fleet.network.nodes) await fleet.pod(name).ready()
+    await fleet.server.kubectl('rollout', 'status', 'daemonset/web', '--timeout=180s')
     client = await openLayer2Client(fleet)
   })
   after(async () => {
