@@ -12,9 +12,10 @@ const ROUNDS = Number(process.env.ROUNDS ?? 10)
 for (const version of await frrVersions()) {
   test(`drawn edits from seed ${SEED}, with ${version.name}`, {
     skip: skipOf(version),
-  }, async () => {
+  }, async (t) => {
     const first = firstState(numberOf(version), 1)
     const draws = { random: seededRandom(SEED), count: ROUNDS }
-    await playRounds(version, first, drawnRounds(first, numberOf(version), draws))
+    const edits = await playRounds(version, first, drawnRounds(first, numberOf(version), draws))
+    t.diagnostic(`${edits} edits with ${version.name}`)
   })
 }

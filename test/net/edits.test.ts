@@ -11,8 +11,9 @@ test('every field has edits', () => assert.deepEqual(fieldsWithoutEdit(), []))
 for (const version of await frrVersions()) {
   test(`each field is set, changed and removed, with ${version.name}`, {
     skip: skipOf(version),
-  }, async () => {
+  }, async (t) => {
     const first = firstState(numberOf(version), 2)
-    await playRounds(version, first, sweepRounds(first, numberOf(version)))
+    const edits = await playRounds(version, first, sweepRounds(first, numberOf(version)))
+    t.diagnostic(`${edits} edits with ${version.name}`)
   })
 }

@@ -49,11 +49,12 @@ interface Parts {
   readonly machines: readonly [edited: Machines, fresh: Machines]
 }
 
+/** Returns the number of edits. */
 export async function playRounds(
   version: FrrVersion,
   first: SiteState,
   rounds: Iterable<Round>,
-): Promise<void> {
+): Promise<number> {
   assertThere(version)
   await using node = await EditedNode.open(version, first)
   const total = { edits: 0, faults: 0 }
@@ -65,6 +66,7 @@ export async function playRounds(
     console.log(`${version.name}: ${total.edits} edits, ${total.faults} faults`)
   }
   assert.equal(total.faults, 0)
+  return total.edits
 }
 
 class EditedNode implements AsyncDisposable {
