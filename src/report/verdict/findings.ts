@@ -160,6 +160,12 @@ export const OBJECT_CAUSES = {
     'the controller has not given it an address yet',
     'if this lasts, check that a controller runs',
   ),
+  /** Only running processes know the last valid version of an object, so they may name another cause. */
+  invalidAdvertisement: verdictCause(
+    'NoAdvertisement',
+    'no valid advertisement selects it',
+    'correct the invalid advertisement; until then, speakers that know its last valid version use that',
+  ),
   noAdvertisement: verdictCause(
     'NoAdvertisement',
     'its pool has no advertisement that selects it',

@@ -45,6 +45,7 @@ import { findAnswer, findRoute, findWithoutClaim } from './on-node.ts'
 
 export interface VerdictWorld extends Pick<World, 'config' | 'services' | 'nodes' | 'lbClass'> {
   readonly slices: Pick<World['slices'], 'get'>
+  readonly problems?: World['problems']
   readonly ignoreExcludeLb: boolean
   /** Those of the controller. Called only if a Service has no address. */
   readonly decisions: () => readonly ServiceDecision[]
@@ -98,6 +99,7 @@ class Judge {
   readonly #evidence: Evidence
   readonly #context: AddressContext
   readonly #nodes: readonly string[]
+  readonly #withoutAds: VerdictCause
   readonly #nodeAt: ReadonlyMap<string, string>
   readonly #conflicts = new Map<string, boolean>()
   readonly #ofAds = { 4: new Map<object, AdFindings>(), 6: new Map<object, AdFindings>() }
@@ -109,6 +111,11 @@ class Judge {
     // A folder for a plain host has no Node objects.
     this.#nodes = [...(world.nodes.size > 0 ? world.nodes : evidence.nodes).keys()]
     this.#nodeAt = nodesByAddress(world.nodes)
+    const lacksAd = world.problems?.some(
+      ({ kind, isInForce }) =>
+        !isInForce && (kind === 'BGPAdvertisement' || kind === 'L2Advertisement'),
+    )
+    this.#withoutAds = OBJECT_CAUSES[lacksAd ? 'invalidAdvertisement' : 'noAdvertisement']
   }
 
   decideService(key: string, service: Service): ServiceVerdict | undefined {
@@ -192,7 +199,7 @@ class Judge {
     const none = (cause: VerdictCause): Offer => ({ key, bgp: [], l2: [], cause })
     const selects = (ad: BgpAd | L2Ad) => matchesAny(ad.serviceSelectors, service.metadata.labels)
     const [allBgp, allL2] = [pool.bgp.filter(selects), pool.l2.filter(selects)]
-    if (allBgp.length + allL2.length === 0) return none(OBJECT_CAUSES.noAdvertisement)
+    if (allBgp.length + allL2.length === 0) return none(this.#withoutAds)
     const bgp = this.#conflictEverywhere(pool, allBgp) ? [] : allBgp
     const l2 = mayElectTwo(service, allL2) ? [] : allL2
     if (bgp.length + l2.length === 0) {

@@ -6,7 +6,7 @@ import { execa } from 'execa'
 import type { NodeStatusReport } from '../../../src/inspect/node-status.ts'
 import type { ClusterStatusReport } from '../../../src/report/cluster-status.ts'
 import type { Explanation } from '../../../src/report/explain.ts'
-import type { AddressVerdict } from '../../../src/report/verdict/findings.ts'
+import { type AddressVerdict, OBJECT_CAUSES } from '../../../src/report/verdict/findings.ts'
 import type { StatusReport } from '../../../src/status/status-report.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
@@ -108,7 +108,7 @@ async function agreement(round: Round): Promise<AddressVerdict[]> {
         assert.ok(hasShown(fault, wire, faults), `no effect yet: ${fault.what}`)
       await compareConditions(site, verdicts)
       const page = await ui.read()
-      assert.deepEqual(inShort(verdictsIn(page)), inShort(verdicts), 'ui')
+      assertSame(verdictsIn(page), verdicts, 'ui')
       if (all.some(({ cause }) => cause))
         for (const { headline } of [leader, page]) assert.notEqual(headline.mood, 'well')
       for (const node of running) await compareNode(node, wire, faults)
@@ -156,11 +156,22 @@ const verdictsIn = ({ controller }: StatusReport): Verdicts =>
     controller!.services.rows.map(({ service, verdicts }) => [service.split('/')[1]!, verdicts!]),
   )
 
-const inShort = (verdicts: Verdicts): string[] =>
+/** A command cannot read the last valid version of an advertisement. It says so, and the leader knows the cause. */
+function assertSame(ofCommand: Verdicts, ofLeader: Verdicts, what: string): void {
+  const deferred = [...ofCommand.values()]
+    .flat()
+    .filter(({ cause }) => cause?.text === OBJECT_CAUSES.invalidAdvertisement.text)
+    .map(({ address }) => address)
+  assert.deepEqual(inShort(ofCommand, deferred), inShort(ofLeader, deferred), what)
+}
+
+const inShort = (verdicts: Verdicts, withoutCause: readonly string[]): string[] =>
   [...verdicts]
     .flatMap(([name, all]) =>
       all.map(({ address, state, bgp, layer2, cause }) =>
-        [name, address, state, bgp, layer2, cause?.text].join(' | '),
+        [name, address, state, bgp, layer2, withoutCause.includes(address) || cause?.text].join(
+          ' | ',
+        ),
       ),
     )
     .sort()
@@ -214,11 +225,7 @@ async function compareCommands(
   const alike = Map.groupBy(verdicts, ([, own]) => own.map(({ cause }) => cause?.text).join(''))
   for (const [name, own] of alike.values().map((some) => random.oneOf(some))) {
     const explained: Explanation = (await ask('explain', `${SHOP}/${name}`)).json
-    assert.deepEqual(
-      inShort(new Map([[name, explained.verdicts!]])),
-      inShort(new Map([[name, own]])),
-      'explain',
-    )
+    assertSame(new Map([[name, explained.verdicts!]]), new Map([[name, own]]), 'explain')
     const nodesOf = (protocol: keyof OnWire) =>
       NAMES.filter((node) => own.some((some) => some[protocol].includes(node)))
     const routing = explained.nodes.filter(({ state }) => state === 'announced')
