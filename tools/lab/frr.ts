@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { createConnection } from 'node:net'
 import { join } from 'node:path'
-import { execa } from 'execa'
+import { ExecaError, execa } from 'execa'
 import { Vty } from '../../src/frr/daemons/vty.ts'
 import { anyExists } from '../setup/packages.ts'
 import { commandInside, type FrrPlace, prepareDirs } from './frr-dirs.ts'
@@ -19,6 +19,7 @@ export interface LabFrrOptions extends FrrPlace {
 }
 
 const DAEMON_DIR = '/usr/lib/frr'
+const MGMTD_BUSY = /^% .*could not lock \w+ DS/m
 
 /**
  * As in a Pod: a new zebra keeps the routes that the last one learned until they are learned again. Without the second
@@ -52,10 +53,21 @@ export class LabFrr implements AsyncDisposable {
     await this.#load([])
   }
 
-  /** Runs commands in order through vtysh and returns their output. */
+  /**
+   * Runs commands in order through vtysh and returns their output. Runs all of them again while mgmtd is busy: it rejects
+   * a change while it sends its configuration to a daemon that has just connected.
+   */
   async vtysh(...commands: string[]): Promise<string> {
-    const flags = commands.flatMap((command) => ['-c', command])
-    return (await this.#exec(['/usr/bin/vtysh', ...flags])).stdout
+    const argv = ['/usr/bin/vtysh', ...commands.flatMap((command) => ['-c', command])]
+    const outcome = await until('mgmtd accepts changes', () =>
+      this.#exec(argv).catch((error: Error) => {
+        // `until` tries again after a thrown error, so every other error passes it as a value.
+        if (error instanceof ExecaError && MGMTD_BUSY.test(String(error.stdout))) throw error
+        return error
+      }),
+    )
+    if (outcome instanceof Error) throw outcome
+    return outcome.stdout
   }
 
   /**
