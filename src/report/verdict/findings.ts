@@ -160,11 +160,14 @@ export const OBJECT_CAUSES = {
     'the controller has not given it an address yet',
     'if this lasts, check that a controller runs',
   ),
-  /** Only running processes know the last valid version of an object, so they may name another cause. */
+  /**
+   * Only running processes know the last valid version of an object, so they may name another cause. That version may have
+   * selected any pool, so this cause stands for every pool without an advertisement.
+   */
   invalidAdvertisement: verdictCause(
     'NoAdvertisement',
     'no valid advertisement selects it',
-    'correct the invalid advertisement; until then, speakers that know its last valid version use that',
+    'correct the invalid advertisement, or create one if that is for other pools; speakers that know its last valid version still use it',
   ),
   noAdvertisement: verdictCause(
     'NoAdvertisement',
