@@ -91,7 +91,7 @@ function postponeMed(steps: Steps): void {
   steps.router = steps.router.filter((step) => !clearsMed(step))
 }
 
-/** FRR takes another interface for a link-local neighbor, but keeps BGP and BFD on the old one. So this edit never ends a session. */
+/** FRR accepts another interface for a link-local neighbor, but keeps BGP and BFD on the old one. So the edit itself must create the neighbor again. */
 export function changesLink(running: ConfigContext, wanted: ConfigContext, name: string): boolean {
   const [before, after] = [running, wanted].map(({ lines }) =>
     lines.get(`neighbor ${name} interface`),
