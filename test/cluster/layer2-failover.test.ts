@@ -67,6 +67,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     ['its cable is unplugged', () => cluster.unplug('n1'), () => cluster.plug('n1')],
   ] as const) {
     step(`${what}: another node gets the traffic in time, until the owner is back`, async (t) => {
+      await cluster.heardByAll()
       const { capture } = cluster.visitor
       const [mark, since] = [capture.mark(), Date.now()]
       await fail()

@@ -220,3 +220,14 @@ export class ControlPlane implements AsyncDisposable {
     return this.#stack.disposeAsync()
   }
 }
+
+/** The pages answer only requests from their own machine. */
+export const fetchIn = (netns: Netns, path: string): Promise<string> =>
+  netns
+    .exec([
+      'bash',
+      '-c',
+      'exec 3<>/dev/tcp/127.0.0.1/17472; printf "GET $0 HTTP/1.0\\r\\nHost: 127.0.0.1\\r\\n\\r\\n" >&3; cat <&3',
+      path,
+    ])
+    .then((reply) => reply.slice(reply.indexOf('\r\n\r\n') + 4))

@@ -15,6 +15,7 @@ import {
   buildAndStart,
   buildControlPlane,
   ControlPlane,
+  fetchIn,
   PATIENCE,
   type Parts,
   type Site,
@@ -33,6 +34,8 @@ import { openVisitor, type Visitor } from './visitor.ts'
 
 const KEY_SECRET = 'memberlist'
 const ROUNDS = 5
+/** Two owners need 0.6 s for so many heartbeats. The fast detector begins to watch a new member within 0.2 s. */
+const HEARTBEATS = 30
 
 export interface Layer2Node {
   readonly name: NodeName
@@ -250,6 +253,22 @@ export class Layer2Cluster extends ControlPlane {
       for (let round = 0; round < ROUNDS; round++) await this.visitor.reaches(address)
       assert.deepEqual(this.#answering(address, mark), [node], `who answers for ${address}`)
     }, PATIENCE.timeoutMs)
+  }
+
+  /**
+   * Waits until the speakers have heard each other's heartbeats. An owner answers earlier, but the fast detector does not
+   * accuse a member before its first sign of life.
+   */
+  async heardByAll(): Promise<void> {
+    const hearsOthers = async ({ name, netns }: Layer2Node) => {
+      const received = async () => {
+        const series = /^ferrule_gossip_packets_total\{direction="received"\} (\d+)/m
+        return Number(series.exec(await fetchIn(netns, '/metrics'))?.[1])
+      }
+      const wanted = (await received()) + HEARTBEATS
+      await until(`${name} gets heartbeats`, async () => (await received()) >= wanted, PATIENCE)
+    }
+    await Promise.all(this.nodes.map(hearsOthers))
   }
 
   /**

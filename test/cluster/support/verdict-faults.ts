@@ -26,6 +26,8 @@ export interface DrawnFault {
   shows(wire: Wire): boolean
   /** Nobody can know what this node does over these protocols, so `unknown` is a right answer. */
   readonly blind?: { readonly node: NodeName; readonly protocols: readonly (keyof OnWire)[] }
+  /** An advertisement is invalid, and only running processes know its last valid version. */
+  readonly hidesAd?: true
   /** Its speaker cannot be asked. */
   readonly stopped?: NodeName
   /** The address of the Service `extra`. */
@@ -207,13 +209,16 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
       routerPeerText(),
       (wire) => wire.get('2001:db8:64::2')!.bgp.length === 0,
     ),
-    edited(
-      'the BGPAdvertisement names an unknown community',
-      'routed',
-      routedAdText({ communities: ['unknown'] }),
-      routedAdText(),
-      () => true,
-    ),
+    {
+      ...edited(
+        'the BGPAdvertisement names an unknown community',
+        'routed',
+        routedAdText({ communities: ['unknown'] }),
+        routedAdText(),
+        () => true,
+      ),
+      hidesAd: true,
+    },
     edited(
       'the BGPAdvertisement names other pools',
       'routed',

@@ -12,6 +12,7 @@ import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { type Random, seededRandom } from '../../sim/random.ts'
 import { MAIN } from '../../support/program.ts'
+import { fetchIn } from './control-plane.ts'
 import type { Layer2Node } from './layer2-cluster.ts'
 import { NAMES, SHOP } from './objects.ts'
 import { type DrawnFault, drawFault } from './verdict-faults.ts'
@@ -108,7 +109,7 @@ async function agreement(round: Round): Promise<AddressVerdict[]> {
         assert.ok(hasShown(fault, wire, faults), `no effect yet: ${fault.what}`)
       await compareConditions(site, verdicts)
       const page = await ui.read()
-      assertSame(verdictsIn(page), verdicts, 'ui')
+      assertSame(verdictsIn(page), verdicts, { what: 'ui', faults })
       if (all.some(({ cause }) => cause))
         for (const { headline } of [leader, page]) assert.notEqual(headline.mood, 'well')
       for (const node of running) await compareNode(node, wire, faults)
@@ -157,10 +158,15 @@ const verdictsIn = ({ controller }: StatusReport): Verdicts =>
   )
 
 /** A command cannot read the last valid version of an advertisement. It says so, and the leader knows the cause. */
-function assertSame(ofCommand: Verdicts, ofLeader: Verdicts, what: string): void {
+function assertSame(
+  ofCommand: Verdicts,
+  ofLeader: Verdicts,
+  { what, faults }: { readonly what: string; readonly faults: readonly DrawnFault[] },
+): void {
+  const isAdHidden = faults.some(({ hidesAd }) => hidesAd)
   const deferred = [...ofCommand.values()]
     .flat()
-    .filter(({ cause }) => cause?.text === OBJECT_CAUSES.invalidAdvertisement.text)
+    .filter(({ cause }) => isAdHidden && cause?.text === OBJECT_CAUSES.invalidAdvertisement.text)
     .map(({ address }) => address)
   assert.deepEqual(inShort(ofCommand, deferred), inShort(ofLeader, deferred), what)
 }
@@ -198,7 +204,7 @@ const ferrule = (argv: readonly string[]) => execa(argv[0]!, argv.slice(1), { re
 const PROGRAM = [process.execPath, MAIN]
 
 async function compareCommands(
-  { site: { cluster }, random }: Round,
+  { site: { cluster }, random, faults }: Round,
   verdicts: Verdicts,
 ): Promise<void> {
   const ask = async (...args: string[]) => {
@@ -225,7 +231,10 @@ async function compareCommands(
   const alike = Map.groupBy(verdicts, ([, own]) => own.map(({ cause }) => cause?.text).join(''))
   for (const [name, own] of alike.values().map((some) => random.oneOf(some))) {
     const explained: Explanation = (await ask('explain', `${SHOP}/${name}`)).json
-    assertSame(new Map([[name, explained.verdicts!]]), new Map([[name, own]]), 'explain')
+    assertSame(new Map([[name, explained.verdicts!]]), new Map([[name, own]]), {
+      what: 'explain',
+      faults,
+    })
     const nodesOf = (protocol: keyof OnWire) =>
       NAMES.filter((node) => own.some((some) => some[protocol].includes(node)))
     const routing = explained.nodes.filter(({ state }) => state === 'announced')
@@ -303,17 +312,6 @@ async function compareNode(
       `the Services in the status of ${name}`,
     )
 }
-
-/** The pages answer only requests from their own machine. */
-const fetchIn = (netns: Netns, path: string): Promise<string> =>
-  netns
-    .exec([
-      'bash',
-      '-c',
-      'exec 3<>/dev/tcp/127.0.0.1/17472; printf "GET $0 HTTP/1.0\\r\\nHost: 127.0.0.1\\r\\n\\r\\n" >&3; cat <&3',
-      path,
-    ])
-    .then((reply) => reply.slice(reply.indexOf('\r\n\r\n') + 4))
 
 const pageOf = async (netns: Netns): Promise<StatusReport> =>
   JSON.parse(await fetchIn(netns, '/status.json'))
