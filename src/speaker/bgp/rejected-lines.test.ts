@@ -110,6 +110,12 @@ function isEntered({ routers, entries, profiles }: SimulatedFrr, line: string): 
   return word === 'address-family' || (line === 'bfd' && profiles.size > 0)
 }
 
+/** Each daemon shows only its own lines. Otherwise a line of bgpd would look like an effect of the raw text in bfdd. */
+function shownBy(daemon: 'bgpd' | 'bfdd', frr: SimulatedFrr): string {
+  const [ofBgpd = '', ofBfdd = ''] = `\n${frr.text()}`.split(/^(?=bfd$)/m)
+  return daemon === 'bgpd' ? ofBgpd : ofBfdd
+}
+
 /** A line with the openers around it, as one text. */
 type Place = string
 const placeOf = (path: readonly string[], line: string): Place => [...path, line].join(' > ')
@@ -136,8 +142,11 @@ class Lab implements AsyncDisposable {
       return places.rejected.has(placeOf(path, line)) ? ['% refused by the test', 1] : undefined
     }
     for (const daemon of ['bgpd', 'bfdd'] as const) {
-      const server = { frr: simulated, override }
-      stack.use(await VtyServer.open(socketOf(dir, daemon), server))
+      const reply: typeof override = (line, path) =>
+        line.endsWith('show running-config')
+          ? [shownBy(daemon, simulated), 0]
+          : override(line, path)
+      stack.use(await VtyServer.open(socketOf(dir, daemon), { frr: simulated, override: reply }))
     }
     const log = openLog('none', { write: () => {} })
     const frr = stack.use(await openFrr({ runDir: dir, configDir: dir, log }))
@@ -334,7 +343,7 @@ for (const count of [1, 2, 3]) {
         lab.sent.delete(ROUTE_MAP_DELAY)
         // A restarted speaker may reach the same state with other lines.
         if (rejected.isDisjointFrom(lab.sent)) return
-        assert.notEqual(lab.component.problems().length, 0)
+        assert.notEqual(lab.component.problems().length, 0, `rejected: ${[...rejected].join('; ')}`)
       },
     )
     await fc.assert(property, { numRuns: RUNS, endOnFailure: true })
