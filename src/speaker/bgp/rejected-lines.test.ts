@@ -124,6 +124,7 @@ class Lab implements AsyncDisposable {
   readonly frr = new SimulatedFrr()
   readonly sent = new Set<Place>()
   readonly rejected = new Set<Place>()
+  readonly warnings: readonly string[]
   component: FrrDriver
   #stored: Accepted | undefined
   readonly #startRole: () => FrrDriver
@@ -148,22 +149,25 @@ class Lab implements AsyncDisposable {
           : override(line, path)
       stack.use(await VtyServer.open(socketOf(dir, daemon), { frr: simulated, override: reply }))
     }
-    const log = openLog('none', { write: () => {} })
+    const warnings: string[] = []
+    const log = openLog('warn', { write: (line) => warnings.push(line) })
     const frr = stack.use(await openFrr({ runDir: dir, configDir: dir, log }))
     const startRole = () => new FrrDriver({ frr, log, metrics: new Metrics({ speaker: true }) })
-    return new Lab({ simulated, ...places, startRole, stack })
+    return new Lab({ simulated, ...places, warnings, startRole, stack })
   }
 
   private constructor(parts: {
     simulated: SimulatedFrr
     sent: Set<Place>
     rejected: Set<Place>
+    warnings: readonly string[]
     startRole: () => FrrDriver
     stack: AsyncDisposableStack
   }) {
     this.frr = parts.simulated
     this.sent = parts.sent
     this.rejected = parts.rejected
+    this.warnings = parts.warnings
     this.#startRole = parts.startRole
     this.component = parts.startRole()
     this.#stack = parts.stack
@@ -343,7 +347,13 @@ for (const count of [1, 2, 3]) {
         lab.sent.delete(ROUTE_MAP_DELAY)
         // A restarted speaker may reach the same state with other lines.
         if (rejected.isDisjointFrom(lab.sent)) return
-        assert.notEqual(lab.component.problems().length, 0, `rejected: ${[...rejected].join('; ')}`)
+        // No object has a line of an earlier raw text, so only the log can name it.
+        const isLeftOver = lab.warnings.some((line) => /does not remove.*raw text/.test(line))
+        const isNamed = isLeftOver && [...rejected].some((place) => /(^| > )no /.test(place))
+        assert.ok(
+          isNamed || lab.component.problems().length > 0,
+          `no report of: ${[...rejected].join('; ')}`,
+        )
       },
     )
     await fc.assert(property, { numRuns: RUNS, endOnFailure: true })
