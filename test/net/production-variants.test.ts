@@ -14,6 +14,7 @@ import {
   routersUse,
   routesAt,
   sessionsOf,
+  settled,
   spreadAt,
   summaryOf,
   timed,
@@ -38,7 +39,8 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
     await timed(t, 'back', 'all routes are back after the start of BIRD', () =>
       routersUse(site, ALL),
     )
-    await becomes(() => watchedAt(site, 'r2'), ALL)
+    // BFD comes up some seconds after a session. Until then only the hold time applies.
+    await settled(site)
     await withoutNode(t, site, 'n2')
     const dropped = await droppedForTtl(site, 'r2')
     await writeGuide(site)
