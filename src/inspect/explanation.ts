@@ -15,6 +15,7 @@ import type {
   Layer2OnNode,
   NodeExplanation,
   PeerWithRoute,
+  RouteExplanation,
   TakenAddress,
 } from '../report/explain.ts'
 import { conditionLines, type ReportedCondition } from '../report/node-conditions.ts'
@@ -146,7 +147,9 @@ export function printExplanation(
       ...sessionDownLines(flawedSessions).flatMap(item),
     )
   }
-  const sent = nodes.find(({ state }) => state === 'announced')?.routes[0]
+  const sent = nodes
+    .find(({ state }) => state === 'announced')
+    ?.routes.find(({ state, peers }) => !state && peers.length > 0)
   if (isRunning && sent && sessionsDown.length + flawedSessions.length === 0)
     lines.push('', ...hanging(mayBeFiltered(sent.prefix), 0))
   for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
@@ -374,13 +377,19 @@ const whyTaken = ({ address, interface: link, by }: TakenAddress): string =>
   `no node answers on ${link}, because ${by} has ${address}`
 
 const routeLines = ({ routes }: Pick<NodeExplanation, 'routes'>, doubt: DoubtOf): string[] =>
-  routes.flatMap(({ prefix, peers, notTo }) => [
-    `  ${prefix}`,
-    ...peerLines(peers),
-    ...notTo.flatMap((route) =>
-      hanging(`not to ${route.peer}: ${route.sentence}${doubt(route.because)}`, 4),
+  routes.flatMap((route) => [
+    ...item(titleOfRoute(route)),
+    ...peerLines(route.peers),
+    ...route.notTo.flatMap(({ peer, sentence, because }) =>
+      hanging(`not to ${peer}: ${sentence}${doubt(because)}`, 4),
     ),
   ])
+
+function titleOfRoute({ prefix, state, sentence }: RouteExplanation): string {
+  if (state === 'notAnnounced') return `${prefix}: not announced, ${sentence}`
+  if (state === 'unknown') return `${prefix}: would announce${sentence ? `; ${sentence}` : ''}`
+  return prefix
+}
 
 /** `localPref` → `LOCAL-PREF` */
 const columnOf = (attribute: string) => attribute.replace(/(?=[A-Z])/g, '-').toUpperCase()

@@ -186,6 +186,16 @@ test('one session that is up is enough to announce a Service', () => {
   assert.ok(drawn({ ...GUIDE, sessions }, 80).includes('Services: 1 of 1 announced from here'))
 })
 
+test('the address of an IP family whose sessions are down is listed', () => {
+  const up = session('2001:db8:2::254', { sent: { 4: 0, 6: 1 } })
+  const dual = { ...GUIDE, bfd: [], speaker: { plan: planOf('bgp-dual-stack-two-sessions') } }
+  const lines = drawn({ ...dual, sessions: [{ ...DOWN, peer: '10.2.2.254' }, up] }, 120)
+  const at = lines.indexOf('Services: 1 of 1 announced from here, 1 of them only in part')
+  assert.match(lines[at + 2]!, /^default\/web +172\.16\.1\.0 +no BGP session/)
+  const { services } = nodeStatus({ ...dual, sessions: [session('10.2.2.254'), up] })
+  assert.deepEqual(services, { count: 1, announced: 1, unannounced: [] })
+})
+
 test('a session that is down has the cause that the speaker has found, and without the speaker that of FRR', () => {
   const [first, ...others] = GUIDE.sessions
   const sessions = [{ ...DOWN, peer: first!.peer }, ...others]

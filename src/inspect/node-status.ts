@@ -28,7 +28,7 @@ import { isFaulty } from '../report/node-conditions.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
 import { faultLines, isAddressFault, printRival } from '../report/verdict/address-faults.ts'
 import { verdictCause } from '../report/verdict/findings.ts'
-import { OwnNodeView } from '../report/verdict/own-node.ts'
+import { type OwnAddress, OwnNodeView } from '../report/verdict/own-node.ts'
 import {
   explainedAddresses,
   mayBeMeant,
@@ -115,6 +115,8 @@ export interface NodeStatusReport
     readonly count: number
     readonly announced: number
     readonly unannounced: readonly UnannouncedService[]
+    /** The failing addresses of Services that count as announced, because the node announces another one of theirs. */
+    readonly except?: readonly UnannouncedService[]
   }
   /** Absent where speakers do not gossip. */
   readonly speakers?: SpeakerContacts
@@ -367,8 +369,25 @@ function servicesOf(
     const sentence = because in ANNOUNCE_REASONS ? explainReason({ because, detail }) : because
     return [{ service: key, addresses, because, sentence }]
   })
+  const except = plan.services.flatMap((row) => failingAddresses(row.key, view.addressesOf(row)))
   const { length: count } = plan.services
-  return { count, announced: count - silent.length, unannounced }
+  return {
+    count,
+    announced: count - silent.length,
+    unannounced,
+    ...(except.length > 0 && { except }),
+  }
+}
+
+/** Empty unless the node announces some addresses of the Service, and fails with others over every protocol. */
+function failingAddresses(service: string, all: readonly OwnAddress[]): UnannouncedService[] {
+  const announced = new Set(all.flatMap(({ address, because }) => (because ? [] : address)))
+  if (announced.size === 0) return []
+  return all.flatMap(({ address, because }) =>
+    because && !isExpected(because) && !announced.has(address)
+      ? { service, addresses: [address], because, sentence: ANNOUNCE_REASONS[because] }
+      : [],
+  )
 }
 
 /** Ignores FRR on a node whose plan has no BGP. */

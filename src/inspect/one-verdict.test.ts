@@ -237,7 +237,31 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     },
     'n1, notAnnounced RoutesNotSent',
     'False RoutesNotSent',
-    /enable its IP family on the router/,
+    /enable its IP family on the router.* 192.0.2.1\/32 PEER .* 2001:db8::1\/128: not announced, .*look for 192.0.2.1/,
+  ],
+  [
+    'only the IPv6 session is up',
+    [...BGP, peer('r6', { peerAddress: 'fd00:1::1' }), DUAL],
+    {
+      routes: [claim('n1', 'r1', 'r6')],
+      speakers: pods(true),
+      sessions: [session('n1', { bgpStatus: 'Idle' }), session('n1', { peer: 'fd00:1::1' })],
+    },
+    'notAnnounced SessionsDown, n1',
+    'False SessionsDown',
+    /Node n1: announced over BGP 192.0.2.1\/32: not announced, no BGP session.* 2001:db8::1\/128 PEER/,
+  ],
+  [
+    'only the IPv4 route is confirmed',
+    [...BGP, peer('r6', { peerAddress: 'fd00:1::1' }), DUAL],
+    {
+      routes: [claim('n1', 'r1')],
+      speakers: pods(true),
+      sessions: [session('n1'), session('n1', { peer: 'fd00:1::1' })],
+    },
+    'n1, unknown NotConfirmed',
+    'Unknown NotConfirmed',
+    /Node n1: announced over BGP 192.0.2.1\/32 PEER .* 2001:db8::1\/128: would announce/,
   ],
   [
     'all nodes are excluded',

@@ -239,9 +239,11 @@ function layer2Rows(layer2Address: Layer2Address): TableCell[][] {
 
 function serviceLines({ services }: NodeStatusReport, width: number): TerminalLine[] {
   if (!services) return []
-  const { count, announced, unannounced } = services
-  const title = `Services: ${announced} of ${count} announced from here`
-  const rows = unannounced.map(({ service, addresses, sentence }) => [
+  const { count, announced, unannounced, except = [] } = services
+  const { size: partly } = new Set(except.map(({ service }) => service))
+  const inPart = partly > 0 ? `, ${partly} of them only in part` : ''
+  const title = `Services: ${announced} of ${count} announced from here${inPart}`
+  const rows = [...unannounced, ...except].map(({ service, addresses, sentence }) => [
     service,
     addresses.join(' '),
     sentence,

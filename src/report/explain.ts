@@ -21,7 +21,7 @@ import type { HeardAttributes } from '../render/model.ts'
 import { GOSSIP_BLOCKED, printRival } from './verdict/address-faults.ts'
 import { type Evidence, evidenceOn } from './verdict/evidence.ts'
 import type { AddressVerdict } from './verdict/findings.ts'
-import { betterFinding, FINDINGS, type VerdictState } from './verdict/findings.ts'
+import { betterFinding, FINDINGS, type Finding, type VerdictState } from './verdict/findings.ts'
 import { findAnswer, findRoute, findWithoutClaim } from './verdict/on-node.ts'
 
 export interface Explanation {
@@ -85,6 +85,10 @@ export interface RouteExplanation {
   readonly prefix: string
   readonly peers: readonly PeerWithRoute[]
   readonly notTo: readonly PeerWithoutRoute[]
+  /** Only if this route gets less far than another one of the node, as when the sessions of one IP family are down. */
+  readonly state?: VerdictState
+  readonly because?: AnnounceReason
+  readonly sentence?: string
 }
 
 /** A peer of the configuration that does not get the route. */
@@ -240,21 +244,25 @@ function explainNode(
     if (!isAnnouncing || !claim) return planned
     return { ...planned, state: 'announced', stillAnnouncedTo: claim.receivedBy }
   }
-  if (isAnnouncing) return { ...planned, state: 'announced' }
-  const { state, because } = planned.routes
-    .map(({ prefix, peers }) => {
-      const family: Family = prefix.includes(':') ? 6 : 4
-      return findRoute(evidence, { node, family, peers: peers.map(({ peer }) => peer), claim })
-    })
-    .reduce(betterFinding)
-  const reason = because && { because, sentence: ANNOUNCE_REASONS[because] }
-  return {
-    ...planned,
-    announced: state !== 'notAnnounced' && because !== 'sessionsUnknown',
-    state,
-    ...reason,
-  }
+  const findings = planned.routes.map(({ prefix, peers }) => {
+    const family: Family = prefix.includes(':') ? 6 : 4
+    return findRoute(evidence, { node, family, peers: peers.map(({ peer }) => peer), claim })
+  })
+  const best = isAnnouncing ? FINDINGS.confirmed : findings.reduce(betterFinding)
+  const routes = planned.routes.map((route, at) => {
+    const own = findings[at]!
+    return own.state === best.state || route.peers.length === 0
+      ? route
+      : { ...route, ...stateAndReason(own) }
+  })
+  const announced = best.state !== 'notAnnounced' && best.because !== 'sessionsUnknown'
+  return { ...planned, announced, routes, ...stateAndReason(best) }
 }
+
+const stateAndReason = ({ state, because }: Finding) => ({
+  state,
+  ...(because && { because, sentence: ANNOUNCE_REASONS[because] }),
+})
 
 function planOnNode(plan: SpeakerPlan, service: string): NodeExplanation {
   const { node } = plan
