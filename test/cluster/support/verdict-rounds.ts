@@ -59,6 +59,9 @@ export async function* playRounds(seed: number, rounds: number): AsyncGenerator<
       `seed ${seed}, round ${round + 1}: the wire is as before ${what}`,
       async () => {
         assert.deepEqual(withoutOwners(await site.readWire(addresses)), healthy)
+        // The wire does not show whether a speaker has started again: FRR has kept its routes.
+        for (const { netns } of site.cluster.nodes)
+          assert.equal((await fetchIn(netns, '/readyz')).trim(), 'ok')
         return true
       },
       AGREES_WITHIN,
