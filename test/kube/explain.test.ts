@@ -1,5 +1,6 @@
-// Runs the commands that answer and exit against a real API server, as users with different permissions. Each user
-// gets the answer that a folder with the same objects gives, or a list of what that user may not read.
+// Drill: clients. Runs the commands that answer and exit against a real API server, as users with different
+// permissions. Each user gets the answer that a folder with the same objects gives, or a list of what that user may not
+// read.
 
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

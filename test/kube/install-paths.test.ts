@@ -1,5 +1,5 @@
-// Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and the operator, with
-// and without settings. install.test.ts applies them to a real API server.
+// Drill: clients. Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and
+// the operator, with and without settings. install.test.ts applies them to a real API server.
 
 import assert from 'node:assert/strict'
 import { cpSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// The commands for a user's own machine, in a simulation of macOS: Node names that platform, and there is no /proc, no
-// /sys, no other program and no machine code for Linux. The kernel is still Linux.
+// Drill: clients. The commands for a user's own machine, in a simulation of macOS: Node names that platform, and there
+// is no /proc, no /sys, no other program and no machine code for Linux. The kernel is still Linux.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { join } from 'node:path'

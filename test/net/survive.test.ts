@@ -1,5 +1,5 @@
-// Long. One node announces a thousand routes while processes end, FRR dies, disks fill up and people make mistakes. No
-// route may be withdrawn, not even for a moment.
+// Drill: maintenance. Long. One node announces a thousand routes while processes end, FRR dies, disks fill up and
+// people make mistakes. No route may be withdrawn, not even for a moment.
 
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'

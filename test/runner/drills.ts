@@ -39,6 +39,9 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     ]),
     'kube-oldest': withApiServer('oldest'),
     'kube-newest': withApiServer('newest'),
+    clients: {
+      about: 'commands, Helm, kustomize and readers of metrics as clients of an API server',
+    },
     images: { about: 'content, permissions, SBOM and push of both images' },
     'docker-build': { about: 'plain docker build on a kubelet, and the development container' },
     install: {
