@@ -2564,6 +2564,10 @@ spec:
                   type: integer
                   minimum: 1
                   maximum: 16
+                udpHandover:
+                  description: Speakers with `--handover` also keep the UDP flows of this pool when their traffic moves. Every
+                    node then stores every flow.
+                  type: boolean
               required:
                 - addresses
             status:

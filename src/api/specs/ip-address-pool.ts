@@ -120,6 +120,10 @@ export const IpAddressPoolSpec = z.strictObject({
     .meta({
       description: `The most addresses of each IP family that one Service gets, with \`${ADDRESS_COUNT}\` or a list. Default: 1.`,
     }),
+  udpHandover: z.boolean().optional().meta({
+    description:
+      'Speakers with `--handover` also keep the UDP flows of this pool when their traffic moves. Every node then stores every flow.',
+  }),
 })
 export type IpAddressPoolSpec = z.output<typeof IpAddressPoolSpec>
 
