@@ -2,9 +2,11 @@
 // which need the capability NET_ADMIN.
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { ExecaError, execa } from 'execa'
-import { type Address, type Family, parseAddress } from '../net/address.ts'
+import { execa } from 'execa'
+import type { Address } from '../net/address.ts'
+import { countConnections } from './connections.ts'
 import { findHandoverLink, type HandoverLink } from './own-link.ts'
+import { programFailure } from './program-failure.ts'
 import {
   type HandoverRules,
   handoverTables,
@@ -25,8 +27,6 @@ export interface HandoverKernel {
 }
 
 const NFT_TIMEOUT_MS = 5_000
-/** A million connections take some ten seconds. */
-const CONNTRACK_TIMEOUT_MS = 60_000
 /** TCP repeats a lost first packet after a second. */
 const REACH_TIMEOUT_MS = 1_500
 
@@ -49,15 +49,7 @@ export const handoverKernel: HandoverKernel = {
     }
     return counts
   },
-  async connections(isWanted) {
-    const counts = new Map<string, number>()
-    for (const family of [4, 6] as const) {
-      for await (const address of destinations(family)) {
-        if (isWanted(address)) counts.set(address.text, (counts.get(address.text) ?? 0) + 1)
-      }
-    }
-    return counts
-  },
+  connections: countConnections,
   isReachable: ({ text: host }, port) =>
     new Promise((resolve) => {
       const socket = connect({ host, port, timeout: REACH_TIMEOUT_MS }).unref()
@@ -74,31 +66,6 @@ async function nft(input: string): Promise<string> {
   try {
     return (await execa('nft', ['--file', '-'], { input, timeout: NFT_TIMEOUT_MS })).stdout
   } catch (error) {
-    throw explained('nft', error)
+    throw programFailure('nft', error)
   }
-}
-
-/** The first `dst` of a line is the address that the client used. */
-async function* destinations(family: Family): AsyncGenerator<Address> {
-  const args = ['--dump', '--family', `ipv${family}`, '--proto', 'tcp', '--state', 'ESTABLISHED']
-  const options = { buffer: { stdout: false }, timeout: CONNTRACK_TIMEOUT_MS }
-  try {
-    for await (const line of execa('conntrack', args, options)) {
-      const address = parseAddress(/ dst=(\S+)/.exec(line)?.[1] ?? '')
-      if (address) yield address
-    }
-  } catch (error) {
-    throw explained('conntrack', error)
-  }
-}
-
-/** Both programs print several lines about one cause. */
-function explained(program: string, error: unknown): unknown {
-  if (!(error instanceof ExecaError)) return error
-  if (error.code === 'ENOENT') return new Error(`the program ${program} is not installed`)
-  const [said = ''] = String(error.stderr ?? '').split('\n')
-  if (/not permitted|must be root/.test(said)) {
-    return new Error(`${program} needs the capability NET_ADMIN, and the speaker lacks it`)
-  }
-  return new Error(`${program}: ${said.slice(0, 300) || error.shortMessage}`)
 }

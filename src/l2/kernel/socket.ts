@@ -20,7 +20,7 @@ const AF_NETLINK = 16
 const AF_PACKET = 17
 const SOCK_DGRAM = 2
 const SOCK_RAW = 3
-const NETLINK_ROUTE = 0
+const NETLINK = { route: 0, netfilter: 12 } as const
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const LINKS_AND_ADDRESSES = 0x1 | 0x10 | 0x100
 /** RTMGRP_IPV4_ROUTE and RTMGRP_IPV6_ROUTE. */
@@ -93,17 +93,20 @@ export function openRawSocket(): number {
   }
 }
 
-/** Opens an rtnetlink socket that receives only the answers to its requests. */
-const openDumpSocket = (): number =>
-  openSocket({ domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK_ROUTE })
+/** Opens a netlink socket that receives only the answers to its requests. */
+const openDumpSocket = (subject: keyof typeof NETLINK = 'route'): number =>
+  openSocket({ domain: AF_NETLINK, type: SOCK_RAW, protocol: NETLINK[subject] })
 
 /** The kernel makes no longer datagram of a dump. */
 export const DUMP_BYTES = 32 * 1024
 
 /** Sends the request for a dump, and yields the datagrams of the answer. Each overwrites the one before. */
-export function* readDump(request: Uint8Array): Generator<Uint8Array> {
+export function* readDump(
+  request: Uint8Array,
+  subject?: keyof typeof NETLINK,
+): Generator<Uint8Array> {
   const buffer = memoryOf(DUMP_BYTES)
-  const fd = openDumpSocket()
+  const fd = openDumpSocket(subject)
   try {
     sendBytes(fd, memoryWith(request))
     // The kernel queues the next datagram during each call, so the socket is empty only at the end of the dump.

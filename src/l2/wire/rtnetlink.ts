@@ -114,13 +114,17 @@ function linkRequest(): Uint8Array {
  * Returns the messages about links and addresses in a datagram. Truncated and malformed ones are left
  * out.
  */
-export function decodeRoute(bytes: Uint8Array): RouteMessage[] {
-  const messages: RouteMessage[] = []
+export const decodeRoute = (bytes: Uint8Array): RouteMessage[] =>
+  netlinkMessagesIn(bytes).flatMap(decodeMessage)
+
+/** The whole messages of a datagram, each with its header. */
+export function netlinkMessagesIn(bytes: Uint8Array): Uint8Array[] {
+  const messages: Uint8Array[] = []
   const view = viewOf(bytes)
   for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
     const length = view.getUint32(at, true)
     if (length < HEADER_BYTES || at + length > bytes.length) break
-    messages.push(...decodeMessage(bytes.subarray(at, at + length)))
+    messages.push(bytes.subarray(at, at + length))
     at += aligned(length)
   }
   return messages
@@ -215,7 +219,7 @@ function decodeAddress(kind: AddressMessage['kind'], body: Uint8Array): AddressM
 /**
  * Keeps the first attribute of each type. The two highest bits of a type are flags (NLA_F_NESTED and others).
  */
-function attributesOf(bytes: Uint8Array): Map<number, Uint8Array> {
+export function attributesOf(bytes: Uint8Array): Map<number, Uint8Array> {
   const attributes = new Map<number, Uint8Array>()
   const view = viewOf(bytes)
   for (let at = 0; at + 4 <= bytes.length; ) {
@@ -236,7 +240,7 @@ export const numberOf = (bytes: Uint8Array | undefined) =>
   bytes && bytes.length >= 4 ? viewOf(bytes).getUint32(0, true) : undefined
 
 /** Texts of the kernel end with a zero byte. */
-function textOf(bytes: Uint8Array | undefined): string | undefined {
+export function textOf(bytes: Uint8Array | undefined): string | undefined {
   if (!bytes) return undefined
   const end = bytes.indexOf(0)
   return Buffer.from(bytes.subarray(0, end < 0 ? bytes.length : end)).toString('utf8')
