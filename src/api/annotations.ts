@@ -22,7 +22,7 @@ export const LEADER_WATCH = `${PREFIX}leader-watch`
 /** Of the labels and annotations that MetalLB has no name for. */
 const OWN_PREFIX = 'ferrule.dev/'
 
-/** On a Node, with any value: the speakers avoid the node. */
+/** On a Node, with any value but `false`: the speakers avoid the node. */
 export const DRAIN_LABEL = `${OWN_PREFIX}drain`
 
 /** On a Service: so many addresses of each of its IP families. */

@@ -5,7 +5,7 @@ import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { durationFlag, parseFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { print } from '../program/print.ts'
-import { AVOID_REASONS } from '../reconciler/speaker/avoidance.ts'
+import { explainAvoidance } from '../reconciler/speaker/avoidance.ts'
 
 const flags = {
   timeout: durationFlag('How long to wait for the speaker. After that the exit code is 1.', 60),
@@ -25,7 +25,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await node.setLabel(false)
   for await (const condition of drainConditions(node, { timeoutMs: given.timeout.ms, signal })) {
     const [causes] = condition?.message.split('; ') ?? []
-    if (causes?.includes(AVOID_REASONS.drainLabel)) continue
+    if (causes?.includes(explainAvoidance([{ because: 'drainLabel' }]))) continue
     print(
       causes ? `Node ${name} has lost the label. ${causes}.` : `Node ${name} is no longer avoided.`,
     )

@@ -44,6 +44,12 @@ for (const [what, before, labelled, after = before] of [
     `${HEAD}  labels:\n    a: b # why\n  name: n1\n`,
   ],
   [
+    'the label with the value false',
+    `${HEAD}  labels:\n    a: b\n    x/y: "false"\n  name: n1\n`,
+    `${HEAD}  labels:\n    a: b\n    x/y: ""\n  name: n1\n`,
+    `${HEAD}  labels:\n    a: b\n  name: n1\n`,
+  ],
+  [
     'only the label',
     `${HEAD}  labels:\n    x/y: ""\n  name: n1\n`,
     `${HEAD}  labels:\n    x/y: ""\n  name: n1\n`,

@@ -11,6 +11,9 @@ export interface LabelEdit {
   readonly isWanted: boolean
 }
 
+/** A label with this value counts as absent. */
+const OFF = 'false'
+
 /** Returns false if no file has the Node. */
 export async function editNodeLabel(dir: string, edit: LabelEdit): Promise<boolean> {
   for (const listed of new ReadTree(dir).list(dir).keys()) {
@@ -43,6 +46,8 @@ function withNodeLabel(text: string, { node, label, isWanted }: LabelEdit): stri
     return isWanted ? withFirstPair(text, metadata, `${key}: {${pair}}`) : text
   }
   const at = labels.items.findIndex(({ key }) => isScalar(key) && key.value === label)
+  const value = labels.get(label, true)
+  if (isWanted && value?.value === OFF) return spliced(text, value.range![0], value.range![1], '""')
   if (at >= 0 === isWanted) return text
   return isWanted ? withFirstPair(text, labels, pair) : withoutPair(text, labels, at)
 }
@@ -94,7 +99,7 @@ function isOnlyChange(text: string, edited: string, { node, label, isWanted }: L
     })
   const wanted = valuesOf(text, ({ metadata }) => {
     const { [label]: value = '', ...others } = metadata.labels ?? {}
-    metadata.labels = isWanted ? { ...others, [label]: value } : others
+    metadata.labels = isWanted ? { ...others, [label]: value === OFF ? '' : value } : others
   })
   return isDeepStrictEqual(
     wanted,

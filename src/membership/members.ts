@@ -17,6 +17,7 @@ import { TickTimer } from './tick-timer.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
 import { wireAddress, wireAddressText } from './wire/endpoint.ts'
 import {
+  electsByHealth,
   electsByLans,
   isExtended,
   type NodeState,
@@ -57,6 +58,7 @@ export interface MemberRow {
   /** See the functions of these names in message.ts. */
   readonly isExtended: boolean
   readonly electsByLans: boolean
+  readonly electsByHealth: boolean
 }
 
 /** Disposing waits for a `leave` under way. Without one it closes the sockets silently, as a crash would. */
@@ -254,6 +256,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
         meta: textOf(meta),
         isExtended: isExtended(vsn),
         electsByLans: electsByLans(vsn),
+        electsByHealth: electsByHealth(vsn),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }

@@ -241,6 +241,7 @@ function mergeAds(ads: readonly PrefixAd[]) {
     ...(ads.some((ad) => ad.hasLocalPref) ? { localPref: 0 } : {}),
     ...mergeAttributes(ads),
     ...(isAvoided ? { localPref: 0 } : {}),
+    ...(ads.some((ad) => ad.isUnhealthy) ? { origin: 'incomplete' } : {}),
     communities: sorted
       .filter((communityValue) => communityValue.kind === 'standard')
       .map((communityValue) => communityValue.text),

@@ -47,6 +47,11 @@ export interface BgpRouter {
 
 /** The attributes with which one neighbor gets a route. Unset ones are absent. */
 export interface HeardAttributes extends RouteAttributes {
+  /**
+   * Routers compare ORIGIN after the local preference and the AS path, and before the MED (RFC 4271 §9.1.2.2). So it ranks a
+   * route behind those of a drained node over iBGP, where both have the preference 0 and no prepends.
+   */
+  readonly origin?: 'incomplete'
   /** Such as `A:B`; sorted. */
   readonly communities: readonly string[]
   /** Such as `A:B:C`; sorted. */

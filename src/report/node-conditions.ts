@@ -10,6 +10,7 @@ import {
   type AvoidCause,
   explainAvoidance,
   type KnownCauses,
+  reportedCauses,
 } from '../reconciler/speaker/avoidance.ts'
 
 export interface NodeCondition {
@@ -142,7 +143,7 @@ export const reportedAvoidance = (conditions: readonly ReportedCondition[]): Kno
   new Map(
     conditions
       .filter(({ type }) => type === DRAIN_CONDITION)
-      .map(({ node }) => [node, [{ because: 'reported' }]]),
+      .map(({ node, message }) => [node, reportedCauses(message)]),
   )
 
 /** One line for all nodes that report the same. */

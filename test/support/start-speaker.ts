@@ -164,6 +164,8 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   /** Undefined stands for speakers of an earlier version. */
   avoidedNodes: ReadonlySet<string> | undefined
   avoided = () => this.avoidedNodes
+  unhealthyNodes: ReadonlySet<string> | undefined
+  unhealthy = () => this.unhealthyNodes
 
   joinElection(candidacy: Candidacy | undefined): void {
     this.candidacy = candidacy

@@ -19,7 +19,7 @@ import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
-import type { AvoidanceWorld } from './avoidance.ts'
+import type { AvoidanceWorld, NodeRank } from './avoidance.ts'
 import type { ServiceInput } from './decision-table.ts'
 
 export interface SpeakerWorld extends World, PlanFlags, Pick<AvoidanceWorld, 'knownCauses'> {
@@ -67,12 +67,13 @@ export interface AddressContext {
 export interface BgpContext extends AddressContext {
   readonly node: string
   readonly whyExcluded: ReturnType<typeof whyNodeExcluded>
-  readonly isAvoided?: boolean
+  /** Absent: `usual`. */
+  readonly rank?: NodeRank
 }
 
 export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): BgpDecision {
   const { service, slices, extra: proxyWait } = input
-  const { node, whyExcluded } = context
+  const { node, whyExcluded, rank = 'usual' } = context
   const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return no(found)
   const { pool, addresses } = found
@@ -95,26 +96,32 @@ export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): 
     return no('noLocalEndpoints', pool)
   }
   if (proxyWait) return no('waitingForProxy', pool)
-  const own = context.isAvoided ? ads.map((ad) => asAvoided(ad, selecting)) : ads
+  const own = rank === 'usual' ? ads : ads.map((ad) => asAvoided(ad, selecting, rank))
   const routes = routesOf(addresses, own).filter((route) => !isLinkLocal(route.prefix))
   if (routes.length === 0) return no('linkLocal', pool)
   // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.
   return { announce: true, pool: pool.name, routes: routes.slice() }
 }
 
-/** A longer AS path reaches routers that ignore the community of RFC 8326. */
-const AVOIDING_PREPENDS = 3
+/** A longer AS path reaches routers that ignore the community of RFC 8326, and orders the ranks on those that obey it. */
+const PREPENDS = { drained: 3, unhealthy: 6 } as const
 
-/** By the number of prepends. The route table knows an advertisement by its identity. */
-const AVOIDED_ADS = new WeakMap<BgpAd, BgpAd[]>()
+/** By rank and number of prepends. The route table knows an advertisement by its identity. */
+const AVOIDED_ADS = new WeakMap<BgpAd, Record<string, BgpAd>>()
 
 /** `selecting` are the advertisements of the Service on all nodes. The route must be worse than each of theirs. */
-function asAvoided(ad: BgpAd, selecting: readonly BgpAd[]): BgpAd {
+function asAvoided(ad: BgpAd, selecting: readonly BgpAd[], rank: keyof typeof PREPENDS): BgpAd {
   const longest = Math.max(...selecting.map(({ asPathPrepend = 0 }) => asPathPrepend))
-  const known = AVOIDED_ADS.get(ad) ?? []
+  const known = AVOIDED_ADS.get(ad) ?? {}
   AVOIDED_ADS.set(ad, known)
-  known[longest] ??= { ...ad, asPathPrepend: longest + AVOIDING_PREPENDS, isAvoided: true }
-  return known[longest]
+  const key = `${rank} ${longest}`
+  known[key] ??= {
+    ...ad,
+    asPathPrepend: longest + PREPENDS[rank],
+    isAvoided: true,
+    ...(rank === 'unhealthy' && { isUnhealthy: true }),
+  }
+  return known[key]
 }
 
 const isAdvertised = ({ bgp, l2 }: Pool, labels: Labels): boolean =>

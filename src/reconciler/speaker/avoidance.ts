@@ -1,24 +1,28 @@
-// Pure. Why a node is avoided. An avoided node withdraws nothing: it gets traffic only for addresses that no other node
-// serves. So draining all nodes causes no outage.
+// Pure. Why a node is avoided, and its rank. An avoided node withdraws nothing: it gets traffic only for addresses that no
+// node of a better rank serves. So draining all nodes causes no outage.
 import { DRAIN_LABEL } from '../../api/annotations.ts'
 import type { Node } from '../../api/core.ts'
 import type { World } from '../../config/world.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
 
-export const AVOID_REASONS = {
-  drainLabel: `it has the label ${DRAIN_LABEL}`,
-  cordon: 'it is cordoned',
-  lifecycle: 'a condition of its Node announces maintenance',
-  taint: 'it has a taint that --drain-on names',
-  notReadySinceBoot: 'its Node has not been Ready since it booted',
-  notReady: 'its Node is not Ready',
-  proxyUnhealthy: 'kube-proxy reports that it is not healthy',
-  recovering: 'it has been healthy for less than 10 seconds',
-  reported: 'its speaker reports so',
-} as const
+/** From the best to the worst. A drained node still forwards, and an unhealthy one may not. */
+export type NodeRank = 'usual' | 'drained' | 'unhealthy'
+
+/** Commands find the sentences of the rank `unhealthy` in the reports of speakers, also of earlier versions. */
+const AVOID_CAUSES = {
+  drainLabel: { rank: 'drained', sentence: `it has the label ${DRAIN_LABEL}` },
+  cordon: { rank: 'drained', sentence: 'it is cordoned' },
+  lifecycle: { rank: 'drained', sentence: 'a condition of its Node announces maintenance' },
+  taint: { rank: 'drained', sentence: 'it has a taint that --drain-on names' },
+  reported: { rank: 'drained', sentence: 'its speaker reports so' },
+  notReadySinceBoot: { rank: 'unhealthy', sentence: 'its Node has not been Ready since it booted' },
+  notReady: { rank: 'unhealthy', sentence: 'its Node is not Ready' },
+  proxyUnhealthy: { rank: 'unhealthy', sentence: 'kube-proxy reports that it is not healthy' },
+  recovering: { rank: 'unhealthy', sentence: 'it has been healthy for less than 10 seconds' },
+} as const satisfies Record<string, { rank: Exclude<NodeRank, 'usual'>; sentence: string }>
 
 export interface AvoidCause {
-  readonly because: keyof typeof AVOID_REASONS
+  readonly because: keyof typeof AVOID_CAUSES
   /** The type of the condition, or the key of the taint. */
   readonly detail?: string
 }
@@ -41,12 +45,31 @@ export function whyAvoided(world: AvoidanceWorld, name: string): readonly AvoidC
   ]
 }
 
+export function nodeRankOf(causes: readonly AvoidCause[]): NodeRank {
+  if (causes.length === 0) return 'usual'
+  return causes.some(isUnhealthy) ? 'unhealthy' : 'drained'
+}
+
+const isUnhealthy = ({ because }: AvoidCause): boolean => AVOID_CAUSES[because].rank === 'unhealthy'
+
+/** Drained or unhealthy. */
 export const avoidedNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
   new Set(world.nodes.keys().filter((name) => whyAvoided(world, name).length > 0))
 
+export const unhealthyNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
+  new Set(world.nodes.keys().filter((name) => whyAvoided(world, name).some(isUnhealthy)))
+
+/** The causes that a command takes from the message of a speaker. They give the node the same rank. */
+export function reportedCauses(message: string): AvoidCause[] {
+  const faults = (Object.keys(AVOID_CAUSES) as AvoidCause['because'][])
+    .map((because) => ({ because }))
+    .filter((cause) => isUnhealthy(cause) && message.includes(explainAvoidance([cause])))
+  return faults.length > 0 ? faults : [{ because: 'reported' }]
+}
+
 export const explainAvoidance = (causes: readonly AvoidCause[]): string =>
   causes
-    .map(({ because, detail }) => AVOID_REASONS[because] + (detail ? ` (${detail})` : ''))
+    .map(({ because, detail }) => AVOID_CAUSES[because].sentence + (detail ? ` (${detail})` : ''))
     .join(', and ')
 
 /** KEP-5683. `MaintenancePlanned` does not count, because it may come days early. */
@@ -59,7 +82,8 @@ const LIFECYCLE: ReadonlySet<string> = new Set([
 
 function drainCausesOf({ metadata, spec, status }: Node, drainOn: readonly string[]): AvoidCause[] {
   const causes: AvoidCause[] = []
-  if (DRAIN_LABEL in metadata.labels) causes.push({ because: 'drainLabel' })
+  // kured can set a label after a reboot, and cannot remove one.
+  if ((metadata.labels[DRAIN_LABEL] ?? 'false') !== 'false') causes.push({ because: 'drainLabel' })
   if (drainOn.includes('cordon') && spec?.unschedulable) causes.push({ because: 'cordon' })
   for (const { type, status: value } of drainOn.includes('lifecycle') ? status.conditions : []) {
     if (LIFECYCLE.has(type) && value === 'True') causes.push({ because: 'lifecycle', detail: type })

@@ -29,7 +29,7 @@ import {
 } from './announce.ts'
 import type { PeerReason } from './announce-reasons.ts'
 import { ingressOf, type ServiceAnnouncement } from './announcements.ts'
-import { type AvoidCause, whyAvoided } from './avoidance.ts'
+import { type AvoidCause, nodeRankOf, whyAvoided } from './avoidance.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
 import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
@@ -93,8 +93,8 @@ export class BgpPlanner {
     const { config, namespace, node, nodes, hostname, lbClass, alwaysBlock } = world
     const whyExcluded = whyNodeExcluded(world, nodes.get(node))
     const avoided = keepIdentity(this.#input?.avoided, whyAvoided(world, node))
-    const isAvoided = avoided.length > 0
-    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded, isAvoided }
+    const rank = nodeRankOf(avoided)
+    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded, rank }
     const ownNode = {
       labels: labelsOfNode(nodes, node),
       addresses: addressesOfNode(nodes.get(node)),

@@ -203,8 +203,14 @@ const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
     ['warning reservation-mismatch: default/old,default/web'],
   ],
   [
-    'a drain with the value false',
+    'the drain label with the value false',
     [node('n1', { 'ferrule.dev/drain': 'false' })],
+    undefined,
+    [],
+  ],
+  [
+    'a drain with the value no',
+    [node('n1', { 'ferrule.dev/drain': 'no' })],
     undefined,
     ['warning drain-label: '],
   ],

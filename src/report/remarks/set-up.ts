@@ -61,8 +61,8 @@ function remarksOnService(key: string, service: Service, { slices }: SetUpWorld)
 const falseDrains = ({ nodes }: SetUpWorld): Problem[] =>
   [...nodes.values()].flatMap((node): Problem[] => {
     const value = node.metadata.labels[DRAIN_LABEL] ?? ''
-    if (!/^(?:false|no|off|0)$/i.test(value)) return []
-    const message = `${DRAIN_LABEL} drains the node with any value, also "${value}"; remove the label, or run "ferrule undrain"`
+    if (value === 'false' || !/^(?:false|no|off|0)$/i.test(value)) return []
+    const message = `${DRAIN_LABEL} drains the node with any value but "false", also with "${value}"; write "false", or run "ferrule undrain"`
     const problem = problemAt(refOfKind(node, 'Node'), 'metadata.labels', 'drain-label', message)
     return [{ ...problem, severity: 'warning' }]
   })

@@ -100,7 +100,7 @@ export interface GossipOptions {
 /** The gossip ring as the speaker, its metrics and `--l2-ownership` see it. */
 export interface Gossip
   extends Pick<Members, 'isCutOff' | 'isDead' | 'list' | 'counters' | 'hurry' | 'setOwner'>,
-    Pick<RingView, 'avoided' | 'offers' | 'setOffer'>,
+    Pick<RingView, 'avoided' | 'unhealthy' | 'offers' | 'setOffer'>,
     AsyncDisposable {
   /** False if this machine can never answer on layer 2. Then `stand` does nothing. */
   readonly isEligible: boolean
@@ -136,6 +136,7 @@ const NO_MEMBER: Gossip = {
   unable: () => undefined,
   lans: () => undefined,
   avoided: () => undefined,
+  unhealthy: () => undefined,
   offers: () => undefined,
   setOffer: () => {},
   alive: () => NO_MEMBERS,
@@ -201,6 +202,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     unable: () => view.unable(),
     lans: () => view.lans(),
     avoided: () => view.avoided(),
+    unhealthy: () => view.unhealthy(),
     offers: () => view.offers(),
     setOffer: (offer) => view.setOffer(offer),
     isUnanimous: () => view.isUnanimous(),

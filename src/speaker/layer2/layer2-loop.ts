@@ -9,7 +9,7 @@ import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2
 import type { Metrics } from '../../metrics/record.ts'
 import type { RouteKernel } from '../../process/gateway-watch.ts'
 import { allocatedAddresses, type SpeakerWorld } from '../../reconciler/speaker/announce.ts'
-import { whyAvoided } from '../../reconciler/speaker/avoidance.ts'
+import { type NodeRank, nodeRankOf, whyAvoided } from '../../reconciler/speaker/avoidance.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
@@ -49,6 +49,7 @@ export type GossipEdge = Pick<
   | 'setOwner'
   | 'speakers'
   | 'unable'
+  | 'unhealthy'
 >
 
 export interface Layer2LoopOptions {
@@ -63,7 +64,7 @@ export interface Layer2LoopOptions {
 }
 
 interface OwnCandidacy extends Pick<L2World, 'config' | 'node'> {
-  readonly isAvoided: boolean
+  readonly rank: NodeRank
 }
 
 const NO_MEMBERS: ReadonlySet<string> = new Set()
@@ -161,7 +162,7 @@ export class Layer2Loop {
     // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
     const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
     const { config, node } = world
-    const isAvoided = whyAvoided(given, node).length > 0
+    const rank = nodeRankOf(whyAvoided(given, node))
     const plan = await runInTurns(planOf(world), nextTurn)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
@@ -171,7 +172,7 @@ export class Layer2Loop {
       pools: config.pools,
       startFailure,
       waiting,
-      isAvoided,
+      rank,
       gateways,
       ...options,
     }
@@ -187,7 +188,7 @@ export class Layer2Loop {
       this.#publish(world, plan, false)
       throw error
     }
-    this.#joinElection({ config, node, isAvoided })
+    this.#joinElection({ config, node, rank })
     this.#publish(world, plan, true)
   }
 
@@ -209,7 +210,7 @@ export class Layer2Loop {
   /** The nodes that may answer, and the rule by which one of them is chosen. */
   #electorate(): Pick<
     L2World,
-    'members' | 'avoided' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'
+    'members' | 'avoided' | 'unhealthy' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'
   > {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
@@ -218,6 +219,7 @@ export class Layer2Loop {
     const ring = {
       members: gossip?.alive(),
       avoided: gossip?.avoided(),
+      unhealthy: gossip?.unhealthy(),
       isCutOff: gossip?.isCutOff(),
     }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
@@ -240,7 +242,7 @@ export class Layer2Loop {
 
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection(own: OwnCandidacy): void {
-    const { config, node, isAvoided } = own
+    const { config, node, rank } = own
     const { l2, gossip } = this.#options
     const links = l2.links()
     this.#joined = own
@@ -248,7 +250,7 @@ export class Layer2Loop {
       unable: unableLinksOf(config.pools, node, links),
       lans: printLanLinks(config.pools, node, links),
       isMute: isMute(config.pools, node, links),
-      ...(isAvoided && { isAvoided }),
+      ...(rank !== 'usual' && { rank }),
       ...(!usesLayer2(own) && { isLayer2Unused: true }),
     })
   }

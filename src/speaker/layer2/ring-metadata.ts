@@ -1,7 +1,8 @@
 // Pure. A speaker's metadata in the gossip: the rule for owners, and then what the others must know of its node.
-// `ferrule-l2=sticky off=eth1,avoid=1,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
+// `ferrule-l2=sticky off=eth1,avoid=1,sick=1,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
 // for a part of the rule, and skip an item of `off=` that names no interface. So all later facts are such items.
 import { keepIdentity } from '../../config/incremental/same.ts'
+import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
 import {
   type LanLink,
   type NodeLans,
@@ -16,8 +17,11 @@ import {
 
 const OFF = 'off='
 const AVOID = 'avoid=1'
+/** Stands beside `AVOID`, which is all that speakers of 0.3.0 read. */
+const SICK = 'sick=1'
 const PASS = 'pass='
 const LANS = 'lans='
+const RANK_ITEMS = { usual: [], drained: [AVOID], unhealthy: [AVOID, SICK] } as const
 /** Metadata has at most 512 bytes, and a change of the key needs 23. A node leaves out its LANs, and then its offer, if they do not fit. */
 const TEXT_MAX = 485
 
@@ -25,14 +29,14 @@ export interface SpeakerMetadata {
   readonly rule: string
   readonly unable: UnableLinks
   readonly lans: string
-  readonly isAvoided?: boolean | undefined
+  readonly rank?: NodeRank | undefined
   /** See `printOffer`. */
   readonly offer?: string | undefined
 }
 
 export function printMetadata(metadata: SpeakerMetadata): string {
-  const { rule, unable, lans, isAvoided, offer } = metadata
-  const facts = [isAvoided && AVOID, offer && PASS + offer, lans && LANS + lans]
+  const { rule, unable, lans, rank = 'usual', offer } = metadata
+  const facts = [...RANK_ITEMS[rank], offer && PASS + offer, lans && LANS + lans]
   const off = [printUnableLinks(unable), ...facts].filter(Boolean).join()
   const text = [rule, off && OFF + off].filter(Boolean).join(' ')
   if (text.length <= TEXT_MAX) return text
@@ -52,6 +56,7 @@ interface NodeFacts {
   readonly unable: UnableNodes
   readonly lans: NodeLans
   readonly avoided: ReadonlySet<string>
+  readonly unhealthy: ReadonlySet<string>
   /** By node: the text of its offer for the hand-over. */
   readonly offers: ReadonlyMap<string, string>
 }
@@ -59,7 +64,13 @@ interface NodeFacts {
 /** Reads the metadata of all members. Each result stays the same object until it changes. */
 export class RingFacts {
   #rows: MemberRows = []
-  #facts: NodeFacts = { unable: new Map(), lans: new Map(), avoided: new Set(), offers: new Map() }
+  #facts: NodeFacts = {
+    unable: new Map(),
+    lans: new Map(),
+    avoided: new Set(),
+    unhealthy: new Set(),
+    offers: new Map(),
+  }
   /** By their text, which most nodes have in common. */
   #links: ReadonlyMap<string, readonly LanLink[]> = new Map()
 
@@ -69,6 +80,7 @@ export class RingFacts {
     const lans = new Map<string, readonly LanLink[]>()
     const links = new Map<string, readonly LanLink[]>()
     const avoided = new Set<string>()
+    const unhealthy = new Set<string>()
     const offers = new Map<string, string>()
     for (const { name, meta } of rows) {
       const word = meta.split(' ').find((some) => some.startsWith(OFF)) ?? ''
@@ -77,6 +89,7 @@ export class RingFacts {
       const off = items.filter((item) => !item.includes('=')).join()
       const offer = items.find((item) => item.startsWith(PASS))
       if (items.includes(AVOID)) avoided.add(name)
+      if (items.includes(SICK)) unhealthy.add(name)
       if (offer) offers.set(name, offer.slice(PASS.length))
       if (off) unable.set(name, parseUnableLinks(off))
       if (!text) continue
@@ -90,6 +103,7 @@ export class RingFacts {
       unable: keepIdentity(before.unable, unable),
       lans: keepIdentity(before.lans, lans),
       avoided: keepIdentity(before.avoided, avoided),
+      unhealthy: keepIdentity(before.unhealthy, unhealthy),
       offers: keepIdentity(before.offers, offers),
     }
     return this.#facts

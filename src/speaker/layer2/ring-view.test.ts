@@ -16,6 +16,8 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   old: readonly string[] = []
   /** Nodes with a speaker of 0.2.0. */
   withoutLans: readonly string[] = []
+  /** Nodes with a speaker of 0.3.0. */
+  withTwoRanks: readonly string[] = []
   published = ''
   isMember = false
   isWatching = true
@@ -33,6 +35,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
       name,
       isExtended: !this.old.includes(name),
       electsByLans: !this.old.includes(name) && !this.withoutLans.includes(name),
+      electsByHealth: ![...this.old, ...this.withoutLans, ...this.withTwoRanks].includes(name),
       address: `10.0.0.${name.slice(1)}`,
       state,
       meta: this.#metadata[name] ?? '',
@@ -284,7 +287,7 @@ test('a node whose LANs do not fit into the metadata tells none of them', () => 
 test('a speaker tells that it is avoided, and its offer, in items that 0.2.0 skips', () => {
   const ring = new FakeRing()
   using view = new RingView(ring, { meetMs: NEVER_MS })
-  view.joinElection({ unable: new Set(['eth1/4']), lans: '', isMute: false, isAvoided: true })
+  view.joinElection({ unable: new Set(['eth1/4']), lans: '', isMute: false, rank: 'drained' })
   view.setOffer('a|b')
   assert.equal(ring.published, 'off=eth1/4,avoid=1,pass=a|b')
   assert.deepEqual(
@@ -298,6 +301,22 @@ test('a speaker tells that it is avoided, and its offer, in items that 0.2.0 ski
   ring.old = ['n2']
   ring.become({ n1: 'alive', n2: 'alive' })
   assert.deepEqual([ring.published, view.offers()], ['', undefined])
+})
+
+test('an unhealthy node ranks behind a drained one only when no speaker of 0.3.0 lives', () => {
+  const ring = new FakeRing()
+  using view = new RingView(ring, { meetMs: NEVER_MS })
+  ring.withTwoRanks = ['n2']
+  ring.become({ n1: 'alive', n2: 'alive' }, { n2: 'off=avoid=1' })
+  view.joinElection({ unable: new Set(), lans: '', isMute: false, rank: 'unhealthy' })
+  assert.equal(ring.published, 'off=avoid=1,sick=1')
+  assert.deepEqual(
+    [view.avoided(), view.unhealthy(), view.unable()],
+    [new Set(['n1', 'n2']), undefined, new Map()],
+  )
+  ring.withTwoRanks = []
+  ring.become({ n1: 'alive', n2: 'alive' })
+  assert.deepEqual([view.avoided(), view.unhealthy()], [new Set(['n1', 'n2']), new Set(['n1'])])
 })
 
 test('the fast detector rests unless layer 2 is in use or a speaker takes part in the hand-over', () => {

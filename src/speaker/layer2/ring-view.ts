@@ -2,6 +2,7 @@
 // because the others elect every member. One that has just joined knows only itself, and would elect itself for every
 // address. One that leaves would see all others go. Both times this file holds the answer back.
 import { EventEmitter } from 'node:events'
+import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
 import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
 import type { UnableLinks, UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
 import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
@@ -26,6 +27,7 @@ interface RingRow {
   readonly meta: string
   readonly isExtended: boolean
   readonly electsByLans: boolean
+  readonly electsByHealth: boolean
 }
 
 /** The part of layer 2 that this speaker cannot do. */
@@ -36,7 +38,8 @@ export interface Candidacy {
   readonly lans: string
   /** No interface of this node that may answer for any address can do so. */
   readonly isMute: boolean
-  readonly isAvoided?: boolean
+  /** Absent: `usual`. */
+  readonly rank?: NodeRank
   /** No pool has an L2Advertisement, so no node answers for an address. */
   readonly isLayer2Unused?: boolean
 }
@@ -76,6 +79,7 @@ interface RingAnswers {
   readonly unable: UnableNodes | undefined
   readonly lans: NodeLans | undefined
   readonly avoided: ReadonlySet<string> | undefined
+  readonly unhealthy: ReadonlySet<string> | undefined
 }
 
 export class RingView extends EventEmitter<Events> implements Disposable {
@@ -157,6 +161,14 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     return this.#hasEarlierElection() ? undefined : this.#facts.of(this.#livingRows()).avoided
   }
 
+  /** The same set until it changes. Undefined unless all living speakers elect by it. */
+  unhealthy(): ReadonlySet<string> | undefined {
+    if (this.#final) return this.#final.unhealthy
+    const living = this.#livingRows()
+    const isElectedBy = living.every(({ electsByHealth }) => electsByHealth)
+    return isElectedBy ? this.#facts.of(living).unhealthy : undefined
+  }
+
   /** All living speakers. Undefined while this one cannot tell them its own offer. */
   offers(): readonly OfferingSpeaker[] | undefined {
     if (this.#hasOldSpeakers()) return undefined
@@ -222,6 +234,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
       unable: this.unable(),
       lans: this.lans(),
       avoided: this.avoided(),
+      unhealthy: this.unhealthy(),
     }
     this[Symbol.dispose]()
     if (this.#isMember) await this.#ring.leave()
@@ -259,7 +272,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     const text = printMetadata({
       rule: this.#metadata,
       unable: candidacy?.unable ?? new Set(),
-      isAvoided: candidacy?.isAvoided,
+      rank: candidacy?.rank,
       lans: (isSafe && candidacy?.lans) || '',
       offer: isSafe && candidacy ? this.#offer : '',
     })

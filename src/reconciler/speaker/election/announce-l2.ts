@@ -232,7 +232,7 @@ function whyNotThisNode(
   if (whyNoCandidate) return whyNoCandidate
   if (localNodes && !localNodes.has(node)) return 'noLocalEndpoints'
   if (owner === undefined) return 'otherOwner'
-  if (candidates.avoided.has(node) && !candidates.avoided.has(owner)) return 'nodeAvoided'
+  if (candidates.ranksBehind({ node, owner })) return 'nodeAvoided'
   const { able, returned } = candidates.listFor(ads, addresses[0]!)
   if (!isAmong(returned, owner)) return 'noWorkingInterface'
   const isOwnerBetter = (nodes: readonly string[]) => !isAmong(nodes, node) && isAmong(nodes, owner)

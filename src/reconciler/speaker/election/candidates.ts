@@ -124,7 +124,8 @@ export class Candidates {
   readonly elections: Elections
   readonly #unable: UnableNodes
   readonly #lans: NodeLans
-  readonly avoided: ReadonlySet<string>
+  /** The avoided nodes, and then the unhealthy ones among them. Without empty sets. */
+  readonly #lowerRanks: readonly ReadonlySet<string>[]
   readonly #subnetsOf: (address: Address) => string
   /** Keyed by the names of the advertisements, which are unique in a configuration. */
   readonly #byNames = new Map<string, AdvertisedNodes>()
@@ -143,13 +144,18 @@ export class Candidates {
     lans: NodeLans,
     elections: Elections,
     avoided: ReadonlySet<string> = new Set(),
+    unhealthy: ReadonlySet<string> = new Set(),
   ) {
-    this.avoided = avoided
+    this.#lowerRanks = [avoided, unhealthy].filter(({ size }) => size > 0)
     this.eligible = eligible
     this.elections = elections
     this.#unable = unable
     this.#lans = lans
     this.#subnetsOf = subnetFinder(lans)
+  }
+
+  ranksBehind({ node, owner }: { readonly node: string; readonly owner: string }): boolean {
+    return this.#lowerRanks.some((lower) => lower.has(node) && !lower.has(owner))
   }
 
   /** The nodes among which the hash elects the owner. Nodes in `first` win before other nodes with the same score. */
@@ -229,8 +235,9 @@ export class Candidates {
       return found.length === nodes.length ? nodes : found.map(({ node }) => node)
     }
     const [able, returned] = [ableNodes(true), ableNodes(false)]
-    const welcome = (some: readonly string[]) => some.filter((node) => !this.avoided.has(node))
-    const first = this.avoided.size > 0 ? [able, returned].map(welcome) : []
+    const first = this.#lowerRanks.flatMap((lower) =>
+      [able, returned].map((some) => some.filter((node) => !lower.has(node))),
+    )
     const choices = [...first, able, returned, nodes]
     const best = choices[0] === nodes ? preferred : bestOf(choices, scores)
     return { ...advertised, lan, able, returned, choices, best }

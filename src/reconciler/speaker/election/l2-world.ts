@@ -24,6 +24,8 @@ export interface L2World extends SpeakerWorld {
   readonly lans?: NodeLans | undefined
   /** The members that say that they are avoided, the same set until it changes. Absent: not all members know that word. */
   readonly avoided?: ReadonlySet<string> | undefined
+  /** Those of them that say that they are unhealthy. Absent: not all members rank them behind drained nodes. */
+  readonly unhealthy?: ReadonlySet<string> | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */
   readonly ownership?: Ownership | undefined
 }

@@ -9,7 +9,7 @@ import { compareAddresses, parseAddress } from '../../../net/address.ts'
 import { runAtOnce, type Steps } from '../../../tasks/steps.ts'
 import { whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
-import { avoidedNodes } from '../avoidance.ts'
+import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
 import {
@@ -66,10 +66,12 @@ export class Layer2Planner {
     services,
     l2: planLayer2(services),
   }))
-  readonly #avoidedOf = memoize((...[nodes, drainOn, knownCauses]: AvoidanceInputs) =>
-    avoidedNodes({ nodes, drainOn, knownCauses }),
-  )
+  readonly #ranksOf = memoize((...[nodes, drainOn, knownCauses]: AvoidanceInputs) => ({
+    avoided: avoidedNodes({ nodes, drainOn, knownCauses }),
+    unhealthy: unhealthyNodes({ nodes, drainOn, knownCauses }),
+  }))
   #avoided: ReadonlySet<string> | undefined
+  #unhealthy: ReadonlySet<string> | undefined
   #nodeAt: L2Context['nodeAt'] | undefined
   #draft = new ElectionDraft(this.#elections)
 
@@ -119,10 +121,9 @@ export class Layer2Planner {
     const { node, nodes, members, isCutOff, unable, lans } = world
     const eligible = this.#eligibleOf(members, nodes, node, world.ignoreExcludeLb)
     // With gossip each speaker decides for its own node, so that speakers with different flags agree.
-    const avoided = members
-      ? world.avoided
-      : this.#avoidedOf(nodes, world.drainOn, world.knownCauses)
-    this.#avoided = keepIdentity(this.#avoided, avoided)
+    const ranks = members ? world : this.#ranksOf(nodes, world.drainOn, world.knownCauses)
+    this.#avoided = keepIdentity(this.#avoided, ranks.avoided)
+    this.#unhealthy = keepIdentity(this.#unhealthy, ranks.unhealthy)
     const inPools = this.#nodesInPools(nodes, this.#indexOf(world.config.pools))
     this.#nodeAt = keepIdentity(this.#nodeAt, inPools)
     return {
@@ -134,6 +135,7 @@ export class Layer2Planner {
         lans ?? NO_LANS,
         this.#elections,
         this.#avoided,
+        this.#unhealthy,
       ),
       draft: this.#draft,
       // They change with the Nodes, and would have every Service decided again.
