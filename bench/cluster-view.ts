@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { pathOf, RESOURCES, type Resource } from '../src/kube/client/resources.ts'
-import { drainCondition } from '../src/report/node-conditions.ts'
+import { drainCondition } from '../src/report/drain-condition.ts'
 import { forEachAtOnce } from '../src/tasks/at-once.ts'
 import { buildControlPlane, ControlPlane } from '../test/cluster/support/control-plane.ts'
 import { NAMESPACE, namespaceText, objectText } from '../test/cluster/support/objects.ts'
@@ -218,10 +218,8 @@ await setStatus(POD, own('node-43'), ready('True'))
 await moveAddresses('node-18')
 const drained = drainCondition({
   causes: [{ because: 'drainLabel' }],
-  waitsFor: undefined,
   isMixed: false,
-  staying: [],
-  connections: 0,
+  hasIbgp: false,
 })
 await setStatus(RESOURCES.ConfigurationState, own('speaker-node-18'), {
   conditions: [{ ...drained, lastTransitionTime: new Date().toISOString() }],

@@ -34,6 +34,9 @@ const { flags, variables } = await knownFlags()
 const FOREIGN_FLAGS = [
   '--advertise-loadbalancer-ip',
   '--dry-run',
+  '--post-reboot-node-labels',
+  '--pre-reboot-node-labels',
+  '--reboot-delay',
   '--force-conflicts',
   '--server-side',
 ]

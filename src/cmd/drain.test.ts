@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import { temporaryFolder } from '../../test/support/folder.ts'
 import { MAIN } from '../../test/support/program.ts'
 import { ROOT } from '../../test/support/source.ts'
-import { drainCondition } from '../report/node-conditions.ts'
+import { type DrainFacts, drainCondition } from '../report/drain-condition.ts'
 
 test('drain and undrain say what remains, and their exit codes follow', async () => {
   using files = temporaryFolder()
@@ -30,22 +30,24 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
   )
   assert.match(await readFile(input, 'utf8'), /ferrule\.dev\/drain/)
 
-  const condition = drainCondition({
-    causes: [{ because: 'cordon' }],
-    waitsFor: undefined,
-    isMixed: false,
-    staying: ['default/only-here'],
-    connections: 0,
-  })
   const dir = join(files.dir, '.status/ConfigurationState/metallb-system')
-  const state = {
-    apiVersion: 'metallb.io/v1beta1',
-    kind: 'ConfigurationState',
-    metadata: { name: 'speaker-n1' },
-    status: { conditions: [condition] },
-  }
   await mkdir(dir, { recursive: true })
-  await writeFile(join(dir, 'speaker-n1.yaml'), JSON.stringify(state))
+  async function report(facts: Partial<DrainFacts>): Promise<void> {
+    const usual = { causes: [{ because: 'cordon' }], isMixed: false, hasIbgp: false } as const
+    const state = {
+      apiVersion: 'metallb.io/v1beta1',
+      kind: 'ConfigurationState',
+      metadata: { name: 'speaker-n1' },
+      status: { conditions: [drainCondition({ ...usual, ...facts })] },
+    }
+    await writeFile(join(dir, 'speaker-n1.yaml'), JSON.stringify(state))
+  }
+  await report({ connections: 49, isOverdue: true })
+  const remain =
+    'Node n1 is drained, but 49 connections are still open through it, and will break when it stops.'
+  assert.equal(await ferrule('drain', 'n1'), `0 ${remain}`)
+  assert.equal(await ferrule('drain', 'n1', '--strict'), `1 ${remain}`)
+  await report({ staying: ['default/only-here'] })
   assert.equal(
     await ferrule('drain', 'n1', '--strict'),
     '1 Node n1 is drained, but no other node serves default/only-here.',

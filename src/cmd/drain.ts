@@ -19,7 +19,7 @@ const flags = {
     600,
   ),
   strict: booleanFlag(
-    'Exit with 1 if a Service stays on the node, because no other node serves it.',
+    'Exit with 1 if a Service stays on the node, open connections remain, or the speaker lacks evidence.',
   ),
   dryRun: booleanFlag(
     'Change nothing, and list the Services that would move or stay. Use the same --lb-class, --ignore-exclude-lb and --drain-on as the speakers.',
@@ -30,7 +30,7 @@ const flags = {
 
 export const help: CommandHelp = {
   usage: `drain NODE [--timeout DURATION] [--strict] [--dry-run] ${OBJECTS_USAGE}`,
-  about: `Moves the traffic of a node to other nodes. Gives the Node the label ${DRAIN_LABEL}, and waits until its speaker reports the condition TrafficDrained. If the speakers have --handover, that includes the open connections through the node. A Service that no other node serves stays. The command evicts no Pod. It needs the permissions to patch the Node and to get ConfigurationStates. In a folder it edits the file of the Node.`,
+  about: `Moves the traffic of a node to other nodes. Gives the Node the label ${DRAIN_LABEL}, and waits until its speaker reports the condition TrafficDrained: other nodes announce its addresses, and no new connection arrives. If the speakers have --handover, it also waits that long for the open connections through the node. A Service that no other node serves stays. The command evicts no Pod. It needs the permissions to patch the Node and to get ConfigurationStates. In a folder it edits the file of the Node.`,
   flags,
 }
 
@@ -53,8 +53,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     const { status, reason, message } = condition
     const now = message.slice(message.indexOf('; ') + 2)
     if (status === 'True') {
-      print(`Node ${name} is drained${reason === 'LastNode' ? ', but' : ':'} ${now}.`)
-      return given.strict && reason === 'LastNode' ? 1 : 0
+      const isWhole = reason === 'Drained'
+      print(`Node ${name} is drained${isWhole ? ':' : ', but'} ${now}.`)
+      return given.strict && !isWhole ? 1 : 0
     }
     if (reason === 'MixedSpeakers') throw new Error(`node ${name} is not drained: ${now}`)
     if (now !== state) warn(`waiting: ${now}`)

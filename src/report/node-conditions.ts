@@ -1,4 +1,4 @@
-// Pure. The conditions TrafficDrained and HandoverReady of a speaker's ConfigurationState. Commands and the status page show
+// Pure. The conditions of a speaker's ConfigurationState; `drain-condition.ts` has the words of TrafficDrained. Commands and the status page show
 // the same sentences.
 
 import { printDuration } from '../api/fields/duration.ts'
@@ -6,70 +6,13 @@ import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
 import { compareText } from '../config/problem.ts'
 import { CIRCLE_MAX } from '../handover/circles.ts'
 import { someNames } from '../program/words.ts'
-import {
-  type AvoidCause,
-  explainAvoidance,
-  type KnownCauses,
-  reportedCauses,
-} from '../reconciler/speaker/avoidance.ts'
+import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
 
 export interface NodeCondition {
   readonly type: string
   readonly status: 'True' | 'False' | 'Unknown'
   readonly reason: string
   readonly message: string
-}
-
-export interface DrainFacts {
-  readonly causes: readonly AvoidCause[]
-  /** The step that has not ended yet. */
-  readonly waitsFor: keyof typeof STEPS | undefined
-  /** The node answers on layer 2, and not all speakers can avoid it. */
-  readonly isMixed: boolean
-  /** The Services that no other node serves. */
-  readonly staying: readonly string[]
-  /** Those to the other Services, while the hand-over keeps them alive. A text says why they cannot be counted. */
-  readonly connections: number | string
-}
-
-const STEPS = {
-  frr: 'FRR has not sent the less preferred routes to all peers yet',
-  layer2: 'its layer 2 addresses have not moved yet',
-  network: 'routers and clients get 5 seconds to use other nodes',
-  count: 'the speaker counts its open connections',
-} as const
-
-const CAUSES = 'The node is avoided, because '
-
-export function drainCondition(facts: DrainFacts): NodeCondition {
-  const { causes, waitsFor, isMixed, staying, connections } = facts
-  const as = (status: NodeCondition['status'], reason: string, state: string): NodeCondition => {
-    return {
-      type: DRAIN_CONDITION,
-      status,
-      reason,
-      message: `${CAUSES}${explainAvoidance(causes)}; ${state}`,
-    }
-  }
-  if (isMixed) {
-    const remedy = 'use the label node.kubernetes.io/exclude-from-external-load-balancers'
-    return as(
-      'False',
-      'MixedSpeakers',
-      `layer 2 cannot move addresses beside speakers of MetalLB or of older versions: ${remedy}`,
-    )
-  }
-  if (waitsFor) return as('False', 'Moving', STEPS[waitsFor])
-  if (typeof connections === 'string') {
-    return as('False', 'ConnectionsOpen', `its open connections cannot be counted: ${connections}`)
-  }
-  if (connections > 0) {
-    const are = connections === 1 ? 'connection is' : 'connections are'
-    return as('False', 'ConnectionsOpen', `${connections} ${are} still open through it`)
-  }
-  if (staying.length > 0)
-    return as('True', 'LastNode', `no other node serves ${someNames(staying, 20)}`)
-  return as('True', 'Drained', 'routers and clients have had time to use other nodes')
 }
 
 export interface HandoverState {

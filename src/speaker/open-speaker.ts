@@ -25,6 +25,7 @@ import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
 import { loadRouteKernel } from './layer2/own-gateways.ts'
 import { LIVEZ_WITHOUT_FRR, livezRoute } from './livez.ts'
 import { bgpStatusFlags } from './report/bgp-status-limit.ts'
+import { openDrainEdge } from './report/drain-edge.ts'
 import { Speaker } from './speaker.ts'
 
 export const speakerFlags = {
@@ -102,6 +103,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     { ...flags, node },
     {
       ...edges,
+      drain: openDrainEdge({ ...flags, client, signal }),
       loadRoutes: loadRouteKernel,
       subnets: stack.use(new SubnetWatch(SUBNETS_EVERY_MS)),
       handover: kernel && { durationMs, kernel, gossip, address, port },

@@ -39,7 +39,7 @@ export type SpeakerOptions = PlanFlags &
 export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
-    Pick<ReportLoopOptions, 'source' | 'record' | 'subnets'> {
+    Pick<ReportLoopOptions, 'source' | 'record' | 'subnets' | 'drain'> {
   readonly causes?: CauseWatch | undefined
   /** Undefined without `--handover`. */
   readonly handover?: HandoverEdge | undefined
@@ -119,21 +119,17 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     }
     const { bgp, layer2, handover, report } = this.#loops
     const { node } = options
-    const connections = edges.handover?.kernel.connections
     this.#options = options
     this.#source = edges.source
     this.#sessions = sessions
     this.#starter = new SessionStarter({ frr, observer, log, sessions: () => sessions.sessions() })
     this.#bgp = new BgpLoop({ ...edges, sessions }, bgp.markDirty)
     this.#layer2 = new Layer2Loop(edges, layer2.markDirty)
-    this.#report = new ReportLoop(
-      { ...options, ...edges, sessions, areDecisive, connections },
-      () => {
-        report.markDirty()
-        // A session that comes or goes changes the paths of the routers.
-        handover.markDirty()
-      },
-    )
+    this.#report = new ReportLoop({ ...options, ...edges, sessions, areDecisive }, () => {
+      report.markDirty()
+      // A session that comes or goes changes the paths of the routers.
+      handover.markDirty()
+    })
     this.#handover =
       edges.handover && new HandoverLoop({ ...edges.handover, node, log }, handover.markDirty)
     this.#gate =

@@ -150,7 +150,10 @@ suite('within the duration', { skip }, () => {
     const { exitCode, stdout } = await draining
     assert.deepEqual(
       [exitCode, stdout],
-      [0, `Node ${owner} is drained: routers and clients have had time to use other nodes.`],
+      [
+        0,
+        `Node ${owner} is drained: other nodes announce its addresses, and no new connection arrives.`,
+      ],
     )
     assert.equal(
       (await site.ferrule('undrain', owner)).stdout,

@@ -6,11 +6,16 @@ import { decodeRoute, encodeDump, type LinkMessage } from '../wire/rtnetlink.ts'
 import { closeSocket, isSystemError, memoryOf, receiveBytes, watchSocket } from './libc.ts'
 import { DUMP_BYTES, openRouteSocket, readDump } from './socket.ts'
 
-export function readDefaultRoutes(): DefaultRoute[] {
+export function readLinks(): LinkMessage[] {
   const links: LinkMessage[] = []
   for (const datagram of readDump(encodeDump('links', 1))) {
     links.push(...decodeRoute(datagram).filter((message) => message.kind === 'link'))
   }
+  return links
+}
+
+export function readDefaultRoutes(): DefaultRoute[] {
+  const links = readLinks()
   const datagrams = readDump(encodeGatewayDump('routes'))
   return datagrams.flatMap((datagram) => decodeDefaultRoutes(datagram, links)).toArray()
 }

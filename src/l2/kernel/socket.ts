@@ -47,7 +47,9 @@ export interface PacketSocketOptions {
   readonly protocol: number
   readonly filter: readonly BpfInstruction[]
   /** Called when the kernel grants a smaller receive buffer than requested. */
-  readonly note: (message: string) => void
+  readonly note?: (message: string) => void
+  /** The filter and the reader get a packet from its IP header on, whatever the kind of the interface. */
+  readonly stripsLinkHeader?: boolean
 }
 
 /**
@@ -55,11 +57,12 @@ export interface PacketSocketOptions {
  * when that interface goes down. The socket opens with protocol 0, which receives nothing, and binds to the
  * real protocol after the filter is attached. So no unfiltered frame ever enters its queue.
  */
-export function openPacketSocket({ protocol, filter, note }: PacketSocketOptions): number {
-  return setUpOrClose(openRawSocket(), (fd) => {
+export function openPacketSocket(options: PacketSocketOptions): number {
+  const { protocol, filter, note, stripsLinkHeader } = options
+  return setUpOrClose(openRawSocket(stripsLinkHeader ? SOCK_DGRAM : SOCK_RAW), (fd) => {
     attachFilter(fd, filter)
     if (!growBuffer(fd, 'receive')) {
-      note(
+      note?.(
         'without the capability NET_ADMIN the receive buffer is limited to net.core.rmem_max: some requests of a flood may be lost',
       )
     }
@@ -84,9 +87,9 @@ function attachFilter(fd: number, filter: readonly BpfInstruction[]): void {
 }
 
 /** Protocol 0 receives nothing. */
-export function openRawSocket(): number {
+export function openRawSocket(type = SOCK_RAW): number {
   try {
-    return openSocket({ domain: AF_PACKET, type: SOCK_RAW, protocol: 0 })
+    return openSocket({ domain: AF_PACKET, type, protocol: 0 })
   } catch (error) {
     if (!isSystemError(error, 'EPERM')) throw error
     throw new Error(WITHOUT_NET_RAW, { cause: error })

@@ -3,9 +3,11 @@
 
 import { includesNode } from '../../config/config.ts'
 import { mayHaveSession } from '../../config/node-values.ts'
-import { labelsOfNode } from '../../config/world.ts'
-import { indexPools } from '../../ipam/pool-index.ts'
+import { labelsOfNode, nodesByAddress } from '../../config/world.ts'
+import { indexPools, poolHolding } from '../../ipam/pool-index.ts'
+import { type Address, parseAddress } from '../../net/address.ts'
 import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
+import { bySlot, type ServiceAnnouncement } from './announcements.ts'
 import { avoidedNodes } from './avoidance.ts'
 import type { Holders } from './election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from './plan.ts'
@@ -47,6 +49,45 @@ export function stayingServices(
     return !byPool.get(bgp.pool)?.some((context) => decideBgp(context, input).announce)
   })
   return staying.map(({ key }) => key)
+}
+
+/** The traffic that the node gives up. */
+export interface Departure {
+  /** The keys of the Services that other nodes should announce now. */
+  readonly services: readonly string[]
+  /** The addresses that should get no new connection here. */
+  readonly addresses: readonly Address[]
+  /** Those of them whose UDP flows the hand-over keeps. */
+  readonly withUdp: ReadonlySet<string>
+}
+
+export function departureOf(
+  { config, nodes }: Pick<OutlookWorld, 'config' | 'nodes'>,
+  plan: Pick<SpeakerPlan, 'node' | 'services' | 'bgpStatuses'>,
+  staying: readonly string[],
+): Departure {
+  const stays = new Set(staying)
+  const sent = new Set(plan.bgpStatuses.map(({ service }) => service))
+  const addressesOf = (rows: SpeakerPlan['services']) =>
+    rows.flatMap(({ addresses }) => addresses.flatMap((text) => parseAddress(text) ?? []))
+  // Services may share an address, and the node's own address never moves.
+  const kept = new Set(
+    addressesOf(plan.services.filter(({ key }) => stays.has(key))).map(({ text }) => text),
+  )
+  const nodeAt = nodesByAddress(nodes)
+  const moves = ({ text }: Address) => !kept.has(text) && nodeAt.get(text) !== plan.node
+  const rows = plan.services.filter((row) => addressesOf([row]).some(moves))
+  const isElsewhere = ({ l2 }: ServiceAnnouncement) =>
+    l2?.announce === false && l2.owner !== undefined
+  const services = rows.filter((row) => sent.has(row.key) || bySlot(row).some(isElsewhere))
+  const addresses = addressesOf(rows).filter(moves)
+  const pools = indexPools(config.pools)
+  const withUdp = addresses.filter((at) => poolHolding(pools, at)?.udpHandover)
+  return {
+    services: services.map(({ key }) => key),
+    addresses,
+    withUdp: new Set(withUdp.map(({ text }) => text)),
+  }
 }
 
 /** The Services that the node announces now. `holders` are the nodes that report that they answer on layer 2. */

@@ -14,6 +14,8 @@ import {
 } from '../../../test/support/build.ts'
 import { address } from '../../net/address.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
+import type { SpeakerReports } from '../../report/verdict/evidence.ts'
+import type { TapQuestion } from './arrival-tap.ts'
 import { type DrainInput, DrainWatch } from './drain-watch.ts'
 
 const DRAIN = { 'ferrule.dev/drain': '' }
@@ -23,7 +25,15 @@ const web = (name: string, ip: string, externalTrafficPolicy = 'Cluster') => [
 ]
 const BASE = [pool('p', ['192.0.2.0/24']), node('n1', DRAIN), ...web('web', '192.0.2.2')]
 const BGP = [bgpAd('all'), peer('router')]
-const HANDOVER = { durationMs: 60_000, neighbors: 1, passesTo: [], crowded: [] }
+const HANDOVER = { durationMs: 60_000 }
+const PASSING = { handover: HANDOVER }
+const RING = { members: new Set(['n1', 'n2']), avoided: new Set(['n1']) }
+
+const sessions = (...states: string[]) =>
+  states.map((bgpStatus, at) => ({
+    status: { node: `n${at + 1}`, bgpPeer: 'router', peer: '10.0.0.1', bgpStatus },
+  }))
+const UP = 'Established'
 
 function watching(objects: Given[], ring: Omit<NonNullable<DrainInput['layer2']>, 'isTaken'> = {}) {
   const given = { ...world([...BASE, ...objects]), ...PLAN_FLAGS, node: 'n1', hostname: 'n1' }
@@ -33,24 +43,59 @@ function watching(objects: Given[], ring: Omit<NonNullable<DrainInput['layer2']>
     layer2: { isTaken: true, ...ring },
     handover: undefined,
   }
-  const facts = { now: 0, isSending: false, open: ['192.0.2.2', '192.0.2.3'] }
+  const facts = {
+    now: 0,
+    isSending: false,
+    open: ['192.0.2.2', '192.0.2.3'] as string[] | Error,
+    udp: [] as string[],
+    /** `tcp ADDRESS` or `udp ADDRESS` */
+    arriving: [] as string[],
+    reports: { sessions: sessions(UP, UP), owners: [] } as Partial<SpeakerReports>,
+    tapFailure: undefined as Error | undefined,
+    taps: 0,
+  }
+  function openTap({ transport, addresses }: TapQuestion) {
+    if (facts.tapFailure) throw facts.tapFailure
+    facts.taps++
+    return {
+      take: () =>
+        addresses.find(({ text }) => facts.arriving.includes(`${transport} ${text}`))?.text,
+      [Symbol.dispose]: () => void facts.taps--,
+    }
+  }
   const watch = new DrainWatch(
     {
       now: () => facts.now,
       isSending: () => facts.isSending,
-      connections: async (isWanted) =>
-        new Map(facts.open.filter((at) => isWanted(address(at))).map((at) => [at, 7])),
+      loadTap: async () => openTap,
+      readReports: async () => ({
+        isLive: true,
+        sessions: undefined,
+        states: [],
+        ...facts.reports,
+      }),
+      async countOpen(hasTcp, hasUdp = () => false) {
+        if (facts.open instanceof Error) throw facts.open
+        return (
+          7 * facts.open.map(address).filter(hasTcp).length +
+          facts.udp.map(address).filter(hasUdp).length
+        )
+      },
     },
     () => {},
   )
   async function at(second: number, more: Partial<DrainInput> = {}): Promise<string> {
     facts.now = second * 1000
-    watch.follow(given, { ...input, ...more })
-    await new Promise(setImmediate)
+    // One turn for the reports, and one for the count.
+    for (let turn = 0; turn < 2; turn++) {
+      watch.follow(given, { ...input, ...more })
+      await new Promise(setImmediate)
+    }
     const { status, reason, message } = watch.follow(given, { ...input, ...more })!
-    return `${status} ${reason}: ${message.split('; ')[1]}`
+    return `${status} ${reason}: ${message.slice(message.indexOf('; ') + 2)}`
   }
-  return { at, facts }
+  const undrain = () => watch.follow({ ...given, nodes: world([node('n1')]).nodes }, input)
+  return { at, facts, given, undrain }
 }
 
 test('a node is drained five seconds after FRR has sent its routes', async () => {
@@ -92,20 +137,143 @@ for (const [why, objects, ring] of [
   })
 }
 
+test('an unhealthy node leaves its Services to a drained one', async () => {
+  const ring = { members: RING.members, avoided: RING.members, unhealthy: new Set(['n1']) }
+  const { at, given } = watching([...BGP, node('n2', DRAIN)], ring)
+  Object.assign(given, { knownCauses: new Map([['n1', [{ because: 'notReady' }]]]) })
+  await at(0)
+  assert.match(await at(5), /^True Drained/)
+})
+
 test('beside earlier speakers a layer 2 address stays', async () => {
   const { at } = watching([l2Ad('all'), node('n2')], { members: new Set(['n1', 'n2']) })
   assert.match(await at(0), /^False MixedSpeakers/)
 })
 
-test('with the hand-over a drain waits for the connections that have moved, at most for the duration', async () => {
-  for (const end of ['closed', 'expired']) {
-    const { at, facts } = watching([...BGP, node('n2'), ...web('here', '192.0.2.3', 'Local')])
+test('with the hand-over a drain waits for the connections that have moved', async () => {
+  const { at, facts } = watching([...BGP, node('n2'), ...web('here', '192.0.2.3', 'Local')])
+  await at(0)
+  assert.match(await at(5, PASSING), /^False ConnectionsOpen: 7 connections/)
+  facts.open = ['192.0.2.3']
+  assert.equal(await at(8, PASSING), 'True LastNode: no other node serves default/here')
+})
+
+test('after the duration the condition has the number that will break, until they close', async () => {
+  const { at, facts } = watching([
+    bgpAd('all'),
+    peer('router', { myASN: 1, peerASN: 2 }),
+    node('n2'),
+  ])
+  await at(0)
+  assert.match(await at(59, PASSING), /^False ConnectionsOpen/)
+  assert.match(
+    await at(60, PASSING),
+    /^True ConnectionsRemain: 7 connections .* will break when it stops$/,
+  )
+  facts.open = []
+  assert.match(await at(70, PASSING), /^True Drained/)
+})
+
+test('connections that cannot be counted are never zero', async () => {
+  const { at, facts } = watching([...BGP, node('n2')])
+  facts.open = new Error('IPVS')
+  await at(0)
+  assert.match(await at(5, PASSING), /^False ConnectionsOpen: .* cannot be counted: IPVS/)
+  assert.match(await at(60, PASSING), /^True Unconfirmed: .* cannot be counted: IPVS/)
+})
+
+test('UDP flows count as open where the pool keeps them, and otherwise as new', async () => {
+  const kept = [
+    pool('kept', { addresses: ['198.51.100.0/24'], udpHandover: true }),
+    ...web('quic', '198.51.100.1'),
+  ]
+  const { at, facts } = watching([...BGP, node('n2'), ...kept])
+  Object.assign(facts, {
+    open: [],
+    udp: ['192.0.2.2', '198.51.100.1'],
+    arriving: ['udp 198.51.100.1'],
+  })
+  await at(0, PASSING)
+  assert.match(await at(5, PASSING), /^False ConnectionsOpen: 1 connection is/)
+  facts.arriving = ['udp 192.0.2.2']
+  assert.match(await at(6, PASSING), /^False NewConnections/)
+})
+
+test('a new connection ends the state Drained, also after the duration', async () => {
+  const { at, facts, undrain } = watching([
+    bgpAd('all'),
+    peer('router', { myASN: 1, peerASN: 1 }),
+    node('n2'),
+  ])
+  facts.open = []
+  await at(0)
+  assert.match(await at(5, PASSING), /^True Drained/)
+  Object.assign(facts, { arriving: ['tcp 192.0.2.2'], open: ['192.0.2.2'] })
+  assert.match(await at(100, PASSING), /^False NewConnections: .* 192.0.2.2 .*iBGP.*spine.*65535:0/)
+  facts.arriving = []
+  assert.match(await at(114, PASSING), /^False NewConnections/)
+  assert.match(await at(115, PASSING), /^True ConnectionsRemain: 7 .*iBGP/)
+  assert.deepEqual([facts.taps, undrain(), facts.taps], [2, undefined, 0])
+})
+
+test('a connection in the first seconds only delays the drain', async () => {
+  const { at, facts } = watching([...BGP, node('n2')])
+  await at(0)
+  facts.arriving = ['tcp 192.0.2.2']
+  await at(2)
+  facts.arriving = []
+  assert.match(await at(6.9), /^False Moving: routers/)
+  assert.match(await at(7), /^True Drained/)
+})
+
+test('an address that a staying Service shares may get new connections', async () => {
+  const { at, facts } = watching([...BGP, node('n2'), ...web('here', '192.0.2.2', 'Local')])
+  facts.arriving = ['tcp 192.0.2.2']
+  await at(0)
+  assert.equal(await at(5), 'True LastNode: no other node serves default/here')
+})
+
+test('a speaker that cannot see new connections says so', async () => {
+  const { at, facts } = watching([...BGP, node('n2')])
+  facts.tapFailure = new Error('no NET_RAW')
+  await at(0)
+  assert.match(await at(5), /^True Unconfirmed: it is unknown whether new .*: no NET_RAW$/)
+})
+
+test('a node is not drained while the routers have a route only from it', async () => {
+  const { at, facts } = watching([...BGP, node('n2')])
+  facts.reports = { sessions: sessions(UP, 'Active'), owners: [] }
+  await at(0)
+  assert.match(await at(600), /^False NoOtherRoute: .*default\/web.*no BGP session.*To fix/)
+  facts.reports = { sessions: sessions(UP, UP), owners: [] }
+  assert.match(await at(630), /^True Drained/)
+})
+
+const claim = (node: string) => ({ owners: [{ service: 'default/web', node, receivedBy: [] }] })
+for (const [what, objects, reports, expected] of [
+  ['no node has a session', BGP, { sessions: sessions('Active', 'Active') }, /no BGP session/],
+  [
+    'the other speaker is not ready',
+    BGP,
+    { speakers: [{ node: 'n2', isReady: false }] },
+    /not ready/,
+  ],
+  ['the sessions may not be read', BGP, { sessions: undefined }, /cannot list BGPSessionStates/],
+  ['only this node claims an address on layer 2', [l2Ad('all')], claim('n1'), /no node answers/],
+] as [string, Given[], Partial<SpeakerReports>, RegExp][]) {
+  test(`a drain ends unconfirmed if ${what}`, async () => {
+    const { at, facts } = watching([...objects, node('n2')], RING)
+    Object.assign(facts.reports, reports)
     await at(0)
-    assert.match(await at(5, { handover: HANDOVER }), /^False ConnectionsOpen: 7 connections/)
-    if (end === 'closed') facts.open = ['192.0.2.3']
-    assert.match(
-      await at(end === 'closed' ? 8 : 60, { handover: HANDOVER }),
-      /^True LastNode: .* default\/here$/,
-    )
-  }
+    assert.match(await at(19), /^False Moving: the other speakers/)
+    assert.match(await at(20), /^True Unconfirmed/)
+    assert.match(await at(20), expected)
+  })
+}
+
+test('the claim of another node confirms a move on layer 2', async () => {
+  const { at, facts } = watching([l2Ad('all'), node('n2')], RING)
+  Object.assign(facts.reports, claim('n2'))
+  await at(0)
+  assert.match(await at(5), /^True Drained/)
 })

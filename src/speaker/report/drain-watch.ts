@@ -1,56 +1,92 @@
-// Follows the traffic of an avoided node until it has moved, for the condition TrafficDrained.
+// Follows the traffic of an avoided node, for the condition TrafficDrained. It collects three kinds of evidence: the reports of
+// the other speakers, the new connections that still arrive, and the open ones.
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
-import type { HandoverKernel } from '../../handover/kernel.ts'
-import { parseAddress } from '../../net/address.ts'
+import type { Address } from '../../net/address.ts'
 import { describe } from '../../net/describe.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
-import { avoidedNodes, whyAvoided } from '../../reconciler/speaker/avoidance.ts'
-import { stayingServices } from '../../reconciler/speaker/drain-outlook.ts'
-import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import { avoidedNodes, nodeRankOf, whyAvoided } from '../../reconciler/speaker/avoidance.ts'
 import {
-  type DrainFacts,
-  drainCondition,
-  type HandoverState,
-  type NodeCondition,
-} from '../../report/node-conditions.ts'
+  type Departure,
+  departureOf,
+  stayingServices,
+} from '../../reconciler/speaker/drain-outlook.ts'
+import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
+import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
+import { type DrainFacts, drainCondition } from '../../report/drain-condition.ts'
+import type { HandoverState, NodeCondition } from '../../report/node-conditions.ts'
+import type { SpeakerReports } from '../../report/verdict/evidence.ts'
+import { findHeirGap, type HeirGap } from '../../report/verdict/heirs.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
+import type { TapQuestion } from './arrival-tap.ts'
+import { ArrivalWatch, NETWORK_SETTLES_MS, type OpenTap } from './arrival-watch.ts'
 
-export interface DrainWatchOptions {
+type AddressTest = (address: Address) => boolean
+
+/** The sources of the evidence. Each rejects with the reason why it has none. */
+export interface DrainEdge {
+  readonly loadTap: () => Promise<OpenTap>
+  readonly readReports: () => Promise<SpeakerReports>
+  readonly countOpen: (hasTcp: AddressTest, hasUdp?: AddressTest) => Promise<number>
+}
+
+const lack = (): Promise<never> => Promise.reject(new Error('the speaker has no source for that'))
+export const NO_DRAIN_EVIDENCE: DrainEdge = { loadTap: lack, readReports: lack, countOpen: lack }
+
+export interface DrainWatchOptions extends DrainEdge {
   /** Whether FRR has messages for a peer that it has not sent yet. */
   readonly isSending: () => boolean
-  /** Undefined without the hand-over. Then open connections break with the move, and there is nothing to wait for. */
-  readonly connections: HandoverKernel['connections'] | undefined
   readonly now?: () => number
 }
 
 export interface DrainInput {
   readonly plan: SpeakerPlan
   readonly bgp: Pick<BgpState, 'isTaken'>
-  readonly layer2: Pick<Layer2State, 'isTaken' | 'members' | 'avoided'> | undefined
-  readonly handover: HandoverState | undefined
+  readonly layer2:
+    | (Pick<Layer2State, 'isTaken'> & Pick<L2World, 'members' | 'avoided' | 'unhealthy'>)
+    | undefined
+  readonly handover: Pick<HandoverState, 'durationMs' | 'failure'> | undefined
 }
 
-const SETTLE_MS = 5_000
-const COUNT_EVERY_MS = 3_000
-const LOOK_EVERY_MS = 500
+const LOOK_EVERY_MS = { moving: 500, drained: 2_000 }
+const REST_MS = { min: 3_000, max: 30_000 }
+/** The other speakers may need this long to write the statuses of many Services. */
+const REPORTS_WITHIN_MS = 20_000
+
+interface Outlook {
+  readonly heirs: readonly string[]
+  readonly staying: readonly string[]
+  readonly departure: Departure
+  readonly taps: readonly TapQuestion[]
+}
+
+/** A slow question that is asked again and again. A text says why it has no answer. */
+interface Poll<Answer> {
+  answer?: Answer | string
+  /** Infinity while the question is under way. */
+  dueAt: number
+}
 
 /** One period in which the same traffic stays away. */
 interface Move {
   readonly since: number
   readonly staying: readonly string[]
-  connections?: number | string
-  /** Infinity while a count is under way. */
-  countAt: number
+  readonly arrivals: ArrivalWatch
+  readonly gap: Poll<HeirGap | false>
+  open: Poll<number>
 }
+
+type Progress = Omit<DrainFacts, 'causes' | 'isMixed' | 'hasIbgp'>
 
 export class DrainWatch implements Disposable {
   readonly #options: DrainWatchOptions
   readonly #wake: () => void
-  #outlook: { readonly input: object; readonly staying: readonly string[] } | undefined
+  #outlook: { readonly input: object; readonly value: Outlook } | undefined
   #move: Move | undefined
   #timer: NodeJS.Timeout | undefined
+  #condition: NodeCondition | undefined
+  #isStopped = false
 
   constructor(options: DrainWatchOptions, wake: () => void) {
     this.#options = options
@@ -63,42 +99,59 @@ export class DrainWatch implements Disposable {
     const causes = whyAvoided(world, world.node)
     clearTimeout(this.#timer)
     if (causes.length === 0) {
-      this.#move = this.#outlook = undefined
+      this.#endMove()
+      this.#outlook = this.#condition = undefined
       return undefined
     }
+    if (this.#isStopped && this.#condition) return this.#condition
     const isMixed = !!layer2?.members && !layer2.avoided && (plan.l2?.statuses.length ?? 0) > 0
-    const condition = drainCondition({ causes, isMixed, ...this.#progressOf(world, input) })
-    if (condition.status !== 'True' && !isMixed) {
-      this.#timer = setTimeout(this.#wake, LOOK_EVERY_MS).unref()
-    }
-    return condition
+    const hasIbgp = neighborsOf(plan).some(({ isInternal }) => isInternal)
+    this.#condition = drainCondition({
+      causes,
+      isMixed,
+      hasIbgp,
+      ...this.#progressOf(world, input),
+    })
+    const everyMs = LOOK_EVERY_MS[this.#condition.status === 'True' ? 'drained' : 'moving']
+    if (!isMixed) this.#timer = setTimeout(this.#wake, everyMs).unref()
+    return this.#condition
   }
 
+  /** The last condition stays. */
   [Symbol.dispose](): void {
+    this.#isStopped = true
     clearTimeout(this.#timer)
+    this.#endMove()
   }
 
-  #progressOf(world: SpeakerWorld, input: DrainInput): Omit<DrainFacts, 'causes' | 'isMixed'> {
-    const now = this.#options.now?.() ?? performance.now()
+  #progressOf(world: SpeakerWorld, input: DrainInput): Progress {
     const waitsFor = this.#unfinishedStep(input)
     if (waitsFor) {
-      this.#move = undefined
-      return { waitsFor, staying: [], connections: 0 }
+      this.#endMove()
+      return { waitsFor }
     }
-    const staying = this.#stayingOf(world, input)
-    if (this.#move?.staying !== staying) this.#move = { since: now, staying, countAt: now }
-    const move = this.#move
-    if (now < move.since + SETTLE_MS) return { waitsFor: 'network', staying, connections: 0 }
-    const { handover, plan } = input
-    const areAlive = handover && !handover.failure && now < move.since + handover.durationMs
-    if (!areAlive || move.connections === 0) return { waitsFor, staying, connections: 0 }
-    if (now >= move.countAt) void this.#count(move, plan, now)
-    const { connections } = move
-    return {
-      waitsFor: connections === undefined ? 'count' : undefined,
-      staying,
-      connections: connections ?? 0,
+    const now = this.#now()
+    const { heirs, staying, departure, taps } = this.#outlookOf(world, input)
+    const move = this.#moveOf(staying, now)
+    const arrivals = move.arrivals.look(taps, now)
+    const ageMs = now - move.since
+    if (ageMs < NETWORK_SETTLES_MS) return { waitsFor: 'network' }
+    const gap = this.#ask(move, move.gap, () => this.#findGap(world, heirs, departure.services))
+    const seen = { staying, gap: gap || undefined }
+    if (arrivals.state === 'arriving') {
+      move.open = { dueAt: now }
+      return { ...seen, arrivesFor: arrivals.address }
     }
+    if (arrivals.state === 'settling') return { ...seen, waitsFor: 'network' }
+    const { handover } = input
+    const mayFollow = ageMs < Math.min(REPORTS_WITHIN_MS, handover?.durationMs ?? Infinity)
+    if (gap === undefined || (gap && mayFollow)) return { ...seen, waitsFor: 'reports' }
+    const moved = { ...seen, whyUnseen: arrivals.state === 'unseen' ? arrivals.why : undefined }
+    // Without the hand-over, open connections have broken with the move.
+    if (!handover || handover.failure || move.open.answer === 0) return moved
+    const connections = this.#ask(move, move.open, () => this.#countOpen(departure))
+    if (connections === undefined) return { ...moved, waitsFor: 'count' }
+    return { ...moved, connections, isOverdue: ageMs >= handover.durationMs }
   }
 
   #unfinishedStep({ plan, bgp, layer2 }: DrainInput): DrainFacts['waitsFor'] {
@@ -109,38 +162,103 @@ export class DrainWatch implements Disposable {
     return plan.l2 && !(layer2.isTaken && isKnown) ? 'layer2' : undefined
   }
 
-  /** The same list until it changes. */
-  #stayingOf(world: SpeakerWorld, { plan, layer2 }: DrainInput): readonly string[] {
+  /** Each field stays the same object until it changes. */
+  #outlookOf(world: SpeakerWorld, { plan, layer2, handover }: DrainInput): Outlook {
     const { config, services, slices, nodes, node } = world
-    const { members, avoided } = layer2 ?? {}
-    const input = { config, services, slices, nodes, members, avoided, rows: plan.services }
-    if (this.#outlook && hasSameFields(this.#outlook.input, input)) return this.#outlook.staying
+    const members = layer2?.members
+    // An unhealthy node also gives way to drained ones.
+    const isUnhealthy = nodeRankOf(whyAvoided(world, node)) === 'unhealthy'
+    const avoided = (isUnhealthy ? layer2?.unhealthy : undefined) ?? layer2?.avoided
+    const isPassing = handover !== undefined
+    const input = {
+      config,
+      services,
+      slices,
+      nodes,
+      members,
+      avoided,
+      isPassing,
+      rows: plan.services,
+    }
+    if (this.#outlook && hasSameFields(this.#outlook.input, input)) return this.#outlook.value
+    const before = this.#outlook?.value
     const unwelcome = avoided ?? avoidedNodes(world)
     const heirs = [...(members?.size ? members : nodes.keys())].filter(
       (name) => name !== node && !unwelcome.has(name),
     )
-    const staying = keepIdentity(this.#outlook?.staying, stayingServices({ ...world, heirs }, plan))
-    this.#outlook = { input, staying }
-    return staying
+    const staying = keepIdentity(before?.staying, stayingServices({ ...world, heirs }, plan))
+    const departure = departureOf(world, plan, staying)
+    const { addresses, withUdp } = departure
+    const routers = neighborsOf(plan).map(({ name }) => name)
+    // Other nodes pass the datagrams of kept flows to this one, and conntrack counts these.
+    const unkept = addresses.filter(({ text }) => !(isPassing && withUdp.has(text)))
+    const taps = keepIdentity(before?.taps, [
+      { transport: 'tcp', addresses, routers },
+      { transport: 'udp', addresses: unkept, routers },
+    ] as const)
+    this.#outlook = { input, value: { heirs, staying, departure, taps } }
+    return this.#outlook.value
   }
 
-  async #count(move: Move, { services }: SpeakerPlan, now: number): Promise<void> {
-    const staying = new Set(move.staying)
-    const addressesOf = (rows: SpeakerPlan['services']) =>
-      new Set(rows.flatMap(({ addresses }) => addresses.map((text) => parseAddress(text)?.text)))
-    // Services may share an address.
-    const kept = addressesOf(services.filter(({ key }) => staying.has(key)))
-    const moved = addressesOf(services).difference(kept)
-    move.countAt = Number.POSITIVE_INFINITY
-    try {
-      const open = await this.#options.connections?.(({ text }) => moved.has(text))
-      move.connections = open?.values().reduce((sum, count) => sum + count, 0) ?? 0
-    } catch (error) {
-      move.connections = describe(error)
+  #moveOf(staying: readonly string[], now: number): Move {
+    if (this.#move?.staying === staying) return this.#move
+    this.#endMove()
+    const arrivals = new ArrivalWatch(this.#options.loadTap)
+    this.#move = { since: now, staying, arrivals, gap: { dueAt: now }, open: { dueAt: now } }
+    return this.#move
+  }
+
+  #endMove(): void {
+    this.#move?.arrivals[Symbol.dispose]()
+    this.#move = undefined
+  }
+
+  async #findGap(
+    world: SpeakerWorld,
+    heirs: readonly string[],
+    leaving: readonly string[],
+  ): Promise<HeirGap | false> {
+    if (leaving.length === 0) return false
+    const reports = await this.#options.readReports()
+    const gap = findHeirGap(world, { node: world.node, heirs, leaving }, reports)
+    if (gap && !(reports.sessions && reports.owners)) {
+      throw new Error('the speaker cannot list BGPSessionStates and ServiceL2Statuses')
     }
-    // A node with a million connections rests for as long as it has counted.
-    const ended = this.#options.now?.() ?? performance.now()
-    move.countAt = ended + Math.max(COUNT_EVERY_MS, ended - now)
-    this.#wake()
+    return gap ?? false
+  }
+
+  async #countOpen({ addresses, withUdp }: Departure): Promise<number> {
+    if (addresses.length === 0) return 0
+    const moved = new Set(addresses.map(({ text }) => text))
+    const hasUdp = withUdp.size > 0 ? ({ text }: Address) => withUdp.has(text) : undefined
+    return await this.#options.countOpen(({ text }) => moved.has(text), hasUdp)
+  }
+
+  /** Returns the last answer. A node may stay avoided for weeks, so the pauses grow with the age of the move. */
+  #ask<Answer>(
+    { since }: Move,
+    poll: Poll<Answer>,
+    question: () => Promise<Answer>,
+  ): Poll<Answer>['answer'] {
+    const began = this.#now()
+    if (began < poll.dueAt) return poll.answer
+    poll.dueAt = Infinity
+    void question()
+      .catch(describe)
+      .then((answer) => {
+        const ended = this.#now()
+        const restMs = Math.min(REST_MS.max, (ended - since) / 10)
+        poll.answer = answer
+        // A node with a million connections rests for as long as it has counted.
+        poll.dueAt = ended + Math.max(REST_MS.min, restMs, ended - began)
+        if (!this.#isStopped) this.#wake()
+      })
+    return poll.answer
+  }
+
+  #now(): number {
+    return this.#options.now?.() ?? performance.now()
   }
 }
+
+const neighborsOf = ({ frr }: SpeakerPlan) => frr.routers.flatMap(({ neighbors }) => neighbors)

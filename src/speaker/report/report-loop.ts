@@ -54,7 +54,7 @@ import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'
 import { BgpStatusLimit } from './bgp-status-limit.ts'
-import { type DrainInput, DrainWatch, type DrainWatchOptions } from './drain-watch.ts'
+import { type DrainEdge, type DrainInput, DrainWatch, NO_DRAIN_EVIDENCE } from './drain-watch.ts'
 import { NodeStates } from './node-states.ts'
 import { SessionReports } from './session-reports.ts'
 
@@ -74,7 +74,8 @@ export interface ReportLoopOptions {
   readonly record?: ((event: ObjectEvent) => void) | undefined
   /** Undefined in tests without a kernel. */
   readonly subnets?: Pick<SubnetWatch, 'of' | 'onChange'> | undefined
-  readonly connections?: DrainWatchOptions['connections']
+  /** Undefined in tests without a kernel. */
+  readonly drain?: DrainEdge | undefined
 }
 
 /** A state is undefined until its loop has ended a pass. */
@@ -118,7 +119,7 @@ export class ReportLoop {
     this.#l2Statuses = new L2Statuses(namespace)
     options.subnets?.onChange(wake)
     const isSending = () => options.sessions.isSending()
-    this.#drain = new DrainWatch({ isSending, connections: options.connections }, wake)
+    this.#drain = new DrainWatch({ ...(options.drain ?? NO_DRAIN_EVIDENCE), isSending }, wake)
   }
 
   /** Undefined until the BGP loop has a state. */
@@ -237,7 +238,7 @@ export class ReportLoop {
     )
   }
 
-  #reportConditions(world: SpeakerWorld, input: DrainInput): void {
+  #reportConditions(world: SpeakerWorld, input: DrainInput & Pick<LoopStates, 'handover'>): void {
     const { source, metrics, log } = this.#options
     const drain = this.#drain.follow(world, input)
     const before = this.#conditions.find(({ type }) => type === DRAIN_CONDITION)

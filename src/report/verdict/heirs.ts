@@ -1,0 +1,72 @@
+// Pure. Whether other nodes carry the Services that leave an avoided node: the usual verdict, on the reports of those nodes alone.
+import { type Evidence, evidenceIn, type SpeakerReports } from './evidence.ts'
+import type { AddressVerdict, VerdictCause } from './findings.ts'
+import { decideVerdicts, type VerdictWorld } from './verdicts.ts'
+
+export interface HeirQuestion {
+  readonly node: string
+  /** The nodes that are alive and not avoided. */
+  readonly heirs: readonly string[]
+  /** The keys of the Services that they should carry now. */
+  readonly leaving: readonly string[]
+}
+
+/** Services with an address that no heir is seen to announce. */
+export interface HeirGap {
+  readonly services: readonly string[]
+  /** That of the first one. */
+  readonly cause: VerdictCause
+  /** The routers have them only from the avoided node. Otherwise that is unknown, or no node announces them. */
+  readonly isNeeded: boolean
+}
+
+type HeirWorld = Omit<VerdictWorld, 'decisions'>
+
+/** Returns the worse kind of gap, if there are both. */
+export function findHeirGap(
+  world: HeirWorld,
+  { node, heirs, leaving }: HeirQuestion,
+  reports: SpeakerReports,
+): HeirGap | undefined {
+  const evidence = evidenceIn(reports, world)
+  const services = only(world.services, new Set(leaving))
+  const verdictsOf = (nodes: readonly string[]) =>
+    verdictsAmong({ ...world, services }, evidence, new Set(nodes))
+  const sent = verdictsOf([node]).filter(({ bgp }) => bgp.length > 0)
+  const own = new Set(sent.map(({ address }) => address))
+  const open = verdictsOf(heirs).filter(({ state }) => state !== 'announced')
+  const needed = open.filter(({ state, address }) => state === 'notAnnounced' && own.has(address))
+  const gap = needed.length > 0 ? needed : open
+  if (gap.length === 0) return undefined
+  const keys = [...new Set(gap.map(({ service }) => service))]
+  return { services: keys, cause: gap[0]!.cause!, isNeeded: needed.length > 0 }
+}
+
+function verdictsAmong(
+  world: HeirWorld,
+  evidence: Evidence,
+  names: ReadonlySet<string>,
+): (AddressVerdict & { readonly service: string })[] {
+  const theirs = <Report extends { readonly node: string }>(
+    all: ReadonlyMap<string, readonly Report[]>,
+  ) => new Map([...all].map(([key, list]) => [key, list.filter(({ node }) => names.has(node))]))
+  const verdicts = decideVerdicts(
+    { ...world, nodes: only(world.nodes, names), decisions: () => [] },
+    {
+      ...evidence,
+      nodes: only(evidence.nodes, names),
+      routes: theirs(evidence.routes),
+      answers: theirs(evidence.answers),
+      conflicts: theirs(evidence.conflicts),
+      unanswered: theirs(evidence.unanswered),
+    },
+  )
+  return [...verdicts.values()].flatMap(({ service, addresses }) =>
+    addresses.map((verdict) => ({ ...verdict, service })),
+  )
+}
+
+const only = <Value>(
+  all: ReadonlyMap<string, Value>,
+  keys: ReadonlySet<string>,
+): Map<string, Value> => new Map([...all].filter(([key]) => keys.has(key)))
