@@ -79,6 +79,15 @@ test('an EndpointSlice keeps each node once, with the state of its endpoints', (
   })
 })
 
+test('an EndpointSlice keeps the addresses of two Pods, however many it has', () => {
+  const endpoints = Array.from({ length: 100 }, (_, at) => ({
+    addresses: [`10.1.0.${at}`],
+    nodeName: `n${Math.floor(at / 10)}`,
+  }))
+  const { somePods } = endpointSliceSchema.parse(typed('EndpointSlice', {}, { endpoints }))
+  assert.equal(somePods, 'n0=10.1.0.0 n1=10.1.0.10')
+})
+
 test('a Node keeps no times of its heartbeats', () => {
   const condition = { type: 'NetworkUnavailable', status: 'False' }
   const conditions = [{ ...condition, lastHeartbeatTime: '2026-01-01T00:00:00Z' }]

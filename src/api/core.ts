@@ -140,29 +140,31 @@ export interface ServiceEndpoint {
   readonly isTerminating: boolean
 }
 
-const endpoint = z
-  .object({
-    addresses: z.array(z.string()).default([]),
-    conditions: z
-      .object({
-        ready: z.boolean().nullish(),
-        serving: z.boolean().nullish(),
-        terminating: z.boolean().nullish(),
-      })
-      .default({}),
-    nodeName: z.string().nullish(),
+const endpoint = z.object({
+  addresses: z.array(z.string()).default([]),
+  conditions: z
+    .object({
+      ready: z.boolean().nullish(),
+      serving: z.boolean().nullish(),
+      terminating: z.boolean().nullish(),
+    })
+    .default({}),
+  nodeName: z.string().nullish(),
+})
+
+type WrittenEndpoint = z.output<typeof endpoint>
+
+/** An endpoint without the condition counts as ready. */
+const isReady = ({ conditions }: WrittenEndpoint): boolean => conditions.ready ?? true
+
+const factsOf = (written: WrittenEndpoint): ServiceEndpoint =>
+  onlyOne({
+    nodeName: written.nodeName ?? undefined,
+    hasAddress: written.addresses.length > 0,
+    isReady: isReady(written),
+    isServing: written.conditions.serving ?? false,
+    isTerminating: written.conditions.terminating ?? false,
   })
-  .transform(
-    ({ addresses, conditions: { ready, serving, terminating }, nodeName }): ServiceEndpoint =>
-      onlyOne({
-        nodeName: nodeName ?? undefined,
-        hasAddress: addresses.length > 0,
-        // An endpoint without this condition counts as ready.
-        isReady: ready ?? true,
-        isServing: serving ?? false,
-        isTerminating: terminating ?? false,
-      }),
-  )
 
 /** A cluster may have 100,000 endpoints, but only a few different ones for each node. */
 const ENDPOINTS = new Map<string, ServiceEndpoint>()
@@ -179,17 +181,32 @@ function onlyOne(endpoint: ServiceEndpoint): ServiceEndpoint {
   return endpoint
 }
 
-export const endpointSliceSchema = z.object({
+/**
+ * `n1=10.1.0.5 n2=10.2.0.7`: ready Pods on at most two nodes, so that each node finds one elsewhere. One text takes less memory
+ * than objects.
+ */
+function printSomePods(endpoints: readonly WrittenEndpoint[]): string {
+  const pods = endpoints.filter((pod) => pod.nodeName && pod.addresses[0] && isReady(pod))
+  const other = pods.find(({ nodeName }) => nodeName !== pods[0]!.nodeName)
+  return [pods[0], other]
+    .flatMap((pod) => (pod ? [pod.nodeName, shortText(pod.addresses[0]!)].join('=') : []))
+    .join(' ')
+}
+
+export const somePodsIn = ({ somePods }: EndpointSlice): { node: string; address: string }[] =>
+  somePods.split(' ').flatMap((pod) => {
+    const [node, address] = pod.split('=')
+    return node && address ? { node, address } : []
+  })
+
+const writtenSlice = z.object({
   ...typeFields,
   metadata: metadata.transform(({ name, namespace, labels }) => ({
     name,
     namespace,
     labels: { [SERVICE_NAME_LABEL]: labels[SERVICE_NAME_LABEL] ?? '' },
   })),
-  endpoints: z
-    .array(endpoint)
-    .nullish()
-    .transform((list) => [...new Set(list)]),
+  endpoints: z.array(endpoint).nullish(),
   /** Their names, which are those of the Service's ports. */
   ports: z
     .array(z.object({ name: z.string().nullish() }))
@@ -198,6 +215,13 @@ export const endpointSliceSchema = z.object({
     .optional()
     .catch(undefined),
 })
+
+export const endpointSliceSchema = writtenSlice.transform((slice) => ({
+  ...slice,
+  endpoints: [...new Set(slice.endpoints?.map(factsOf))],
+  /** For the health gate: see `somePodsIn`. */
+  somePods: printSomePods(slice.endpoints ?? []),
+}))
 export type EndpointSlice = z.output<typeof endpointSliceSchema>
 
 /** `spec.fromNode` of a BGPPeer may name any annotation. In a cluster, only a speaker's own Node arrives here with them. */
@@ -207,6 +231,23 @@ const nodeMetadata = metadata
     ...shortened(rest),
     ...(annotations && { annotations }),
   }))
+
+interface ConditionOfNode {
+  readonly type: string
+  readonly status: string
+  /** Only `Ready: False` has these two. */
+  readonly sinceMs?: number | undefined
+  readonly isShuttingDown?: boolean
+}
+
+const conditionOfNode = z
+  .object({ type: z.string(), status: z.string(), lastTransitionTime: text, message: text })
+  .transform(({ type, status, lastTransitionTime, message }): ConditionOfNode => {
+    if (type !== 'Ready' || status !== 'False') return { type, status }
+    const sinceMs = Date.parse(lastTransitionTime) || undefined
+    // The kubelet shows its graceful shutdown only in these words.
+    return { type, status, sinceMs, isShuttingDown: message.includes('node is shutting down') }
+  })
 
 export const nodeSchema = z.object({
   ...typeFields,
@@ -220,7 +261,7 @@ export const nodeSchema = z.object({
   status: orDefaults(
     z.object({
       nodeInfo: z.object({ bootID: z.string().nullish() }).nullish(),
-      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
+      conditions: z.array(conditionOfNode).default([]),
       addresses: z.array(z.object({ type: z.string(), address: z.string() })).default([]),
     }),
   ),

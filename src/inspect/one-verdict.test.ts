@@ -527,6 +527,21 @@ test('status and explain say that only an avoided node has a route', () => {
     assert.match(text, /Node n1: is avoided, but still gets the traffic of default\/web/)
 })
 
+test('status names the drained node, and not the unhealthy one, when both have a route', () => {
+  const avoidedFor = (message: string) => ({
+    conditions: [{ type: 'TrafficDrained', status: 'True', reason: 'LastNode', message } as const],
+  })
+  const { status } = ask([...BGP, web()], {
+    routes: [claim('n1', 'r1'), claim('n2', 'r1')],
+    sessions: sessions(UP, UP),
+    states: [
+      state('n1', avoidedFor('its Node is not Ready')),
+      state('n2', avoidedFor('it is cordoned')),
+    ],
+  })
+  assert.deepEqual(status.match(/\w+(?=: is avoided, but still gets)/g), ['n2'])
+})
+
 test('a session whose cause changes is not over', () => {
   const withCause = (cause: string | undefined) => ({
     cluster: ask([...BGP, web()], {

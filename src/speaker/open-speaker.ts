@@ -13,7 +13,7 @@ import type { Log } from '../program/log.ts'
 import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
 import { CauseWatch } from './bgp/cause-watch.ts'
 import { SubnetWatch } from './bgp/own-subnets.ts'
-import { openHealthEdge } from './health/health-gate.ts'
+import { openHealthEdge } from './health/health-edge.ts'
 import {
   followExcludedInterfaces,
   l2ExcludeFile,
@@ -39,7 +39,7 @@ export const speakerFlags = {
     0,
   ),
   healthGate: booleanFlag(
-    'Avoid this node while it is not ready after a boot, or its kube-proxy is not healthy. Announce a Service with externalTrafficPolicy Local only when kube-proxy has confirmed its first Pod on this node, or after 5 seconds.',
+    'Avoid this node while it is not ready, or its kube-proxy is not healthy. After a boot, also wait up to 10 minutes for the proxy and the network plugin. Announce a Service with externalTrafficPolicy Local only when kube-proxy has confirmed its first Pod on this node, or after 5 seconds.',
   ),
 }
 

@@ -28,6 +28,8 @@ const ofSession = { ...ofPod, peer: '192.0.2.1:179', vrf: 'default' }
 const path = '{pod="speaker-1",peer="192.0.2.1",vrf="default"}'
 const up = (name: string, job = 'speaker') =>
   `up{namespace="metallb-system",job="${job}",pod="${name}"}`
+const condition = (type: string, status: string, reason: string) =>
+  `ferrule_speaker_condition{pod="speaker-1",type="${type}",status="${status}",reason="${reason}"}`
 
 export const ALERT_CASES: readonly AlertCase[] = [
   {
@@ -233,6 +235,31 @@ export const ALERT_CASES: readonly AlertCase[] = [
       'ferrule_gossip_members{pod="speaker-1",state="suspect"}': '1x9',
       [up('speaker-1')]: '1x9',
       [up('speaker-2')]: '1x9',
+    },
+  },
+  {
+    alert: 'FerruleNodeAvoided',
+    fires: {
+      [condition('TrafficDrained', 'False', 'Moving')]: '1x60 stale',
+      [condition('TrafficDrained', 'True', 'Drained')]: '_x60 1x70',
+    },
+    after: 121,
+    labels: ofPod,
+    says: /node of speaker-1 has been drained or unhealthy/,
+    quiet: {
+      [condition('TrafficDrained', 'True', 'Drained')]: '1x60 stale',
+      [condition('HandoverReady', 'True', 'Ready')]: '1x130',
+    },
+  },
+  {
+    alert: 'FerruleHandoverNotReady',
+    fires: { [condition('HandoverReady', 'False', 'NoRules')]: '1x15' },
+    after: 11,
+    labels: ofPod,
+    says: /^speaker-1 reports HandoverReady False/,
+    quiet: {
+      [condition('HandoverReady', 'Unknown', 'NoNeighbor')]: '1x15',
+      [condition('TrafficDrained', 'False', 'Moving')]: '1x15',
     },
   },
 ]

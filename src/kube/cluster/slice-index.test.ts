@@ -36,6 +36,14 @@ function slicesWith(externalTrafficPolicy: string, hasLayer2 = false) {
   return new KindCopy(RESOURCES.EndpointSlice, '', index)
 }
 
+test('no pass starts when only the address of a Pod changes', () => {
+  const slices = slicesWith('Local', true)
+  slices.put(object('a', { endpoints: [pod('n2')] }))
+  slices.take()
+  slices.put(object('a', { endpoints: [{ ...pod('n2'), addresses: ['10.0.0.2'] }] }))
+  assert.deepEqual(slices.take(), [])
+})
+
 for (const [title, policy, before, now, isChange] of [
   ['a Pod moves', 'Cluster', [pod('n1')], [pod('n2')], false],
   ['one of two Pods fails', 'Cluster', [pod('n1'), pod('n2')], [pod('n2')], false],

@@ -1,6 +1,7 @@
 // Pure. Decides which changes of EndpointSlices start a pass. They are most of the changes in a cluster, and few of them
 // change an announcement.
 import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts'
+import { sameValue } from '../../config/incremental/same.ts'
 import { keyInKind } from '../../config/problem.ts'
 import { serviceKeyOfSlice } from '../../config/world.ts'
 import type { ObjectChange } from '../source.ts'
@@ -66,6 +67,8 @@ export class SliceIndex implements ChangeFilter {
   /** While some Pod is ready, a speaker asks at most on which nodes the Pods are: see `usableEndpoints`. */
   isEquivalent(first: ObjectChange, second: ObjectChange): boolean {
     const [before, now] = [first.object, second.object] as (EndpointSlice | undefined)[]
+    // No plan reads the addresses of Pods.
+    if (before && now && sameValue({ ...before, somePods: now.somePods }, now)) return true
     if (!before || !now || !hasReadyPod(before) || !hasReadyPod(now)) return false
     const service = serviceKeyOfSlice(now)
     if (serviceKeyOfSlice(before) !== service) return false

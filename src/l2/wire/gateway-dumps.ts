@@ -1,7 +1,8 @@
 // Pure. Bytes ↔ the dumps of rtnetlink that show the gateways: routes and neighbors (linux/rtnetlink.h, neighbour.h).
 // Separate from rtnetlink.ts because a node may have a million routes, of which only the gateways are kept.
-import { addressOf } from '../../net/address.ts'
+import { type Address, addressOf } from '../../net/address.ts'
 import type { DefaultRoute } from '../../net/default-routes.ts'
+import { type Prefix, prefixAround } from '../../net/prefix.ts'
 import { type Mac, readMac } from './bytes.ts'
 import { type LinkMessage, numberOf } from './rtnetlink.ts'
 
@@ -16,6 +17,10 @@ const RTM_NEWNEIGH = 28
 const HEAD_BYTES = 16 + 12
 /** `struct rtnexthop`. */
 const NEXT_HOP_BYTES = 8
+/** AF_INET and AF_INET6. A dump also has the routes of MPLS. */
+const IP_FAMILIES: readonly number[] = [2, 10]
+const RTN_UNICAST = 1
+const RTA_DST = 1
 const RTA_OIF = 4
 const RTA_GATEWAY = 5
 const RTA_PRIORITY = 6
@@ -98,14 +103,28 @@ export function decodeDefaultRoutes(
       const bytes = findValue(hop.attributes, RTA_GATEWAY)
       const link = links.find(({ index }) => index === hop.index)
       if (!bytes || !link || hop.flags & RTNH_F_DEAD) return []
-      const bits = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n)
       return {
         ...route,
-        address: addressOf(bytes.length === 4 ? 4 : 6, bits),
+        address: addressIn(bytes),
         interface: link.name,
       }
     })
   })
+}
+
+/** The prefixes of the routes that forward packets. Default routes have none. */
+export const decodeDestinations = (datagram: Uint8Array): Prefix[] =>
+  recordsIn(datagram).flatMap((message) => {
+    if (message[4] !== RTM_NEWROUTE || message[23] !== RTN_UNICAST) return []
+    const bytes = findValue(recordsIn(message.subarray(HEAD_BYTES)), RTA_DST)
+    return bytes && IP_FAMILIES.includes(message[16]!)
+      ? prefixAround(addressIn(bytes), message[17]!)
+      : []
+  })
+
+function addressIn(bytes: Uint8Array): Address {
+  const bits = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n)
+  return addressOf(bytes.length === 4 ? 4 : 6, bits)
 }
 
 /** For notifications. The kernel sends none for an IPv4 route that goes with its link or address, so those count, too. */

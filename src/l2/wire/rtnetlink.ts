@@ -85,6 +85,7 @@ const EVENTS_OF_A_NEW_WAY: readonly (number | undefined)[] = [4, 5]
 /** RTEXT_FILTER_SKIP_STATS. */
 const SKIP_STATISTICS = 8
 const IFA_ADDRESS = 1
+const IFA_CACHEINFO = 6
 const IFA_FLAGS = 8
 
 /** A request for all links, without their statistics, or for all addresses. */
@@ -116,6 +117,15 @@ function linkRequest(): Uint8Array {
  */
 export const decodeRoute = (bytes: Uint8Array): RouteMessage[] =>
   netlinkMessagesIn(bytes).flatMap(decodeMessage)
+
+/** When the addresses of a dump were added, in milliseconds since the boot: `cstamp` of `struct ifa_cacheinfo`. */
+export const decodeAddressBirths = (bytes: Uint8Array): number[] =>
+  netlinkMessagesIn(bytes).flatMap((message) => {
+    if (viewOf(message).getUint16(4, true) !== RTM_NEWADDR) return []
+    const times = attributesOf(message.subarray(HEADER_BYTES + 8)).get(IFA_CACHEINFO)
+    const hundredths = numberOf(times?.subarray(8))
+    return hundredths === undefined ? [] : hundredths * 10
+  })
 
 /** The whole messages of a datagram, each with its header. */
 export function netlinkMessagesIn(bytes: Uint8Array): Uint8Array[] {

@@ -18,6 +18,11 @@ const AVOID_CAUSES = {
   notReadySinceBoot: { rank: 'unhealthy', sentence: 'its Node has not been Ready since it booted' },
   notReady: { rank: 'unhealthy', sentence: 'its Node is not Ready' },
   proxyUnhealthy: { rank: 'unhealthy', sentence: 'kube-proxy reports that it is not healthy' },
+  noProxyRules: { rank: 'unhealthy', sentence: 'its proxy has written no rules since the boot' },
+  noPodNetwork: {
+    rank: 'unhealthy',
+    sentence: 'it has not reached the Pods of other nodes since the boot',
+  },
   recovering: { rank: 'unhealthy', sentence: 'it has been healthy for less than 10 seconds' },
 } as const satisfies Record<string, { rank: Exclude<NodeRank, 'usual'>; sentence: string }>
 

@@ -8,6 +8,7 @@ import { printUnknownAnnotation } from '../../config/unknown-annotation.ts'
 import type { World } from '../../config/world.ts'
 import type { ServiceDecision } from '../../ipam/decision.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
+import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
 import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
 import type { ReportedState } from '../reported-states.ts'
 import type { ServiceVerdict } from '../verdict/findings.ts'
@@ -71,10 +72,14 @@ const falseDrains = ({ nodes }: SetUpWorld): Problem[] =>
 function onlyAvoided({ verdicts, conditions = [] }: SetUpFacts): Problem[] {
   const avoided = reportedAvoidance(conditions)
   if (avoided.size === 0) return []
+  const isUnhealthy = (node: string): boolean => nodeRankOf(avoided.get(node) ?? []) === 'unhealthy'
   const staying = [...(verdicts?.values() ?? [])].flatMap(({ service, addresses }) =>
     addresses
       .map(({ bgp, layer2 }) => [...bgp, ...layer2])
       .filter((nodes) => nodes.every((node) => avoided.has(node)))
+      .map((nodes) =>
+        nodes.every(isUnhealthy) ? nodes : nodes.filter((node) => !isUnhealthy(node)),
+      )
       .flatMap((nodes) => nodes.map((node) => ({ node, service }))),
   )
   return [...Map.groupBy(staying, ({ node }) => node)].map(([name, all]) => {

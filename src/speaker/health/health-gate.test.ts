@@ -13,7 +13,8 @@ import {
 } from '../../../test/support/build.ts'
 import { eventually } from '../../../test/support/eventually.ts'
 import { temporaryFolder } from '../../../test/support/folder.ts'
-import { startSpeaker } from '../../../test/support/start-speaker.ts'
+import { FakeMembers, startSpeaker } from '../../../test/support/start-speaker.ts'
+import type { HealthEdge } from './health-edge.ts'
 
 const CHECK = 'http://10.0.0.1:30001/healthz'
 const LIVEZ = 'http://127.0.0.1:10256/livez'
@@ -30,9 +31,20 @@ const withPodOn = (nodeName: string) =>
     slice('web', [{ nodeName, addresses: ['10.1.0.1'] }]),
   ])
 
+/** A node that booted long ago. */
+const edgeWith = (answers: Record<string, number>): HealthEdge => ({
+  bootId: 'now',
+  everyMs: 5,
+  ask: async (url) => answers[url],
+  networkAgeMs: async () => Number.POSITIVE_INFINITY,
+  read: async () => undefined,
+  hasRouteTo: async () => false,
+  reaches: async () => false,
+})
+
 function start(t: TestContext, answers: Record<string, number>, waitMs = NEVER, text = '') {
   const files = temporaryFolder()
-  const health = { bootId: 'now', everyMs: 5, waitMs, ask: async (url: string) => answers[url] }
+  const health = { ...edgeWith(answers), waitMs }
   const speaker = startSpeaker(files.dir, { health, text })
   t.after(() => speaker.component.finish().finally(() => files[Symbol.dispose]()))
   const announces = () => [
@@ -96,4 +108,40 @@ test('a node is avoided when kube-proxy keeps failing, and withdraws nothing', a
       [[{ because: 'proxyUnhealthy' }], [true, true]],
     ),
   )
+})
+
+test('a proxy without /livez is asked for /healthz', async (t) => {
+  const { component } = start(t, { [LIVEZ]: 404, 'http://127.0.0.1:10256/healthz': 503 })
+  await component.pass(withPodOn('n2'))
+  assert.deepEqual(component.plan()?.avoided, [{ because: 'proxyUnhealthy' }])
+})
+
+test('after a boot the first routes and the gossip have the last rank, until the plugin has a route', async (t) => {
+  const files = temporaryFolder()
+  const members = new FakeMembers('n1', 'n2')
+  members.avoidedNodes = new Set(['n1', 'n2'])
+  members.unhealthyNodes = new Set(['n1'])
+  let hasRoute = false
+  const health = { ...edgeWith({}), networkAgeMs: async () => 0, hasRouteTo: async () => hasRoute }
+  const { component, texts, l2 } = startSpeaker(files.dir, { health, members })
+  t.after(() => component.finish().finally(() => files[Symbol.dispose]()))
+  await component.pass(
+    world([
+      ...[pool('p', ['192.0.2.0/24']), bgpAd('all'), l2Ad('all'), peer('router')],
+      // The hash elects n1.
+      service('web', {}, { ips: ['192.0.2.2'] }),
+      slice('web', [{ nodeName: 'n2', addresses: ['10.1.0.1'] }]),
+    ]),
+  )
+  assert.deepEqual(
+    [
+      texts.map((text) => text.includes('set origin incomplete')),
+      members.candidacy?.rank,
+      l2.answered,
+    ],
+    [[true], 'unhealthy', []],
+  )
+  assert.deepEqual(component.plan()?.avoided, [{ because: 'noPodNetwork' }])
+  hasRoute = true
+  await eventually(() => assert.deepEqual(component.plan()?.avoided, [{ because: 'recovering' }]))
 })

@@ -1,7 +1,5 @@
 // `--health-gate`: a node attracts traffic only when it can forward it. Adds to the world why this node is avoided, and which
 // Services wait for kube-proxy. The gate withdraws nothing, so traffic goes on if every node fails it.
-import { readFileSync } from 'node:fs'
-import { get } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Service } from '../../api/core.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
@@ -12,31 +10,13 @@ import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { KnownCauses } from '../../reconciler/speaker/avoidance.ts'
 import type { FrrEdge } from '../bgp/conf-sender.ts'
-import { HEALTHY, PROXY_FAILURES_MAX, stepHealth } from './node-health.ts'
-import { PROXY_WAIT_MS, ProxyChecks, type ProxyChecksOptions } from './proxy-checks.ts'
+import { BootWatch } from './boot-watch.ts'
+import { askProxy, type HealthEdge } from './health-edge.ts'
+import { type NodeHealth, PROXY_FAILURES_MAX, stepHealth } from './node-health.ts'
+import { PROXY_WAIT_MS, ProxyChecks } from './proxy-checks.ts'
 
-export interface HealthEdge extends Pick<ProxyChecksOptions, 'ask' | 'waitMs'> {
-  readonly bootId: string
-  readonly everyMs: number
-}
-
-const LIVEZ = 'http://127.0.0.1:10256/livez'
-/** A stopped kube-proxy accepts a connection and never answers. Layer 2 must not wait much longer for that. */
-const ASK_TIMEOUT_MS = 250
 /** Layer 2 must start although FRR hangs. */
 const FRR_WAIT_MS = 3_000
-
-export const openHealthEdge = (): HealthEdge => ({
-  bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(),
-  everyMs: 2_000,
-  ask: (url) =>
-    new Promise((resolve) => {
-      get(url, { agent: false, signal: AbortSignal.timeout(ASK_TIMEOUT_MS) }, (response) => {
-        resolve(response.statusCode)
-        response.destroy()
-      }).on('error', () => resolve(undefined))
-    }),
-})
 
 export interface HealthGateOptions extends HealthEdge {
   readonly node: string
@@ -51,26 +31,28 @@ export class HealthGate implements Disposable {
   readonly #options: HealthGateOptions
   readonly #onChange: () => void
   readonly #checks: ProxyChecks
-  #health = HEALTHY
+  readonly #boot: BootWatch
+  #health: NodeHealth | undefined
   #causes: KnownCauses | undefined
   #proxyFailures = 0
   /** Undefined until `start` has ended. Then the routes of the last speaker, until the first verdict. */
   #routes: readonly Prefix[] | undefined
   #timer: NodeJS.Timeout | undefined
-  #returnTimer: NodeJS.Timeout | undefined
+  #stepTimer: NodeJS.Timeout | undefined
 
   constructor(options: HealthGateOptions, onChange: () => void) {
     this.#options = options
     this.#onChange = onChange
     const onTimeout = (service: Service) => this.#reportTimeout(service)
     this.#checks = new ProxyChecks({ ...options, onChange, onTimeout })
+    this.#boot = new BootWatch({ ...options, onChange })
   }
 
   /** Await this before the first plan, so that a restarted speaker changes no route before it has asked. */
   async start(): Promise<void> {
     const { ask, everyMs } = this.#options
     const known = Promise.race([this.#readRoutes(), delay(FRR_WAIT_MS, [], { ref: false })])
-    const [status, routes] = await Promise.all([ask(LIVEZ), known])
+    const [status, routes] = await Promise.all([askProxy(ask), known, this.#boot.start()])
     // The last speaker may have seen the earlier failures.
     if (status === 503) this.#proxyFailures = PROXY_FAILURES_MAX
     this.#routes = routes
@@ -80,28 +62,38 @@ export class HealthGate implements Disposable {
   /** Each field stays the same object until it changes. */
   verdictOn(world: SpeakerWorld): GateVerdict {
     const { node: name, bootId } = this.#options
+    this.#boot.follow(world)
     if (!this.#routes) return {}
     this.#checks.follow(world, this.#routes)
     this.#routes = []
     const now = performance.now()
-    const news = { node: world.nodes.get(name), bootId, proxyFailures: this.#proxyFailures }
+    const news = {
+      node: world.nodes.get(name),
+      bootId,
+      proxyFailures: this.#proxyFailures,
+      isBooting: this.#boot.isBooting,
+      bootCauses: this.#boot.causes(),
+      dateMs: Date.now(),
+    }
     this.#health = stepHealth(this.#health, news, now)
-    const { causes, returnsAt } = this.#health
-    clearTimeout(this.#returnTimer)
-    if (returnsAt) this.#returnTimer = setTimeout(this.#onChange, returnsAt - now + 1).unref()
+    const { causes, returnsAt, failsAt } = this.#health
+    const dueAt = returnsAt ?? failsAt
+    clearTimeout(this.#stepTimer)
+    if (dueAt) this.#stepTimer = setTimeout(this.#onChange, dueAt - now + 1).unref()
     this.#causes = keepIdentity(this.#causes, new Map([[name, causes]]))
     return { knownCauses: this.#causes, unconfirmed: this.#checks.unconfirmed() }
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer)
-    clearTimeout(this.#returnTimer)
+    clearTimeout(this.#stepTimer)
+    this.#boot[Symbol.dispose]()
     this.#checks[Symbol.dispose]()
   }
 
   /** No answer is no failure, because a cluster may have no kube-proxy. */
   async #askProxy(): Promise<void> {
-    const status = await this.#options.ask(LIVEZ)
+    const status = await askProxy(this.#options.ask)
     const before = this.#proxyFailures
     this.#proxyFailures = status === 503 ? Math.min(before + 1, PROXY_FAILURES_MAX) : 0
     if (this.#proxyFailures !== before) this.#onChange()

@@ -14,13 +14,11 @@ import {
 } from '../../reconciler/speaker/announce.ts'
 import { DecisionTable, type ServiceInput } from '../../reconciler/speaker/decision-table.ts'
 import { addressesOfNode } from '../../reconciler/speaker/plan-bgp.ts'
+import { type HealthEdge, hostInUrl } from './health-edge.ts'
 
-export interface ProxyChecksOptions {
-  /** The HTTP status, or undefined without an answer. */
-  readonly ask: (url: string) => Promise<number | undefined>
+export interface ProxyChecksOptions extends Pick<HealthEdge, 'ask' | 'waitMs'> {
   readonly onChange: () => void
   readonly onTimeout: (service: Service) => void
-  readonly waitMs?: Readonly<Record<ProxyWait, number>> | undefined
 }
 
 export const PROXY_WAIT_MS = { both: 1_000, bgp: 5_000 } as const
@@ -129,8 +127,7 @@ function urlsOf({ spec }: Service, port: number, own: readonly Address[]): strin
   const hosts = spec.ipFamilies.flatMap(
     (name) => own.find(({ family }) => name === `IPv${family}`) ?? [],
   )
-  return (hosts.length > 0 ? hosts : [own[0]]).map((host) => {
-    const name = host?.family === 6 ? `[${host.text}]` : (host?.text ?? '127.0.0.1')
-    return `http://${name}:${port}/healthz`
-  })
+  return (hosts.length > 0 ? hosts : [own[0]]).map(
+    (host) => `http://${hostInUrl(host)}:${port}/healthz`,
+  )
 }

@@ -25,7 +25,8 @@ import { addLastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
 import { OwnGateways } from './own-gateways.ts'
 
-export interface Layer2State extends Pick<L2World, 'members' | 'avoided' | 'gateways'> {
+export interface Layer2State
+  extends Pick<L2World, 'members' | 'avoided' | 'unhealthy' | 'gateways'> {
   /** The Services that the plan decides about. */
   readonly services: World['services']
   readonly plan: Layer2Decisions
@@ -259,9 +260,9 @@ export class Layer2Loop {
     if (this.#planner.isDraft) return
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
-    const { members, avoided, gateways } = world
+    const { members, avoided, unhealthy, gateways } = world
     const conflicts = this.#options.l2.conflicts()
-    this.#state = { services, plan, isTaken, conflicts, members, avoided, gateways }
+    this.#state = { services, plan, isTaken, conflicts, members, avoided, unhealthy, gateways }
   }
 }
 

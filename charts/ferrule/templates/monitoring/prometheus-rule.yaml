@@ -251,4 +251,24 @@ spec:
               {{`{{ $labels.pod }}`}} sees {{`{{ $value }}`}} speakers, but more are running. On layer 2, another node
               replaces a dead one later than usual.
             runbook_url: docs/alerts.md#ferrulegossipincomplete
+        - alert: FerruleNodeAvoided
+          expr: max without (status, reason, type) (ferrule_speaker_condition{type="TrafficDrained"}) > 0
+          for: 120m
+          labels: {severity: warning}
+          annotations:
+            summary: A node stays avoided
+            description: >-
+              The node of {{`{{ $labels.pod }}`}} has been drained or unhealthy for two hours. Other nodes carry its
+              traffic, where they can.
+            runbook_url: docs/alerts.md#ferrulenodeavoided
+        - alert: FerruleHandoverNotReady
+          expr: max without (status, reason, type) (ferrule_speaker_condition{type="HandoverReady", status="False"}) > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: A node cannot hand connections over
+            description: >-
+              {{`{{ $labels.pod }}`}} reports HandoverReady False. Open connections break when traffic moves to or
+              from its node.
+            runbook_url: docs/alerts.md#ferrulehandovernotready
 {{- end }}
