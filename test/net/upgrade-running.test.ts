@@ -1,20 +1,16 @@
 // Drill: migration. An earlier release announces a thousand routes. This version takes over its FRR and its files, and
 // hands them back, without an update to the router. The release comes from the history of this repository.
 import assert from 'node:assert/strict'
-import { mkdirSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
 import { test } from 'node:test'
-import { execa } from 'execa'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { advertisementText, serviceName, serviceText } from '../support/many-services.ts'
-import { ROOT } from '../support/source.ts'
+import { RELEASES, unpackRelease } from '../support/release.ts'
 import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
-const RELEASES = { '0.2.0': 'c990f48', '0.3.0': 'bb729c00' }
 const ROUTES = 1000
 /** Release 0.2.0 does not write these. */
 const NEW_LINES = /^(no zebra nexthop kernel enable| bgp graceful-restart restart-time 0)\n/gm
@@ -55,13 +51,4 @@ async function upgradeAndRollBack(commit: string): Promise<void> {
       else assert.equal(text.replace(NEW_LINES, ''), conf.replace(NEW_LINES, ''))
     })
   }
-}
-
-/** Returns its entry point. It uses the packages of this checkout. */
-async function unpackRelease(commit: string, dir: string): Promise<string> {
-  mkdirSync(dir)
-  const archive = ['-C', ROOT, 'archive', commit, 'package.json', 'src', 'templates']
-  await execa('git', archive, { buffer: { stdout: false } }).pipe('tar', ['-x', '-C', dir])
-  symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
-  return join(dir, 'src/main.ts')
 }

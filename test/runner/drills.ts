@@ -55,8 +55,9 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
       isBusy: true,
     },
     maintenance: { about: 'restarts, drains and failures under traffic, and modes of kube-proxy' },
-    'handover-iptables': { about: 'open connections on real kubelets, kube-proxy with iptables' },
+    'handover-iptables': { about: 'open connections in two racks, kube-proxy with iptables' },
     'handover-nftables': { about: 'the same with nftables' },
+    'handover-upgrade': { about: 'open connections during the upgrade from 0.3.0, and back' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     answers: withOtherFrr(
       'answers',

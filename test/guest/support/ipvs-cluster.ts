@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream'
 import { parseAllDocuments, stringify } from 'yaml'
 import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
 import { startFrr } from '../../../tools/lab/frr.ts'
-import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { writeKubeconfig } from '../../kube/support/access.ts'
 import { Daemon } from '../../kube/support/daemon.ts'
@@ -29,6 +29,7 @@ import {
   type Dual,
   type NodeName,
   numberOf,
+  ONE_RACK,
   podSubnets,
   withLength,
 } from '../../nodes/support/network.ts'
@@ -73,7 +74,6 @@ export interface IpvsCluster extends Outside {
 interface Site {
   readonly stack: AsyncDisposableStack
   readonly net: Net
-  readonly lan: Lan
   readonly dir: string
   readonly kubeconfig: string
 }
@@ -113,9 +113,9 @@ export async function openIpvsCluster(
   const args = ['controller', '--kubeconfig', kubeconfig, '--port', '0']
   const controller = new Component({ netns: control, dir, name: 'controller', args })
   await controller.start()
-  const outside = await addOutside(stack, { net, lan, dir })
+  const outside = await addOutside(stack, { net, racks: ONE_RACK, dir })
   const nodes: IpvsNode[] = []
-  for (const name of NAMES) nodes.push(await addNode({ stack, net, lan, dir, kubeconfig }, name))
+  for (const name of NAMES) nodes.push(await addNode({ stack, net, dir, kubeconfig }, name))
   const hasStatus = (service: FakeObject) =>
     api.get(`${listOf(service)}/${service.metadata.name}`)?.status
   await until('the Services have addresses', () => services.every(hasStatus), PATIENCE)
@@ -163,7 +163,7 @@ async function addNode(site: Site, name: NodeName): Promise<IpvsNode> {
   const dir = join(site.dir, name)
   await mkdir(dir)
   const netns = await net.addNetns(name, { forwarding: true })
-  await connectNode(site, name)
+  await connectNode({ net, racks: ONE_RACK }, name)
   await addPod(net, name)
   const frr = stack.use(await startFrr({ netns, dir }))
   const args = [
@@ -180,7 +180,7 @@ async function addNode(site: Site, name: NodeName): Promise<IpvsNode> {
   const proxy = new Daemon({ name: 'kube-proxy', dir, argv, netns })
   const startProxy: IpvsNode['startProxy'] = async ({ strictARP }) => {
     await proxy.stop('SIGKILL')
-    const config = kubeProxyConfig({ name, ...addressing(name) }, 'ipvs')
+    const config = kubeProxyConfig({ name, ...addressing(name, ONE_RACK) }, 'ipvs')
     const clientConnection = { kubeconfig, contentType: 'application/json' }
     const ipvs = { strictARP, syncPeriod: '1h' }
     await writeFile(join(dir, 'kube-proxy.yaml'), stringify({ ...config, clientConnection, ipvs }))

@@ -10,16 +10,17 @@ import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { eventually } from '../../support/eventually.ts'
+import { firewallRules } from './firewall.ts'
 import { skipWithoutKubelets, startControlPlane, startNodes } from './kubernetes.ts'
 import {
-  addMachine,
+  addControl,
   addOutside,
   addressing,
   connectNode,
+  type Fabric,
   type Outside,
-  routeToPods,
 } from './machines.ts'
-import { CLIENT, CONTROL_PLANE, NODES, type NodeName, ROUTER } from './network.ts'
+import { CONTROL_PLANE, NODES, type NodeName, ONE_RACK, type Racks, rackOf } from './network.ts'
 import type { ClusterNode, NodePlace } from './node.ts'
 import type { ProxyMode } from './node-files.ts'
 import { type ImageChoice, type NodeImages, saveNodeImages } from './node-images.ts'
@@ -35,11 +36,18 @@ export interface ClusterOptions extends ImageChoice {
   readonly proxyMode?: ProxyMode
   /** The router's BFD timers. Without them it has no BFD. */
   readonly bfd?: BfdTimers
+  /** One rack, unless a test needs a routed hop between nodes. */
+  readonly racks?: Racks
+  /** The nodes accept only the documented ports. */
+  readonly hasFirewall?: boolean
 }
 
 export interface Cluster extends Outside, AsyncDisposable {
   readonly server: ApiServer
   readonly nodes: Readonly<Record<NodeName, ClusterNode>>
+  readonly net: Net
+  readonly racks: Racks
+  /** The LAN of the first rack. */
   readonly lan: Lan
   readonly images: NodeImages
   readonly docker: Docker
@@ -69,18 +77,19 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const images = await saveNodeImages(docker, { ...options, dir, say })
   const net = stack.use(await openNet(uniquePrefix(PREFIX)))
-  const lan = await net.addLan('lan')
-  const places = (options.nodes ?? NODES).map((name) => placeOnLan(name, { net, lan }))
-  const control = await addMachine({ net, lan, name: 'control', address: CONTROL_PLANE })
-  await routeToPods(control, NODES.map(addressing))
+  const { racks = ONE_RACK, hasFirewall } = options
+  for (const { lan } of racks) await net.addLan(lan)
+  const rules = hasFirewall ? firewallRules(racks) : undefined
+  const places = (options.nodes ?? NODES).map((name) =>
+    placeInRack(name, { net, racks, docker, rules }),
+  )
+  const control = await addControl({ net, racks })
   const server = await startControlPlane(stack, {
     dir,
     netns: control,
     address: CONTROL_PLANE.v4,
   })
-  const { router, client, neighbor } = await addOutside(stack, { net, lan, dir, ...options })
-  // Commands on the client ask the API server.
-  await control.addRoute(CLIENT.v4, ROUTER.v4)
+  const { router, client, neighbor } = await addOutside(stack, { ...options, net, racks, dir })
   const { proxyMode } = options
   const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode })
   return {
@@ -88,7 +97,9 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
     router,
     client,
     neighbor,
-    lan,
+    net,
+    racks,
+    lan: net.lan(racks[0].lan),
     images,
     docker,
     nodes: Object.fromEntries(nodes.map((node) => [node.name, node])) as Cluster['nodes'],
@@ -96,22 +107,26 @@ async function build(stack: AsyncDisposableStack, options: ClusterOptions): Prom
   }
 }
 
-/** A machine on the LAN, with the router as its default gateway. */
-function placeOnLan(name: NodeName, { net, lan }: { net: Net; lan: Lan }): NodePlace {
+/** A machine in its rack, with the router as its default gateway. It loads the `rules` of a firewall at each boot. */
+function placeInRack(
+  name: NodeName,
+  { net, racks, docker, rules }: Fabric & { docker: Docker; rules: string | undefined },
+): NodePlace {
   const netns = net.netns(name)
   return {
     name,
     netns,
     container: netns.id,
-    ...addressing(name),
+    ...addressing(name, racks),
     network: ['--network=none', `--hostname=${name}`],
     async connect(pid) {
       await net.adoptNetns(name, pid, { forwarding: true })
-      await connectNode({ net, lan }, name)
+      if (rules) await docker.run(['exec', '-i', netns.id, 'nft', '-f', '-'], { input: rules })
+      await connectNode({ net, racks }, name)
     },
     async disconnect() {
       // Docker keeps the namespace, and with it the link, until the container starts again.
-      await lan.detach(netns)
+      await net.lan(rackOf(name, racks).lan).detach(netns)
       await net.removeNetns(name)
     },
   }

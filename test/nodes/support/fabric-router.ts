@@ -1,4 +1,4 @@
-// The FRR router on the nodes' LAN. Reads the routes of its kernel, and from its log when sessions went up and down.
+// The FRR router in front of the nodes. Reads the routes of its kernel, and from its log when sessions went up and down.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { address } from '../../../src/net/address.ts'
@@ -7,7 +7,15 @@ import { macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { frrConfig } from '../../../tools/lab/router-config.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { addressesOf, bothOf, NODES, type NodeName, networkWith, ROUTER_SPEC } from './network.ts'
+import {
+  addressesOf,
+  bothOf,
+  NODES,
+  type NodeName,
+  networkWith,
+  type Racks,
+  ROUTER_SPEC,
+} from './network.ts'
 import { type SessionChange, sessionChanges } from './router-log.ts'
 
 const LOG = 'sessions.log'
@@ -27,10 +35,12 @@ function linkLocalOf(name: NodeName): string {
 export class FabricRouter implements AsyncDisposable {
   readonly netns: Netns
   readonly #frr: Awaited<ReturnType<typeof startFrr>>
+  readonly #racks: Racks
 
-  constructor(netns: Netns, frr: Awaited<ReturnType<typeof startFrr>>) {
+  constructor(netns: Netns, frr: Awaited<ReturnType<typeof startFrr>>, racks: Racks) {
     this.netns = netns
     this.#frr = frr
+    this.#racks = racks
   }
 
   /** Waits until the kernel forwards packets to this prefix over exactly these nodes. */
@@ -54,7 +64,7 @@ export class FabricRouter implements AsyncDisposable {
     const hops = route?.nexthops ?? (route ? [route] : [])
     return NODES.filter((name) =>
       hops.some(({ gateway = '' }) =>
-        [...bothOf(addressesOf(name)), linkLocalOf(name)].includes(gateway),
+        [...bothOf(addressesOf(name, this.#racks)), linkLocalOf(name)].includes(gateway),
       ),
     )
   }
@@ -74,10 +84,10 @@ export class FabricRouter implements AsyncDisposable {
 
 export async function startFabricRouter(
   netns: Netns,
-  { dir, bfd }: { readonly dir: string; readonly bfd: BfdTimers | undefined },
+  { dir, bfd, racks }: { dir: string; bfd: BfdTimers | undefined; racks: Racks },
 ): Promise<FabricRouter> {
   // A second log with milliseconds: FRR 8.4 ignores the precision for the log that its command line sets.
   const log = `log file /var/run/frr/${LOG} informational\nlog timestamp precision 3\n`
-  const config = log + frrConfig(networkWith(bfd), ROUTER_SPEC)
-  return new FabricRouter(netns, await startFrr({ netns, dir, listen: true, config }))
+  const config = log + frrConfig(networkWith(bfd, racks), ROUTER_SPEC)
+  return new FabricRouter(netns, await startFrr({ netns, dir, listen: true, config }), racks)
 }

@@ -7,34 +7,66 @@ import {
   addressesOf,
   bothOf,
   CLIENT,
+  CONTROL_PLANE,
   type Dual,
   NEIGHBOR,
   NODES,
   type NodeName,
   numberOf,
   podSubnets,
+  type Rack,
+  type Racks,
   ROUTER,
   ROUTER_OUTSIDE,
+  rackOf,
+  routerIn,
+  subnetsOf,
   withLength,
 } from './network.ts'
 import type { NodePlace } from './node.ts'
 
+export interface Fabric {
+  readonly net: Net
+  readonly racks: Racks
+}
+
 /** The addresses of a node and of its Pods. */
-export const addressing = (name: NodeName): Pick<NodePlace, 'addresses' | 'podSubnets'> => ({
-  addresses: bothOf(addressesOf(name)),
+export const addressing = (
+  name: NodeName,
+  racks: Racks,
+): Pick<NodePlace, 'addresses' | 'podSubnets'> => ({
+  addresses: bothOf(addressesOf(name, racks)),
   podSubnets: bothOf(podSubnets(numberOf(name))),
 })
 
-/** Attaches the namespace of this node to the LAN, with the router as its default gateway. */
-export async function connectNode(
-  { net, lan }: { net: Net; lan: Lan },
-  name: NodeName,
-): Promise<void> {
+/** The Pods of these nodes as a machine in `rack` reaches them: over their node, or over the router. */
+const podsFrom = (rack: Rack, names: readonly NodeName[], racks: Racks) =>
+  names.map((name) => ({
+    ...addressing(name, racks),
+    ...(!rack.nodes.includes(name) && { addresses: bothOf(routerIn(rack)) }),
+  }))
+
+/** Attaches the namespace of this node to the LAN of its rack, with the router as its default gateway. */
+export async function connectNode({ net, racks }: Fabric, name: NodeName): Promise<void> {
   const netns = net.netns(name)
-  const addresses = bothOf(withLength(addressesOf(name)))
-  await net.attach(lan, netns, { ifname: 'eth0', addresses })
-  for (const gateway of bothOf(ROUTER)) await netns.addRoute('default', gateway)
-  await routeToPods(netns, NODES.filter((other) => other !== name).map(addressing))
+  const rack = rackOf(name, racks)
+  const addresses = bothOf(withLength(addressesOf(name, racks)))
+  await net.attach(net.lan(rack.lan), netns, { ifname: 'eth0', addresses })
+  for (const gateway of bothOf(routerIn(rack))) await netns.addRoute('default', gateway)
+  const others = NODES.filter((other) => other !== name)
+  await routeToPods(netns, podsFrom(rack, others, racks))
+}
+
+/** The machine of the control plane. It reaches the client, and all nodes and Pods. */
+export async function addControl({ net, racks }: Fabric): Promise<Netns> {
+  const [first, ...others] = racks
+  const lan = net.lan(first.lan)
+  const control = await addMachine({ net, lan, name: 'control', address: CONTROL_PLANE })
+  await routeToPods(control, podsFrom(first, NODES, racks))
+  // Commands on the client ask the API server.
+  await control.addRoute(CLIENT.v4, ROUTER.v4)
+  for (const rack of others) await control.addRoute(subnetsOf(rack).v4, ROUTER.v4)
+  return control
 }
 
 /** Adds routes to the Pods of these nodes, each over its node. */
@@ -69,15 +101,22 @@ export interface Outside {
   readonly neighbor: Netns
 }
 
-export async function addOutside(
-  stack: AsyncDisposableStack,
-  { net, lan, dir, bfd }: { net: Net; lan: Lan; dir: string; bfd?: BfdTimers },
-): Promise<Outside> {
-  const outside = await net.addLan('outside')
-  const client = await addMachine({ net, lan: outside, name: 'client', address: CLIENT })
+/** A machine behind the router. */
+export async function addClient(net: Net, name: string, address: Dual): Promise<Netns> {
+  const client = await addMachine({ net, lan: net.lan('outside'), name, address })
   for (const gateway of bothOf(ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
   // Nodes return invalid packets to the router. A Linux router then redirects the client to a node, which is not on its link.
   await client.sysctl({ 'ipv6/conf/eth0/accept_redirects': 0 })
+  return client
+}
+
+export async function addOutside(
+  stack: AsyncDisposableStack,
+  { net, racks, dir, bfd }: Fabric & { dir: string; bfd?: BfdTimers },
+): Promise<Outside> {
+  const lan = net.lan(racks[0].lan)
+  const outside = await net.addLan('outside')
+  const client = await addClient(net, 'client', CLIENT)
   const neighbor = await addMachine({ net, lan, name: 'neighbor', address: NEIGHBOR })
   const netns = await net.addNetns('router', { forwarding: true })
   await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(ROUTER)) })
@@ -85,6 +124,29 @@ export async function addOutside(
   await net.attach(outside, netns, { ifname: 'eth1', addresses })
   // Spreads connections, not only clients, over the nodes, as routers in data centres do.
   await netns.sysctl({ 'ipv4/fib_multipath_hash_policy': 1, 'ipv6/fib_multipath_hash_policy': 1 })
-  const router = stack.use(await startFabricRouter(netns, { dir: join(dir, 'router'), bfd }))
+  if (racks.length > 1) await joinRacks(netns, { net, racks })
+  const router = stack.use(await startFabricRouter(netns, { dir: join(dir, 'router'), bfd, racks }))
   return { router, client, neighbor }
+}
+
+/** Addresses, protocol and ports, as bits of `fib_multipath_hash_fields`. */
+const FIVE_TUPLE = 0x37
+
+async function joinRacks(router: Netns, { net, racks }: Fabric): Promise<void> {
+  for (const rack of racks.slice(1)) {
+    const addresses = bothOf(withLength(routerIn(rack)))
+    await net.attach(net.lan(rack.lan), router, { ifname: rack.lan, addresses })
+  }
+  await routeToPods(
+    router,
+    NODES.map((name) => addressing(name, racks)),
+  )
+  // Policy 1 takes the hash of the client's socket, which a veth keeps. TCP draws a new one with each timeout, and would
+  // find a way around a dead node that no real router offers.
+  for (const family of ['ipv4', 'ipv6']) {
+    await router.sysctl({
+      [`${family}/fib_multipath_hash_fields`]: FIVE_TUPLE,
+      [`${family}/fib_multipath_hash_policy`]: 3,
+    })
+  }
 }

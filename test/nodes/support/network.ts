@@ -1,5 +1,5 @@
-// Pure. The addresses of the cluster whose nodes run real kubelets: three nodes and an FRR router on one LAN, and a
-// client behind the router. docs/install.md uses the same addresses for the router and the pool.
+// Pure. The addresses of the cluster whose nodes run real kubelets: three nodes and an FRR router on one LAN or in two
+// racks, and a client behind the router. docs/install.md uses the same addresses for the router and the pool.
 import type { LabNetwork, Leg, RouterSpec } from '../../../tools/lab/topology.ts'
 
 /** The names of the nodes, in the order of their numbers. */
@@ -20,16 +20,44 @@ const outside = (host: number): Dual => ({
 })
 
 export const numberOf = (name: NodeName): number => NODES.indexOf(name) + 1
-export const addressesOf = (name: NodeName): Dual => onLan(10 + numberOf(name))
+
+/** A LAN with subnets of its own. The router has a leg in each rack, and is the only way between them. */
+export interface Rack {
+  readonly lan: string
+  readonly nodes: readonly NodeName[]
+  readonly addressOf: (host: number) => Dual
+}
+
+/** The first rack also has the control plane, and the client on the LAN. */
+export type Racks = readonly [Rack, ...Rack[]]
+
+export const ONE_RACK: Racks = [{ lan: 'lan', nodes: NODES, addressOf: onLan }]
+export const TWO_RACKS: Racks = [
+  { lan: 'lan', nodes: ['n1', 'n2'], addressOf: onLan },
+  {
+    lan: 'far',
+    nodes: ['n3'],
+    addressOf: (host) => ({ v4: `10.0.4.${host}`, v6: `2001:db8:4::${host}` }),
+  },
+]
+
+export const rackOf = (name: NodeName, racks: Racks): Rack =>
+  racks.find(({ nodes }) => nodes.includes(name))!
+export const addressesOf = (name: NodeName, racks: Racks = ONE_RACK): Dual =>
+  rackOf(name, racks).addressOf(10 + numberOf(name))
+/** The default gateway of the rack's nodes, and their BGP neighbor. */
+export const routerIn = (rack: Rack): Dual => rack.addressOf(1)
+export const subnetsOf = (rack: Rack): Dual => withLength(rack.addressOf(0))
 
 export const CONTROL_PLANE = onLan(100)
 /** A client on the nodes' LAN. */
 export const NEIGHBOR = onLan(200)
-/** The nodes' default gateway, and their BGP neighbor. */
-export const ROUTER = onLan(1)
+export const ROUTER = routerIn(ONE_RACK[0])
 export const ROUTER_OUTSIDE = outside(1)
 /** A client behind the router. */
 export const CLIENT = outside(100)
+/** A second one, with other settings of TCP. */
+export const EAGER_CLIENT = outside(101)
 
 /** The subnets of the Pods on the node with this number, which counts from 1, and on all of them. */
 export const podSubnets = (node: number): Dual => ({
@@ -51,12 +79,12 @@ export const ROUTER_SPEC: RouterSpec = {
   legs: [leg(ROUTER)],
 }
 
-/** The router's view of the network. */
-export const networkWith = (bfd: LabNetwork['bfd']): LabNetwork => ({
+/** The router's view of the network. Its configuration needs no interfaces, so all nodes count as neighbors on `lan`. */
+export const networkWith = (bfd: LabNetwork['bfd'], racks: Racks): LabNetwork => ({
   name: 'nodes',
-  lans: [{ name: 'lan', v4: '192.0.2.0/24', v6: '2001:db8:2::/64' }],
+  lans: racks.map((rack) => ({ name: rack.lan, ...subnetsOf(rack) })),
   routers: [ROUTER_SPEC],
-  nodes: NODES.map((name) => ({ name, asn: 64513, legs: [leg(addressesOf(name))] })),
+  nodes: NODES.map((name) => ({ name, asn: 64513, legs: [leg(addressesOf(name, racks))] })),
   peerings: [],
   prefixMax: 100,
   ...(bfd && { bfd }),

@@ -24,11 +24,19 @@ export interface ImageChoice {
   readonly images?: Images
   /** More names for Ferrule's images, as if every node had pulled them from a registry. */
   readonly tags?: readonly Images[]
+  /** Images of another version, which the nodes get too. */
+  readonly earlier?: Images
 }
 
 export async function saveNodeImages(
   docker: Docker,
-  { dir, say, tags = [], images: own }: ImageChoice & { dir: string; say: (line: string) => void },
+  {
+    dir,
+    say,
+    tags = [],
+    images: own,
+    earlier,
+  }: ImageChoice & { dir: string; say: (line: string) => void },
 ): Promise<NodeImages> {
   await ensureTestImage(docker, {
     image: NODE_IMAGE,
@@ -43,7 +51,10 @@ export async function saveNodeImages(
     await docker.run(['tag', images.ferrule, ferrule])
     await docker.run(['tag', images.frr, frr])
   }
-  const names = [images, ...tags].flatMap(({ ferrule, frr }) => [ferrule, frr])
+  const names = [images, ...tags, ...(earlier ? [earlier] : [])].flatMap(({ ferrule, frr }) => [
+    ferrule,
+    frr,
+  ])
   const archive = 'images.tar'
   await docker.run(['save', `--output=${join(dir, archive)}`, PAUSE_IMAGE, ...names])
   const more = tags.flatMap(({ ferrule, frr }) => [ferrule, frr])

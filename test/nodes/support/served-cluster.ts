@@ -5,7 +5,7 @@ import { eventually } from '../../support/eventually.ts'
 import { read } from '../../support/source.ts'
 import { type Cluster, type ClusterOptions, openCluster } from './cluster.ts'
 import { Customer, type Experience } from './customer.ts'
-import { ROUTER } from './network.ts'
+import { type NodeName, type Racks, routerIn } from './network.ts'
 import { webText } from './web.ts'
 
 const NAMES = ['BGP, Cluster', 'BGP, Local', 'layer 2'] as const
@@ -77,6 +77,8 @@ export const isOnLan = ({ name }: Target): boolean => name.startsWith('layer 2')
 export interface ServedOptions extends ClusterOptions {
   /** Another way to install Ferrule than install.yaml. */
   readonly install?: (cluster: Cluster) => Promise<void>
+  /** The Services also have the UDP port 80, and the pools ask for the hand-over of its flows. */
+  readonly hasUdp?: boolean
 }
 
 /** Installs Ferrule, and gives the six addresses to the Pods with the label `app: web`. */
@@ -86,8 +88,8 @@ export async function installServices(cluster: Cluster, options: ServedOptions):
   const own = ['-n', 'metallb-system']
   await server.kubectl(...own, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
   // The webhook answers a moment after its Pod is ready.
-  await eventually(() => server.apply(objects(options.bfd !== undefined)))
-  await server.apply(services)
+  await eventually(() => server.apply(objects(cluster.racks, options)))
+  await server.apply(services(options))
 }
 
 /** Returns when every address answers. */
@@ -117,30 +119,45 @@ const object = (apiVersion: string, kind: string, name: string, spec: object): s
   })
 
 /** JSON is YAML, too. */
-function objects(withBfd: boolean): string {
-  const profile = withBfd ? { bfdProfile: 'fast' } : {}
+function objects(racks: Racks, { bfd, hasUdp }: ServedOptions): string {
+  const udp = hasUdp ? { udpHandover: true } : {}
+  const profile = bfd ? { bfdProfile: 'fast' } : {}
+  const only = (nodes: readonly NodeName[]) => {
+    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: nodes }]
+    return racks.length > 1 ? { nodeSelectors: [{ matchExpressions }] } : {}
+  }
   const lan = ADDRESSES[2].map((address) => `${address}/${address.includes(':') ? 128 : 32}`)
   return [
     object('v1beta1', 'IPAddressPool', 'routed', {
       addresses: ['198.51.100.0/24', '2001:db8:64::/120'],
+      ...udp,
     }),
-    object('v1beta1', 'IPAddressPool', 'lan', { addresses: lan }),
+    object('v1beta1', 'IPAddressPool', 'lan', { addresses: lan, ...udp }),
     object('v1beta1', 'BFDProfile', 'fast', { receiveInterval: 300, transmitInterval: 300 }),
-    ...Object.entries(ROUTER).map(([family, peerAddress]) =>
-      object('v1beta2', 'BGPPeer', family, {
-        myASN: 64513,
-        peerASN: 64512,
-        peerAddress,
-        ...profile,
-      }),
+    ...racks.flatMap((rack, at) =>
+      Object.entries(routerIn(rack)).map(([family, peerAddress]) =>
+        object('v1beta2', 'BGPPeer', at === 0 ? family : `${rack.lan}-${family}`, {
+          myASN: 64513,
+          peerASN: 64512,
+          peerAddress,
+          ...profile,
+          ...only(rack.nodes),
+        }),
+      ),
     ),
     object('v1beta1', 'BGPAdvertisement', 'routed', { ipAddressPools: ['routed'] }),
-    object('v1beta1', 'L2Advertisement', 'lan', { ipAddressPools: ['lan'] }),
+    object('v1beta1', 'L2Advertisement', 'lan', {
+      ipAddressPools: ['lan'],
+      ...only(racks[0].nodes),
+    }),
   ].join('\n---\n')
 }
 
-const services = NAMES.map(
-  (name, index) => `---
+const UDP_PORT = '{ name: udp, protocol: UDP, port: 80, targetPort: 8080 }'
+
+const services = ({ hasUdp }: ServedOptions): string =>
+  NAMES.map(
+    (name, index) => `---
 apiVersion: v1
 kind: Service
 metadata:
@@ -152,6 +169,6 @@ spec:
   externalTrafficPolicy: ${name.endsWith('Local') ? 'Local' : 'Cluster'}
   ipFamilyPolicy: RequireDualStack
   selector: { app: web }
-  ports: [{ port: 80, targetPort: http }]
+  ports: [{ name: http, port: 80, targetPort: http }, ${hasUdp ? UDP_PORT : ''}]
 `,
-).join('')
+  ).join('')

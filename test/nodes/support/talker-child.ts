@@ -1,12 +1,17 @@
 // The program that talker.ts starts in a network namespace: keeps connections open, and opens short ones all the time.
-// The server greets each connection with a line, and then echoes it.
-import { connect } from 'node:net'
+// The server greets each connection with a line, and then echoes it. It answers each datagram with that line.
+import { createSocket } from 'node:dgram'
+import { connect, isIPv6 } from 'node:net'
 import type { Connection, TalkerOptions, TalkResult } from './talker.ts'
 
-const { addresses, open, perSecond }: TalkerOptions = JSON.parse(process.argv[2]!)
-const PING_MS = 1_000
+const options: TalkerOptions = JSON.parse(process.argv[2]!)
+const { addresses, open, perSecond, flows = 0, pauseMs = 1_000, fullSizeShare = 0 } = options
 /** A short connection may lose its first packet twice. An open one waits for TCP's sixth attempt. */
 const PATIENCE_MS = { short: 5_000, open: 15_000 }
+/** A flow is broken after so many datagrams in a row without an answer. */
+const UNANSWERED_MAX = 5
+/** Linux adds timestamps to each TCP header. */
+const HEADER_BYTES = { ipv4: 20, ipv6: 40, tcp: 32, udp: 8 }
 
 interface Talk extends Connection {
   /** When the last answered question was asked. */
@@ -15,35 +20,100 @@ interface Talk extends Connection {
 
 const talks = new Set<Talk>()
 const shortOnes = new Set<{ readonly at: number }>()
-const empty = (): TalkResult => ({ broken: [], failed: [], tried: 0, longestWaitMs: 0 })
+const empty = (): TalkResult => ({
+  broken: [],
+  failed: [],
+  tried: 0,
+  longestWaitMs: 0,
+  unanswered: 0,
+})
 let result = empty()
 
-function keep(address: string): void {
+const pause = (): number => pauseMs * (0.5 + Math.random())
+
+function questionFor({ address, protocol }: Connection): string {
+  if (Math.random() >= fullSizeShare) return '?'
+  return '?'.repeat(
+    1_500 - HEADER_BYTES[isIPv6(address) ? 'ipv6' : 'ipv4'] - HEADER_BYTES[protocol],
+  )
+}
+
+/** Returns false if the talk has ended before. */
+function forget(talk: Talk, code: string): boolean {
+  if (!talks.delete(talk)) return false
+  if (talk.answeredFrom > 0) result.broken.push({ ...talk, code, atMs: Date.now() })
+  return true
+}
+
+function keepConnection(address: string): void {
   const socket = connect({ host: address, port: 80, noDelay: true })
-  const talk: Talk = { address, port: 0, node: '', answeredFrom: 0 }
+  const talk: Talk = { protocol: 'tcp', address, port: 0, node: '', answeredFrom: 0 }
+  const question = questionFor(talk)
   let askedAt = Date.now()
+  let missingBytes = 0
   let timer = setTimeout(end, PATIENCE_MS.open, 'stalled')
   talks.add(talk)
   function end(code: string): void {
-    if (!talks.delete(talk)) return
+    if (!forget(talk, code)) return
     clearTimeout(timer)
     socket.destroy()
-    if (talk.answeredFrom > 0) result.broken.push({ ...talk, code })
   }
   function ask(): void {
     askedAt = Date.now()
-    socket.write('?')
+    missingBytes = question.length
+    socket.write(question)
     timer = setTimeout(end, PATIENCE_MS.open, 'stalled')
   }
   socket.on('data', (data) => {
+    missingBytes -= data.length
+    if (missingBytes > 0) return
     if (talk.answeredFrom === 0) Object.assign(talk, { port: socket.localPort, node: `${data}` })
     else result.longestWaitMs = Math.max(result.longestWaitMs, Date.now() - askedAt)
     talk.answeredFrom = askedAt
     clearTimeout(timer)
-    timer = setTimeout(ask, PING_MS * (0.5 + Math.random()))
+    timer = setTimeout(ask, pause())
   })
   socket.on('error', ({ code = 'error' }: NodeJS.ErrnoException) => end(code))
   socket.on('end', () => end('closed'))
+}
+
+function keepFlow(address: string): void {
+  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
+  const talk: Talk = { protocol: 'udp', address, port: 0, node: '', answeredFrom: 0 }
+  const question = questionFor(talk)
+  let askedAt = 0
+  let unanswered = 0
+  let silence = 'stalled'
+  let timer: NodeJS.Timeout | undefined
+  talks.add(talk)
+  function end(code: string): void {
+    if (!forget(talk, code)) return
+    clearTimeout(timer)
+    socket.close()
+  }
+  function ask(): void {
+    if (unanswered > 0) result.unanswered++
+    if (unanswered === UNANSWERED_MAX) {
+      end(silence)
+      return
+    }
+    unanswered++
+    askedAt = Date.now()
+    socket.send(question)
+    timer = setTimeout(ask, pause())
+  }
+  socket.on('message', (data) => {
+    const node = `${data}`.trimEnd()
+    if (talk.answeredFrom === 0) Object.assign(talk, { port: socket.address().port, node })
+    if (node !== talk.node) return end(`answered by ${node}`)
+    unanswered = 0
+    talk.answeredFrom = askedAt
+  })
+  // An ICMP error costs one datagram. The flow may go on.
+  socket.on('error', ({ code = 'error' }: NodeJS.ErrnoException) => {
+    silence = code
+  })
+  socket.connect(80, address, ask)
 }
 
 function visit(address: string): void {
@@ -78,23 +148,31 @@ async function settle(): Promise<void> {
   await until(() => shortOnes.values().every(({ at }) => at > now))
 }
 
-const missingAt = (address: string): number =>
-  open - [...talks].filter((talk) => talk.address === address).length
+const KINDS = addresses.flatMap((address) => [
+  { address, protocol: 'tcp', wanted: open, keep: keepConnection },
+  { address, protocol: 'udp', wanted: flows, keep: keepFlow },
+])
+
+const missingOf = ({ address, protocol, wanted }: (typeof KINDS)[number]): number =>
+  wanted -
+  [...talks].filter((talk) => talk.address === address && talk.protocol === protocol).length
+const isComplete = (): boolean => KINDS.every((kind) => missingOf(kind) === 0)
 
 const ORDERS = {
   async begin(): Promise<Connection[]> {
     do {
-      // More at once would overflow the queue of a server.
-      for (const address of addresses) {
-        for (let left = Math.min(missingAt(address), 100); left > 0; left--) keep(address)
+      for (const kind of KINDS) {
+        // More at once would overflow the queue of a server.
+        for (let left = Math.min(missingOf(kind), 100); left > 0; left--) kind.keep(kind.address)
       }
       await until(() => talks.values().every(({ answeredFrom }) => answeredFrom > 0))
-    } while (addresses.some((address) => missingAt(address) > 0))
+    } while (!isComplete())
     await settle()
-    if (addresses.some((address) => missingAt(address) > 0)) return await ORDERS.begin()
+    if (!isComplete()) return await ORDERS.begin()
     result = empty()
     return [...talks]
   },
+  soFar: (): TalkResult => result,
   async end(): Promise<TalkResult> {
     await settle()
     return result

@@ -14,14 +14,27 @@ export const echoServer = (port: number): string => `
   require('net').createServer({ noDelay: true }, talk).listen({ port: ${port}, backlog: 4096 })
   process.on('SIGTERM', () => process.exit())`
 
+/** The same for UDP: answers each datagram with NODE, in a datagram of at least the same size. */
+export const datagramServer = (port: number): string => `
+  const udp = require('dgram').createSocket({ type: 'udp6', recvBufferSize: 1 << 20 })
+  udp.on('message', ({ length }, from) => udp.send(process.env.NODE.padEnd(length), from.port, from.address))
+  udp.bind(${port})`
+
 export interface TalkerOptions {
   readonly addresses: readonly string[]
-  /** Both numbers are for each address. */
+  /** TCP connections, new ones in a second, and UDP flows. These numbers are for each address. */
   readonly open: number
   readonly perSecond: number
+  readonly flows?: number
+  /** The mean pause of a connection or flow. By default a second. */
+  readonly pauseMs?: number
+  /** This share of the connections and flows sends packets that fill an MTU of 1,500, and gets such answers. */
+  readonly fullSizeShare?: number
 }
 
+/** A TCP connection or a UDP flow. */
 export interface Connection {
+  readonly protocol: 'tcp' | 'udp'
   readonly address: string
   /** The client's port. */
   readonly port: number
@@ -30,13 +43,15 @@ export interface Connection {
 }
 
 export interface TalkResult {
-  /** Open connections, each with the code of its error. */
-  broken: (Connection & { readonly code: string })[]
+  /** Open connections, each with the code and the time of its error. A flow breaks when another Pod answers, or none. */
+  broken: (Connection & { readonly code: string; readonly atMs: number })[]
   /** Short connections. */
   failed: { readonly address: string; readonly code: string }[]
   tried: number
   /** The longest time for an answer on an open connection. */
   longestWaitMs: number
+  /** Datagrams that had no answer when their flow sent the next one. */
+  unanswered: number
 }
 
 export class Talker implements AsyncDisposable {
@@ -53,7 +68,12 @@ export class Talker implements AsyncDisposable {
     return this.#ask('begin')
   }
 
-  /** Returns when each connection has answered once more, or has broken. */
+  /** Returns at once. */
+  soFar(): Promise<TalkResult> {
+    return this.#ask('soFar')
+  }
+
+  /** Returns when each connection has answered once more, or has broken. The count goes on. */
   end(): Promise<TalkResult> {
     return this.#ask('end')
   }
