@@ -39,10 +39,8 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
   after(() => site?.[Symbol.asyncDispose]())
 
   /** The counts include all earlier steps, so no moment goes unseen. */
-  async function judge(t: StepContext): Promise<void> {
-    const seen = await site.noticed()
-    t.diagnostic(`${t.name}: so far ${rowOf(seen)}`)
-    assert.deepEqual([...seen.broken, ...seen.failed].slice(0, 10), [])
+  async function count(t: StepContext): Promise<void> {
+    t.diagnostic(`${t.name}: so far ${rowOf(await site.noticed())}`)
   }
 
   async function whileDrained(node: NodeName, run: () => Promise<unknown>): Promise<void> {
@@ -81,7 +79,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
       return NODES.find((node) => node === name) ?? assert.fail(`the owner is "${name}"`)
     })
     await whileDrained(owner, site.begin)
-    await judge(t)
+    await count(t)
   })
 
   step('the controller and the speaker of n1 are upgraded', async (t) => {
@@ -92,7 +90,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     await eventually(() => assertOldSpeakers(without('n1')))
     await kubectl(...OWN, 'wait', '--for=condition=Ready', '--timeout=120s', ...speaker)
     await routes(NODES)
-    await judge(t)
+    await count(t)
   })
 
   for (const [age, node] of [
@@ -101,28 +99,33 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
   ] as const) {
     step(`among mixed versions, the ${age} node ${node} is drained and undrained`, async (t) => {
       await whileDrained(node, site.noticed)
-      await judge(t)
+      await count(t)
     })
   }
 
   step('the other speakers are upgraded', async (t) => {
     await rollOut(newManifest, [])
-    await judge(t)
+    await count(t)
   })
 
   step('after the upgrade, each node is drained and undrained', async (t) => {
     for (const node of NODES) await whileDrained(node, site.noticed)
-    await judge(t)
+    await count(t)
   })
 
   step('everything is rolled back to 0.3.0', async (t) => {
     await rollOut(oldManifest, NODES)
-    await judge(t)
+    await count(t)
   })
 
   step('after the rollback, a node is drained and undrained', async (t) => {
     await whileDrained('n1', site.noticed)
-    await judge(t)
+    await count(t)
+  })
+
+  step('no connection broke or failed', async () => {
+    const { broken, failed } = await site.noticed()
+    assert.deepEqual([...broken, ...failed].slice(0, 10), [])
   })
 })
 

@@ -181,9 +181,11 @@ const ORDERS = {
 
 const startedAt = performance.now()
 let rounds = 0
-// Counts by the clock, because a timer is late on a busy machine.
+// Counts by the clock, because a timer is late on a busy machine. Makes up for at most 100 ms: a larger burst can keep this
+// process so busy that its own connections time out.
 setInterval(() => {
   const due = ((performance.now() - startedAt) / 1000) * perSecond
+  rounds = Math.max(rounds, Math.floor(due - perSecond / 10))
   for (; rounds < due; rounds++) for (const address of addresses) visit(address)
 }, 10)
 process.on('message', async (order: keyof typeof ORDERS) => process.send?.(await ORDERS[order]()))
