@@ -20,6 +20,7 @@ import {
   reportedCauses,
   whyAvoided,
 } from './avoidance.ts'
+import { previewDrain } from './drain-outlook.ts'
 import type { L2World } from './election/l2-world.ts'
 import { planSpeaker } from './plan.ts'
 
@@ -106,5 +107,17 @@ for (const [what, more, expected] of [
       decisions.map((decision) => (decision.announce ? 'yes' : decision.because)),
       expected,
     )
+  })
+}
+
+for (const [own, other, isStaying] of [
+  [[], UNHEALTHY, true],
+  [UNHEALTHY, DRAINED, false],
+  [UNHEALTHY, UNHEALTHY, true],
+] as [AvoidCause[], AvoidCause[], boolean][]) {
+  test(`the preview of a drain with the ranks ${[own, other].map(nodeRankOf)}`, () => {
+    assert.deepEqual(previewDrain(worldOf('iris1', known(own, other)), undefined), [
+      { service: 'default/web', isStaying },
+    ])
   })
 }

@@ -8,7 +8,7 @@ import { indexPools, poolHolding } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
 import { bySlot, type ServiceAnnouncement } from './announcements.ts'
-import { avoidedNodes } from './avoidance.ts'
+import { avoidedNodes, unhealthyNodes } from './avoidance.ts'
 import type { Holders } from './election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from './plan.ts'
 
@@ -96,9 +96,11 @@ export function previewDrain(
   holders: Holders | undefined,
 ): { readonly service: string; readonly isStaying: boolean }[] {
   const { node, nodes } = world
-  const knownCauses = new Map(world.knownCauses).set(node, [{ because: 'drainLabel' }])
+  const own = world.knownCauses?.get(node) ?? []
+  const knownCauses = new Map(world.knownCauses).set(node, [...own, { because: 'drainLabel' }])
   const drained = { ...world, knownCauses }
-  const avoided = avoidedNodes(drained)
+  const unhealthy = unhealthyNodes(drained)
+  const avoided = unhealthy.has(node) ? unhealthy : avoidedNodes(drained)
   const heirs = [...nodes.keys().filter((name) => !avoided.has(name))]
   const staying = new Set(stayingServices({ ...world, heirs }, planSpeaker(drained)))
   const { services, bgpStatuses } = planSpeaker(world)
