@@ -103,7 +103,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     { ...flags, node },
     {
       ...edges,
-      drain: openDrainEdge({ ...flags, client, signal }),
+      drain: openDrainEdge({ client, objects: flags.objects, namespace: flags.namespace, signal }),
       loadRoutes: loadRouteKernel,
       subnets: stack.use(new SubnetWatch(SUBNETS_EVERY_MS)),
       handover: kernel && { durationMs, kernel, gossip, address, port },

@@ -209,6 +209,12 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
     },
   )
 
+  step('a drain finds the sessions of the other nodes at the API server', async () => {
+    const { exitCode, stdout, stderr } = await ferrule('drain', 'n1', '--strict', '--timeout=1m')
+    assert.equal(exitCode, 0, stdout + stderr)
+    assert.match((await ferrule('undrain', 'n1')).stdout, /no longer avoided/)
+  })
+
   step('commands outside the node show the gateway that its speaker reports', async () => {
     const { stdout } = await ferrule('render', '--node', 'n3')
     assert.match(stdout, /^router bgp 64603\n bgp router-id 10\.255\.0\.3\n/m)

@@ -34,7 +34,14 @@ export function findHeirGap(
     verdictsAmong({ ...world, services }, evidence, new Set(nodes))
   const sent = verdictsOf([node]).filter(({ bgp }) => bgp.length > 0)
   const own = new Set(sent.map(({ address }) => address))
-  const open = verdictsOf(heirs).filter(({ state }) => state !== 'announced')
+  // On layer 2 one node answers, and it may be avoided, too.
+  const others = verdictsOf([...evidence.nodes.keys()].filter((name) => name !== node))
+  const answered = new Set(
+    others.filter(({ layer2 }) => layer2.length > 0).map(({ address }) => address),
+  )
+  const open = (heirs.length > 0 ? verdictsOf(heirs) : others).filter(
+    ({ state, address }) => state !== 'announced' && !answered.has(address),
+  )
   const needed = open.filter(({ state, address }) => state === 'notAnnounced' && own.has(address))
   const gap = needed.length > 0 ? needed : open
   if (gap.length === 0) return undefined

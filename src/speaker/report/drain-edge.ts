@@ -55,8 +55,8 @@ async function readSpeakerReports(place: ReportsPlace): Promise<SpeakerReports> 
 }
 
 async function readKind<Report>(place: ReportsPlace, kind: Kind): Promise<Report[] | undefined> {
-  const { client, objects } = place
+  const { client, objects, namespace, signal } = place
   if (!client) return (await import('../../folder/status-folder.ts')).readReports(objects, kind, '')
   const { listReports } = await import('../../kube/cluster/layer2-holders.ts')
-  return await listReports<Report>({ ...place, client, kind })
+  return await listReports<Report>({ client, namespace, kind, signal })
 }

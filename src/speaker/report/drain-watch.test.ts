@@ -246,7 +246,9 @@ test('a node is not drained while the routers have a route only from it', async 
   await at(0)
   assert.match(await at(600), /^False NoOtherRoute: .*default\/web.*no BGP session.*To fix/)
   facts.reports = { sessions: sessions(UP, UP), owners: [] }
-  assert.match(await at(630), /^True Drained/)
+  assert.match(await at(630), /^False Moving: routers/)
+  await at(631)
+  assert.match(await at(636), /^True Drained/)
 })
 
 const claim = (node: string) => ({ owners: [{ service: 'default/web', node, receivedBy: [] }] })
@@ -273,6 +275,14 @@ for (const [what, objects, reports, expected] of [
 
 test('the claim of another node confirms a move on layer 2', async () => {
   const { at, facts } = watching([l2Ad('all'), node('n2')], RING)
+  Object.assign(facts.reports, claim('n2'))
+  await at(0)
+  assert.match(await at(5), /^True Drained/)
+})
+
+test('among drained nodes the claim of the elected one counts', async () => {
+  const ring = { members: RING.members, avoided: RING.members, unhealthy: new Set(['n1']) }
+  const { at, facts } = watching([l2Ad('all'), node('n2', DRAIN)], ring)
   Object.assign(facts.reports, claim('n2'))
   await at(0)
   assert.match(await at(5), /^True Drained/)

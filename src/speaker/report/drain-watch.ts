@@ -75,6 +75,8 @@ interface Move {
   readonly arrivals: ArrivalWatch
   readonly gap: Poll<HeirGap | false>
   open: Poll<number>
+  /** The routers have had no other route, so the move begins again when they get one. */
+  wasNeeded?: boolean
 }
 
 type Progress = Omit<DrainFacts, 'causes' | 'isMixed' | 'hasIbgp'>
@@ -137,6 +139,12 @@ export class DrainWatch implements Disposable {
     const ageMs = now - move.since
     if (ageMs < NETWORK_SETTLES_MS) return { waitsFor: 'network' }
     const gap = this.#ask(move, move.gap, () => this.#findGap(world, heirs, departure.services))
+    const isNeeded = typeof gap === 'object' && gap.isNeeded
+    if (move.wasNeeded && !isNeeded) {
+      this.#endMove()
+      return { waitsFor: 'network' }
+    }
+    move.wasNeeded = isNeeded
     const seen = { staying, gap: gap || undefined }
     if (arrivals.state === 'arriving') {
       move.open = { dueAt: now }
