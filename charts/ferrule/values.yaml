@@ -212,8 +212,8 @@ speaker:
   # More causes than the label ferrule.dev/drain to avoid a node, separated by commas: cordon,
   # lifecycle, taint:KEY.
   drainOn: ""
-  # Time after a change in which nodes pass packets of open connections to each other, such as
-  # 10m. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.
+  # Any time, such as 10m, lets nodes pass packets of open connections to each other. A drain
+  # waits so long for them. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.
   handover: ""
   # Avoid a node while it is not ready, or its kube-proxy is not healthy.
   healthGate: false

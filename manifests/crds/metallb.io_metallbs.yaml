@@ -1378,8 +1378,9 @@ spec:
                     pattern: ^(cordon|lifecycle|taint:[A-Za-z0-9][A-Za-z0-9_./-]*)$
                     maxLength: 323
                 speakerHandover:
-                  description: "Time after a change in which nodes pass packets of open connections to each other, at
-                    most a week. Gives the speakers the capability NET_ADMIN. Default, and 0: off."
+                  description: "Any time lets nodes pass packets of open connections to each other. A drain waits so
+                    long for them, at most a week. Gives the speakers the capability NET_ADMIN.
+                    Default, and 0: off."
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:

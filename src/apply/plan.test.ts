@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'node:test'
 import * as build from '../../test/support/build.ts'
 import { CHANGE } from '../api/annotations.ts'
+import type { AnyObject } from '../api/kinds.ts'
 import { refOf } from '../config/parse.ts'
 import { APPLIED_LABEL, type AppliedKind, type AppliedObject, planApply } from './plan.ts'
 
@@ -22,8 +23,13 @@ const L2 = object('L2Advertisement', 'all', {})
 const BGP = object('BGPAdvertisement', 'all', {})
 const web = build.service('web', {}, { ips: ['198.51.100.9'] })
 
-function plan(stored: readonly AppliedObject[], given: readonly AppliedObject[], lbClass = '') {
-  const others = [{ ref: refOf(web), object: web }]
+function plan(
+  stored: readonly AppliedObject[],
+  given: readonly AppliedObject[],
+  lbClass = '',
+  more: readonly AnyObject[] = [],
+) {
+  const others = [web, ...more].map((object) => ({ ref: refOf(object), object }))
   return planApply({ namespace: build.NAMESPACE, lbClass, now: 0, given, stored, others })
 }
 
@@ -123,9 +129,9 @@ test('apply: a profile that another peer needs must stay', () => {
 test('apply: the neighbor of an FRRConfiguration does not replace the last peer', () => {
   const routers = [{ asn: 64513, neighbors: [{ address: '192.0.2.2', asn: 64512 }] }]
   const other = build.raw('FRRConfiguration', 'other', { spec: { bgp: { routers } } })
-  const stored = [...[LAN, BGP, peer('r')].map(applied), other as AppliedObject]
+  const stored = [LAN, BGP, peer('r')].map(applied)
   assert.deepEqual(
-    plan(stored, [LAN, BGP]).losses.map(({ code }) => code),
+    plan(stored, [LAN, BGP], '', [other as AnyObject]).losses.map(({ code }) => code),
     ['announcement-lost'],
   )
 })

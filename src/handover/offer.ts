@@ -1,53 +1,75 @@
-// Pure. A node's offer in the gossip: how to reach it, and for which addresses it may know connections. An offer cannot
-// list addresses, so it names groups: all addresses with the same last byte form one. The kernel finds the group of a
-// packet with a mask, and so the rules do not grow with the number of Services.
+// Pure. A node's offer in the gossip: how to reach it, and whether it answers questions.
+// `MAC|ADDRESS|GROUPS|GROUPS|FLAGS|#SECRET`. Speakers of 0.3.0 write and read only the first four fields.
 import { type Address, parseAddress } from '../net/address.ts'
 
-/** One bit for each group. */
+/** One bit for each last byte of an address. */
 export type AddressGroups = bigint
 
-export const GROUP_COUNT = 256
+const GROUP_COUNT = 256
+export const ALL_GROUPS: AddressGroups = (1n << BigInt(GROUP_COUNT)) - 1n
 
-export const groupOf = ({ bits }: Address): number => Number(bits & 0xffn)
+export const lastBytesIn = (groups: AddressGroups): number[] =>
+  [...Array(GROUP_COUNT).keys()].filter((byte) => ((groups >> BigInt(byte)) & 1n) === 1n)
 
-export const hasGroup = (groups: AddressGroups, group: number): boolean =>
-  ((groups >> BigInt(group)) & 1n) === 1n
-
-export const groupsWith = (numbers: Iterable<number>): AddressGroups =>
-  Iterator.from(numbers).reduce((groups, group) => groups | (1n << BigInt(group)), 0n)
+export const SECRET_BYTES = 12
 
 export interface HandoverOffer {
-  /** Of the interface with the address of the gossip. */
+  /** Of the interface with the address of the gossip. `NO_MAC` unless that is an Ethernet interface. */
   readonly mac: string
   /** An address of the other IP family on that interface. */
   readonly second: Address | undefined
-  /** The node announces an address of these groups, or did within the duration. */
-  readonly known: AddressGroups
-  /** Within the duration, the node has changed how it announces an address of these groups. */
-  readonly changed: AddressGroups
+  /** The node wants a copy of every unclaimed packet to these addresses, because it or its peers cannot ask and answer. */
+  readonly groups: AddressGroups
+  /** In hexadecimal digits. The node signs its messages with it. Undefined: the node is silent, and answers no question. */
+  readonly secret: string | undefined
+  /** Its `rp_filter` drops a passed packet unless the route to the client leaves through that interface. */
+  readonly isStrict: boolean
+  /** It reaches some node only through the tunnel, so all nodes open theirs. */
+  readonly needsTunnel: boolean
 }
 
-const DIGITS = GROUP_COUNT / 4
-const OFFER = /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)\|([\w-]{43})\|([\w-]{43})(?:\||$)/
+export const NO_MAC = '00:00:00:00:00:00'
 
-const printGroups = (groups: AddressGroups): string =>
-  Buffer.from(groups.toString(16).padStart(DIGITS, '0'), 'hex').toString('base64url')
+const OFFER =
+  /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\|([0-9a-f.:]*)\|([\w-]{43})\|[\w-]{43}(?:\|([a-z]*)\|#([0-9a-f]{24}))?(?:\||$)/
 
-const parseGroups = (text: string): AddressGroups =>
-  BigInt(`0x${Buffer.from(text, 'base64url').toString('hex')}`)
+/** At most 175 characters, without a comma or a space. The log of the gossip hides what follows the `#`. */
+export function printOffer(offer: HandoverOffer): string {
+  const digits = offer.groups.toString(16).padStart(GROUP_COUNT / 4, '0')
+  const groups = Buffer.from(digits, 'hex').toString('base64url')
+  const flags = (offer.isStrict ? 's' : '') + (offer.needsTunnel ? 't' : '')
+  const answering = offer.secret ? [flags, `#${offer.secret}`] : []
+  // 0.3.0 passes packets to the nodes that know a group, while one of them says that it has changed.
+  return [offer.mac, offer.second?.text ?? '', groups, groups, ...answering].join('|')
+}
 
-/** At most 145 characters, without a comma or a space. */
-export const printOffer = ({ mac, second, known, changed }: HandoverOffer): string =>
-  [mac, second?.text ?? '', printGroups(known), printGroups(changed)].join('|')
-
-/** Undefined for a text that is no offer. A later version may append fields. */
+/** Undefined for a text that is no offer. A later version may append flags and fields. */
 export function parseOffer(text: string): HandoverOffer | undefined {
-  const [, mac, second = '', known = '', changed = ''] = OFFER.exec(text) ?? []
+  const [, mac, second = '', groups = '', flags = '', secret] = OFFER.exec(text) ?? []
   if (mac === undefined) return undefined
   return {
     mac,
     second: parseAddress(second),
-    known: parseGroups(known),
-    changed: parseGroups(changed),
+    groups: BigInt(`0x${Buffer.from(groups, 'base64url').toString('hex')}`),
+    secret,
+    isStrict: flags.includes('s'),
+    needsTunnel: flags.includes('t'),
+  }
+}
+
+/** The parts of a secret. */
+export interface NodeKeys {
+  /** Two fields of 16 bits in each signed message. The first is too large for the length of a datagram. */
+  readonly signature: readonly [number, number]
+  readonly vni: number
+  readonly tunnelMac: string
+}
+
+export function keysIn(secret: string): NodeKeys {
+  const bytes = Buffer.from(secret, 'hex')
+  return {
+    signature: [bytes.readUInt16BE(0) | 0x8000, bytes.readUInt16BE(2)],
+    vni: bytes.readUIntBE(4, 3),
+    tunnelMac: `02${secret.slice(14).replaceAll(/../g, ':$&')}`,
   }
 }

@@ -1,5 +1,4 @@
-// Pure. Finds the link on which this node passes packets: the one with the address of its gossip. The kernel can pass a
-// packet unchanged only to a neighbor.
+// Pure. Finds the link on which this node passes packets: the one with the address of its gossip.
 import type { NetworkInterfaceInfo } from 'node:os'
 import { type Address, compareAddresses, parseAddress } from '../net/address.ts'
 import { type Prefix, parseCidr } from '../net/prefix.ts'
@@ -7,7 +6,7 @@ import type { HandoverOffer } from './offer.ts'
 
 export interface HandoverLink extends Pick<HandoverOffer, 'mac' | 'second'> {
   readonly name: string
-  /** The speakers in this subnet are neighbors. */
+  /** The nodes in this subnet need no tunnel. */
   readonly subnet: Prefix
 }
 
@@ -15,7 +14,6 @@ type InterfaceRow = Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'mac'>
 
 /** Linux allows more characters, but the name goes into a text for nft. */
 const PLAIN_NAME = /^[\w.@+-]+$/
-const NO_MAC = '00:00:00:00:00:00'
 
 /** Returns a sentence if there is no such link. */
 export function findHandoverLink(
@@ -26,11 +24,9 @@ export function findHandoverLink(
   const rows = Object.entries(interfaces).flatMap(([label, all = []]) =>
     all.map((row) => ({ ...row, name: label.split(':')[0]!, at: parseAddress(row.address) })),
   )
-  const found = rows.find(({ at, mac }) => at?.text === own.text && mac !== NO_MAC)
+  const found = rows.find(({ at }) => at?.text === own.text)
   const subnet = parseCidr(found?.cidr ?? '')
-  if (!found || !subnet) {
-    return `${own.text}, the address of the gossip, is on no working Ethernet interface`
-  }
+  if (!found || !subnet) return `${own.text}, the address of the gossip, is on no working interface`
   const { name, mac } = found
   if (!PLAIN_NAME.test(name)) return `nft cannot name the interface ${JSON.stringify(name)}`
   const others = rows.flatMap((row) => (row.name === name && row.at) || [])

@@ -1,7 +1,7 @@
-// Puts a failure of the programs nft and conntrack into one line.
+// Puts a failure of nft, conntrack, ip or bridge into one line.
 import { ExecaError } from 'execa'
 
-/** Both programs print several lines about one cause. */
+/** They print several lines about one cause. */
 export function programFailure(program: string, error: unknown): unknown {
   if (!(error instanceof ExecaError)) return error
   if (error.code === 'ENOENT') return new Error(`the program ${program} is not installed`)

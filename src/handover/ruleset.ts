@@ -1,149 +1,133 @@
-// Pure. Renders the tables of the hand-over for `nft -f`. They see only packets that belong to no connection of this node
-// and begin none. docs/design.md#the-hand-over has the design, and `renderTable` the reasons for the rules.
-import type { Address, Family } from '../net/address.ts'
+// Pure. Renders the tables of the hand-over for `nft -f`: their sets and maps, around the chains of chains.ts.
+import type { Family } from '../net/address.ts'
 import type { Prefix } from '../net/prefix.ts'
-import { CIRCLE_MAX, type HandoverCircle } from './circles.ts'
+import { type HandoverRules, OWNER, renderChains, WORDS, wordsOf } from './chains.ts'
+import { printStoredNode, UNANSWERED_SECONDS } from './listings.ts'
 
-export const HANDOVER_TABLE = 'ferrule'
-/** Without the speaker, the tables stop matching after this time. */
-export const LEASE_SECONDS = 120
-/** Longer than the gossip needs to notice a death, plus the time for new rules. */
-const HOLD_SECONDS = 3
-/** Unknown connections of one IP family that a node begins to pass. As many more get a second chance. */
-export const ADMITTED = { perSecond: 1_000, burst: 10_000 } as const
-/** The hop limit of a packet that has visited all nodes. It leaves enough hops for the way to a Pod. */
-const FLOOR = 16
-
+/** Without a test from any speaker, a node stops asking after this time. */
+const LEASE_SECONDS = 120
+/** Longer than conntrack keeps a silent UDP flow. */
+const MEMORY_SECONDS = 180
+/** Longer than the first tests take. The limit holds even if the speaker ends. */
+const PATIENCE_SECONDS = 15
+const FLOWS_MAX = 262_144
 export const PACKET_OUTCOMES = ['passed', 'held', 'limited'] as const
 
-export interface HandoverRules {
-  /** The prefixes of all pools. */
-  readonly prefixes: readonly Prefix[]
-  readonly interface: string
-  /** The hardware addresses of the other nodes. */
-  readonly macs: readonly string[]
-  readonly circles: readonly HandoverCircle[]
-}
+export const handoverTable = (family: Family): string => `${WORDS[family].ip} ferrule`
 
-/** Protocols are numbers, because the image has no /etc/protocols. */
-const WORDS = {
-  4: {
-    ip: 'ip',
-    ttl: 'ip ttl',
-    icmp: 1,
-    tooBig: 'icmp type destination-unreachable icmp code frag-needed',
-    lastByte: (byte: number) => `0.0.0.${byte}`,
-  },
-  6: {
-    ip: 'ip6',
-    ttl: 'ip6 hoplimit',
-    icmp: 58,
-    tooBig: 'icmpv6 type packet-too-big',
-    lastByte: (byte: number) => `::${byte.toString(16)}`,
-  },
-} as const
-
-/** The name of the table of each IP family that has a pool. */
-export const handoverTables = ({ prefixes }: Pick<HandoverRules, 'prefixes'>): string[] =>
-  familiesOf(prefixes).map((family) => `${WORDS[family].ip} ${HANDOVER_TABLE}`)
-
-const familiesOf = (prefixes: readonly Prefix[]): Family[] =>
-  ([4, 6] as const).filter((family) => prefixes.some((prefix) => prefix.family === family))
-
-/** One transaction. It replaces all rules, and keeps the counters and what the tables have learned about connections. */
-export const renderRuleset = (rules: HandoverRules): string =>
-  familiesOf(rules.prefixes)
-    .map((family) => renderTable(rules, family))
+/**
+ * One transaction. It replaces all rules, and keeps the counters and the owners of flows. `asksAgain`: a node may hear now
+ * what it has missed, so earlier silence counts for nothing, and the owners of UDP flows repeat their claims.
+ */
+export const renderRuleset = (rules: HandoverRules, asksAgain: boolean): string =>
+  rules.families
+    .map((family) => renderTable(rules, family, asksAgain))
     .join('')
-
-/** After this, the guard holds each unknown connection once more. An earlier change must not use up the time for the next one. */
-export const renderFreshGuard = (rules: HandoverRules): string =>
-  handoverTables(rules)
-    .map((table) => `flush set ${table} seen\n`)
-    .join('')
+    .replaceAll(/^ *\n/gm, '')
 
 /**
  * Every set and map has a name and `typeof`, apart from plain lists. Otherwise nft 1.1.3 stores a description on which nft 1.0.6
- * crashes, whatever table it is asked for. The node's firewall may use that version.
- *
- * - `prerouting` comes after conntrack and before kube-proxy, so it works with the modes iptables and nftables and with
- *   both traffic policies. IPVS and eBPF keep their own tables of connections.
- * - `segment` ends with the guard, which drops an unknown connection's packets for `HOLD_SECONDS`: one reset would end
- *   it before the nodes agree on a circle. Delaying each change until all have rules could not cover a failure. A
- *   flood can fill `seen`, and the guard then rests until the next change, or until the entries expire.
- * - A circle ends at its first node, which resets a dead connection. A node without Pods would only drop the packet.
- *   Absent nodes get it with a hop limit below `FLOOR`, which means "drop it if you do not know it".
- * - `admit` limits new connections, not packets. A connection stays admitted until a packet comes back unknown. A
- *   packet over the limit is dropped, never reset, and its repetition has a rate of its own, which a flood of random
- *   ports does not use up. Nodes know each other by hardware address, so a chosen hop limit gets around nothing.
+ * crashes, whatever table it is asked for. The node's firewall may use that version. No set or hook has a name of 0.3.0,
+ * which must be able to load its own after a rollback.
  */
-function renderTable(rules: HandoverRules, family: Family): string {
-  const { ip, ttl, icmp, tooBig, lastByte } = WORDS[family]
-  const table = `${ip} ${HANDOVER_TABLE}`
-  const flow = `${ip} saddr . tcp sport . ${ip} daddr . tcp dport`
-  const flows = (name: string, seconds: number) =>
-    `set ${name} { typeof ${flow}; flags dynamic, timeout; timeout ${seconds}s; size 65535; }`
-  const pools = rules.prefixes.filter((prefix) => prefix.family === family).map(({ text }) => text)
-  const circles = rules.circles.filter((circle) => circle.family === family)
-  const targets = circles.flatMap(({ groups }, at) =>
-    groups.map((group) => `${lastByte(group)} : goto circle${at}`),
+function renderTable(rules: HandoverRules, family: Family, asksAgain: boolean): string {
+  const table = handoverTable(family)
+  const words = wordsOf(rules, family)
+  const { flow, ip } = words
+  const flows = (kind: string, key: string, seconds: number) =>
+    `${kind} { typeof ${key}; flags dynamic, timeout; timeout ${seconds}s; size ${FLOWS_MAX}; }`
+  const lists = listsOf(rules, family)
+  const refills = lists.map(
+    ({ kind, name, elements }) => `flush ${kind} ${table} ${name}
+${elements.length > 0 ? `add element ${table} ${name} { ${elements.join(', ')} }` : ''}`,
   )
-  const toCircle = `${ip} daddr & ${lastByte(255)} vmap @circles`
-  const fromNode = `ether saddr { ${rules.macs.join(', ')} }`
-  const ifPassing = (line: string) => (circles.length > 0 ? line : '')
-  const ifNodes = (line: string) => (rules.macs.length > 0 ? line : '')
-  const limit = `limit rate ${ADMITTED.perSecond}/second burst ${ADMITTED.burst} packets`
-  const dup = ({ text }: Address) => `dup to ${text} device "${rules.interface}"`
-  // `dup` lowers the hop limit of its copy by one. So a packet is back at its first node when it has reached the floor.
-  const circleChain = ({ size, next, absent }: HandoverCircle, at: number) => `
-  chain circle${at} {
-    meta l4proto tcp jump admit
-    counter name "passed"
-    ${ttl} > ${FLOOR + size} ${ttl} set ${FLOOR + size}
-    ${absent.length > 0 ? `${ttl} ${FLOOR + 1} ${ttl} set ${FLOOR} ${absent.map(dup).join(' ')} drop` : ''}
-    ${size > 1 ? dup(next) : ''} drop
-  }`
-  const text = `add table ${table}
+  return `add table ${table}
 flush table ${table}
 table ${table} {
-  set lease { typeof meta l4proto; flags timeout; }
-  map circles { typeof ${ip} daddr : verdict; }
-  ${flows('admitted', 10)}
-  ${flows('postponed', HOLD_SECONDS)}
-  ${flows('held', HOLD_SECONDS)}
-  ${flows('seen', 120)}
+  ${lists.map(({ kind, name, type }) => `${kind} ${name} { typeof ${type}; }`).join('\n  ')}
+  set running { typeof meta protocol; flags dynamic, timeout; timeout ${LEASE_SECONDS}s; size 8; }
+  ${flows('map owners', OWNER, MEMORY_SECONDS)}
+  ${flows('set confirmed', flow, 1)}
+  ${flows('set waiting', flow, 1)}
+  ${flows('set asked', flow, 120)}
+  ${flows('set unanswered', words.segment, UNANSWERED_SECONDS)}
+  ${flows('set deferred', flow, 3)}
+  ${flows('set told', flow, 10)}
+  ${flows('set repeated', `${ip} saddr . tcp sport . tcp sequence . tcp ackseq`, 30)}
   ${PACKET_OUTCOMES.map((name) => `counter ${name} { }`).join('\n  ')}
-  chain remember {
-    ${ttl} > ${FLOOR + CIRCLE_MAX - 1} add @admitted { ${flow} }
-  }
-  chain admit {
-    ${ifNodes(`${fromNode} return`)}
-    ${flow} @admitted update @admitted { ${flow} } delete @seen { ${flow} } return
-    ${limit} goto remember
-    ${flow} @postponed ${limit} goto remember
-    add @postponed { ${flow} }
-    counter name "limited" drop
-  }${circles.map(circleChain).join('')}
-  chain segment {
-    ${ifNodes(`${fromNode} ${ttl} < ${FLOOR} drop`)}
-    ${ifPassing(`${ttl} > ${FLOOR} ${toCircle}`)}
-    delete @admitted { ${flow} }
-    ${flow} != @seen add @seen { ${flow} } add @held { ${flow} }
-    ${flow} @held counter name "held" drop
-  }
-  chain unknown {
-    tcp flags & syn == 0 goto segment
-    ${ifPassing(`${tooBig} ${ttl} > ${FLOOR} ${limit} ${toCircle}`)}
-  }
-  chain prerouting {
-    type filter hook prerouting priority -150; policy accept;
-    ct state new,invalid ${ip} daddr { ${pools.join(', ')} } meta l4proto @lease goto unknown
-  }
+  ${renderChains(rules, words)}
 }
-flush map ${table} circles
-${ifPassing(`add element ${table} circles { ${targets.join(', ')} }`)}
-flush set ${table} lease
-add element ${table} lease { ${['tcp', icmp].map((name) => `${name} timeout ${LEASE_SECONDS}s`).join(', ')} }
+${refills.join('\n')}
+${asksAgain ? `flush set ${table} asked\nflush set ${table} told` : ''}
 `
-  return text.replaceAll(/^ *\n/gm, '')
+}
+
+/** The sets and maps that the speaker fills. */
+function listsOf(rules: HandoverRules, family: Family) {
+  const { ip, label } = WORDS[family]
+  const own = <T extends { family: Family }>(all: readonly T[]) =>
+    all.filter((some) => some.family === family)
+  const set = (name: string, type: string, elements: readonly string[]) => ({
+    kind: 'set',
+    name,
+    type,
+    elements,
+  })
+  // Cloned machines may share a hardware address, and nft rejects a key with two values.
+  const map = (name: string, type: string, pairs: readonly (readonly [string, string])[]) => {
+    return {
+      kind: 'map',
+      name,
+      type,
+      elements: [...new Map(pairs)].map((pair) => pair.join(' : ')),
+    }
+  }
+  const ranges = (name: string, all: readonly Prefix[]) =>
+    set(
+      name,
+      `${ip} daddr; flags interval`,
+      own(all).map(({ text }) => text),
+    )
+  const paths = own(rules.paths)
+  const hops = (['direct', 'tunnel'] as const).flatMap((via) => {
+    const some = paths.filter((path) => path.via === via)
+    return [
+      map(
+        `hop_${via}`,
+        `meta mark : ${ip} daddr`,
+        some.map(({ id, hop }) => [String(id), hop.text]),
+      ),
+      map(
+        `back_${via}`,
+        `ether saddr : ${ip} daddr`,
+        some.map(({ mac, hop }) => [mac, hop.text]),
+      ),
+    ]
+  })
+  return [
+    ranges('pools', rules.prefixes),
+    ranges('udp_pools', rules.udpPrefixes),
+    set(
+      'nodes',
+      'ether saddr',
+      [...paths, ...own(rules.silent)].map(({ mac }) => mac),
+    ),
+    set(
+      'patient',
+      'meta protocol; flags timeout',
+      rules.isPatient ? [`${ip} timeout ${PATIENCE_SECONDS}s`] : [],
+    ),
+    set(
+      'paths',
+      'meta mark',
+      paths.map(({ id }) => String(id)),
+    ),
+    set('stored', 'meta mark', [rules.self, ...rules.others].map(printStoredNode)),
+    map(
+      'signatures',
+      `ether saddr . udp length . ${label} : meta mark`,
+      paths.map(({ id, mac, keys }) => [[mac, ...keys.signature].join(' . '), String(id)]),
+    ),
+    ...hops,
+  ]
 }

@@ -36,7 +36,11 @@ export class GossipLog {
   ): void {
     this.count(change)
     const { event, text } = MEMBER_CHANGES[change]
-    this.#log.info({ event, member, members, metadata }, `speaker of node "${member}" ${text}`)
+    const shown = metadata?.replaceAll(SECRET, '#***')
+    this.#log.info(
+      { event, member, members, metadata: shown },
+      `speaker of node "${member}" ${text}`,
+    )
   }
 
   revived(): void {
@@ -146,6 +150,9 @@ function add(counts: Map<string, number>, what: string): void {
 
 const sorted = (counts: ReadonlyMap<string, number>): Readonly<Record<string, number>> =>
   Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)))
+
+/** A secret in the metadata, such as that of the hand-over. */
+const SECRET = /#[0-9a-f]+/g
 
 const MEMBER_CHANGES = {
   joined: { event: 'memberJoined', text: 'joined the gossip' },

@@ -147,7 +147,7 @@ export const TRAFFIC_METRICS = {
   ),
   packets: counter(
     'ferrule_handover_packets_total',
-    'Packets of connections that this node does not know, by outcome: passed to another node, held back because no node knew the connection, or limited because too many connections were unknown.',
+    'Packets of connections that this node does not know, by outcome: passed to its owner, held while the node asks all others, or limited because too many connections were unknown.',
     ['outcome'],
   ),
 } as const satisfies MetricGroup

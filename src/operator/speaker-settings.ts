@@ -98,7 +98,7 @@ export const speakerSettings = {
     z.union([z.literal(0), z.string().regex(/^([1-9][0-9]*[hms]([0-9]+[ms]){0,2})?$/)]),
     {
       about:
-        'Time after a change in which nodes pass packets of open connections to each other, such as 10m. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.',
+        'Any time, such as 10m, lets nodes pass packets of open connections to each other. A drain waits so long for them. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.',
       initial: '',
       edits: [
         insertAt(within(speaker, 'args'), (value) => `--handover=${value}`),

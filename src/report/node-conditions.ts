@@ -1,10 +1,8 @@
 // Pure. The conditions of a speaker's ConfigurationState; `drain-condition.ts` has the words of TrafficDrained. Commands and the status page show
 // the same sentences.
 
-import { printDuration } from '../api/fields/duration.ts'
 import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
 import { compareText } from '../config/problem.ts'
-import { CIRCLE_MAX } from '../handover/circles.ts'
 import { someNames } from '../program/words.ts'
 import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
 
@@ -13,50 +11,6 @@ export interface NodeCondition {
   readonly status: 'True' | 'False' | 'Unknown'
   readonly reason: string
   readonly message: string
-}
-
-export interface HandoverState {
-  readonly durationMs: number
-  /** The number of other nodes on this node's link that take part. */
-  readonly neighbors: number
-  /** The nodes that get packets from this one now. */
-  readonly passesTo: readonly string[]
-  /** The last bytes of the addresses that too many nodes announce. */
-  readonly crowded: readonly number[]
-  /** Why the kernel does not have the rules. */
-  readonly failure?: string
-}
-
-/** The message names no other node: each change of the cluster would make every speaker write its status. */
-export function handoverCondition(state: HandoverState): NodeCondition {
-  const { durationMs, neighbors, crowded, failure } = state
-  const as = (status: NodeCondition['status'], reason: string, message: string): NodeCondition => {
-    return { type: HANDOVER_CONDITION, status, reason, message }
-  }
-  const effect = 'open connections break when their traffic moves'
-  if (failure !== undefined)
-    return as('False', 'NoRules', `The hand-over does not work, so ${effect}: ${failure}`)
-  if (crowded.length > 0) {
-    const which = `addresses with the last byte ${someNames(crowded, 20)}`
-    return as(
-      'False',
-      'TooManyNodes',
-      `More than ${CIRCLE_MAX} nodes of this link announce ${which}, so their ${effect}`,
-    )
-  }
-  if (neighbors === 0) {
-    return as(
-      'Unknown',
-      'NoNeighbor',
-      `No other node with the hand-over shares the link of this one, so ${effect}`,
-    )
-  }
-  const duration = printDuration(durationMs / 1000)
-  return as(
-    'True',
-    'Ready',
-    `The hand-over keeps open connections alive for ${duration} after a change`,
-  )
 }
 
 /** A condition with the node that reports it. */

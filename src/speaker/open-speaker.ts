@@ -35,7 +35,7 @@ export const speakerFlags = {
   ...layer2Flags,
   ...gossipFlags,
   handover: durationFlag(
-    'Time after a change in which nodes pass the packets of open TCP connections to the node that knows them. Then drains, restarts and failures of other nodes break no connection. Needs the gossip, the capability NET_ADMIN, and nodes in one subnet. 0: off.',
+    'Any time turns the hand-over on: nodes pass the packets of open connections to the node that knows them, for as long as they live. Then drains, restarts and failures of other nodes break no connection. A drain waits so long for the connections through its node. Needs the gossip and the capability NET_ADMIN. 0: off.',
     0,
   ),
   healthGate: booleanFlag(
@@ -71,9 +71,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   await using stack = new AsyncDisposableStack()
   const frr = stack.use(await openFrr({ runDir, configDir, stateDir, log }))
   // With `--once` the pass ends before a session can be up.
-  const observer = flags.once
-    ? undefined
-    : stack.use(new Observer({ runDir, log, isUrgent: flags.handover.ms > 0 }))
+  const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
   const causes =
     observer && stack.use(new CauseWatch({ attempt: (place) => observer.attempt(place) }))
   if (!flags.once && !flags.layer2Only) stack.use(new NextHops({ runDir, log }))

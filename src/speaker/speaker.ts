@@ -1,21 +1,21 @@
 // The running speaker: three loops that never wait for each other, and a fourth with `--handover`. Each reads the latest
 // values and publishes one immutable state. So layer 2 and the reports go on while FRR hangs.
 //
-//                           ┌─► BGP loop      plan → FRR        ─► BgpState    ─┬─► hand-over loop ─┐
-//   world ─► health gate ───┤                                                   │                   ▼
-//                           └─► layer 2 loop  elect → responder ─► Layer2State ─┴─────────────► report loop
+//                           ┌─► BGP loop        plan → FRR        ─► BgpState      ─┐
+//   world ─► health gate ───┼─► layer 2 loop    elect → responder ─► Layer2State   ─┼─► report loop
+//                           └─► hand-over loop  offers → nftables ─► HandoverState ─┘
 import type { Accepted } from '../config/acceptance.ts'
 import { problemsOfNode } from '../config/concerned.ts'
 import { hasSameFields, memoize } from '../config/incremental/memoize.ts'
 import type { Problem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
-import { type PeerSession, placeKey } from '../frr/sessions/sessions.ts'
+import type { PeerSession } from '../frr/sessions/sessions.ts'
 import type { ComponentLoops, ComponentProgress, ProcessComponent } from '../process/component.ts'
 import { PassLoop } from '../process/pass-loop.ts'
 import { type PlanFlags, planFlagsIn } from '../program/component-flags.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import type { SpeakerWorld } from '../reconciler/speaker/announce.ts'
-import { classesOf } from '../render/classes.ts'
+import type { KnownCauses } from '../reconciler/speaker/avoidance.ts'
 import { exclusionOf } from '../report/cluster-status.ts'
 import type { ReportedPlan, SpeakerStatus } from '../report/process-status.ts'
 import { OwnNodeView } from '../report/verdict/own-node.ts'
@@ -27,7 +27,6 @@ import type { CauseWatch } from './bgp/cause-watch.ts'
 import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
 import { type HandoverEdge, HandoverLoop } from './handover/handover-loop.ts'
-import type { Announced } from './handover/own-groups.ts'
 import type { HealthEdge } from './health/health-edge.ts'
 import { HealthGate } from './health/health-gate.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
@@ -75,6 +74,17 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   #published: LoopStates & { readonly nodes?: number | undefined } = {}
   /** Only the controller's plan says why a Service has no address. */
   readonly #allocationOf = memoize((world: World) => planController(world))
+  #isLearning = false
+  readonly #causesOf = memoize(
+    (
+      node: string,
+      ofGate: KnownCauses | undefined,
+      isLearning: boolean,
+    ): KnownCauses | undefined =>
+      isLearning
+        ? new Map([[node, [...(ofGate?.get(node) ?? []), { because: 'learningFlows' }]]])
+        : ofGate,
+  )
   #onReport: () => void = () => {}
 
   constructor(options: SpeakerOptions, edges: SpeakerEdges) {
@@ -107,8 +117,11 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       layer2: loopOf('layer2', (...input) => this.#layer2.pass(...input), this.#publish),
       handover: loopOf(
         'handover',
-        (world) => this.#handover?.pass(world, this.#announced()),
-        this.#publish,
+        (world) => this.#handover?.pass(world),
+        () => {
+          if (this.#isLearning && !this.#handover?.isLearning) this.follow(this.#world!)
+          this.#publish()
+        },
       ),
       report: loopOf(
         'report',
@@ -126,11 +139,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     this.#starter = new SessionStarter({ frr, observer, log, sessions: () => sessions.sessions() })
     this.#bgp = new BgpLoop({ ...edges, sessions }, bgp.markDirty)
     this.#layer2 = new Layer2Loop(edges, layer2.markDirty)
-    this.#report = new ReportLoop({ ...options, ...edges, sessions, areDecisive }, () => {
-      report.markDirty()
-      // A session that comes or goes changes the paths of the routers.
-      handover.markDirty()
-    })
+    this.#report = new ReportLoop({ ...options, ...edges, sessions, areDecisive }, report.markDirty)
     this.#handover =
       edges.handover && new HandoverLoop({ ...edges.handover, node, log }, handover.markDirty)
     this.#gate =
@@ -148,8 +157,12 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   follow(world: World): void {
     const { node } = this.#options
+    if (world.config !== this.#world?.config) this.#loops.handover.markDirty()
     const own = { ...world, ...planFlagsIn(this.#options), node, hostname: node }
-    this.#world = this.#gate ? { ...own, ...this.#gate.verdictOn(own) } : own
+    const verdict = this.#gate?.verdictOn(own)
+    this.#isLearning = this.#handover?.isLearning ?? false
+    const knownCauses = this.#causesOf(node, verdict?.knownCauses, this.#isLearning)
+    this.#world = { ...own, ...verdict, knownCauses }
     if (!this.#isPrepared) {
       this.#preparing ??= this.#prepare()
       return
@@ -258,19 +271,6 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     this.follow(this.#world!)
   }
 
-  #announced(): Announced {
-    const { bgp, layer2 } = this.#published
-    const up = this.#sessions.sessions().filter(({ isUp }) => isUp)
-    const sessions = up.map((session) => `${placeKey(session)} ${session.established}`)
-    // An edited advertisement may make routers prefer other nodes. It gives routes another class.
-    const classes = bgp ? classesOf(bgp.plan.frr).map(({ key }) => key) : []
-    return {
-      bgp: bgp?.plan.services ?? [],
-      layer2: layer2?.plan.services ?? [],
-      paths: [...sessions, ...classes].join(),
-    }
-  }
-
   /** Starts a report if a loop has a new state. The number of nodes decides whether each Service gets a status. */
   readonly #publish = (): void => {
     const { nodes, apiWarnings } = this.#world!
@@ -281,7 +281,6 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     }
     const now = { ...states, nodes: nodes.size, apiWarnings }
     const isNew = !hasSameFields(this.#published, now)
-    if (isNew) this.#loops.handover.markDirty()
     // Whether an avoided node is the last one for a Service also depends on the other nodes.
     if (!isNew && !states.bgp?.plan.avoided) return
     this.#published = now

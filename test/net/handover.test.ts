@@ -1,11 +1,21 @@
-// Drill: maintenance. Alone. The hand-over in the kernel, with speakers that read a folder. test/nodes has real kube-proxies.
+// Drill: handover. Alone. The hand-over in the kernel, in two racks, with speakers that read a folder. n1 and n2 share a link, and
+// reach n3 through the tunnel. test/nodes has real kube-proxies.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { ADMITTED } from '../../src/handover/ruleset.ts'
 import { bothOf, CLIENT, NODES, type NodeName } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import {
+  allReady,
+  assertAlive,
+  assertReset,
+  movedTalks,
+  nft,
+  ownerIn,
+  skip,
+  timeout,
+  withChain,
+} from './support/handover-checks.ts'
 import {
   CLIENT_PROGRAM,
   type HandoverSite,
@@ -15,126 +25,158 @@ import {
 } from './support/handover-site.ts'
 import { macIn } from './support/responding.ts'
 
-const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
-const timeout = 120_000
+const PATHS = [
+  ['on the link', 'n2'],
+  ['through the tunnel', 'n3'],
+] as const
 
-type Talk = Awaited<ReturnType<HandoverSite['connect']>>
-
-async function assertAlive(talks: readonly Talk[], bytes = 1): Promise<void> {
-  for (const { send } of talks) assert.match(String(await send(bytes)), /^\d/)
-}
-
-const rulesOf = (site: HandoverSite, name: NodeName) =>
-  site.nodes[name].netns.exec(['nft', 'list', 'ruleset'])
-
-async function ownerIn(site: HandoverSite, among: readonly NodeName[] = NODES): Promise<NodeName> {
-  return await eventually(async () => {
-    const reports = await Promise.all(among.map(site.report))
-    const owners = among.filter((_, at) =>
-      reports[at].services.rows.some(
-        (row: { layer2: { announced: boolean } }) => row.layer2.announced,
-      ),
-    )
-    assert.equal(owners.length, 1)
-    return owners[0]!
-  })
-}
-
-async function passedBy(site: HandoverSite): Promise<number> {
-  const texts = await Promise.all(NODES.map((name) => site.get(name, '/metrics')))
-  const counts = texts.map(
-    (text) => /^ferrule_handover_packets_total\{outcome="passed"\} (\d+)/m.exec(text)![1],
-  )
-  return counts.reduce((sum, count) => sum + Number(count), 0)
-}
-
-/** Returns the number of packets between the nodes that 100,000 stray ACKs cause in ten seconds. */
-async function floodAt(site: HandoverSite, name: NodeName): Promise<number> {
-  const before = await passedBy(site)
-  const mac = await macIn(site.nodes[name].netns, 'eth0')
-  await site.router.exec([...CLIENT_PROGRAM, 'strays', ROUTED.v4, mac, '10'])
-  return (await passedBy(site)) - before
-}
-
-suite('within the duration', { skip }, () => {
+suite('in two racks', { skip }, () => {
   let site: HandoverSite
+  let lastPort = 20_000
   before(async () => {
-    site = await openHandoverSite(['--handover=10m'])
-    for (const name of NODES) await site.reports(name, 'Ready')
-    await eventually(async () => {
-      for (const name of NODES) assert.match(await rulesOf(site, name), /ttl set 19/)
-    })
+    site = await openHandoverSite(['--handover=10m'], {}, { hasRacks: true, hasUdp: true })
+    await allReady(site)
   })
   after(() => site?.[Symbol.asyncDispose]())
 
-  async function movedTalks(): Promise<Talk[]> {
-    await site.route('n1')
-    const talks = await Promise.all(bothOf(ROUTED).map(site.connect))
-    await site.route('n2')
-    return talks
+  const netnsOf = (name: NodeName) => site.nodes[name].netns
+  const forgetAll = (name: NodeName) => netnsOf(name).exec(['conntrack', '--flush'])
+
+  /** One flow for each IP family. Its node claims it with the second datagram. */
+  async function flowsThrough(name: NodeName) {
+    await site.route(name)
+    const flows = bothOf(ROUTED).map((address) => site.flow(address, ++lastPort))
+    const through = (bytes = 1) => Promise.all(flows.map(({ send }) => send(bytes)))
+    for (const _ of [1, 2]) assert.deepEqual(await through(), [name, name])
+    return through
   }
 
-  test('a connection survives the longest way, and learns of a smaller MTU', {
+  for (const [path, heir] of PATHS) {
+    test(`${path}: a connection survives, and learns of a smaller MTU`, { timeout }, async () => {
+      const talks = await movedTalks(site, 'n1', heir)
+      await assertAlive(talks, 100_000)
+      await site.router.ip(
+        ...bothOf(CLIENT).map((address) => `route add ${address} dev eth1 mtu lock 1300`),
+      )
+      await assertAlive(talks, 100_000)
+      await site.router.ip(...bothOf(CLIENT).map((address) => `route del ${address} dev eth1`))
+      await site.server.ip('route flush cache')
+      assert.match(
+        await site.get(heir, '/metrics'),
+        /handover_packets_total\{outcome="passed"\} [1-9]/,
+      )
+    })
+
+    test(`${path}: a UDP flow keeps its node, until that node forgets it`, {
+      timeout,
+    }, async () => {
+      const through = await flowsThrough('n1')
+      await site.route(heir)
+      for (const bytes of [1, 1_452, 4_000]) assert.deepEqual(await through(bytes), ['n1', 'n1'])
+      await forgetAll('n1')
+      await through()
+      assert.deepEqual(await through(), [heir, heir])
+    })
+
+    test(`${path}: a connection that no node knows gets its reset`, { timeout }, async () => {
+      const talks = await movedTalks(site, 'n1', heir)
+      await assertAlive(talks)
+      await forgetAll('n1')
+      await assertReset(talks)
+    })
+
+    test(`${path}: a connection gets its reset if the firewall of its node drops passed packets`, {
+      timeout,
+    }, async () => {
+      const talks = await movedTalks(site, 'n1', heir)
+      await using _ = await withChain(netnsOf('n1'), 'forward priority 0; tcp dport 80 drop')
+      await assertReset(talks)
+    })
+
+    test(`${path}: a connection survives the loss of every tenth packet between the nodes`, {
+      timeout,
+    }, async () => {
+      const talks = await movedTalks(site, 'n1', heir)
+      const lossy = 'prerouting priority -450; numgen inc mod 10 0 ether saddr'
+      const hop = heir === 'n2' ? netnsOf('n2') : site.router
+      await using _ = await withChain(netnsOf('n1'), `${lossy} ${await macIn(hop, 'eth0')} drop`)
+      for (let round = 0; round < 20; round++) await assertAlive(talks, 3_000)
+    })
+
+    test(`${path}: a passed connection is almost as fast as a direct one`, {
+      timeout,
+    }, async (t) => {
+      await site.route('n1')
+      const talk = await site.connect(ROUTED.v4)
+      const best = { direct: 0, passed: 0 }
+      for (let round = 0; round < 15; round++) {
+        for (const [how, first] of [
+          ['direct', 'n1'],
+          ['passed', heir],
+        ] as const) {
+          await site.route(first)
+          best[how] = Math.max(best[how], Number(await talk.send(100e6)))
+        }
+      }
+      talk.close()
+      t.diagnostic(`${path}, MB/s direct and passed: ${Object.values(best).map(Math.round)}`)
+      const value = best.direct / best.passed
+      assertWithinLimit(t, { what: 'direct against passed', value, limit: 1 / 0.8, unit: 'times' })
+    })
+  }
+
+  test('a pool without udpHandover sends nothing about its flows', { timeout }, async () => {
+    await using _ = await withChain(
+      netnsOf('n3'),
+      `prerouting priority -450; ip daddr ${ON_LAN.v4} meta l4proto udp counter`,
+    )
+    const { send, close } = site.flow(ON_LAN.v4, ++lastPort)
+    const owner = await ownerIn(site)
+    for (const _ of [1, 2, 3]) assert.equal(await send(), owner)
+    close()
+    assert.match(await nft(netnsOf('n3'), 'list table inet trial'), /packets 0 /)
+  })
+
+  test('a firewall that drops stray packets at the priority of mangle comes too late', {
     timeout,
   }, async () => {
-    const talks = await movedTalks()
+    const talks = await movedTalks(site, 'n1', 'n2')
+    await using _ = await withChain(
+      netnsOf('n2'),
+      'prerouting priority mangle; ct state new,invalid tcp flags & syn == 0 drop',
+    )
     await assertAlive(talks)
-    await site.router.ip(
-      ...bothOf(CLIENT).map((address) => `route add ${address} dev eth1 mtu lock 1300`),
-    )
-    await assertAlive(talks, 100_000)
-    await site.router.ip(...bothOf(CLIENT).map((address) => `route del ${address} dev eth1`))
-    assert.ok((await passedBy(site)) > 0)
   })
 
-  test('a connection that no node knows gets its reset', { timeout }, async (t) => {
-    const talks = await movedTalks()
-    await site.nodes.n1.netns.exec(['conntrack', '--flush'])
-    // The server must not take the packet for one of the old connection.
-    await site.nodes.n2.netns.exec(['conntrack', '--flush'])
-    const start = performance.now()
-    assert.deepEqual(await Promise.all(talks.map(({ send }) => send())), [
-      'ECONNRESET',
-      'ECONNRESET',
-    ])
-    assertWithinLimit(t, {
-      what: 'the reset of a dead connection',
-      value: performance.now() - start,
-      limit: 15_000,
-      unit: 'ms',
-    })
-  })
-
-  test('a passed connection is not much slower than a direct one', { timeout }, async (t) => {
-    await site.route('n1')
-    const talk = await site.connect(ROUTED.v4)
-    const best = { n1: 0, n3: 0, n2: 0 }
-    for (let round = 0; round < 5; round++) {
-      for (const first of ['n1', 'n3', 'n2'] as const) {
-        await site.route(first)
-        best[first] = Math.max(best[first], Number(await talk.send(200e6)))
-      }
+  test('a node without its tables resets no connection of other nodes, and gets them back', {
+    timeout,
+  }, async () => {
+    const { speaker, netns } = site.nodes.n2
+    const talks = await movedTalks(site, 'n3', 'n1')
+    const through = await flowsThrough('n1')
+    process.kill(speaker.pid, 'SIGSTOP')
+    try {
+      await nft(netns, 'delete table ip ferrule; delete table ip6 ferrule')
+      await assertAlive(talks)
+      await flowsThrough('n1')
+      await assertAlive(talks)
+      assert.doesNotMatch(
+        await netns.exec(['conntrack', '--dump', '--dst-nat']),
+        new RegExp(`sport=(${talks[0]!.port}|${lastPort - 1}) `),
+      )
+    } finally {
+      process.kill(speaker.pid, 'SIGCONT')
     }
-    t.diagnostic(
-      `MB/s direct, over one and over two more nodes: ${Object.values(best).map(Math.round)}`,
-    )
-    assertWithinLimit(t, {
-      what: 'a direct connection against one over two more nodes',
-      value: best.n1 / best.n2,
-      limit: 3,
-      unit: 'times',
-    })
+    assert.deepEqual(await through(), ['n1', 'n1'])
+    await allReady(site)
+    await site.route('n2')
+    await assertAlive(talks)
   })
 
   test('ferrule drain moves an address, and waits for its connections', { timeout }, async () => {
     const owner = await ownerIn(site)
+    await forgetAll(owner)
     const talks = await Promise.all(bothOf(ON_LAN).map(site.connect))
-    for (const name of NODES)
-      await site.nodes[name].netns.exec([
-        'sh',
-        '-c',
-        `conntrack -D -d ${ROUTED.v4}; conntrack -D -d ${ROUTED.v6}; true`,
-      ])
     assert.match((await site.ferrule('drain', owner, '--dry-run')).all, /default\/lan +moves/)
     const draining = site.ferrule('drain', owner)
     await site.reports(owner, 'ConnectionsOpen', 'Ready')
@@ -143,102 +185,109 @@ suite('within the duration', { skip }, () => {
     assert.match((await site.ferrule('explain', 'lan')).all, /2\s+connections\s+are\s+still\s+open/)
     // The command fails, because static routes stand for the BGP peers of this site.
     await assert.rejects(
-      site.nodes[owner].netns.exec([process.execPath, 'src/main.ts', 'status']),
+      netnsOf(owner).exec([process.execPath, 'src/main.ts', 'status']),
       /1 thing wrong.*has a BGP peer.*The node is avoided/s,
     )
     for (const { close } of talks) close()
     const { exitCode, stdout } = await draining
-    assert.deepEqual(
-      [exitCode, stdout],
-      [
-        0,
-        `Node ${owner} is drained: other nodes announce its addresses, and no new connection arrives.`,
-      ],
-    )
+    assert.equal(exitCode, 0)
+    assert.match(stdout, /is drained: other nodes announce its addresses/)
     assert.equal(
       (await site.ferrule('undrain', owner)).stdout,
       `Node ${owner} is no longer avoided.`,
     )
   })
 
-  test('connections survive the crash of their speaker, and the next one finds them', {
+  test('connections survive while all speakers are away, and when only one is back', {
     timeout,
   }, async () => {
-    const owner = await ownerIn(site)
-    const talks = await Promise.all(bothOf(ON_LAN).map(site.connect))
-    const { speaker } = site.nodes[owner]
-    await speaker.kill('SIGKILL')
-    const heir = await ownerIn(
-      site,
-      NODES.filter((name) => name !== owner),
-    )
+    const through = await flowsThrough('n3')
+    const talks = await movedTalks(site, 'n3', 'n1')
+    const later = await movedTalks(site, 'n3', 'n1')
+    await Promise.all(NODES.map((name) => site.nodes[name].speaker.kill('SIGKILL')))
     await assertAlive(talks)
-    // The next speaker announces nothing, so only the kernel knows of the connections.
-    await site.ferrule('drain', owner, '--timeout=0')
-    await speaker.start()
-    await site.reports(owner, 'ConnectionsOpen', 'Ready')
-    await eventually(async () => assert.doesNotMatch(await rulesOf(site, heir), /ttl set 16/))
-    await assertAlive(talks)
-    for (const { close } of talks) close()
-    await site.ferrule('undrain', owner)
+    await site.nodes.n1.speaker.start()
+    await site.reports('n1', 'Ready')
+    await assertAlive(later)
+    assert.deepEqual(await through(), ['n3', 'n3'])
+    for (const name of ['n2', 'n3'] as const) await site.nodes[name].speaker.start()
+    await allReady(site)
   })
 
-  test('stray packets cause a bounded number of others, and starve no connection', {
+  test('after a boot, a node is avoided until it has learned the UDP flows', {
     timeout,
-  }, async (t) => {
-    const [early] = await movedTalks()
-    await assertAlive([early!])
-    await site.route('n1')
-    const late = await site.connect(ROUTED.v4)
+  }, async () => {
+    const { speaker, netns } = site.nodes.n2
+    await speaker.kill('SIGKILL')
+    await nft(netns, 'delete table ip ferrule; delete table ip6 ferrule')
+    const through = await flowsThrough('n3')
+    await speaker.start()
+    const messages = async () => JSON.stringify((await site.report('n2')).conditions)
+    await eventually(async () => assert.match(await messages(), /learns the UDP flows/))
+    await eventually(async () => {
+      await through()
+      assert.doesNotMatch(await messages(), /avoided/)
+    }, 60_000)
     await site.route('n2')
-    const flood = floodAt(site, 'n2')
+    assert.deepEqual(await through(), ['n3', 'n3'])
+  })
+
+  test('a network that loses large packets between the racks makes the condition False, and clients get their reset', {
+    timeout,
+  }, async () => {
+    const talks = await movedTalks(site, 'n1', 'n3')
+    await assertAlive(talks)
+    {
+      await using _ = await withChain(
+        site.router,
+        'forward priority 0; iif eth2 meta l4proto udp meta length > 1400 drop',
+      )
+      await site.reports('n3', 'TestFailed')
+      assert.match((await site.report('n3')).conditions[0].message, /do not come back from n1, n2/)
+      await assertReset(talks, 100_000)
+    }
+    await allReady(site)
+  })
+
+  test('a flood of stray packets starves no connection', { timeout }, async () => {
+    const early = await movedTalks(site, 'n1', 'n2')
+    await assertAlive(early)
+    const late = await movedTalks(site, 'n1', 'n2')
+    const flood = site.router.exec([
+      ...CLIENT_PROGRAM,
+      'strays',
+      ROUTED.v4,
+      await macIn(netnsOf('n2'), 'eth0'),
+      '10',
+    ])
     await eventually(async () =>
       assert.match(await site.get('n2', '/metrics'), /outcome="limited"\} [1-9]/),
     )
-    await assertAlive([early!, late])
-    // The speaker may renew its rules once, and with them the burst.
-    const limit = NODES.length * (2 * ADMITTED.burst + 12 * ADMITTED.perSecond)
+    await assertAlive([...early, ...late])
+    await flood
+  })
+
+  test('the clients of a dead node get their reset within 3 s, and other clients none', {
+    timeout,
+  }, async (t) => {
+    const others = await movedTalks(site, 'n2', 'n3')
+    const moved = await movedTalks(site, 'n1', 'n3')
+    await assertAlive([...others, ...moved])
+    const direct = await movedTalks(site, 'n1', 'n1')
+    const death = await site.nodes.n3.speaker.tells(/"memberLeft","member":"n1"/)
+    const start = performance.now()
+    await site.lan.cut(netnsOf('n1'))
+    const resets = assertReset([...moved, ...direct])
+    // A router with BFD needs as long as the gossip.
+    await death.line()
+    await site.route('n3')
+    await resets
     assertWithinLimit(t, {
-      what: 'passed for 100,000 stray ACKs in 10 s',
-      value: await flood,
-      limit,
-      unit: 'packets',
+      what: 'the last reset',
+      value: performance.now() - start,
+      limit: 3_000,
+      unit: 'ms',
     })
+    await assertAlive(others)
   })
-})
-
-test('after the duration no rule passes a packet, and a drain waits no longer', {
-  skip,
-  timeout,
-}, async () => {
-  await using site = await openHandoverSite(['--handover=8s'])
-  for (const name of NODES) await site.reports(name, 'Ready')
-  const owner = await ownerIn(site)
-  const talk = await site.connect(ON_LAN.v4)
-  assert.equal((await site.ferrule('drain', owner)).exitCode, 0)
-  await eventually(async () => {
-    for (const name of NODES) assert.doesNotMatch(await rulesOf(site, name), /dup to/)
-  }, 60_000)
-  assert.equal(await talk.send(), 'ECONNRESET')
-  assert.equal(await floodAt(site, 'n2'), 0)
-})
-
-test('a speaker without NET_ADMIN announces, is ready, and reports it', {
-  skip,
-  timeout,
-}, async () => {
-  const without = ['setpriv', '--bounding-set=-net_admin']
-  await using site = await openHandoverSite(['--handover=10m'], {
-    n1: without,
-    n2: without,
-    n3: without,
-  })
-  await site.reports('n1', 'NoRules')
-  assert.match(
-    (await site.report('n1')).conditions[0].message,
-    /nft needs the capability NET_ADMIN/,
-  )
-  await ownerIn(site)
-  await assertAlive([await site.connect(ON_LAN.v4)])
-  assert.match(await site.get('n1', '/readyz'), /^ok/)
 })

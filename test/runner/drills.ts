@@ -55,6 +55,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
       isBusy: true,
     },
     maintenance: { about: 'restarts, drains and failures under traffic, and modes of kube-proxy' },
+    handover: { about: 'the hand-over in the kernel: UDP, failures, forged packets and floods' },
     'handover-iptables': { about: 'open connections in two racks, kube-proxy with iptables' },
     'handover-nftables': { about: 'the same with nftables' },
     'handover-upgrade': { about: 'open connections during the upgrade from 0.3.0, and back' },

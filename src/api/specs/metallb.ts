@@ -188,7 +188,7 @@ const Spec = z.strictObject({
   }),
   speakerHandover: duration.optional().meta({
     description:
-      'Time after a change in which nodes pass packets of open connections to each other, at most a week. Gives the speakers the capability NET_ADMIN. Default, and 0: off.',
+      'Any time lets nodes pass packets of open connections to each other. A drain waits so long for them, at most a week. Gives the speakers the capability NET_ADMIN. Default, and 0: off.',
   }),
   speakerHealthGate: z.boolean().optional().meta({
     description: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',

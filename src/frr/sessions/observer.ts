@@ -33,8 +33,6 @@ export interface ObserverOptions {
   readonly runDir: string
   readonly log: Pick<Logger, 'info' | 'warn'>
   readonly everyMs?: number
-  /** Connections depend on the news of a session, as with the hand-over. Otherwise only reports do. */
-  readonly isUrgent?: boolean
   readonly silenceMs?: number
 }
 
@@ -64,7 +62,6 @@ interface Pace {
 const ALERT: Pace = { everyMs: 250, fullMs: 1_000 }
 /** Polls are most of the work of an idle speaker. They delay only reports: FRR itself reacts to a failure. */
 const CALM: Pace = { everyMs: 1_000, fullMs: 5_000 }
-const CALM_URGENT: Pace = { ...CALM, everyMs: 500 }
 /** The pace is calm when all sessions are up, and neither they nor the plan have changed for so long. */
 const CALM_AFTER_MS = 5_000
 /** bgpd may need seconds to reply while it loads all routes. */
@@ -85,7 +82,6 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   readonly #log: ObserverOptions['log']
   readonly #watched: ReadonlyMap<Daemon, Watched>
   readonly #everyMs: number | undefined
-  readonly #calm: Pace
   #pace: Pace | undefined
   #changedAt = 0
   #timer: NodeJS.Timeout | undefined
@@ -95,7 +91,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   readonly #agreements = new SessionAgreements()
   #disposed = false
 
-  constructor({ runDir, log, everyMs, isUrgent, silenceMs = SILENCE_MS }: ObserverOptions) {
+  constructor({ runDir, log, everyMs, silenceMs = SILENCE_MS }: ObserverOptions) {
     super()
     this.#log = log
     // Report a daemon that has gone at once, not at the next poll.
@@ -107,7 +103,6 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
       }),
     )
     this.#everyMs = everyMs
-    this.#calm = isUrgent ? CALM_URGENT : CALM
   }
 
   /** Call this with each new plan. A node without BGP never polls, because it may have no FRR. */
@@ -235,7 +230,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     const isSame = isDeepStrictEqual(next, this.#observed) && !isFirst
     const now = performance.now()
     if (!isSame || silent.has('bgpd') || seen.some(({ isUp }) => !isUp)) this.#changedAt = now
-    if (this.#pace) this.#setPace(now - this.#changedAt < CALM_AFTER_MS ? ALERT : this.#calm)
+    if (this.#pace) this.#setPace(now - this.#changedAt < CALM_AFTER_MS ? ALERT : CALM)
     if (isSame) return
     this.#observed = next
     this.emit('change')

@@ -28,6 +28,9 @@ const ROUTES = 0x40 | 0x400
 
 const SOL_SOCKET = 1
 const SO_ATTACH_FILTER = 26
+const SO_MARK = 36
+/** The same in every network namespace. */
+const LOOPBACK_INDEX = 1
 /** SO_RCVBUF and SO_SNDBUF, each with its FORCE variant. */
 const BUFFERS = {
   receive: { plain: 8, force: 33 },
@@ -67,12 +70,34 @@ export function openPacketSocket(options: PacketSocketOptions): number {
       )
     }
     growBuffer(fd, 'send')
-    // struct sockaddr_ll
-    const name = memoryOf(20)
-    name.view.setUint16(0, AF_PACKET, true)
-    name.view.setUint16(2, protocol)
-    bindSocket(fd, name)
+    bindToFrames(fd, protocol, 0)
   })
+}
+
+/** Opens a socket that sends to the loopback interface, and receives only from it. */
+export function openLoopbackTap(protocol: number, filter: readonly BpfInstruction[]): number {
+  return setUpOrClose(openRawSocket(), (fd) => {
+    attachFilter(fd, filter)
+    growBuffer(fd, 'receive')
+    bindToFrames(fd, protocol, LOOPBACK_INDEX)
+  })
+}
+
+/** The index 0 means all interfaces. */
+function bindToFrames(fd: number, protocol: number, index: number): void {
+  // struct sockaddr_ll
+  const name = memoryOf(20)
+  name.view.setUint16(0, AF_PACKET, true)
+  name.view.setUint16(2, protocol)
+  name.view.setInt32(4, index, true)
+  bindSocket(fd, name)
+}
+
+/** Marks the packets that the socket sends from now on. Needs NET_ADMIN. */
+export function setMark(fd: number, mark: number): void {
+  const value = memoryOf(4)
+  value.view.setUint32(0, mark, true)
+  setOption(fd, { level: SOL_SOCKET, name: SO_MARK, value })
 }
 
 function attachFilter(fd: number, filter: readonly BpfInstruction[]): void {

@@ -99,7 +99,7 @@ function ifProtocol(protocol: number, at: number, otherwise: number): BpfInstruc
   ]
 }
 
-function assembleTests(tests: readonly FilterTest[], acceptBytes: number): BpfInstruction[] {
+export function assembleTests(tests: readonly FilterTest[], acceptBytes: number): BpfInstruction[] {
   const sizes = tests.map((test) => ('oneOf' in test ? 1 + test.oneOf.length : 2))
   let left = sizes.reduce((sum, size) => sum + size, 0)
   const program = tests.flatMap((test) => {

@@ -14,6 +14,10 @@ const AVOID_CAUSES = {
   cordon: { rank: 'drained', sentence: 'it is cordoned' },
   lifecycle: { rank: 'drained', sentence: 'a condition of its Node announces maintenance' },
   taint: { rank: 'drained', sentence: 'it has a taint that --drain-on names' },
+  learningFlows: {
+    rank: 'drained',
+    sentence: 'it learns the UDP flows of the other nodes for 30 seconds',
+  },
   reported: { rank: 'drained', sentence: 'its speaker reports so' },
   notReadySinceBoot: { rank: 'unhealthy', sentence: 'its Node has not been Ready since it booted' },
   notReady: { rank: 'unhealthy', sentence: 'its Node is not Ready' },

@@ -1,53 +1,76 @@
-// The speaker's loop for `--handover`: tells the other nodes for which addresses this one may know connections, and keeps the
-// kernel's rules in line with their offers. A failure is a state, not a failed pass, because the speaker is to announce and
-// to be ready without the rules.
+// The speaker's loop for `--handover`: makes this node's offer, and keeps the kernel's rules in line with the pools and the other
+// nodes. A failure is a state, not a failed pass, because the speaker is to announce and to be ready without the rules.
+import { randomBytes } from 'node:crypto'
+import type { Pool } from '../../config/config.ts'
 import { keepIdentity, sameValue } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
-import { type HandoverNode, planCircles } from '../../handover/circles.ts'
+import type { HandoverRules } from '../../handover/chains.ts'
 import type { HandoverKernel } from '../../handover/kernel.ts'
-import { groupOf, printOffer } from '../../handover/offer.ts'
-import { type HandoverRules, LEASE_SECONDS } from '../../handover/ruleset.ts'
+import { printOffer, SECRET_BYTES } from '../../handover/offer.ts'
+import type { OwnMachine } from '../../handover/paths.ts'
+import { type HandoverPlan, type HandoverWorld, planHandover } from '../../handover/plan.ts'
 import { type Address, address as addressIn } from '../../net/address.ts'
 import { describe } from '../../net/describe.ts'
-import { contains, type Prefix } from '../../net/prefix.ts'
+import type { Prefix } from '../../net/prefix.ts'
 import type { Log } from '../../program/log.ts'
-import type { HandoverState } from '../../report/node-conditions.ts'
+import { type HandoverState, handoverCondition } from '../../report/handover-condition.ts'
 import type { Gossip } from '../layer2/gossip.ts'
+import { HandoverWatch } from './handover-watch.ts'
 import { HandoverNeighbors } from './neighbors.ts'
-import { type Announced, OwnGroups } from './own-groups.ts'
 
 export interface HandoverEdge {
   readonly durationMs: number
   readonly kernel: HandoverKernel
   /** Undefined without gossip. */
-  readonly gossip: Pick<Gossip, 'isEligible' | 'offers' | 'on' | 'setOffer'> | undefined
+  readonly gossip: Pick<Gossip, 'isEligible' | 'alive' | 'offers' | 'on' | 'setOffer'> | undefined
   /** Of the gossip. */
   readonly address: string
   readonly port: number
 }
 
-const RENEW_MS = (LEASE_SECONDS * 1000) / 3
-const RETRY_MS = 5_000
+/** The loop reads the machine again after this time. While something fails, it also repeats its commands. */
+const REVIEW_MS = { working: 60_000, failing: 5_000 } as const
+/** The owner of a UDP flow claims it only when its client sends, and many clients do so every 25 s. */
+const LEARNING_MS = 30_000
 
 export class HandoverLoop {
   readonly #options: HandoverEdge & { readonly node: string; readonly log: Log }
   readonly #wake: () => void
-  readonly #groups: OwnGroups
   readonly #neighbors: HandoverNeighbors
-  #applied: { readonly rules: HandoverRules; readonly renewAt: number } | undefined
-  /** The connections that an earlier speaker has left to the kernel. */
-  #inherited: 'unread' | 'reading' | 'read' = 'unread'
+  readonly #watch: HandoverWatch
+  #secret: string | undefined
+  #machine: OwnMachine | undefined
+  #reviewedAt = -Infinity
+  #applied: HandoverRules | undefined
+  /** The kernel may lack a part of `#applied`. */
+  #isStale = false
+  #repairedAt = -Infinity
+  #tunnelFailure: string | undefined
+  #learnsUntil = 0
   #timer: NodeJS.Timeout | undefined
   #state: HandoverState | undefined
 
   /** Calls `wake` when a pass is needed although no object changed. */
   constructor(options: HandoverEdge & { node: string; log: Log }, wake: () => void) {
-    const { durationMs, kernel, gossip, port } = options
+    const { durationMs, kernel, gossip, port, log } = options
     this.#options = options
     this.#wake = wake
-    this.#groups = new OwnGroups(durationMs)
-    const isReachable = (address: Address) => kernel.isReachable(address, port)
-    this.#neighbors = new HandoverNeighbors({ durationMs, isReachable, onChange: wake })
+    this.#neighbors = new HandoverNeighbors({
+      durationMs,
+      isReachable: (address, timeoutMs) => kernel.isReachable({ address, port }, timeoutMs),
+      onDeath: () => {
+        this.#watch.noteDeath()
+        wake()
+      },
+    })
+    const onLostRules = () => this.#repair()
+    this.#watch = new HandoverWatch({
+      kernel,
+      neighbors: this.#neighbors,
+      log,
+      onChange: wake,
+      onLostRules,
+    })
     gossip?.on('change', wake)
   }
 
@@ -56,114 +79,164 @@ export class HandoverLoop {
     return this.#state
   }
 
+  /** The node has booted, and would take the UDP flows of other nodes for new ones. */
+  get isLearning(): boolean {
+    return this.#learnsUntil > 0
+  }
+
   /** Empty while there are no rules. */
   async counters(): Promise<Record<string, number>> {
     const { kernel, log } = this.#options
     try {
-      return this.#applied ? await kernel.counters(this.#applied.rules) : {}
+      return this.#applied ? await kernel.counters(this.#applied.families) : {}
     } catch (error) {
-      log.warn({ op: 'handover', error }, 'cannot read the counters, and installs the rules again')
-      this.#applied = undefined
-      this.#wake()
+      log.warn({ op: 'handover', error }, 'cannot read the counters')
+      this.#repair()
       return {}
     }
   }
 
-  async pass({ config }: Pick<World, 'config'>, announced: Announced): Promise<void> {
+  async pass({ config }: Pick<World, 'config'>): Promise<void> {
     const { durationMs, gossip } = this.#options
     const now = performance.now()
-    this.#groups.follow(announced, now)
-    const prefixes = config.pools.flatMap(({ blocks }) => blocks.flatMap((block) => block.prefixes))
-    let nextAt = now + RETRY_MS
-    try {
-      const { nextAt: dueAt, ...facts } = await this.#install(prefixes, now)
-      nextAt = dueAt
-      this.#publish({ durationMs, ...facts })
-    } catch (error) {
-      // The other nodes then leave this one out of their circles, where it would end the way of a packet.
-      gossip?.setOffer('')
-      this.#applied = undefined
-      const nothing = { neighbors: 0, passesTo: [], crowded: [] }
-      this.#publish({ durationMs, ...nothing, failure: describe(error) })
+    if (this.#learnsUntil <= now) this.#learnsUntil = 0
+    if (this.#reviewAt() <= now) {
+      this.#reviewedAt = now
+      this.#machine = undefined
+      this.#isStale ||= this.#isFailing()
     }
+    try {
+      this.#publish({ durationMs, ...(await this.#install(config.pools, now)) })
+    } catch (error) {
+      gossip?.setOffer('')
+      this.#watch[Symbol.dispose]()
+      this.#applied = undefined
+      this.#learnsUntil = 0
+      this.#publish({ durationMs, passesTo: [], failure: describe(error) })
+    }
+    const nextAt = Math.min(this.#reviewAt(), this.#learnsUntil || Infinity)
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(this.#wake, nextAt - performance.now() + 1).unref()
+    this.#timer = setTimeout(this.#wake, Math.max(0, nextAt - performance.now()) + 1).unref()
   }
 
-  /** The rules stay, because the next speaker of this node goes on with them. */
+  /** The rules and the tunnel stay, because they answer for this node's connections until its next speaker runs. */
   finish(): void {
     clearTimeout(this.#timer)
-    this.#neighbors[Symbol.dispose]()
+    this.#watch[Symbol.dispose]()
   }
 
-  async #install(prefixes: readonly Prefix[], now: number) {
-    const { node: name, gossip, kernel } = this.#options
+  async #install(pools: readonly Pool[], now: number): Promise<Omit<HandoverState, 'durationMs'>> {
+    const { node: name, gossip, kernel, port } = this.#options
     if (!gossip?.isEligible) throw new Error('the speaker takes no part in the gossip')
-    const speakers = gossip.offers()
-    if (!speakers) throw new Error('speakers of MetalLB or of Ferrule 0.1.0 are in the gossip')
     const address = addressIn(this.#options.address)
-    const link = kernel.link(address)
-    if (typeof link === 'string') throw new Error(link)
-    const { nextAt, ...groups } = this.#groups.at(now)
-    const offer = { mac: link.mac, second: link.second, ...groups }
-    const otherSpeakers = speakers.filter((speaker) => speaker.name !== name)
-    const others = this.#neighbors.follow(otherSpeakers, link.subnet, now)
-    const self: HandoverNode = { ...offer, name, address, state: 'present' }
-    const { circles, crowded } = planCircles([self, ...others.nodes], name)
-    const macs = [...new Set(others.nodes.map(({ mac }) => mac))].sort()
-    const rules = { prefixes, interface: link.name, macs, circles }
-    const isChange = !sameValue(this.#applied?.rules, rules)
-    if (!this.#applied || isChange || this.#applied.renewAt <= now) {
-      await kernel.apply(rules, isChange ? 'change' : 'renewal')
-      this.#applied = { rules, renewAt: now + RENEW_MS }
+    const udpPrefixes = prefixesOf(pools.filter(({ udpHandover }) => udpHandover))
+    this.#secret ??= await this.#recall(address, udpPrefixes.length > 0)
+    this.#machine ??= await kernel.machine(address)
+    const speakers = gossip.offers()
+    const others = speakers?.filter((speaker) => speaker.name !== name) ?? []
+    const world = {
+      address,
+      port,
+      secret: this.#secret,
+      machine: this.#machine,
+      prefixes: prefixesOf(pools),
+      udpPrefixes,
+      nodes: this.#neighbors.follow(others, now),
+      hasMet: gossip.alive().size > 0,
+      healthOf: this.#watch.healthOf,
     }
-    if (this.#inherited === 'unread' && prefixes.length > 0) void this.#inherit(prefixes)
-    // An earlier offer would hide the connections that this node still has.
-    if (this.#inherited === 'read') gossip.setOffer(printOffer(offer))
-    const hops = new Set(circles.flatMap(({ next, absent }) => [next, ...absent]))
-    const passesTo = others.nodes.filter((node) => hops.has(node.address) || hops.has(node.second!))
+    const plan = await this.#apply(world)
+    if (!speakers) throw new Error('speakers of MetalLB or of Ferrule 0.1.0 are in the gossip')
+    this.#watch.follow(plan, world.nodes)
+    // Until then the others go on with the offer of the last speaker. This one does not know yet whether 0.3.0 needs it.
+    if (world.hasMet) gossip.setOffer(printOffer(plan.offer))
+    if (world.hasMet && others.length === 0) this.#learnsUntil = 0
+    const { isTesting, passesTo } = this.#state ?? { passesTo: [] }
     return {
-      neighbors: others.nodes.filter(({ state }) => state !== 'dead').length,
-      passesTo: passesTo.map((node) => node.name).sort(),
-      crowded,
-      nextAt: Math.min(nextAt, others.nextAt, this.#applied.renewAt),
+      ...plan.facts,
+      // A node that joins says so itself. Otherwise every speaker would write its status twice.
+      isTesting: plan.facts.isTesting && (isTesting || passesTo.length === 0),
+      whyUntracked: world.machine.whyUntracked,
+      tunnelFailure: this.#tunnelFailure,
     }
   }
 
-  async #inherit(prefixes: readonly Prefix[]): Promise<void> {
-    const { kernel, log } = this.#options
-    this.#inherited = 'reading'
-    try {
-      const open = await kernel.connections((at) => prefixes.some((some) => contains(some, at)))
-      this.#groups.change(open.keys().map(addressIn).map(groupOf), performance.now())
-    } catch (error) {
-      const sentence = 'cannot read the open connections, and offers only announced addresses'
-      log.warn({ op: 'handover', error }, sentence)
+  /** Returns the secret of this boot. With it, the other nodes need no new rules when this speaker restarts. */
+  async #recall(address: Address, hasUdp: boolean): Promise<string> {
+    const stored = await this.#options.kernel.stored(address)
+    const own = stored.find(({ number }) => number === 0)
+    const now = performance.now()
+    this.#neighbors.recall(
+      stored.filter((node) => node !== own),
+      now,
+    )
+    if (!own && hasUdp) this.#learnsUntil = now + LEARNING_MS
+    return own?.secret ?? randomBytes(SECRET_BYTES).toString('hex')
+  }
+
+  /** The rules name the tunnel's device, so it comes first. */
+  async #apply(world: Omit<HandoverWorld, 'canTunnel'>): Promise<HandoverPlan> {
+    const { kernel } = this.#options
+    const before = this.#isStale ? undefined : this.#applied
+    this.#isStale = false
+    if (!before) this.#tunnelFailure = undefined
+    let plan = planHandover({ ...world, canTunnel: !this.#tunnelFailure })
+    if (!before || !sameValue(before.tunnel, plan.rules.tunnel)) {
+      try {
+        await kernel.setTunnel(plan.rules.tunnel)
+      } catch (error) {
+        this.#tunnelFailure = describe(error)
+        plan = planHandover({ ...world, canTunnel: false })
+      }
     }
-    this.#inherited = 'read'
+    if (!sameValue(before, plan.rules))
+      await kernel.apply(plan.rules, !sameValue(this.#applied, plan.rules))
+    this.#applied = plan.rules
+    return plan
+  }
+
+  /** A reload of the node's firewall removes all tables. */
+  #repair(): void {
+    const now = performance.now()
+    if (now < this.#repairedAt + REVIEW_MS.failing) return
+    this.#repairedAt = now
+    this.#isStale = true
+    this.#options.log.warn(
+      { op: 'handover' },
+      'the rules do not answer, and the speaker installs them again',
+    )
     this.#wake()
+  }
+
+  #isFailing(): boolean {
+    return this.#state !== undefined && handoverCondition(this.#state).status === 'False'
+  }
+
+  /** After a boot, kube-proxy may start later than the speaker. */
+  #reviewAt(): number {
+    const isSoon = this.#isFailing() || this.#state?.whyUntracked
+    return this.#reviewedAt + (isSoon ? REVIEW_MS.failing : REVIEW_MS.working)
   }
 
   #publish(state: HandoverState): void {
     const { log } = this.#options
-    const { failure, passesTo } = state
-    const before = this.#state
-    this.#state = keepIdentity(before, state)
-    if (failure !== undefined && failure !== before?.failure) {
-      const fields = { op: 'handover', event: 'handoverFailed', why: failure }
-      log.error(
-        fields,
-        'the hand-over does not work: open connections break when their traffic moves',
+    const before = this.#state && handoverCondition(this.#state)
+    const { status, reason, message } = handoverCondition(state)
+    this.#state = keepIdentity(this.#state, state)
+    if (message === before?.message) return
+    if (status === 'False')
+      log.error({ op: 'handover', event: 'handoverFailed', why: state.failure ?? reason }, message)
+    else
+      log.info(
+        {
+          op: 'handover',
+          event: status === 'True' ? 'handoverReady' : undefined,
+          to: state.passesTo,
+        },
+        message,
       )
-    } else if (
-      failure === undefined &&
-      (!before || before.failure || !sameValue(before.passesTo, passesTo))
-    ) {
-      const sentence =
-        passesTo.length > 0
-          ? 'passing packets of moved connections'
-          : 'ready, and passing no packets'
-      log.info({ op: 'handover', event: 'handoverReady', to: passesTo }, sentence)
-    }
   }
 }
+
+const prefixesOf = (pools: readonly Pool[]): Prefix[] =>
+  pools.flatMap(({ blocks }) => blocks.flatMap((block) => block.prefixes))

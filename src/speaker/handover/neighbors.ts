@@ -1,82 +1,87 @@
 // The other nodes of the hand-over. A speaker that restarts leaves the gossip, while the kernel of its node keeps the
-// connections. So a node whose offer is gone counts for the duration, as long as its kernel answers.
-import { setTimeout as delay } from 'node:timers/promises'
-import type { HandoverNode } from '../../handover/circles.ts'
+// connections, and answers for them. So a node whose offer is gone counts until its machine is down.
+
+import type { StoredNode } from '../../handover/listings.ts'
 import { parseOffer } from '../../handover/offer.ts'
+import type { HandoverNode } from '../../handover/paths.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
-import { contains, type Prefix } from '../../net/prefix.ts'
 import type { OfferingSpeaker } from '../layer2/ring-view.ts'
 
 export interface NeighborsOptions {
+  /** How long a silent node counts without its offer. */
   readonly durationMs: number
-  readonly isReachable: (address: Address) => Promise<boolean>
-  readonly onChange: () => void
+  readonly isReachable: (address: Address, timeoutMs: number) => Promise<boolean>
+  readonly onDeath: () => void
 }
 
-interface MissingNode {
-  node: HandoverNode
-  readonly until: number
-  /** It is in the gossip without an offer, so it is up. */
-  isMember: boolean
-}
+/** A machine that has left the cluster must not get copies of packets for ever. */
+const ABSENT_MAX_MS = 3_600_000
+/** The tests of a node have failed before. A silent node has none, so TCP must get the time to repeat a lost packet. */
+const PROBE_MS = { answering: 500, silent: 1_500 } as const
 
-const PROBE_EVERY_MS = 500
-
-export class HandoverNeighbors implements Disposable {
+export class HandoverNeighbors {
   readonly #options: NeighborsOptions
-  #present: ReadonlyMap<string, HandoverNode> = new Map()
-  readonly #missing = new Map<string, MissingNode>()
+  /** By address. `until` is Infinity while the node has an offer. */
+  readonly #known = new Map<string, { readonly node: HandoverNode; readonly until: number }>()
+  readonly #probing = new Set<string>()
+  #lastNumber = 0
 
   constructor(options: NeighborsOptions) {
     this.#options = options
   }
 
-  /** `speakers` are the other living ones. `nextAt` is the time at which the result changes by itself. */
-  follow(
-    speakers: readonly OfferingSpeaker[],
-    subnet: Prefix,
-    now: number,
-  ): { readonly nodes: HandoverNode[]; readonly nextAt: number } {
-    const before = this.#present
-    const offering = speakers.flatMap((speaker) => nodeOf(speaker, subnet) ?? [])
-    this.#present = new Map(offering.map((node) => [node.name, node]))
-    for (const [name, node] of before) if (!this.#present.has(name)) this.#miss(node, now)
-    for (const [name, missing] of this.#missing) {
-      missing.isMember = speakers.some((speaker) => speaker.name === name)
-      if (this.#present.has(name) || missing.until <= now) this.#missing.delete(name)
-    }
-    const missing = [...this.#missing.values()]
-    return {
-      nodes: [...offering, ...missing.map(({ node }) => node)],
-      nextAt: Math.min(...missing.map(({ until }) => until)),
+  /** Takes the nodes of this node's last speaker, because their speakers may be restarting as well. */
+  recall(stored: readonly StoredNode[], now: number): void {
+    for (const some of stored) {
+      const node = {
+        ...some,
+        name: some.address.text,
+        groups: 0n,
+        needsTunnel: false,
+        isAbsent: true,
+      }
+      this.#known.set(some.address.text, { node, until: now + ABSENT_MAX_MS })
+      this.#lastNumber = Math.max(this.#lastNumber, some.number)
     }
   }
 
-  [Symbol.dispose](): void {
-    this.#missing.clear()
+  /** `speakers` are the other living ones. The result is sorted by number. */
+  follow(speakers: readonly OfferingSpeaker[], now: number): HandoverNode[] {
+    const offering = new Set<string>()
+    for (const { name, ...speaker } of speakers) {
+      const address = parseAddress(speaker.address)
+      const offer = parseOffer(speaker.offer ?? '')
+      if (!address || !offer) continue
+      const before = this.#known.get(address.text)?.node
+      const number = before && before.secret === offer.secret ? before.number : ++this.#lastNumber
+      const node = { ...offer, name, address, number, isAbsent: false }
+      this.#known.set(address.text, { node, until: Infinity })
+      offering.add(address.text)
+    }
+    for (const [key, { node, until }] of this.#known) {
+      if (until <= now) this.#known.delete(key)
+      if (offering.has(key) || node.isAbsent) continue
+      const waitMs = node.secret ? ABSENT_MAX_MS : this.#options.durationMs
+      this.#known.set(key, { node: { ...node, isAbsent: true }, until: now + waitMs })
+    }
+    return [...this.#known.values()].map(({ node }) => node).sort((a, b) => a.number - b.number)
   }
 
-  #miss(node: HandoverNode, now: number): void {
-    const until = now + this.#options.durationMs
-    const missing: MissingNode = { node: { ...node, state: 'absent' }, until, isMember: true }
-    this.#missing.set(node.name, missing)
-    void this.#probe(missing)
+  /** The node's machine is up, but has lost its rules. */
+  forget({ address }: HandoverNode): void {
+    this.#known.delete(address.text)
   }
 
-  /** One failure is final: a machine that answers again has booted, and knows no connection. */
-  async #probe(missing: MissingNode): Promise<void> {
-    const { name, address } = missing.node
-    do {
-      await delay(PROBE_EVERY_MS, undefined, { ref: false })
-      if (this.#missing.get(name) !== missing) return
-    } while (missing.isMember || (await this.#options.isReachable(address)))
-    missing.node = { ...missing.node, state: 'dead' }
-    this.#options.onChange()
+  /** Finds out whether an absent node is dead. One failure is final: a machine that answers again knows no connection. */
+  async probe(node: HandoverNode, isAnswering: () => boolean): Promise<void> {
+    const { isReachable, onDeath } = this.#options
+    const key = node.address.text
+    if (this.#probing.has(key)) return
+    this.#probing.add(key)
+    const isUp = await isReachable(node.address, node.secret ? PROBE_MS.answering : PROBE_MS.silent)
+    this.#probing.delete(key)
+    if (isUp || isAnswering() || this.#known.get(key)?.node !== node) return
+    this.forget(node)
+    onDeath()
   }
-}
-
-function nodeOf({ name, ...speaker }: OfferingSpeaker, subnet: Prefix): HandoverNode | undefined {
-  const address = parseAddress(speaker.address)
-  const offer = address && contains(subnet, address) && parseOffer(speaker.offer ?? '')
-  return offer ? { ...offer, name, address, state: 'present' } : undefined
 }

@@ -17,11 +17,8 @@ import type { Layer2Announcement } from '../../reconciler/speaker/announcements.
 import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { joinPlans } from '../../reconciler/speaker/plan.ts'
-import {
-  type HandoverState,
-  handoverCondition,
-  type NodeCondition,
-} from '../../report/node-conditions.ts'
+import { type HandoverState, handoverCondition } from '../../report/handover-condition.ts'
+import type { NodeCondition } from '../../report/node-conditions.ts'
 import type { ReportedPlan } from '../../report/process-status.ts'
 import { sessionWarnings } from '../../report/session-warnings.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'

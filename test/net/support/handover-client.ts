@@ -1,13 +1,18 @@
-// Two clients for the tests of the hand-over, each a program for a network namespace.
+// Clients for the tests of the hand-over, each a program for a network namespace.
 //   node handover-client.ts echo ADDRESS          connects; for each number on stdin sends so many bytes, prints MB/s or the error
+//   node handover-client.ts flow ADDRESS PORT     the same with datagrams from this port; prints the answer, or "lost"
+//   node handover-client.ts datagrams ADDRESS PORT HEX...
+//   node handover-client.ts frames HEX...         sends these frames over eth0
 //   node handover-client.ts strays ADDRESS MAC N  sends 10,000 ACKs of unknown connections in each of N seconds, over eth0
+import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
-import { bindSocket, memoryOf, sendBytes } from '../../../src/l2/kernel/libc.ts'
+import { bindSocket, memoryOf, memoryWith, sendBytes } from '../../../src/l2/kernel/libc.ts'
 import { openRawSocket } from '../../../src/l2/kernel/socket.ts'
+import { frameOf } from './handover-frames.ts'
 
 const [mode, host = '', mac = '', seconds] = process.argv.slice(2)
 
@@ -29,35 +34,59 @@ async function echo(): Promise<void> {
   socket.destroy()
 }
 
-function checksumOf(bytes: Buffer): number {
-  let sum = 0
-  for (let at = 0; at < bytes.length; at += 2) sum += bytes.readUInt16BE(at)
-  return 0xffff - (((sum - 1) % 0xffff) + 1)
+async function flow(port: number): Promise<void> {
+  const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4').bind(port)
+  for await (const line of createInterface(process.stdin)) {
+    socket.send(Buffer.alloc(Number(line)), 80, host)
+    const signal = AbortSignal.timeout(2_000)
+    console.log(
+      await once(socket, 'message', { signal }).then(
+        ([answer]) => String(answer),
+        () => 'lost',
+      ),
+    )
+  }
+  socket.close()
 }
 
-async function strays(): Promise<void> {
+async function datagrams(port: number): Promise<void> {
+  const socket = createSocket('udp4')
+  for (const hex of process.argv.slice(5)) {
+    await new Promise((resolve) => socket.send(Buffer.from(hex, 'hex'), port, host, resolve))
+  }
+  socket.close()
+}
+
+function openEth0(): number {
   const fd = openRawSocket()
   const name = memoryOf(20)
   name.view.setUint16(0, 17, true)
   name.view.setInt32(4, Number(readFileSync('/sys/class/net/eth0/ifindex', 'utf8')), true)
   bindSocket(fd, name)
-  const ip = Buffer.from('450000280000000040060000cb00714d00000000', 'hex')
-  ip.set(host.split('.').map(Number), 16)
-  ip.writeUInt16BE(checksumOf(ip), 10)
-  const frame = memoryOf(54)
-  frame.bytes.set(Buffer.from(`${mac.replaceAll(':', '')}0200000000630800`, 'hex'))
-  frame.bytes.set(ip, 14)
+  return fd
+}
+
+function frames(): void {
+  const fd = openEth0()
+  for (const hex of process.argv.slice(3)) sendBytes(fd, memoryWith(Buffer.from(hex, 'hex')))
+}
+
+async function strays(): Promise<void> {
+  const fd = openEth0()
+  const macs = { from: '02:00:00:00:00:63', to: mac }
   const start = performance.now()
   for (let sent = 0; sent < Number(seconds) * 10_000; sent++) {
     if (sent > (performance.now() - start) * 10) await delay(1)
-    const tcp = Buffer.from('0000005000000001000000015010ffff00000000', 'hex')
-    tcp.writeUInt16BE(1 + (sent % 65_535), 0)
-    tcp.writeUInt16BE(80 + Math.floor(sent / 65_535), 2)
-    const pseudo = Buffer.concat([ip.subarray(12), Buffer.of(0, 6, 0, 20), tcp])
-    tcp.writeUInt16BE(checksumOf(pseudo), 16)
-    frame.bytes.set(tcp, 34)
-    sendBytes(fd, frame)
+    const from = `203.0.113.${77 + Math.floor(sent / 65_535)}`
+    const packet = { from, to: host, port: 1 + (sent % 65_535), kind: 'ack', hopLimit: 64 } as const
+    sendBytes(fd, memoryWith(frameOf(macs, packet)))
   }
 }
 
-await (mode === 'echo' ? echo() : strays())
+await {
+  echo,
+  flow: () => flow(Number(mac)),
+  datagrams: () => datagrams(Number(mac)),
+  frames,
+  strays,
+}[mode as 'echo']()

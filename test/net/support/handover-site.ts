@@ -1,5 +1,5 @@
 // Three speakers over one folder, whose nodes translate four addresses to one server as kube-proxy does. A client is behind a
-// router. The test sets the router's paths itself, so no FRR is needed.
+// router. The test sets the router's paths itself, so no FRR is needed. The nodes' firewalls let in only the gossip's port.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -19,8 +19,8 @@ export const ROUTED = { v4: '198.51.100.10', v6: '2001:db8:64::10' }
 export const ON_LAN = { v4: '192.0.2.210', v6: '2001:db8:2::210' }
 export const CLIENT_PROGRAM = [process.execPath, join(import.meta.dirname, 'handover-client.ts')]
 
-const objectsOf = (name: string, kind: string, { v4, v6 }: plan.Dual) => `---
-{ apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: { name: ${name} }, spec: { addresses: [${v4}/32, "${v6}/128"] } }
+const objectsOf = (name: string, kind: string, { v4, v6 }: plan.Dual, hasUdp = false) => `---
+{ apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: { name: ${name} }, spec: { addresses: [${v4}/32, "${v6}/128"], udpHandover: ${hasUdp} } }
 ---
 { apiVersion: metallb.io/v1beta1, kind: ${kind}, metadata: { name: ${name} }, spec: { ipAddressPools: [${name}] } }
 ---
@@ -36,38 +36,65 @@ metadata: { name: ${name}, namespace: default, labels: { kubernetes.io/service-n
 endpoints: [{ addresses: [10.0.0.1] }]
 `
 
-const OBJECTS =
-  objectsOf('routed', 'BGPAdvertisement', ROUTED) +
+const allObjects = (hasUdp: boolean) =>
+  objectsOf('routed', 'BGPAdvertisement', ROUTED, hasUdp) +
   objectsOf('lan', 'L2Advertisement', ON_LAN) +
   plan.NODES.map((name) => `---\napiVersion: v1\nkind: Node\nmetadata:\n  name: ${name}\n`).join('')
 
-const PROXY = (['v4', 'v6'] as const)
+export const PROXY = (['v4', 'v6'] as const)
   .map((family) => {
     const ip = family === 'v4' ? 'ip' : 'ip6'
     return `table ${ip} proxy {
-      chain in { type nat hook prerouting priority dstnat; ${ip} daddr { ${ROUTED[family]}, ${ON_LAN[family]} } tcp dport 80 dnat to ${plan.NEIGHBOR[family]}; }
+      chain in { type nat hook prerouting priority dstnat; ${ip} daddr { ${ROUTED[family]}, ${ON_LAN[family]} } meta l4proto { tcp, udp } th dport 80 dnat to ${plan.NEIGHBOR[family]}; }
       chain out { type nat hook postrouting priority srcnat; ct status dnat masquerade; }
       chain invalid { type filter hook forward priority 0; ct state invalid drop; }
     }\n`
   })
   .join('')
 
+const FIREWALL = `table inet firewall { chain in { type filter hook input priority 0; policy drop;
+  iif lo accept; ct state established,related accept; meta l4proto { icmp, icmpv6 } accept; meta l4proto { tcp, udp } th dport 7946 accept; }; }`
+
+/** Answers a datagram with the address of the node through which it came. */
+const UDP_SERVER = `
+  const udp = require('dgram').createSocket('udp6').bind(80)
+  udp.on('message', (_, from) => udp.send(from.address.replace('::ffff:', ''), from.port, from.address))`
+
+const inSecondRack = (host: number): plan.Dual => ({
+  v4: `198.18.0.${host}`,
+  v6: `2001:db8:4::${host}`,
+})
+
+export interface SiteOptions {
+  /** n3 is in another subnet. */
+  readonly hasRacks?: boolean
+  /** The pool of `ROUTED` keeps UDP flows. */
+  readonly hasUdp?: boolean
+  readonly gossip?: keyof plan.Dual
+  /** Runs before the node's speaker starts. */
+  readonly prepare?: (netns: Netns, name: plan.NodeName) => Promise<unknown>
+}
+
 /** `prefixes` has a command for a node that starts its speaker. */
 export async function openHandoverSite(
   flags: readonly string[],
   prefixes: Record<string, string[]> = {},
+  { hasRacks = false, hasUdp = false, gossip = 'v4', prepare }: SiteOptions = {},
 ) {
+  const isFar = (name: plan.NodeName) => hasRacks && name === 'n3'
+  const addressesOf = (name: plan.NodeName) =>
+    isFar(name) ? inSecondRack(13) : plan.addressesOf(name)
   await using stack = new AsyncDisposableStack()
   const net = stack.use(await openNet(uniquePrefix('pass')))
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-handover-'))
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const objects = join(dir, 'objects')
   await mkdir(objects)
-  await writeFile(join(objects, 'all.yaml'), OBJECTS)
+  await writeFile(join(objects, 'all.yaml'), allObjects(hasUdp))
   const [lan, outside] = [await net.addLan('lan'), await net.addLan('outside')]
-  const attached = async (name: string, address: plan.Dual) => {
+  const attached = async (name: string, address: plan.Dual, to = lan) => {
     const netns = await net.addNetns(name, { forwarding: true })
-    await net.attach(lan, netns, {
+    await net.attach(to, netns, {
       ifname: 'eth0',
       addresses: plan.bothOf(plan.withLength(address)),
     })
@@ -78,9 +105,15 @@ export async function openHandoverSite(
     ifname: 'eth1',
     addresses: plan.bothOf(plan.withLength(plan.ROUTER_OUTSIDE)),
   })
+  const rack = await net.addLan('rack')
+  await net.attach(rack, router, {
+    ifname: 'eth2',
+    addresses: plan.bothOf(plan.withLength(inSecondRack(1))),
+  })
   const client = await addMachine({ net, lan: outside, name: 'client', address: plan.CLIENT })
   for (const gateway of plan.bothOf(plan.ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
   const server = await addMachine({ net, lan, name: 'server', address: plan.NEIGHBOR })
+  for (const gateway of plan.bothOf(plan.ROUTER)) await server.addRoute('default', gateway)
   const ours = stack.adopt([] as ReturnType<typeof spawn>[], (all) => {
     for (const child of all) child.kill('SIGKILL')
   })
@@ -90,12 +123,15 @@ export async function openHandoverSite(
     ours.push(child)
     return child
   }
-  start(server, ['env', 'NODE=server', process.execPath, '-e', echoServer(80)])
+  start(server, ['env', 'NODE=server', process.execPath, '-e', echoServer(80) + UDP_SERVER])
   const nodes = {} as Record<plan.NodeName, { netns: Netns; speaker: Component }>
   for (const name of plan.NODES) {
-    const netns = await attached(name, plan.addressesOf(name))
-    for (const gateway of plan.bothOf(plan.ROUTER)) await netns.addRoute('default', gateway)
-    await netns.exec(['nft', '-f', '-'], { input: PROXY })
+    const netns = await attached(name, addressesOf(name), isFar(name) ? rack : lan)
+    for (const gateway of plan.bothOf(isFar(name) ? inSecondRack(1) : plan.ROUTER)) {
+      await netns.addRoute('default', gateway)
+    }
+    await netns.exec(['nft', '-f', '-'], { input: PROXY + FIREWALL })
+    await prepare?.(netns, name)
     const own = join(dir, name)
     await mkdir(own)
     const args = [
@@ -112,9 +148,9 @@ export async function openHandoverSite(
       ],
       ...[
         '--ml-bindaddr',
-        plan.addressesOf(name).v4,
+        addressesOf(name)[gossip],
         '--ml-join',
-        plan.NODES.map((some) => plan.addressesOf(some).v4).join(),
+        plan.NODES.map((some) => addressesOf(some)[gossip]).join(),
       ],
       ...flags,
     ]
@@ -135,6 +171,10 @@ export async function openHandoverSite(
     nodes,
     router,
     client,
+    server,
+    net,
+    lan,
+    addressesOf,
     get,
     report,
     reports: (name: plan.NodeName, ...reasons: string[]) =>
@@ -148,7 +188,7 @@ export async function openHandoverSite(
     ferrule: (...args: string[]) =>
       execa(process.execPath, [MAIN, ...args, '--objects', objects], { reject: false, all: true }),
     async route(name: plan.NodeName) {
-      const { v4, v6 } = plan.addressesOf(name)
+      const { v4, v6 } = addressesOf(name)
       await router.ip(
         `route replace ${ROUTED.v4} via ${v4}`,
         `route replace ${ROUTED.v6} via ${v6}`,
@@ -165,6 +205,17 @@ export async function openHandoverSite(
         return Number(value) || String(value)
       }
       return { port, send, close: () => void child.stdin.end() }
+    },
+    /** `send` returns the node through which a datagram has reached the server, or `lost`. */
+    flow(address: string, port: number) {
+      const child = start(client, [...CLIENT_PROGRAM, 'flow', address, String(port)])
+      const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+      const send = async (bytes = 1): Promise<string> => {
+        child.stdin.write(`${bytes}\n`)
+        const value = String((await lines.next()).value)
+        return plan.NODES.find((name) => plan.bothOf(addressesOf(name)).includes(value)) ?? value
+      }
+      return { send, close: () => void child.stdin.end() }
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   }

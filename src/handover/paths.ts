@@ -1,0 +1,108 @@
+// Pure. Plans how this node reaches each other one: directly on its link, or through the tunnel. Both paths carry the same
+// messages, and differ only in next hop and device (docs/design.md#the-hand-over).
+import { type Address, addressOf, type Family } from '../net/address.ts'
+import { contains } from '../net/prefix.ts'
+import {
+  ALL_GROUPS,
+  type HandoverOffer,
+  keysIn,
+  lastBytesIn,
+  NO_MAC,
+  type NodeKeys,
+} from './offer.ts'
+import type { HandoverLink } from './own-link.ts'
+
+export interface HandoverNode extends HandoverOffer {
+  readonly name: string
+  /** Of its gossip. */
+  readonly address: Address
+  /** This node's number for it, from 1. It stays until the other node boots. */
+  readonly number: number
+  /** Its speaker is away, and its kernel may still have connections. */
+  readonly isAbsent: boolean
+}
+
+export interface HandoverPath {
+  /** The kernel remembers the owner of a flow by this number. */
+  readonly id: number
+  readonly node: HandoverNode
+  readonly family: Family
+  readonly via: 'direct' | 'tunnel'
+  readonly hop: Address
+  /** The source of the frames that arrive on this path. */
+  readonly mac: string
+  readonly keys: NodeKeys
+}
+
+/** A node on the link that delivers the packets it knows, and says nothing: it runs 0.3.0, or conntrack misses its Services. */
+export interface SilentNode {
+  readonly name: string
+  readonly family: Family
+  readonly hop: Address
+  readonly mac: string
+  readonly lastBytes: readonly number[]
+}
+
+export interface OwnMachine {
+  readonly link: HandoverLink
+  readonly mtu: number
+  /** See `HandoverOffer`. */
+  readonly isStrict: boolean
+  /** Those that the kernel has turned on. */
+  readonly families: readonly Family[]
+  /** Why conntrack does not know this node's connections, if so. */
+  readonly whyUntracked: string | undefined
+}
+
+/** The ids below are those of the speaker's own packets. */
+const PATHS_OF_A_NODE = 4
+/** Without conntrack each packet goes to all nodes, so their number has the limit that 0.3.0 had. */
+const UNTRACKED_MAX = 16
+/** Next hops on the tunnel's device. They only choose a hardware address, and appear in no packet. */
+const TUNNEL_HOPS = { 4: 0xf0n << 24n, 6: 0xfe80n << 112n } as const
+
+/** The paths to one node, the better one first. */
+export function pathsTo(node: HandoverNode, family: Family, own: OwnMachine): HandoverPath[] {
+  if (!node.secret || own.whyUntracked) return []
+  const keys = keysIn(node.secret)
+  const id = node.number * PATHS_OF_A_NODE + (family === 4 ? 0 : 2)
+  const far = addressOf(family, TUNNEL_HOPS[family] + BigInt(node.number))
+  const tunnel: HandoverPath = {
+    id: id + 1,
+    node,
+    family,
+    via: 'tunnel',
+    hop: far,
+    mac: keys.tunnelMac,
+    keys,
+  }
+  const hop = hopOnLink(node, family, own.link)
+  if (!hop) return [tunnel]
+  const direct: HandoverPath = { id, node, family, via: 'direct', hop, mac: node.mac, keys }
+  // No test can show that a strict filter lets every client through. The tunnel's device has a loose one.
+  return family === 4 && (own.isStrict || node.isStrict) ? [tunnel, direct] : [direct, tunnel]
+}
+
+export function silentAmong(
+  nodes: readonly HandoverNode[],
+  family: Family,
+  own: OwnMachine,
+): SilentNode[] {
+  const near = nodes.flatMap((node) => {
+    const hop = hopOnLink(node, family, own.link)
+    return hop && (own.whyUntracked || !node.secret) ? { node, hop } : []
+  })
+  const isCrowded = own.whyUntracked !== undefined && near.length >= UNTRACKED_MAX
+  return near.map(({ node: { name, mac, secret, groups }, hop }) => {
+    const lastBytes = isCrowded ? [] : lastBytesIn(secret ? ALL_GROUPS : groups)
+    return { name, family, hop, mac, lastBytes }
+  })
+}
+
+export const sharesLink = (node: HandoverNode, link: HandoverLink): boolean =>
+  node.mac !== NO_MAC && link.mac !== NO_MAC && contains(link.subnet, node.address)
+
+function hopOnLink(node: HandoverNode, family: Family, link: HandoverLink): Address | undefined {
+  if (!sharesLink(node, link)) return undefined
+  return [node.address, node.second].find((some) => some?.family === family)
+}

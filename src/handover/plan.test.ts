@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { address } from '../net/address.ts'
+import { prefix } from '../net/prefix.ts'
+import { ALL_GROUPS, NO_MAC } from './offer.ts'
+import type { PathHealth } from './path-tests.ts'
+import type { HandoverNode, OwnMachine } from './paths.ts'
+import { type HandoverWorld, planHandover } from './plan.ts'
+
+const node = (text: string, more: Partial<HandoverNode> = {}): HandoverNode => {
+  const number = Number(text.split('.').at(-1))
+  return {
+    name: `n${number}`,
+    address: address(text),
+    number,
+    mac: `02:00:00:00:00:0${number}`,
+    second: undefined,
+    groups: 0n,
+    secret: String(number).repeat(24),
+    isStrict: false,
+    needsTunnel: false,
+    isAbsent: false,
+    ...more,
+  }
+}
+
+const MACHINE: OwnMachine = {
+  link: {
+    name: 'eth0',
+    mac: '02:00:00:00:00:05',
+    second: undefined,
+    subnet: prefix('10.0.0.0/24'),
+  },
+  mtu: 1_500,
+  isStrict: false,
+  families: [4, 6],
+  whyUntracked: undefined,
+}
+
+/** `health` has the direct path and then the tunnel, for all nodes. */
+const planOf = (
+  nodes: HandoverNode[],
+  more: Partial<HandoverWorld> = {},
+  health: PathHealth[] = [],
+) =>
+  planHandover({
+    address: address('10.0.0.5'),
+    port: 7946,
+    secret: 'a'.repeat(24),
+    machine: MACHINE,
+    prefixes: [prefix('192.0.2.0/24')],
+    udpPrefixes: [],
+    nodes,
+    hasMet: true,
+    healthOf: (id) => health[id % 2] ?? 'working',
+    canTunnel: true,
+    ...more,
+  })
+
+const NEAR = node('10.0.0.2')
+const FAR = node('10.0.1.3')
+const OLD = node('10.0.0.7', { secret: undefined, groups: 0b110n })
+
+for (const [what, plan, expected] of [
+  ['a node on the link', planOf([NEAR]), 'asks direct, tests direct'],
+  ['a node in another subnet', planOf([FAR]), 'asks tunnel, tests tunnel, tunnel'],
+  [
+    'a node without Ethernet',
+    planOf([{ ...NEAR, mac: NO_MAC }]),
+    'asks tunnel, tests tunnel, tunnel',
+  ],
+  [
+    'a pool of a family that the link lacks',
+    planOf([NEAR], { prefixes: [prefix('2001:db8::/64')] }),
+    'asks tunnel, tests tunnel, tunnel',
+  ],
+  [
+    'another node needs the tunnel',
+    planOf([{ ...NEAR, needsTunnel: true }]),
+    'asks direct, tests direct, tunnel',
+  ],
+  ['a strict filter', planOf([{ ...NEAR, isStrict: true }]), 'asks tunnel, tests tunnel, tunnel'],
+  [
+    'a strict filter and no VXLAN',
+    planOf([{ ...NEAR, isStrict: true }], { canTunnel: false }),
+    'asks direct, tests direct',
+  ],
+  ['the link fails', planOf([NEAR], {}, ['failed']), 'asks tunnel, tests direct tunnel, tunnel'],
+  [
+    'both paths fail',
+    planOf([NEAR], {}, ['failed', 'failed']),
+    'asks direct, tests direct tunnel, tunnel, unreached n2',
+  ],
+  ['another subnet and no VXLAN', planOf([FAR], { canTunnel: false }), 'unreached n3'],
+  [
+    'an absent node fails',
+    planOf([{ ...FAR, isAbsent: true }], {}, ['failed', 'failed']),
+    'asks tunnel, tests tunnel, tunnel',
+  ],
+  ['a new node', planOf([NEAR], {}, ['untested']), 'asks direct, tests direct, patient, testing'],
+  ['a node misses tests', planOf([NEAR], {}, ['doubtful']), 'asks direct, tests direct, patient'],
+  ['the gossip has not met', planOf([], { hasMet: false }), 'patient, testing'],
+  ['no pool', planOf([NEAR, FAR], { prefixes: [] }), ''],
+] as const) {
+  test(`paths: ${what}`, () => {
+    const { rules, tests, facts } = plan
+    const vias = (ids: readonly number[]) =>
+      ids.map((id) => rules.paths.find((path) => path.id === id)?.via).join(' ')
+    const words = [
+      rules.chosen.length > 0 && `asks ${vias(rules.chosen)}`,
+      tests.length > 0 && `tests ${vias(tests.map(({ id }) => id))}`,
+      rules.tunnel && 'tunnel',
+      facts.unreached.length > 0 && `unreached ${facts.unreached}`,
+      rules.isPatient && 'patient',
+      facts.isTesting && 'testing',
+    ]
+    assert.equal(words.filter(Boolean).join(', '), expected)
+  })
+}
+
+test('a test has the size of the link, or of the tunnel over IPv6', () => {
+  assert.deepEqual(
+    planOf([NEAR, FAR]).tests.map(({ bytes }) => bytes),
+    [1_500, 1_500],
+  )
+  const overIpv6 = (mtu: number) =>
+    planOf([{ ...FAR, address: address('2001:db8:1::3') }], {
+      address: address('2001:db8::5'),
+      machine: { ...MACHINE, mtu },
+      udpPrefixes: [prefix('192.0.2.0/24')],
+    })
+  assert.deepEqual(
+    [overIpv6(1_500).tests[0]?.bytes, overIpv6(1_500).facts.udpBytesMax],
+    [1_430, 1_430],
+  )
+  assert.equal(overIpv6(1_570).facts.udpBytesMax, undefined)
+})
+
+test('a node of 0.3.0 on the link gets copies for its groups, and no test', () => {
+  const { rules, tests, facts } = planOf([
+    OLD,
+    { ...OLD, name: 'far', address: address('10.0.1.7') },
+  ])
+  assert.deepEqual(
+    rules.silent.map(({ name, lastBytes }) => [name, lastBytes]),
+    [['n7', [1, 2]]],
+  )
+  assert.deepEqual([tests, facts.silent], [[], 2])
+})
+
+test('of the new nodes on a link, only the first one with a speaker joins the circles of 0.3.0', () => {
+  const groupsBeside = (...nodes: HandoverNode[]) => planOf(nodes).offer.groups
+  assert.equal(groupsBeside(OLD, FAR, node('10.0.0.6')), ALL_GROUPS)
+  assert.equal(groupsBeside(OLD, { ...NEAR, isAbsent: true }), ALL_GROUPS)
+  assert.equal(groupsBeside(OLD, NEAR), 0n)
+  assert.equal(groupsBeside(node('10.0.0.6')), 0n)
+})
+
+test('a node without conntrack is silent, and copies to at most 15 others', () => {
+  const machine = { ...MACHINE, whyUntracked: 'IPVS' }
+  const { offer, rules } = planOf([NEAR], { machine })
+  assert.deepEqual([offer.secret, offer.groups, rules.paths], [undefined, ALL_GROUPS, []])
+  assert.equal(rules.silent[0]?.lastBytes.length, 256)
+  assert.equal(planOf(Array(16).fill(NEAR), { machine }).rules.silent[0]?.lastBytes.length, 0)
+})

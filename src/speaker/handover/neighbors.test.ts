@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { printOffer } from '../../handover/offer.ts'
+import { HandoverNeighbors } from './neighbors.ts'
+
+const speaker = (secret: string | undefined) => {
+  const offer = {
+    mac: '02:00:00:00:00:02',
+    second: undefined,
+    groups: 0n,
+    isStrict: false,
+    needsTunnel: false,
+  }
+  return {
+    name: 'n2',
+    address: '10.0.0.2',
+    offer: printOffer({ ...offer, secret: secret?.repeat(24) }),
+  }
+}
+
+function open(isUp = true) {
+  const seen = { deaths: 0 }
+  const neighbors = new HandoverNeighbors({
+    durationMs: 1_000,
+    isReachable: async () => isUp,
+    onDeath: () => seen.deaths++,
+  })
+  const follow = (now: number, ...speakers: ReturnType<typeof speaker>[]) =>
+    neighbors
+      .follow(speakers, now)
+      .map(({ number, isAbsent }) => `${number}${isAbsent ? ' absent' : ''}`)
+      .join()
+  return { neighbors, follow, seen }
+}
+
+test('a node keeps its number while its speaker restarts, and gets a new one after a boot', () => {
+  const { follow } = open()
+  assert.deepEqual(
+    [follow(0, speaker('a')), follow(1), follow(2, speaker('a')), follow(3, speaker('b'))],
+    ['1', '1 absent', '1', '2'],
+  )
+})
+
+test('a node that answers counts for an hour without its speaker, and a silent one for the duration', () => {
+  for (const [secret, ms] of [
+    ['a', 3_600_000],
+    [undefined, 1_000],
+  ] as const) {
+    const { follow } = open()
+    follow(0, speaker(secret))
+    assert.deepEqual([follow(0), follow(ms - 1), follow(ms)], ['1 absent', '1 absent', ''])
+  }
+})
+
+for (const [what, isUp, isAnswering, isBack, deaths] of [
+  ['a machine that is down', false, false, false, 1],
+  ['a machine without rules', true, false, false, 0],
+  ['a late answer to a test', false, true, false, 0],
+  ['a speaker that is back', false, false, true, 0],
+] as const) {
+  test(`${what} is ${deaths ? 'a' : 'no'} death`, async () => {
+    const { neighbors, follow, seen } = open(isUp)
+    follow(0, speaker('a'))
+    const probing = neighbors.probe(neighbors.follow([], 1)[0]!, () => isAnswering)
+    if (isBack) follow(2, speaker('a'))
+    await probing
+    assert.deepEqual([seen.deaths, follow(3) === ''], [deaths, deaths > 0])
+  })
+}

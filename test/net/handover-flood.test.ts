@@ -1,0 +1,102 @@
+// Drill: handover. Alone. What stray packets cost among 40 nodes in two racks. The nodes have the rules without their speakers.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { questionLimit } from '../../src/handover/chains.ts'
+import type { HandoverNode } from '../../src/handover/paths.ts'
+import { planHandover } from '../../src/handover/plan.ts'
+import { renderRuleset } from '../../src/handover/ruleset.ts'
+import { renderDevice, renderEnds } from '../../src/handover/tunnel.ts'
+import { address } from '../../src/net/address.ts'
+import { prefix } from '../../src/net/prefix.ts'
+import { macOf, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { assertWithinLimit } from '../support/limit.ts'
+import { nft, skip, timeout } from './support/handover-checks.ts'
+import { CLIENT_PROGRAM, ROUTED } from './support/handover-site.ts'
+
+const COUNT = 40
+const SECONDS = 10
+
+const rackOf = (number: number) => `198.18.${number % 2}`
+
+const NODES = Array.from({ length: COUNT }, (_, at): HandoverNode => {
+  const number = at + 1
+  const name = `n${number}`
+  return {
+    name,
+    number,
+    address: address(`${rackOf(number)}.${10 + number}`),
+    mac: macOf(name, 'eth0'),
+    secret: number.toString(16).padStart(2, '0').repeat(12),
+    second: undefined,
+    groups: 0n,
+    isStrict: false,
+    needsTunnel: true,
+    isAbsent: false,
+  }
+})
+
+test('10,000 stray ACKs a second cause a bounded number of packets', {
+  skip,
+  timeout,
+}, async (t) => {
+  await using net = await openNet(uniquePrefix('flood'))
+  const router = await net.addNetns('router', { forwarding: true })
+  const racks = [await net.addLan('rack0'), await net.addLan('rack1')]
+  for (const [at, rack] of racks.entries()) {
+    await net.attach(rack, router, { ifname: `eth${at}`, addresses: [`${rackOf(at)}.1/24`] })
+  }
+  for (const node of NODES) {
+    const netns = await net.addNetns(node.name, { forwarding: true })
+    const rack = rackOf(node.number)
+    await net.attach(racks[node.number % 2]!, netns, {
+      ifname: 'eth0',
+      addresses: [`${node.address.text}/24`],
+    })
+    await netns.addRoute('default', `${rack}.1`)
+    const link = { name: 'eth0', mac: node.mac, second: undefined, subnet: prefix(`${rack}.0/24`) }
+    const { rules } = planHandover({
+      address: node.address,
+      port: 7946,
+      secret: node.secret!,
+      machine: { link, mtu: 1_500, isStrict: false, families: [4], whyUntracked: undefined },
+      prefixes: [prefix(`${ROUTED.v4}/32`)],
+      udpPrefixes: [],
+      nodes: NODES.filter((other) => other !== node),
+      hasMet: true,
+      healthOf: () => 'working',
+      canTunnel: true,
+    })
+    const ends = renderEnds(rules.tunnel!, [])
+    await netns.exec(['ip', '-batch', '-'], { input: renderDevice(rules.tunnel!) + ends.ip })
+    await netns.exec(['bridge', '-batch', '-'], { input: ends.bridge })
+    await nft(
+      netns,
+      `${renderRuleset(rules, true)}
+      add element ip ferrule running { ip }
+      table ip trial {
+        counter arrived { }
+        chain in { type filter hook prerouting priority -450; ip daddr ${ROUTED.v4} ip ttl < 16 counter name arrived; }
+        chain stray { type filter hook forward priority 0; drop; }
+      }`,
+    )
+  }
+
+  const start = performance.now()
+  await router.exec([...CLIENT_PROGRAM, 'strays', ROUTED.v4, macOf('n2', 'eth0'), String(SECONDS)])
+  const seconds = (performance.now() - start) / 1000
+  const counts = []
+  for (const { name } of NODES.filter((node) => node.name !== 'n2')) {
+    counts.push(
+      Number(/packets (\d+)/.exec(await nft(net.netns(name), 'list counter ip trial arrived'))![1]),
+    )
+  }
+  const { perSecond, burst } = questionLimit(COUNT - 1)
+  assert.ok(Math.min(...counts) > perSecond, `every node gets the questions: ${counts}`)
+  assertWithinLimit(t, {
+    what: `between ${COUNT} nodes, for 100,000 stray ACKs in ${Math.round(seconds)} s`,
+    value: counts.reduce((sum, count) => sum + count),
+    // A port that comes again has the second rate.
+    limit: (COUNT - 1) * 2 * (burst + Math.ceil(seconds) * perSecond),
+    unit: 'packets',
+  })
+})

@@ -1,0 +1,157 @@
+// Drill: handover. Forged messages and tunnel packets. Each test also sends the genuine one, so that it cannot pass because its
+// packets never arrive.
+import assert from 'node:assert/strict'
+import { after, before, suite, test } from 'node:test'
+import { parseStoredNodes } from '../../src/handover/listings.ts'
+import { keysIn, type NodeKeys } from '../../src/handover/offer.ts'
+import { MESSAGES } from '../../src/handover/packets.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
+import { CLIENT, NEIGHBOR, NODES, type NodeName } from '../nodes/support/network.ts'
+import { eventually } from '../support/eventually.ts'
+import { allReady, nft, skip, timeout, withChain } from './support/handover-checks.ts'
+import { type ForgedPacket, frameOf } from './support/handover-frames.ts'
+import {
+  CLIENT_PROGRAM,
+  type HandoverSite,
+  openHandoverSite,
+  ROUTED,
+} from './support/handover-site.ts'
+import { macIn } from './support/responding.ts'
+
+suite('forged packets', { skip }, () => {
+  let site: HandoverSite
+  const keys = {} as Record<NodeName, NodeKeys>
+  const netnsOf = (name: NodeName) => site.nodes[name].netns
+  before(async () => {
+    site = await openHandoverSite(['--handover=10m'], {}, { hasRacks: true, hasUdp: true })
+    await allReady(site)
+    for (const name of NODES) {
+      const stored = parseStoredNodes(await nft(netnsOf(name), 'list set ip ferrule stored'))
+      keys[name] = keysIn(stored.find(({ number }) => number === 0)!.secret)
+    }
+  })
+  after(() => site?.[Symbol.asyncDispose]())
+
+  /** From n1's address on the link, as any machine there can. */
+  async function onLink(packet: ForgedPacket): Promise<void> {
+    const macs = {
+      from: await macIn(netnsOf('n1'), 'eth0'),
+      to: await macIn(netnsOf('n2'), 'eth0'),
+    }
+    await site.server.exec([...CLIENT_PROGRAM, 'frames', frameOf(macs, packet).toString('hex')])
+    // The switch must find n1 again.
+    await netnsOf('n1').exec(['ping', '-c1', site.addressesOf('n2').v4])
+  }
+
+  /** By default from n3's address, as one of its Pods can. */
+  async function inTunnel(
+    packets: readonly ForgedPacket[],
+    from: Netns = netnsOf('n3'),
+    port = 7946,
+  ): Promise<void> {
+    const header = Buffer.from(`08000000${keys.n2.vni.toString(16).padStart(6, '0')}00`, 'hex')
+    const macs = { from: keys.n3.tunnelMac, to: keys.n2.tunnelMac }
+    const texts = packets.map((packet) =>
+      Buffer.concat([header, frameOf(macs, packet)]).toString('hex'),
+    )
+    await from.exec([
+      ...CLIENT_PROGRAM,
+      'datagrams',
+      site.addressesOf('n2').v4,
+      String(port),
+      ...texts,
+    ])
+  }
+
+  const FORGERS = [
+    { who: 'a machine on the LAN', owner: 'n3', claimer: 'n1', port: 20_001, send: onLink },
+    {
+      who: 'a Pod',
+      owner: 'n1',
+      claimer: 'n3',
+      port: 20_002,
+      send: (packet: ForgedPacket) => inTunnel([packet]),
+    },
+  ] as const
+  for (const { who, owner, claimer, port, send } of FORGERS) {
+    test(`${who} cannot divert a flow`, { timeout }, async () => {
+      await site.route(owner)
+      const flow = site.flow(ROUTED.v4, port)
+      for (const _ of [1, 2]) assert.equal(await flow.send(), owner)
+      await site.route('n2')
+      const { signature } = keys[claimer]
+      const packet = { from: CLIENT.v4, to: ROUTED.v4, port, kind: 'udp' } as const
+      for (const hopLimit of [MESSAGES.mine, MESSAGES.gone]) {
+        await send({ ...packet, hopLimit, signature: [signature[0], signature[1] ^ 1] })
+        await send({ ...packet, hopLimit, signature: [signature[0] ^ 1, signature[1]] })
+      }
+      assert.equal(await flow.send(), owner)
+      await send({ ...packet, hopLimit: MESSAGES.mine, signature })
+      assert.notEqual(await flow.send(), owner)
+    })
+  }
+
+  const countOn = async (netns: Netns) =>
+    Number(/packets (\d+)/.exec(await nft(netns, 'list table inet trial'))![1])
+
+  test('the tunnel delivers only packets of flows that the node has let in itself, even with all its secrets', {
+    timeout,
+  }, async () => {
+    await site.route('n2')
+    const flow = site.flow(ROUTED.v4, 20_003)
+    for (const _ of [1, 2]) assert.equal(await flow.send(), 'n2')
+    const n2 = netnsOf('n2')
+    // After the rules of the hand-over, and before kube-proxy's.
+    await using _ = await withChain(
+      n2,
+      `prerouting priority -150; iifname ferrule ip saddr ${CLIENT.v4} counter`,
+    )
+    const targets = [ROUTED.v4, NEIGHBOR.v4, site.addressesOf('n2').v4]
+    const strangers = targets.flatMap((to) =>
+      (['syn', 'ack', 'udp'] as const).flatMap((kind) =>
+        [64, ...Object.values(MESSAGES).filter((some) => some !== MESSAGES.test)].map(
+          (hopLimit) => ({ from: CLIENT.v4, to, port: 30_000, kind, hopLimit }),
+        ),
+      ),
+    )
+    await inTunnel([
+      ...strangers,
+      { from: CLIENT.v4, to: ROUTED.v4, port: 20_003, kind: 'udp', hopLimit: MESSAGES.pass },
+    ])
+    await eventually(async () => assert.equal(await countOn(n2), 1))
+    assert.doesNotMatch(await n2.exec(['conntrack', '--dump']), /sport=30000 /)
+  })
+
+  test('the tunnel takes packets only from nodes, and only through the port that the firewall has let through', {
+    timeout,
+  }, async () => {
+    const n2 = netnsOf('n2')
+    const packets = [
+      { from: CLIENT.v4, to: ROUTED.v4, port: 30_001, kind: 'ack', hopLimit: MESSAGES.pass },
+    ] as const
+    await using _ = await withChain(
+      n2,
+      'prerouting priority -450; iifname ferrule tcp sport 30001 counter',
+    )
+    await nft(n2, 'add rule inet firewall in udp dport 7947 accept')
+    await inTunnel(packets, site.server)
+    await inTunnel(packets, site.server, 7947)
+    await inTunnel(packets, netnsOf('n3'), 7947)
+    await inTunnel(packets)
+    await eventually(async () => assert.equal(await countOn(n2), 1))
+    await nft(n2, 'insert rule inet firewall in udp dport 7946 @th,64,8 8 counter drop')
+    await inTunnel(packets)
+    await eventually(async () =>
+      assert.match(await nft(n2, 'list table inet firewall'), /packets [1-9]/),
+    )
+    assert.equal(await countOn(n2), 1)
+  })
+
+  test('no log and no page shows a secret', { timeout }, async () => {
+    const stored = parseStoredNodes(await nft(netnsOf('n1'), 'list set ip ferrule stored'))
+    const pages = ['/status.json', '/plan.json', '/metrics'].map((path) => site.get('n1', path))
+    const all = (await Promise.all([site.nodes.n1.speaker.log(), ...pages])).join()
+    assert.equal(stored.length, NODES.length)
+    for (const { secret } of stored) assert.ok(!all.includes(secret))
+  })
+})
