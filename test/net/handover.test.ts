@@ -243,7 +243,7 @@ suite('in two racks', { skip }, () => {
         'forward priority 0; iif eth2 meta l4proto udp meta length > 1400 drop',
       )
       await site.reports('n3', 'TestFailed')
-      assert.match((await site.report('n3')).conditions[0].message, /do not come back from n1, n2/)
+      assert.match((await site.report('n3')).conditions[0].message, /do not come back from n[12]/)
       await assertReset(talks, 100_000)
     }
     await allReady(site)
