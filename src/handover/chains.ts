@@ -79,16 +79,23 @@ export function wordsOf(rules: HandoverRules, family: Family) {
   // moment, whose secret seed prevents chosen collisions.
   const hash = (client: 's' | 'd', service: 's' | 'd') =>
     `meta priority set jhash ${ip} ${client}addr . ${ip} ${service}addr mod 4294967295 seed ${keysIn(rules.self.secret).vni}`
+  const silent = rules.silent.filter((node) => node.family === family && node.lastBytes.length > 0)
+  // nft 1.0.6 cannot list a key of more than four parts that has a plain number, so both ports are one part.
+  const segment = `${ip} saddr . ${ip} daddr . @th,0,32 . tcp ackseq`
   return {
     ...WORDS[family],
     hash,
     family,
     asked,
-    silent: rules.silent.filter((node) => node.family === family),
+    silent,
     devices,
     flow: `${ip} saddr . th sport . ${ip} daddr . th dport`,
-    /** nft 1.0.6 cannot list a key of more than four parts that has a plain number, so both ports are one part. */
-    segment: `${ip} saddr . ${ip} daddr . @th,0,32 . tcp ackseq`,
+    segment,
+    /**
+     * The client of a dead connection always acknowledges the same byte, and a forger cannot guess it. But a silent node never
+     * ends a question, so beside one all packets of a flow count as one.
+     */
+    question: silent.length > 0 ? `${segment} & 0` : segment,
     limit: `limit rate ${perSecond}/second burst ${burst} packets`,
     isMessage: `${ttl} <= ${MESSAGES.pass}`,
     /** In the hooks prerouting and input, `dup` lowers the hop limit of its copy by one. */
@@ -144,7 +151,7 @@ function receivingChains({ self, interface: link }: HandoverRules, words: TableW
   const { ip, ttl, label, flow, hash, family, isMessage, as, loopback } = words
   const toSpeaker = `meta mark set 0 ${as('tested')} dup to ${loopback} device "lo" drop`
   const renew = 'update @running { meta protocol }'
-  const forget = `${hash('s', 'd')} delete @owners { ${OWNER} }`
+  const forget = `delete @owners { ${OWNER} }`
   const isStrict = self.isStrict && family === 4
   return `
   chain reset_client {
@@ -159,13 +166,13 @@ function receivingChains({ self, interface: link }: HandoverRules, words: TableW
     goto to_marked
   }
   chain remember_owner {
-    ${forget} add @owners { ${OWNER} }
-    meta l4proto 6 delete @asked { ${flow} } delete @waiting { ${flow} } delete @unanswered { ${words.segment} } update @confirmed { ${flow} }
+    ${hash('s', 'd')} ${forget} add @owners { ${OWNER} }
+    meta l4proto 6 delete @asked { ${words.question} } delete @waiting { ${words.question} } delete @unanswered { ${words.segment} } update @confirmed { ${flow} }
     drop
   }
   chain signed {
     ${ttl} ${MESSAGES.mine} goto remember_owner
-    ${ttl} ${MESSAGES.gone} ${forget} drop
+    ${ttl} ${MESSAGES.gone} ${hash('s', 'd')} meta mark set ${FLOW_HASH} map @owners meta mark . ether saddr @senders ${forget} drop
     ${ttl} ${MESSAGES.test} ${renew} meta mark set 0 notrack accept
     ${ttl} ${MESSAGES.tested} ${toSpeaker}
     drop
@@ -236,24 +243,23 @@ function ownerChains({ tunnel }: HandoverRules, words: TableWords): string {
  *   more kube-proxy gets the packet, and the client its reset.
  * - A question over the limit is dropped, never reset. Its repetition has a rate of its own, which a flood of random ports
  *   does not use up.
+ * - A segment with a small hop limit may come from a node that this one does not know yet, and must not travel on.
  * - Beside silent nodes, only a client that sends the same data for the fourth time shows that its connection is dead.
  */
 function askerChains(_: HandoverRules, words: TableWords): string {
-  const { ip, ttl, flow, hash, limit, as, tooBig, isMessage, silent, devices, lastByte } = words
+  const { ip, flow, hash, limit, as, tooBig, isMessage, silent, devices, lastByte } = words
   const findOwner = `meta mark set ${FLOW_HASH} map @owners`
-  const ask = `add @asked { ${flow} } add @waiting { ${flow} } add @unanswered { ${words.segment} }`
+  const ask = `add @asked { ${words.question} } add @waiting { ${words.question} } add @unanswered { ${words.segment} }`
   const isRepeated = `update @repeated { ${ip} saddr . tcp sport . tcp sequence . tcp ackseq limit rate over 1/minute burst 3 packets }`
-  const copies = silent
-    .filter(({ lastBytes }) => lastBytes.length > 0)
-    .map(
-      ({ hop, lastBytes }) =>
-        `${ip} daddr & ${lastByte(255)} { ${lastBytes.map(lastByte).join(', ')} } dup to ${hop.text} device "${devices.direct}"`,
-    )
+  const copies = silent.map(
+    ({ hop, lastBytes }) =>
+      `${ip} daddr & ${lastByte(255)} { ${lastBytes.map(lastByte).join(', ')} } dup to ${hop.text} device "${devices.direct}"`,
+  )
   const silentRate = Math.ceil(SILENT_PER_SECOND / Math.max(1, copies.length))
   return `
   chain to_silent {
-    ${copies.length > 0 ? `limit rate over ${silentRate}/second burst ${silentRate} packets return` : ''}
     ${as('pass')}
+    ${copies.length > 0 ? `limit rate over ${silentRate}/second burst ${silentRate} packets return` : ''}
     ${copies.join('\n    ')}
   }
   chain pass {
@@ -271,7 +277,7 @@ function askerChains(_: HandoverRules, words: TableWords): string {
     drop
   }
   chain overdue {
-    ${findOwner} delete @owners { ${OWNER} } delete @asked { ${flow} } return
+    ${findOwner} delete @owners { ${OWNER} } delete @asked { ${words.question} } return
     meta priority set none
     ${copies.length > 0 ? '' : 'accept'}
     tcp flags & psh != 0 ${isRepeated} accept
@@ -282,7 +288,7 @@ function askerChains(_: HandoverRules, words: TableWords): string {
   chain unknown_segment {
     ${hash('s', 'd')}
     ${flow} @confirmed ${findOwner} meta mark @paths goto pass
-    ${flow} @asked ${flow} != @waiting meta protocol != @patient jump overdue
+    ${words.question} @asked ${words.question} != @waiting meta protocol != @patient jump overdue
     ${findOwner} meta mark @paths goto ask_owner
     ${limit} goto ask_all
     ${flow} @deferred ${limit} goto ask_all
@@ -305,15 +311,16 @@ function askerChains(_: HandoverRules, words: TableWords): string {
   chain from_client {
     ct state established ct direction original goto known
     ct state established,related,untracked accept
-    tcp flags & syn == 0 goto unknown_segment
     meta l4proto 17 ${ip} daddr @udp_pools goto unknown_datagram
+    ${isMessage} accept
+    tcp flags & syn == 0 goto unknown_segment
     ${tooBig} ${limit} goto unknown_error
   }
   chain tracked {
     type filter hook prerouting priority -190; policy accept;
     ${ip} daddr != @pools accept
     ${isMessage} ether saddr @nodes goto from_node
-    ${ttl} > ${MESSAGES.pass} meta protocol @running goto from_client
+    meta protocol @running goto from_client
   }`
 }
 

@@ -10,6 +10,7 @@ const OFFER: HandoverOffer = {
   groups: ALL_GROUPS,
   secret: '0123456789abcdef01234567',
   isStrict: true,
+  isUntracked: true,
   needsTunnel: true,
 }
 
@@ -23,6 +24,7 @@ test('an offer has a round trip, and 0.3.0 reads it', () => {
     groups: 6n,
     secret: undefined,
     isStrict: false,
+    isUntracked: false,
     needsTunnel: false,
   }
   for (const offer of [OFFER, silent]) {

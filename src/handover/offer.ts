@@ -18,12 +18,14 @@ export interface HandoverOffer {
   readonly mac: string
   /** An address of the other IP family on that interface. */
   readonly second: Address | undefined
-  /** The node wants a copy of every unclaimed packet to these addresses, because it or its peers cannot ask and answer. */
+  /** A node of 0.3.0 may know connections to these addresses. A later one joins the circles of these groups. */
   readonly groups: AddressGroups
-  /** In hexadecimal digits. The node signs its messages with it. Undefined: the node is silent, and answers no question. */
+  /** In hexadecimal digits. The node signs its messages with it. Undefined: it runs 0.3.0. */
   readonly secret: string | undefined
   /** Its `rp_filter` drops a passed packet unless the route to the client leaves through that interface. */
   readonly isStrict: boolean
+  /** Its conntrack misses the connections of Services, so it may deliver a packet and not say so. */
+  readonly isUntracked: boolean
   /** It reaches some node only through the tunnel, so all nodes open theirs. */
   readonly needsTunnel: boolean
 }
@@ -37,7 +39,8 @@ const OFFER =
 export function printOffer(offer: HandoverOffer): string {
   const digits = offer.groups.toString(16).padStart(GROUP_COUNT / 4, '0')
   const groups = Buffer.from(digits, 'hex').toString('base64url')
-  const flags = (offer.isStrict ? 's' : '') + (offer.needsTunnel ? 't' : '')
+  const flags =
+    (offer.isStrict ? 's' : '') + (offer.needsTunnel ? 't' : '') + (offer.isUntracked ? 'u' : '')
   const answering = offer.secret ? [flags, `#${offer.secret}`] : []
   // 0.3.0 passes packets to the nodes that know a group, while one of them says that it has changed.
   return [offer.mac, offer.second?.text ?? '', groups, groups, ...answering].join('|')
@@ -53,6 +56,7 @@ export function parseOffer(text: string): HandoverOffer | undefined {
     groups: BigInt(`0x${Buffer.from(groups, 'base64url').toString('hex')}`),
     secret,
     isStrict: flags.includes('s'),
+    isUntracked: flags.includes('u'),
     needsTunnel: flags.includes('t'),
   }
 }

@@ -58,15 +58,15 @@ export interface OwnMachine {
 const PATHS_OF_A_NODE = 4
 /** Without conntrack each packet goes to all nodes, so their number has the limit that 0.3.0 had. */
 const UNTRACKED_MAX = 16
-/** Next hops on the tunnel's device. They only choose a hardware address, and appear in no packet. */
-const TUNNEL_HOPS = { 4: 0xf0n << 24n, 6: 0xfe80n << 112n } as const
+/** Next hops on the tunnel's device. They only choose a hardware address, and appear in no packet. Clusters use the start of class E. */
+const TUNNEL_HOPS = { 4: 0xfffen << 16n, 6: 0xfe80n << 112n } as const
 
 /** The paths to one node, the better one first. */
 export function pathsTo(node: HandoverNode, family: Family, own: OwnMachine): HandoverPath[] {
-  if (!node.secret || own.whyUntracked) return []
+  if (!node.secret) return []
   const keys = keysIn(node.secret)
   const id = node.number * PATHS_OF_A_NODE + (family === 4 ? 0 : 2)
-  const far = addressOf(family, TUNNEL_HOPS[family] + BigInt(node.number))
+  const far = addressOf(family, TUNNEL_HOPS[family] + BigInt(node.number % 0xffff))
   const tunnel: HandoverPath = {
     id: id + 1,
     node,
@@ -90,11 +90,11 @@ export function silentAmong(
 ): SilentNode[] {
   const near = nodes.flatMap((node) => {
     const hop = hopOnLink(node, family, own.link)
-    return hop && (own.whyUntracked || !node.secret) ? { node, hop } : []
+    return hop && (node.isUntracked || !node.secret) ? { node, hop } : []
   })
-  const isCrowded = own.whyUntracked !== undefined && near.length >= UNTRACKED_MAX
+  const isCrowded = near.filter(({ node }) => node.isUntracked).length >= UNTRACKED_MAX
   return near.map(({ node: { name, mac, secret, groups }, hop }) => {
-    const lastBytes = isCrowded ? [] : lastBytesIn(secret ? ALL_GROUPS : groups)
+    const lastBytes = secret && isCrowded ? [] : lastBytesIn(secret ? ALL_GROUPS : groups)
     return { name, family, hop, mac, lastBytes }
   })
 }

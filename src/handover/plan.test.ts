@@ -18,6 +18,7 @@ const node = (text: string, more: Partial<HandoverNode> = {}): HandoverNode => {
     groups: 0n,
     secret: String(number).repeat(24),
     isStrict: false,
+    isUntracked: false,
     needsTunnel: false,
     isAbsent: false,
     ...more,
@@ -145,7 +146,7 @@ test('a node of 0.3.0 on the link gets copies for its groups, and no test', () =
     rules.silent.map(({ name, lastBytes }) => [name, lastBytes]),
     [['n7', [1, 2]]],
   )
-  assert.deepEqual([tests, facts.silent], [[], 2])
+  assert.deepEqual([tests, facts.hasOlder], [[], true])
 })
 
 test('of the new nodes on a link, only the first one with a speaker joins the circles of 0.3.0', () => {
@@ -156,10 +157,10 @@ test('of the new nodes on a link, only the first one with a speaker joins the ci
   assert.equal(groupsBeside(node('10.0.0.6')), 0n)
 })
 
-test('a node without conntrack is silent, and copies to at most 15 others', () => {
-  const machine = { ...MACHINE, whyUntracked: 'IPVS' }
-  const { offer, rules } = planOf([NEAR], { machine })
-  assert.deepEqual([offer.secret, offer.groups, rules.paths], [undefined, ALL_GROUPS, []])
-  assert.equal(rules.silent[0]?.lastBytes.length, 256)
-  assert.equal(planOf(Array(16).fill(NEAR), { machine }).rules.silent[0]?.lastBytes.length, 0)
+test('a node without conntrack says so, and gets both questions and copies, unless 16 are such', () => {
+  assert.ok(planOf([], { machine: { ...MACHINE, whyUntracked: 'IPVS' } }).offer.isUntracked)
+  const untracked = { ...NEAR, isUntracked: true }
+  const { rules } = planOf([untracked])
+  assert.deepEqual([rules.chosen.length, rules.silent[0]?.lastBytes.length], [1, 256])
+  assert.equal(planOf(Array(16).fill(untracked)).rules.silent[0]?.lastBytes.length, 0)
 })

@@ -39,8 +39,8 @@ export interface HandoverFacts {
   readonly isTesting: boolean
   /** The nodes whose speaker runs, and which answer on no path. */
   readonly unreached: readonly string[]
-  /** The number of nodes whose speaker cannot answer. */
-  readonly silent: number
+  /** Some node runs 0.3.0, and answers no test. */
+  readonly hasOlder: boolean
   /** Only if a pool keeps UDP flows, and the tunnel cannot carry packets of the usual size. */
   readonly udpBytesMax: number | undefined
 }
@@ -98,8 +98,8 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
     },
     offer: {
       ...own,
-      secret: machine.whyUntracked ? undefined : secret,
-      groups: machine.whyUntracked || isGateway(world) ? ALL_GROUPS : 0n,
+      isUntracked: machine.whyUntracked !== undefined,
+      groups: isGateway(world) ? ALL_GROUPS : 0n,
       needsTunnel,
     },
     pools,
@@ -116,7 +116,7 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
       unreached: namesOf(
         choices.filter(({ node, isFailed }) => isFailed && !node.isAbsent).map(({ node }) => node),
       ),
-      silent: nodes.filter((node) => !node.secret).length,
+      hasOlder: nodes.some((node) => !node.secret),
       udpBytesMax: isNarrow ? tunnel.mtu : undefined,
     },
   }

@@ -48,8 +48,8 @@ table ${table} {
   set running { typeof meta protocol; flags dynamic, timeout; timeout ${LEASE_SECONDS}s; size 8; }
   ${flows('map owners', OWNER, MEMORY_SECONDS)}
   ${flows('set confirmed', flow, 1)}
-  ${flows('set waiting', flow, 1)}
-  ${flows('set asked', flow, 120)}
+  ${flows('set waiting', words.segment, 1)}
+  ${flows('set asked', words.segment, 120)}
   ${flows('set unanswered', words.segment, UNANSWERED_SECONDS)}
   ${flows('set deferred', flow, 3)}
   ${flows('set told', flow, 10)}
@@ -121,6 +121,11 @@ function listsOf(rules: HandoverRules, family: Family) {
       'paths',
       'meta mark',
       paths.map(({ id }) => String(id)),
+    ),
+    set(
+      'senders',
+      'meta mark . ether saddr',
+      paths.map(({ id, mac }) => `${id} . ${mac}`),
     ),
     set('stored', 'meta mark', [rules.self, ...rules.others].map(printStoredNode)),
     map(

@@ -93,7 +93,7 @@ export function renderEnds(
   const ip = [
     `link set ${TUNNEL_DEVICE} mtu ${mtu} up`,
     // Without the lock, the device would lower the MTU of this route to what needs no fragments.
-    `route replace 240.0.0.0/8 ${dev} mtu lock ${mtu}`,
+    `route replace 255.254.0.0/16 ${dev} mtu lock ${mtu}`,
     ...(hasIpv6 ? [`route replace fe80::/96 ${dev} mtu lock ${mtu}`] : []),
     ...gone.map(({ hop }) => `neighbor delete ${hop} ${dev}`),
     ...ends.flatMap(({ hops, keys }) =>

@@ -42,8 +42,8 @@ export function handoverCondition(state: HandoverState): NodeCondition {
   }
   if (state.isTesting)
     return as('Unknown', 'Testing', 'The hand-over waits for its first test packets')
-  if (state.silent) {
-    const which = 'Some nodes answer no test, because they run Ferrule 0.3.0 or lack kube-proxy'
+  if (state.hasOlder) {
+    const which = 'Some nodes answer no test, because they run Ferrule 0.3.0'
     return as(
       'Unknown',
       'OlderSpeakers',

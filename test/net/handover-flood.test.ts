@@ -30,6 +30,7 @@ const NODES = Array.from({ length: COUNT }, (_, at): HandoverNode => {
     second: undefined,
     groups: 0n,
     isStrict: false,
+    isUntracked: false,
     needsTunnel: true,
     isAbsent: false,
   }

@@ -8,7 +8,7 @@ import { MESSAGES } from '../../src/handover/packets.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { CLIENT, NEIGHBOR, NODES, type NodeName } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
-import { allReady, nft, skip, timeout, withChain } from './support/handover-checks.ts'
+import { allReady, assertAlive, nft, skip, timeout, withChain } from './support/handover-checks.ts'
 import { type ForgedPacket, frameOf } from './support/handover-frames.ts'
 import {
   CLIENT_PROGRAM,
@@ -90,6 +90,51 @@ suite('forged packets', { skip }, () => {
       assert.notEqual(await flow.send(), owner)
     })
   }
+
+  /** As a client's packet, from a machine on the link. */
+  async function asClient(packet: ForgedPacket, to: NodeName): Promise<void> {
+    const macs = { from: await macIn(site.server, 'eth0'), to: await macIn(netnsOf(to), 'eth0') }
+    await site.server.exec([...CLIENT_PROGRAM, 'frames', frameOf(macs, packet).toString('hex')])
+  }
+
+  test('a forger cannot make a third node claim a flow, or disown it', { timeout }, async () => {
+    await site.route('n3')
+    const flow = site.flow(ROUTED.v4, 20_004)
+    for (const _ of [1, 2]) assert.equal(await flow.send(), 'n3')
+    await site.route('n1')
+    const packet = { from: CLIENT.v4, to: ROUTED.v4, port: 20_004, kind: 'udp' } as const
+    {
+      await using _ = await withChain(
+        netnsOf('n1'),
+        `prerouting priority -450; udp sport 20004 ip ttl ${MESSAGES.gone} counter`,
+      )
+      await onLink({ ...packet, hopLimit: MESSAGES.pass })
+      await eventually(async () => assert.equal(await countOn(netnsOf('n1')), 1))
+    }
+    assert.equal(await flow.send(), 'n3')
+    await asClient({ ...packet, hopLimit: 5 }, 'n2')
+    assert.doesNotMatch(await netnsOf('n2').exec(['conntrack', '--dump']), /sport=20004 /)
+  })
+
+  test('forged segments do not make a node give up an idle connection', { timeout }, async () => {
+    await site.route('n1')
+    const talk = await site.connect(ROUTED.v4)
+    await site.route('n2')
+    const n2 = netnsOf('n2')
+    const forged = {
+      from: CLIENT.v4,
+      to: ROUTED.v4,
+      port: Number(talk.port),
+      kind: 'ack',
+      hopLimit: 64,
+    } as const
+    await asClient(forged, 'n2')
+    assert.match(await nft(n2, 'list set ip ferrule asked'), /elements/)
+    await eventually(async () =>
+      assert.doesNotMatch(await nft(n2, 'list set ip ferrule waiting'), /elements/),
+    )
+    await assertAlive([talk])
+  })
 
   const countOn = async (netns: Netns) =>
     Number(/packets (\d+)/.exec(await nft(netns, 'list table inet trial'))![1])

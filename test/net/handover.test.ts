@@ -18,9 +18,11 @@ import {
 } from './support/handover-checks.ts'
 import {
   CLIENT_PROGRAM,
+  FIREWALL,
   type HandoverSite,
   ON_LAN,
   openHandoverSite,
+  PROXY,
   ROUTED,
 } from './support/handover-site.ts'
 import { macIn } from './support/responding.ts'
@@ -170,6 +172,18 @@ suite('in two racks', { skip }, () => {
     assert.deepEqual(await through(), ['n1', 'n1'])
     await allReady(site)
     await site.route('n2')
+    await assertAlive(talks)
+  })
+
+  test('a reload of the firewall, which removes all tables, breaks no moved connection', {
+    timeout,
+  }, async () => {
+    const talks = await movedTalks(site, 'n3', 'n2')
+    await assertAlive(talks)
+    await nft(netnsOf('n2'), 'flush ruleset')
+    await assertAlive(talks)
+    // kube-proxy needs longer than the speaker.
+    await nft(netnsOf('n2'), PROXY + FIREWALL)
     await assertAlive(talks)
   })
 

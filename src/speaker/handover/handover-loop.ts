@@ -14,6 +14,7 @@ import { describe } from '../../net/describe.ts'
 import type { Prefix } from '../../net/prefix.ts'
 import type { Log } from '../../program/log.ts'
 import { type HandoverState, handoverCondition } from '../../report/handover-condition.ts'
+import { BOOT_MS } from '../health/boot-watch.ts'
 import type { Gossip } from '../layer2/gossip.ts'
 import { HandoverWatch } from './handover-watch.ts'
 import { HandoverNeighbors } from './neighbors.ts'
@@ -214,7 +215,7 @@ export class HandoverLoop {
 
   /** After a boot, kube-proxy may start later than the speaker. */
   #reviewAt(): number {
-    const isSoon = this.#isFailing() || this.#state?.whyUntracked
+    const isSoon = this.#isFailing() || (this.#state?.whyUntracked && this.#reviewedAt < BOOT_MS)
     return this.#reviewedAt + (isSoon ? REVIEW_MS.failing : REVIEW_MS.working)
   }
 

@@ -9,6 +9,7 @@ const speaker = (secret: string | undefined) => {
     second: undefined,
     groups: 0n,
     isStrict: false,
+    isUntracked: false,
     needsTunnel: false,
   }
   return {

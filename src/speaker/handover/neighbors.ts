@@ -38,6 +38,7 @@ export class HandoverNeighbors {
         name: some.address.text,
         groups: 0n,
         needsTunnel: false,
+        isUntracked: false,
         isAbsent: true,
       }
       this.#known.set(some.address.text, { node, until: now + ABSENT_MAX_MS })

@@ -52,7 +52,7 @@ export const PROXY = (['v4', 'v6'] as const)
   })
   .join('')
 
-const FIREWALL = `table inet firewall { chain in { type filter hook input priority 0; policy drop;
+export const FIREWALL = `table inet firewall { chain in { type filter hook input priority 0; policy drop;
   iif lo accept; ct state established,related accept; meta l4proto { icmp, icmpv6 } accept; meta l4proto { tcp, udp } th dport 7946 accept; }; }`
 
 /** Answers a datagram with the address of the node through which it came. */
