@@ -89,6 +89,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     await kubectl(...OWN, 'delete', ...speaker)
     await eventually(() => assertOldSpeakers(without('n1')))
     await kubectl(...OWN, 'wait', '--for=condition=Ready', '--timeout=120s', ...speaker)
+    await reports('HandoverReady', 'n1', 'OlderSpeakers')
     await routes(NODES)
     await count(t)
   })

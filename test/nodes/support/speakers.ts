@@ -36,10 +36,10 @@ export function speakersOf(cluster: () => Cluster) {
 
     /** Waits until the reason of a node's condition matches the pattern. */
     async reports(type: string, node: NodeName, reason: string): Promise<void> {
-      const path = `jsonpath={.status.conditions[?(@.type=="${type}")].reason}`
+      const path = `jsonpath={range .status.conditions[?(@.type=="${type}")]}{.reason}: {.message}{end}`
       await eventually(async () => {
         const found = await kubectl(...OWN, 'get', `configurationstate/speaker-${node}`, '-o', path)
-        assert.match(found, new RegExp(`^(${reason})$`), `${type} of ${node} is "${found}"`)
+        assert.match(found, new RegExp(`^(${reason})(:|$)`), `${type} of ${node} is "${found}"`)
       }, PATIENCE_MS)
     },
   }
