@@ -46,7 +46,7 @@ export function parseStoredNodes(text: string): StoredNode[] {
 /** Reads `nft list set TABLE unanswered`. Leaves out the questions of the last `waitMs`. */
 export function parseUnanswered(text: string, waitMs: number): UnansweredPacket[] {
   const row =
-    /([\da-f.:]+) \. ([\da-f.:]+) \. (\w+) \. (\w+) (?:timeout \w+ )?expires (?:(\d+)s)?(?:(\d+)ms)?/g
+    /([\da-f.:]{2,45}) \. ([\da-f.:]{2,45}) \. (\w+) \. (\w+) (?:timeout \w+ )?expires (?:(\d+)s)?(?:(\d+)ms)?/g
   return [...text.matchAll(row)].flatMap(
     ([, from = '', to = '', ports, ack, seconds = 0, ms = 0]) => {
       const [client, service] = [parseAddress(from), parseAddress(to)]
