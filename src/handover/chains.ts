@@ -6,7 +6,7 @@ import type { StoredNode } from './listings.ts'
 import { keysIn } from './offer.ts'
 import { IP_BYTES, MESSAGES, OWN_MARKS, TCP_BYTES, TEST_CLIENTS } from './packets.ts'
 import type { HandoverPath, SilentNode } from './paths.ts'
-import { type HandoverTunnel, TUNNEL_DEVICE } from './tunnel.ts'
+import { type HandoverTunnel, PORT_BIT, TUNNEL_DEVICE } from './tunnel.ts'
 
 export interface HandoverRules {
   readonly families: readonly Family[]
@@ -338,7 +338,7 @@ function tunnelChains({ tunnel, port, self }: HandoverRules, words: TableWords):
   chain tunnel_port {
     type filter hook input priority 2000000000; policy accept;
     ${isOuter && tunnel ? `udp dport ${tunnel.ownPort} drop` : ''}
-    ${isOuter && senders ? `${isVxlan} ${ip} saddr { ${senders} } udp dport set ${tunnel?.ownPort} accept` : ''}
+    ${isOuter && senders ? `${isVxlan} ${ip} saddr { ${senders} } @th,0,32 set @th,0,32 ^ ${PORT_BIT * 0x1_0001} accept` : ''}
     ${isOuter ? `${ip} daddr ${self.address.text} ${isVxlan} drop` : ''}
   }
   chain segment_size {

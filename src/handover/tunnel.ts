@@ -28,6 +28,12 @@ interface TunnelEnd {
   readonly hops: readonly Address[]
 }
 
+/**
+ * The rules flip this bit in both ports of a packet, and only one of them has it. So the checksum stays right, which nft 1.1.3
+ * would spoil in a reassembled packet.
+ */
+export const PORT_BIT = 0x4000
+
 /** UDP, VXLAN and Ethernet. */
 const HEADER_BYTES = 8 + 8 + 14
 const FRAGMENTING_MTU = 65_000
@@ -55,7 +61,7 @@ export function planTunnel(
     address,
     keys: keysIn(secret),
     port,
-    ownPort: port === 65_535 ? port - 1 : port + 1,
+    ownPort: port ^ PORT_BIT,
     fittingBytes,
     mtu: address.family === 4 ? FRAGMENTING_MTU : fittingBytes,
     ends: [...byNode].map(([node, own]) => ({
@@ -67,8 +73,9 @@ export function planTunnel(
 }
 
 /** For `ip -batch`. Few source ports mean few entries in conntrack, and these are enough to spread the load. */
-export function renderDevice({ address, keys, ownPort, mtu }: HandoverTunnel): string {
-  const vxlan = `id ${keys.vni} local ${address.text} dstport ${ownPort} srcport 61000 61064 nolearning udpcsum`
+export function renderDevice({ address, keys, port, ownPort, mtu }: HandoverTunnel): string {
+  const first = port & PORT_BIT ? 45_000 : 61_000
+  const vxlan = `id ${keys.vni} local ${address.text} dstport ${ownPort} srcport ${first} ${first + 64} nolearning udpcsum`
   return `link add ${TUNNEL_DEVICE} address ${keys.tunnelMac} mtu ${mtu} type vxlan ${vxlan}
 link set ${TUNNEL_DEVICE} arp off multicast off
 address add ${DEVICE_ADDRESS} scope host dev ${TUNNEL_DEVICE}

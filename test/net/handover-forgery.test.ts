@@ -178,10 +178,10 @@ suite('forged packets', { skip }, () => {
       n2,
       'prerouting priority -450; iifname ferrule tcp sport 30001 counter',
     )
-    await nft(n2, 'add rule inet firewall in udp dport 7947 accept')
+    await nft(n2, 'add rule inet firewall in udp dport 24330 accept')
     await inTunnel(packets, site.server)
-    await inTunnel(packets, site.server, 7947)
-    await inTunnel(packets, netnsOf('n3'), 7947)
+    await inTunnel(packets, site.server, 24330)
+    await inTunnel(packets, netnsOf('n3'), 24330)
     await inTunnel(packets)
     await eventually(async () => assert.equal(await countOn(n2), 1))
     await nft(n2, 'insert rule inet firewall in udp dport 7946 @th,64,8 8 counter drop')

@@ -1,6 +1,7 @@
 // Drill: handover. The hand-over on nodes with filters, with IPv6 alone, without conntrack, and without the capability.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Netns } from '../../tools/lab/netns.ts'
 import { bothOf, CLIENT, NODES } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
 import {
@@ -78,6 +79,31 @@ test('connections survive a strict rp_filter, with clients behind a second inter
   const talk = await site.connect(ROUTED.v4)
   await site.router.ip(`route replace ${ROUTED.v4} via 198.18.1.12`)
   await assertAlive([talk], 100_000)
+})
+
+test('passed packets have right checksums where no interface vouches for them', {
+  skip,
+  timeout,
+}, async () => {
+  const withoutOffloads = (netns: Netns) =>
+    netns.exec(['ethtool', '--offload', 'eth0', 'tx', 'off', 'rx', 'off'])
+  await using site = await openHandoverSite(
+    FLAGS,
+    {},
+    { hasRacks: true, hasUdp: true, prepare: withoutOffloads },
+  )
+  await Promise.all([site.client, site.router, site.server].map(withoutOffloads))
+  await allReady(site)
+  await site.route('n1')
+  const flows = bothOf(ROUTED).map((address, at) => site.flow(address, 20_000 + at))
+  for (const { send } of [...flows, ...flows]) assert.equal(await send(), 'n1')
+  for (const heir of ['n2', 'n3'] as const) {
+    await assertAlive(await movedTalks(site, 'n1', heir), 100_000)
+    for (const { send } of flows) assert.equal(await send(1_452), 'n1')
+  }
+  for (const netns of [site.server, ...NODES.map((name) => site.nodes[name].netns)]) {
+    assert.doesNotMatch(await netns.exec(['nstat', '--ignore', '--noupdate']), /CsumErrors/)
+  }
 })
 
 test('a firewall that lets no copy out makes the condition False, and clients get their reset', {

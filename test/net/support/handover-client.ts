@@ -50,7 +50,8 @@ async function flow(port: number): Promise<void> {
 }
 
 async function datagrams(port: number): Promise<void> {
-  const socket = createSocket('udp4')
+  // The rules expect a source port like those of the tunnel.
+  const socket = createSocket('udp4').bind(61_000)
   for (const hex of process.argv.slice(5)) {
     await new Promise((resolve) => socket.send(Buffer.from(hex, 'hex'), port, host, resolve))
   }
