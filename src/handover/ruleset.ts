@@ -1,6 +1,5 @@
 // Pure. Renders the tables of the hand-over for `nft -f`: their sets and maps, around the chains of chains.ts.
 import type { Family } from '../net/address.ts'
-import type { Prefix } from '../net/prefix.ts'
 import { type HandoverRules, OWNER, renderChains, WORDS, wordsOf } from './chains.ts'
 import { printStoredNode, UNANSWERED_SECONDS } from './listings.ts'
 
@@ -37,14 +36,16 @@ function renderTable(rules: HandoverRules, family: Family, asksAgain: boolean): 
   const flows = (kind: string, key: string, seconds: number) =>
     `${kind} { typeof ${key}; flags dynamic, timeout; timeout ${seconds}s; size ${FLOWS_MAX}; }`
   const lists = listsOf(rules, family)
-  const refills = lists.map(
-    ({ kind, name, elements }) => `flush ${kind} ${table} ${name}
-${elements.length > 0 ? `add element ${table} ${name} { ${elements.join(', ')} }` : ''}`,
-  )
+  const refills = lists.flatMap(([declaration, , elements]) => {
+    const [kind, name] = declaration.split(' ')
+    const refill =
+      elements.length > 0 ? `add element ${table} ${name} { ${elements.join(', ')} }` : ''
+    return [`flush ${kind} ${table} ${name}`, refill]
+  })
   return `add table ${table}
 flush table ${table}
 table ${table} {
-  ${lists.map(({ kind, name, type }) => `${kind} ${name} { typeof ${type}; }`).join('\n  ')}
+  ${lists.map(([declaration, type]) => `${declaration} { typeof ${type}; }`).join('\n  ')}
   set running { typeof meta protocol; flags dynamic, timeout; timeout ${LEASE_SECONDS}s; size 8; }
   ${flows('map owners', OWNER, MEMORY_SECONDS)}
   ${flows('set confirmed', flow, 1)}
@@ -62,77 +63,39 @@ ${asksAgain ? `flush set ${table} asked\nflush set ${table} told` : ''}
 `
 }
 
+type FilledList = readonly [declaration: string, type: string, elements: readonly string[]]
+
 /** The sets and maps that the speaker fills. */
-function listsOf(rules: HandoverRules, family: Family) {
+function listsOf(rules: HandoverRules, family: Family): FilledList[] {
   const { ip, label } = WORDS[family]
   const own = <T extends { family: Family }>(all: readonly T[]) =>
     all.filter((some) => some.family === family)
-  const set = (name: string, type: string, elements: readonly string[]) => ({
-    kind: 'set',
-    name,
-    type,
-    elements,
-  })
   // Cloned machines may share a hardware address, and nft rejects a key with two values.
-  const map = (name: string, type: string, pairs: readonly (readonly [string, string])[]) => {
-    return {
-      kind: 'map',
-      name,
-      type,
-      elements: [...new Map(pairs)].map((pair) => pair.join(' : ')),
-    }
-  }
-  const ranges = (name: string, all: readonly Prefix[]) =>
-    set(
-      name,
-      `${ip} daddr; flags interval`,
-      own(all).map(({ text }) => text),
-    )
-  const paths = own(rules.paths)
-  const hops = (['direct', 'tunnel'] as const).flatMap((via) => {
+  const paths = [...new Map(own(rules.paths).map((path) => [path.mac, path])).values()]
+  const hops = (['direct', 'tunnel'] as const).flatMap((via): FilledList[] => {
     const some = paths.filter((path) => path.via === via)
+    const [byId, byMac] = (['id', 'mac'] as const).map((key) =>
+      some.map((path) => `${path[key]} : ${path.hop.text}`),
+    )
     return [
-      map(
-        `hop_${via}`,
-        `meta mark : ${ip} daddr`,
-        some.map(({ id, hop }) => [String(id), hop.text]),
-      ),
-      map(
-        `back_${via}`,
-        `ether saddr : ${ip} daddr`,
-        some.map(({ mac, hop }) => [mac, hop.text]),
-      ),
+      [`map hop_${via}`, `meta mark : ${ip} daddr`, byId!],
+      [`map back_${via}`, `ether saddr : ${ip} daddr`, byMac!],
     ]
   })
+  const signatures = paths.map(
+    ({ id, mac, keys }) => `${[mac, ...keys.signature].join(' . ')} : ${id}`,
+  )
+  const patience = rules.isPatient ? [`${ip} timeout ${PATIENCE_SECONDS}s`] : []
+  const range = `${ip} daddr; flags interval`
   return [
-    ranges('pools', rules.prefixes),
-    ranges('udp_pools', rules.udpPrefixes),
-    set(
-      'nodes',
-      'ether saddr',
-      [...paths, ...own(rules.silent)].map(({ mac }) => mac),
-    ),
-    set(
-      'patient',
-      'meta protocol; flags timeout',
-      rules.isPatient ? [`${ip} timeout ${PATIENCE_SECONDS}s`] : [],
-    ),
-    set(
-      'paths',
-      'meta mark',
-      paths.map(({ id }) => String(id)),
-    ),
-    set(
-      'senders',
-      'meta mark . ether saddr',
-      paths.map(({ id, mac }) => `${id} . ${mac}`),
-    ),
-    set('stored', 'meta mark', [rules.self, ...rules.others].map(printStoredNode)),
-    map(
-      'signatures',
-      `ether saddr . udp length . ${label} : meta mark`,
-      paths.map(({ id, mac, keys }) => [[mac, ...keys.signature].join(' . '), String(id)]),
-    ),
+    ['set pools', range, own(rules.prefixes).map(({ text }) => text)],
+    ['set udp_pools', range, own(rules.udpPrefixes).map(({ text }) => text)],
+    ['set nodes', 'ether saddr', [...paths, ...own(rules.silent)].map(({ mac }) => mac)],
+    ['set patient', 'meta protocol; flags timeout', patience],
+    ['set paths', 'meta mark', paths.map(({ id }) => String(id))],
+    ['set senders', 'meta mark . ether saddr', paths.map(({ id, mac }) => `${id} . ${mac}`)],
+    ['set stored', 'meta mark', [rules.self, ...rules.others].map(printStoredNode)],
+    ['map signatures', `ether saddr . udp length . ${label} : meta mark`, signatures],
     ...hops,
   ]
 }

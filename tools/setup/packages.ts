@@ -115,6 +115,12 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
+    package: 'ethtool',
+    files: ['/usr/sbin/ethtool', '/sbin/ethtool'],
+    for: 'checksums of passed packets',
+    purpose: 'test',
+  },
+  {
     package: 'conntrack',
     files: ['/usr/sbin/conntrack', '/sbin/conntrack'],
     for: 'counting open connections',
