@@ -152,6 +152,9 @@ function receivingChains({ self, interface: link }: HandoverRules, words: TableW
   const toSpeaker = `meta mark set 0 ${as('tested')} dup to ${loopback} device "lo" drop`
   const renew = 'update @running { meta protocol }'
   const forget = `delete @owners { ${OWNER} }`
+  // An entry keeps its value, and a datagram that comes between a deletion and an addition would begin a new flow.
+  const isOwner = (relation: '==' | '!=') =>
+    `meta mark set ${FLOW_HASH} map @owners meta mark . ether saddr ${relation} @senders`
   const isStrict = self.isStrict && family === 4
   return `
   chain reset_client {
@@ -166,22 +169,24 @@ function receivingChains({ self, interface: link }: HandoverRules, words: TableW
     goto to_marked
   }
   chain remember_owner {
-    ${hash('s', 'd')} ${forget} add @owners { ${OWNER} }
-    meta l4proto 6 delete @asked { ${words.question} } delete @waiting { ${words.question} } delete @unanswered { ${words.segment} } update @confirmed { ${flow} }
+    meta l4proto 6 delete @asked { ${words.question} } delete @waiting { ${words.question} } delete @unanswered { ${words.segment} }
+    ${isOwner('!=')} ${forget}
+    meta mark set ether saddr map @path_of update @owners { ${OWNER} } meta l4proto 6 update @confirmed { ${flow} }
     drop
   }
   chain signed {
+    ${hash('s', 'd')}
     ${ttl} ${MESSAGES.mine} goto remember_owner
-    ${ttl} ${MESSAGES.gone} ${hash('s', 'd')} meta mark set ${FLOW_HASH} map @owners meta mark . ether saddr @senders ${forget} drop
-    ${ttl} ${MESSAGES.test} ${renew} meta mark set 0 notrack accept
+    ${ttl} ${MESSAGES.gone} ${isOwner('==')} ${forget} drop
+    ${ttl} ${MESSAGES.test} ${renew} notrack accept
     ${ttl} ${MESSAGES.tested} ${toSpeaker}
     drop
   }
   chain message {
     ${ttl} ${MESSAGES.pass} accept
     ${ttl} ${MESSAGES.ask} ${FLIP_PORT} accept
-    meta mark set ether saddr . tcp window . ${label} map @signatures goto signed
-    meta mark set ether saddr . udp length . ${label} map @signatures goto signed
+    ether saddr . tcp window . ${label} @signatures goto signed
+    ether saddr . udp length . ${label} @signatures goto signed
     drop
   }
   chain receive {
@@ -249,7 +254,7 @@ function ownerChains({ tunnel }: HandoverRules, words: TableWords): string {
 function askerChains(_: HandoverRules, words: TableWords): string {
   const { ip, flow, hash, limit, as, tooBig, isMessage, silent, devices, lastByte } = words
   const findOwner = `meta mark set ${FLOW_HASH} map @owners`
-  const ask = `add @asked { ${words.question} } add @waiting { ${words.question} } add @unanswered { ${words.segment} }`
+  const ask = `add @waiting { ${words.question} } add @asked { ${words.question} } add @unanswered { ${words.segment} }`
   const isRepeated = `update @repeated { ${ip} saddr . tcp sport . tcp sequence . tcp ackseq limit rate over 1/minute burst 3 packets }`
   const copies = silent.map(
     ({ hop, lastBytes }) =>

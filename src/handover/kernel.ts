@@ -15,7 +15,7 @@ import { findHandoverLink } from './own-link.ts'
 import type { UnansweredPacket } from './packets.ts'
 import type { OwnMachine } from './paths.ts'
 import { programFailure } from './program-failure.ts'
-import { handoverTable, PACKET_OUTCOMES, renderRuleset } from './ruleset.ts'
+import { handoverTable, PACKET_OUTCOMES, type RulesChange, renderRuleset } from './ruleset.ts'
 import {
   encodeLooseFilter,
   type HandoverTunnel,
@@ -30,7 +30,7 @@ export interface HandoverKernel {
   machine(own: Address): Promise<OwnMachine>
   /** The nodes in the rules of an earlier speaker. Empty after a boot. */
   stored(own: Address): Promise<StoredNode[]>
-  apply(rules: HandoverRules, asksAgain: boolean): Promise<void>
+  apply(rules: HandoverRules, change: RulesChange): Promise<void>
   /** Undefined removes the device. */
   setTunnel(tunnel: HandoverTunnel | undefined): Promise<void>
   /** Packets by outcome, since the node got its first rules. */
@@ -70,8 +70,8 @@ export const handoverKernel: HandoverKernel = {
     const listing = run('nft', ['list', 'set', ...handoverTable(family).split(' '), 'stored'])
     return parseStoredNodes(await unlessMissing(listing))
   },
-  async apply(rules, asksAgain) {
-    await nft(renderRuleset(rules, asksAgain))
+  async apply(rules, change) {
+    await nft(renderRuleset(rules, change))
   },
   setTunnel,
   async counters(families) {

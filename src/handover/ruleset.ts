@@ -1,4 +1,5 @@
 // Pure. Renders the tables of the hand-over for `nft -f`: their sets and maps, around the chains of chains.ts.
+import { sameValue } from '../config/incremental/same.ts'
 import type { Family } from '../net/address.ts'
 import { type HandoverRules, OWNER, renderChains, WORDS, wordsOf } from './chains.ts'
 import { printStoredNode, UNANSWERED_SECONDS } from './listings.ts'
@@ -14,13 +15,17 @@ export const PACKET_OUTCOMES = ['passed', 'held', 'limited'] as const
 
 export const handoverTable = (family: Family): string => `${WORDS[family].ip} ferrule`
 
-/**
- * One transaction. It replaces all rules, and keeps the counters and the owners of flows. `asksAgain`: a node may hear now
- * what it has missed, so earlier silence counts for nothing, and the owners of UDP flows repeat their claims.
- */
-export const renderRuleset = (rules: HandoverRules, asksAgain: boolean): string =>
+export interface RulesChange {
+  /** The rules that the kernel has for sure. Their lists stay, because some kernels miss an element while it is replaced. */
+  readonly before: HandoverRules | undefined
+  /** A node may hear now what it has missed. So earlier silence counts for nothing, and the owners of UDP flows repeat their claims. */
+  readonly asksAgain: boolean
+}
+
+/** One transaction. It replaces all rules, and keeps the counters and the owners of flows. */
+export const renderRuleset = (rules: HandoverRules, change: RulesChange): string =>
   rules.families
-    .map((family) => renderTable(rules, family, asksAgain))
+    .map((family) => renderTable(rules, family, change))
     .join('')
     .replaceAll(/^ *\n/gm, '')
 
@@ -29,14 +34,20 @@ export const renderRuleset = (rules: HandoverRules, asksAgain: boolean): string 
  * crashes, whatever table it is asked for. The node's firewall may use that version. No set or hook has a name of 0.3.0,
  * which must be able to load its own after a rollback.
  */
-function renderTable(rules: HandoverRules, family: Family, asksAgain: boolean): string {
+function renderTable(
+  rules: HandoverRules,
+  family: Family,
+  { before, asksAgain }: RulesChange,
+): string {
   const table = handoverTable(family)
   const words = wordsOf(rules, family)
   const { flow, ip } = words
   const flows = (kind: string, key: string, seconds: number) =>
     `${kind} { typeof ${key}; flags dynamic, timeout; timeout ${seconds}s; size ${FLOWS_MAX}; }`
   const lists = listsOf(rules, family)
-  const refills = lists.flatMap(([declaration, , elements]) => {
+  const kept = before?.families.includes(family) ? listsOf(before, family) : []
+  const refills = lists.flatMap(([declaration, , elements], at) => {
+    if (declaration !== 'set patient' && sameValue(elements, kept[at]?.[2])) return []
     const [kind, name] = declaration.split(' ')
     const refill =
       elements.length > 0 ? `add element ${table} ${name} { ${elements.join(', ')} }` : ''
@@ -82,9 +93,7 @@ function listsOf(rules: HandoverRules, family: Family): FilledList[] {
       [`map back_${via}`, `ether saddr : ${ip} daddr`, byMac!],
     ]
   })
-  const signatures = paths.map(
-    ({ id, mac, keys }) => `${[mac, ...keys.signature].join(' . ')} : ${id}`,
-  )
+  const signatures = paths.map(({ mac, keys }) => [mac, ...keys.signature].join(' . '))
   const patience = rules.isPatient ? [`${ip} timeout ${PATIENCE_SECONDS}s`] : []
   const range = `${ip} daddr; flags interval`
   return [
@@ -95,7 +104,8 @@ function listsOf(rules: HandoverRules, family: Family): FilledList[] {
     ['set paths', 'meta mark', paths.map(({ id }) => String(id))],
     ['set senders', 'meta mark . ether saddr', paths.map(({ id, mac }) => `${id} . ${mac}`)],
     ['set stored', 'meta mark', [rules.self, ...rules.others].map(printStoredNode)],
-    ['map signatures', `ether saddr . udp length . ${label} : meta mark`, signatures],
+    ['set signatures', `ether saddr . udp length . ${label}`, signatures],
+    ['map path_of', 'ether saddr : meta mark', paths.map(({ id, mac }) => `${mac} : ${id}`)],
     ...hops,
   ]
 }

@@ -72,7 +72,7 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     await netns.exec(['bridge', '-batch', '-'], { input: ends.bridge })
     await nft(
       netns,
-      `${renderRuleset(rules, true)}
+      `${renderRuleset(rules, { before: undefined, asksAgain: false })}
       add element ip ferrule running { ip }
       table ip trial {
         counter arrived { }

@@ -185,6 +185,20 @@ test('nodes that translate before conntrack keep their connections, and claim no
   await assertReset([talk])
 })
 
+test('two minutes after the last speaker, the rules ask no more', { skip, timeout }, async () => {
+  await using site = await openHandoverSite(FLAGS)
+  await allReady(site)
+  const talks = await movedTalks(site, 'n1', 'n2')
+  await Promise.all(NODES.map((name) => site.nodes[name].speaker.kill('SIGTERM')))
+  await assertAlive(talks)
+  const { netns } = site.nodes.n2
+  for (const family of ['ip', 'ip6']) {
+    assert.match(await nft(netns, `list set ${family} ferrule running`), /expires 1m/)
+    await nft(netns, `flush set ${family} ferrule running`)
+  }
+  await assertReset(talks)
+})
+
 test('a speaker without NET_ADMIN announces, is ready, and reports it', {
   skip,
   timeout,

@@ -190,8 +190,9 @@ export class HandoverLoop {
         plan = planHandover({ ...world, canTunnel: false })
       }
     }
-    if (!sameValue(before, plan.rules))
-      await kernel.apply(plan.rules, !sameValue(this.#applied, plan.rules))
+    if (!sameValue(before, plan.rules)) {
+      await kernel.apply(plan.rules, { before, asksAgain: !sameValue(this.#applied, plan.rules) })
+    }
     this.#applied = plan.rules
     return plan
   }
