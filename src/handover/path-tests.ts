@@ -6,7 +6,7 @@ export type PathHealth = 'untested' | 'working' | 'doubtful' | 'failed'
 export const TEST_EVERY_MS = 200
 /** A new node must reach the others' rules through the gossip, before they answer. */
 const FAILED_AFTER = 30
-const DOUBTFUL_AFTER = 2
+const DOUBTFUL_AFTER = 3
 const CALM_MS = 5_000
 /** In a large cluster, each working path waits longer. */
 const CALM_PER_SECOND = 20

@@ -25,7 +25,7 @@ const SELF_TEST_BYTES = 60
 /** After a death, so long the speaker resets connections itself. The rules do so only when a client repeats its packet. */
 const RESETTING_MS = 10_000
 /** A living owner answers much sooner. */
-const ANSWER_MS = 300
+const ANSWER_MS = 200
 
 export class HandoverWatch implements Disposable {
   readonly #options: HandoverWatchOptions
@@ -49,14 +49,19 @@ export class HandoverWatch implements Disposable {
   follow(plan: HandoverPlan, nodes: readonly HandoverNode[]): void {
     this.#socket ??= this.#options.kernel.openSocket(this.#onTested)
     this.#plan = plan
-    this.#absent = nodes.filter(({ isAbsent }) => isAbsent)
+    const absent = nodes.filter(({ isAbsent }) => isAbsent)
+    // The first probe runs beside the first tests, because clients wait for its result.
+    for (const node of absent) if (!this.#absent.includes(node)) this.#probe(node)
+    this.#absent = absent
     this.#tests.follow(plan.tests.map(({ id }) => id))
     this.#awaited.clear()
+    this.#resetting?.sent.clear()
     this.#look()
   }
 
   noteDeath(): void {
     this.#resetting = { until: performance.now() + RESETTING_MS, sent: new Set(), isBusy: false }
+    if (this.#plan) void this.#resetClients(this.#plan)
   }
 
   /** `follow` starts again. */
@@ -106,14 +111,23 @@ export class HandoverWatch implements Disposable {
     const { due, hasChanged } = this.#tests.step(now, urgent)
     if (hasChanged) onChange()
     for (const node of this.#absent) {
-      const ids = tests.filter((test) => test.node === node).map(({ id }) => id)
-      const isAnswering = () => ids.some(this.#tests.isAnswering)
-      if (!isAnswering()) void neighbors.probe(node, isAnswering)
+      const ids = this.#pathsOf(node)
+      if (!ids.some(this.#tests.isAnswering)) this.#probe(node)
       if (ids.length === 0 || ids.some((id) => this.healthOf(id) !== 'failed')) continue
       neighbors.forget(node)
       onChange()
     }
     for (const test of tests) if (due.has(test.id)) this.#socket!.send(encodeTest(test), test.id)
+  }
+
+  #pathsOf({ number }: HandoverNode): number[] {
+    return this.#plan?.tests.filter(({ node }) => node.number === number).map(({ id }) => id) ?? []
+  }
+
+  #probe(node: HandoverNode): void {
+    void this.#options.neighbors.probe(node, () =>
+      this.#pathsOf(node).some(this.#tests.isAnswering),
+    )
   }
 
   /** TCP doubles its pauses, so a client's next packet may be seconds away. The rules drop a reset if the flow has an owner. */

@@ -16,8 +16,8 @@ export interface NeighborsOptions {
 
 /** A machine that has left the cluster must not get copies of packets for ever. */
 const ABSENT_MAX_MS = 3_600_000
-/** The tests of a node have failed before. A silent node has none, so TCP must get the time to repeat a lost packet. */
-const PROBE_MS = { answering: 500, silent: 1_500 } as const
+/** Two tests of the node get lost in the same time. A silent node has none, so TCP must get the time to repeat a lost packet. */
+const PROBE_MS = { answering: 400, silent: 1_500 } as const
 
 export class HandoverNeighbors {
   readonly #options: NeighborsOptions
