@@ -25,6 +25,16 @@ suite('forged packets', { skip }, () => {
   before(async () => {
     site = await openHandoverSite(['--handover=10m'], {}, { hasRacks: true, hasUdp: true })
     await allReady(site)
+    // Otherwise a forger would get all frames for n1, and need no messages to divert them.
+    const entry = [
+      await macIn(netnsOf('n1'), 'eth0'),
+      'dev',
+      'n1.eth0',
+      'master',
+      'static',
+      'sticky',
+    ]
+    await site.lan.netns.exec(['bridge', 'fdb', 'replace', ...entry])
     for (const name of NODES) {
       const stored = parseStoredNodes(await nft(netnsOf(name), 'list set ip ferrule stored'))
       keys[name] = keysIn(stored.find(({ number }) => number === 0)!.secret)
@@ -39,8 +49,6 @@ suite('forged packets', { skip }, () => {
       to: await macIn(netnsOf('n2'), 'eth0'),
     }
     await site.server.exec([...CLIENT_PROGRAM, 'frames', frameOf(macs, packet).toString('hex')])
-    // The switch must find n1 again.
-    await netnsOf('n1').exec(['ping', '-c1', site.addressesOf('n2').v4])
   }
 
   /** By default from n3's address, as one of its Pods can. */
