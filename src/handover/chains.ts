@@ -248,11 +248,11 @@ function ownerChains({ tunnel }: HandoverRules, words: TableWords): string {
  *   more kube-proxy gets the packet, and the client its reset.
  * - A question over the limit is dropped, never reset. Its repetition has a rate of its own, which a flood of random ports
  *   does not use up.
- * - A segment with a small hop limit may come from a node that this one does not know yet, and must not travel on.
+ * - A segment with a small hop limit may come from a node that this one does not know yet. It must neither travel on nor cause a reset.
  * - Beside silent nodes, only a client that sends the same data for the fourth time shows that its connection is dead.
  */
 function askerChains(_: HandoverRules, words: TableWords): string {
-  const { ip, flow, hash, limit, as, tooBig, isMessage, silent, devices, lastByte } = words
+  const { ip, ttl, flow, hash, limit, as, tooBig, isMessage, silent, devices, lastByte } = words
   const findOwner = `meta mark set ${FLOW_HASH} map @owners`
   const ask = `add @waiting { ${words.question} } add @asked { ${words.question} } add @unanswered { ${words.segment} }`
   const isRepeated = `update @repeated { ${ip} saddr . tcp sport . tcp sequence . tcp ackseq limit rate over 1/minute burst 3 packets }`
@@ -291,6 +291,7 @@ function askerChains(_: HandoverRules, words: TableWords): string {
     drop
   }
   chain unknown_segment {
+    ${isMessage} drop
     ${hash('s', 'd')}
     ${flow} @confirmed ${findOwner} meta mark @paths goto pass
     ${words.question} @asked ${words.question} != @waiting meta protocol != @patient jump overdue
@@ -317,9 +318,8 @@ function askerChains(_: HandoverRules, words: TableWords): string {
     ct state established ct direction original goto known
     ct state established,related,untracked accept
     meta l4proto 17 ${ip} daddr @udp_pools goto unknown_datagram
-    ${isMessage} accept
     tcp flags & syn == 0 goto unknown_segment
-    ${tooBig} ${limit} goto unknown_error
+    ${ttl} > ${MESSAGES.pass} ${tooBig} ${limit} goto unknown_error
   }
   chain tracked {
     type filter hook prerouting priority -190; policy accept;

@@ -70,6 +70,7 @@ table ${table} {
   ${renderChains(rules, words)}
 }
 ${refills.join('\n')}
+add element ${table} running { ${ip} }
 ${asksAgain ? `flush set ${table} asked\nflush set ${table} told` : ''}
 `
 }

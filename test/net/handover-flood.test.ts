@@ -73,7 +73,6 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     await nft(
       netns,
       `${renderRuleset(rules, { before: undefined, asksAgain: false })}
-      add element ip ferrule running { ip }
       table ip trial {
         counter arrived { }
         chain in { type filter hook prerouting priority -450; ip daddr ${ROUTED.v4} ip ttl < 16 counter name arrived; }

@@ -124,6 +124,22 @@ suite('forged packets', { skip }, () => {
     assert.doesNotMatch(await netnsOf('n2').exec(['conntrack', '--dump']), /sport=20004 /)
   })
 
+  test('a copy from a node that is not known yet resets no connection', { timeout }, async () => {
+    await asClient(
+      { from: CLIENT.v4, to: ROUTED.v4, port: 30_002, kind: 'ack', hopLimit: MESSAGES.pass },
+      'n2',
+    )
+    await asClient(
+      { from: CLIENT.v4, to: ROUTED.v4, port: 30_003, kind: 'syn', hopLimit: MESSAGES.pass },
+      'n2',
+    )
+    const table = await netnsOf('n2').exec(['conntrack', '--dump'])
+    assert.deepEqual(
+      [...table.matchAll(/ sport=(3000[23]) /g)].map(([, port]) => port),
+      ['30003'],
+    )
+  })
+
   test('forged segments do not make a node give up an idle connection', { timeout }, async () => {
     await site.route('n1')
     const talk = await site.connect(ROUTED.v4)
