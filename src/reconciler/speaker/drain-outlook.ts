@@ -21,6 +21,18 @@ export interface OutlookWorld
   readonly heirs: readonly string[]
 }
 
+/** The health gate ignores `Ready: False` for some seconds, but a drain must not count on such a node. */
+export const heirsAmong = (
+  living: Iterable<string>,
+  { nodes, node }: Pick<SpeakerWorld, 'nodes' | 'node'>,
+  avoided: ReadonlySet<string>,
+): string[] =>
+  [...living].filter((name) => {
+    const conditions = nodes.get(name)?.status.conditions ?? []
+    const isNotReady = conditions.some(({ type, status }) => type === 'Ready' && status === 'False')
+    return name !== node && !avoided.has(name) && !isNotReady
+  })
+
 /** The keys of the Services that still get their traffic through the node. `plan` is that of the avoided node. */
 export function stayingServices(
   world: OutlookWorld,
@@ -101,7 +113,7 @@ export function previewDrain(
   const drained = { ...world, knownCauses }
   const unhealthy = unhealthyNodes(drained)
   const avoided = unhealthy.has(node) ? unhealthy : avoidedNodes(drained)
-  const heirs = [...nodes.keys().filter((name) => !avoided.has(name))]
+  const heirs = heirsAmong(nodes.keys(), { nodes, node }, avoided)
   const staying = new Set(stayingServices({ ...world, heirs }, planSpeaker(drained)))
   const { services, bgpStatuses } = planSpeaker(world)
   const sent = new Set(bgpStatuses.map(({ service }) => service))

@@ -125,6 +125,10 @@ for (const [why, objects, ring] of [
     { members: new Set(['n1']), avoided: new Set(['n1']) },
   ],
   [
+    'the other one is not Ready, and not avoided yet',
+    [...BGP, node('n2', {}, { conditions: [{ type: 'Ready', status: 'False' }] })],
+  ],
+  [
     'all are avoided on layer 2',
     [l2Ad('all'), node('n2')],
     { members: new Set(['n1', 'n2']), avoided: new Set(['n1', 'n2']) },

@@ -9,6 +9,7 @@ import { avoidedNodes, nodeRankOf, whyAvoided } from '../../reconciler/speaker/a
 import {
   type Departure,
   departureOf,
+  heirsAmong,
   stayingServices,
 } from '../../reconciler/speaker/drain-outlook.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
@@ -192,9 +193,7 @@ export class DrainWatch implements Disposable {
     if (this.#outlook && hasSameFields(this.#outlook.input, input)) return this.#outlook.value
     const before = this.#outlook?.value
     const unwelcome = avoided ?? avoidedNodes(world)
-    const heirs = [...(members?.size ? members : nodes.keys())].filter(
-      (name) => name !== node && !unwelcome.has(name),
-    )
+    const heirs = heirsAmong(members?.size ? members : nodes.keys(), world, unwelcome)
     const staying = keepIdentity(before?.staying, stayingServices({ ...world, heirs }, plan))
     const departure = departureOf(world, plan, staying)
     const { addresses, withUdp } = departure
