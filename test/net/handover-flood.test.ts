@@ -8,9 +8,9 @@ import { renderRuleset } from '../../src/handover/ruleset.ts'
 import { renderDevice, renderEnds } from '../../src/handover/tunnel.ts'
 import { address } from '../../src/net/address.ts'
 import { prefix } from '../../src/net/prefix.ts'
-import { macOf, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { macOf, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { assertWithinLimit } from '../support/limit.ts'
-import { nft, skip, timeout } from './support/handover-checks.ts'
+import { nft, skip, timeout, withChain } from './support/handover-checks.ts'
 import { CLIENT_PROGRAM, ROUTED } from './support/handover-site.ts'
 
 const COUNT = 40
@@ -81,22 +81,37 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     )
   }
 
-  const start = performance.now()
-  await router.exec([...CLIENT_PROGRAM, 'strays', ROUTED.v4, macOf('n2', 'eth0'), String(SECONDS)])
-  const seconds = (performance.now() - start) / 1000
-  const counts = []
-  for (const { name } of NODES.filter((node) => node.name !== 'n2')) {
-    counts.push(
-      Number(/packets (\d+)/.exec(await nft(net.netns(name), 'list counter ip trial arrived'))![1]),
+  const asker = net.netns('n2')
+  const flood = (seconds: number) =>
+    router.exec([...CLIENT_PROGRAM, 'strays', ROUTED.v4, macOf('n2', 'eth0'), String(seconds)])
+  const countIn = async (netns: Netns, what: string) =>
+    Number(/packets (\d+)/.exec(await nft(netns, `list ${what}`))![1])
+  const arrivedAt = (name: string) => countIn(net.netns(name), 'counter ip trial arrived')
+
+  // All nodes share two processors, which would slow the flood down. So the copies are counted where they leave, and end there.
+  {
+    await using _ = await withChain(
+      asker,
+      `postrouting priority 0; ip daddr ${ROUTED.v4} counter drop`,
     )
+    const start = performance.now()
+    await flood(SECONDS)
+    const seconds = Math.ceil((performance.now() - start) / 1000)
+    const { perSecond, burst } = questionLimit(COUNT - 1)
+    assertWithinLimit(t, {
+      what: `to ${COUNT - 1} nodes, for 100,000 stray ACKs within ${seconds} s`,
+      value: await countIn(asker, 'table inet trial'),
+      limit: (COUNT - 1) * (burst + seconds * perSecond),
+      unit: 'packets',
+    })
   }
-  const { perSecond, burst } = questionLimit(COUNT - 1)
-  assert.ok(Math.min(...counts) > perSecond, `every node gets the questions: ${counts}`)
-  assertWithinLimit(t, {
-    what: `between ${COUNT} nodes, for 100,000 stray ACKs in ${Math.round(seconds)} s`,
-    value: counts.reduce((sum, count) => sum + count),
-    // A port that comes again has the second rate.
-    limit: (COUNT - 1) * 2 * (burst + Math.ceil(seconds) * perSecond),
-    unit: 'packets',
-  })
+
+  // Each question reaches each node once, and causes no further packet.
+  const before = await countIn(asker, 'counter ip ferrule held')
+  await nft(asker, 'flush set ip ferrule asked')
+  await flood(1)
+  const questions = (await countIn(asker, 'counter ip ferrule held')) - before
+  assert.ok(questions > 0)
+  for (const { name } of NODES)
+    assert.equal(await arrivedAt(name), name === 'n2' ? 0 : questions, name)
 })

@@ -254,7 +254,7 @@ suite('in two racks', { skip }, () => {
     {
       await using _ = await withChain(
         site.router,
-        'forward priority 0; iif eth2 meta l4proto udp meta length > 1400 drop',
+        'forward priority 0; iif eth2 meta l4proto udp @th,64,8 8 meta length > 1000 drop',
       )
       await site.reports('n3', 'TestFailed')
       assert.match((await site.report('n3')).conditions[0].message, /do not come back from n[12]/)
