@@ -106,6 +106,29 @@ test('passed packets have right checksums where no interface vouches for them', 
   }
 })
 
+test("a connection to a Pod in its node's network survives", { skip, timeout }, async () => {
+  await using site = await openHandoverSite(FLAGS, {}, { hasRacks: true })
+  const { netns } = site.nodes.n1
+  const { v4, v6 } = site.addressesOf('n1')
+  site.serve(netns)
+  await nft(
+    netns,
+    `insert rule inet firewall in tcp dport 80 accept
+    insert rule ip proxy in ip daddr ${ROUTED.v4} tcp dport 80 dnat to ${v4}
+    insert rule ip6 proxy in ip6 daddr ${ROUTED.v6} tcp dport 80 dnat to ${v6}`,
+  )
+  await allReady(site)
+  for (const heir of ['n2', 'n3'] as const) {
+    await assertAlive(await movedTalks(site, 'n1', heir), 100_000)
+    // A question alone would carry the packets for a second.
+    for (const family of ['ip', 'ip6'])
+      assert.match(
+        await nft(site.nodes[heir].netns, `list map ${family} ferrule owners`),
+        /elements/,
+      )
+  }
+})
+
 test('a firewall that lets no copy out makes the condition False, and clients get their reset', {
   skip,
   timeout,

@@ -123,7 +123,9 @@ export async function openHandoverSite(
     ours.push(child)
     return child
   }
-  start(server, ['env', 'NODE=server', process.execPath, '-e', echoServer(80) + UDP_SERVER])
+  const serve = (netns: Netns) =>
+    start(netns, ['env', 'NODE=server', process.execPath, '-e', echoServer(80) + UDP_SERVER])
+  serve(server)
   const nodes = {} as Record<plan.NodeName, { netns: Netns; speaker: Component }>
   for (const name of plan.NODES) {
     const netns = await attached(name, addressesOf(name), isFar(name) ? rack : lan)
@@ -172,6 +174,7 @@ export async function openHandoverSite(
     router,
     client,
     server,
+    serve,
     net,
     lan,
     addressesOf,
