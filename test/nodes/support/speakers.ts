@@ -1,4 +1,4 @@
-// What an administrator does with the speakers of a cluster that has the six addresses, and the waits for the results.
+// Runs the commands of an administrator against the speakers of a cluster with the six addresses, and waits for the results.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { execa } from 'execa'
