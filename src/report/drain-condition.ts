@@ -30,6 +30,7 @@ const STEPS = {
   frr: 'FRR has not sent the less preferred routes to all peers yet',
   layer2: 'its layer 2 addresses have not moved yet',
   network: 'routers and clients get 5 seconds to use other nodes',
+  heir: 'another node has just booted or is unhealthy, and may soon take traffic again',
   reports: 'the other speakers have not reported all its addresses yet',
   count: 'the speaker counts its open connections',
 } as const

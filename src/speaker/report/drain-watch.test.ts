@@ -129,8 +129,8 @@ for (const [why, objects, ring] of [
     [...BGP, node('n2', {}, { conditions: [{ type: 'Ready', status: 'False' }] })],
   ],
   [
-    'all are avoided on layer 2',
-    [l2Ad('all'), node('n2')],
+    'all are drained on layer 2',
+    [l2Ad('all'), node('n2', DRAIN)],
     { members: new Set(['n1', 'n2']), avoided: new Set(['n1', 'n2']) },
   ],
 ] as [string, Given[], object?][]) {
@@ -141,8 +141,33 @@ for (const [why, objects, ring] of [
   })
 }
 
+const BOTH_AVOIDED = { members: RING.members, avoided: RING.members }
+
+test('a drain waits for a node that has just booted', async () => {
+  const { at } = watching([...BGP, node('n2')], BOTH_AVOIDED)
+  await at(0)
+  assert.match(await at(29), /^False Moving: another node has just booted/)
+  const returned = { layer2: { isTaken: true, ...RING } }
+  assert.match(await at(30, returned), /^False Moving: routers/)
+  assert.match(await at(35, returned), /^True Drained/)
+})
+
+test('a node is the last one if the other one stays unhealthy for 35 seconds', async () => {
+  const { at } = watching([...BGP, node('n2')], { ...BOTH_AVOIDED, unhealthy: new Set(['n2']) })
+  await at(0)
+  assert.match(await at(34.9), /^False Moving: another node/)
+  assert.equal(await at(35), 'True LastNode: no other node serves default/web')
+})
+
+test('an unhealthy node delays no drain while a third one takes the traffic', async () => {
+  const ring = { members: new Set(['n1', 'n2', 'n3']), avoided: new Set(['n1', 'n3']) }
+  const { at } = watching([...BGP, node('n2'), node('n3')], ring)
+  await at(0)
+  assert.match(await at(5), /^True Drained/)
+})
+
 test('an unhealthy node leaves its Services to a drained one', async () => {
-  const ring = { members: RING.members, avoided: RING.members, unhealthy: new Set(['n1']) }
+  const ring = { ...BOTH_AVOIDED, unhealthy: new Set(['n1']) }
   const { at, given } = watching([...BGP, node('n2', DRAIN)], ring)
   Object.assign(given, { knownCauses: new Map([['n1', [{ because: 'notReady' }]]]) })
   await at(0)
@@ -285,7 +310,7 @@ test('the claim of another node confirms a move on layer 2', async () => {
 })
 
 test('among drained nodes the claim of the elected one counts', async () => {
-  const ring = { members: RING.members, avoided: RING.members, unhealthy: new Set(['n1']) }
+  const ring = { ...BOTH_AVOIDED, unhealthy: new Set(['n1']) }
   const { at, facts } = watching([l2Ad('all'), node('n2', DRAIN)], ring)
   Object.assign(facts.reports, claim('n2'))
   await at(0)

@@ -55,9 +55,13 @@ const LOOK_EVERY_MS = { moving: 500, drained: 2_000 }
 const REST_MS = { min: 3_000, max: 30_000 }
 /** The other speakers may need this long to write the statuses of many Services. */
 const REPORTS_WITHIN_MS = 20_000
+/** A node that has just booted or recovered stays avoided for up to 30 seconds. */
+const RETURN_WITHIN_MS = 35_000
 
 interface Outlook {
   readonly heirs: readonly string[]
+  /** Another node is avoided although nobody has drained it, so it may soon take the staying Services. */
+  readonly hasLateHeir: boolean
   readonly staying: readonly string[]
   readonly departure: Departure
   readonly taps: readonly TapQuestion[]
@@ -135,7 +139,7 @@ export class DrainWatch implements Disposable {
       return { waitsFor }
     }
     const now = this.#now()
-    const { heirs, staying, departure, taps } = this.#outlookOf(world, input)
+    const { heirs, hasLateHeir, staying, departure, taps } = this.#outlookOf(world, input)
     const move = this.#moveOf(staying, now)
     const arrivals = move.arrivals.look(taps, now)
     const ageMs = now - move.since
@@ -154,8 +158,10 @@ export class DrainWatch implements Disposable {
     }
     if (arrivals.state === 'settling') return { ...seen, waitsFor: 'network' }
     const { handover } = input
-    const mayFollow = ageMs < Math.min(REPORTS_WITHIN_MS, handover?.durationMs ?? Infinity)
-    if (gap === undefined || (gap && mayFollow)) return { ...seen, waitsFor: 'reports' }
+    const isWithin = (ms: number) => ageMs < Math.min(ms, handover?.durationMs ?? Infinity)
+    if (hasLateHeir && isWithin(RETURN_WITHIN_MS)) return { ...seen, waitsFor: 'heir' }
+    if (gap === undefined || (gap && isWithin(REPORTS_WITHIN_MS)))
+      return { ...seen, waitsFor: 'reports' }
     const moved = { ...seen, whyUnseen: arrivals.state === 'unseen' ? arrivals.why : undefined }
     // Without the hand-over, open connections have broken with the move.
     if (!handover || handover.failure || move.open.answer === 0) return moved
@@ -192,9 +198,12 @@ export class DrainWatch implements Disposable {
     }
     if (this.#outlook && hasSameFields(this.#outlook.input, input)) return this.#outlook.value
     const before = this.#outlook?.value
-    const unwelcome = avoided ?? avoidedNodes(world)
-    const heirs = heirsAmong(members?.size ? members : nodes.keys(), world, unwelcome)
+    const living = [...(members?.size ? members : nodes.keys())]
+    const drained = avoidedNodes(world)
+    const heirs = heirsAmong(living, world, avoided ?? drained)
     const staying = keepIdentity(before?.staying, stayingServices({ ...world, heirs }, plan))
+    const hasLateHeir =
+      staying.length > 0 && heirsAmong(living, world, drained).some((name) => avoided?.has(name))
     const departure = departureOf(world, plan, staying)
     const { addresses, withUdp } = departure
     const routers = neighborsOf(plan).map(({ name }) => name)
@@ -204,7 +213,7 @@ export class DrainWatch implements Disposable {
       { transport: 'tcp', addresses, routers },
       { transport: 'udp', addresses: unkept, routers },
     ] as const)
-    this.#outlook = { input, value: { heirs, staying, departure, taps } }
+    this.#outlook = { input, value: { heirs, hasLateHeir, staying, departure, taps } }
     return this.#outlook.value
   }
 

@@ -53,6 +53,8 @@ export async function openConnectionsSuite(proxyMode: ProxyMode): Promise<void> 
       )
       await rolledOut()
       for (const node of NODES) await reports('HandoverReady', node, 'Ready')
+      // Each node is avoided while it learns the UDP flows.
+      for (const node of NODES) await reports('TrafficDrained', node, '')
       // This machine's nft may be older than that of the image. The tables of kube-proxy crash such a version.
       if (proxyMode === 'iptables')
         assert.match(await site.cluster.nodes.n1.netns.exec(['nft', 'list', 'ruleset']), /dup to/)
