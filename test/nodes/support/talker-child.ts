@@ -45,8 +45,15 @@ function forget(talk: Talk, code: string): boolean {
   return true
 }
 
+let opened = 0
+
+/**
+ * Each open connection has a port that no earlier one had, below those of the short ones. A node that still tracks an earlier
+ * connection with the same ports may claim the new one, which then hangs: see docs/operations.md#the-hand-over.
+ */
 function keepConnection(address: string): void {
-  const socket = connect({ host: address, port: 80, noDelay: true })
+  const localPort = 2_000 + (opened++ % 30_000)
+  const socket = connect({ host: address, port: 80, localPort, noDelay: true })
   const talk: Talk = { protocol: 'tcp', address, port: 0, node: '', answeredFrom: 0 }
   const question = questionFor(talk)
   let askedAt = Date.now()
