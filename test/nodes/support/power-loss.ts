@@ -42,7 +42,6 @@ export async function losePower(site: TalkingCluster, name: NodeName): Promise<P
   const { kubectl, routes } = speakersOf(() => cluster)
   const node = cluster.nodes[name]
   const onNode = `--field-selector=spec.nodeName=${name}`
-  const podAddresses = await kubectl('get', 'pod', onNode, '-o', 'jsonpath={..podIPs[*].ip}')
   await using stack = new AsyncDisposableStack()
   const eager = await openEagerClient(stack, cluster)
   const move = await addMovingService(stack, cluster, without(name))
@@ -76,12 +75,6 @@ export async function losePower(site: TalkingCluster, name: NodeName): Promise<P
   const seen = await site.noticed()
   const eagerSeen = await eager.soFar()
 
-  // kube-proxy keeps the connections to a dead Pod. A client that uses such a port again would fail in a later test.
-  for (const other of without(name)) {
-    for (const address of podAddresses.split(' ')) {
-      await cluster.nodes[other].exec('conntrack', '--delete', '--reply-src', address)
-    }
-  }
   const endingsOf = ({ broken }: TalkResult, isDoomed: (open: Connection) => boolean) =>
     broken
       .filter((open) => open.protocol === 'tcp' && isDoomed(open))

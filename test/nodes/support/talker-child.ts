@@ -45,15 +45,25 @@ function forget(talk: Talk, code: string): boolean {
   return true
 }
 
-let opened = 0
+const openedTo = new Map<string, number>()
 
 /**
- * Each open connection has a port that no earlier one had, below those of the short ones. A node that still tracks an earlier
- * connection with the same ports may claim the new one, which then hangs: see docs/operations.md#the-hand-over.
+ * Linux would use a port again within a minute. A node may then still track the earlier connection, such as one to a dead Pod
+ * or one that kube-proxy has not translated, and the new one would fail for that reason alone.
  */
+function nextPortFor(address: string): number {
+  const opened = openedTo.get(address) ?? 0
+  openedTo.set(address, opened + 1)
+  return 2_000 + (opened % 63_000)
+}
+
 function keepConnection(address: string): void {
-  const localPort = 2_000 + (opened++ % 30_000)
-  const socket = connect({ host: address, port: 80, localPort, noDelay: true })
+  const socket = connect({
+    host: address,
+    port: 80,
+    localPort: nextPortFor(address),
+    noDelay: true,
+  })
   const talk: Talk = { protocol: 'tcp', address, port: 0, node: '', answeredFrom: 0 }
   const question = questionFor(talk)
   let askedAt = Date.now()
@@ -124,7 +134,8 @@ function keepFlow(address: string): void {
 }
 
 function visit(address: string): void {
-  const socket = connect({ host: address, port: 80, noDelay: true })
+  const port = nextPortFor(address)
+  const socket = connect({ host: address, port: 80, localPort: port, noDelay: true })
   const visit = { at: Date.now() }
   const timer = setTimeout(end, PATIENCE_MS.short, 'stalled')
   let isGreeted = false
@@ -134,7 +145,8 @@ function visit(address: string): void {
     clearTimeout(timer)
     socket.destroy()
     result.tried++
-    if (code) result.failed.push({ address, code })
+    if (code)
+      result.failed.push({ address, port, code, atMs: visit.at, afterMs: Date.now() - visit.at })
   }
   socket.on('data', () => {
     if (isGreeted) return end()

@@ -45,8 +45,12 @@ export interface Connection {
 export interface TalkResult {
   /** Open connections, each with the code and the time of its error. A flow breaks when another Pod answers, or none. */
   broken: (Connection & { readonly code: string; readonly atMs: number })[]
-  /** Short connections. */
-  failed: { readonly address: string; readonly code: string }[]
+  /** Short connections, each with the time of its start. */
+  failed: (Pick<Connection, 'address' | 'port'> & {
+    readonly code: string
+    readonly atMs: number
+    readonly afterMs: number
+  })[]
   tried: number
   /** The longest time for an answer on an open connection. */
   longestWaitMs: number
