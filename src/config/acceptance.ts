@@ -124,11 +124,16 @@ export interface Round {
   readonly accepted: AcceptedObjects
 }
 
+/**
+ * In the order of admission. With `newMeaning` and `wantsMore` the text is the same. An object that was left out on some nodes
+ * wants more. It comes later, because it would take these nodes from an object that is in service there.
+ */
+const HISTORIES = ['unchanged', 'newMeaning', 'wantsMore', 'edited', 'new'] as const
+
 /** An object in the order of admission. */
 export interface Candidate {
   readonly ref: ObjectRef
-  /** `wantsMore`: the text is the same, but has a new meaning, or was left out on some nodes. */
-  readonly history: 'unchanged' | 'wantsMore' | 'edited' | 'new'
+  readonly history: (typeof HISTORIES)[number]
   /** Such an object comes after all others. */
   readonly late?: keyof GracePeriod | 'deletedOnPurpose'
   /** Empty when unknown; then the object counts as the youngest. */
@@ -241,18 +246,21 @@ function candidateOf<Kind extends OwnKind>(
     if (draft !== undefined) versions.push({ isCurrent: false, object: last.object, draft })
   }
   if (resolved?.isIncomplete) versions.reverse()
-  const isEdited = !isUnchanged && versions.some(({ isCurrent }) => isCurrent)
-  const wantsMore =
-    last !== undefined &&
-    (lacksNodes(last.draft) ||
-      versions.some(({ draft }) => rules.hasNewMeaning?.(draft, last.draft)))
   const accepted = round.accepted[ref.kind as Kind] as Map<string, AcceptedObject<Kind>>
   return {
     ref,
-    history: !last ? 'new' : isEdited ? 'edited' : wantsMore ? 'wantsMore' : 'unchanged',
+    history: historyOf(),
     created: (now ?? last?.object)?.metadata.creationTimestamp ?? '',
     problems: setAside ?? resolved?.problems ?? [],
     versions: [...versions.map(versionOf), ...versions.slice(0, 1).flatMap(versionOnSomeNodes)],
+  }
+
+  function historyOf(): Candidate['history'] {
+    if (!last) return 'new'
+    if (!isUnchanged && versions.some(({ isCurrent }) => isCurrent)) return 'edited'
+    if (lacksNodes(last.draft)) return 'wantsMore'
+    const hasNewMeaning = versions.some(({ draft }) => rules.hasNewMeaning?.(draft, last.draft))
+    return hasNewMeaning ? 'newMeaning' : 'unchanged'
   }
 
   function versionOf({ isCurrent, object, draft }: (typeof versions)[number]): CandidateVersion {
@@ -355,7 +363,7 @@ export function admitInOrder(candidates: readonly Candidate[]): Admission {
     const { isAccepted, conflicts } = admit(candidate)
     const all = [...candidate.problems, ...conflicts]
     problems.push(...all)
-    const hasChanged = candidate.history === 'edited' || candidate.history === 'wantsMore'
+    const hasChanged = candidate.history !== 'unchanged' && candidate.history !== 'new'
     if (!isAccepted && hasChanged) displaced.set(refKey(candidate.ref), all)
   }
   return { problems, displaced }
@@ -374,7 +382,6 @@ function admit({ versions }: Candidate): { isAccepted: boolean; conflicts: reado
   return { isAccepted: false, conflicts: currentConflicts }
 }
 
-const HISTORIES = ['unchanged', 'wantsMore', 'edited', 'new']
 const TURNS = [undefined, 'deleted', 'rejectedBefore', 'deletedOnPurpose']
 
 function bySeniority(a: Candidate, b: Candidate): number {

@@ -5,6 +5,7 @@ import {
   basicAuth,
   bfdProfile,
   bgpAd,
+  build,
   community,
   configObjects,
   extras,
@@ -171,6 +172,22 @@ test('a new profile with echo mode is a problem of its peer, not of the IPv6 poo
   const { pools: served, problems } = run([...pools, tor, echo], kept.accepted)
   assert.deepEqual(served, ['six'])
   assert.deepEqual(problems, ['BGPPeer/tor spec.bfdProfile echo-ipv6'])
+})
+
+test('a peer whose profile turns on echo mode keeps its node against an older FRRConfiguration', () => {
+  const nodes = [node('n1', { rack: '1' }), node('n2', { rack: '2' })]
+  const nodeSelectors = [{ matchLabels: { rack: '2' } }]
+  const tor = peer('tor', { bfdProfile: 'fast', nodeSelectors }, { created: 2 })
+  const spec = { bgp: { routers: [{ asn: 64600 }] } }
+  const all = [...nodes, tor, build('FRRConfiguration', 'part', { spec }, { created: 1 })]
+  const before = after([...nodes, tor, bfdProfile('fast')], [...all, bfdProfile('fast')])
+  assert.deepEqual(before.problems, ['FRRConfiguration/part spec.bgp.routers[0] asn-conflict'])
+  const { config, problems } = run(
+    [...all, bfdProfile('fast', { echoMode: true })],
+    before.accepted,
+  )
+  assert.deepEqual(problems, before.problems)
+  assert.equal(config.peers[0]?.bfd?.echoMode, true)
 })
 
 test('an edit with a missing reference leaves the whole object unchanged', () => {
