@@ -2,6 +2,7 @@
 // reach n3 through the tunnel. test/nodes has real kube-proxies.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { median } from '../../bench/measure.ts'
 import { bothOf, CLIENT, NODES, type NodeName } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
@@ -110,20 +111,24 @@ suite('in two racks', { skip }, () => {
     }, async (t) => {
       await site.route('n1')
       const talk = await site.connect(ROUTED.v4)
-      const best = { direct: 0, passed: 0 }
-      for (let round = 0; round < 15; round++) {
-        for (const [how, first] of [
-          ['direct', 'n1'],
-          ['passed', heir],
-        ] as const) {
-          await site.route(first)
-          best[how] = Math.max(best[how], Number(await talk.send(100e6)))
-        }
+      const speedThrough = async (first: NodeName) => {
+        await site.route(first)
+        return Number(await talk.send(100e6))
+      }
+      // The machine's speed drifts, so only two transfers in a row are comparable.
+      const ratios = []
+      for (let pair = 0; pair < 45; pair++) {
+        ratios.push((await speedThrough('n1')) / (await speedThrough(heir)))
       }
       talk.close()
-      t.diagnostic(`${path}, MB/s direct and passed: ${Object.values(best).map(Math.round)}`)
-      const value = best.direct / best.passed
-      assertWithinLimit(t, { what: 'direct against passed', value, limit: 1 / 0.8, unit: 'times' })
+      assert.ok(ratios.every(Number.isFinite), 'the connection broke')
+      const value = median(ratios)
+      assertWithinLimit(t, {
+        what: `${path}, direct against passed`,
+        value,
+        limit: 1 / 0.8,
+        unit: 'times',
+      })
     })
   }
 

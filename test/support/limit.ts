@@ -10,7 +10,7 @@ export interface Figure {
 }
 
 export function assertWithinLimit(t: StepContext, { what, value, limit, unit }: Figure): void {
-  const figure = `${what}: ${Math.round(value)} ${unit} (limit ${limit})`
+  const figure = `${what}: ${value.toFixed(unit === 'times' ? 2 : 0)} ${unit} (limit ${limit})`
   assert.ok(value <= limit, figure)
   t.diagnostic(figure)
 }
