@@ -24,11 +24,13 @@ async function runInGuest(): Promise<number> {
   using job = temporaryFolder({ modules, output: '', command: `${words.join('\0')}\0` })
   const options = [`mem=${MEMORY}`, `initrd=${await packInitrd(job)}`, `uml_dir=${job.dir}`]
   const consoles = ['con=null', 'con0=null,fd:1', 'quiet']
+  // The guest's memory is a file in TMPDIR.
+  const env = { TMPDIR: '/dev/shm', LD_PRELOAD: await libraryForAmx(job) }
   const guest = execa(
     'taskset',
     ['--cpu-list', chooseProcessor(), kernel, ...options, ...consoles, `job=${job.dir}`],
-    // The guest's memory is a file in TMPDIR. At its end the kernel kills its whole process group.
-    { env: { TMPDIR: '/dev/shm' }, stdin: 'ignore', all: true, reject: false, detached: true },
+    // At its end the kernel kills its whole process group.
+    { env, stdin: 'ignore', all: true, reject: false, detached: true },
   )
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => guest.kill())
   const follow = ['--follow', '--lines=+1', '--sleep-interval=0.1', `--pid=${guest.pid}`]
@@ -60,6 +62,14 @@ async function packInitrd(job: TemporaryFolder): Promise<string> {
     encoding: 'buffer',
   })
   return stdout.file
+}
+
+/** Returns the path of a library without which the kernel cannot start a process on this processor, if it needs one. */
+async function libraryForAmx(job: TemporaryFolder): Promise<string | undefined> {
+  if (!readFileSync('/proc/cpuinfo', 'utf8').includes('amx_tile')) return undefined
+  const source = join(import.meta.dirname, 'support/amx.c')
+  await execa('gcc', ['-shared', '-fPIC', '-Wall', '-o', job.path('amx.so'), source])
+  return job.path('amx.so')
 }
 
 /**

@@ -139,6 +139,18 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
+    package: 'gcc',
+    files: ['/usr/bin/gcc'],
+    for: 'user-mode Linux on processors with AMX',
+    purpose: 'test',
+  },
+  {
+    package: 'libc6-dev',
+    files: ['/usr/include/dlfcn.h'],
+    for: 'the headers that gcc needs',
+    purpose: 'test',
+  },
+  {
     package: 'docker-registry',
     files: ['/usr/bin/docker-registry'],
     for: 'pushing the images in tests',
