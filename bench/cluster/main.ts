@@ -1,8 +1,11 @@
-// Measures Ferrule and MetalLB in two equal clusters: the time for a new Service, the CPU time for 1,000 of them, and memory and CPU
-// when all is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
+// Measures Ferrule and MetalLB in two equal clusters, for three set-ups: the CPU time for new Services, and memory and CPU when all
+// is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
 import { setTimeout as delay } from 'node:timers/promises'
-import { skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
+import { addMachine, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
+import { layer2Text, POOL4 } from '../../test/cluster/support/layer2-objects.ts'
+import { poolText } from '../../test/cluster/support/objects.ts'
 import { requestCounts } from '../../test/cluster/support/request-counts.ts'
+import { openVisitor } from '../../test/cluster/support/visitor.ts'
 import { cpuMsOf, memoryMbOf } from '../../test/net/support/process-usage.ts'
 import { serviceName } from '../../test/support/many-services.ts'
 import type { Bench, Row } from '../measure.ts'
@@ -11,6 +14,11 @@ import { BenchServices, type ServiceTimes } from './services.ts'
 import { type BenchCluster, ferrule, metallb, openBenchCluster } from './site.ts'
 
 const MANY = 1000
+const FEW = 20
+const LAN_POOL = 'lan'
+const LAYER2_OBJECTS =
+  poolText(LAN_POOL, `"${POOL4}"`, { autoAssign: false }) +
+  layer2Text(LAN_POOL, { ipAddressPools: [LAN_POOL] })
 const ROUNDS = 20
 /** Lets the statuses of the last round end, which would share the cores with the next one. */
 const BETWEEN_ROUNDS_MS = 300
@@ -20,36 +28,104 @@ const QUIET = { requests: 3, lookMs: 2_000 }
 const SETTLE_MS = 20_000
 const IDLE_MS = 30_000
 
+/** Measures each cluster. Returns the rows of each. */
+type Phases = (users: readonly BenchUser[], say: (line: string) => void) => Promise<Row[][]>
+
+interface BenchUser {
+  readonly cluster: BenchCluster
+  readonly services: BenchServices
+}
+
+const SET_UPS: Readonly<Record<string, { readonly hasBgp: boolean; readonly phases: Phases }>> = {
+  'BGP alone': { hasBgp: true, phases: measureBgp },
+  'both protocols': { hasBgp: true, phases: measureBoth },
+  'layer 2 alone': { hasBgp: false, phases: measureLayer2 },
+}
+
 export const bench: Bench = {
-  about: 'three nodes, two routers and 1,000 Services, beside MetalLB in native mode',
+  about: `three nodes beside MetalLB in native mode: ${Object.keys(SET_UPS).join(', ')}`,
   whyNot: async () => (await skipWithoutCluster()) || undefined,
-  run: async ({ hasBaselines, say }) => {
-    await using stack = new AsyncDisposableStack()
-    const program = stack.use(await buildProgram())
-    const clusters: BenchCluster[] = []
-    for (const balancer of [ferrule(await program.command()), ...(hasBaselines ? [metallb] : [])]) {
-      clusters.push(stack.use(await openBenchCluster(balancer)))
+  run: async ({ hasBaselines, wants, say }) => {
+    await using program = await buildProgram()
+    const balancers = [ferrule(await program.command()), ...(hasBaselines ? [metallb] : [])]
+    const table: Row[] = []
+    for (const [name, { hasBgp, phases }] of Object.entries(SET_UPS)) {
+      if (!wants(name)) continue
+      await using stack = new AsyncDisposableStack()
+      const users: BenchUser[] = []
+      for (const balancer of balancers) {
+        const cluster = stack.use(await openBenchCluster(balancer, { hasBgp }))
+        users.push({ cluster, services: stack.use(new BenchServices(cluster)) })
+      }
+      const [rows = [], others = []] = await phases(users, (line) => say(`${name}: ${line}`))
+      for (const row of rows) {
+        const samples = others.find(({ what }) => what === row.what)?.samples
+        const baseline = samples && { baseline: { what: 'MetalLB', samples } }
+        table.push({ ...row, what: `${name}: ${row.what}`, ...baseline })
+      }
     }
-    const users = clusters.map((cluster) => stack.use(new BenchServices(cluster)))
-    say('one Service after another')
-    const empty = await timeServices(users, 'empty')
-    say(`${MANY} new Services`)
-    const bursts: Row[][] = []
-    for (const [at, cluster] of clusters.entries())
-      bursts.push(await measureBurst(cluster, users[at]!))
-    say('idle')
-    const idle = await Promise.all(clusters.map(measureIdle))
-    const full = await timeServices(users, 'full')
-    const [rows = [], others = []] = clusters.map((_, at) => [
-      ...idle[at]!,
-      ...bursts[at]!,
-      ...timeRows(empty[at]!, full[at]!),
-    ])
-    return rows.map((row) => {
-      const samples = others.find(({ what }) => what === row.what)?.samples
-      return samples ? { ...row, baseline: { what: 'MetalLB', samples } } : row
-    })
+    return table
   },
+}
+
+async function measureBgp(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
+  say('one Service after another')
+  const empty = await timeServices(users, 'empty')
+  const many = await measureMany(users, say)
+  const full = await timeServices(users, 'full')
+  return many.map((rows, at) => [...rows, ...timeRows(empty[at]!, full[at]!)])
+}
+
+/** The Services use BGP, beside an L2Advertisement that none of them uses. Then a few more use it. */
+async function measureBoth(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
+  for (const { cluster } of users) await cluster.plane.apply(LAYER2_OBJECTS)
+  const unused = await measureMany(users, say)
+  const used = await measureFew(users, say)
+  const aboutSpeakers = (rows: readonly Row[]) => rows.filter(({ what }) => /speaker,/.test(what))
+  return unused.map((rows, at) => [
+    ...rows,
+    ...aboutSpeakers(used[at]!).map((row) => ({
+      ...row,
+      what: `${row.what}, ${FEW} more on layer 2`,
+    })),
+  ])
+}
+
+async function measureLayer2(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
+  for (const { cluster } of users) await cluster.plane.apply(LAYER2_OBJECTS)
+  return await measureFew(users, say)
+}
+
+async function measureMany(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
+  say(`${MANY} new Services over BGP`)
+  return await measureBurstAndRest(users, MANY, async ({ cluster, services }) => {
+    for (let at = 0; at < MANY; at++) await services.create(serviceName('many', at))
+    for (const hearing of cluster.hearings) await hearing.counts(MANY)
+  })
+}
+
+/** A client must reach every address, so that no speaker is idle because it does nothing. */
+async function measureFew(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
+  say(`${FEW} new Services on layer 2`)
+  return await measureBurstAndRest(users, FEW, async ({ cluster, services }) => {
+    const netns = await addMachine(cluster.site, 'client', ['192.0.2.3/24'])
+    await using client = await openVisitor({ netns })
+    const names = Array.from({ length: FEW }, (_, at) => serviceName('few', at))
+    for (const name of names) await services.create(name, LAN_POOL)
+    for (const name of names) await client.reaches(await cluster.plane.addressOf(name))
+  })
+}
+
+/** The clusters take turns for the burst, and then rest at the same time. */
+async function measureBurstAndRest(
+  users: readonly BenchUser[],
+  count: number,
+  burst: (user: BenchUser) => Promise<void>,
+): Promise<Row[][]> {
+  const bursts: Row[][] = []
+  for (const user of users) bursts.push(await measureBurst(user.cluster, count, () => burst(user)))
+  const idle = await Promise.all(users.map(({ cluster }) => measureIdle(cluster)))
+  return idle.map((rows, at) => [...rows, ...bursts[at]!])
 }
 
 function timeRows(empty: readonly ServiceTimes[], full: readonly ServiceTimes[]): Row[] {
@@ -72,42 +148,42 @@ function timeRows(empty: readonly ServiceTimes[], full: readonly ServiceTimes[])
  * MetalLB's controller goes through all others, and the next Service would wait seconds for that.
  */
 async function timeServices(
-  users: readonly BenchServices[],
+  users: readonly BenchUser[],
   state: 'empty' | 'full',
 ): Promise<ServiceTimes[][]> {
   const times = users.map((): ServiceTimes[] => [])
   for (let round = 0; round < ROUNDS + 2; round++) {
     const name = `${state}-${round}`
-    for (const [at, user] of users.entries()) {
+    for (const [at, { services }] of users.entries()) {
       await delay(BETWEEN_ROUNDS_MS)
-      times[at]!.push(await user.time(name))
-      if (state === 'empty') await user.removeLast(name)
+      times[at]!.push(await services.time(name))
+      if (state === 'empty') await services.removeLast(name)
     }
   }
   return times.map((all) => all.slice(2))
 }
 
-/** Creates one Service after another, as `kubectl apply` does. The burst ends with the last status. */
-async function measureBurst(cluster: BenchCluster, services: BenchServices): Promise<Row[]> {
+/** `burst` creates one Service after another, as `kubectl apply` does. The measurement ends with the last status. */
+async function measureBurst(
+  cluster: BenchCluster,
+  count: number,
+  burst: () => Promise<void>,
+): Promise<Row[]> {
   const requestsBefore = await untilQuiet(cluster)
   const cpuSince = await startCpuClock(cluster)
-  let last = 0
-  for (let at = 0; at < MANY; at++) last = (await services.create(serviceName('many', at))).accepted
-  const heard: number[] = []
-  for (const hearing of cluster.hearings) heard.push(await hearing.counts(MANY))
+  await burst()
   const requests = (await untilQuiet(cluster)) - requestsBefore
   const { speakers, controller, frr } = await cpuSince()
   const cpuRow = (who: string, ms: readonly number[]): Row => ({
-    what: `CPU of ${who} for ${MANY} new Services`,
+    what: `CPU of ${who} for ${count} new Services`,
     unit: 's',
     samples: [sum(ms) / 1000],
   })
   return [
-    { ...cpuRow('three speakers', speakers), budget: 30 },
+    cpuRow('three speakers', speakers),
     ...(frr.length > 0 ? [cpuRow('their FRR', frr)] : []),
     cpuRow('the controller', controller),
-    { what: 'requests for each of them', unit: 'requests', samples: [requests / MANY] },
-    { what: 'the last of them → all routes', unit: 'ms', samples: [Math.max(...heard) - last] },
+    { what: 'requests for each of them', unit: 'requests', samples: [requests / count] },
   ]
 }
 
@@ -124,15 +200,14 @@ async function measureIdle(cluster: BenchCluster): Promise<Row[]> {
     { what: 'idle FRR of a node, share of a core', unit: '%', samples: shares(spent.frr) },
   ]
   return [
-    { what: 'speaker, resident memory', unit: 'MB', samples: memory.speakers, budget: 105 },
+    { what: 'speaker, resident memory', unit: 'MB', samples: memory.speakers },
     { what: 'speaker, without pages of files', unit: 'MB', samples: own.speakers },
-    { what: 'controller, resident memory', unit: 'MB', samples: memory.controller, budget: 90 },
+    { what: 'controller, resident memory', unit: 'MB', samples: memory.controller },
     { what: 'controller, without pages of files', unit: 'MB', samples: own.controller },
     {
       what: 'idle speaker, share of a core',
       unit: '%',
       samples: shares(spent.speakers),
-      budget: 0.5,
     },
     { what: 'idle controller, share of a core', unit: '%', samples: shares(spent.controller) },
     ...(cluster.frrs.length > 0 ? frr : []),

@@ -40,7 +40,7 @@ export const bench: Bench = {
 
 /** The nodes fail in turn, and each returns before the next one fails. */
 async function timeFailovers(balancer: LoadBalancer, rounds: number): Promise<number[]> {
-  await using cluster = await openBenchCluster(balancer)
+  await using cluster = await openBenchCluster(balancer, { hasBgp: false })
   const { site, plane, nodes } = cluster
   await using client = await openVisitor({
     netns: await addMachine(site, 'client', ['192.0.2.3/24']),

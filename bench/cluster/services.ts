@@ -45,9 +45,14 @@ export class BenchServices implements AsyncDisposable {
   }
 
   /** Resolves with the times at which the request for the Service began and ended. */
-  async create(name: string): Promise<{ readonly sent: number; readonly accepted: number }> {
+  async create(
+    name: string,
+    pool?: string,
+  ): Promise<{ readonly sent: number; readonly accepted: number }> {
     const { client } = this.#cluster.plane
-    const [slice, service] = [parse(endpointsText(name, 'n1')), parse(serviceText(name))]
+    const annotations = pool === undefined ? {} : { 'metallb.io/address-pool': pool }
+    const slice = parse(endpointsText(name, 'n1'))
+    const service = parse(serviceText(name, { annotations }))
     await client.request({ method: 'POST', path: pathIn('EndpointSlice'), body: slice })
     const sent = wallNow()
     await client.request({ method: 'POST', path: pathIn('Service'), body: service })

@@ -1,5 +1,5 @@
-// One cluster for either load balancer: an API server, a controller, three speakers in one gossip ring, and two routers. Both get
-// the same objects, flags and environment, as in their Pods. Neither has its webhook, which the API server could not reach.
+// One cluster for either load balancer: an API server, a controller with its webhook, three speakers in one gossip ring, and two
+// routers for BGP. Both get the same objects, flags, environment and credentials, as in their Pods.
 import { randomBytes } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -15,12 +15,13 @@ import { inPod } from '../../test/cluster/support/in-pod.ts'
 import { podName, podText } from '../../test/cluster/support/layer2-objects.ts'
 import {
   addressOfNode,
-  advertisementText,
+  COMMUNITY,
   NAMES,
   NAMESPACE,
   NODE_ASN,
   type NodeName,
   namespaceText,
+  objectText,
   peerText,
   poolText,
   ROUTER,
@@ -35,6 +36,7 @@ import { metallbManifest } from '../../test/support/metallb-manifest.ts'
 import { buildOf, METALLB } from '../../test/support/metallb-programs.ts'
 import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
+import { connectWebhook } from './webhook.ts'
 
 export interface LoadBalancer {
   readonly name: 'Ferrule' | 'MetalLB'
@@ -43,11 +45,16 @@ export interface LoadBalancer {
   install(plane: ControlPlane): Promise<void>
 }
 
+const WEBHOOK_MANIFESTS = join(import.meta.dirname, '../../manifests/webhook')
+
 /** `program` is a bin/ferrule.js. */
 export const ferrule = (program: string): LoadBalancer => ({
   name: 'Ferrule',
   command: async (role) => [program, role],
-  install: (plane) => plane.install(),
+  install: async (plane) => {
+    await plane.install()
+    await plane.server.kubectl('apply', '--server-side', '-k', WEBHOOK_MANIFESTS)
+  },
 })
 
 /** In native mode, its lightest and fastest. */
@@ -56,7 +63,6 @@ export const metallb: LoadBalancer = {
   command: async (role) => [await buildOf(METALLB, role)],
   install: async (plane) => {
     await plane.apply(metallbManifest('native') + namespaceText(SHOP))
-    await plane.server.kubectl('delete', 'validatingwebhookconfigurations', '--all')
     await plane.server.crdsEstablished()
   },
 }
@@ -74,7 +80,7 @@ export interface BenchCluster extends AsyncDisposable {
   readonly plane: ControlPlane
   readonly controller: Component
   readonly speakers: readonly Component[]
-  /** Empty for MetalLB. */
+  /** Empty for MetalLB, and without BGP. */
   readonly frrs: readonly LabFrr[]
   /** One for each node and router. */
   readonly hearings: readonly Hearing[]
@@ -94,8 +100,11 @@ const CONTROLLER_POD = {
   },
 }
 
-/** Resolves when all sessions are up. */
-export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchCluster> {
+/** Resolves when all sessions are up. Without BGP the cluster has no routers, no FRR and no pool. */
+export async function openBenchCluster(
+  balancer: LoadBalancer,
+  { hasBgp } = { hasBgp: true },
+): Promise<BenchCluster> {
   await using stack = new AsyncDisposableStack()
   const { site, parts } = await buildControlPlane(stack, {})
   const plane = new ControlPlane(parts)
@@ -105,24 +114,17 @@ export async function openBenchCluster(balancer: LoadBalancer): Promise<BenchClu
   )
   await plane.applyWithStatus([...nodes, ...NAMES.map((node) => podText(node))].join(''))
   await plane.apply(JSON.stringify(CONTROLLER_POD))
-  const peers = ROUTERS.map((address, at) => peerText(`router-${at + 1}`, { address }))
-  // MetalLB's native mode rejects this field.
-  await plane.apply(
-    poolText() + advertisementText() + peers.join('').replace(/.*connectTime.*/g, ''),
-  )
-  const hearings: Hearing[] = []
-  for (const [at, address] of ROUTERS.entries()) {
-    const netns = await addMachine(site, `router${at + 1}`, [`${address}/24`])
-    const witness = stack.use(await startWitness({ netns, asn: ROUTER.asn }))
-    hearings.push(...NAMES.map((node) => new Hearing(witness, addressOfNode(node))))
-  }
-  const place = { site, plane, balancer }
+  const place = { site, plane, balancer, hasBgp }
+  // MetalLB's server reads its certificate from this folder in TMPDIR, whatever --cert-dir says.
+  const certDir = join(site.dir, 'k8s-webhook-server/serving-certs')
   const controller = await startRole(place, {
     role: 'controller',
     netns: plane.control,
-    env: { METALLB_HOST: CONTROL_PLANE, METALLB_POD_NAME: 'controller' },
-    args: ['--webhook-mode=disabled'],
+    env: { METALLB_HOST: CONTROL_PLANE, METALLB_POD_NAME: 'controller', TMPDIR: site.dir },
+    args: ['--webhook-mode=enabled', `--cert-dir=${certDir}`],
   })
+  await connectWebhook(plane, certDir)
+  const hearings = hasBgp ? await startRouters(place) : []
   await writeFile(join(site.dir, 'secretkey'), randomBytes(16).toString('base64url'))
   const started = []
   for (const node of NAMES) started.push(await startNode(place, node))
@@ -144,24 +146,39 @@ interface Place {
   readonly site: Site
   readonly plane: ControlPlane
   readonly balancer: LoadBalancer
+  readonly hasBgp: boolean
+}
+
+async function startRouters({ site, plane }: Place): Promise<Hearing[]> {
+  const peers = ROUTERS.map((address, at) => peerText(`router-${at + 1}`, { address }))
+  const advertisement = objectText('BGPAdvertisement', 'all', {
+    ipAddressPools: ['all'],
+    communities: [COMMUNITY],
+  })
+  // MetalLB's native mode rejects this field.
+  await plane.apply(poolText() + advertisement + peers.join('').replace(/.*connectTime.*/g, ''))
+  const hearings: Hearing[] = []
+  for (const [at, address] of ROUTERS.entries()) {
+    const netns = await addMachine(site, `router${at + 1}`, [`${address}/24`])
+    const witness = site.stack.use(await startWitness({ netns, asn: ROUTER.asn }))
+    hearings.push(...NAMES.map((node) => new Hearing(witness, addressOfNode(node))))
+  }
+  return hearings
 }
 
 async function startNode(place: Place, node: NodeName): Promise<BenchNode> {
-  const { site, balancer } = place
+  const { site, balancer, hasBgp } = place
   const address = addressOfNode(node)
   const netns = await addMachine(site, node, [`${address}/24`])
   const dir = join(site.dir, node)
   await mkdir(join(dir, 'state'), { recursive: true })
   const { root = '' } = await imageFrr()
-  const frr =
-    balancer.name === 'Ferrule' ? site.stack.use(await startFrr({ netns, dir, root })) : undefined
-  const args = frr
-    ? [
-        `--frr-run-dir=${frr.runDir}`,
-        `--frr-config-dir=${frr.configDir}`,
-        `--state-dir=${dir}/state`,
-      ]
-    : []
+  const isFerrule = balancer.name === 'Ferrule'
+  const frr = isFerrule && hasBgp ? site.stack.use(await startFrr({ netns, dir, root })) : undefined
+  const args = [
+    ...(isFerrule ? [`--state-dir=${dir}/state`] : []),
+    ...(frr ? [`--frr-run-dir=${frr.runDir}`, `--frr-config-dir=${frr.configDir}`] : []),
+  ]
   const env = {
     METALLB_NODE_NAME: node,
     METALLB_POD_NAME: podName(node),
@@ -182,7 +199,7 @@ interface RoleStart {
 }
 
 async function startRole(
-  { site, plane, balancer }: Place,
+  { site, plane, balancer, hasBgp }: Place,
   { role, netns, env, args }: RoleStart,
 ): Promise<Component> {
   const name = `${role}-${netns.name}`
@@ -191,7 +208,8 @@ async function startRole(
   const variables = Object.entries({ ...env, METALLB_NAMESPACE: NAMESPACE })
   const pod = await inPod(file, login, join(site.dir, `${name}-account`))
   const program = ['env', ...variables.map((pair) => pair.join('=')), ...pod]
-  const all = [...first, ...FLAGS, ...args]
+  const mode = balancer.name === 'Ferrule' && !hasBgp ? ['--layer2-only'] : []
+  const all = [...first, ...FLAGS, ...mode, ...args]
   const component = new Component({ netns, dir: site.dir, name, program, args: all })
   site.stack.defer(() => component.end())
   await component.start()
