@@ -29,7 +29,7 @@ test('generated files are fresh (npm run generate)', async () => {
 // A folder imports only from the folders before it, types included.
 const FOLDERS = [
   // Values
-  ...['net', 'tasks', 'api', 'config', 'program', 'ipam', 'render'],
+  ...['tasks', 'net', 'api', 'config', 'program', 'ipam', 'render'],
   // Protocols
   ...['http', 'membership', 'l2', 'handover', 'frr'],
   // Plans

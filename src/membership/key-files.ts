@@ -1,10 +1,12 @@
 // The folder with the memberlist key, a mounted Secret. While the key is being changed it also holds the previous one.
 // A running speaker reads the folder again and again: Kubernetes updates the mounts of all nodes within some two
 // minutes, and a member with only one of the two keys must not be left alone.
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../program/log.ts'
+import { alignedMs } from '../tasks/repeat.ts'
 import { KEY_FILES } from './keys.ts'
 import { sameBytes } from './wire/endpoint.ts'
 
@@ -87,7 +89,7 @@ async function lookAgainAndAgain(
     const now = Date.now()
     const secrets = secretsAt(last, now)
     onLook(replaced && !last.previous ? [...secrets, replaced] : secrets)
-    await delay(everyMs, undefined, { signal, ref: false }).catch(() => {})
+    await delay(alignedMs(everyMs), undefined, { signal, ref: false }).catch(() => {})
     if (signal.aborted) return
     const read = await readGossipSecrets(dir).catch((error: Error) => error)
     // An empty file is being written.

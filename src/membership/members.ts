@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import { EventEmitter } from 'node:events'
 import type { Log } from '../program/log.ts'
+import { steadyNow as now } from '../tasks/repeat.ts'
 import { type Acceptor, openAcceptor } from './acceptor.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'
@@ -137,7 +138,6 @@ export async function openMembers(options: MembersOptions): Promise<Members> {
 const LEAVE_MS = 1_000
 
 const random = (): number => randomBytes(6).readUIntBE(0, 6) / 2 ** 48
-const now = (): number => performance.now()
 
 /** One letter for each byte. */
 const textOf = (meta: Uint8Array | null | undefined): string =>

@@ -1,6 +1,8 @@
 // The TCP streams that this member opens: joins and push/pulls, which exchange tables, and pings for networks
 // that lose only datagrams. Each stream asks one question and ends with the answer, an error or a timeout.
+
 import { connect } from 'node:net'
+import { steadyNow as now } from '../tasks/repeat.ts'
 import type { GossipLog } from './gossip-log.ts'
 import { Seeds } from './seeds.ts'
 import type { SwimEvent } from './swim/event.ts'
@@ -22,8 +24,6 @@ export interface OutgoingStreamsOptions {
   readonly onJoinAtChange: () => void
   readonly dispatch: (event: SwimEvent) => void
 }
-
-const now = (): number => performance.now()
 
 export class OutgoingStreams implements AsyncDisposable {
   readonly #options: OutgoingStreamsOptions

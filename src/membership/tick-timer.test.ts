@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { test } from 'node:test'
+import { steadyNow as now } from '../tasks/repeat.ts'
 import { TickTimer } from './tick-timer.ts'
 
 class Ringing extends EventTarget {
@@ -15,7 +16,6 @@ class Ringing extends EventTarget {
     this.alarm = new TickTimer({ onDue, received })
   }
 }
-const now = () => performance.now()
 
 test('the timer fires once each time it is set', async () => {
   const ringing = new Ringing()

@@ -1,8 +1,10 @@
-// The one timer of a member. When it fires, packets that wait in the socket are handled first: the protocol
+// The one timer of a member. When it fires late, packets that wait in the socket are handled first: the protocol
 // then counts missing acks, and after a pause of this process all acks are still unread.
+import { steadyNow } from '../tasks/repeat.ts'
 
 /** Each turn of the event loop reads some dozens of packets. A flood must not delay the tick for ever. */
 const TURNS_MAX = 64
+const ON_TIME_MS = 3
 /** setTimeout fires at once for a longer delay. */
 const DELAY_MAX_MS = 2 ** 31 - 1
 
@@ -29,8 +31,13 @@ export class TickTimer implements Disposable {
     this.#at = at
     clearTimeout(this.#timer)
     if (at === Number.POSITIVE_INFINITY) return
-    const delayMs = Math.min(DELAY_MAX_MS, Math.max(0, Math.ceil(at - performance.now())))
-    this.#timer = setTimeout(() => this.#readFirst(TURNS_MAX), delayMs)
+    const delayMs = Math.min(DELAY_MAX_MS, Math.max(0, Math.ceil(at - steadyNow())))
+    // The event loop has waited for packets until a punctual timer.
+    const isPunctual = () => delayMs > ON_TIME_MS && steadyNow() - at < ON_TIME_MS
+    this.#timer = setTimeout(
+      () => (isPunctual() ? this.#fire() : this.#readFirst(TURNS_MAX)),
+      delayMs,
+    )
   }
 
   [Symbol.dispose](): void {
@@ -46,9 +53,13 @@ export class TickTimer implements Disposable {
         this.#readFirst(turnsLeft - 1)
         return
       }
-      this.#turn = undefined
-      this.#at = Number.POSITIVE_INFINITY
-      this.#options.onDue()
+      this.#fire()
     })
+  }
+
+  #fire(): void {
+    this.#turn = undefined
+    this.#at = Number.POSITIVE_INFINITY
+    this.#options.onDue()
   }
 }

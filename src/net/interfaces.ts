@@ -1,7 +1,9 @@
 // Reads the addresses of this machine's interfaces, and their VRFs. The kernel lists all addresses each time: that takes 2 ms
 // with 110 Pods, and 13 ms where kube-proxy in IPVS mode adds 10,000 Services. So such a node is read less often.
+
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
+import { alignedMs } from '../tasks/repeat.ts'
 import { DEFAULT_VRF, type Machine } from './machine.ts'
 
 export const readMachine = (): Machine => ({ interfaces: networkInterfaces(), vrfOf })
@@ -49,7 +51,7 @@ export function watchInterfaces(options: InterfaceWatchOptions): Disposable {
     const before = cpuMs()
     const machine = read()
     const pauseMs = Math.min((cpuMs() - before) / CPU_SHARE, PAUSE_MAX_MS)
-    timer = setTimeout(look, Math.max(everyMs, pauseMs)).unref()
+    timer = setTimeout(look, alignedMs(Math.max(everyMs, pauseMs))).unref()
     onRead(machine)
   }
   let timer = setTimeout(look, everyMs).unref()

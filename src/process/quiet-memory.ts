@@ -1,6 +1,8 @@
 // Returns memory to the kernel after a burst of work. V8 collects garbage only when a process allocates, and an idle
 // component allocates nothing, so the garbage of a thousand Services would stay for hours.
+
 import { getHeapStatistics } from 'node:v8'
+import { repeatEvery } from '../tasks/repeat.ts'
 
 /** A collection stops the process for 20 to 40 ms. Less garbage than this is not worth it. */
 const WORTH_BYTES = 8 * 1024 * 1024
@@ -25,7 +27,7 @@ export class QuietMemory implements Disposable {
   readonly #collect: () => void
   readonly #usedBytes: () => number
   readonly #workMs: () => number
-  readonly #timer: NodeJS.Timeout | undefined
+  readonly #timer: Disposable | undefined
   #isBusy = true
   #leftBytes = 0
   #workedMs = 0
@@ -34,7 +36,7 @@ export class QuietMemory implements Disposable {
     this.#collect = collect ?? (() => {})
     this.#usedBytes = usedBytes
     this.#workMs = workMs
-    if (collect) this.#timer = setInterval(() => this.look(), LOOK_EVERY_MS).unref()
+    if (collect) this.#timer = repeatEvery(LOOK_EVERY_MS, () => this.look())
   }
 
   /** Call this when there is work, so that no collection delays it. */
@@ -55,7 +57,7 @@ export class QuietMemory implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer)
+    this.#timer?.[Symbol.dispose]()
   }
 }
 

@@ -143,8 +143,8 @@ test('a node that restarts as soon as it is accused is not accused again for its
 })
 
 const COUNTED_SECONDS = 5
-/** Five pings a second to each of six watched members and from six watchers, and memberlist's own packets. */
-const PACKETS_MAX = 2 * 6 * 5 + 10
+/** Five pings or acks a second to each of two neighbors, and memberlist's own packets. */
+const PACKETS_MAX = 2 * 5 + 6
 
 function packetsPerSecond(size: number, isWatching = true): number {
   const cluster = settledCluster({ size, seed: 1 })
@@ -155,7 +155,7 @@ function packetsPerSecond(size: number, isWatching = true): number {
   return Math.max(...sent) / COUNTED_SECONDS
 }
 
-for (const size of IS_LONG ? [2, 5, 10, 50, 100, 200] : [5, 50])
+for (const size of IS_LONG ? [2, 5, 10, 50, 100, 200] : [3, 5, 50])
   test(`a quiet member of a ring of ${size} sends at most ${PACKETS_MAX} packets a second`, () => {
     const found = packetsPerSecond(size)
     assert.ok(found > 0 && found <= PACKETS_MAX, `${found} packets`)
@@ -173,7 +173,8 @@ test('members that go on watching accuse none that rests, and tell it of a death
       for (const member of cluster.members)
         cluster.run(member, { kind: 'watch', isWatching: member === watcher })
       cluster.clock.runUntil(cluster.clock.now + 5_000)
-      const victim = cluster.members.find((member) => member !== watcher)!
+      const neighbor = watcher.ring!.detector!.watched.find(({ isNeighbor }) => isNeighbor)!
+      const victim = cluster.members.find(({ name }) => name === neighbor.name)!
       const { last } = detectionMs(cluster, victim)
       assert.ok(last >= 550 && last <= 1_100, `seed ${seed}: ${last} ms`)
     })

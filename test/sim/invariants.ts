@@ -73,6 +73,8 @@ function isUnfair({ clock, network }: Cluster, by: SimMember, accused: SimMember
   const { now } = clock
   const { silent } = accused
   if (!sameEndpoint(by.ring!.table.get(accused.name)!, accused.at)) return false
+  // A kernel that rejects the connection proves the death at once.
+  if (!accused.ring) return false
   if (!network.isSound() || now - network.soundSince < LOOK_BACK_MS) return false
   const wasSilentMs = Math.min(silent.until, now) - Math.max(silent.from, now - LOOK_BACK_MS)
   return wasSilentMs < SILENT_MS

@@ -1,7 +1,15 @@
 // A node in trouble is no dead node, and a dead owner is replaced soon. `node test/sim/table.ts` prints more of both.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { OUTAGES, outagesMs, replacementRange, runTrouble, TROUBLES } from './troubles.ts'
+import { median } from '../../bench/measure.ts'
+import {
+  OUTAGES,
+  outagesMs,
+  rackLossMs,
+  replacementRange,
+  runTrouble,
+  TROUBLES,
+} from './troubles.ts'
 
 const IS_LONG = process.env.SIM === 'all'
 const MINUTES = IS_LONG ? 60 : 3
@@ -23,8 +31,8 @@ for (const [death, medianMax, max] of [
 ] as const)
   for (const size of SIZES)
     test(`${size} nodes: an owner is replaced within ${max} ms when ${death}`, () => {
-      const { median, most } = replacementRange(death, size, DEATHS_EACH)
-      assert.ok(median <= medianMax && most <= max, `${median} ms, at most ${most} ms`)
+      const { median: usual, most } = replacementRange(death, size, DEATHS_EACH)
+      assert.ok(usual <= medianMax && most <= max, `${usual} ms, at most ${most} ms`)
     })
 
 for (const outage of ['is cut off', 'restarts'] as const)
@@ -35,3 +43,15 @@ for (const outage of ['is cut off', 'restarts'] as const)
       const late = times.filter((ms) => ms > 250)
       assert.ok(late.length <= 0.1 * times.length && Math.max(...times) <= 1_100, `${late} ms`)
     })
+
+// With few addresses, most nodes own none, and their neighbors notice their death only after a second.
+for (const [size, addresses, max] of [
+  [9, 100, 500],
+  [30, 200, 1_000],
+  [30, 20, 2_500],
+] as const)
+  test(`${size} nodes, ${addresses} addresses: a third of the nodes dies, and is replaced within ${max} ms`, () => {
+    const seeds = Array.from({ length: IS_LONG ? 20 : 2 }, (_, at) => at + 1)
+    const times = seeds.flatMap((seed) => rackLossMs({ size, addresses, seed }))
+    assert.ok(times.length > 0 && median(times) <= 250 && Math.max(...times) <= max, `${times} ms`)
+  })

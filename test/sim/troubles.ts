@@ -91,13 +91,29 @@ export const DEATHS = {
 const OWNED_MS = 1_000
 const GIVE_UP_MS = 20_000
 
+function ringOfOwners(addresses: SharedAddresses, options: RunOptions): Cluster {
+  const cluster = settledCluster({ ...options, lagMs: 5, onEvent: addresses.onEvent })
+  addresses.watch(cluster)
+  cluster.clock.runUntil(cluster.clock.now + OWNED_MS + cluster.random.between(0, 1_000))
+  return cluster
+}
+
+/** A third of the machines dies at once. Returns how long each of their addresses had no owner. */
+export function rackLossMs(options: RunOptions & { readonly addresses: number }): number[] {
+  const addresses = new SharedAddresses(options.addresses)
+  const cluster = ringOfOwners(addresses, options)
+  const { clock, random, members } = cluster
+  while (cluster.up.length > (2 * members.length) / 3) cluster.powerOff(random.oneOf(cluster.up))
+  addresses.look()
+  clock.runUntil(clock.now + GIVE_UP_MS)
+  return addresses.report.gapsMs
+}
+
 /** The time until all addresses of a dead owner have another one. */
 export function replacementMs(death: keyof typeof DEATHS, options: RunOptions): number {
   const addresses = new SharedAddresses()
-  const cluster = settledCluster({ ...options, lagMs: 5, onEvent: addresses.onEvent })
+  const cluster = ringOfOwners(addresses, options)
   const { clock } = cluster
-  addresses.watch(cluster)
-  clock.runUntil(clock.now + OWNED_MS + cluster.random.between(0, 1_000))
   const owners = cluster.members.filter(({ name }) => addresses.of(name).length > 0)
   const owner = cluster.random.oneOf(owners)
   const orphans = addresses.of(owner.name)

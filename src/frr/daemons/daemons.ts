@@ -1,9 +1,11 @@
 // FRR's daemons seen from outside: does each one answer, and has it restarted? Separate from the
 // connections, because Ferrule has no connection to a daemon that has just come back.
+
 import { EventEmitter } from 'node:events'
 import { type FSWatcher, watch } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { repeatEvery } from '../../tasks/repeat.ts'
 import type { Daemon } from '../syntax/grammar.ts'
 import { Vty } from './vty.ts'
 
@@ -45,7 +47,7 @@ export class DaemonWatch extends EventEmitter<{ change: [Daemon] }> implements D
   readonly #options: DaemonWatchOptions
   /** Identity of each socket file: a restarted daemon makes a new file under the same name. */
   readonly #seen = new Map<Daemon, string>()
-  readonly #timer: NodeJS.Timeout
+  readonly #timer: Disposable
   #watcher: FSWatcher | undefined
   #closed = false
 
@@ -62,13 +64,12 @@ export class DaemonWatch extends EventEmitter<{ change: [Daemon] }> implements D
   private constructor(options: DaemonWatchOptions) {
     super()
     this.#options = options
-    this.#timer = setInterval(() => this.#checkAll(), options.checkEveryMs ?? 5000)
-    this.#timer.unref()
+    this.#timer = repeatEvery(options.checkEveryMs ?? 5000, () => this.#checkAll())
   }
 
   [Symbol.dispose](): void {
     this.#closed = true
-    clearInterval(this.#timer)
+    this.#timer[Symbol.dispose]()
     this.#watcher?.close()
   }
 

@@ -1,9 +1,11 @@
 // Watches the BGP and BFD sessions of FRR. Polls a short summary, and reads all details when it changed or they are
 // old. Uses connections of its own, because a change that apply.ts sends would delay the next poll.
+
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import { describe } from '../../net/describe.ts'
+import { repeatEvery } from '../../tasks/repeat.ts'
 import { DaemonLink } from '../daemons/daemon-links.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import { isOlderThan } from '../syntax/old-versions.ts'
@@ -84,7 +86,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   readonly #everyMs: number | undefined
   #pace: Pace | undefined
   #changedAt = 0
-  #timer: NodeJS.Timeout | undefined
+  #timer: Disposable | undefined
   #observed = NOTHING_OBSERVED
   #hasPolled = false
   #look: Promise<void> | undefined
@@ -117,8 +119,8 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
   #setPace(pace: Pace): void {
     if (pace === this.#pace) return
     this.#pace = pace
-    clearInterval(this.#timer)
-    this.#timer = setInterval(() => this.look(), this.#everyMs ?? pace.everyMs).unref()
+    this.#timer?.[Symbol.dispose]()
+    this.#timer = repeatEvery(this.#everyMs ?? pace.everyMs, () => this.look())
   }
 
   /** The sessions at the last poll. The same object as long as nothing changes. */
@@ -186,7 +188,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed = true
-    clearInterval(this.#timer)
+    this.#timer?.[Symbol.dispose]()
     for (const { link } of this.#watched.values()) await link[Symbol.asyncDispose]()
     await this.#look
   }

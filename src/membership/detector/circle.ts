@@ -1,46 +1,54 @@
 // Pure. Chooses the members that watch each other. If each member watched all others, two hundred nodes would send forty thousand pings
-// every 200 ms. Instead a hash places all names on a circle, and each member watches the next few on it. So
-// every member has equally many watchers in a ring of any size, and all members agree on who watches whom.
+// every 200 ms. Instead a hash places all names on a circle, and each member watches its neighbor on each side. So a member
+// of any ring does as much as one of three, and all members agree on who watches whom. The two members behind each neighbor
+// are helpers: they show whether this member is cut off, and they become neighbors when the nearer ones die.
 //
 // The hash separates nodes with similar names, which are probably in one rack. Otherwise a rack that fails
 // would take most watchers of its own nodes with it.
 import { type GossipRing, isMember, type NodeEntry } from '../swim/ring.ts'
+import { isExtended } from '../wire/message.ts'
 
-/** Enough that one watcher is alive and finds helpers; few enough for one or two packets in 10 ms. */
-export const WATCHED_MAX = 6
+/** Enough helpers that half of them outlive a rack. Speakers of 0.3.0 send their heartbeats to three members before them. */
+const EACH_SIDE = 3
 
-interface Neighbor {
+export interface NearMember {
+  readonly entry: NodeEntry
+  /** No member with a fast detector stands between it and this one. Otherwise it is a helper. */
+  readonly isNeighbor: boolean
+}
+
+/** In a small ring, a member is on both sides and appears once. */
+export function nearMembersOf(ring: GossipRing): NearMember[] {
+  const sides = [nearest(ring, 1), nearest(ring, -1)]
+  const neighbors = sides.flatMap((side) => {
+    const first = side.findIndex(({ vsn }) => isExtended(vsn))
+    return first < 0 ? side : side.slice(0, first + 1)
+  })
+  const all = new Set([...neighbors, ...sides.flat()])
+  return [...all].map((entry) => ({ entry, isNeighbor: neighbors.includes(entry) }))
+}
+
+interface PlacedMember {
   readonly entry: NodeEntry
   readonly distance: number
 }
 
-/** The members that this one watches, nearest first. */
-export const watchedBy = (ring: GossipRing): NodeEntry[] =>
-  nearest(ring, (own, other) => other - own)
-
-/** The members that watch this one, nearest first. */
-export const watchersOf = (ring: GossipRing): NodeEntry[] =>
-  nearest(ring, (own, other) => own - other)
-
-/** One pass without a sort, because it runs at every change of a large ring. */
-function nearest(
-  { name, table }: GossipRing,
-  distanceOf: (own: number, other: number) => number,
-): NodeEntry[] {
+/** Nearest first. One pass without a sort, because it runs at every change of a large ring. */
+function nearest({ name, table }: GossipRing, direction: 1 | -1): NodeEntry[] {
   const own = placeOnCircle(name)
-  const found: Neighbor[] = []
+  const found: PlacedMember[] = []
   for (const entry of table.values()) {
     if (entry.name === name || !isMember(entry)) continue
-    const candidate = { entry, distance: distanceOf(own, placeOnCircle(entry.name)) >>> 0 }
+    const candidate = { entry, distance: (direction * (placeOnCircle(entry.name) - own)) >>> 0 }
     let at = found.length
     while (at > 0 && isNearer(candidate, found[at - 1]!)) at--
     found.splice(at, 0, candidate)
-    if (found.length > WATCHED_MAX) found.pop()
+    if (found.length > EACH_SIDE) found.pop()
   }
   return found.map(({ entry }) => entry)
 }
 
-const isNearer = (a: Neighbor, b: Neighbor): boolean =>
+const isNearer = (a: PlacedMember, b: PlacedMember): boolean =>
   a.distance < b.distance || (a.distance === b.distance && a.entry.name < b.entry.name)
 
 /** FNV-1a with a final mix. Without the mix, names that differ only in their last digit stay neighbors. */

@@ -6,9 +6,10 @@ import { openDetector } from '../swim/ring.ts'
 import { encodeHeartbeat } from '../wire/heartbeat-payload.ts'
 import { chooseWatched, nextDetectionAt } from './detector.ts'
 
-/** A member of a ring in which all others answer. Its slow probes are off. */
+/** A member of a ring in which all others answer. Its slow probes are off. n2 and n3 are its neighbors, n4 and n10 helpers. */
 function watching(size: number): Member {
-  const member = new Member(size, { fastDetector: true })
+  const member = new Member(size === 5 ? 4 : size, { fastDetector: true })
+  if (size === 5) member.hear(10, alive(10)).ring.broadcasts.clear()
   member.ring.prober.tickAt = Number.POSITIVE_INFINITY
   member.ring.pushPullAt = Number.POSITIVE_INFINITY
   return member.until(2_000, answering())
@@ -31,12 +32,12 @@ test('three unanswered pings, questions to others, and a dead message to all mem
   silence(member, 390, 2)
   assert.deepEqual(questions(), [])
   silence(member, 210, 2)
-  assert.deepEqual(new Set(questions()), new Set([3, 4, 5].map((n) => `ping+indirectPing→n${n}`)))
+  assert.deepEqual(new Set(questions()), new Set([3, 4, 10].map((n) => `ping+indirectPing→n${n}`)))
   assert.equal(member.stateOf(2), 'alive')
   silence(member, 360, 2)
   assert.deepEqual(accused(member), ['n2'])
   assert.equal(member.stateOf(2), 'dead')
-  for (const n of [2, 3, 4, 5]) assert.ok(member.sent.includes(`dead→n${n}`), `n${n} gets it`)
+  for (const n of [2, 3, 4, 10]) assert.ok(member.sent.includes(`dead→n${n}`), `n${n} gets it`)
 })
 
 /** n2 answers for addresses, and for a second its heartbeats arrive. Then it falls silent. */
@@ -83,7 +84,7 @@ test('a member whose kernel accepts connections gets more time, and still more a
 
 test('an outage of its own link does not make a member slower afterwards', () => {
   const member = losingOwner('streamAccepted')
-  silence(member, 12_000, 2, 3, 4, 5)
+  silence(member, 12_000, 2, 3, 4, 10)
   hearOwner(member, 'streamAccepted', 326)
   member.until(member.now + 160, answering(2))
   assert.deepEqual(accused(member), ['n2'])
@@ -121,10 +122,18 @@ test('a member accuses no other when more than half are silent', () => {
 })
 
 test('it accuses up to half of the members at the same time, and no more', () => {
-  const member = silence(watching(7), 600, 2, 3, 4)
-  // Long enough to accuse the fourth as well, if the first three no longer counted.
-  silence(member, 950, 2, 3, 4, 5)
-  assert.deepEqual(accused(member).sort(), ['n2', 'n3', 'n4'])
+  // n5 and n6 are the neighbors in this ring, and n7 stands behind n5.
+  const member = watching(7)
+  const lost = (...silent: number[]) => accused(silence(member, 950, ...silent))
+  assert.deepEqual(lost(5, 6, 7).sort(), ['n5', 'n6'])
+  assert.deepEqual(lost(5, 6, 7, 2, 3), [])
+})
+
+test('helpers get no pings while the neighbors answer', () => {
+  const pinged = (member: Member) => new Set(member.sent.filter((one) => one.startsWith('ping')))
+  const member = watching(5)
+  assert.deepEqual(pinged(silence(member, 10_000)), new Set(['ping→n2', 'ping→n3']))
+  assert.ok(pinged(silence(member, 400, 2)).has('ping→n4'))
 })
 
 test('it accuses a single peer', () => {
@@ -180,7 +189,7 @@ test('after a pause of its own process, a member accuses no other', () => {
   member.do({ kind: 'tick' })
   assert.equal(member.facts[0]?.what, 'late')
   assert.deepEqual(accused(silence(member, 5_000)), [])
-  for (const n of [2, 3, 4, 5]) assert.equal(member.stateOf(n), 'alive')
+  for (const n of [2, 3, 4, 10]) assert.equal(member.stateOf(n), 'alive')
 })
 
 test("pings of the other fast detector replace this one's", () => {
@@ -212,10 +221,10 @@ test('nodes that are dead or left get no pings', () => {
 test('a new member does not reset what is known about the others', () => {
   const member = new Member(3)
   const detector = openDetector()
-  chooseWatched(member.ring, detector)
+  chooseWatched(member.ring, detector, 0)
   const before = detector.watched[0]
   member.hear(4, alive(4))
-  chooseWatched(member.ring, detector)
+  chooseWatched(member.ring, detector, 0)
   assert.equal(detector.watched.length, 3)
   assert.ok(detector.watched.includes(before!))
 })
@@ -243,15 +252,21 @@ test('a ping as the first sign of life does not make a member slower', () => {
 })
 
 test('a ping as the first sign of life after an outage does not make a member slower', () => {
-  const member = silence(watching(5), 6_000, 2, 3, 4, 5)
+  const member = silence(watching(5), 6_000, 2, 3, 4, 10)
   member.hear(2, { kind: 'ping', node: 'n1', seqNo: 1 })
   hearOwner(member, 'streamAccepted')
   assert.deepEqual(accused(silence(member, 160, 2)), ['n2'])
 })
 
 test('a member that returns from a death accuses only members that it has reached again', () => {
-  const member = silence(watching(5), 3_000, 2, 3, 4, 5).hear(3, dead(1, 3))
+  const member = silence(watching(5), 3_000, 2, 3, 4, 10).hear(3, dead(1, 3))
   assert.deepEqual(accused(silence(member, 2_000, 2)), [])
   silence(member, 200)
   assert.deepEqual(accused(silence(member, 1_200, 2)), ['n2'])
+})
+
+test('a dead node that still sends pings learns of its death', () => {
+  const member = watching(5)
+  silence(member, 1_200, 2)
+  assert.ok(member.hear(2, { kind: 'ping', node: 'n1', seqNo: 1 }).sent.includes('dead→n2'))
 })

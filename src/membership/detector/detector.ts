@@ -1,7 +1,7 @@
 // Pure. Ferrule's fast failure detection, where memberlist takes about six seconds. It never decides on its own
 // who is a member. It only sends memberlist's dead message sooner, to all members. It rests where a death moves no traffic.
 //
-// Each member watches a few others. An idle one gets a ping each 200 ms; one that answers for addresses sends a
+// Each member watches its neighbors (circle.ts). An idle one gets a ping each 200 ms; one that answers for addresses sends a
 // heartbeat each 40 ms (heartbeat.ts). The steps are the same for both, in units of this pace:
 //
 //   3 without a sign of life   questions, three times: to the member, to it through others, and to its kernel,
@@ -36,10 +36,18 @@ import {
 } from '../swim/ring.ts'
 import { applyDead, suspicionOf } from '../swim/rules.ts'
 import type { Dead, IndirectPing, Ping } from '../wire/message.ts'
-import { watchedBy } from './circle.ts'
-import { seemsCutOff } from './cut-off.ts'
-import { chooseReceivers } from './heartbeat.ts'
-import { askKernel, fastPingMs, NETWORK_MARGIN, roundTripMs, stallMs } from './signs-of-life.ts'
+import { nearMembersOf } from './circle.ts'
+import { noticeMs, seemsCutOff } from './cut-off.ts'
+import {
+  askKernel,
+  expectNextSign,
+  fastPingMs,
+  heartbeatMs,
+  NETWORK_MARGIN,
+  nextMultiple,
+  roundTripMs,
+  stallMs,
+} from './signs-of-life.ts'
 
 const PACES_ASKING = 1.75
 const ROUNDS = 3
@@ -50,9 +58,9 @@ const STALL_MARGIN = 1.5
 const MEASURE_EVERY_MS = 2_000
 
 export function startDetector(ring: GossipRing, now: number): void {
-  const { random, timing, detector, isWatching } = ring
+  const { timing, detector, isWatching } = ring
   if (!detector) return
-  detector.tickAt = isWatching ? now + random() * fastPingMs(timing) : Number.POSITIVE_INFINITY
+  detector.tickAt = isWatching ? nextMultiple(fastPingMs(timing), now) : Number.POSITIVE_INFINITY
 }
 
 /** A detector that rests forgets the watched members, because their silence means nothing without pings. */
@@ -78,11 +86,21 @@ export function runDetector(ring: GossipRing, now: number): void {
   for (const watched of detector.watched)
     if (now >= watched.judgeAt) judge(ring, detector, watched, now)
   if (now < detector.tickAt) return
-  const missed = Math.floor((now - detector.tickAt) / fastPingMs(timing))
-  detector.tickAt += (missed + 1) * fastPingMs(timing)
-  if (detector.isStale) chooseWatched(ring, detector)
-  for (const watched of detector.watched)
-    if (!callsByItself(ring, watched, now)) ping(ring, watched, now)
+  detector.tickAt = nextMultiple(fastPingMs(timing), now)
+  if (detector.isStale) chooseWatched(ring, detector, now)
+  const needsHelp = detector.watched.some((watched) => isMissed(ring, watched, now))
+  for (const watched of detector.watched) {
+    const isDue = watched.isNeighbor
+      ? !callsByItself(ring, watched, now)
+      : needsHelp || !watched.isKnown || watched.asked.length > 0
+    if (isDue) ping(ring, watched, now)
+  }
+}
+
+/** The answers of the helpers then show whether this member is cut off. */
+function isMissed({ timing }: GossipRing, watched: WatchedMember, now: number): boolean {
+  const { isNeighbor, isKnown, isExcused, heardAt } = watched
+  return isNeighbor && isKnown && !isExcused && now - heardAt > noticeMs(timing)
 }
 
 /**
@@ -126,7 +144,7 @@ function judge(
   const entry = ring.table.get(watched.name)
   if (!entry || !isMember(entry) || !watched.isKnown || watched.isExcused) return
   if (now < Math.max(entry.fastHold?.until ?? 0, watched.sparedUntil)) return
-  watched.inquiry ??= openInquiry(ring, detector, now)
+  watched.inquiry ??= openInquiry(ring, now)
   const { inquiry } = watched
   if (!inquiry) return
   if (inquiry.isAccepted) {
@@ -143,14 +161,14 @@ function judge(
   }
   delete watched.inquiry
   watched.judgeAt = now + pingMs
-  if (seemsCutOff(detector, inquiry.startedAt, now))
+  if (seemsCutOff(ring, inquiry.startedAt, now))
     reportFact(ring, { what: 'spared', node: watched.name })
   else accuse(ring, detector, entry, now)
 }
 
 /** Undefined while this member itself seems cut off. */
-function openInquiry(ring: GossipRing, detector: FastDetector, now: number): Inquiry | undefined {
-  if (seemsCutOff(detector, now - 2 * fastPingMs(ring.timing), now)) return undefined
+function openInquiry(ring: GossipRing, now: number): Inquiry | undefined {
+  if (seemsCutOff(ring, now - 2 * fastPingMs(ring.timing), now)) return undefined
   return { seqNo: nextSeqNo(ring), startedAt: now, rounds: 0, isAccepted: false }
 }
 
@@ -184,12 +202,12 @@ function accuse(ring: GossipRing, detector: FastDetector, entry: NodeEntry, now:
   const { name: node, incarnation, addr, port } = entry
   const accusation: Dead = { kind: 'dead', node, incarnation, from: ring.name }
   detector.accusedAt.push(now)
-  detector.watched = detector.watched.filter(({ name }) => name !== node)
   applyDead(ring, accusation, now)
   reportFact(ring, { what: 'accused', accusation })
   // The accused node gets the message first: if it lives after all, it can refute it soonest.
   ring.effects.push({ kind: 'send', to: { addr, port }, messages: [accusation] })
   sendToMembers(ring, accusation)
+  chooseWatched(ring, detector, now)
 }
 
 /** Notes the answer of a silent member's kernel. */
@@ -215,18 +233,32 @@ export function hearKernel(
 }
 
 /** Keeps what is known about members that stay watched. */
-export function chooseWatched(ring: GossipRing, detector: FastDetector): void {
+export function chooseWatched(ring: GossipRing, detector: FastDetector, now: number): void {
   detector.isStale = false
   const known = new Map(detector.watched.map((watched) => [watched.name, watched]))
   const paceMs = fastPingMs(ring.timing)
-  detector.watched = watchedBy(ring).map(
-    ({ name }) => known.get(name) ?? startWatching(name, paceMs),
-  )
-  chooseReceivers(ring)
+  // A helper hardly gets pings, so the others must tell how lossy the network is.
+  const delayMs = Math.max(0, ...detector.watched.map(({ networkDelayMs }) => networkDelayMs))
+  detector.watched = nearMembersOf(ring).map(({ entry: { name }, isNeighbor }) => {
+    const watched = known.get(name) ?? startWatching(name, paceMs)
+    if (isNeighbor === watched.isNeighbor) return watched
+    watched.isNeighbor = isNeighbor
+    // A new helper gets a ping, and with its ack a question to its kernel.
+    if (!isNeighbor) return startWatching(name, paceMs)
+    if (!watched.isKnown) return watched
+    // A helper that owes an answer has probably died together with the neighbor, and may have owned addresses.
+    const [owed] = watched.asked
+    const isUrgent = owed !== undefined && watched.hasAccepted
+    watched.paceMs = isUrgent ? heartbeatMs(ring.timing) : paceMs
+    watched.networkDelayMs = delayMs
+    expectNextSign(watched, Math.max(owed?.at ?? now, watched.heardAt))
+    return watched
+  })
 }
 
 const startWatching = (name: string, paceMs: number): WatchedMember => ({
   name,
+  isNeighbor: false,
   asked: [],
   isKnown: false,
   isExcused: false,

@@ -73,6 +73,14 @@ export function tellReturned(ring: GossipRing, dead: NodeEntry, alive: Alive): v
   )
 }
 
+/** A node that was paused has missed its death, and only its neighbors get its pings. They tell it, so that it refutes it. */
+export function tellDeadCaller(ring: GossipRing, from: GossipEndpoint): void {
+  for (const entry of ring.table.values()) {
+    if (entry.state !== 'dead' || !sameEndpoint(entry, from)) continue
+    sendDead(ring, from, { node: entry.name, incarnation: entry.incarnation, from: ring.name })
+  }
+}
+
 /**
  * Answers a member that suspects a dead node. That member missed the death and would wait in vain for
  * confirmations, because no other member suspects a dead node again.

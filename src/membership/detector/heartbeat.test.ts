@@ -18,13 +18,13 @@ const heartbeats = ({ effects }: Member) =>
     return first?.kind === 'user' ? [decodeHeartbeat(first.payload)!] : []
   })
 
-test('an owner sends 25 heartbeats a second to three members, and says when it ceases to be one', () => {
+test('an owner sends 25 heartbeats a second to its two neighbors, and says when it ceases to be one', () => {
   const member = owner(10)
   const sent = heartbeats(member.until(member.now + 1_000))
-  assert.ok(Math.abs(sent.length - 3 * 25) <= 3, `${sent.length} in a second`)
+  assert.ok(Math.abs(sent.length - 2 * 25) <= 2, `${sent.length} in a second`)
   assert.deepEqual(
     heartbeats(member.do({ kind: 'owner', isOwner: false })).map(({ intervalMs }) => intervalMs),
-    [0, 0, 0],
+    [0, 0],
   )
   assert.deepEqual(heartbeats(member.until(member.now + 1_000)), [])
 })

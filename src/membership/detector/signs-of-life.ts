@@ -25,6 +25,13 @@ const ROUND_TRIPS_KEPT = 3
 
 /** 200 ms with LAN settings; in proportion where acks may take seconds. */
 export const fastPingMs = ({ probeTimeoutMs }: GossipTiming): number => 0.4 * probeTimeoutMs
+/** 40 ms with LAN settings. */
+export const heartbeatMs = ({ probeTimeoutMs }: GossipTiming): number => 0.08 * probeTimeoutMs
+/**
+ * All members send at the same times of their clocks. Then a process gets its packets while it is awake anyway, and
+ * waking up costs more than a packet does. Clocks that differ only lose this saving.
+ */
+export const nextMultiple = (ms: number, now: number): number => (Math.floor(now / ms) + 1) * ms
 /** Longer than a process starves on a busy machine, shorter than memberlist takes. */
 export const stallMs = ({ probeTimeoutMs }: GossipTiming): number => 2.6 * probeTimeoutMs
 
@@ -43,19 +50,21 @@ export function askKernel(
 }
 
 /**
- * Asks the kernel of a member that has begun to send heartbeats. If a firewall keeps its answer back, silence does
+ * Asks the kernel of a member that lives. If a firewall keeps its answer back, silence does
  * not tell a dead machine from a busy process, and the pace of the pings must do.
  */
 function tryKernel(ring: GossipRing, watched: WatchedMember, now: number): void {
-  if (now - watched.triedKernelAt < TRY_KERNEL_MS) return
-  const { addr, port } = ring.table.get(watched.name)!
+  const entry = ring.table.get(watched.name)
+  if (!entry || watched.hasAccepted || now - watched.triedKernelAt < TRY_KERNEL_MS) return
+  const { addr, port } = entry
   watched.triedKernelAt = now
   watched.kernelSeqNo = nextSeqNo(ring)
   askKernel(ring, { node: watched.name, seqNo: watched.kernelSeqNo }, { addr, port })
 }
 
 /** Notes an ack, direct or through a helper or a stream, if a watched member was asked for it. */
-export function ackWatched({ detector, timing }: GossipRing, seqNo: number, now: number): void {
+export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
+  const { detector, timing } = ring
   for (const watched of detector?.watched ?? []) {
     if (watched.inquiry?.seqNo === seqNo) {
       delete watched.inquiry
@@ -71,18 +80,21 @@ export function ackWatched({ detector, timing }: GossipRing, seqNo: number, now:
     if (watched.asked.length === 0)
       watched.roundTripsMs = [...watched.roundTripsMs, now - at].slice(-ROUND_TRIPS_KEPT)
     noteAnswer(watched, { pingMs: fastPingMs(timing), lostMs, now })
+    // A helper may have to be judged at the pace of heartbeats before it has sent any.
+    if (!watched.isNeighbor) tryKernel(ring, watched, now)
     return
   }
 }
 
-/** The ping of another fast detector is a sign of life, too. */
-export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number): void {
+/** The ping of another fast detector is a sign of life, too. Returns whether its sender is watched. */
+export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number): boolean {
   const watched = watchedAt(ring, from)
-  if (!watched) return
+  if (!watched) return false
   watched.calledAt = now
   const pingMs = fastPingMs(ring.timing)
   // After a longer silence this member has sent pings as well, and their acks tell more.
   noteAnswer(watched, { pingMs, lostMs: 2 * pingMs, now })
+  return true
 }
 
 function watchedAt({ detector, table }: GossipRing, from: GossipEndpoint) {
@@ -124,7 +136,7 @@ export function noteHeartbeat(
   const received = { ...heartbeat, at: now }
   const before = watched.lastHeartbeat
   watched.lastHeartbeat = received
-  if (!watched.hasAccepted) tryKernel(ring, watched, now)
+  tryKernel(ring, watched, now)
   const isClose = watched.hasAccepted && heartbeat.intervalMs > 0
   watched.paceMs = isClose ? heartbeat.intervalMs : fastPingMs(ring.timing)
   const lostMs = before ? networkDelayBetween(before, received) : 0
@@ -132,7 +144,7 @@ export function noteHeartbeat(
 }
 
 function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
-  const silenceMs = watched.isKnown ? now - watched.heardAt : 0
+  const silenceMs = watched.isKnown && watched.isNeighbor ? now - watched.heardAt : 0
   const kept = Math.max(0, 1 - silenceMs / FADES_MS)
   const learned = (ms: number): number => (isOutage(ms, pingMs) ? 0 : ms)
   watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
@@ -143,11 +155,12 @@ function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void
   expectNextSign(watched, now)
 }
 
-function expectNextSign(watched: WatchedMember, now: number): void {
-  const { paceMs, networkDelayMs } = watched
+export function expectNextSign(watched: WatchedMember, now: number): void {
+  const { paceMs, networkDelayMs, isNeighbor } = watched
   delete watched.inquiry
   watched.heardAt = now
-  watched.judgeAt = now + PACES_TO_ASK * paceMs + NETWORK_MARGIN * networkDelayMs
+  const patienceMs = PACES_TO_ASK * paceMs + NETWORK_MARGIN * networkDelayMs
+  watched.judgeAt = isNeighbor ? now + patienceMs : Number.POSITIVE_INFINITY
 }
 
 /** For a pause of this process, in which it could not receive any sign of life. */

@@ -122,3 +122,11 @@ test('a periodic push/pull goes to an alive member', () => {
   )
   assert.ok(member.ring.pushPullAt > 30_000)
 })
+
+test('a death in two tables at once is only a suspicion, and in a later one a death', () => {
+  const member = new Member(3)
+  const hearOfDeath = () => member.do({ kind: 'answered', table: table(row(2, 'dead')) }).stateOf(2)
+  assert.deepEqual([hearOfDeath(), hearOfDeath()], ['suspect', 'suspect'])
+  member.until(1_000)
+  assert.equal(hearOfDeath(), 'dead')
+})

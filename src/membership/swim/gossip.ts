@@ -141,13 +141,19 @@ function mergeNode(ring: GossipRing, row: PushPullNode, now: number): void {
     case 'dead':
       if (node === ring.name) noteOwnDeath(ring, incarnation, now)
       // A death in a table may be old and wrong. Alone, it only starts a suspicion by this member.
-      if (ring.suspected.get(node)?.suspicion?.accusers.has(ring.name))
+      if (hasLongSuspected(ring, node, now))
         applyDead(ring, { kind: 'dead', node, incarnation, from: ring.name }, now)
       else applySuspect(ring, { kind: 'suspect', node, incarnation, from: ring.name }, now)
       break
     case 'suspect':
       applySuspect(ring, { kind: 'suspect', node, incarnation, from: ring.name }, now)
   }
+}
+
+/** A member that returns sends its table twice within a moment, before the node can refute the first one. */
+function hasLongSuspected({ suspected, name, timing }: GossipRing, node: string, now: number) {
+  const suspicion = suspected.get(node)?.suspicion
+  return suspicion?.accusers.has(name) && now - suspicion.startedAt >= timing.probeIntervalMs
 }
 
 type VersionedNode = Pick<PushPullNode, 'name' | 'state' | 'vsn'>

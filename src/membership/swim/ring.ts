@@ -84,6 +84,8 @@ export interface RelayedPing {
 /** The fast detector's knowledge about one member: see detector.ts. */
 export interface WatchedMember {
   readonly name: string
+  /** False for a helper, which is never judged: see circle.ts. */
+  isNeighbor: boolean
   /** The pings without an ack, oldest first. A late ack is a sign of life as well. */
   asked: { readonly seqNo: number; readonly at: number }[]
   /** It has answered at least once. A node that was never reached cannot be lost. */
@@ -139,7 +141,6 @@ export interface FastDetector {
   /** When this member sends its next heartbeat. Infinity while it answers for no address. */
   heartbeatAt: number
   heartbeatNumber: number
-  heartbeatReceivers: readonly NodeEntry[]
   /** See cut-off.ts. False while this member answers for no address. */
   isCutOff: boolean
 }
@@ -235,7 +236,6 @@ export const openDetector = (): FastDetector => ({
   accusedAt: [],
   heartbeatAt: Number.POSITIVE_INFINITY,
   heartbeatNumber: 0,
-  heartbeatReceivers: [],
   isCutOff: false,
 })
 

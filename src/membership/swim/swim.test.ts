@@ -144,7 +144,7 @@ test('a pause of the process extends suspicions and probes by its length, once',
   for (let packet = 0; packet < 50; packet++) member.hear(3, alive(3))
   member.do({ kind: 'tick' })
   assert.equal(member.stateOf(2), 'suspect')
-  member.until(63_000, answering())
+  member.until(62_900, answering())
   assert.equal(member.stateOf(2), 'suspect')
   member.until(64_500, answering())
   assert.equal(member.stateOf(2), 'dead')

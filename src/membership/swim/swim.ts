@@ -14,12 +14,13 @@ import {
   setWatching,
   startDetector,
 } from '../detector/detector.ts'
-import { isDoubtfulDeath, tellMissedDeath } from '../detector/false-death.ts'
+import { isDoubtfulDeath, tellDeadCaller, tellMissedDeath } from '../detector/false-death.ts'
 import { ackQuestion, tellForgottenNode } from '../detector/forgotten.ts'
 import { runHeartbeats, setOwner } from '../detector/heartbeat.ts'
 import {
   ackWatched,
   excuseWatched,
+  nextMultiple,
   noteFastPing,
   noteHeartbeat,
 } from '../detector/signs-of-life.ts'
@@ -141,8 +142,8 @@ function start(ring: GossipRing, now: number): void {
   const { probeIntervalMs, pushPullIntervalMs } = ring.timing
   ring.phase = 'up'
   Object.assign(ownEntry(ring), { state: 'alive', since: now })
-  // Each timer starts at a random time, so that members of a cluster that boots do not all probe together.
-  ring.prober.tickAt = now + ring.random() * probeIntervalMs
+  ring.prober.tickAt = nextMultiple(probeIntervalMs, now)
+  // At a random time, so that the members of a cluster that boots do not all exchange their tables together.
   ring.pushPullAt = now + (1 + ring.random()) * pushPullIntervalMs
   startDetector(ring, now)
   queueBroadcast(ring, ownAlive(ring))
@@ -192,7 +193,7 @@ function receive(
   }
   switch (message.kind) {
     case 'ping':
-      if (!message.sourceAddr) noteFastPing(ring, from, now)
+      if (!message.sourceAddr && !noteFastPing(ring, from, now)) tellDeadCaller(ring, from)
       tellForgottenNode(ring, from, now)
       answerPing(ring, message, from)
       break

@@ -1,5 +1,6 @@
 // Reads MetalLB's file excludel2.yaml, which names the interfaces where layer 2 never answers, and reads it again when it
 // changes.
+
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import * as z from 'zod'
@@ -9,6 +10,7 @@ import { parseExclusion } from '../../l2/links/exclusion.ts'
 import { describe } from '../../net/describe.ts'
 import { textFlag } from '../../program/flags.ts'
 import type { Log } from '../../program/log.ts'
+import { repeatEvery } from '../../tasks/repeat.ts'
 
 export const l2ExcludeFile = textFlag(
   'File with the interfaces where layer 2 never answers: a list of regular expressions under announcedInterfacesToExclude. A change takes effect within seconds. Without the file, layer 2 answers on all interfaces.',
@@ -75,8 +77,7 @@ export function followExcludedInterfaces(options: FollowExcludedOptions): Dispos
       log.error({ op: 'layer2', error }, sentence)
     }
   }
-  const timer = setInterval(look, everyMs).unref()
-  return { [Symbol.dispose]: () => clearInterval(timer) }
+  return repeatEvery(everyMs, look)
 }
 
 function parseExcluded(written: string): readonly string[] {
