@@ -5,7 +5,7 @@ import { openLog } from '../src/program/log.ts'
 import { gossipFlags, openGossip } from '../src/speaker/layer2/gossip.ts'
 import { wallNow } from './measure.ts'
 
-/** `bgp`: the cluster has no L2Advertisement. `standby`: other nodes answer for all its addresses. */
+/** `bgp`: no Service uses layer 2. `standby`: other nodes answer for all its addresses. */
 export type MemberRole = 'bgp' | 'standby' | 'owner'
 
 export interface MemberReport {

@@ -50,7 +50,8 @@ export class BenchServices implements AsyncDisposable {
     pool?: string,
   ): Promise<{ readonly sent: number; readonly accepted: number }> {
     const { client } = this.#cluster.plane
-    const annotations = pool === undefined ? {} : { 'metallb.io/address-pool': pool }
+    const annotations: Record<string, string> =
+      pool === undefined ? {} : { 'metallb.io/address-pool': pool }
     const slice = parse(endpointsText(name, 'n1'))
     const service = parse(serviceText(name, { annotations }))
     await client.request({ method: 'POST', path: pathIn('EndpointSlice'), body: slice })

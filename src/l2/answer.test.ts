@@ -336,12 +336,12 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
   }
   assert.deepEqual(heard, own)
   // While the main thread hangs, a speaker that asks takes the address over.
-  state.silence.isHung = true
+  state.silence.isHung = () => true
   const question = arp({ senderAddress: 0 })
   assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME.answered)
   writeArpRank(question, 0, asking)
   assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME['silent-address'])
-  state.silence.isHung = false
+  state.silence.isHung = () => false
 })
 
 test('an address that another machine has gets no answer, on this interface only', () => {

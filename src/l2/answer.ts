@@ -265,7 +265,7 @@ export class Answerer {
 
   #yieldWhileHung(): void {
     const answer = this.#answer
-    if (answer.rank && this.#state.silence.isHung) answer.outcome = OUTCOME['silent-address']
+    if (answer.rank && this.#state.silence.isHung()) answer.outcome = OUTCOME['silent-address']
   }
 
   /** The look-up in the set allocates a 16-byte number, which is all the garbage that a frame makes. */

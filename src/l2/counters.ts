@@ -47,13 +47,13 @@ export class FrameCounters {
     this.#values[OUTCOMES_AT + outcome]! += 1
   }
 
-  /** The main thread says that it runs (life-watch.ts). */
-  addBeat(): void {
-    this.#values[BEATS_AT]! += 1
+  /** The main thread's last sign of life (life-watch.ts). 0 while no other node could take over. */
+  get beatAt(): number {
+    return this.#values[BEATS_AT]!
   }
 
-  get beats(): number {
-    return this.#values[BEATS_AT]!
+  set beatAt(at: number) {
+    this.#values[BEATS_AT] = at
   }
 
   frames(): Readonly<Record<FrameOutcome, number>> {

@@ -1,52 +1,32 @@
-// Notices in the worker thread when the main thread hangs. The main thread answers the gossip, so the other nodes take
-// a node with a hanging main thread for dead, and take over its addresses.
+// Lets the worker thread notice when the main thread hangs. The main thread answers the gossip, so the other nodes take
+// a node with a hanging main thread for dead, and take over its addresses. The worker has no timer for this: it looks
+// when another machine claims an address.
+import { repeatEvery } from '../tasks/repeat.ts'
 import type { FrameCounters } from './counters.ts'
 
 /** The main thread writes a sign of life this often. */
-export const BEAT_MS = 200
+const BEAT_MS = 200
 /** The other nodes take over in less time. */
 const LAPSE_MS = 1_000
 
-export class LifeWatch implements Disposable {
-  readonly #counters: FrameCounters
-  readonly #onChange: (isHung: boolean) => void
-  #timer: NodeJS.Timeout | undefined
-  #beats = 0
-  #beatAt = 0
-  #isHung = false
+/** Both threads have this clock. */
+const now = (): number => Number(process.hrtime.bigint()) / 1e6
 
-  /** Calls `onChange` when the signs of life stop, and when they come again. */
-  constructor(counters: FrameCounters, onChange: (isHung: boolean) => void) {
-    this.#counters = counters
-    this.#onChange = onChange
-  }
+/** When the whole process was stopped, both threads go on at the same time, and this may be true for a moment. */
+export const isMainThreadHung = ({ beatAt }: FrameCounters): boolean =>
+  beatAt > 0 && now() >= beatAt + LAPSE_MS
 
-  start(): void {
-    this[Symbol.dispose]()
-    this.#beatAt = performance.now()
-    this.#timer = setInterval(() => this.#check(), BEAT_MS)
-  }
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer)
-    this.#setHung(false)
-  }
-
-  #check(): void {
-    const now = performance.now()
-    const { beats } = this.#counters
-    const isHung = now >= this.#beatAt + LAPSE_MS
-    if (beats !== this.#beats) {
-      this.#beats = beats
-      this.#beatAt = now
-    }
-    // When the whole process was stopped, both threads go on at the same time.
-    this.#setHung(isHung)
-  }
-
-  #setHung(isHung: boolean): void {
-    if (isHung === this.#isHung) return
-    this.#isHung = isHung
-    this.#onChange(isHung)
+/** For the main thread. Calls `onLapse` when it runs again after it hung. */
+export function writeSignsOfLife(counters: FrameCounters, onLapse: () => void): Disposable {
+  counters.beatAt = now()
+  const beats = repeatEvery(BEAT_MS, () => {
+    if (isMainThreadHung(counters)) onLapse()
+    counters.beatAt = now()
+  })
+  return {
+    [Symbol.dispose]() {
+      beats[Symbol.dispose]()
+      counters.beatAt = 0
+    },
   }
 }

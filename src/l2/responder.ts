@@ -11,7 +11,7 @@ import { neighborAddressOf } from './kernel/neighbors.ts'
 import type { PromiscuousMode } from './kernel/promiscuous-links.ts'
 import { lacksStrictArp, WITHOUT_STRICT_ARP } from './kernel/strict-arp.ts'
 import type { L2Address, L2ApplyOptions, L2Conflict, L2Counters, L2Link, Layer2 } from './layer2.ts'
-import { BEAT_MS } from './life-watch.ts'
+import { writeSignsOfLife } from './life-watch.ts'
 import { parseExclusion } from './links/exclusion.ts'
 import { WORKER_ENTRY, type WorkerReport, WorkerThread } from './thread.ts'
 import { type AddressChange, WantedAddresses } from './wanted-addresses.ts'
@@ -69,7 +69,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #restarts = 0
   #isWarnedOfArp = false
   /** Writes signs of life. Undefined while no other node could take over. */
-  #beat: NodeJS.Timeout | undefined
+  #beat: Disposable | undefined
   /** The main thread hung, and the worker waits for the next `apply`. */
   #isSilent = false
 
@@ -106,6 +106,8 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
       this.#checkStrictArp()
     }
     this.#setAllNodesAlive(allNodesAlive)
+    // A sign of life comes before the order to resume, or the worker would fall silent again.
+    if (this.#isSilent) this.#setWatched(false)
     this.#setWatched(hasOtherCandidates && addresses.length > 0)
     if (this.#isSilent) this.#resume()
     const isNeeded = this.#thread || this.#loading || addresses.length > 0
@@ -125,7 +127,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true
-    clearInterval(this.#beat)
+    this.#beat?.[Symbol.dispose]()
     this.#settleWaiters(new Error('layer 2 was closed'))
     await this.#thread?.stop()
     this.#thread = undefined
@@ -156,17 +158,14 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   /** Idle nodes do not wake up for signs of life. */
   #setWatched(isWatched: boolean): void {
     if (isWatched === (this.#beat !== undefined)) return
-    clearInterval(this.#beat)
-    this.#beat = isWatched
-      ? setInterval(() => this.#counters.addBeat(), BEAT_MS).unref()
-      : undefined
-    this.#thread?.order({ kind: 'watch', isOn: isWatched })
+    this.#beat?.[Symbol.dispose]()
+    const onLapse = () => this.#thread?.order({ kind: 'lapse' })
+    this.#beat = isWatched ? writeSignsOfLife(this.#counters, onLapse) : undefined
   }
 
   #resume(): void {
     this.#isSilent = false
     this.#thread?.order({ kind: 'resume' })
-    if (this.#beat) this.#thread?.order({ kind: 'watch', isOn: true })
     this.#options.log.info({ op: 'layer2', event: 'resumed' }, 'layer 2 answers again')
   }
 
@@ -205,7 +204,6 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     const generation = this.#generation
     thread.order({ kind: 'change', generation, put: this.#wanted.all, removed: [] })
     if (this.#allNodesAlive) thread.order({ kind: 'nodes', allAlive: true })
-    if (this.#beat) thread.order({ kind: 'watch', isOn: true })
     this.#thread = thread
   }
 

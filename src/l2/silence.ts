@@ -4,7 +4,7 @@ import type { AddressEntry, AnsweringLink } from './table.ts'
 
 export class Silence {
   /** The main thread hangs, so other nodes may take over. No other speaker gets an answer. */
-  isHung = false
+  isHung = (): boolean => false
   /** Another node took over while the main thread hung. This one answers for nothing at all and announces nothing. */
   isTotal = false
   /** Texts of addresses, by the index of the interface that does not answer for them. */

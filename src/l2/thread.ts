@@ -41,8 +41,8 @@ export type WorkerOrder =
   | { readonly kind: 'exclude'; readonly patterns: readonly string[] }
   /** Other nodes believed that this one was dead, and may have claimed its addresses. */
   | { readonly kind: 'announce-all' }
-  /** Says whether to fall silent when the main thread hangs. */
-  | { readonly kind: 'watch'; readonly isOn: boolean }
+  /** The main thread hung for so long that other nodes may be taking over. */
+  | { readonly kind: 'lapse' }
   /** The table is right, and the main thread runs again. */
   | { readonly kind: 'resume' }
   | { readonly kind: 'stop' }

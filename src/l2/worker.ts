@@ -15,7 +15,7 @@ import { MulticastGroups } from './kernel/multicast-groups.ts'
 import { PacketSocket } from './kernel/packet-socket.ts'
 import { PromiscuousLinks } from './kernel/promiscuous-links.ts'
 import type { L2Link } from './layer2.ts'
-import { LifeWatch } from './life-watch.ts'
+import { isMainThreadHung } from './life-watch.ts'
 import { AnsweringLinks } from './links/answering-links.ts'
 import { parseExclusion } from './links/exclusion.ts'
 import { LinkWatch } from './links/link-watch.ts'
@@ -54,7 +54,6 @@ class Layer2Worker implements Disposable {
   #linkTimer: NodeJS.Timeout | undefined
   readonly #announcer: Announcer
   readonly #disputes: DisputeWatch
-  readonly #life: LifeWatch
   readonly #groups: MulticastGroups
   readonly #promiscuous: PromiscuousLinks
   /** The links of the latest report, as JSON. Undefined until all links are known. */
@@ -68,6 +67,7 @@ class Layer2Worker implements Disposable {
     const counters = new FrameCounters(settings.counters)
     this.#report = report
     const silence = new Silence()
+    silence.isHung = () => isMainThreadHung(counters)
     this.#state = { table: this.#table, links: new Map(), ownMacs: new Set(), silence }
     this.#linkTable = new LinkTable(parseExclusion(settings.excluded))
     this.#links = new AnsweringLinks(settings.refreshEveryMs)
@@ -89,7 +89,6 @@ class Layer2Worker implements Disposable {
         announce: (event) => this.#announcer.handle(event),
       }),
     )
-    this.#life = stack.use(new LifeWatch(counters, (isHung) => this.#setHung(isHung)))
     const warn = (message: string) => report({ kind: 'note', level: 'warn', message })
     this.#groups = stack.use(new MulticastGroups(warn))
     this.#promiscuous = stack.use(new PromiscuousLinks(settings.promiscuous, warn))
@@ -109,9 +108,8 @@ class Layer2Worker implements Disposable {
       case 'exclude':
         this.#linkTable.exclude(parseExclusion(order.patterns))
         break
-      case 'watch':
-        if (order.isOn) this.#life.start()
-        else this.#life[Symbol.dispose]()
+      case 'lapse':
+        this.#disputes.handle({ kind: 'believed-dead' })
         return
       case 'resume':
         this.#state.silence.isTotal = false
@@ -127,15 +125,10 @@ class Layer2Worker implements Disposable {
     if (this.#reportedLinks !== undefined) this.#readLinks()
   }
 
-  #setHung(isHung: boolean): void {
-    this.#state.silence.isHung = isHung
-    // The nodes that took over claim the addresses until they know that this one is back.
-    if (isHung) this.#disputes.handle({ kind: 'believed-dead' })
-  }
-
   /** Another node takes over. This one cannot learn which addresses it still has before its main thread is back. */
   #fallSilent(): void {
-    this.#life[Symbol.dispose]()
+    // The nodes that took over claim the addresses until they know that this one is back.
+    this.#disputes.handle({ kind: 'believed-dead' })
     this.#state.silence.isTotal = true
     this.#report({ kind: 'silent' })
   }
@@ -201,7 +194,8 @@ class Layer2Worker implements Disposable {
     const link = this.#state.links.get(index)
     const entry = claimed ?? asked
     if (!entry || !link) return
-    if (this.#state.silence.isHung) this.#fallSilent()
+    const { silence } = this.#state
+    if (!silence.isTotal && silence.isHung()) this.#fallSilent()
     const kind = claimed ? 'claim' : 'probe'
     this.#disputes.handle({ kind, entry, link, mac: claimant, rank, isDirect, overrides })
   }

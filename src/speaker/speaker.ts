@@ -30,6 +30,7 @@ import { type HandoverEdge, HandoverLoop } from './handover/handover-loop.ts'
 import type { HealthEdge } from './health/health-edge.ts'
 import { HealthGate } from './health/health-gate.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
+import { hasOnlyNewServices } from './new-services.ts'
 import { type LoopStates, ReportLoop, type ReportLoopOptions } from './report/report-loop.ts'
 
 export type SpeakerOptions = PlanFlags &
@@ -49,6 +50,8 @@ export interface SpeakerEdges
 
 /** A report costs time for every Service, and a burst of Services would cause two reports for each. */
 const REPORT_PACE_MS = 200
+/** A change of FRR costs about the same for one Service as for ten. */
+const NEW_SERVICES_PACE_MS = 200
 
 /**
  * Each protocol has its own plan, or every change of the gossip would cost the BGP loop an election. A shorter time
@@ -65,7 +68,9 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   readonly #report: ReportLoop
   readonly #handover: HandoverLoop | undefined
   readonly #gate: HealthGate | undefined
-  readonly #loops: Readonly<Record<'bgp' | 'layer2' | 'handover' | 'report', PassLoop>>
+  readonly #loops: Readonly<
+    Record<'bgp' | 'layer2' | 'handover' | 'report' | 'newServices', PassLoop>
+  >
   #world: SpeakerWorld | undefined
   /** The node attracts no traffic before it has asked its health and has the rules of the hand-over. */
   #isPrepared: boolean
@@ -130,6 +135,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
         // Where speakers choose owners by their statuses, a late status would delay a move.
         areDecisive ? 0 : REPORT_PACE_MS,
       ),
+      newServices: loopOf('newServices', this.#startProtocols, () => {}, NEW_SERVICES_PACE_MS),
     }
     const { bgp, layer2, handover, report } = this.#loops
     const { node } = options
@@ -157,7 +163,8 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   follow(world: World): void {
     const { node } = this.#options
-    if (world.config !== this.#world?.config) this.#loops.handover.markDirty()
+    const before = this.#world
+    if (world.config !== before?.config) this.#loops.handover.markDirty()
     const own = { ...world, ...planFlagsIn(this.#options), node, hostname: node }
     const verdict = this.#gate?.verdictOn(own)
     this.#isLearning = this.#handover?.isLearning ?? false
@@ -167,6 +174,11 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       this.#preparing ??= this.#prepare()
       return
     }
+    if (before && hasOnlyNewServices(before, world)) this.#loops.newServices.start()
+    else this.#startProtocols()
+  }
+
+  readonly #startProtocols = (): void => {
     this.#loops.bgp.start()
     this.#loops.layer2.start()
   }
@@ -252,12 +264,12 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   }
 
   async finish(): Promise<void> {
-    const { bgp, layer2, handover, report } = this.#loops
+    const { bgp, layer2, handover, report, newServices } = this.#loops
     await this.#preparing
     this.#gate?.[Symbol.dispose]()
     this.#starter.finish()
     this.#report.stopFollowingSessions()
-    await together([bgp.stop(), layer2.stop(), handover.stop()])
+    await together([newServices.stop(), bgp.stop(), layer2.stop(), handover.stop()])
     this.#handover?.finish()
     this.#bgp.finish()
     this.#layer2.finish()

@@ -24,6 +24,7 @@ import type {
 import { type FrameOutcome, OUTCOME_NAMES } from '../../src/l2/wire/frame.ts'
 import { Metrics } from '../../src/metrics/record.ts'
 import { openLog } from '../../src/program/log.ts'
+import type { NodeLans } from '../../src/reconciler/speaker/election/node-lans.ts'
 import { ALL_ABLE, type UnableNodes } from '../../src/reconciler/speaker/election/unable-links.ts'
 import type { ObserverEdge } from '../../src/speaker/bgp/session-monitor.ts'
 import type { OwnershipEdge, OwnershipRuling } from '../../src/speaker/layer2/layer2-ownership.ts'
@@ -160,7 +161,8 @@ export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdge
   alive = () => this.#alive
   speakers = () => []
   unable = () => this.unableNodes
-  lans = () => undefined
+  nodeLans: NodeLans | undefined
+  lans = () => this.nodeLans
   /** Undefined stands for speakers of an earlier version. */
   avoidedNodes: ReadonlySet<string> | undefined
   avoided = () => this.avoidedNodes

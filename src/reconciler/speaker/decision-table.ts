@@ -28,12 +28,13 @@ const NONE: ReadonlyMap<string, never> = new Map<string, never>()
 const ROWS_AT_ONCE = 1_000
 
 export class DecisionTable<Context extends object, Row extends KeyedRow, Extra = never> {
-  readonly #decide: (context: Context, input: ServiceInput<Extra>) => Row
+  readonly #decide: (context: Context, input: ServiceInput<Extra>) => Row | undefined
   #context: Context | undefined
   #objects: TableObjects<Extra> | undefined
   #rows: readonly Row[] = []
 
-  constructor(decide: (context: Context, input: ServiceInput<Extra>) => Row) {
+  /** `decide` returns undefined for a Service that needs no row. */
+  constructor(decide: (context: Context, input: ServiceInput<Extra>) => Row | undefined) {
     this.#decide = decide
   }
 

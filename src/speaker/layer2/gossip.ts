@@ -55,7 +55,7 @@ export const gossipFlags = {
   ),
   mlWanConfig: booleanFlag('Use longer timeouts, for nodes that are far apart.'),
   mlFastDetection: booleanFlag(
-    'Notice the death of a node fast, usually within a second. This applies while the cluster has an L2Advertisement or uses --handover; otherwise no traffic depends on it. If false, speakers detect it only as those of MetalLB do, which takes several seconds. The speaker adapts to a network that loses packets; use false if healthy nodes still leave the gossip.',
+    'Notice the death of a node fast, usually within a second. This applies while a Service uses layer 2, and with --handover; otherwise no traffic depends on it. If false, speakers detect it only as those of MetalLB do, which takes several seconds. The speaker adapts to a network that loses packets; use false if healthy nodes still leave the gossip.',
     true,
   ),
   mlConfigFile: textFlag(

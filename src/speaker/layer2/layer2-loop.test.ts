@@ -1,7 +1,7 @@
 // Proves what the running speaker does on layer 2. speaker.test.ts covers BGP.
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import test from 'node:test'
+import test, { mock } from 'node:test'
 import { parse } from 'yaml'
 import {
   bgpAd,
@@ -19,6 +19,7 @@ import { temporaryFolder } from '../../../test/support/folder.ts'
 import { FakeMembers, FakeOwnership, startSpeaker } from '../../../test/support/start-speaker.ts'
 import { address } from '../../net/address.ts'
 import { Elections, elect } from '../../reconciler/speaker/election/elect.ts'
+import { parseLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 
 // The speaker under test runs on n1. The hash elects n2 for 192.0.2.1 and n1 for 192.0.2.2.
 const BASE = [pool('p', ['192.0.2.0/24']), node('n1'), node('n2')]
@@ -304,16 +305,16 @@ test('a speaker joins the election after its first pass, and not while layer 2 c
   l2.emit('change')
   assert.equal(members.candidacy, undefined)
   l2.isAway = true
-  await assert.rejects(component.pass(given(ALL)), /no packet sockets/)
+  await assert.rejects(component.pass(given(ALL, ...ELECTED_N2)), /no packet sockets/)
   assert.equal(members.candidacy, undefined)
   l2.isAway = false
-  await component.pass(given(ALL, l2Ad('b', { interfaces: ['eth1'] })))
+  await component.pass(given(ALL, l2Ad('b', { interfaces: ['eth1'] }), ...ELECTED_N2))
   assert.deepEqual(members.candidacy, { unable: new Set(['eth1/4']), lans: '', isMute: false })
   l2.names = ['eth0', 'eth1']
   l2.emit('change')
   assert.deepEqual(members.candidacy, { unable: new Set(), lans: '', isMute: false })
   l2.isAway = true
-  await assert.rejects(component.pass(given(ALL)), /no packet sockets/)
+  await assert.rejects(component.pass(given(ALL, ...ELECTED_N2)), /no packet sockets/)
   assert.equal(members.candidacy, undefined)
   await component.finish()
 })
@@ -496,16 +497,44 @@ test('an elected node that cannot answer says so once, and the responder stays r
   await component.finish()
 })
 
-test('the gossip learns whether the cluster uses layer 2', async () => {
+test('responder and fast gossip wait for a Service that an advertisement selects', async () => {
   using files = temporaryFolder()
   const members = new FakeMembers('n1', 'n2')
-  const { component } = startSpeaker(files.dir, { members })
-  await component.pass(given())
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  const starts = mock.method(l2, 'start')
+  const forOthers = l2Ad('others', { serviceSelectors: [{ matchLabels: { no: 'service' } }] })
+  const UNUSED = { unable: new Set(), lans: '', isMute: false, isLayer2Unused: true }
+  for (const objects of [ELECTED_N1, [ALL], [ALL, ...web('pending')], [forOthers, ...ELECTED_N1]]) {
+    await component.pass(given(...objects))
+    assert.deepEqual([members.candidacy, starts.mock.callCount()], [UNUSED, 0])
+  }
+  await component.pass(given(ALL, ...ELECTED_N2))
+  assert.deepEqual(
+    [members.candidacy?.isLayer2Unused, starts.mock.callCount() > 0],
+    [undefined, true],
+  )
+  await component.pass(given(ALL))
   assert.equal(members.candidacy?.isLayer2Unused, true)
-  await component.pass(given(l2Ad('others', { nodeSelectors: [{ matchLabels: { no: 'node' } }] })))
-  assert.equal(members.candidacy?.isLayer2Unused, undefined)
-  await component.pass(given())
-  assert.equal(members.candidacy?.isLayer2Unused, true)
+})
+
+test('the first election waits until the other speakers have told their LANs', async (t) => {
+  using files = temporaryFolder()
+  const members = new FakeMembers('n1', 'n2')
+  const { component, l2 } = startSpeaker(files.dir, { members })
+  const inLan = parseLanLinks('0|192.0.2.0/24')
+  members.nodeLans = new Map()
+  await component.pass(given(ALL))
+  t.mock.method(performance, 'now', () => 0)
+  const passing = component.pass(given(ALL, ...ELECTED_N1))
+  await eventually(() => assert.equal(members.candidacy?.isLayer2Unused, undefined))
+  assert.deepEqual(l2.answered, [])
+  members.nodeLans = new Map([
+    ['n1', parseLanLinks('0|198.51.100.0/24')],
+    ['n2', inLan],
+  ])
+  await passing
+  assert.deepEqual(l2.answered, [])
+  assert.partialDeepStrictEqual(component.plan()!.services[0]!.l2, { owner: 'n2' })
 })
 
 const MANY_NODES = Array.from({ length: 400 }, (_, at) => `n${at}`)

@@ -1,7 +1,7 @@
 // The speaker's loop for layer 2: elects the owner of each address, makes the responder answer for those of this node, and
-// publishes the result. Only this loop knows the gossip. The responder starts with the first L2Advertisement, because a
-// cluster that uses only BGP needs neither its thread nor its sockets.
-import { setImmediate as nextTurn } from 'node:timers/promises'
+// publishes the result. Only this loop knows the gossip. The responder starts with the first Service on layer 2, because a
+// cluster without one needs neither its thread nor its sockets.
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
@@ -15,7 +15,6 @@ import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
   type Layer2Decisions,
   Layer2Planner,
-  usesLayer2,
 } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { isMute, unableLinksOf } from '../../reconciler/speaker/election/unable-links.ts'
 import type { SpeakerContact } from '../../report/speaker-contacts.ts'
@@ -66,9 +65,12 @@ export interface Layer2LoopOptions {
 
 interface OwnCandidacy extends Pick<L2World, 'config' | 'node'> {
   readonly rank: NodeRank
+  readonly isInUse: boolean
 }
 
 const NO_MEMBERS: ReadonlySet<string> = new Set()
+/** The other speakers start their responders within this time. A node that no advertisement selects never tells its LANs. */
+const LANS_MS = 500
 
 export class Layer2Loop {
   readonly #options: Layer2LoopOptions
@@ -153,7 +155,10 @@ export class Layer2Loop {
     planOf: (world: L2World) => Steps<Layer2Decisions>,
   ): Promise<void> {
     const { gossip, metrics } = this.#options
-    const startFailure = usesLayer2(given) ? await this.#start() : undefined
+    const isInUse = await runInTurns(this.#planner.isInUse(given), nextTurn)
+    const { config, node } = given
+    const own = { config, node, rank: nodeRankOf(whyAvoided(given, node)), isInUse }
+    const startFailure = isInUse ? await this.#start(own) : undefined
     const interfaces = {
       links: this.#links,
       gateways: this.#gateways,
@@ -162,18 +167,17 @@ export class Layer2Loop {
     }
     // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
     const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
-    const { config, node } = world
-    const rank = nodeRankOf(whyAvoided(given, node))
     const plan = await runInTurns(planOf(world), nextTurn)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
     const { gateways } = world
     const input = {
       plan,
-      pools: config.pools,
       startFailure,
       waiting,
-      rank,
+      pools: config.pools,
+      rank: own.rank,
+      isInUse,
       gateways,
       ...options,
     }
@@ -189,12 +193,12 @@ export class Layer2Loop {
       this.#publish(world, plan, false)
       throw error
     }
-    this.#joinElection({ config, node, rank })
+    this.#joinElection(own)
     this.#publish(world, plan, true)
   }
 
   /** The plan depends on the interfaces. Returns the reason if layer 2 cannot work. */
-  async #start(): Promise<Error | undefined> {
+  async #start(own: OwnCandidacy): Promise<Error | undefined> {
     const { l2 } = this.#options
     try {
       await l2.start()
@@ -202,10 +206,21 @@ export class Layer2Loop {
     } catch (error) {
       return error as Error
     }
+    const isLate = !this.#links && this.#joined !== undefined
     // Another list would make the planner decide about all Services again.
     this.#links = keepIdentity(this.#links, l2.links())
     this.#gateways = this.#gatewayWatch?.of(this.#links)
+    if (isLate) await this.#exchangeLans(own)
     return undefined
+  }
+
+  /** All speakers start for the same Service. Without their LANs, the first election could choose a node in another one. */
+  async #exchangeLans(own: OwnCandidacy): Promise<void> {
+    const { gossip } = this.#options
+    this.#joinElection(own)
+    const endsAt = performance.now() + LANS_MS
+    const isMissing = (name: string) => gossip?.lans()?.has(name) === false
+    while (gossip?.alive().values().some(isMissing) && performance.now() < endsAt) await delay(5)
   }
 
   /** The nodes that may answer, and the rule by which one of them is chosen. */
@@ -243,16 +258,18 @@ export class Layer2Loop {
 
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection(own: OwnCandidacy): void {
-    const { config, node, rank } = own
+    const { config, node, rank, isInUse } = own
     const { l2, gossip } = this.#options
     const links = l2.links()
+    // Before the responder has started, no interface is known, and none must count as unable.
+    const pools = this.#links ? config.pools : []
     this.#joined = own
     gossip?.joinElection({
-      unable: unableLinksOf(config.pools, node, links),
-      lans: printLanLinks(config.pools, node, links),
-      isMute: isMute(config.pools, node, links),
+      unable: unableLinksOf(pools, node, links),
+      lans: printLanLinks(pools, node, links),
+      isMute: isMute(pools, node, links),
       ...(rank !== 'usual' && { rank }),
-      ...(!usesLayer2(own) && { isLayer2Unused: true }),
+      ...(!isInUse && { isLayer2Unused: true }),
     })
   }
 

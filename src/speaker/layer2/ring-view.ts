@@ -40,7 +40,7 @@ export interface Candidacy {
   readonly isMute: boolean
   /** Absent: `usual`. */
   readonly rank?: NodeRank
-  /** No pool has an L2Advertisement, so no node answers for an address. */
+  /** No Service uses an L2Advertisement, so no node answers for an address. */
   readonly isLayer2Unused?: boolean
 }
 

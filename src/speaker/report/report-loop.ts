@@ -4,6 +4,7 @@
 import { DRAIN_CONDITION } from '../../api/status-kinds.ts'
 import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
+import { byKey, SortedResults } from '../../config/incremental/sorted-lists.ts'
 import { type Problem, printProblem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { ObjectSource } from '../../kube/source.ts'
@@ -94,6 +95,7 @@ export class ReportLoop {
   readonly #l2Statuses: L2Statuses
   readonly #drain: DrainWatch
   readonly #joined = new JoinedAnnouncements()
+  readonly #unansweredRows = new SortedResults<Layer2Announcement, Layer2Announcement>(byKey)
   readonly #unansweredOf = memoize(unansweredIn)
   #reported: LoopStates = {}
   #plan: ReportedPlan | undefined
@@ -208,7 +210,10 @@ export class ReportLoop {
       decisions.l2?.addresses.some((some) => some.address.text === address),
     )
     const conflicts = conflictsOfNode(own ?? [], { node, nodes: world.nodes })
-    const unanswered = this.#unansweredOf(decisions.services, node)
+    const faulty = this.#unansweredRows.of(decisions.services, (row) =>
+      unansweredOfService(row, node).length > 0 ? row : undefined,
+    )
+    const unanswered = this.#unansweredOf(faulty, node)
     const { unplanned } = this.#sessions
     const warnings = sessionWarnings(plan.frr, unplanned, world)
     const logged = new Set(this.#plan?.problems.map(printProblem))

@@ -81,6 +81,13 @@ export function serviceOnL2(
   }
 }
 
+/** Undefined unless an advertisement selects the Service, and it has an address. Endpoints do not count, because they come and go. */
+export function advertisedRowOf(context: AddressContext, { key, service }: ServiceInput) {
+  const found = poolAndAddressesOf(context, service)
+  if (typeof found === 'string' || adsFor(found.pool, service).length === 0) return undefined
+  return { key, hasSlots: hasSeveral(found.addresses) }
+}
+
 function adsFor({ l2 }: Pool, { metadata }: Service): readonly L2Ad[] {
   const selects = (ad: L2Ad) => matchesAny(ad.serviceSelectors, metadata.labels)
   // `Candidates` looks lists up by identity, so this returns the pool's own list where it can.

@@ -2,6 +2,7 @@
 // responder.
 import { memoize } from '../../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../../config/incremental/same.ts'
+import { byKey, SortedResults } from '../../../config/incremental/sorted-lists.ts'
 import { nodesByAddress, type World } from '../../../config/world.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
@@ -13,6 +14,7 @@ import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
 import {
+  advertisedRowOf,
   Candidates,
   eligibleNodes,
   type ServiceContext,
@@ -26,7 +28,6 @@ import type { L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
 import { ownLinksOf } from './own-faults.ts'
 import { ownerPrioritiesOf, type SlotPriorities } from './ownership.ts'
-import { hasSlots } from './slots.ts'
 import { ALL_ABLE } from './unable-links.ts'
 
 export interface Layer2Decisions {
@@ -39,7 +40,7 @@ export interface Layer2Decisions {
 export const NO_LAYER2_DECISIONS: Layer2Decisions = { services: [] }
 
 /** False in many clusters with BGP, which have no L2Advertisement and need no election. */
-export const usesLayer2 = ({ config }: Pick<World, 'config'>): boolean =>
+const usesLayer2 = ({ config }: Pick<World, 'config'>): boolean =>
   config.pools.some(({ l2 }) => l2.length > 0)
 
 type AvoidanceInputs = [L2World['nodes'], L2World['drainOn'], L2World['knownCauses']]
@@ -53,7 +54,7 @@ export class Layer2Planner {
   readonly #namesOf = memoize((nodes: L2World['nodes']) => [...nodes.keys()].sort())
   readonly #allowedNodesOf = memoize(eligibleNodes)
   readonly #homesOf = memoize(slotHomesOf)
-  readonly #hasSlots = memoize(hasSlots)
+  readonly #advertised = new DecisionTable(advertisedRowOf)
   readonly #nodesInPools = memoize(nodesInPools)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
@@ -62,9 +63,11 @@ export class Layer2Planner {
   }))
   readonly #prioritiesOf = memoize(ownerPrioritiesOf)
   readonly #decisions = new DecisionTable(announce)
+  readonly #ownRows = new SortedResults<Layer2Announcement, Layer2Announcement>(byKey)
+  readonly #answersOf = memoize(planLayer2)
   readonly #planOf = memoize((services: readonly Layer2Announcement[]) => ({
     services,
-    l2: planLayer2(services),
+    l2: this.#answersOf(this.#ownRows.of(services, (row) => (isOwn(row) ? row : undefined))),
   }))
   readonly #ranksOf = memoize((...[nodes, drainOn, knownCauses]: AvoidanceInputs) => ({
     avoided: avoidedNodes({ nodes, drainOn, knownCauses }),
@@ -78,6 +81,16 @@ export class Layer2Planner {
   /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
   get isDraft(): boolean {
     return this.#draft.hasRivals
+  }
+
+  /** An advertisement that no Service uses needs no responder, and no decision depends on the interfaces or the gossip. */
+  *isInUse(world: L2World): Steps<boolean> {
+    return usesLayer2(world) && (yield* this.#advertisedIn(world)).length > 0
+  }
+
+  #advertisedIn({ config, lbClass, services }: L2World) {
+    const context = { pools: this.#indexOf(config.pools), lbClass }
+    return this.#advertised.inSteps(context, { services, slices: NO_SLICES })
   }
 
   /** The same object while no decision changes. */
@@ -126,6 +139,7 @@ export class Layer2Planner {
     this.#unhealthy = keepIdentity(this.#unhealthy, ranks.unhealthy)
     const inPools = this.#nodesInPools(nodes, this.#indexOf(world.config.pools))
     this.#nodeAt = keepIdentity(this.#nodeAt, inPools)
+    const hasSlots = runAtOnce(this.#advertisedIn(world)).some((row) => row.hasSlots)
     return {
       ...this.#serviceContextOf(world),
       candidates: this.#candidatesOf(
@@ -139,7 +153,7 @@ export class Layer2Planner {
       ),
       draft: this.#draft,
       // They change with the Nodes, and would have every Service decided again.
-      homes: this.#hasSlots(world.services) ? this.#homesIn(world, eligible) : undefined,
+      homes: hasSlots ? this.#homesIn(world, eligible) : undefined,
       node,
       whyNoCandidate: whyNoCandidate(world),
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
@@ -177,6 +191,10 @@ const announce = (context: L2Context, input: ServiceInput<SlotPriorities>): Laye
   l2: decideL2(context, input),
 })
 
+const isOwn = (row: Layer2Announcement): boolean =>
+  bySlot(row).some(({ l2 }) => l2?.announce || l2?.standby)
+
+const NO_SLICES: L2World['slices'] = new Map()
 const NO_GATEWAYS: ReadonlySet<string> = new Set()
 
 /** Without the other nodes, whose coming and going would have every Service decided again. */

@@ -1,6 +1,5 @@
 // Pure. Spreads the addresses of one Service over the nodes. The nth IPv4 and the nth IPv6 address form slot n, which has one
 // owner. Every speaker computes the owners alone, so these rules are part of a protocol, like those in `elect.ts`.
-import type { Service } from '../../../api/core.ts'
 import { ofFamily } from '../../../ipam/request.ts'
 import type { Address } from '../../../net/address.ts'
 import type { Elections } from './elect.ts'
@@ -11,13 +10,6 @@ export function slotsOf(addresses: readonly Address[]): Address[][] {
   const length = Math.max(...families.map((some) => some.length))
   return Array.from({ length }, (_, at) => families.flatMap((some) => some[at] ?? []))
 }
-
-/** Reads only the texts of the addresses, because it looks at every Service. */
-export const hasSlots = (services: ReadonlyMap<string, Service>): boolean =>
-  services.values().some(({ status }) => {
-    const [first, second, third] = status.loadBalancer.ingress
-    return second && (third || first!.ip?.includes(':') === second.ip?.includes(':'))
-  })
 
 export interface SlotCandidates {
   /** The first address of the slot. */
