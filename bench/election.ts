@@ -18,14 +18,15 @@ const WARM_UP = 5
 
 export const bench: Bench = {
   about: 'electing owners on layer 2',
-  run: async ({ quick, say }) => {
+  run: async ({ quick, wants, say }) => {
     const services = quick ? 1000 : 10_000
     const rows: Row[] = []
-    for (const nodes of [50, 1000]) {
+    for (const nodes of [50, 1000].filter((nodes) => wants(`${nodes} nodes`))) {
       say(`${services} Services, ${nodes} nodes`)
       rows.push(...(await measureSpeaker({ nodes, services }, quick ? 1 : 3)))
       rows.push(...measurePlanner({ nodes, services }, quick ? 10 : 20))
     }
+    if (wants('pauses')) rows.push(...(await measurePauses(quick ? 1 : 3)))
     return rows
   },
 }
@@ -47,12 +48,47 @@ const rowOf = (
   ...(services === 10_000 && budget !== undefined && { budget }),
 })
 
-async function measureSpeaker(size: ClusterSize, rounds: number): Promise<Row[]> {
+async function runSpeaker(args: readonly (number | string)[], rounds: number) {
   const [command, ...flags] = await nodeAsShipped()
-  const script = join(import.meta.dirname, 'election/running-speaker.ts')
-  const args = [...flags, script, String(size.nodes), String(size.services)]
+  const all = [
+    ...flags,
+    join(import.meta.dirname, 'election/running-speaker.ts'),
+    ...args.map(String),
+  ]
   const runs: Reactions[] = []
-  while (runs.length < rounds) runs.push(JSON.parse((await execa(command!, args)).stdout))
+  while (runs.length < rounds) runs.push(JSON.parse((await execa(command!, all)).stdout))
+  return runs
+}
+
+const PAUSES = { nodes: 100, addresses: 5000, budgetMs: 250 }
+
+/** The longest pause in any reaction, for each rule that elects owners. */
+async function measurePauses(rounds: number): Promise<Row[]> {
+  const { nodes, addresses, budgetMs: budget } = PAUSES
+  const rows: Row[] = []
+  for (const [mode, each] of [
+    ['hash', 1],
+    ['spread', 1],
+    ['hash', 4],
+    ['hash', 16],
+    ['spread', 4],
+  ] as const) {
+    const runs = await runSpeaker([nodes, Math.ceil(addresses / each), each, mode], rounds)
+    const name = `${addresses} addresses, ${each} for each Service, ${nodes} nodes, ${mode}`
+    const pauses = runs.map(({ toAdvertisement, toHolders, toMembers }) =>
+      Math.max(...[toAdvertisement, ...toHolders, ...toMembers].map(({ pauseMs }) => pauseMs)),
+    )
+    const failovers = runs.flatMap(({ toMembers }) => toMembers.map(({ answeredMs }) => answeredMs))
+    rows.push(
+      { what: `${name}: longest pause`, unit: 'ms', samples: pauses, budget },
+      { what: `${name}: a speaker dies or returns`, unit: 'ms', samples: failovers },
+    )
+  }
+  return rows
+}
+
+async function measureSpeaker(size: ClusterSize, rounds: number): Promise<Row[]> {
+  const runs = await runSpeaker([size.nodes, size.services, 1, 'hash'], rounds)
   const first = (time: keyof Reaction) => runs.map(({ toAdvertisement }) => toAdvertisement[time])
   const later = (time: keyof Reaction) =>
     runs.flatMap(({ toMembers }) => toMembers.map((reaction) => reaction[time]))

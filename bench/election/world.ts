@@ -10,10 +10,13 @@ export const nodeNames = (count: number): string[] =>
 export function worldsOf(
   names: readonly string[],
   services: number,
+  addressesEach = 1,
 ): { readonly before: World; readonly after: World } {
   const each = Array.from({ length: services }, (_, at) => {
     const name = serviceName('web', at)
-    const ips = [`198.18.${at >> 8}.${at & 255}`]
+    const ips = Array.from({ length: addressesEach }, (_, slot) => at * addressesEach + slot).map(
+      (number) => `198.18.${number >> 8}.${number & 255}`,
+    )
     const endpoints = [{ nodeName: names[0], addresses: ['10.244.1.5'] }]
     return [service(name, {}, { ips }), slice(name, endpoints)]
   })

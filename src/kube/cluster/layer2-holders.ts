@@ -2,9 +2,9 @@
 // nodes that lost a Service. This copy is separate from the one in `status-mirror.ts`, which contains this
 // node's writes at once: all nodes must decide on what the API server has confirmed to everybody.
 import { EventEmitter } from 'node:events'
-import { isDeepStrictEqual } from 'node:util'
 import { GROUP } from '../../api/kinds.ts'
 import { shortLabel } from '../../api/short-name.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import type { Holders } from '../../reconciler/speaker/election/l2-world.ts'
 import { forEachAtOnce } from '../../tasks/at-once.ts'
 import { isStatus } from '../client/api-error.ts'
@@ -20,7 +20,7 @@ import {
 import { isRival, type Takeover } from '../source.ts'
 import { watchCollection } from '../watch/collection.ts'
 import { removeObject, type Writing } from '../write/write.ts'
-import { claimIn, holdersIn, type ServiceReport } from './service-reports.ts'
+import { type Claim, claimIn, holdersIn, type ServiceReport } from './service-reports.ts'
 
 export interface HoldersOptions {
   readonly client: Client
@@ -53,6 +53,8 @@ export function watchHolders(options: HoldersOptions): HoldersWatch {
 class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch {
   readonly #options: HoldersOptions
   #known: Holders | undefined
+  /** Present while they are newer than `known`. */
+  #claims: ReadonlyMap<string, Claim> | undefined
   readonly #stop = new AbortController()
   readonly #running: Promise<void>
   #round = new AbortController()
@@ -63,7 +65,10 @@ class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch 
     this.#running = this.#run()
   }
 
+  /** On demand, because one packet of the watch can bring a hundred statuses, and each would cost a look at all. */
   known(): Holders | undefined {
+    if (this.#claims) this.#known = keepIdentity(this.#known, holdersIn(this.#claims.values()))
+    this.#claims = undefined
     return this.#known
   }
 
@@ -77,9 +82,8 @@ class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch 
     await this.#running
   }
 
-  #take(holders: Holders): void {
-    if (isDeepStrictEqual(holders, this.#known)) return
-    this.#known = holders
+  #take(claims: ReadonlyMap<string, Claim>): void {
+    this.#claims = claims
     this.emit('change')
   }
 
@@ -92,11 +96,11 @@ class RunningWatch extends EventEmitter<{ change: [] }> implements HoldersWatch 
         selection: { path: pathOf(RESOURCES.ServiceL2Status, { namespace }) },
         signal: AbortSignal.any([this.#stop.signal, this.#round.signal]),
         keep: (object) => claimIn(object as ListedStatus),
-        onChange: (claims) => this.#take(holdersIn(claims.values())),
+        onChange: (claims) => this.#take(claims),
         onRejected: (error, status) => {
           onRejected(error)
           // Where the kind is not installed, no node can claim anything.
-          if (status === 404 && !this.#known) this.#take(new Map())
+          if (status === 404 && !this.known()) this.#take(new Map())
         },
       })
     }

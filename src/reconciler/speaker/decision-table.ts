@@ -6,7 +6,7 @@ import { keepIdentity } from '../../config/incremental/same.ts'
 import { type KeyedRow, rowOf, withRows } from '../../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../../config/incremental/sorted-map.ts'
 import type { World } from '../../config/world.ts'
-import { runAtOnce, type Steps } from '../../tasks/steps.ts'
+import { runAtOnce, StepMeter, type Steps } from '../../tasks/steps.ts'
 
 /** Everything that a decision knows about its Service. All other inputs are in the context. */
 export interface ServiceInput<Extra = never> {
@@ -24,8 +24,8 @@ interface TableObjects<Extra> extends ServiceObjects {
 }
 
 const NONE: ReadonlyMap<string, never> = new Map<string, never>()
-/** Some 10 ms. */
-const ROWS_AT_ONCE = 1_000
+/** More rows take several steps. */
+const FEW_ROWS = 1_000
 
 export class DecisionTable<Context extends object, Row extends KeyedRow, Extra = never> {
   readonly #decide: (context: Context, input: ServiceInput<Extra>) => Row | undefined
@@ -52,6 +52,7 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
     context: Context,
     { services, slices }: ServiceObjects,
     extras: ReadonlyMap<string, Extra> = NONE,
+    meter = new StepMeter(),
   ): Steps<readonly Row[]> {
     const before = hasSameFields(this.#context, context) ? this.#objects : undefined
     const changed = before
@@ -70,9 +71,10 @@ export class DecisionTable<Context extends object, Row extends KeyedRow, Extra =
     const keys = [...changed]
     const rows = before ? this.#rows : []
     const built = new Map<string, Row | undefined>()
+    // Other loops begin their passes in the same turn.
+    if (keys.length > FEW_ROWS) yield
     for (const key of keys) {
-      // Also before the first step, because other loops begin their passes in the same turn.
-      if (keys.length > ROWS_AT_ONCE && built.size % ROWS_AT_ONCE === 0) yield
+      if (meter.isStepOver()) yield
       built.set(key, build(key, rowOf(rows, key)))
     }
     this.#rows = withRows(rows, keys, (key) => built.get(key))

@@ -5,7 +5,9 @@
 
 import assert from 'node:assert/strict'
 import { type Address, compareAddresses } from '../../../net/address.ts'
+import { StepMeter, type Steps } from '../../../tasks/steps.ts'
 import type { Candidates, NotOnL2, ServiceOnL2 } from './candidates.ts'
+import type { Elections } from './elect.ts'
 import type { Holders, Holding, OwnershipMode } from './l2-world.ts'
 import { isAmong } from './node-lists.ts'
 
@@ -33,16 +35,17 @@ interface FoundService {
  * Balancing would break the connections that these modes keep, so the last speaker of a rolling update ends without
  * addresses. While many Services are created at once, `spread` may move an address whose status is not written yet.
  */
-export function ownerPrioritiesOf(
+export function* ownerPrioritiesOf(
   services: readonly FoundService[],
   candidates: Candidates,
   mode: OwnershipMode,
   holders: Holders,
-): OwnerPriorities {
-  const owned = ownedAddressesIn(services, holders, candidates)
+): Steps<OwnerPriorities> {
+  const meter = new StepMeter(() => candidates.elections.digests)
+  const owned = yield* ownedAddressesIn(services, holders, candidates, meter)
   // The slots of a Service spread by their own rule.
   const single = owned.filter(({ isSingle }) => isSingle)
-  const assigned = mode === 'spread' ? spread(single, candidates) : NOTHING_ASSIGNED
+  const assigned = mode === 'spread' ? yield* spread(single, candidates, meter) : NOTHING_ASSIGNED
   const priorities = new Map<string, SlotPriorities>()
   for (const address of owned) {
     const priority = priorityFor(address, assigned.get(address))
@@ -67,16 +70,18 @@ interface OwnedAddress {
   heldSince: number
 }
 
-function ownedAddressesIn(
+function* ownedAddressesIn(
   services: readonly FoundService[],
   holders: Holders,
   candidates: Candidates,
-): OwnedAddress[] {
+  meter: StepMeter,
+): Steps<OwnedAddress[]> {
   const byAddress = new Map<string, OwnedAddress>()
   for (const { key: service, found } of services) {
     if ('because' in found) continue
     const isSingle = found.slots.length === 1
     for (const [slot, addresses] of found.slots.entries()) {
+      if (meter.isStepOver()) yield
       const address = addresses[0]!
       const key = isSingle ? address.text : `${service} ${slot}`
       const owned = byAddress.get(key) ?? {
@@ -124,15 +129,25 @@ type Assignments = ReadonlyMap<OwnedAddress, string>
 const NOTHING_ASSIGNED: Assignments = new Map()
 
 /** Spreads the addresses of each group, which are those with the same nodes that can win. */
-function spread(owned: readonly OwnedAddress[], candidates: Candidates): Assignments {
+function* spread(
+  owned: readonly OwnedAddress[],
+  { elections }: Candidates,
+  meter: StepMeter,
+): Steps<Assignments> {
   const keys = new Map<readonly string[], string>()
   const groupKeyOf = ({ ableToWin }: OwnedAddress) => {
     const key = keys.get(ableToWin) ?? JSON.stringify(ableToWin)
     keys.set(ableToWin, key)
     return key
   }
-  const groups = [...Map.groupBy(owned, groupKeyOf).values()]
-  return new Map(groups.flatMap((group) => spreadGroup(group, candidates)))
+  const assigned = new Map<OwnedAddress, string>()
+  for (const group of Map.groupBy(owned, groupKeyOf).values()) {
+    for (const [address, node] of spreadGroup(group, elections)) {
+      assigned.set(address, node)
+      if (meter.isStepOver()) yield
+    }
+  }
+  return assigned
 }
 
 /**
@@ -144,12 +159,12 @@ function spread(owned: readonly OwnedAddress[], candidates: Candidates): Assignm
  * earlier ones. That only holds because no node is ever assigned more than its share. So addresses of one
  * group must not count in another: a group with few nodes would have to exceed their shares.
  */
-function spreadGroup(
+function* spreadGroup(
   group: readonly OwnedAddress[],
-  { elections }: Candidates,
-): [OwnedAddress, string][] {
+  elections: Elections,
+): Generator<[OwnedAddress, string]> {
   const { ableToWin } = group[0]!
-  if (ableToWin.length === 0) return []
+  if (ableToWin.length === 0) return
   const share = Math.ceil(group.length / ableToWin.length)
   const counts = new Map(ableToWin.map((node) => [node, 0]))
   let withRoom = ableToWin
@@ -164,10 +179,10 @@ function spreadGroup(
     else count(elections.winner([...owned.holders], owned.address)!)
   }
   free.sort((a, b) => compareAddresses(a.address, b.address))
-  return free.map((owned) => {
+  for (const owned of free) {
     const node = elections.winner(withRoom, owned.address)
     assert(node !== undefined, 'all shares together have room for every address')
     count(node)
-    return [owned, node]
-  })
+    yield [owned, node]
+  }
 }

@@ -1,13 +1,13 @@
 // Pure. Plans what this node answers for on layer 2: a decision for each Service, and from them the addresses for the
 // responder.
-import { memoize } from '../../../config/incremental/memoize.ts'
+import { memoize, memoizeSteps } from '../../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../../config/incremental/same.ts'
 import { byKey, SortedResults } from '../../../config/incremental/sorted-lists.ts'
 import { nodesByAddress, type World } from '../../../config/world.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses, parseAddress } from '../../../net/address.ts'
-import { runAtOnce, type Steps } from '../../../tasks/steps.ts'
+import { runAtOnce, StepMeter, type Steps } from '../../../tasks/steps.ts'
 import { whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
@@ -61,7 +61,7 @@ export class Layer2Planner {
     key: input.key,
     found: serviceOnL2(context, input),
   }))
-  readonly #prioritiesOf = memoize(ownerPrioritiesOf)
+  readonly #prioritiesOf = memoizeSteps(ownerPrioritiesOf)
   readonly #decisions = new DecisionTable(announce)
   readonly #ownRows = new SortedResults<Layer2Announcement, Layer2Announcement>(byKey)
   readonly #answersOf = memoize(planLayer2)
@@ -121,13 +121,14 @@ export class Layer2Planner {
     const { ownership } = world
     const priorities =
       ownership &&
-      this.#prioritiesOf(
+      (yield* this.#prioritiesOf(
         yield* this.#servicesOnL2.inSteps(this.#serviceContextOf(world), world),
         context.candidates,
         ownership.mode,
         ownership.holders,
-      )
-    return this.#planOf(yield* this.#decisions.inSteps(context, world, priorities))
+      ))
+    const meter = new StepMeter(() => this.#elections.digests)
+    return this.#planOf(yield* this.#decisions.inSteps(context, world, priorities, meter))
   }
 
   contextOf(world: L2World): L2Context {
