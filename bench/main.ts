@@ -19,6 +19,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['folder', async () => (await import('./folder.ts')).bench],
   ['cluster', async () => (await import('./cluster/main.ts')).bench],
   ['power-loss', async () => (await import('./cluster/power-loss.ts')).bench],
+  ['long-run', async () => (await import('./cluster/long-run.ts')).bench],
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
   ['leader', async () => (await import('./leader.ts')).bench],
@@ -31,6 +32,7 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
 const BY_NAME = [
   'cluster',
   'power-loss',
+  'long-run',
   'bfd',
   'restarts',
   'leader',

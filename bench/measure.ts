@@ -15,6 +15,7 @@ export interface Row {
     | 'requests'
     | 'writes'
     | 'members'
+    | 'series'
   readonly samples: readonly number[]
   /** The highest median that the design allows. */
   readonly budget?: number

@@ -25,6 +25,9 @@ const source = join(root, 'src/main.ts')
 const entry = existsSync(source) ? source : bundle
 
 if (Number(process.versions.node.split('.')[0]) >= 24) {
+  // Loading the bundle would start the optimizing compiler already (src/process/late-optimizer.ts).
+  if (process.argv[2] === 'controller')
+    (await import('node:v8')).setFlagsFromString('--no-turbofan')
   await import(entry)
 } else {
   const node = join(findNodePackage(), 'bin/node')

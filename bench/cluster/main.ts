@@ -2,28 +2,27 @@
 // is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
 import { setTimeout as delay } from 'node:timers/promises'
 import { addMachine, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
-import { layer2Text, POOL4 } from '../../test/cluster/support/layer2-objects.ts'
-import { poolText } from '../../test/cluster/support/objects.ts'
-import { requestCounts } from '../../test/cluster/support/request-counts.ts'
 import { openVisitor } from '../../test/cluster/support/visitor.ts'
-import { cpuMsOf, memoryMbOf } from '../../test/net/support/process-usage.ts'
+import { memoryMbOf } from '../../test/net/support/process-usage.ts'
 import { serviceName } from '../../test/support/many-services.ts'
 import type { Bench, Row } from '../measure.ts'
 import { buildProgram } from '../program.ts'
 import { BenchServices, type ServiceTimes } from './services.ts'
-import { type BenchCluster, ferrule, metallb, openBenchCluster } from './site.ts'
+import {
+  type BenchCluster,
+  ferrule,
+  LAN_POOL,
+  LAYER2_OBJECTS,
+  metallb,
+  openBenchCluster,
+} from './site.ts'
+import { ofEach, startCpuClock, sum, untilQuiet } from './usage.ts'
 
 const MANY = 1000
 const FEW = 20
-const LAN_POOL = 'lan'
-const LAYER2_OBJECTS =
-  poolText(LAN_POOL, `"${POOL4}"`, { autoAssign: false }) +
-  layer2Text(LAN_POOL, { ipAddressPools: [LAN_POOL] })
 const ROUNDS = 20
 /** Lets the statuses of the last round end, which would share the cores with the next one. */
 const BETWEEN_ROUNDS_MS = 300
-/** A burst has ended when the roles send at most so many requests between two looks. The controller renews its Lease. */
-const QUIET = { requests: 3, lookMs: 2_000 }
 /** Both runtimes collect the garbage of a burst. That is no work of an idle process. */
 const SETTLE_MS = 20_000
 const IDLE_MS = 30_000
@@ -213,42 +212,3 @@ async function measureIdle(cluster: BenchCluster): Promise<Row[]> {
     ...(cluster.frrs.length > 0 ? frr : []),
   ]
 }
-
-/** One figure for each process; for FRR, the sum of the daemons of each node. */
-type Usage = Readonly<Record<'speakers' | 'controller' | 'frr', readonly number[]>>
-
-async function ofEach(
-  { speakers, controller, frrs }: BenchCluster,
-  read: (pid: number) => Promise<number>,
-): Promise<Usage> {
-  const ofDaemons = frrs.map(async (frr) =>
-    sum(await Promise.all(frr.daemons.map(async (name) => read((await frr.pid(name))!)))),
-  )
-  return {
-    speakers: await Promise.all(speakers.map(({ pid }) => read(pid))),
-    controller: [await read(controller.pid)],
-    frr: await Promise.all(ofDaemons),
-  }
-}
-
-/** Returns a function for the CPU time since this call, in milliseconds. */
-async function startCpuClock(cluster: BenchCluster): Promise<() => Promise<Usage>> {
-  const before = await ofEach(cluster, cpuMsOf)
-  return async () => {
-    const now = await ofEach(cluster, cpuMsOf)
-    const since = (who: keyof Usage) => now[who].map((ms, at) => ms - before[who][at]!)
-    return { speakers: since('speakers'), controller: since('controller'), frr: since('frr') }
-  }
-}
-
-/** Resolves with the number of requests that the roles have sent so far. */
-async function untilQuiet({ plane }: BenchCluster): Promise<number> {
-  const login = await plane.server.access()
-  for (let before = Number.NEGATIVE_INFINITY; ; await delay(QUIET.lookMs)) {
-    const { byRoles } = await requestCounts(login)
-    if (byRoles - before <= QUIET.requests) return byRoles
-    before = byRoles
-  }
-}
-
-const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0)

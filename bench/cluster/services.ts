@@ -60,10 +60,15 @@ export class BenchServices implements AsyncDisposable {
     return { sent, accepted: wallNow() }
   }
 
+  /** Resolves with the address of a Service, and the time at which it came. */
+  given(name: string): Promise<{ readonly address: string; readonly at: number }> {
+    return until(`${name} has an address`, () => this.#given.get(name), PATIENCE)
+  }
+
   /** Creates a Service, and waits for its routes. */
   async time(name: string): Promise<ServiceTimes> {
     const { sent, accepted } = await this.create(name)
-    const given = await until(`${name} has an address`, () => this.#given.get(name), PATIENCE)
+    const given = await this.given(name)
     const prefix = `${given.address}/32`
     const heard: number[] = []
     for (const hearing of this.#cluster.hearings) heard.push(await hearing.hears(prefix))

@@ -12,7 +12,7 @@ import {
   type Site,
 } from '../../test/cluster/support/control-plane.ts'
 import { inPod } from '../../test/cluster/support/in-pod.ts'
-import { podName, podText } from '../../test/cluster/support/layer2-objects.ts'
+import { layer2Text, POOL4, podName, podText } from '../../test/cluster/support/layer2-objects.ts'
 import {
   addressOfNode,
   COMMUNITY,
@@ -86,6 +86,12 @@ export interface BenchCluster extends AsyncDisposable {
   readonly hearings: readonly Hearing[]
 }
 
+/** A pool on layer 2, for Services that ask for it. */
+export const LAN_POOL = 'lan'
+export const LAYER2_OBJECTS =
+  poolText(LAN_POOL, `"${POOL4}"`, { autoAssign: false }) +
+  layer2Text(LAN_POOL, { ipAddressPools: [LAN_POOL] })
+
 const ROUTERS = [ROUTER.address, '192.0.2.2']
 const FLAGS = ['--port=9120', '--log-level=info', '--health-probe-port=17472']
 /** Both controllers make their Pod the owner of a status. */
@@ -100,10 +106,18 @@ const CONTROLLER_POD = {
   },
 }
 
-/** Resolves when all sessions are up. Without BGP the cluster has no routers, no FRR and no pool. */
+interface ClusterSetUp {
+  /** Without BGP the cluster has no routers, no FRR and no pool. */
+  readonly hasBgp: boolean
+  /** More flags and variables for all processes. */
+  readonly args?: readonly string[]
+  readonly env?: Readonly<Record<string, string>>
+}
+
+/** Resolves when all sessions are up. */
 export async function openBenchCluster(
   balancer: LoadBalancer,
-  { hasBgp } = { hasBgp: true },
+  options: ClusterSetUp,
 ): Promise<BenchCluster> {
   await using stack = new AsyncDisposableStack()
   const { site, parts } = await buildControlPlane(stack, {})
@@ -114,7 +128,7 @@ export async function openBenchCluster(
   )
   await plane.applyWithStatus([...nodes, ...NAMES.map((node) => podText(node))].join(''))
   await plane.apply(JSON.stringify(CONTROLLER_POD))
-  const place = { site, plane, balancer, hasBgp }
+  const place = { site, plane, balancer, ...options }
   // MetalLB's server reads its certificate from this folder in TMPDIR, whatever --cert-dir says.
   const certDir = join(site.dir, 'k8s-webhook-server/serving-certs')
   const controller = await startRole(place, {
@@ -124,7 +138,7 @@ export async function openBenchCluster(
     args: ['--webhook-mode=enabled', `--cert-dir=${certDir}`],
   })
   await connectWebhook(plane, certDir)
-  const hearings = hasBgp ? await startRouters(place) : []
+  const hearings = options.hasBgp ? await startRouters(place) : []
   await writeFile(join(site.dir, 'secretkey'), randomBytes(16).toString('base64url'))
   const started = []
   for (const node of NAMES) started.push(await startNode(place, node))
@@ -142,11 +156,10 @@ export async function openBenchCluster(
   }
 }
 
-interface Place {
+interface Place extends ClusterSetUp {
   readonly site: Site
   readonly plane: ControlPlane
   readonly balancer: LoadBalancer
-  readonly hasBgp: boolean
 }
 
 async function startRouters({ site, plane }: Place): Promise<Hearing[]> {
@@ -199,17 +212,17 @@ interface RoleStart {
 }
 
 async function startRole(
-  { site, plane, balancer, hasBgp }: Place,
+  { site, plane, balancer, hasBgp, ...more }: Place,
   { role, netns, env, args }: RoleStart,
 ): Promise<Component> {
   const name = `${role}-${netns.name}`
   const login = await plane.server.access(accountOf(role), 'inside')
   const [file, ...first] = await balancer.command(role)
-  const variables = Object.entries({ ...env, METALLB_NAMESPACE: NAMESPACE })
+  const variables = Object.entries({ ...env, ...more.env, METALLB_NAMESPACE: NAMESPACE })
   const pod = await inPod(file, login, join(site.dir, `${name}-account`))
   const program = ['env', ...variables.map((pair) => pair.join('=')), ...pod]
   const mode = balancer.name === 'Ferrule' && !hasBgp ? ['--layer2-only'] : []
-  const all = [...first, ...FLAGS, ...mode, ...args]
+  const all = [...first, ...FLAGS, ...mode, ...args, ...(more.args ?? [])]
   const component = new Component({ netns, dir: site.dir, name, program, args: all })
   site.stack.defer(() => component.end())
   await component.start()

@@ -4,6 +4,7 @@ import { Controller } from '../controller/controller.ts'
 import { ledBy } from '../controller/led-by.ts'
 import { WebhookRunner } from '../controller/webhook-runner.ts'
 import { Metrics } from '../metrics/record.ts'
+import { optimizeWhenBusy } from '../process/late-optimizer.ts'
 import { tlsOf } from '../process/listening.ts'
 import { type OpenedSource, openSource } from '../process/object-source.ts'
 import { runComponents } from '../process/run.ts'
@@ -42,6 +43,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (flags.serviceConditions && flags.objects !== '') {
     throw new UsageError('--service-conditions needs a cluster, and cannot be used with --objects')
   }
+  using _optimizer = optimizeWhenBusy()
   const tls = tlsOf(flags)
   const log = openLog(flags.logLevel)
   const leads = flags.webhookMode !== 'onlywebhook'

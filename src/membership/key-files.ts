@@ -2,7 +2,7 @@
 // A running speaker reads the folder again and again: Kubernetes updates the mounts of all nodes within some two
 // minutes, and a member with only one of the two keys must not be left alone.
 
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../program/log.ts'
@@ -21,9 +21,9 @@ export async function readGossipSecrets(dir: string): Promise<GossipSecrets> {
   if (dir === '') return { current: new Uint8Array(), previousUntil: 0 }
   try {
     // The current key comes last: when the folder changes meanwhile, the previous key is rather there twice than missing.
-    const until = await readIfThere(join(dir, KEY_FILES.previousUntil))
-    const previous = await readIfThere(join(dir, KEY_FILES.previous))
-    const current = new Uint8Array(await readFile(join(dir, KEY_FILES.current)))
+    const until = readIfThere(join(dir, KEY_FILES.previousUntil))
+    const previous = readIfThere(join(dir, KEY_FILES.previous))
+    const current = new Uint8Array(readFileSync(join(dir, KEY_FILES.current)))
     return { current, previous, previousUntil: timeIn(until) }
   } catch (cause) {
     throw new Error(
@@ -33,9 +33,10 @@ export async function readGossipSecrets(dir: string): Promise<GossipSecrets> {
   }
 }
 
-async function readIfThere(path: string): Promise<Uint8Array | undefined> {
+/** The files are in memory, and each step of an asynchronous reading would wake two threads. */
+function readIfThere(path: string): Uint8Array | undefined {
   try {
-    return new Uint8Array(await readFile(path))
+    return new Uint8Array(readFileSync(path))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error

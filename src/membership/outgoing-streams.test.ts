@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
+import { getEventListeners, once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { type TestContext, test } from 'node:test'
 import { eventually } from '../../test/support/eventually.ts'
@@ -38,6 +38,12 @@ test('a refused connection fails at once', async () => {
     exchangeTables(table('b'), toward('127.77.3.1')),
     complaint(`connect ECONNREFUSED 127.77.3.1:${PORT}`),
   )
+})
+
+test('a connection that has ended leaves nothing at the signal of its member', async () => {
+  const { signal } = new AbortController()
+  await assert.rejects(exchangeTables(table('b'), { ...toward('127.77.3.1'), signal }))
+  assert.deepEqual(getEventListeners(signal, 'abort'), [])
 })
 
 test('a missing answer fails after the timeout', async (t) => {

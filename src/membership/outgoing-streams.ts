@@ -3,6 +3,7 @@
 
 import { connect } from 'node:net'
 import { steadyNow as now } from '../tasks/repeat.ts'
+import { abortWith } from '../tasks/time-limit.ts'
 import type { GossipLog } from './gossip-log.ts'
 import { Seeds } from './seeds.ts'
 import type { SwimEvent } from './swim/event.ts'
@@ -186,7 +187,10 @@ async function ask(question: StreamMessage, request: StreamRequest): Promise<Str
   const { to, timeoutMs, receiving, signal } = request
   const { promise, resolve, reject } = Promise.withResolvers<StreamMessage>()
   const host = wireAddressText(to.addr)
-  const socket = connect({ host, port: to.port, noDelay: true, signal })
+  // A socket never removes its listener from a signal, which would keep every socket for the life of this member.
+  const own = new AbortController()
+  using _following = abortWith(own, signal)
+  const socket = connect({ host, port: to.port, noDelay: true, signal: own.signal })
   const rejectAfterTimeout = (missing: string) =>
     setTimeout(() => reject(new Error(`no ${missing} in ${timeoutMs / 1000} s`)), timeoutMs)
   let timer = rejectAfterTimeout('connection')

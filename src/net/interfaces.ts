@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
-import { alignedMs } from '../tasks/repeat.ts'
+import { alignedMs, processCpuMs } from '../tasks/repeat.ts'
 import { DEFAULT_VRF, type Machine } from './machine.ts'
 
 export const readMachine = (): Machine => ({ interfaces: networkInterfaces(), vrfOf })
@@ -56,9 +56,4 @@ export function watchInterfaces(options: InterfaceWatchOptions): Disposable {
   }
   let timer = setTimeout(look, everyMs).unref()
   return { [Symbol.dispose]: () => clearTimeout(timer) }
-}
-
-function processCpuMs(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
 }

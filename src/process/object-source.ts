@@ -6,6 +6,7 @@ import type { Access } from '../kube/client/credentials.ts'
 import type { Cluster } from '../kube/cluster/cluster.ts'
 import type { ObjectSource } from '../kube/source.ts'
 import type { ObjectEvent } from '../kube/write/event-book.ts'
+import type { Events } from '../kube/write/events.ts'
 import { NO_FENCE } from '../kube/write/write.ts'
 import type { ApiView } from '../metrics/record.ts'
 import type { sharedFlags } from '../program/component-flags.ts'
@@ -99,11 +100,12 @@ export async function openClusterOf(
       ...(leadership ? { fence: leadership.lease } : {}),
       onError: (error) => log.error({ op: 'kube', error }, 'a request to the API server failed'),
       onRecovered: (sentence) => log.info({ op: 'kube' }, sentence),
+      onDeleted: (object) => events.forget(object),
       onNote: (sentence) => log.debug({ op: 'kube' }, sentence),
     }),
   )
   const { openEvents } = await import('../kube/write/events.ts')
-  const events = stack.use(
+  const events: Events = stack.use(
     openEvents({
       client,
       component: `metallb-${component}`,

@@ -21,3 +21,9 @@ export function repeatEvery(ms: number, work: () => void): Disposable {
   let timer = setTimeout(fire, alignedMs(ms)).unref()
   return { [Symbol.dispose]: () => clearTimeout(timer) }
 }
+
+/** The CPU time of this process so far. */
+export function processCpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}

@@ -19,12 +19,12 @@ export class StepMeter {
     this.#stepEndsAt = otherWork() + WORK_AT_ONCE
   }
 
-  /** Call it for each row. */
+  /** Call it before each row. */
   isStepOver(): boolean {
     this.#work += WORK_OF_ROW
     const done = this.#work + this.#otherWork()
     if (done <= this.#stepEndsAt) return false
-    this.#stepEndsAt = done + WORK_AT_ONCE
+    this.#stepEndsAt = done - WORK_OF_ROW + WORK_AT_ONCE
     return true
   }
 }

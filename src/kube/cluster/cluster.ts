@@ -57,6 +57,7 @@ export interface ClusterOptions extends HomeNamespaces {
   readonly onError: (error: Error) => void
   /** An outage is over; the sentence says which. */
   readonly onRecovered?: (sentence: string) => void
+  readonly onDeleted?: (object: ObjectRef) => void
   /** Ordinary events, for the debug log. */
   readonly onNote?: (sentence: string) => void
   /** Milliseconds of a monotonic clock. */
@@ -131,7 +132,11 @@ export class Cluster implements ObjectSource {
     assert(this.#isReady, 'a plan without all objects would give addresses away twice')
     clearTimeout(this.#addressTimer)
     this.#addressTimer = undefined
-    return this.#copies.flatMap((copy) => copy.take())
+    const changes = this.#copies.flatMap((copy) => copy.take())
+    for (const { ref, object, problems } of changes) {
+      if (!object && !problems) this.#options.onDeleted?.(ref)
+    }
+    return changes
   }
 
   /**

@@ -1,6 +1,7 @@
 // Pure. Decides what happens to an event about an object: a new Event, a higher count in an existing one, or
 // nothing when the object has had too many. The limits are those of client-go, and so the same as MetalLB's.
 import type { Service } from '../../api/core.ts'
+import type { ObjectRef } from '../../config/problem.ts'
 
 export interface InvolvedObject {
   /** Absent: `v1`. */
@@ -45,23 +46,26 @@ const REFILL_MS = 5 * 60_000
 /** After so many events that differ only in their message, the next ones share one Event. */
 const SIMILAR_MAX = 10
 const SIMILAR_MS = 10 * 60_000
-/** The size of each map below. */
-const REMEMBERED_MAX = 4_096
+const OBJECTS_MAX = 4_096
 
-/** The events that an object may still have, as in a token bucket. */
-interface Bucket {
-  readonly tokens: number
-  readonly at: number
-}
 interface Similar {
-  readonly messages: ReadonlySet<string>
+  readonly messages: readonly string[]
   readonly since: number
 }
 
+interface ObjectHistory {
+  readonly uid: string | undefined
+  /** The events that the object may still have, as in a token bucket, and the time of this number. */
+  tokens: number
+  at: number
+  /** By type and reason. */
+  readonly similar: Map<string, Similar>
+  /** The latest `BURST`, by type, reason and message. */
+  readonly recorded: Map<string, RecordedEvent>
+}
+
 export class EventBook {
-  readonly #recorded = new Recent<RecordedEvent>()
-  readonly #buckets = new Recent<Bucket>()
-  readonly #similar = new Recent<Similar>()
+  readonly #objects = new Map<string, ObjectHistory>()
   readonly #process: string
   #number = 0
 
@@ -71,37 +75,43 @@ export class EventBook {
   }
 
   decide(event: ObjectEvent, now: number): EventDecision {
-    const source = sourceOf(event)
-    const bucket = this.#buckets.get(source) ?? { tokens: BURST, at: now }
+    const history = this.#historyOf(event.involved, now)
     // A clock that was set back must not silence an object until it has caught up.
-    const tokens = Math.min(BURST, bucket.tokens + Math.abs(now - bucket.at) / REFILL_MS)
+    const tokens = Math.min(BURST, history.tokens + Math.abs(now - history.at) / REFILL_MS)
     if (tokens < 1) return { kind: 'drop' }
-    this.#buckets.set(source, { tokens: tokens - 1, at: now })
+    history.tokens = tokens - 1
+    history.at = now
 
-    const isCombined = this.#isOneOfMany(event, now)
+    const isCombined = isOneOfMany(history, event, now)
     const message = isCombined ? `(combined from similar events): ${event.message}` : event.message
     const key = isCombined ? groupOf(event) : `${groupOf(event)} ${event.message}`
-    const known = this.#recorded.get(key)
+    const known = history.recorded.get(key)
     const recorded: RecordedEvent = known
       ? { ...known, message, count: known.count + 1, last: now }
       : { ...event, message, name: this.#name(event, now), count: 1, first: now, last: now }
-    this.#recorded.set(key, recorded)
+    setAsNewest(history.recorded, key, recorded, BURST)
     return { kind: known ? 'count' : 'create', event: recorded }
   }
 
   /** Call this when an Event could not be written, so that the next one is created again. */
-  forget({ name }: RecordedEvent): void {
-    this.#recorded.deleteWhere((event) => event.name === name)
+  forget({ involved, name }: RecordedEvent): void {
+    const recorded = this.#objects.get(keyOf(involved))?.recorded
+    for (const [key, event] of recorded ?? []) if (event.name === name) recorded!.delete(key)
   }
 
-  #isOneOfMany(event: ObjectEvent, now: number): boolean {
-    const group = groupOf(event)
-    const before = this.#similar.get(group)
-    const isOver = !before || Math.abs(now - before.since) > SIMILAR_MS
-    const messages = new Set(isOver ? [] : before.messages)
-    if (messages.size < SIMILAR_MAX) messages.add(event.message)
-    this.#similar.set(group, { messages, since: isOver ? now : before.since })
-    return messages.size >= SIMILAR_MAX && !messages.has(event.message)
+  /** Call this when an object is deleted. */
+  forgetObject(object: ObjectRef): void {
+    this.#objects.delete(keyOf(object))
+  }
+
+  #historyOf(involved: InvolvedObject, at: number): ObjectHistory {
+    const { uid } = involved
+    let history = this.#objects.get(keyOf(involved))
+    if (!history || history.uid !== uid) {
+      history = { uid, tokens: BURST, at, similar: new Map(), recorded: new Map() }
+    }
+    setAsNewest(this.#objects, keyOf(involved), history, OBJECTS_MAX)
+    return history
   }
 
   /** Several nodes may report the same object in the same millisecond, so the time is not enough. */
@@ -111,28 +121,25 @@ export class EventBook {
   }
 }
 
-const sourceOf = ({ involved: { kind, namespace, name, uid } }: ObjectEvent): string =>
-  [kind, namespace, name, uid].join('/')
+const keyOf = ({ kind, namespace, name }: ObjectRef): string => `${kind}/${namespace}/${name}`
 
-/** Events of one group differ only in their message. */
-const groupOf = (event: ObjectEvent): string => `${sourceOf(event)} ${event.type} ${event.reason}`
+/** Events of one object and group differ only in their message. */
+const groupOf = ({ type, reason }: ObjectEvent): string => `${type} ${reason}`
 
-/** A map that drops the oldest entry when it is full. */
-class Recent<T> {
-  readonly #map = new Map<string, T>()
+function isOneOfMany({ similar }: ObjectHistory, event: ObjectEvent, now: number): boolean {
+  const before = similar.get(groupOf(event))
+  const isOver = !before || Math.abs(now - before.since) > SIMILAR_MS
+  const messages = isOver ? [] : before.messages
+  const isKnown = messages.includes(event.message)
+  if (isKnown || messages.length >= SIMILAR_MAX) return !isKnown
+  const since = isOver ? now : before.since
+  similar.set(groupOf(event), { messages: messages.concat(event.message), since })
+  return false
+}
 
-  get(key: string): T | undefined {
-    return this.#map.get(key)
-  }
-
-  set(key: string, value: T): void {
-    this.#map.delete(key)
-    this.#map.set(key, value)
-    const oldest = this.#map.size > REMEMBERED_MAX ? this.#map.keys().next().value : undefined
-    if (oldest !== undefined) this.#map.delete(oldest)
-  }
-
-  deleteWhere(isSelected: (value: T) => boolean): void {
-    for (const [key, value] of this.#map) if (isSelected(value)) this.#map.delete(key)
-  }
+/** Drops the oldest entry of a full map. */
+function setAsNewest<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): void {
+  map.delete(key)
+  map.set(key, value)
+  if (map.size > sizeMax) map.delete(map.keys().next().value!)
 }

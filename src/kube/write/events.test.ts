@@ -28,6 +28,15 @@ test('an equal event raises the count, a different one creates an Event', () => 
   ])
 })
 
+test('a deleted object is forgotten, and so is one that was replaced under its name', () => {
+  const book = new EventBook('a')
+  const [a, other] = [event('a'), event('a', 'other')]
+  decisions(book, 0, a, other)
+  book.forgetObject(a.involved)
+  const successor = { ...other, involved: { ...other.involved, uid: 'new' } }
+  assert.deepEqual(decisions(book, 0, a, other, successor), ['create 1', 'count 2', 'create 1'])
+})
+
 test('an object with too many events has events again after the clock was set back by a day', () => {
   const book = new EventBook('a')
   const day = 24 * 60 * MINUTE

@@ -3,6 +3,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { ObjectRef } from '../../config/problem.ts'
 import { printTime } from '../../program/words.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
@@ -68,6 +69,11 @@ export class Events implements AsyncDisposable {
       this.#counts.lost++
     }
     this.#sending ??= this.#sendAll()
+  }
+
+  /** Call this when an object is deleted. */
+  forget(object: ObjectRef): void {
+    this.#book.forgetObject(object)
   }
 
   /** Sends the rest of the queue for a short time. */

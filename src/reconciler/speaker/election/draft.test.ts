@@ -87,6 +87,26 @@ for (const [what, more] of [
   })
 }
 
+const WIDE_SERVICES = Array.from({ length: 50 }, (_, at) => [
+  service(
+    `wide-${at}`,
+    {},
+    { ips: ADDRESSES.slice(10 * at, 10 * at + 10).map(({ text }) => text) },
+  ),
+  slice(`wide-${at}`, [{ nodeName: 'n0', addresses: ['10.1.0.1'] }]),
+])
+
+for (const [what, more] of [
+  ['spread', { ownership: { mode: 'spread', holders: new Map() } }],
+  ['several addresses', world(WIDE_SERVICES.flat())],
+] as [string, Partial<L2World>][]) {
+  test(`100,000 digests for few Services take several steps: ${what}`, () => {
+    const { services = LARGE.services, slices = LARGE.slices, ownership } = more
+    const steps = new Layer2Planner().planQuickly({ ...LARGE, services, slices, ownership })
+    assert.ok([...steps].length >= 4)
+  })
+}
+
 test('the death of a speaker needs no draft', () => {
   const planner = new Layer2Planner()
   planner.plan({ ...LARGE, members: new Set(NODES) })

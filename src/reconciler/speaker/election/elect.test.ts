@@ -106,3 +106,12 @@ test('the hash covers the name of the node, a number sign and the address as tex
   const digest = (node = '') => hash('sha256', `${node}#192.0.2.1`)
   assert.ok(digest(first) < digest(second))
 })
+
+test('the elections forget addresses that no Service has any more', () => {
+  const elections = new Elections()
+  const all = Array.from({ length: 200 }, (_, at) => address(`192.0.2.${at}`))
+  for (const one of all) elections.winner(EDGES, one)
+  elections.keepOnly(() => ['192.0.2.7'])
+  const known = all.filter((one) => elections.knownWinner(EDGES, one))
+  assert.deepEqual(known, [all[7]])
+})

@@ -50,8 +50,8 @@ interface Ranking {
 
 /** An address is hashed with all nodes again only after so many of its best ones have gone. */
 const BEST_MAX = 6
-/** Then the oldest address is forgotten. */
-const ADDRESSES_MAX = 100_000
+/** So few addresses are not worth a look at all Services. */
+const SWEEP_MIN = 64
 
 /**
  * Remembers the best nodes for each address. When a node dies, the others elect new owners for thousands of addresses, and
@@ -64,6 +64,7 @@ export class Elections {
   /** For an address that is also elected among much fewer nodes, such as preferred ones. */
   readonly #narrow = new Map<string, Ranking>()
   #digests = 0
+  #sweepAt = SWEEP_MIN
 
   constructor(head = headOf) {
     this.#headOf = head
@@ -85,7 +86,6 @@ export class Elections {
     const rankings = isNarrow ? this.#narrow : this.#wide
     const best = this.#bestOf(candidates, address, rankings.get(text))
     rankings.set(text, { among: candidates, best })
-    if (rankings.size > ADDRESSES_MAX) rankings.delete(rankings.keys().next().value!)
     return best[0]!.node
   }
 
@@ -94,6 +94,16 @@ export class Elections {
     return (
       winnerBy(this.#wide.get(text), candidates) ?? winnerBy(this.#narrow.get(text), candidates)
     )
+  }
+
+  /** Forgets all other addresses. It asks for them only when the number of its own has doubled. */
+  keepOnly(inUse: () => Iterable<string>): void {
+    if (this.#wide.size < this.#sweepAt) return
+    const kept = new Set(inUse())
+    for (const rankings of [this.#wide, this.#narrow]) {
+      for (const text of rankings.keys()) if (!kept.has(text)) rankings.delete(text)
+    }
+    this.#sweepAt = 2 * this.#wide.size + SWEEP_MIN
   }
 
   /** Any candidate that beats `node`. Undefined if `node` wins. */

@@ -8,7 +8,7 @@ import { indexPools, type PoolIndex, poolHolding } from '../../../ipam/pool-inde
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses, parseAddress } from '../../../net/address.ts'
 import { runAtOnce, StepMeter, type Steps } from '../../../tasks/steps.ts'
-import { whyNodeExcluded } from '../announce.ts'
+import { allocatedAddresses, whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
@@ -128,7 +128,14 @@ export class Layer2Planner {
         ownership.holders,
       ))
     const meter = new StepMeter(() => this.#elections.digests)
-    return this.#planOf(yield* this.#decisions.inSteps(context, world, priorities, meter))
+    const services = yield* this.#decisions.inSteps(context, world, priorities, meter)
+    this.#elections.keepOnly(() =>
+      world.services
+        .values()
+        .flatMap((service) => allocatedAddresses(service) ?? [])
+        .map(({ text }) => text),
+    )
+    return this.#planOf(services)
   }
 
   contextOf(world: L2World): L2Context {
