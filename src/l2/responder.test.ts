@@ -195,29 +195,30 @@ test('announceAgain sends an order to a running worker only', async () => {
   await l2[Symbol.asyncDispose]()
 })
 
-test('a worker that fell silent resumes after the next apply, and is watched only while others take over', async () => {
+test('a worker that fell silent resumes after the next apply, and gets signs of life only while others take over', async () => {
   const reporting = `
     const links = []
     parentPort.on('message', (order) => {
       if (order.kind === 'stop') return parentPort.close()
       if (order.kind === 'change') return say({ kind: 'applied', generation: order.generation })
       if (order.kind === 'nodes') return say({ kind: 'silent' })
-      links.push({ name: order.kind + ' ' + order.isOn })
+      if (order.kind === 'lapse') return
+      links.push({ name: order.kind + (counters.at(-1) > 0 ? ' watched' : ' alone') })
       say({ kind: 'links', links })
     })`
   const { l2, lines } = await opened(workerOf(reporting))
   const has = (...names: string[]) => eventually(() => assert.deepEqual(ordersOf(l2), names))
   await l2.apply([VIP], { hasOtherCandidates: true })
-  await has('watch true')
   const changed = Promise.withResolvers<void>()
   l2.on('change', changed.resolve)
   await l2.apply([VIP], { hasOtherCandidates: true, allNodesAlive: true })
   await changed.promise
   assert.match(lines.at(-1)!, /"event":"mainThreadHung"/)
   await l2.apply([VIP], { hasOtherCandidates: true, allNodesAlive: true })
-  await has('watch true', 'resume undefined', 'watch true')
+  await has('resume watched')
   await l2.apply([], { hasOtherCandidates: true, allNodesAlive: true })
-  await has('watch true', 'resume undefined', 'watch true', 'watch false')
+  l2.announceAgain()
+  await has('resume watched', 'announce-all alone')
   await l2[Symbol.asyncDispose]()
 })
 
