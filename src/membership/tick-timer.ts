@@ -4,7 +4,7 @@ import { steadyNow } from '../tasks/repeat.ts'
 
 /** Each turn of the event loop reads some dozens of packets. A flood must not delay the tick for ever. */
 const TURNS_MAX = 64
-const ON_TIME_MS = 3
+const ON_TIME_MS = 4
 /** setTimeout fires at once for a longer delay. */
 const DELAY_MAX_MS = 2 ** 31 - 1
 
@@ -31,7 +31,8 @@ export class TickTimer implements Disposable {
     this.#at = at
     clearTimeout(this.#timer)
     if (at === Number.POSITIVE_INFINITY) return
-    const delayMs = Math.min(DELAY_MAX_MS, Math.max(0, Math.ceil(at - steadyNow())))
+    // A timer may fire a fraction of a millisecond early, and the process would then have to wake again.
+    const delayMs = Math.min(DELAY_MAX_MS, Math.max(0, Math.ceil(at - steadyNow()) + 1))
     // The event loop has waited for packets until a punctual timer.
     const isPunctual = () => delayMs > ON_TIME_MS && steadyNow() - at < ON_TIME_MS
     this.#timer = setTimeout(
