@@ -29,17 +29,9 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
     {
       bench: ['cluster'],
       say: shown(
-        /resident|idle speaker|speakers for 1000|^BGP alone: (?:FRR of|Service → UPDATE)/,
+        /resident|idle speaker|speakers for 1000|^BGP alone: (?:FRR of|Service → UPDATE.*empty)/,
         '$&',
       ),
-    },
-  ],
-  ['gossip', { bench: ['gossip'], say: shown(/, layer 2(.*): share of a core$/, '$1') }],
-  [
-    'pauses',
-    {
-      bench: ['election', '--only', 'pauses', '--no-quick'],
-      say: shown(/^5000 addresses, (.*) for each Service, 100 nodes(.*): longest pause$/, '$1$2'),
     },
   ],
   ['long-run', { bench: ['long-run', '--no-quick'], say: shown(/heap|FRR: memory/, '$&') }],

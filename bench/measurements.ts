@@ -1,12 +1,11 @@
-// `npm run measurements [-- PART…] [--write]` measures the figures of docs/measurements.md and prints its tables. With
+// `npm run measurements [-- PART…] [--write] [--long]` measures the figures of docs/measurements.md and prints its tables. With
 // `--write` it puts each table into the page as soon as it is measured. Each part runs in a process of its own, as it ships.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os'
+import { cpus, loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { execa } from 'execa'
 import { version } from '../src/program/installed-file.ts'
-import { apiServerVersion } from '../test/kube/support/releases.ts'
 import { until } from '../tools/lab/until.ts'
 import { type Measured, PARTS, type Part, putInto, tableOf } from './figures.ts'
 import { buildProgram } from './program.ts'
@@ -78,13 +77,6 @@ async function measure({ bench }: Part): Promise<readonly Measured[] | undefined
 async function describeSite(): Promise<string> {
   const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: ROOT })
   const [{ model } = { model: 'unknown' }] = cpus()
-  const versions = [
-    `Ferrule ${version()} (${commit})`,
-    `Kubernetes ${apiServerVersion()}`,
-    `Node.js ${process.versions.node}`,
-    `Linux ${release()}`,
-  ]
-  const machine = `${cpus().length} cores (${model.trim()}), ${Math.round(totalmem() / 2 ** 30)} GB`
-  const load = `load ${loadavg()[0]!.toFixed(1)} before the start`
-  return `${versions.join(', ')}; ${machine}, ${load}.`
+  const machine = `${cpus().length} cores (${model.trim()}), load ${loadavg()[0]!.toFixed(1)}`
+  return `Ferrule ${version()} (${commit}); ${machine}.`
 }

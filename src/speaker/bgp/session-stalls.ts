@@ -1,4 +1,6 @@
 // Pure. Finds sessions that are up while FRR leaves a part of their work undone, and decides when the speaker steps in.
+// Since 10.6, bgpd on a busy node can leave routes in its queue until the next KEEPALIVE, and bfdd can lack a session. The
+// speaker then has the routes sent again, or registers BFD again.
 // Separate from the starts in session-starter.ts, which are about sessions that are down.
 import type { SessionStall } from '../../frr/sessions/session-repairs.ts'
 import { type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'

@@ -1,7 +1,9 @@
 // Makes FRR start the sessions that it would otherwise leave down. FRR doubles its pause after each rejected attempt,
 // up to two minutes, also if the peer or the router is corrected meanwhile. FRR 10.2 and 10.3 keep a neighbor `Idle`
 // without any timer while its BFD session is down, so a router without BFD would never get a session. See
-// docs/design.md#sessions-that-wait-for-bfd. Also runs the repairs of session-stalls.ts.
+// docs/design.md#sessions-that-wait-for-bfd. The image has a corrected FRR, but people also run Debian's.
+// Sending `timers connect` once more starts such a session. After a rejected attempt that line only makes FRR begin its pause
+// again, so such a neighbor gets `clear bgp`, too. Also runs the repairs of session-stalls.ts.
 
 import { endpointOf, type PeerSession, placeKey, wasEdited } from '../../frr/sessions/sessions.ts'
 import type { Log } from '../../program/log.ts'
