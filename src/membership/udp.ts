@@ -79,14 +79,11 @@ export class GossipSocket {
     await closed
   }
 
-  #take(bytes: Uint8Array, { address, family, port }: RemoteInfo): void {
+  #take(bytes: Uint8Array, { address, port }: RemoteInfo): void {
     this.#received++
     const { onPacket, onDrop, receiving } = this.#options
     // A link-local source contains the interface's name, which fits in no message.
-    const addr =
-      family === 'IPv4'
-        ? Uint8Array.from(address.split('.'), Number)
-        : wireAddress(address.replace(/%.*/, ''))
+    const addr = wireAddress(address.replace(/%.*/, ''))
     if (!addr) return
     const from = { addr, port }
     const { messages, drops } = decodePacket(bytes, receiving(address))

@@ -4,7 +4,7 @@
 export type Steps<Result = void> = Generator<void, Result>
 
 /** The work of one step, some 10 ms. The unit is the time of one SHA-256 digest. */
-const WORK_AT_ONCE = 16_000
+export const WORK_AT_ONCE = 16_000
 /** The work for one Service, without its digests. */
 const WORK_OF_ROW = 16
 

@@ -1,5 +1,6 @@
 // Pure. Where a member listens: address and port. Converts between the bytes on the wire and the text that
 // sockets and people use.
+import { isIPv4 } from 'node:net'
 import { addressOf, parseAddress } from '../../net/address.ts'
 import type { WireAddress } from './message.ts'
 
@@ -12,6 +13,8 @@ const BITS = 8n
 
 /** 4 or 16 bytes; an IPv4 address in IPv6 form becomes 4 bytes. Undefined when `text` is no address. */
 export function wireAddress(text: string): WireAddress | undefined {
+  // This runs for every packet, and a bigint is slow.
+  if (isIPv4(text)) return Uint8Array.from(text.split('.'), Number)
   const parsed = parseAddress(text)
   if (!parsed) return undefined
   const bytes = new Uint8Array(parsed.family === 4 ? 4 : 16)

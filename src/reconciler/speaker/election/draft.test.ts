@@ -11,8 +11,8 @@ import {
   world,
 } from '../../../../test/support/build.ts'
 import { address } from '../../../net/address.ts'
-import { runAtOnce } from '../../../tasks/steps.ts'
-import { DIGESTS_AT_ONCE, ElectionDraft } from './draft.ts'
+import { runAtOnce, WORK_AT_ONCE } from '../../../tasks/steps.ts'
+import { ElectionDraft } from './draft.ts'
 import { Elections, elect } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { Layer2Planner } from './plan-layer2.ts'
@@ -52,7 +52,7 @@ test('a draft needs few digests for an address, and its elections finish in shor
     isDone = draft.finish().next().done === true
     steps.push(elections.digests - before)
   }
-  assert.deepEqual(steps, [...Array(6).fill(DIGESTS_AT_ONCE), 4_000])
+  assert.deepEqual(steps, [...Array(6).fill(WORK_AT_ONCE), 4_000])
   for (const ip of ADDRESSES) assert.equal(elections.knownWinner(NODES, ip), elect(NODES, ip)[0])
 })
 

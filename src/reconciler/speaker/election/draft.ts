@@ -3,11 +3,8 @@
 // more. So a draft names such a rival, and leaves the election open until the caller has time to finish it.
 // Finishing it only when a report reads the owner would let a request for /plan.json stop the speaker for seconds.
 import type { Address } from '../../../net/address.ts'
-import type { Steps } from '../../../tasks/steps.ts'
+import { type Steps, WORK_AT_ONCE } from '../../../tasks/steps.ts'
 import type { Elections } from './elect.ts'
-
-/** Some 15 ms. */
-export const DIGESTS_AT_ONCE = 16_000
 
 interface OpenElection {
   readonly candidates: readonly string[]
@@ -49,13 +46,13 @@ export class ElectionDraft {
 
   /** Finishes the open elections. Yields now and then, so that the caller can answer probes and the gossip, or stop. */
   *finish(): Steps {
-    this.allow(DIGESTS_AT_ONCE)
+    this.allow(WORK_AT_ONCE)
     for (const [text, { candidates, address }] of this.#open) {
       this.#elections.winner(candidates, address)
       this.#open.delete(text)
       if (!this.#isSpent()) continue
       yield
-      this.allow(DIGESTS_AT_ONCE)
+      this.allow(WORK_AT_ONCE)
     }
   }
 

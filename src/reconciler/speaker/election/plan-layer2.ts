@@ -7,7 +7,7 @@ import { nodesByAddress, type World } from '../../../config/world.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../../ipam/pool-index.ts'
 import type { L2Address } from '../../../l2/layer2.ts'
 import { compareAddresses, parseAddress } from '../../../net/address.ts'
-import { runAtOnce, StepMeter, type Steps } from '../../../tasks/steps.ts'
+import { runAtOnce, StepMeter, type Steps, WORK_AT_ONCE } from '../../../tasks/steps.ts'
 import { allocatedAddresses, whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
@@ -22,7 +22,7 @@ import {
   serviceOnL2,
   slotHomesOf,
 } from './candidates.ts'
-import { DIGESTS_AT_ONCE, ElectionDraft } from './draft.ts'
+import { ElectionDraft } from './draft.ts'
 import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { NO_LANS } from './node-lans.ts'
@@ -106,7 +106,7 @@ export class Layer2Planner {
 
   /** Returns a draft if the elections would take long. A draft has the same `l2` as the plan. */
   planQuickly(world: L2World): Steps<Layer2Decisions> {
-    return usesLayer2(world) ? this.#planWithin(DIGESTS_AT_ONCE, world) : this.planInSteps(world)
+    return usesLayer2(world) ? this.#planWithin(WORK_AT_ONCE, world) : this.planInSteps(world)
   }
 
   /** Does the work that drafts have left, in steps. Afterwards a plan needs few digests. */
