@@ -6,6 +6,7 @@ import {
   OUTAGES,
   outagesMs,
   rackLossMs,
+  removalsBesideDeaths,
   replacementRange,
   runTrouble,
   TROUBLES,
@@ -22,6 +23,12 @@ for (const trouble of TROUBLES)
       const report = runTrouble(trouble, { size, seed: 2, minutes: MINUTES })
       assert.deepEqual(report, { removals: 0, moves: 0, gapsMs: [], twiceMs: 0 })
     })
+
+for (const trouble of TROUBLES)
+  test(`${trouble.name}, and machines die: no healthy node is removed`, () => {
+    for (let seed = 1; seed <= (IS_LONG ? 100 : 2); seed++)
+      assert.equal(removalsBesideDeaths(trouble, { size: 10, seed }), 0, `seed ${seed}`)
+  })
 
 for (const [death, medianMax, max] of [
   ['its process is killed', 130, 160],
@@ -44,14 +51,20 @@ for (const outage of ['is cut off', 'restarts'] as const)
       assert.ok(late.length <= 0.1 * times.length && Math.max(...times) <= 1_100, `${late} ms`)
     })
 
-// With few addresses, most nodes own none, and their neighbors notice their death only after a second.
-for (const [size, addresses, max] of [
-  [9, 100, 500],
-  [30, 200, 1_000],
-  [30, 20, 2_500],
+// With few addresses, most nodes own none, so an address may pass to a dead node that sent no heartbeats. In a large ring,
+// a watcher may lose most of its helpers. It then takes itself for cut off, and waits.
+for (const [size, addresses, meanMax, max] of [
+  [9, 100, 220, 500],
+  [30, 200, 350, 2_500],
+  [30, 20, 350, 2_500],
 ] as const)
   test(`${size} nodes, ${addresses} addresses: a third of the nodes dies, and is replaced within ${max} ms`, () => {
-    const seeds = Array.from({ length: IS_LONG ? 20 : 2 }, (_, at) => at + 1)
+    const seeds = Array.from({ length: 20 }, (_, at) => at + 1)
     const times = seeds.flatMap((seed) => rackLossMs({ size, addresses, seed }))
-    assert.ok(times.length > 0 && median(times) <= 250 && Math.max(...times) <= max, `${times} ms`)
+    const mean = times.reduce((sum, ms) => sum + ms) / times.length
+    const [usual, most] = [median(times), Math.max(...times)]
+    assert.ok(
+      usual <= 250 && mean <= meanMax && most <= max,
+      `median ${usual}, mean ${mean}, at most ${most} ms`,
+    )
   })

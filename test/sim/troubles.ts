@@ -109,6 +109,21 @@ export function rackLossMs(options: RunOptions & { readonly addresses: number })
   return addresses.report.gapsMs
 }
 
+/** During a trouble, one machine after the other dies until three are left. Returns how often a healthy node was removed. */
+export function removalsBesideDeaths({ begin }: Trouble, options: RunOptions): number {
+  // So few that most nodes are idle.
+  const addresses = new SharedAddresses(2)
+  const cluster = ringOfOwners(addresses, options)
+  const { clock, members } = cluster
+  begin(cluster)
+  clock.runUntil(clock.now + DELAY_KNOWN_MS)
+  for (const member of members.slice(3)) {
+    cluster.powerOff(member)
+    clock.runUntil(clock.now + 5_000)
+  }
+  return addresses.report.removals
+}
+
 /** The time until all addresses of a dead owner have another one. */
 export function replacementMs(death: keyof typeof DEATHS, options: RunOptions): number {
   const addresses = new SharedAddresses()

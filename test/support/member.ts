@@ -81,9 +81,12 @@ export class Member {
     while (nextTickAt(this.ring) <= time) {
       this.now = Math.max(this.now, nextTickAt(this.ring))
       const due = [...stepSwim(this.ring, { kind: 'tick' }, this.now)]
+      // The list grows, because an answer can cause the next question.
+      for (const effect of due) {
+        const event = reply(effect)
+        if (event) due.push(...stepSwim(this.ring, event, this.now))
+      }
       all.push(...due)
-      for (const event of due.map(reply))
-        if (event) all.push(...stepSwim(this.ring, event, this.now))
     }
     this.now = time
     this.effects = all

@@ -7,12 +7,12 @@ import { encodeHeartbeat } from '../wire/heartbeat-payload.ts'
 import { chooseWatched, nextDetectionAt } from './detector.ts'
 
 /** A member of a ring in which all others answer. Its slow probes are off. n2 and n3 are its neighbors, n4 and n10 helpers. */
-function watching(size: number): Member {
+function watching(size: number, answer = answering()): Member {
   const member = new Member(size === 5 ? 4 : size, { fastDetector: true })
   if (size === 5) member.hear(10, alive(10)).ring.broadcasts.clear()
   member.ring.prober.tickAt = Number.POSITIVE_INFINITY
   member.ring.pushPullAt = Number.POSITIVE_INFINITY
-  return member.until(2_000, answering())
+  return member.until(2_000, answer)
 }
 
 const silence = (member: Member, ms: number, ...silent: number[]) =>
@@ -136,6 +136,36 @@ test('helpers get no pings while the neighbors answer', () => {
   assert.ok(pinged(silence(member, 400, 2)).has('ping→n4'))
 })
 
+/** All members answer, and so do their kernels. */
+const accepting = (effect: SwimEffect): SwimEvent | undefined =>
+  effect.kind === 'streamPing' ? kernelSays('streamAccepted')(effect) : answering()(effect)
+
+for (const [what, news, kernels, answeredMs, expected] of [
+  ['another member dies', dead(10, 3), accepting, 0, ['n2']],
+  ['another member leaves', dead(10, 10), accepting, 0, []],
+  ['another member dies, but no kernel ever answered', dead(10, 3), answering(), 0, []],
+  ['it has outlived another member', dead(10, 3), accepting, 200, []],
+] as const)
+  test(`an idle neighbor is silent for 400 ms when ${what}`, () => {
+    const member = silence(watching(5, kernels).hear(3, news), answeredMs)
+    assert.deepEqual(accused(silence(member, 400, 2)), expected)
+  })
+
+test('a helper that owed an answer gets all pings as a neighbor', () => {
+  const member = silence(watching(5, accepting), 400, 2, 4, 10).hear(2, dead(2, 2))
+  for (let tick = 0; tick < 3; tick++) {
+    const pinged = silence(member, 200).sent.filter((one) => one.startsWith('ping'))
+    assert.ok(pinged.length >= 2 && !pinged.join().includes('indirect'), pinged.join())
+  }
+})
+
+test('the rare pings of a helper do not make a member slower', () => {
+  const member = watching(5, accepting)
+  for (const seqNo of [1, 2]) silence(member.hear(4, { kind: 'ping', node: 'n1', seqNo }), 1_000)
+  silence(member.hear(2, dead(2, 2)).hear(3, dead(3, 3)), 400)
+  assert.deepEqual(accused(silence(member, 1_000, 4)), ['n4'])
+})
+
 test('it accuses a single peer', () => {
   assert.deepEqual(accused(silence(watching(2), 1_200, 2)), ['n2'])
 })
@@ -192,15 +222,17 @@ test('after a pause of its own process, a member accuses no other', () => {
   for (const n of [2, 3, 4, 10]) assert.equal(member.stateOf(n), 'alive')
 })
 
-test("pings of the other fast detector replace this one's", () => {
+test("pings of the other fast detector replace this one's, except to measure the round trip", () => {
   const member = new Member(1, { fastDetector: true, name: 'z' })
   member.hear(2, alive(2)).ring.broadcasts.clear()
   member.ring.prober.tickAt = Number.POSITIVE_INFINITY
   member.until(1_000, answering())
+  let pings = 0
   for (let call = 0; call < 20; call++) {
-    member.hear(2, { kind: 'ping', node: 'z', seqNo: call }).until(member.now + 200)
-    assert.ok(!member.sent.includes('ping→n2'), 'an unnecessary ping')
+    member.hear(2, { kind: 'ping', node: 'z', seqNo: call })
+    if (silence(member, 200).sent.includes('ping→n2')) pings++
   }
+  assert.equal(pings, 2)
   member.until(member.now + 1_300)
   assert.deepEqual(accused(member), ['n2'], 'accused when its pings stop')
 })

@@ -8,6 +8,8 @@
 //                              which opens a TCP connection
 //   4.75                       dead{incarnation, node} to all members, who act at once on one member's word
 //
+// Right after a death, an idle neighbor is judged as fast as an owner (`hurryNeighbors`).
+//
 // The kernel's answer tells three deaths apart. It refuses the connection: the process is gone, so the member is accused at
 // once. It accepts, and nothing follows: the process hangs or gets no CPU, while the machine still forwards
 // packets, so there is time to wait. Silence: the machine or its link is dead.
@@ -43,6 +45,7 @@ import {
   expectNextSign,
   fastPingMs,
   heartbeatMs,
+  hurry,
   NETWORK_MARGIN,
   nextMultiple,
   roundTripMs,
@@ -54,7 +57,7 @@ const ROUNDS = 3
 /** A ping that got no ack for so long is lost, or the slow probes have found out more. */
 const PINGS_REMEMBERED = 32
 const STALL_MARGIN = 1.5
-/** Heartbeats go one way, so their sender gets a ping this often, which measures the round trip. */
+/** A neighbor that calls by itself still gets a ping this often, which measures the round trip. */
 const MEASURE_EVERY_MS = 2_000
 
 export function startDetector(ring: GossipRing, now: number): void {
@@ -109,7 +112,8 @@ function isMissed({ timing }: GossipRing, watched: WatchedMember, now: number): 
  */
 function callsByItself({ name, timing }: GossipRing, watched: WatchedMember, now: number): boolean {
   const pingMs = fastPingMs(timing)
-  if (watched.paceMs < pingMs) return now - watched.pingedAt < MEASURE_EVERY_MS
+  if (now - watched.pingedAt >= MEASURE_EVERY_MS) return false
+  if (watched.paceMs < pingMs) return true
   const isRecent = now - watched.calledAt < 1.5 * pingMs
   return isRecent && watched.name < name && watched.networkDelayMs < pingMs
 }
@@ -155,7 +159,8 @@ function judge(
     inquiry.rounds++
     // On a long link the answers arrive after the last round, and those through others take two round trips.
     const answersMs = inquiry.rounds === ROUNDS ? NETWORK_MARGIN * roundTripMs(watched) : 0
-    watched.judgeAt = now + Math.max((PACES_ASKING * watched.paceMs) / ROUNDS, answersMs)
+    const paceMs = watched.isUrgent ? heartbeatMs(ring.timing) : watched.paceMs
+    watched.judgeAt = now + Math.max((PACES_ASKING * paceMs) / ROUNDS, answersMs)
     ask(ring, detector, watched, entry, now)
     return
   }
@@ -237,8 +242,10 @@ export function chooseWatched(ring: GossipRing, detector: FastDetector, now: num
   detector.isStale = false
   const known = new Map(detector.watched.map((watched) => [watched.name, watched]))
   const paceMs = fastPingMs(ring.timing)
-  // A helper hardly gets pings, so the others must tell how lossy the network is.
-  const delayMs = Math.max(0, ...detector.watched.map(({ networkDelayMs }) => networkDelayMs))
+  // A helper hardly gets pings, so the neighbors must tell how lossy and how long the network is.
+  const neighbors = detector.watched.filter(({ isNeighbor }) => isNeighbor)
+  const delayMs = Math.max(0, ...neighbors.map(({ networkDelayMs }) => networkDelayMs))
+  const longestMs = Math.max(0, ...neighbors.map(roundTripMs))
   detector.watched = nearMembersOf(ring).map(({ entry: { name }, isNeighbor }) => {
     const watched = known.get(name) ?? startWatching(name, paceMs)
     if (isNeighbor === watched.isNeighbor) return watched
@@ -246,12 +253,13 @@ export function chooseWatched(ring: GossipRing, detector: FastDetector, now: num
     // A new helper gets a ping, and with its ack a question to its kernel.
     if (!isNeighbor) return startWatching(name, paceMs)
     if (!watched.isKnown) return watched
-    // A helper that owes an answer has probably died together with the neighbor, and may have owned addresses.
-    const [owed] = watched.asked
-    const isUrgent = owed !== undefined && watched.hasAccepted
-    watched.paceMs = isUrgent ? heartbeatMs(ring.timing) : paceMs
+    watched.paceMs = paceMs
     watched.networkDelayMs = delayMs
+    watched.roundTripsMs = [Math.max(longestMs, roundTripMs(watched))]
+    const [owed] = watched.asked
     expectNextSign(watched, Math.max(owed?.at ?? now, watched.heardAt))
+    // A helper that owes an answer has probably died together with the neighbor, and may have owned addresses.
+    if (owed) hurry(watched, ring.timing, { dueAt: watched.heardAt, now })
     return watched
   })
 }
@@ -268,6 +276,7 @@ const startWatching = (name: string, paceMs: number): WatchedMember => ({
   pingedAt: Number.NEGATIVE_INFINITY,
   roundTripsMs: [],
   paceMs,
+  isUrgent: false,
   networkDelayMs: 0,
   silenceMs: 0,
   hasAccepted: false,

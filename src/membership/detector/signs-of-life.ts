@@ -80,8 +80,8 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
     if (watched.asked.length === 0)
       watched.roundTripsMs = [...watched.roundTripsMs, now - at].slice(-ROUND_TRIPS_KEPT)
     noteAnswer(watched, { pingMs: fastPingMs(timing), lostMs, now })
-    // A helper may have to be judged at the pace of heartbeats before it has sent any.
-    if (!watched.isNeighbor) tryKernel(ring, watched, now)
+    // After another death, a member is judged at the pace of heartbeats before it has sent any.
+    tryKernel(ring, watched, now)
     return
   }
 }
@@ -136,6 +136,8 @@ export function noteHeartbeat(
   const received = { ...heartbeat, at: now }
   const before = watched.lastHeartbeat
   watched.lastHeartbeat = received
+  // A new owner does not wait for the next try.
+  if (!before) watched.triedKernelAt = Number.NEGATIVE_INFINITY
   tryKernel(ring, watched, now)
   const isClose = watched.hasAccepted && heartbeat.intervalMs > 0
   watched.paceMs = isClose ? heartbeat.intervalMs : fastPingMs(ring.timing)
@@ -144,9 +146,10 @@ export function noteHeartbeat(
 }
 
 function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
-  const silenceMs = watched.isKnown && watched.isNeighbor ? now - watched.heardAt : 0
+  const silenceMs = watched.isKnown ? now - watched.heardAt : 0
   const kept = Math.max(0, 1 - silenceMs / FADES_MS)
-  const learned = (ms: number): number => (isOutage(ms, pingMs) ? 0 : ms)
+  // A helper is silent because it gets no pings.
+  const learned = (ms: number): number => (watched.isNeighbor && !isOutage(ms, pingMs) ? ms : 0)
   watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
   watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
   watched.isKnown = true
@@ -159,8 +162,33 @@ export function expectNextSign(watched: WatchedMember, now: number): void {
   const { paceMs, networkDelayMs, isNeighbor } = watched
   delete watched.inquiry
   watched.heardAt = now
+  watched.isUrgent = false
   const patienceMs = PACES_TO_ASK * paceMs + NETWORK_MARGIN * networkDelayMs
   watched.judgeAt = isNeighbor ? now + patienceMs : Number.POSITIVE_INFINITY
+}
+
+/**
+ * Call it after a death. Machines often die together, and an idle neighbor may have inherited the addresses, or have been the
+ * last watcher of an owner.
+ */
+export function hurryNeighbors({ detector, timing }: GossipRing, now: number): void {
+  for (const watched of detector?.watched ?? []) {
+    const dueAt = watched.heardAt + watched.paceMs
+    if (watched.isNeighbor) hurry(watched, timing, { dueAt, now })
+  }
+}
+
+/** Lets the next sign of life be only as late as a heartbeat. Where packets get lost, one missing sign says too little. */
+export function hurry(
+  watched: WatchedMember,
+  timing: GossipTiming,
+  { dueAt, now }: { readonly dueAt: number; readonly now: number },
+): void {
+  const { hasAccepted, inquiry, networkDelayMs } = watched
+  if (!hasAccepted || inquiry || networkDelayMs >= heartbeatMs(timing)) return
+  const askAt = dueAt + (PACES_TO_ASK - 1) * heartbeatMs(timing) + NETWORK_MARGIN * networkDelayMs
+  watched.isUrgent = true
+  watched.judgeAt = Math.min(watched.judgeAt, Math.max(now, askAt))
 }
 
 /** For a pause of this process, in which it could not receive any sign of life. */

@@ -104,6 +104,8 @@ export interface WatchedMember {
   roundTripsMs: readonly number[]
   /** How often signs of life come. */
   paceMs: number
+  /** Another member has died since its last sign of life, so it is judged at the pace of heartbeats. */
+  isUrgent: boolean
   lastHeartbeat?: ReceivedHeartbeat
   /** How much longer than usual the network lately kept this member waiting, at most. It fades. */
   networkDelayMs: number

@@ -9,6 +9,7 @@ import {
   tellReturned,
 } from '../detector/false-death.ts'
 import { isDoubtful } from '../detector/forgotten.ts'
+import { hurryNeighbors } from '../detector/signs-of-life.ts'
 import { type GossipEndpoint, sameBytes, sameEndpoint } from '../wire/endpoint.ts'
 import { type Alive, type Broadcast, type Dead, isExtended, type Suspect } from '../wire/message.ts'
 import {
@@ -196,6 +197,7 @@ function removeMember(ring: GossipRing, entry: NodeEntry, dead: Dead, now: numbe
   entry.isFastDeath = entry.state === 'alive' && !ring.detector?.isCutOff
   setState(entry, node === from ? 'left' : 'dead', now)
   changeMembers(ring, 'left', entry)
+  if (entry.state === 'dead') hurryNeighbors(ring, now)
   reportFact(ring, { what: 'dead', node, from })
 }
 
