@@ -16,6 +16,11 @@ export interface L2Address {
   readonly rank?: Uint8Array
   /** The speaker that answered for the address until now. `living` if left out. */
   readonly lastOwner?: LastOwner
+  /**
+   * Hardware addresses of nodes whose kernel had the address a moment ago, and may still answer. Frames of a kernel have no
+   * rank, so they would count as those of a stranger.
+   */
+  readonly kernelMacs?: readonly string[]
 }
 
 /**

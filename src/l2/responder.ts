@@ -28,6 +28,11 @@ export interface L2Options {
   readonly packetsPerSecond?: number
   /** Takes a new address without a probe, and ignores the answers of machines that are no speakers. */
   readonly skipsProbe?: boolean
+  /**
+   * Gets the addresses that an interface answers for, whenever a probe, a dispute or a link changes them. Only for a few
+   * addresses: the worker looks at all of them after each claim.
+   */
+  readonly onAnswered?: (addresses: readonly string[]) => void
   /** Another file for the worker, in tests and benchmarks. The check of the machine is then its own job. */
   readonly entry?: URL
 }
@@ -196,6 +201,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         refreshEveryMs,
         packetsPerSecond,
         skipsProbe,
+        reportsAnswered: this.#options.onAnswered !== undefined,
       },
       onReport: (report) => this.#handle(report),
       onDeath: (why) => this.#replaceThread(why),
@@ -232,6 +238,9 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         this.#applied = report.generation
         this.#wanted.confirm(report.generation)
         this.#settleWaiters()
+        return
+      case 'answered':
+        this.#options.onAnswered?.(report.addresses)
         return
       case 'cannot-start':
         this.#thread?.expectEnd()

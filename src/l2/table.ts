@@ -15,9 +15,10 @@ export interface AddressEntry {
   readonly slot: number
   /** When this node began to answer for the address, on the clock of the caller. */
   readonly sinceMs: number
-  /** These two are as in `L2Address`. */
+  /** These three are as in `L2Address`. */
   readonly rank: Uint8Array | undefined
   readonly lastOwner: LastOwner
+  readonly kernelMacs?: readonly string[] | undefined
 }
 
 /** An interface on which this node answers ARP, NDP or both. */
@@ -42,12 +43,14 @@ export interface AddressEntryFields {
   readonly sinceMs: number
   readonly rank?: Uint8Array | undefined
   readonly lastOwner?: LastOwner | undefined
+  readonly kernelMacs?: readonly string[] | undefined
 }
 
 export function addressEntryOf(fields: AddressEntryFields): AddressEntry {
-  const { address, interfaces, slot, sinceMs, rank, lastOwner = 'living' } = fields
+  const { address, interfaces, slot, sinceMs, rank, lastOwner = 'living', kernelMacs } = fields
   const names = interfaces.length === 0 ? undefined : new Set(interfaces)
-  return { address, bytes: bytesOf(address), interfaces: names, slot, sinceMs, rank, lastOwner }
+  const bytes = bytesOf(address)
+  return { address, bytes, interfaces: names, slot, sinceMs, rank, lastOwner, kernelMacs }
 }
 
 export const isAnnouncedOn = (entry: AddressEntry, link: AnsweringLink): boolean =>

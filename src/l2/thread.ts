@@ -24,6 +24,7 @@ export interface WorkerSettings {
   readonly refreshEveryMs: number | undefined
   readonly packetsPerSecond: number | undefined
   readonly skipsProbe: boolean | undefined
+  readonly reportsAnswered: boolean
 }
 
 export interface WorkerData extends WorkerSettings {
@@ -61,6 +62,8 @@ export type WorkerReport =
   | { readonly kind: 'silent' }
   /** The worker answers by the table of this generation. */
   | { readonly kind: 'applied'; readonly generation: number }
+  /** See `onAnswered` in responder.ts. */
+  | { readonly kind: 'answered'; readonly addresses: readonly string[] }
   | { readonly kind: 'conflict' | 'conflict-over'; readonly conflict: L2Conflict }
   | { readonly kind: 'note'; readonly level: 'info' | 'warn'; readonly message: string }
 

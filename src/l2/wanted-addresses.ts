@@ -68,10 +68,14 @@ export class WantedAddresses {
 }
 
 /** `lastOwner` counts only when the address is new. */
-const isSame = (known: SlottedAddress | undefined, { interfaces, rank }: L2Address): boolean =>
+const isSame = (
+  known: SlottedAddress | undefined,
+  { interfaces, rank, kernelMacs }: L2Address,
+): boolean =>
   known !== undefined &&
   known.interfaces.join() === interfaces.join() &&
-  known.rank?.join() === rank?.join()
+  known.rank?.join() === rank?.join() &&
+  known.kernelMacs?.join() === kernelMacs?.join()
 
 /**
  * Hands out slots. A slot is free again only when the worker has confirmed that it no longer writes there.

@@ -60,6 +60,7 @@ class Layer2Worker implements Disposable {
   #reportedLinks: string | undefined
   /** The generation of a table that came before the links were known. It is in force only with them. */
   #waitingGeneration: number | undefined
+  #reportedAnswered: string | undefined
 
   constructor(settings: WorkerSettings, report: (report: WorkerReport) => void) {
     // Closes what is open already if a later part cannot be opened.
@@ -87,6 +88,7 @@ class Layer2Worker implements Disposable {
         isProxy: openProxyCheck(),
         skipsProbe: settings.skipsProbe,
         announce: (event) => this.#announcer.handle(event),
+        onStep: settings.reportsAnswered ? () => this.#reportAnswered() : undefined,
       }),
     )
     const warn = (message: string) => report({ kind: 'note', level: 'warn', message })
@@ -113,6 +115,7 @@ class Layer2Worker implements Disposable {
         return
       case 'resume':
         this.#state.silence.isTotal = false
+        this.#disputes.handle({ kind: 'tick' })
         this.#announcer.handle({ kind: 'announce-all' })
         return
       case 'announce-all':
@@ -169,11 +172,12 @@ class Layer2Worker implements Disposable {
     else this.#report({ kind: 'applied', generation })
   }
 
-  #put({ address, interfaces, slot, rank, ...fresh }: SlottedAddress): AddressEntry {
+  #put(fresh: SlottedAddress): AddressEntry {
+    const { address } = fresh
     const known = this.#table.get(address.text)
     const sinceMs = known?.sinceMs ?? performance.now()
     const lastOwner = known ? 'living' : fresh.lastOwner
-    const entry = addressEntryOf({ address, interfaces, slot, sinceMs, rank, lastOwner })
+    const entry = addressEntryOf({ ...fresh, sinceMs, lastOwner })
     this.#table.put(entry)
     if (!known && address.family === 6) this.#groups.addAddress(entry.bytes)
     return entry
@@ -252,6 +256,18 @@ class Layer2Worker implements Disposable {
     if (!Number.isFinite(delayMs)) return
     // A timer may fire a fraction of a millisecond early, and would then have to be set again.
     this.#linkTimer = setTimeout(() => this.#readLinks(), Math.ceil(delayMs) + 1)
+  }
+
+  #reportAnswered(): void {
+    const { links, silence } = this.#state
+    const isAnswered = (entry: AddressEntry): boolean =>
+      links.values().some((link) => canAnswerOn(entry, link) && !silence.covers(entry, link))
+    const addresses = [...this.#table.entries()]
+      .filter(isAnswered)
+      .map(({ address }) => address.text)
+    if (addresses.join() === this.#reportedAnswered) return
+    this.#reportedAnswered = addresses.join()
+    this.#report({ kind: 'answered', addresses })
   }
 
   #reportLinks(links: readonly L2Link[]): void {

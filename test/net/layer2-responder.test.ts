@@ -504,7 +504,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
     for (let i = 0; i < 2; i++) {
       await assert.rejects(
         one.apply([V4]),
-        /needs the capability NET_RAW .* securityContext\.capabilities\.add of the speaker container/,
+        /needs the capability NET_RAW .* securityContext\.capabilities\.add of the container/,
       )
     }
     assert.deepEqual([one.logged, (await one.state()).restarts], [[], 0])

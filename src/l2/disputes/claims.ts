@@ -4,6 +4,7 @@
 // probe serves clients, too.
 
 import type { AddressOnLink } from '../announce/link-queue.ts'
+import { macText } from '../wire/bytes.ts'
 import { Claimant } from './claimant.ts'
 import { CrossCheck } from './cross-check.ts'
 import {
@@ -42,6 +43,7 @@ export interface HeardFrame extends AddressOnLink, RankedMachine {
 /** A machine can forge a rank and silence this node. It gains nothing, because it could claim the address as well. */
 export function hearClaim(table: DisputeTable, claim: HeardFrame, now: number): void {
   const { entry, link, mac, rank, isDirect } = claim
+  if (!rank && entry.kernelMacs?.includes(macText(mac))) return
   if (isDirect && !rank && !provesClaim(table, claim, now)) return
   const dispute = table.open(claim, now)
   const { state } = dispute

@@ -368,3 +368,17 @@ test('a node that yields on one interface reports the others, and again when the
     [0, []],
   ])
 })
+
+test('the kernel of a former holder causes no conflict, but another machine does', () => {
+  const { claim, until, take } = run({ allAlive: true })
+  const entry = addressEntryOf({
+    ...VIP,
+    interfaces: [],
+    slot: 0,
+    sinceMs: 0,
+    kernelMacs: [macText(OTHER)],
+  })
+  for (const mac of [OTHER, RIVAL]) claim(LATER, mac, '192.0.2.1', { entry })
+  until(LATER + 1000)
+  assert.deepEqual(take().slice(1), [`${LATER + SETTLE_MS} report 1 ${rival}`])
+})

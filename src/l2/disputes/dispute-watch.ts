@@ -20,6 +20,8 @@ export interface DisputeWatchOptions extends DisputeTableOptions {
   readonly counters: FrameCounters
   readonly report: (report: WorkerReport) => void
   readonly announce: (event: GratuitousEvent) => void
+  /** The silence may have changed. */
+  readonly onStep?: (() => void) | undefined
 }
 
 export class DisputeWatch implements Disposable {
@@ -38,6 +40,7 @@ export class DisputeWatch implements Disposable {
     const now = performance.now()
     const { effects, nextAt } = stepDisputes(this.#table, event, now)
     for (const effect of effects) this.#run(effect)
+    this.#options.onStep?.()
     // Without this check a flood of claims would set a timer for each.
     if (nextAt === this.#wakeAt) return
     this[Symbol.dispose]()

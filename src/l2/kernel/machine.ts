@@ -14,7 +14,7 @@ export function whyNoLayer2(): string | undefined {
 }
 
 export const WITHOUT_NET_RAW =
-  'layer 2 needs the capability NET_RAW to open packet sockets: add it to securityContext.capabilities.add of the speaker container'
+  'layer 2 needs the capability NET_RAW to open packet sockets: add it to securityContext.capabilities.add of the container'
 
 const CAP_NET_RAW = 13n
 

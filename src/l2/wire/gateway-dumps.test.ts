@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Gateways } from './gateway-dumps.ts'
+import { Gateways, mayChangeDefault } from './gateway-dumps.ts'
+import { encodeHostAddress } from './rtnetlink.ts'
 
 const zeros = (count: number) => new Array<number>(count).fill(0)
 const record = (body: number[]) => [body.length + 2, 0, ...body, ...zeros(-(body.length + 2) & 3)]
@@ -33,3 +34,9 @@ for (const [route, attributes, gateway] of [
     assert.deepEqual([1, 2].map(gateways.hasMac), [true, false])
   })
 }
+
+test('a renewed address causes no reading of the routes, but a removed one does', () => {
+  const change = (validSeconds: number) =>
+    encodeHostAddress({ index: 2, address: Uint8Array.of(192, 0, 2, 10), validSeconds })
+  assert.deepEqual([3, 0].map(change).map(mayChangeDefault), [false, true])
+})

@@ -10,6 +10,7 @@ import { type LinkMessage, numberOf } from './rtnetlink.ts'
 const REQUESTS = { routes: 26, neighbors: 30 } as const
 export type GatewayDump = keyof typeof REQUESTS
 
+const RTM_NEWADDR = 20
 const RTM_NEWROUTE = 24
 const RTM_DELROUTE = 25
 const RTM_NEWNEIGH = 28
@@ -129,8 +130,11 @@ function addressIn(bytes: Uint8Array): Address {
 
 /** For notifications. The kernel sends none for an IPv4 route that goes with its link or address, so those count, too. */
 export const mayChangeDefault = (datagram: Uint8Array): boolean =>
-  recordsIn(datagram).some(
-    (message) => (message[4] !== RTM_NEWROUTE && message[4] !== RTM_DELROUTE) || isDefault(message),
+  recordsIn(datagram).some((message) =>
+    message[4] === RTM_NEWROUTE || message[4] === RTM_DELROUTE
+      ? isDefault(message)
+      : // A new address removes no route, and `ferrule vip` renews one each second.
+        message[4] !== RTM_NEWADDR,
   )
 
 /** The same, for a reader that need not know when a route vanishes. */

@@ -61,6 +61,10 @@ const RTM_DELADDR = 21
 const RTM_GETADDR = 22
 /** NLM_F_REQUEST and NLM_F_DUMP. */
 const REQUEST_DUMP = 0x1 | 0x300
+/** NLM_F_REQUEST and NLM_F_ACK. */
+const REQUEST_ACK = 0x1 | 0x4
+/** NLM_F_CREATE and NLM_F_REPLACE. */
+const CREATE_OR_REPLACE = 0x400 | 0x100
 /** NLM_F_DUMP_INTR. */
 const DUMP_INTERRUPTED = 0x10
 
@@ -85,17 +89,67 @@ const EVENTS_OF_A_NEW_WAY: readonly (number | undefined)[] = [4, 5]
 /** RTEXT_FILTER_SKIP_STATS. */
 const SKIP_STATISTICS = 8
 const IFA_ADDRESS = 1
+const IFA_LOCAL = 2
 const IFA_CACHEINFO = 6
 const IFA_FLAGS = 8
+const IFA_F_NODAD = 0x2
+const IFA_F_NOPREFIXROUTE = 0x200
 
 /** A request for all links, without their statistics, or for all addresses. */
 export function encodeDump(what: RouteDump, sequence: number): Uint8Array {
   const body = what === 'links' ? linkRequest() : new Uint8Array(8)
+  const type = what === 'links' ? RTM_GETLINK : RTM_GETADDR
+  return encodeRequest({ type, flags: REQUEST_DUMP, sequence }, body)
+}
+
+export interface HostAddressChange {
+  readonly index: number
+  /** 4 or 16 bytes. */
+  readonly address: Uint8Array
+  /** 0 removes the address. */
+  readonly validSeconds: number
+}
+
+/**
+ * A request to add, renew or remove a /32 or /128, without a route and without duplicate detection. The preferred
+ * lifetime is 0, so that the kernel does not choose the address as a source (RFC 6724 §5, rule 3).
+ */
+export function encodeHostAddress({ index, address, validSeconds }: HostAddressChange): Uint8Array {
+  const numbers = (...all: number[]): Uint8Array => new Uint8Array(Uint32Array.from(all).buffer)
+  const attribute = (type: number, value: Uint8Array): number[] => [
+    4 + value.length,
+    0,
+    type,
+    0,
+    ...value,
+  ]
+  const isIpv4 = address.length === 4
+  const body = Uint8Array.from([
+    // struct ifaddrmsg
+    ...[isIpv4 ? AF_INET : AF_INET6, 8 * address.length, 0, 0, ...numbers(index)],
+    ...attribute(IFA_LOCAL, address),
+    // Without this, the kernel would remove an IPv4 address of any prefix length.
+    ...attribute(IFA_ADDRESS, address),
+    ...attribute(IFA_CACHEINFO, numbers(0, validSeconds, 0, 0)),
+    ...attribute(IFA_FLAGS, numbers(IFA_F_NOPREFIXROUTE | (isIpv4 ? 0 : IFA_F_NODAD))),
+  ])
+  return validSeconds > 0
+    ? encodeRequest(
+        { type: RTM_NEWADDR, flags: REQUEST_ACK | CREATE_OR_REPLACE, sequence: 1 },
+        body,
+      )
+    : encodeRequest({ type: RTM_DELADDR, flags: REQUEST_ACK, sequence: 1 }, body)
+}
+
+function encodeRequest(
+  { type, flags, sequence }: Readonly<Record<'type' | 'flags' | 'sequence', number>>,
+  body: Uint8Array,
+): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + body.length)
   const view = new DataView(bytes.buffer)
   view.setUint32(0, bytes.length, true)
-  view.setUint16(4, what === 'links' ? RTM_GETLINK : RTM_GETADDR, true)
-  view.setUint16(6, REQUEST_DUMP, true)
+  view.setUint16(4, type, true)
+  view.setUint16(6, flags, true)
   view.setUint32(8, sequence, true)
   bytes.set(body, HEADER_BYTES)
   return bytes
