@@ -44,6 +44,8 @@ export interface MembersOptions {
   /** Open the sockets, but be no member before `enter` is called. */
   readonly entersLater?: boolean
   readonly fastDetector?: boolean
+  /** Limits the growing pause between two joins of one address. */
+  readonly joinPauseMaxMs?: number
   readonly log: Log
 }
 
@@ -79,6 +81,8 @@ export interface Members extends AsyncDisposable {
   list(): readonly MemberRow[]
   /** Replaces the addresses that this member joins, again and again while they are no members. */
   join(addresses: readonly string[]): void
+  /** Accepts joins at one more address of this machine. The caller closes the result. */
+  listenAt(address: string): Promise<Acceptor>
   /** The network seems to be back: joins at once. */
   hurry(): void
   /** Whether this member answers for layer 2 addresses. The others notice the death of such a member sooner. */
@@ -187,6 +191,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
       codec: this.#codec,
       port,
       timeoutMs: settings.tcpTimeoutMs,
+      joinPauseMaxMs: options.joinPauseMaxMs,
       ring: this.#ring,
       log: this.#log,
       random,
@@ -200,7 +205,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
   }
 
   async open(): Promise<void> {
-    const { bindAddress: address, port, settings } = this.#options
+    const { bindAddress: address, port } = this.#options
     await using opening = new AsyncDisposableStack()
     const udp = await openGossipSocket({
       ...this.#codec,
@@ -212,7 +217,14 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
     })
     opening.defer(() => udp.close())
     this.#udp = udp
-    this.#acceptor = await openAcceptor({
+    this.#acceptor = await this.listenAt(address)
+    opening.move()
+    if (!this.#options.entersLater) this.enter()
+  }
+
+  listenAt(address: string): Promise<Acceptor> {
+    const { port, settings } = this.#options
+    return openAcceptor({
       ...this.#codec,
       address,
       port,
@@ -223,8 +235,6 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
       onDrop: (reason) => this.#log.dropped(reason, now()),
       onEvicted: () => this.#log.trouble('evicted', now()),
     })
-    opening.move()
-    if (!this.#options.entersLater) this.enter()
   }
 
   alive(): ReadonlySet<string> {

@@ -18,6 +18,7 @@ export interface OutgoingStreamsOptions {
   /** The port of all other members. */
   readonly port: number
   readonly timeoutMs: number
+  readonly joinPauseMaxMs?: number | undefined
   readonly ring: GossipRing
   readonly log: GossipLog
   readonly random: () => number
@@ -37,7 +38,7 @@ export class OutgoingStreams implements AsyncDisposable {
 
   constructor(options: OutgoingStreamsOptions) {
     this.#options = options
-    this.#seeds = new Seeds(options.random)
+    this.#seeds = new Seeds(options.random, options.joinPauseMaxMs)
   }
 
   /** For a member that returns after it left. */

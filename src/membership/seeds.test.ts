@@ -163,3 +163,12 @@ test('a removed address is forgotten, and one that stays keeps its delay', () =>
 test('without addresses there is nothing to do', () => {
   assert.equal(open().nextAt(NONE), Number.POSITIVE_INFINITY)
 })
+
+test('no pause is longer than the limit', () => {
+  const seeds = new Seeds(() => 1, 10_000)
+  seeds.set(['a'], 0)
+  for (let nth = 0; nth < 20; nth++) seeds.failed('a', 0, true)
+  assert.equal(seeds.nextAt(NONE), 10_000)
+  seeds.answered('a', 5)
+  assert.equal(seeds.nextAt(NONE), 10_005)
+})

@@ -31,6 +31,7 @@ const LOST_MS = 5_000
 
 export class Seeds {
   readonly #random: () => number
+  readonly #pauseMaxMs: number
   /** The times at which to join all seeds again. */
   #hurries: readonly number[] = []
   #hurriedAt = Number.NEGATIVE_INFINITY
@@ -42,7 +43,8 @@ export class Seeds {
   #hasJoined = false
   #seeds = new Map<string, Seed>()
 
-  constructor(random: () => number) {
+  constructor(random: () => number, pauseMaxMs = Number.POSITIVE_INFINITY) {
+    this.#pauseMaxMs = pauseMaxMs
     this.#random = random
   }
 
@@ -87,7 +89,7 @@ export class Seeds {
     this.#hasJoined = true
     this.#settle(address, (seed) => {
       seed.failures = 0
-      seed.dueAt = now + JOIN_EVERY_MS
+      seed.dueAt = now + Math.min(JOIN_EVERY_MS, this.#pauseMaxMs)
     })
   }
 
@@ -110,7 +112,7 @@ export class Seeds {
     this.#settle(address, (seed) => {
       seed.failures++
       const backoff = isRejected ? REJECTED_BACKOFF : BACKOFF
-      seed.dueAt = now + this.#spread(backoffMs(backoff, seed.failures))
+      seed.dueAt = now + this.#spread(Math.min(backoffMs(backoff, seed.failures), this.#pauseMaxMs))
     })
   }
 

@@ -11,7 +11,7 @@ import {
   ownEntry,
 } from '../../src/membership/swim/ring.ts'
 import { nextTickAt, stepSwim } from '../../src/membership/swim/swim.ts'
-import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
+import { type GossipTiming, LAN_TIMING } from '../../src/membership/swim/timing.ts'
 import type { GossipEndpoint } from '../../src/membership/wire/endpoint.ts'
 import type { PacketMessage, PushPull } from '../../src/membership/wire/message.ts'
 import { decodePacket, encodePacket } from '../../src/membership/wire/packet.ts'
@@ -52,6 +52,7 @@ export interface ClusterOptions {
   readonly inBytes?: boolean
   /** The longest delay of a timer, as on a busy machine. */
   readonly lagMs?: number
+  readonly timing?: GossipTiming
   readonly onEvent?: (by: SimMember, event: ClusterEvent) => void
 }
 
@@ -72,6 +73,7 @@ export class Cluster {
   readonly random: Random
   readonly network: Network
   readonly members: readonly SimMember[]
+  readonly #timing: GossipTiming
   readonly #byAddress = new Map<number, SimMember>()
   readonly #lagMs: number
   readonly #inBytes: boolean
@@ -82,6 +84,7 @@ export class Cluster {
     this.random = seededRandom(seed)
     this.network = new Network(this.clock, this.random, options.conditions ?? GOOD_NETWORK)
     this.#lagMs = lagMs
+    this.#timing = options.timing ?? LAN_TIMING
     this.#inBytes = options.inBytes ?? false
     this.#onEvent = options.onEvent ?? (() => {})
     this.members = Array.from({ length: size }, (_, index) => this.#addMember(index, slow))
@@ -121,7 +124,7 @@ export class Cluster {
     member.ring = openRing({
       name,
       ...at,
-      timing: LAN_TIMING,
+      timing: this.#timing,
       // The seconds of the clock, as in production.
       incarnation: 1 + Math.floor(this.clock.now / 1000),
       random: this.random.next,

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isMember } from '../../src/membership/swim/ring.ts'
+import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
 import type { Cluster, SimMember } from './cluster.ts'
 import { settledCluster } from './settled.ts'
 
@@ -179,5 +180,22 @@ test('members that go on watching accuse none that rests, and tell it of a death
       assert.ok(last >= 550 && last <= 1_100, `seed ${seed}: ${last} ms`)
     })
     assert.equal(accusers.length, 1, `seed ${seed}`)
+  }
+})
+
+test('with a fixed patience, short outages of a node do not delay the news of its death', () => {
+  for (let seed = 1; seed <= HARMED_SEEDS; seed++) {
+    const timing = { ...LAN_TIMING, hasFixedPatience: true } as const
+    const cluster = settledCluster({ seed, size: 3, lagMs: 5, timing })
+    const { clock, network } = cluster
+    const victim = cluster.random.oneOf(cluster.members)
+    for (const ms of [1_500, 600]) {
+      network.cut(new Set([victim.index]))
+      clock.runUntil(clock.now + ms)
+      network.cut(new Set())
+      clock.runUntil(clock.now + 3_000)
+    }
+    const { last } = detectionMs(cluster, victim)
+    assert.ok(last <= 1_000, `seed ${seed}: ${last} ms`)
   }
 })

@@ -147,7 +147,8 @@ function judge(
   watched.judgeAt = now + pingMs
   const entry = ring.table.get(watched.name)
   if (!entry || !isMember(entry) || !watched.isKnown || watched.isExcused) return
-  if (now < Math.max(entry.fastHold?.until ?? 0, watched.sparedUntil)) return
+  const hold = ring.timing.hasFixedPatience ? undefined : entry.fastHold
+  if (now < Math.max(hold?.until ?? 0, watched.sparedUntil)) return
   watched.inquiry ??= openInquiry(ring, now)
   const { inquiry } = watched
   if (!inquiry) return

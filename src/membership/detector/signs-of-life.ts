@@ -79,7 +79,7 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
     // Only the newest ping counts, so that one pause gives one long time.
     if (watched.asked.length === 0)
       watched.roundTripsMs = [...watched.roundTripsMs, now - at].slice(-ROUND_TRIPS_KEPT)
-    noteAnswer(watched, { pingMs: fastPingMs(timing), lostMs, now })
+    noteAnswer(watched, { timing, lostMs, now })
     // After another death, a member is judged at the pace of heartbeats before it has sent any.
     tryKernel(ring, watched, now)
     return
@@ -93,7 +93,7 @@ export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number
   watched.calledAt = now
   const pingMs = fastPingMs(ring.timing)
   // After a longer silence this member has sent pings as well, and their acks tell more.
-  noteAnswer(watched, { pingMs, lostMs: 2 * pingMs, now })
+  noteAnswer(watched, { timing: ring.timing, lostMs: 2 * pingMs, now })
   return true
 }
 
@@ -105,7 +105,7 @@ function watchedAt({ detector, table }: GossipRing, from: GossipEndpoint) {
 }
 
 interface Answer {
-  readonly pingMs: number
+  readonly timing: GossipTiming
   /** At most so much of the silence is to blame on the network. */
   readonly lostMs: number
   readonly now: number
@@ -113,14 +113,15 @@ interface Answer {
 
 const isOutage = (ms: number, pingMs: number): boolean => ms > PINGS_TO_OUTAGE * pingMs
 
-function noteAnswer(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
+function noteAnswer(watched: WatchedMember, { timing, lostMs, now }: Answer): void {
+  const pingMs = fastPingMs(timing)
   // Answers, but has ceased to send heartbeats. The next one restores their pace.
   if (watched.inquiry) watched.paceMs = pingMs
   const lateMs = Math.max(0, now - watched.heardAt - pingMs)
   const isPinged = watched.paceMs >= pingMs
   // The first sign of life, and the first one after an outage, say nothing about a sound network.
   const isTelling = isPinged && watched.isKnown && !isOutage(Math.max(lostMs, lateMs), pingMs)
-  noteSign(watched, { pingMs, lostMs: isTelling ? Math.min(lostMs, lateMs) : 0, now })
+  noteSign(watched, { timing, lostMs: isTelling ? Math.min(lostMs, lateMs) : 0, now })
 }
 
 /** Notes the heartbeat in a message for applications, if there is one. */
@@ -142,14 +143,16 @@ export function noteHeartbeat(
   const isClose = watched.hasAccepted && heartbeat.intervalMs > 0
   watched.paceMs = isClose ? heartbeat.intervalMs : fastPingMs(ring.timing)
   const lostMs = before ? networkDelayBetween(before, received) : 0
-  noteSign(watched, { pingMs: fastPingMs(ring.timing), lostMs, now })
+  noteSign(watched, { timing: ring.timing, lostMs, now })
 }
 
-function noteSign(watched: WatchedMember, { pingMs, lostMs, now }: Answer): void {
+function noteSign(watched: WatchedMember, { timing, lostMs, now }: Answer): void {
+  const pingMs = fastPingMs(timing)
   const silenceMs = watched.isKnown ? now - watched.heardAt : 0
   const kept = Math.max(0, 1 - silenceMs / FADES_MS)
   // A helper is silent because it gets no pings.
-  const learned = (ms: number): number => (watched.isNeighbor && !isOutage(ms, pingMs) ? ms : 0)
+  const learns = watched.isNeighbor && !timing.hasFixedPatience
+  const learned = (ms: number): number => (learns && !isOutage(ms, pingMs) ? ms : 0)
   watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
   watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
   watched.isKnown = true

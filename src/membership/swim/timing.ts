@@ -4,6 +4,8 @@
 
 /** Named as in memberlist's Config. */
 export interface GossipTiming {
+  /** For a ring in which a false death moves nothing. Then earlier silences and refuted deaths do not slow the fast detector. */
+  readonly hasFixedPatience?: true
   readonly probeIntervalMs: number
   readonly probeTimeoutMs: number
   readonly disableTcpPings: boolean
