@@ -47,8 +47,15 @@ for (const version of await frrVersions()) {
       await node.write('web.yaml', SERVICE)
       await node.start()
       await eventually(() => leadTo(before))
-      await node.netns.ip(`address del ${before} dev eth0`, `address add ${now} dev eth0 nodad`)
-      await eventually(() => leadTo(now))
+      // An address may leave a node again and again, as that of `ferrule vip` does.
+      for (const [from, to] of [
+        [before, now],
+        [now, before],
+        [before, now],
+      ] as const) {
+        await node.netns.ip(`address del ${from} dev eth0`, `address add ${to} dev eth0 nodad`)
+        await eventually(() => leadTo(to))
+      }
     })
   }
 }

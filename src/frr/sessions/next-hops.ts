@@ -61,8 +61,8 @@ export class NextHops implements AsyncDisposable {
   #addresses = ''
   /** The addresses with which all next hops were right. */
   #settled = ''
-  /** Each restart with its cause. The same one again would not help. */
-  readonly #restarted = new Set<string>()
+  /** By session: the cause of a restart that has not helped yet. The same one again would not help either. */
+  readonly #restarted = new Map<string, string>()
   #last: { readonly key: string; readonly until: number } | undefined
   #look: Promise<void> | undefined
 
@@ -104,9 +104,10 @@ export class NextHops implements AsyncDisposable {
       const text = await this.#bgpd.show(`show ${bgpIn(session)} neighbors ${peer} json`)
       const lost = lostNextHop(text, session, machine)
       const key = placeKey(session)
-      const cause = JSON.stringify([key, lost])
-      if (!lost || sent[lost.family] === 0 || this.#restarted.has(cause)) continue
-      this.#restarted.add(cause)
+      const cause = JSON.stringify(lost)
+      if (!lost) this.#restarted.delete(key)
+      if (!lost || sent[lost.family] === 0 || this.#restarted.get(key) === cause) continue
+      this.#restarted.set(key, cause)
       this.#last = { key, until: performance.now() + BACK_MS }
       const fields = { op: 'session', event: 'nextHopLost', peer, vrf, ...lost }
       this.#log.warn(
