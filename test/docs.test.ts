@@ -33,7 +33,9 @@ const { flags, variables } = await knownFlags()
 /** Flags of other programs that the text names without their command. */
 const FOREIGN_FLAGS = [
   '--advertise-loadbalancer-ip',
+  '--control-plane-endpoint',
   '--dry-run',
+  '--node-ip',
   '--post-reboot-node-labels',
   '--pre-reboot-node-labels',
   '--reboot-delay',

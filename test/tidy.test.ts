@@ -39,7 +39,7 @@ const FOLDERS = [
   // Reports
   ...['report', 'metrics', 'status'],
   // Running processes
-  ...['process', 'controller', 'speaker', 'operator', 'gather', 'inspect', 'apply'],
+  ...['process', 'controller', 'speaker', 'vip', 'operator', 'gather', 'inspect', 'apply'],
   // Commands
   ...['cmd', 'main', 'tools'],
 ]

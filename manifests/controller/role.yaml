@@ -101,6 +101,7 @@ rules:
   - apiGroups: [frrk8s.metallb.io]
     resources: [bgpsessionstates]
     verbs: [list, watch]
+  # The Pods of `ferrule vip` name an address that no Service may get.
   # With --service-conditions: the reports of a speaker count only while its Pod is ready.
   - apiGroups: [""]
     resources: [pods]

@@ -43,6 +43,9 @@ export const isPending = (annotations: Labels): boolean => annotations[CHANGE] =
 export const isDeliberate = (now: Labels, before: Labels = {}): boolean =>
   now[CHANGE] !== before[CHANGE] || isPending(now)
 
+/** On the static Pod of `ferrule vip`. */
+export const VIP_LABEL = `${OWN_PREFIX}vip`
+
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'

@@ -2,6 +2,7 @@
 // object arrives, from a cluster or from a folder, because a cluster has thousands of these objects. To read
 // another field, add it to its schema here; nothing else has to change.
 import * as z from 'zod'
+import { parseAddress } from '../net/address.ts'
 import {
   ANNOUNCED_CONDITION,
   ASSIGNED_CONDITION,
@@ -267,6 +268,24 @@ export const nodeSchema = z.object({
   ),
 })
 export type Node = z.output<typeof nodeSchema>
+
+const words = z.array(z.string()).catch([])
+
+/** The kubelet mirrors the static Pod of `ferrule vip`. Ferrule reads no other Pods this way, and keeps only `--address`. */
+export const vipPodSchema = z
+  .object({
+    ...typeFields,
+    metadata: shortMetadata,
+    spec: z.object({ containers: z.array(z.object({ command: words, args: words })) }),
+  })
+  .transform(({ spec, ...pod }) => {
+    const all = spec.containers.flatMap(({ command, args }) => [...command, ...args])
+    const addresses = all
+      .flatMap((word) => word.split('='))
+      .filter((_, at, split) => /^--?address$/.test(split[at - 1] ?? ''))
+      .flatMap((list) => list.split(',').flatMap((text) => parseAddress(text.trim())?.text ?? []))
+    return { ...pod, addresses }
+  })
 
 export const namespaceSchema = z.object({ ...typeFields, metadata: shortMetadata })
 export type Namespace = z.output<typeof namespaceSchema>

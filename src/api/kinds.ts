@@ -1,7 +1,7 @@
 // Pure. The table of all kinds that Ferrule reads or writes. Parser, watches, webhook, CRDs and `must-gather` derive their
 // lists from it, and test/manifests-kinds.test.ts compares the manifests with it.
 import * as z from 'zod'
-import { SERVICE_NAME_LABEL } from './annotations.ts'
+import { SERVICE_NAME_LABEL, VIP_LABEL } from './annotations.ts'
 import {
   configMapSchema,
   endpointSliceSchema,
@@ -9,6 +9,7 @@ import {
   nodeSchema,
   secretSchema,
   serviceSchema,
+  vipPodSchema,
 } from './core.ts'
 import type { ApiObject } from './fields/fields.ts'
 import type { KindDescriptor } from './kind-descriptor.ts'
@@ -170,6 +171,16 @@ const TABLE = [
     readers: ['controller', 'speaker'],
     schema: configMapSchema,
     onlyName: 'bgpextras',
+  },
+  {
+    kind: 'Pod',
+    apiVersion: 'v1',
+    plural: 'pods',
+    role: 'builtIn',
+    readers: ['controller'],
+    schema: vipPodSchema,
+    labelSelector: VIP_LABEL,
+    optional: 'crdAndPermission',
   },
   {
     kind: 'MetalLB',

@@ -23,6 +23,7 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map([
   ['controller', entry('give addresses to Services', () => import('./controller.ts'))],
   ['speaker', entry('announce the addresses from this node', () => import('./speaker.ts'))],
   ['standalone', entry('run both in one process, for one host', () => import('./standalone.ts'))],
+  ['vip', entry('give the API servers one address', () => import('./vip.ts'))],
   ['operator', entry('install from a MetalLB object', () => import('./operator.ts'))],
   ['check', entry('find every problem in a folder or cluster', () => import('./check.ts'))],
   ['apply', entry('write pools and peers as one change', () => import('./apply.ts'))],

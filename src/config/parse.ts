@@ -54,7 +54,8 @@ export function isNearlyRead(apiVersion: string, kind: string): boolean {
   const written = lettersOf(kind)
   const meant = [...SCHEMAS.keys()].filter((key) => {
     const known = key.slice(key.lastIndexOf('/') + 1).toLowerCase()
-    return [known, `${known}s`].includes(written)
+    // Nearly all Pods belong to other programs.
+    return known !== 'pod' && [known, `${known}s`].includes(written)
   })
   if (!group.includes('.') || group.includes('metallb')) return meant.length > 0
   return meant.some((key) => key.startsWith(`${group}/`))

@@ -29,6 +29,8 @@ export interface World extends HomeNamespaces {
   readonly deletedPools?: ReadonlySet<string> | undefined
   /** By `namespace/name`, for their statuses. `config` may have earlier versions. */
   readonly storedPools: ReadonlyMap<string, IpAddressPool>
+  /** The addresses that Pods of `ferrule vip` name, sorted. A speaker does not read them. */
+  readonly apiAddresses?: readonly string[]
   /** Sorted by object. */
   readonly problems: readonly Problem[]
   /** Warnings about the permissions of this process. A speaker reports them too, because it has its own. */

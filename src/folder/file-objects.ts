@@ -1,4 +1,5 @@
 // Pure. Finds the objects in one parsed document of a file: an object, a list, or something else, which is a mistake.
+import { VIP_LABEL } from '../api/annotations.ts'
 import { GROUP, KINDS, type RawObject } from '../api/kinds.ts'
 import { isFormerConfig } from '../config/former-config.ts'
 import { nearest } from '../config/nearest.ts'
@@ -69,7 +70,7 @@ export function objectsIn(value: unknown, defaultNamespace: string): Found {
     const message = `an EndpointSlice of ${apiVersion} has no effect; write discovery.k8s.io/v1`
     return { entries: [], problems: [warning('unknown-kind', message)] }
   }
-  if (!isRelevant(apiVersion, kind)) return { entries: [], problems: [] }
+  if (!isRelevant(apiVersion, kind, metadata)) return { entries: [], problems: [] }
   const { name, namespace } = (metadata ?? {}) as Record<string, unknown>
   if (name === undefined || name === null) return reject('no-name', `${kind} without a name`)
   if (!isName(name)) return reject('invalid-name', `${kind}: ${JSON.stringify(name)} is no name`)
@@ -143,8 +144,10 @@ const isName = (value: unknown): value is string =>
   typeof value === 'string' && /^[A-Za-z0-9][\w.:-]{0,252}$/.test(value)
 
 /** True for every kind of MetalLB's group and for near misses, so that they are reported, and for other kinds that Ferrule reads. */
-function isRelevant(apiVersion: string, kind: string): boolean {
+function isRelevant(apiVersion: string, kind: string, metadata: unknown): boolean {
   if (STATUS_KINDS.has(kind)) return false
+  const { labels } = (metadata ?? {}) as { readonly labels?: Record<string, unknown> | null }
+  if (apiVersion === 'v1' && kind === 'Pod') return labels?.[VIP_LABEL] !== undefined
   return (
     apiVersion.startsWith(`${GROUP}/`) ||
     isReadKind(apiVersion, kind) ||

@@ -52,6 +52,8 @@ export interface AllocationContext {
   readonly reserved: SetAside
   /** Names of pools that are missing in the index because they have a problem. */
   readonly rejectedPools: ReadonlySet<string>
+  /** As in `World`. */
+  readonly apiAddresses?: ReadonlySet<string>
 }
 
 const because = (reason: ControllerReason, detail = ''): AddressCause => ({

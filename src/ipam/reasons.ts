@@ -30,6 +30,7 @@ export const CONTROLLER_REASONS = {
   addressExcluded: 'the pool leaves the address out',
   addressesOfTwoPools: 'the two addresses belong to different pools',
   addressInUse: 'the address is in use',
+  addressOfApiServer: '"ferrule vip" holds the address for the API server',
   addressReserved: 'the address is reserved for another Service',
   addressRetained: 'the address is retained for a Service of another namespace',
   reservationInUse: 'too few addresses of its reservation are free',

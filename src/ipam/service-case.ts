@@ -11,7 +11,7 @@ import {
   addressStateOf,
 } from './address-state.ts'
 import { type AddressOutcome, decisionOf, type ServiceDecision } from './decision.ts'
-import { type AddressRequest, addressRequestOf, statusAddresses } from './request.ts'
+import { type AddressRequest, addressRequestOf, heldAddresses, statusAddresses } from './request.ts'
 import { reservationMismatches } from './reservation-mismatch.ts'
 
 export interface ServiceCase {
@@ -19,7 +19,7 @@ export interface ServiceCase {
   readonly request: AddressRequest
   readonly state: AddressState
   readonly reserved: AllocationContext['reserved']
-  /** New addresses that it gives up at once. `state` is that of a status without them. */
+  /** Addresses that it gives up at once. `state` is that of a status without them. */
   readonly yielded?: AddressLoss
   /** Filled by `undisputed` on its first call. */
   undisputedOutcome?: ServiceOutcome
@@ -43,7 +43,15 @@ export interface StatusWrite {
 export function serviceCaseOf(service: Service, context: AllocationContext): ServiceCase {
   const request = addressRequestOf(service, context.index)
   const state = addressStateOf(service, request, context)
-  return { service, request, state, reserved: context.reserved }
+  const serviceCase = { service, request, state, reserved: context.reserved }
+  const { apiAddresses } = context
+  if (!apiAddresses?.size || state.kind === 'ignored') return serviceCase
+  // Without a grace period: the routes of the Service and the rules of kube-proxy may cut the nodes off from the API server.
+  const addresses = textsOfAddresses(heldAddresses(service)).filter((text) =>
+    apiAddresses.has(text),
+  )
+  const loss = { because: 'addressOfApiServer', detail: addresses.join(', '), addresses } as const
+  return addresses.length > 0 ? afterYielding(serviceCase, loss, context) : serviceCase
 }
 
 export function afterYielding(

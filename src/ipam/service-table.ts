@@ -1,9 +1,11 @@
 // Pure. Keeps from pass to pass what every Service holds, and the decisions that follow from it. So a pass costs time only
 // for Services that changed, and for those that it must decide about each time. A new table gives the same plan.
+
 import { hasSameFields } from '../config/incremental/memoize.ts'
 import { byKey, withRows } from '../config/incremental/sorted-lists.ts'
 import { changedKeys } from '../config/incremental/sorted-map.ts'
 import type { World } from '../config/world.ts'
+import { type Address, address } from '../net/address.ts'
 import type { AddressLoss, AllocationContext } from './address-state.ts'
 import type { ServiceDecision } from './decision.ts'
 import {
@@ -50,7 +52,7 @@ export class ServiceTable {
   /** Services that the table decides about, and whose status is not as decided. */
   #unwritten = new Set<ServiceCase>()
   /** By the key of a Service that Ferrule does not serve. Most of them have no address of a pool, and no entry. */
-  #foreign = new Map<string, readonly ForeignAddress[]>()
+  #foreign = new Map<string, readonly Required<ForeignAddress>[]>()
   #foreignList: readonly ForeignAddress[] | undefined
   /** The Services of the last `takeAway`. */
   #yielding: readonly string[] = []
@@ -77,9 +79,12 @@ export class ServiceTable {
       .sort((a, b) => byKey(a.request, b.request))
   }
 
-  /** Sorted by key. */
+  /** Those of the API server, and then by key. */
   get foreign(): readonly ForeignAddress[] {
-    return (this.#foreignList ??= [...this.#foreign.values()].flat().sort(byKey))
+    return (this.#foreignList ??= [
+      ...this.#inPools([...(this.#context?.apiAddresses ?? [])].map(address)),
+      ...[...this.#foreign.values()].flat().sort(byKey),
+    ])
   }
 
   caseOf(key: string): ServiceCase | undefined {
@@ -174,11 +179,15 @@ export class ServiceTable {
     }
   }
 
-  #addForeign(key: string, { service }: ServiceCase): void {
-    const entries = heldAddresses(service).flatMap((address) => {
+  #inPools(addresses: readonly Address[]): ForeignAddress[] {
+    return addresses.flatMap((address) => {
       const pool = poolHolding(this.#context!.index, address)
-      return pool ? { address, pool, key } : []
+      return pool ? { address, pool } : []
     })
+  }
+
+  #addForeign(key: string, { service }: ServiceCase): void {
+    const entries = this.#inPools(heldAddresses(service)).map((entry) => ({ ...entry, key }))
     if (entries.length === 0) return
     this.#foreign.set(key, entries)
     this.#foreignList = undefined

@@ -19,11 +19,12 @@ export interface RetainedEntry extends Pick<RetainedAddress, 'namespace' | 'serv
 /** The `since` of an address that the status of its Service still shows. */
 export const NOT_YET_LOST = Number.POSITIVE_INFINITY
 
-/** An address of a pool in the status of a Service that Ferrule does not serve. */
+/** An address of a pool in the status of a Service that Ferrule does not serve, or of the API server. */
 export interface ForeignAddress {
   readonly address: Address
   readonly pool: Pool
-  readonly key: string
+  /** That of the Service. Absent for the API server. */
+  readonly key?: string
 }
 
 /** The addresses of one pool that wait for a Service. */
@@ -155,6 +156,7 @@ export class SetAside {
     if (!owners) return undefined
     const { text } = address
     if (owners.foreign) {
+      if (!owners.foreign.key) return { because: 'addressOfApiServer', detail: text }
       const detail = `${text} by ${owners.foreign.key}: that Service belongs to another load balancer class`
       return { because: 'addressInUse', detail }
     }

@@ -21,7 +21,7 @@ test('each metric is in the catalogue once, with a description of one sentence',
 })
 
 test('each metric has samples with the labels of the catalogue', () => {
-  const samples = `${whole.controller}\n${whole.speaker}`.split('\n')
+  const samples = Object.values(whole).join('\n').split('\n')
   for (const { name, type, labels } of ALL_METRICS) {
     const series = type === 'histogram' ? `${name}_count` : name
     const own = samples.filter((line) => line.split(/[{ ]/)[0] === series)

@@ -286,3 +286,22 @@ export const SESSION_METRICS = {
     ['daemon'],
   ),
 } as const satisfies MetricGroup
+
+export const VIP_METRICS = {
+  held: gauge(
+    'ferrule_vip_held_bool',
+    '1 while the kernel of this node has the address. The sum over all nodes should be 1.',
+    ['ip'],
+  ),
+  takeovers: counter('ferrule_vip_takeovers_total', 'How often this node became the holder.'),
+  healthy: gauge(
+    'ferrule_vip_healthy_bool',
+    '1 while the API server of this node passes its checks.',
+  ),
+  checks: counter(
+    'ferrule_vip_checks_total',
+    'Checks of the API server: passed, failed, or refused because nothing listens.',
+    ['result'],
+  ),
+  healthyOthers: gauge('ferrule_vip_healthy_others', 'Other members that could serve the address.'),
+} as const satisfies MetricGroup

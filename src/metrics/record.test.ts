@@ -192,9 +192,9 @@ test('an address that another machine has is not announced, and the other addres
   )
 })
 
-test('a process with both roles serves every metric of the catalogue', async () => {
+test('a process with both roles serves every metric of the catalogue, except those of vip', async () => {
   const text = await new Metrics({ controller: true, speaker: true }).text()
-  for (const { name, type } of ALL_METRICS) {
+  for (const { name, type } of ALL_METRICS.filter(({ name }) => !name.startsWith('ferrule_vip_'))) {
     assert.match(text, new RegExp(`^# TYPE ${name} ${type}$`, 'm'))
   }
 })

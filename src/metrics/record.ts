@@ -154,12 +154,10 @@ export class Metrics {
   }
 
   #addShared(series: MetricSeries): void {
-    const { configLoaded, configStale, memory, cpu, started, problems } = SHARED_METRICS
+    const { configLoaded, configStale, problems } = SHARED_METRICS
     series.single(configLoaded, () => Number(this.#isLoaded))
     series.single(configStale, () => Number(this.#isStale))
-    series.single(memory, () => process.memoryUsage.rss())
-    series.single(cpu, () => (process.cpuUsage().user + process.cpuUsage().system) / 1e6)
-    series.single(started, () => Math.round(Date.now() / 1000 - process.uptime()))
+    series.ofProcess()
     series.sampled(problems, () =>
       [...Map.groupBy(this.#problems, ({ kind }) => kind)].map(
         ([kind, list]): MetricSample => [{ kind }, list.length],

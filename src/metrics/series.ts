@@ -1,7 +1,7 @@
 // Registers metrics of the catalogue with prom-client. Most are read from their source at each scrape, so
 // that the source need not report every change, and the series of a deleted object disappear by themselves.
 import { Counter, type Gauge, Histogram, type Registry } from 'prom-client'
-import type { Metric } from './catalogue.ts'
+import { type Metric, SHARED_METRICS } from './catalogue.ts'
 
 export type MetricSample = [labels: Record<string, string>, value: number]
 
@@ -28,6 +28,13 @@ export class MetricSeries {
   /** Like `sampled`, for a metric without labels. */
   single(metric: Metric, value: () => number): void {
     this.sampled(metric, () => [[{}, value()]])
+  }
+
+  ofProcess(): void {
+    const { memory, cpu, started } = SHARED_METRICS
+    this.single(memory, () => process.memoryUsage.rss())
+    this.single(cpu, () => (process.cpuUsage().user + process.cpuUsage().system) / 1e6)
+    this.single(started, () => Math.round(Date.now() / 1000 - process.uptime()))
   }
 
   /** For events that only the metric counts. */

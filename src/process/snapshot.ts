@@ -14,6 +14,7 @@ import {
   type HomeNamespaces,
   type IgnoredKinds,
   isIgnored,
+  isInNamespace,
   OWN_KINDS,
   type OwnKind,
   refOfKind,
@@ -91,6 +92,10 @@ export class WorldSnapshot {
     (peers: SortedMap<BgpPeer>, namespace: string, labels: Labels) =>
       [...peers.values()].filter((peer) => needsValues(peer, namespace, labels)),
   )
+  readonly #apiAddressesOf = memoize((pods: SortedMap<ObjectsByKind['Pod']>, namespace: string) => {
+    const own = [...pods.values()].filter((pod) => isInNamespace(pod, namespace))
+    return [...new Set(own.flatMap(({ addresses }) => addresses))].sort()
+  })
   #gateways: GatewaysByQuery = new Map()
   /** The same list until one of them changes, because a speaker plans again for each new one. */
   #problems: readonly Problem[] | undefined
@@ -192,6 +197,7 @@ export class WorldSnapshot {
       acceptedBefore: this.#acceptedBefore,
       deletedPools: this.#deletedPools,
       storedPools: this.#all('IPAddressPool'),
+      apiAddresses: this.#apiAddressesOf(this.#all('Pod'), this.#options.namespace),
       problems: this.#problems,
       apiWarnings: warnings.filter(({ kind }) => kind === 'API'),
       objectWarnings: [...unknownFields, ...this.#warningsOnTexts],

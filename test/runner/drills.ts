@@ -59,6 +59,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-iptables': { about: 'open connections in two racks, kube-proxy with iptables' },
     'handover-nftables': { about: 'the same with nftables' },
     'handover-upgrade': { about: 'open connections during the upgrade from 0.3.0, and back' },
+    vip: { about: 'the address of three API servers in every failure, and its Pod on kubelets' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     answers: withOtherFrr(
       'answers',

@@ -1,18 +1,45 @@
-// The metrics of a controller and a speaker with at least one sample in every series, as if every
+// The metrics of each process with at least one sample in every series, as if every
 // feature were in use.
 import { readBfdCounters, readCounters } from '../../src/frr/sessions/parse.ts'
 import type { PeerSession } from '../../src/frr/sessions/sessions.ts'
 import { Metrics } from '../../src/metrics/record.ts'
+import { openVipMetrics } from '../../src/metrics/record-vip.ts'
 import { planController } from '../../src/reconciler/controller/plan.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
 import { bgpAd, l2Ad, node, PLAN_FLAGS, peer, pool, service, slice, world } from './build.ts'
 
 const POOL = pool('p', { addresses: ['192.0.2.1/32', '2001:db8::/126'], retainFor: '1h' })
 const PROBLEM = { kind: 'BGPPeer', namespace: '', name: '', path: '', code: '', message: '' }
+const layer2 = {
+  counters: () => [
+    { address: '192.0.2.1', requests: 1, responses: 1, gratuitous: 1, conflicts: 1 },
+  ],
+  frames: () => ({ answered: 1 }),
+  restarts: () => 1,
+}
+const members = {
+  list: () => [{ state: 'alive' }],
+  counters: () => ({
+    health: 1,
+    packetsIn: 1,
+    packetsOut: 1,
+    streamsIn: 1,
+    dropped: { badKey: 1 },
+    happened: { joined: 1 },
+  }),
+}
 
-export async function wholeMetrics(): Promise<{ controller: string; speaker: string }> {
+export async function wholeMetrics() {
   const [controller, speaker] = [controllerMetrics(), speakerMetrics()]
-  return { controller: await controller.text(), speaker: await speaker.text() }
+  const figures = {
+    held: { '192.0.2.1': 1 },
+    checks: { passed: 1 },
+    takeovers: 1,
+    isHealthy: true,
+    healthyOthers: 1,
+  }
+  const vip = await openVipMetrics(() => figures, { layer2, members }).metrics()
+  return { controller: await controller.text(), speaker: await speaker.text(), vip }
 }
 
 function controllerMetrics(): Metrics {
@@ -35,28 +62,12 @@ function speakerMetrics(): Metrics {
   const plan = { ...planSpeaker({ ...world(objects), ...own }), conflicts }
   metrics.recordSpeaker(plan, { isRejected: true })
   metrics.recordReload({ ms: 10, commands: 3, resets: 1, isDrift: true })
-  metrics.observeLayer2({
-    counters: () => [
-      { address: '192.0.2.1', requests: 1, responses: 1, gratuitous: 1, conflicts: 1 },
-    ],
-    frames: () => ({ answered: 1 }),
-    restarts: () => 1,
-  })
+  metrics.observeLayer2(layer2)
   metrics.recordConditions([
     { type: 'HandoverReady', status: 'True', reason: 'Ready', message: '' },
   ])
   metrics.observeHandover({ counters: async () => ({ passed: 1 }) })
-  metrics.observeGossip({
-    list: () => [{ state: 'alive' }],
-    counters: () => ({
-      health: 1,
-      packetsIn: 1,
-      packetsOut: 1,
-      streamsIn: 1,
-      dropped: { badKey: 1 },
-      happened: { joined: 1 },
-    }),
-  })
+  metrics.observeGossip(members)
   metrics.observeSessions({
     sessions: () => [SESSION],
     silent: () => new Map(),

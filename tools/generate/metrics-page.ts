@@ -36,6 +36,11 @@ const SECTIONS: Readonly<Record<MetricGroupName, { title: string; about: string 
   TRAFFIC_METRICS: { title: 'Drain and hand-over', about: SPEAKER },
   GOSSIP_METRICS: { title: 'Gossip', about: `${SPEAKER} Absent if the speakers do not gossip.` },
   FRR_METRICS: { title: 'Changes of FRR', about: SPEAKER },
+  VIP_METRICS: {
+    title: 'Address of the API server',
+    about:
+      '[`ferrule vip`](../control-plane.md), which also has the metrics of the process, of layer 2 and of the gossip.',
+  },
   API_METRICS: { title: 'API server', about: `${BOTH} Absent if objects come from files.` },
 }
 

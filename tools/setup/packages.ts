@@ -159,8 +159,14 @@ export const PACKAGES: readonly NeededPackage[] = [
   {
     package: 'curl',
     files: ['/usr/bin/curl'],
-    for: 'the requests that the manual shows',
-    purpose: 'drills',
+    for: 'requests inside network namespaces',
+    purpose: 'test',
+  },
+  {
+    package: 'openssl',
+    files: ['/usr/bin/openssl'],
+    for: 'certificates in tests',
+    purpose: 'test',
   },
   {
     package: 'ipset',

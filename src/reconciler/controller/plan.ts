@@ -73,7 +73,8 @@ export interface PreviousPass {
   readonly retention?: Retention
 }
 
-export type ControllerWorld = RetentionWorld & Pick<World, 'config' | 'problems' | 'deletedPools'>
+export type ControllerWorld = RetentionWorld &
+  Pick<World, 'config' | 'problems' | 'deletedPools' | 'apiAddresses'>
 
 /** Keeps results from pass to pass. */
 export class ControllerMemo {
@@ -81,6 +82,7 @@ export class ControllerMemo {
   readonly indexOf = memoize(indexPools)
   readonly reservedOf = memoize((index: PoolIndex) => new SetAside(index))
   readonly setOf = memoize((names: readonly string[]) => new Set(names))
+  readonly apiAddressesOf = memoize((texts: readonly string[]) => new Set(texts))
   readonly asideOf = memoize(
     (index: PoolIndex, retained: readonly RetainedEntry[], foreign: readonly ForeignAddress[]) =>
       new SetAside(index, retained, foreign),
@@ -143,6 +145,7 @@ function allocationContextOf(
     index,
     reserved: memo.reservedOf(index),
     rejectedPools: memo.setOf(rejected.map((problem) => problem.name)),
+    apiAddresses: memo.apiAddressesOf(world.apiAddresses ?? []),
   }
 }
 

@@ -17,7 +17,7 @@ import {
 import { someNames } from '../../program/words.ts'
 import type { ReportedState } from '../reported-states.ts'
 
-type NetworkWorld = Pick<World, 'config' | 'nodes' | 'namespace'>
+type NetworkWorld = Pick<World, 'config' | 'nodes' | 'namespace' | 'apiAddresses'>
 type NodeNetwork = Pick<ReportedState, 'node' | 'subnets' | 'gateways'>
 
 /** `decisions` only name the Services that a remark concerns. */
@@ -74,14 +74,14 @@ const distinct = (subnets: readonly Prefix[]): Prefix[] => [
 
 interface NeededAddress {
   readonly address: Address
-  readonly code: 'pool-has-node' | 'pool-has-router' | 'pool-has-broadcast'
+  readonly code: 'pool-has-node' | 'pool-has-router' | 'pool-has-broadcast' | 'pool-has-api-server'
   /** Such as `node n1`. */
   readonly owner: string
   readonly isGuessed?: boolean
 }
 
 function neededAddresses(
-  { nodes, config }: NetworkWorld,
+  { nodes, config, apiAddresses = [] }: NetworkWorld,
   states: readonly NodeNetwork[],
   { byNode, isGuessed }: NodeSubnets,
 ): NeededAddress[] {
@@ -110,6 +110,13 @@ function neededAddresses(
     ...config.peers.flatMap(({ name, peerAddress }) => router(peerAddress, `BGPPeer ${name}`)),
     ...gateways.flatMap((text) => router(parseAddress(text), 'the default gateway')),
     ...ofNodes,
+    ...apiAddresses.map(
+      (text): NeededAddress => ({
+        address: parseAddress(text)!,
+        code: 'pool-has-api-server',
+        owner: 'the API server',
+      }),
+    ),
   ]
   return [...new Map(all.map((needed) => [needed.address.text, needed])).values()]
 }
@@ -120,6 +127,8 @@ const EFFECTS = {
   'pool-has-router':
     'A Service with such an address gets no traffic, and its ports of the router become unreachable for the nodes',
   'pool-has-broadcast': 'Clients in the subnet cannot reach a Service with such an address',
+  'pool-has-api-server':
+    'The controller keeps it from Services only while it finds a Pod of "ferrule vip"',
 } as const
 
 function takesNeeded(pool: Pool, needed: readonly NeededAddress[]): PoolRemark[] {

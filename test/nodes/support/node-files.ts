@@ -54,6 +54,7 @@ const KUBELET = {
   // The API server of the tests has no certificate for the kubelets. They listen on the test's LAN only.
   authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
   authorization: { mode: 'AlwaysAllow' },
+  staticPodPath: '/etc/kubernetes/manifests',
   cgroupDriver: 'cgroupfs',
   containerRuntimeEndpoint: 'unix:///run/containerd/containerd.sock',
   failSwapOn: false,

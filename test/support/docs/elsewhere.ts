@@ -109,6 +109,12 @@ export const ELSEWHERE: readonly Elsewhere[] = [
     says: 'ensureImages(docker',
   },
   {
+    lines: /^/,
+    page: 'docs/control-plane.md',
+    test: 'test/nodes/vip.test.ts',
+    says: "const PAGE = 'docs/control-plane.md'",
+  },
+  {
     lines: /^docker build /,
     page: 'docs/install.md',
     test: 'test/nodes/docker-build.test.ts',

@@ -1,0 +1,47 @@
+// `ferrule vip`: holds one address for the API servers on one of the control plane nodes. `ferrule vip manifest` prints its Pod.
+import { whyNoLayer2 } from '../l2/kernel/machine.ts'
+import { parseFlags, textFlag, UsageError } from '../program/flags.ts'
+import type { CommandHelp } from '../program/help.ts'
+import { openLog } from '../program/log.ts'
+import { printData } from '../program/print.ts'
+import { checkedVipFlags, VIP_FLAGS } from '../vip/flags.ts'
+import { buildVipPod } from '../vip/manifest.ts'
+
+const FLAGS = {
+  ...VIP_FLAGS,
+  image: textFlag('For manifest: the image of Ferrule. Required.', '', { value: 'IMAGE' }),
+  namespace: textFlag(
+    "For manifest: Ferrule's namespace, which need not exist yet. The controller finds the Pod there, and gives the address to no Service.",
+    'metallb-system',
+    { value: 'NAME' },
+  ),
+}
+
+export const help: CommandHelp = {
+  usage: 'vip [manifest] --address ADDRESSES --key-file FILE [flags]',
+  about:
+    'Runs on each control plane node, and keeps one address on a node whose API server is healthy, with ARP and NDP. Needs no kubeconfig, no FRR and no speaker. With the word "manifest" it prints a static Pod with the same flags instead.',
+  flags: FLAGS,
+}
+
+export async function run(args: string[], signal: AbortSignal): Promise<number> {
+  const { flags: written, rest } = parseFlags(FLAGS, args)
+  const unexpected = rest[rest[0] === 'manifest' ? 1 : 0]
+  if (unexpected !== undefined) throw new UsageError(`unexpected argument "${unexpected}"`)
+  const flags = checkedVipFlags(written)
+  if (rest[0] === 'manifest') {
+    const { stringify } = await import('yaml')
+    printData(stringify(buildVipPod(flags), { version: '1.1' }).trimEnd())
+    return 0
+  }
+  if (flags.image !== '') throw new UsageError('--image: only "vip manifest" takes an image')
+  const why = whyNoLayer2()
+  if (why) throw new Error(why)
+  // Only now, because it needs koffi, and `manifest` runs on any machine.
+  const { runVip } = await import('../vip/vip.ts')
+  const log = openLog(flags.logLevel)
+  log.info({ op: 'startup', addresses: flags.address.map(({ text }) => text) }, 'starting')
+  await runVip(flags, log, signal)
+  log.info({ op: 'shutdown' }, 'stopped; this node does not have the address')
+  return 0
+}

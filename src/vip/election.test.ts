@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { address } from '../net/address.ts'
+import { elect } from '../reconciler/speaker/election/elect.ts'
+import { parseVipMember, printVipMetadata, type VipDecision, VipElection } from './election.ts'
+
+const VIP = address('192.0.2.10')
+const NAMES = elect(['192.0.2.1', '192.0.2.2', '192.0.2.3'], VIP)
+
+/** Three members, in the order of the hash. Those on one side of the LAN see each other, and each claim succeeds. */
+function ring() {
+  let now = 0
+  const members = NAMES.map((name, at) => ({
+    name,
+    mac: `02:00:00:00:00:0${at}`,
+    election: new VipElection(),
+    server: 'up',
+    hasLink: true,
+    side: 0,
+    last: undefined as VipDecision | undefined,
+  }))
+  function decide(member: (typeof members)[number]) {
+    const { name, mac, server, hasLink, side, last } = member
+    const others = members
+      .filter((other) => other !== member && other.side === side && other.last)
+      .map((other) =>
+        parseVipMember({
+          name: other.name,
+          meta: printVipMetadata(other.last!.self),
+          state: 'alive',
+        }),
+      )
+    const facts = {
+      isHealthy: server === 'up' && hasLink,
+      isRefused: server === 'dead',
+      isHolder: Boolean(last?.claim),
+    }
+    member.last = member.election.decide(
+      { name, mac, addresses: [VIP], hasLink, ...facts },
+      others,
+      now,
+    )
+  }
+  /** The holders after this time. */
+  function after(seconds: number) {
+    for (const end = now + 1000 * seconds; ; now += 500) {
+      for (let round = 0; round < 4; round++) members.forEach(decide)
+      if (now >= end)
+        return members.flatMap(({ last }, at) => (last!.self.isHolder ? at : [])).join()
+    }
+  }
+  after(1)
+  return { members, after }
+}
+
+/** Each step: the three API servers, the seconds that pass, and the holder then. */
+const STORIES: Record<string, [string, number, string][]> = {
+  'a dead server loses the address at once, and does not get it again': [
+    ['dead up up', 0, '1'],
+    ['up up up', 100, '1'],
+  ],
+  'an unready server loses it when the others stay ready': [
+    ['unready up up', 2.5, '0'],
+    ['unready up up', 1, '1'],
+  ],
+  'only a healthy member takes it': [['dead unready up', 0, '2']],
+  'the last holder keeps it': [
+    ['up dead dead', 1, '0'],
+    ['dead dead dead', 100, '0'],
+    ['dead dead up', 0, '2'],
+  ],
+  'the holder notices the loss of etcd first, and its return last': [
+    ['unready up up', 2, '0'],
+    ['unready unready unready', 60, '0'],
+    ['unready up up', 50, '0'],
+    ['up up up', 100, '0'],
+  ],
+  'a short outage of etcd earns little patience': [
+    ['unready unready unready', 0, '0'],
+    ['unready unready unready', 2, '0'],
+    ['unready up up', 6, '1'],
+  ],
+  'a long one earns a minute': [
+    ['unready unready unready', 600, '0'],
+    ['unready up up', 59, '0'],
+    ['unready up up', 2, '1'],
+  ],
+}
+for (const [title, steps] of Object.entries(STORIES)) {
+  test(title, () => {
+    const { members, after } = ring()
+    for (const [servers, seconds, holder] of steps) {
+      for (const [at, server] of servers.split(' ').entries()) members[at]!.server = server
+      assert.equal(after(seconds), holder, servers)
+    }
+  })
+}
+
+test('a member that was cut off yields, whether it held the address before or not', () => {
+  const { members, after } = ring()
+  for (let round = 0; round < 2; round++) {
+    members[0]!.side = 1
+    assert.equal(after(20), '0,1')
+    members[0]!.side = 0
+    assert.equal(after(0), '1')
+  }
+})
+
+test('of two holders, the healthy one stays', () => {
+  const { members, after } = ring()
+  members[0]!.side = 1
+  after(1)
+  for (const member of members.slice(1)) member.server = 'unready'
+  after(1)
+  members[0]!.side = 0
+  assert.equal(after(0), '0')
+})
+
+test('the kernel of the former holder is excused for a short time only', () => {
+  const { members, after } = ring()
+  assert.equal(members[0]!.last!.claim!.lastOwner, 'none')
+  members[0]!.side = 1
+  after(5)
+  assert.partialDeepStrictEqual(members[1]!.last!.claim, {
+    lastOwner: 'dead',
+    kernelMacs: [members[0]!.mac],
+  })
+  after(6)
+  assert.deepEqual(members[1]!.last!.claim!.kernelMacs, [])
+})
+
+test('after drawn failures, each side with a healthy member has one holder, which is healthy and stays', () => {
+  const change = fc.record({
+    server: fc.constantFrom('up', 'unready', 'dead'),
+    hasLink: fc.boolean(),
+    side: fc.nat(1),
+  })
+  const holds = fc.property(fc.array(fc.tuple(fc.nat(2), change, fc.nat(4))), (changes) => {
+    const { members, after } = ring()
+    for (const [at, facts, seconds] of changes) {
+      Object.assign(members[at]!, facts)
+      after(seconds)
+    }
+    assert.equal(after(61), after(5))
+    for (const side of Map.groupBy(members, (member) => member.side).values()) {
+      const healthy = side.filter(({ server, hasLink }) => server === 'up' && hasLink)
+      const holders = side.filter(({ last }) => last!.claim)
+      assert.ok(holders.length <= 1)
+      if (healthy.length > 0) assert.ok(healthy.includes(holders[0]!))
+    }
+  })
+  fc.assert(holds, { numRuns: 40 })
+})

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { copyFileSync, readFileSync } from 'node:fs'
+import type { RequestListener } from 'node:http'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { type TestContext, test } from 'node:test'
+import type { TLSSocket } from 'node:tls'
+import { writeApiCertificates } from '../../test/support/api-certificates.ts'
+import { temporaryFolder } from '../../test/support/folder.ts'
+import { ApiChecker, stepApiHealth, UNCHECKED } from './health.ts'
+
+test('two passes make a server healthy; three failures in a row or one refusal end that', () => {
+  const RESULTS = { p: 'passed', f: 'failed', r: 'refused' } as const
+  let health = UNCHECKED
+  const seen = [...'pfppffpfffpprp'].map((letter) => {
+    health = stepApiHealth(health, { result: RESULTS[letter as 'p'] })
+    return Number(health.isHealthy)
+  })
+  assert.equal(seen.join(''), '00011111100100')
+})
+
+async function serve(t: TestContext, answer: RequestListener) {
+  const folder = temporaryFolder()
+  await writeApiCertificates(folder.dir)
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const [ca, cert, key] = ['ca.crt', 'server.crt', 'server.key'].map((name) =>
+    readFileSync(folder.path(name)),
+  )
+  const server = createServer(
+    { ca, cert, key, requestCert: true, rejectUnauthorized: false },
+    answer,
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => {
+    server.close()
+    folder[Symbol.dispose]()
+  })
+  const healthUrl = new URL(`https://127.0.0.1:${(server.address() as AddressInfo).port}/readyz`)
+  const open = (files: object = {}) =>
+    new ApiChecker({
+      healthUrl,
+      healthCa: folder.path('ca.crt'),
+      healthCert: '',
+      healthKey: '',
+      ...files,
+    })
+  return { folder, server, open }
+}
+
+test('a CA that comes late or is corrected needs no restart, and one connection serves all checks', async (t) => {
+  const sockets = new Set()
+  const { folder, open } = await serve(
+    t,
+    ({ socket }, response) => sockets.add(socket) && response.end(),
+  )
+  const healthCa = folder.path('later.crt')
+  using checker = open({ healthCa })
+  assert.match((await checker.check()).why!, /cannot use --health-ca: ENOENT/)
+  copyFileSync(folder.path('client.crt'), healthCa)
+  assert.match((await checker.check()).why!, /is --health-ca the CA of the API server/)
+  copyFileSync(folder.path('ca.crt'), healthCa)
+  for (let nth = 0; nth < 3; nth++) assert.deepEqual(await checker.check(), { result: 'passed' })
+  assert.equal(sockets.size, 1)
+})
+
+test('status 401 names the flags, and a renewed certificate needs no restart', async (t) => {
+  const { folder, open } = await serve(t, ({ socket }, response) => {
+    const isKnown = (socket as TLSSocket).getPeerCertificate().subject.CN === 'client'
+    response.writeHead(isKnown ? 200 : 401).end()
+  })
+  using checker = open({
+    healthCert: folder.path('server.crt'),
+    healthKey: folder.path('server.key'),
+  })
+  assert.match((await checker.check()).why!, /status 401.*--health-cert and --health-key/)
+  for (const end of ['crt', 'key'])
+    copyFileSync(folder.path(`client.${end}`), folder.path(`server.${end}`))
+  assert.deepEqual(await checker.check(), { result: 'passed' })
+})
+
+test('a server that is unready, hangs, or is gone', async (t) => {
+  let hangs = false
+  const { server, open } = await serve(t, (_request, response) =>
+    hangs
+      ? t.mock.timers.tick(2_000)
+      : response.writeHead(500).end('[+]ping ok\n[-]etcd failed: withheld\n'),
+  )
+  using checker = open()
+  assert.deepEqual(await checker.check(), { result: 'failed', why: 'status 500, because of etcd' })
+  hangs = true
+  assert.deepEqual(await checker.check(), { result: 'failed', why: 'no answer within 2 s' })
+  server.close()
+  assert.equal((await checker.check()).result, 'refused')
+})

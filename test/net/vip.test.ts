@@ -1,0 +1,114 @@
+// `ferrule vip` with both IP families on a real LAN, beside machines that want its address. Small servers stand in for the API servers.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { ask } from '../nodes/support/ask.ts'
+import { eventually } from '../support/eventually.ts'
+import { MAIN } from '../support/program.ts'
+import { skipOutsideCi } from '../support/skip.ts'
+import { story } from '../support/story.ts'
+import { everyAnswer, startResponding } from './support/responding.ts'
+import { heldBy, openVipSite, type VipNode } from './support/vip-site.ts'
+
+const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
+
+test('one healthy node has both addresses', { skip }, async (t) => {
+  await using site = await openVipSite([4, 6])
+  const { nodes, addresses, client } = site
+  const [ipv4 = '', ipv6 = ''] = addresses
+  const { step, runSteps } = story()
+  let holder: VipNode
+
+  step('the members wait while another machine has the addresses, and name it', async () => {
+    const stranger = await site.addMachine('stranger', 10)
+    for (const node of nodes) {
+      node.vip.setFlags(`--join=${nodes[0]!.own}`)
+      await Promise.all([node.startServer(), node.vip.start()])
+    }
+    await eventually(async () => {
+      const all = await Promise.all(nodes.map((node) => node.status()))
+      assert.match(all.map(({ message }) => message).join(), /02:\S+ answers for 192\.0\.2\.10/)
+    })
+    for (const { netns } of nodes) assert.deepEqual(await heldBy(netns, addresses), [])
+    await site.lan.detach(stranger)
+    holder = await site.settled()
+  })
+
+  step('the addresses expire, are no source of packets, and appear in the metrics', async () => {
+    const [{ addr_info: all }] = JSON.parse(
+      await holder.netns.exec(['ip', '-j', 'address', 'show', 'eth0']),
+    )
+    for (const address of addresses) {
+      const found = all.find(({ local }: { local: string }) => local === address)
+      assert.deepEqual(
+        [found.prefixlen, found.preferred_life_time],
+        [address === ipv4 ? 32 : 128, 0],
+      )
+      assert.ok(found.valid_life_time <= 3)
+      const route = await holder.netns.exec(['ip', 'route', 'get', `${address}1`])
+      assert.ok(!route.includes(`src ${address} `), route)
+      for (const node of nodes) {
+        assert.ok(
+          (await node.metrics()).includes(
+            `ferrule_vip_held_bool{ip="${address}"} ${Number(node === holder)}`,
+          ),
+        )
+      }
+    }
+  })
+
+  step(
+    'the responder of a speaker on the same node does not keep the address from its next holder',
+    async () => {
+      const failed = holder
+      await using _speaker = await startResponding(failed.netns, { addresses: [[ipv4]], rank: 1 })
+      site.folder.write(`${failed.name}.fails`, '')
+      holder = await site.settled(site.without(failed))
+      await eventually(async () => assert.deepEqual(await everyAnswer(client, ipv4), [holder.mac]))
+      assert.match(await failed.vip.log(), /not healthy: status 500/)
+      site.folder.remove(`${failed.name}.fails`)
+      assert.equal((await site.settled()).name, holder.name)
+    },
+  )
+
+  step('after a crash, the kernel removes the addresses, and the new process starts', async () => {
+    await holder.vip.kill('SIGKILL')
+    holder.vip.setFlags()
+    await holder.vip.start()
+    holder = await site.settled()
+    const { status } = await ask(client, `https://[${ipv6}]:6443/`)
+    assert.equal(status, 200)
+  })
+
+  step('SIGTERM leaves no address behind', async () => {
+    await holder.vip.kill('SIGTERM')
+    assert.deepEqual(await heldBy(holder.netns, addresses), [])
+    await site.settled(site.without(holder))
+  })
+
+  await runSteps(t).catch(site.withLogs)
+})
+
+test('a member that could not work says why, and ends', { skip }, async () => {
+  await using site = await openVipSite([4])
+  const { netns, args } = site.nodes[0]!
+  site.folder.write('short', 'secret\n')
+  const start = (before: string[], more: string[] = []) =>
+    netns.exec([...before, process.execPath, MAIN, ...args, ...more])
+  await assert.rejects(
+    start([], [`--key-file=${site.dir}/short`]),
+    /--key-file: \S+short must have 16 to 4096 bytes/,
+  )
+  await assert.rejects(start([], [`--key-file=${site.dir}`]), /--key-file: cannot read .*EISDIR/)
+  await assert.rejects(start([], ['--interface=eth7']), /--interface: "eth7" does not exist/)
+  await assert.rejects(
+    start(['setpriv', '--bounding-set=-net_raw']),
+    /needs the capability NET_RAW/,
+  )
+  await assert.rejects(
+    start(['setpriv', '--bounding-set=-net_admin']),
+    /on eth0 without the capability NET_ADMIN/,
+  )
+  await netns.addAddresses('eth0', ['192.0.2.10/32'])
+  await assert.rejects(start([]), /eth0 has 192\.0\.2\.10 already; stop the program/)
+  assert.deepEqual(await heldBy(netns, site.addresses), site.addresses)
+})
