@@ -182,23 +182,27 @@ function onlyOne(endpoint: ServiceEndpoint): ServiceEndpoint {
   return endpoint
 }
 
-/**
- * `n1=10.1.0.5 n2=10.2.0.7`: ready Pods on at most two nodes, so that each node finds one elsewhere. One text takes less memory
- * than objects.
- */
-function printSomePods(endpoints: readonly WrittenEndpoint[]): string {
-  const pods = endpoints.filter((pod) => pod.nodeName && pod.addresses[0] && isReady(pod))
-  const other = pods.find(({ nodeName }) => nodeName !== pods[0]!.nodeName)
-  return [pods[0], other]
+/** `n1=10.1.0.5 n2=10.2.0.7`. One text takes less memory than objects. */
+const printPods = (pods: readonly (WrittenEndpoint | undefined)[]): string =>
+  pods
     .flatMap((pod) => (pod ? [pod.nodeName, shortText(pod.addresses[0]!)].join('=') : []))
     .join(' ')
-}
 
-export const somePodsIn = ({ somePods }: EndpointSlice): { node: string; address: string }[] =>
-  somePods.split(' ').flatMap((pod) => {
+const parsePods = (pods: string): { node: string; address: string }[] =>
+  pods.split(' ').flatMap((pod) => {
     const [node, address] = pod.split('=')
     return node && address ? { node, address } : []
   })
+
+export const somePodsIn = ({ somePods }: EndpointSlice) => parsePods(somePods)
+
+/** Several slices may list a Pod, and it has an address in each IP family. So the family with more addresses decides. */
+export function countReadyPods(slices: readonly EndpointSlice[], node: string): number {
+  const pods = slices.flatMap(({ readyPods }) => parsePods(readyPods))
+  const addresses = new Set(pods.filter((pod) => pod.node === node).map((pod) => pod.address))
+  const ipv6 = [...addresses].filter((address) => address.includes(':')).length
+  return Math.max(ipv6, addresses.size - ipv6)
+}
 
 const writtenSlice = z.object({
   ...typeFields,
@@ -208,6 +212,8 @@ const writtenSlice = z.object({
     labels: { [SERVICE_NAME_LABEL]: labels[SERVICE_NAME_LABEL] ?? '' },
   })),
   endpoints: z.array(endpoint).nullish(),
+  /** No field of Kubernetes. A process adds it to keep the `readyPods` of this node only. Empty: of no node. */
+  ownNode: z.string().optional().catch(undefined),
   /** Their names, which are those of the Service's ports. */
   ports: z
     .array(z.object({ name: z.string().nullish() }))
@@ -217,12 +223,23 @@ const writtenSlice = z.object({
     .catch(undefined),
 })
 
-export const endpointSliceSchema = writtenSlice.transform((slice) => ({
-  ...slice,
-  endpoints: [...new Set(slice.endpoints?.map(factsOf))],
-  /** For the health gate: see `somePodsIn`. */
-  somePods: printSomePods(slice.endpoints ?? []),
-}))
+export const endpointSliceSchema = writtenSlice.transform((slice) => {
+  const { apiVersion, kind, metadata, endpoints, ports, ownNode } = slice
+  const pods = endpoints?.filter((pod) => pod.nodeName && pod.addresses[0] && isReady(pod)) ?? []
+  return {
+    apiVersion,
+    kind,
+    metadata,
+    endpoints: [...new Set(endpoints?.map(factsOf))],
+    ports,
+    /** For the health gate: ready Pods on at most two nodes, so that each node finds one elsewhere. */
+    somePods: printPods([pods[0], pods.find(({ nodeName }) => nodeName !== pods[0]!.nodeName)]),
+    /** For the weights of routes. */
+    readyPods: printPods(
+      pods.filter(({ nodeName }) => ownNode === undefined || nodeName === ownNode),
+    ),
+  }
+})
 export type EndpointSlice = z.output<typeof endpointSliceSchema>
 
 /** `spec.fromNode` of a BGPPeer may name any annotation. In a cluster, only a speaker's own Node arrives here with them. */

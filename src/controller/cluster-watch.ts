@@ -110,7 +110,7 @@ export class ClusterWatch implements AsyncDisposable {
       this.#watch(
         'slices',
         selectionOf([kind, namespace]),
-        (slice) => endpointSliceSchema.safeParse({ ...slice, apiVersion, kind }).data,
+        (slice) => endpointSliceSchema.safeParse({ ...slice, apiVersion, kind, ownNode: '' }).data,
       ),
     ]
   }

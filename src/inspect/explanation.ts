@@ -396,7 +396,7 @@ const columnOf = (attribute: string) => attribute.replace(/(?=[A-Z])/g, '-').toU
 const HEADER = [
   ...['PEER', 'NEIGHBOR', 'AS', 'VRF'],
   ...ROUTE_ATTRIBUTES.map(columnOf),
-  ...['COMMUNITIES', 'ADVERTISEMENT'],
+  ...['WEIGHT', 'COMMUNITIES', 'ADVERTISEMENT'],
 ]
 
 function peerLines(peers: readonly PeerWithRoute[]): string[] {
@@ -420,6 +420,7 @@ const peerRow = (heard: PeerWithRoute): string[] => [
   heard.remoteAs,
   heard.vrf ?? '',
   ...ROUTE_ATTRIBUTES.map((name) => String(heard[name] ?? '')),
+  String(heard.weight ?? ''),
   [...heard.communities, ...heard.largeCommunities].join(' '),
   heard.advertisements.join(' '),
 ]

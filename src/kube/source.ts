@@ -104,6 +104,8 @@ export interface ObjectSource extends AsyncDisposable {
   outage?(kind?: string): string | undefined
   /** From now on, changes of Pods on other nodes count, too. A speaker with BGP alone does not get them otherwise. */
   followAllEndpoints?(): void
+  /** From now on, passes also get each change of the number of ready Pods on the speaker's node. */
+  followPodCounts?(): void
   /** Those of a Service, with the changes on other nodes that the passes did not get. */
   latestSlices?(service: string): readonly EndpointSlice[]
   /**

@@ -109,6 +109,11 @@ export const SPEAKER_METRICS = {
     'Services by what this node does: "announced", or the reason why not.',
     ['protocol', 'decision'],
   ),
+  weight: gauge(
+    'ferrule_speaker_route_weight',
+    'The weight that FRR gives a route for a BGPPeer, with weightByEndpoints. Absent while the session is down, or FRR has not confirmed its configuration.',
+    ['prefix', 'bgppeer'],
+  ),
   rejected: gauge('ferrule_frr_refused_bool', '1 while FRR rejects a line of its configuration.'),
 } as const satisfies MetricGroup
 

@@ -17,10 +17,16 @@ import {
 } from './catalogue.ts'
 import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
+export interface FrrEvidence {
+  readonly isRejected: boolean
+  /** The speaker has read FRR's configuration back, and found every line of the plan. */
+  readonly isConfirmed?: boolean
+}
+
 export class SpeakerMetrics {
   sessions: () => readonly PeerSession[] = () => []
   #plan: ReportedPlan | undefined
-  #isRejected = false
+  #frr: FrrEvidence = { isRejected: false }
 
   constructor(series: MetricSeries) {
     const each = (
@@ -30,7 +36,7 @@ export class SpeakerMetrics {
       series.sampled(metric, () =>
         this.#plan ? samples(this.#plan, new OwnNodeView(this.#plan, this.sessions())) : [],
       )
-    series.single(SPEAKER_METRICS.rejected, () => Number(this.#isRejected))
+    series.single(SPEAKER_METRICS.rejected, () => Number(this.#frr.isRejected))
     // MetalLB has the series of a route also while no session is up, and 0.3.0 has promised the same.
     each(SPEAKER_METRICS.announced, (plan, view) =>
       addressSamples(plan, view, ({ protocol, because }) => (protocol === 'bgp' || !because) && {}),
@@ -39,11 +45,14 @@ export class SpeakerMetrics {
       addressSamples(plan, view, ({ because }) => isFault(because) && { reason: because }),
     )
     each(SPEAKER_METRICS.decisions, ({ services }, view) => decisionSamples(services, view))
+    series.sampled(SPEAKER_METRICS.weight, () =>
+      this.#plan && this.#frr.isConfirmed ? weightSamples(this.#plan, this.sessions()) : [],
+    )
   }
 
-  record(plan: ReportedPlan, { isRejected }: { readonly isRejected: boolean }): void {
+  record(plan: ReportedPlan, frr: FrrEvidence): void {
     this.#plan = plan
-    this.#isRejected = isRejected
+    this.#frr = frr
   }
 }
 
@@ -62,6 +71,22 @@ const addressSamples = (
       return labels ? [[{ service: row.key, protocol, node, ip, ...labels }, 1]] : []
     }),
   )
+
+function weightSamples({ frr }: ReportedPlan, sessions: readonly PeerSession[]): MetricSample[] {
+  const up = new Set(
+    sessions.filter(({ state }) => state === 'Established').map(({ name }) => name),
+  )
+  const samples: MetricSample[] = []
+  for (const { neighbors, networks } of frr.routers) {
+    for (const { id, peer } of neighbors.filter(({ peer }) => up.has(peer.name))) {
+      for (const network of networks) {
+        const weight = network.class.members.get(id)?.weight
+        if (weight) samples.push([{ prefix: network.prefix, bgppeer: peer.name }, weight])
+      }
+    }
+  }
+  return samples
+}
 
 function decisionSamples(
   services: readonly ServiceAnnouncement[],

@@ -12,6 +12,7 @@ import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
 import { ControllerMetrics } from './record-controller.ts'
 import { SessionMetrics, type SessionView } from './record-sessions.ts'
 import {
+  type FrrEvidence,
   FrrMetrics,
   GossipMetrics,
   type GossipView,
@@ -105,7 +106,7 @@ export class Metrics {
     this.#controller?.record(plan)
   }
 
-  recordSpeaker(plan: ReportedPlan, frr: { readonly isRejected: boolean }): void {
+  recordSpeaker(plan: ReportedPlan, frr: FrrEvidence): void {
     this.#speaker?.record(plan, frr)
   }
 

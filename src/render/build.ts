@@ -237,11 +237,13 @@ function mergeAds(ads: readonly PrefixAd[]) {
     communities.set(GRACEFUL_SHUTDOWN.text, GRACEFUL_SHUTDOWN)
   }
   const sorted = [...communities.values()].sort(compareCommunities)
+  const weight = Math.max(...ads.map((ad) => ad.weight ?? 0))
   const attributes: HeardAttributes = {
     ...(ads.some((ad) => ad.hasLocalPref) ? { localPref: 0 } : {}),
     ...mergeAttributes(ads),
     ...(isAvoided ? { localPref: 0 } : {}),
     ...(ads.some((ad) => ad.isUnhealthy) ? { origin: 'incomplete' } : {}),
+    ...(weight > 0 ? { weight } : {}),
     communities: sorted
       .filter((communityValue) => communityValue.kind === 'standard')
       .map((communityValue) => communityValue.text),

@@ -70,7 +70,7 @@ const SELECTORS = [
 ]
 
 test('every field of BGPAdvertisement is an attribute or a selector', () => {
-  const known = [...ROUTE_ATTRIBUTES, 'communities', ...SELECTORS]
+  const known = [...ROUTE_ATTRIBUTES, 'communities', 'weightByEndpoints', ...SELECTORS]
   const others = Object.keys(BgpAdvertisementSpec.shape).filter((field) => !known.includes(field))
   const remedy =
     'move it to ATTRIBUTES in src/api/fields/route-fields.ts, or list it as a selector here'

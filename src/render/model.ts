@@ -52,6 +52,8 @@ export interface HeardAttributes extends RouteAttributes {
    * route behind those of a drained node over iBGP, where both have the preference 0 and no prepends.
    */
   readonly origin?: 'incomplete'
+  /** The value of the link bandwidth community, in Mbit/s. */
+  readonly weight?: number
   /** Such as `A:B`; sorted. */
   readonly communities: readonly string[]
   /** Such as `A:B:C`; sorted. */

@@ -298,6 +298,13 @@ export const BROKEN_RULES: readonly BrokenRule[] = [
       'serviceSelectors and aggregationLength are mutually exclusive, can only be used together with default aggregationLength (32) and aggregationLengthV6 (128)',
       { aggregationLength: 24, serviceSelectors: [{ matchLabels: { app: 'web' } }] },
     ],
+    ...[{ aggregationLength: 24 }, { aggregationLengthV6: 64 }].map(
+      (length): Row => [
+        'weightByEndpoints',
+        'needs aggregationLength 32 and aggregationLengthV6 128, because an aggregate carries the traffic of several Services',
+        { ...length, weightByEndpoints: true },
+      ],
+    ),
   ]),
   ...rows('L2Advertisement', 'v1beta1', {}, [
     [

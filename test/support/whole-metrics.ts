@@ -52,15 +52,27 @@ function controllerMetrics(): Metrics {
 
 function speakerMetrics(): Metrics {
   const metrics = new Metrics({ speaker: true })
-  const served = service('web', { clusterIP: '10.96.0.1' }, { ips: ['192.0.2.1'] })
+  const served = service(
+    'web',
+    { clusterIP: '10.96.0.1', externalTrafficPolicy: 'Local' },
+    { ips: ['192.0.2.1'] },
+  )
   const endpoints = slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }])
-  const objects = [POOL, bgpAd('a'), l2Ad('b'), peer('tor'), node('n1'), served, endpoints]
+  const objects = [
+    POOL,
+    bgpAd('a', { weightByEndpoints: true }),
+    l2Ad('b'),
+    peer('tor'),
+    node('n1'),
+    served,
+    endpoints,
+  ]
   const own = { node: 'n1', hostname: 'n1', ...PLAN_FLAGS }
   const conflicts = [
     { node: 'n1', address: '192.0.2.1', interface: 'eth0', mac: '', isSilent: true },
   ]
   const plan = { ...planSpeaker({ ...world(objects), ...own }), conflicts }
-  metrics.recordSpeaker(plan, { isRejected: true })
+  metrics.recordSpeaker(plan, { isRejected: true, isConfirmed: true })
   metrics.recordReload({ ms: 10, commands: 3, resets: 1, isDrift: true })
   metrics.observeLayer2(layer2)
   metrics.recordConditions([

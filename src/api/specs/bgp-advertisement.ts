@@ -2,12 +2,17 @@
 import * as z from 'zod'
 import { nameList, selectors, shortNameList } from '../fields/fields.ts'
 import { aggregationLength, aggregationLengthV6, attributeSchemas } from '../fields/route-fields.ts'
-import { addIssue } from '../fields/rules.ts'
+import { addIssue, withRules } from '../fields/rules.ts'
 
 const AGGREGATION_AND_SELECTORS =
   'serviceSelectors and aggregationLength are mutually exclusive, can only be used together with default aggregationLength (32) and aggregationLengthV6 (128)'
 
-export const BgpAdvertisementSpec = z
+const hasHostRoutes = (spec: { aggregationLength: number; aggregationLengthV6: number }): boolean =>
+  spec.aggregationLength === 32 && spec.aggregationLengthV6 === 128
+const HOST_ROUTES_IN_CEL =
+  '((!has(self.aggregationLength) || self.aggregationLength == 32) && (!has(self.aggregationLengthV6) || self.aggregationLengthV6 == 128))'
+
+const fields = z
   .strictObject({
     aggregationLength,
     aggregationLengthV6,
@@ -29,10 +34,13 @@ export const BgpAdvertisementSpec = z
     serviceSelectors: selectors.default([]).meta({
       description: 'Services to announce; any may match. None means all.',
     }),
+    weightByEndpoints: z.boolean().optional().meta({
+      description:
+        'For Services with `externalTrafficPolicy: Local`: routes carry the number of ready Pods on the node, from 1 to 256, as link bandwidth in Mbit/s. Routers that use it give each Pod an equal share. Not with aggregation.',
+    }),
   })
   .superRefine((spec, ctx) => {
-    if (spec.serviceSelectors.length === 0) return
-    if (spec.aggregationLength === 32 && spec.aggregationLengthV6 === 128) return
+    if (spec.serviceSelectors.length === 0 || hasHostRoutes(spec)) return
     addIssue(ctx, {
       code: 'selectors-and-aggregation',
       message: AGGREGATION_AND_SELECTORS,
@@ -44,8 +52,19 @@ export const BgpAdvertisementSpec = z
       {
         message: AGGREGATION_AND_SELECTORS,
         fieldPath: '.aggregationLength',
-        rule: '!has(self.serviceSelectors) || size(self.serviceSelectors) == 0 || ((!has(self.aggregationLength) || self.aggregationLength == 32) && (!has(self.aggregationLengthV6) || self.aggregationLengthV6 == 128))',
+        rule: `!has(self.serviceSelectors) || size(self.serviceSelectors) == 0 || ${HOST_ROUTES_IN_CEL}`,
       },
     ],
   })
+
+export const BgpAdvertisementSpec = withRules(fields, [
+  {
+    code: 'weight-and-aggregation',
+    at: 'weightByEndpoints',
+    message:
+      'needs aggregationLength 32 and aggregationLengthV6 128, because an aggregate carries the traffic of several Services',
+    cel: `!has(self.weightByEndpoints) || !self.weightByEndpoints || ${HOST_ROUTES_IN_CEL}`,
+    holds: (spec) => !spec.weightByEndpoints || hasHostRoutes(spec),
+  },
+])
 export type BgpAdvertisementSpec = z.output<typeof BgpAdvertisementSpec>

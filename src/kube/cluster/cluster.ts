@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import type { EndpointSlice, Node } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
+import type { BgpAdvertisement } from '../../api/kinds.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { ObjectRef, Problem } from '../../config/problem.ts'
 import type { Client } from '../client/client.ts'
@@ -317,6 +318,11 @@ export class Cluster implements ObjectSource {
     this.#reportDirty()
   }
 
+  followPodCounts(): void {
+    this.#reportSlices(this.#slices.followPodCounts())
+    this.#reportDirty()
+  }
+
   latestSlices(service: string): EndpointSlice[] {
     const copy = this.#copy('EndpointSlice')
     return [...this.#slices.keysOf(service)].flatMap(
@@ -347,6 +353,13 @@ export class Cluster implements ObjectSource {
     }
     if (kind === 'L2Advertisement' || kind === 'AddressPool') {
       this.#reportSlices(this.#slices.followAllNodes())
+    }
+    // The first weight does not wait, so the pass that gets the advertisement needs the latest slices.
+    if (
+      kind === 'BGPAdvertisement' &&
+      (change?.object as BgpAdvertisement | undefined)?.spec.weightByEndpoints
+    ) {
+      this.#reportSlices(this.#slices.followPodCounts())
     }
     if (change && kind === 'EndpointSlice') this.#slices.noteSlice(change)
     if (change && kind === 'Service') {

@@ -27,12 +27,13 @@ const UNREADY = { ready: false }
 const ENDING = { ready: false, serving: true, terminating: true }
 
 /** The slices of the Services `web` and `other`, for the speaker of n1. */
-function slicesWith(externalTrafficPolicy: string, hasLayer2 = false) {
+function slicesWith(externalTrafficPolicy: string, hasLayer2 = false, hasWeights = false) {
   const index = new SliceIndex('n1')
   const services = new KindCopy(RESOURCES.Service, '')
   const spec = { type: 'LoadBalancer', externalTrafficPolicy }
   for (const name of ['web', 'other']) index.noteService(services.put(object(name, { spec }))!)
   if (hasLayer2) index.followAllNodes()
+  if (hasWeights) index.followPodCounts()
   return new KindCopy(RESOURCES.EndpointSlice, '', index)
 }
 
@@ -58,6 +59,25 @@ for (const [title, policy, before, now, isChange] of [
     assert.equal(slices.take().length, 1)
     slices.put(object('a', { endpoints: now }))
     assert.equal(slices.hasPending, isChange)
+  })
+}
+
+for (const [policy, hasWeights, node, isChange] of [
+  ['Local', true, 'n1', true],
+  ['Local', true, 'n2', false],
+  ['Local', false, 'n1', false],
+  ['Cluster', true, 'n1', false],
+] as const) {
+  test(`policy ${policy} ${hasWeights ? 'with' : 'without'} weights: a second Pod on ${node} starts ${isChange ? 'a' : 'no'} pass`, () => {
+    const slices = slicesWith(policy, true, hasWeights)
+    const endpoints = [pod('n1'), pod('n2')]
+    slices.put(object('a', { endpoints }))
+    slices.take()
+    slices.put(
+      object('a', { endpoints: [...endpoints, { ...pod(node), addresses: ['10.0.0.2'] }] }),
+    )
+    assert.equal(slices.hasPending, isChange)
+    assert.doesNotMatch((slices.object('shop/a') as EndpointSlice).readyPods, /n2/)
   })
 }
 

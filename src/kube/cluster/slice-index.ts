@@ -4,6 +4,7 @@ import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts
 import { sameValue } from '../../config/incremental/same.ts'
 import { keyInKind } from '../../config/problem.ts'
 import { serviceKeyOfSlice } from '../../config/world.ts'
+import type { VersionedObject } from '../client/resources.ts'
 import type { ObjectChange } from '../source.ts'
 import type { ChangeFilter } from './kind-copy.ts'
 
@@ -12,11 +13,18 @@ export class SliceIndex implements ChangeFilter {
   readonly #slices = new Map<string, string | Set<string>>()
   /** Key of each LoadBalancer Service → whether its externalTrafficPolicy is Local. */
   readonly #needed = new Map<string, boolean>()
-  /** For the policy Local, only the Pods on this node matter. Undefined: those of all nodes do. */
-  #node: string | undefined
+  readonly #node: string | undefined
+  /** False: for the policy Local, only the Pods on this node matter. */
+  #followsAllNodes: boolean
+  #followsPodCounts = false
 
   constructor(node: string | undefined) {
     this.#node = node
+    this.#followsAllNodes = node === undefined
+  }
+
+  slim(slice: VersionedObject): VersionedObject & { readonly ownNode: string | undefined } {
+    return { ...slice, ownNode: this.#node }
   }
 
   noteSlice({ ref, object }: ObjectChange): void {
@@ -54,8 +62,19 @@ export class SliceIndex implements ChangeFilter {
    * deleted advertisement stays in force for a while. Returns the keys of the slices that passes need again.
    */
   followAllNodes(): Iterable<string> {
-    if (this.#node === undefined) return []
-    this.#node = undefined
+    if (this.#followsAllNodes) return []
+    this.#followsAllNodes = true
+    return this.#keysWithPolicyLocal()
+  }
+
+  /** The same for weighted routes, which follow the number of ready Pods. */
+  followPodCounts(): Iterable<string> {
+    if (this.#followsPodCounts) return []
+    this.#followsPodCounts = true
+    return this.#keysWithPolicyLocal()
+  }
+
+  #keysWithPolicyLocal(): string[] {
     return [...this.#needed].flatMap(([key, isLocal]) => (isLocal ? [...this.keysOf(key)] : []))
   }
 
@@ -64,17 +83,21 @@ export class SliceIndex implements ChangeFilter {
     return object === undefined || this.#needed.has(serviceKeyOfSlice(object))
   }
 
-  /** While some Pod is ready, a speaker asks at most on which nodes the Pods are: see `usableEndpoints`. */
+  /** While some Pod is ready, a speaker without weights asks at most on which nodes the Pods are: see `usableEndpoints`. */
   isEquivalent(first: ObjectChange, second: ObjectChange): boolean {
     const [before, now] = [first.object, second.object] as (EndpointSlice | undefined)[]
-    // No plan reads the addresses of Pods.
-    if (before && now && sameValue({ ...before, somePods: now.somePods }, now)) return true
-    if (!before || !now || !hasReadyPod(before) || !hasReadyPod(now)) return false
+    if (!before || !now) return false
     const service = serviceKeyOfSlice(now)
+    const isLocal = this.#needed.get(service)
+    const { somePods, readyPods } = now
+    if (isLocal && this.#followsPodCounts && before.readyPods !== readyPods) return false
+    // Only weights depend on the addresses of Pods.
+    if (sameValue({ ...before, somePods, readyPods }, now)) return true
+    if (!hasReadyPod(before) || !hasReadyPod(now)) return false
     if (serviceKeyOfSlice(before) !== service) return false
-    if (!this.#needed.get(service)) return true
+    if (!isLocal) return true
     const node = this.#node
-    return node !== undefined && hasReadyPod(before, node) === hasReadyPod(now, node)
+    return !this.#followsAllNodes && hasReadyPod(before, node) === hasReadyPod(now, node)
   }
 
   keysOf(service: string): Set<string> {

@@ -3,6 +3,7 @@
 
 import { EXCLUDE_FROM_LB } from '../../api/annotations.ts'
 import {
+  countReadyPods,
   type EndpointSlice,
   isLocalOnly,
   type Node,
@@ -34,10 +35,19 @@ export interface SpeakerWorld extends World, PlanFlags, Pick<AvoidanceWorld, 'kn
   readonly withoutIpv6?: ReadonlySet<string> | undefined
   /** By key: the Services whose first Pod on this node kube-proxy has not confirmed yet. Only with the health gate. */
   readonly unconfirmed?: ReadonlyMap<string, ProxyWait> | undefined
+  /** By key: the weights that stay while the number of a Service's Pods settles. Commands do not know them. */
+  readonly heldWeights?: ReadonlyMap<string, HeldWeight> | undefined
 }
 
 /** Layer 2 waits for a shorter time than BGP, because no other node answers meanwhile. */
 export type ProxyWait = 'both' | 'bgp'
+
+export interface HeldWeight {
+  readonly weight: number
+}
+
+/** A Service that waits for the proxy has no route, and so no weight to hold. */
+export type BgpWait = ProxyWait | HeldWeight
 
 /** One prefix that one advertisement announces. */
 export interface AnnouncedRoute {
@@ -46,7 +56,13 @@ export interface AnnouncedRoute {
 }
 
 export type BgpDecision =
-  | { readonly announce: true; readonly pool: string; readonly routes: readonly AnnouncedRoute[] }
+  | {
+      readonly announce: true
+      readonly pool: string
+      readonly routes: readonly AnnouncedRoute[]
+      /** Only with weighted routes. They may still have an earlier weight. */
+      readonly wantedWeight?: number
+    }
   | {
       readonly announce: false
       readonly because: AnnounceReason
@@ -71,8 +87,8 @@ export interface BgpContext extends AddressContext {
   readonly rank?: NodeRank
 }
 
-export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): BgpDecision {
-  const { service, slices, extra: proxyWait } = input
+export function decideBgp(context: BgpContext, input: ServiceInput<BgpWait>): BgpDecision {
+  const { service, slices, extra: wait } = input
   const { node, whyExcluded, rank = 'usual' } = context
   const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return no(found)
@@ -95,32 +111,51 @@ export function decideBgp(context: BgpContext, input: ServiceInput<ProxyWait>): 
   if (isLocalOnly(service.spec) && !usable.onThisNode) {
     return no('noLocalEndpoints', pool)
   }
-  if (proxyWait) return no('waitingForProxy', pool)
-  const own = rank === 'usual' ? ads : ads.map((ad) => asAvoided(ad, selecting, rank))
+  if (typeof wait === 'string') return no('waitingForProxy', pool)
+  const ranked = rank === 'usual' ? ads : ads.map((ad) => asAvoided(ad, selecting, rank))
+  const isWeighted = isLocalOnly(service.spec) && ads.some((ad) => ad.weightByEndpoints)
+  const wantedWeight = isWeighted ? weightOf(slices, node) : undefined
+  const own = wantedWeight
+    ? ranked.map((ad) => asWeighted(ad, wait?.weight ?? wantedWeight))
+    : ranked
   const routes = routesOf(addresses, own).filter((route) => !isLinkLocal(route.prefix))
   if (routes.length === 0) return no('linkLocal', pool)
   // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.
-  return { announce: true, pool: pool.name, routes: routes.slice() }
+  const decision = { announce: true, pool: pool.name, routes: routes.slice() } as const
+  return wantedWeight ? { ...decision, wantedWeight } : decision
 }
+
+/** Each weight is a route class of its own, and FRR takes only so many. */
+const WEIGHT_MAX = 256
+
+/** A node that announces only for terminating Pods has the weight 1. */
+const weightOf = (slices: readonly EndpointSlice[], node: string): number =>
+  Math.min(Math.max(countReadyPods(slices, node), 1), WEIGHT_MAX)
+
+const asWeighted = (ad: BgpAd, weight: number): BgpAd =>
+  ad.weightByEndpoints ? variantOf(ad, { weight }) : ad
 
 /** A longer AS path reaches routers that ignore the community of RFC 8326, and orders the ranks on those that obey it. */
 const PREPENDS = { drained: 3, unhealthy: 6 } as const
 
-/** By rank and number of prepends. The route table knows an advertisement by its identity. */
-const AVOIDED_ADS = new WeakMap<BgpAd, Record<string, BgpAd>>()
-
 /** `selecting` are the advertisements of the Service on all nodes. The route must be worse than each of theirs. */
 function asAvoided(ad: BgpAd, selecting: readonly BgpAd[], rank: keyof typeof PREPENDS): BgpAd {
   const longest = Math.max(...selecting.map(({ asPathPrepend = 0 }) => asPathPrepend))
-  const known = AVOIDED_ADS.get(ad) ?? {}
-  AVOIDED_ADS.set(ad, known)
-  const key = `${rank} ${longest}`
-  known[key] ??= {
-    ...ad,
+  return variantOf(ad, {
     asPathPrepend: longest + PREPENDS[rank],
     isAvoided: true,
     ...(rank === 'unhealthy' && { isUnhealthy: true }),
-  }
+  })
+}
+
+const VARIANTS = new WeakMap<BgpAd, Record<string, BgpAd>>()
+
+/** The same object for equal changes, because the route table knows an advertisement by its identity. */
+function variantOf(ad: BgpAd, changes: Partial<BgpAd>): BgpAd {
+  const known = VARIANTS.get(ad) ?? {}
+  VARIANTS.set(ad, known)
+  const key = JSON.stringify(changes)
+  known[key] ??= { ...ad, ...changes }
   return known[key]
 }
 

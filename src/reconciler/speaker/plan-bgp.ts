@@ -22,8 +22,8 @@ import { CLASS_MAX, classesOf, TOO_MANY_CLASSES } from '../../render/classes.ts'
 import type { FrrModel } from '../../render/model.ts'
 import {
   type BgpContext,
+  type BgpWait,
   decideBgp,
-  type ProxyWait,
   type SpeakerWorld,
   whyNodeExcluded,
 } from './announce.ts'
@@ -79,6 +79,7 @@ export interface BgpInput
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
   readonly #decisions = new DecisionTable(announce)
+  readonly #waitsOf = memoize(joinWaits)
   readonly #timedOf = memoize(withDefaultTimers)
   readonly #joinedOf = memoize(joinSessions)
   readonly #usableOf = memoize(keepToIpv4)
@@ -106,7 +107,11 @@ export class BgpPlanner {
       hostname,
       alwaysBlock,
       problems: problemsOfNode(world, node),
-      services: this.#decisions.of(context, world, world.unconfirmed),
+      services: this.#decisions.of(
+        context,
+        world,
+        this.#waitsOf(world.heldWeights, world.unconfirmed),
+      ),
       avoided,
       ownNode: keepIdentity(this.#input?.ownNode, ownNode),
       subnets: world.subnets ?? NO_SUBNETS,
@@ -173,11 +178,16 @@ export class BgpPlanner {
   }
 }
 
-const announce = (context: BgpContext, input: ServiceInput<ProxyWait>): ServiceAnnouncement => ({
+const announce = (context: BgpContext, input: ServiceInput<BgpWait>): ServiceAnnouncement => ({
   key: input.key,
   addresses: ingressOf(input.service),
   bgp: decideBgp(context, input),
 })
+
+type Waits = ReadonlyMap<string, BgpWait> | undefined
+
+const joinWaits = (held: Waits, unconfirmed: Waits): Waits =>
+  held?.size ? new Map([...held, ...(unconfirmed ?? [])]) : unconfirmed
 
 const NO_SUBNETS: readonly Prefix[] = []
 

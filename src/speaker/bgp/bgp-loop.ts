@@ -4,6 +4,7 @@ import type { Accepted } from '../../config/acceptance.ts'
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
+import type { ObjectSource } from '../../kube/source.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
@@ -15,6 +16,7 @@ import { HoldTimeWatch } from './hold-time-watch.ts'
 import { Ipv6Watch } from './ipv6-watch.ts'
 import { SubnetWatch } from './own-subnets.ts'
 import type { ObserverEdge, SessionMonitor } from './session-monitor.ts'
+import { SteadyWeights } from './steady-weights.ts'
 
 export interface BgpState {
   /** The Services that the plan decides about. */
@@ -37,6 +39,7 @@ export interface BgpState {
 
 export interface BgpLoopOptions {
   readonly frr: FrrEdge
+  readonly source: ObjectSource
   /** Undefined when the states of sessions are not needed: with `--once`. */
   readonly observer?: ObserverEdge | undefined
   readonly sessions: SessionMonitor
@@ -51,6 +54,9 @@ export class BgpLoop {
   readonly #subnets = new SubnetWatch()
   readonly #holdTimes: HoldTimeWatch
   readonly #ipv6: Ipv6Watch
+  readonly #weights: SteadyWeights
+  /** True from the first advertisement with weights on. */
+  #hasWeights = false
   /** The input that FRR is known to run. Undefined after a failure, and when FRR may have changed. */
   #done: { readonly input: BgpInput; readonly accepted: Accepted } | undefined
   #state: BgpState | undefined
@@ -61,6 +67,7 @@ export class BgpLoop {
     this.#driver = new FrrDriver({ ...options, planner: this.#planner })
     this.#holdTimes = new HoldTimeWatch(options, wake)
     this.#ipv6 = new Ipv6Watch(options.sessions, wake)
+    this.#weights = new SteadyWeights(wake)
     const applyAgain = () => {
       this.#done = undefined
       wake()
@@ -79,7 +86,8 @@ export class BgpLoop {
     // Only a node that may learn routes needs them.
     const subnets = this.#subnets.of({ isNeeded: given.config.frrConfigurations.length > 0 })
     const holdFallbacks = await this.#holdTimes.fallbacks(given.config.peers)
-    const world = { ...given, subnets, holdFallbacks, withoutIpv6: await this.#ipv6.of(given) }
+    const withoutIpv6 = await this.#ipv6.of(given)
+    const world = this.#withHeldWeights({ ...given, subnets, holdFallbacks, withoutIpv6 })
     // An edit that changes no route must reach the file of accepted objects, too.
     const now = { input: this.#planner.inputOf(world), accepted: world.accepted }
     if (hasSameFields(this.#done, now)) return
@@ -98,6 +106,20 @@ export class BgpLoop {
     this.#subnets[Symbol.dispose]()
     this.#holdTimes.finish()
     this.#ipv6.finish()
+    this.#weights.finish()
+  }
+
+  #withHeldWeights(world: SpeakerWorld): SpeakerWorld {
+    if (!this.#hasWeights) {
+      if (!world.config.pools.some(({ bgp }) => bgp.some((ad) => ad.weightByEndpoints)))
+        return world
+      this.#hasWeights = true
+      // The source has not seen an advertisement that only the file of accepted objects has.
+      this.#options.source.followPodCounts?.()
+    }
+    const { services } = this.#planner.inputOf({ ...world, heldWeights: this.#weights.held })
+    this.#weights.follow(services)
+    return { ...world, heldWeights: this.#weights.held }
   }
 
   async #apply(world: SpeakerWorld): Promise<void> {

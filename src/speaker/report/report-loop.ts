@@ -228,7 +228,8 @@ export class ReportLoop {
       ...warnings,
     ]
     this.#plan = { ...plan, problems, ...(conflicts.length > 0 && { conflicts }) }
-    metrics.recordSpeaker(this.#plan, { isRejected: bgp.rejected.length > 0 })
+    const isConfirmed = bgp.isTaken && !bgp.rejected.some(({ code }) => code === 'not-run-by-frr')
+    metrics.recordSpeaker(this.#plan, { isRejected: bgp.rejected.length > 0, isConfirmed })
     metrics.recordUnplanned(unplanned)
     const facts = { ...this.#facts, ...faultFields(conflicts, unanswered.faults) }
     const reporter = { namespace, node, facts }

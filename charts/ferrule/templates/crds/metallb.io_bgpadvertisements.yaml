@@ -203,6 +203,11 @@ spec:
                             - operator
                         x-kubernetes-list-type: atomic
                     x-kubernetes-map-type: atomic
+                weightByEndpoints:
+                  description: "For Services with `externalTrafficPolicy: Local`: routes carry the number of ready Pods on the
+                    node, from 1 to 256, as link bandwidth in Mbit/s. Routers that use it give each Pod an
+                    equal share. Not with aggregation."
+                  type: boolean
               x-kubernetes-validations:
                 - message: serviceSelectors and aggregationLength are mutually exclusive, can only be used together with default
                     aggregationLength (32) and aggregationLengthV6 (128)
@@ -210,6 +215,12 @@ spec:
                   rule: "!has(self.serviceSelectors) || size(self.serviceSelectors) == 0 || ((!has(self.aggregationLength) ||
                     self.aggregationLength == 32) && (!has(self.aggregationLengthV6) ||
                     self.aggregationLengthV6 == 128))"
+                - message: needs aggregationLength 32 and aggregationLengthV6 128, because an aggregate carries the traffic of
+                    several Services
+                  rule: "!has(self.weightByEndpoints) || !self.weightByEndpoints || ((!has(self.aggregationLength) ||
+                    self.aggregationLength == 32) && (!has(self.aggregationLengthV6) ||
+                    self.aggregationLengthV6 == 128))"
+                  fieldPath: .weightByEndpoints
             status:
               description: What was observed.
               type: object
