@@ -21,6 +21,47 @@ for (const [name, commit] of Object.entries(RELEASES)) {
   test(title, { skip: skipOf(version) }, () => upgradeAndRollBack(commit))
 }
 
+test('0.3.0 withdraws the routes of an advertisement with weightByEndpoints, and keeps them once the field is removed', {
+  skip: skipOf(version),
+}, async () => {
+  assertThere(version)
+  using files = temporaryFolder()
+  const released = await unpackRelease(RELEASES['0.3.0'], files.path('release'))
+  await using net = await openNet(uniquePrefix('unweigh'))
+  await using node = await WholeNode.open({ net, name: 'n1', dir: files.dir, root: version.root })
+  const { speaker, hearing } = node
+  const plain = advertisementText('64513:100')
+  await node.write('advertisement.yaml', `${plain}  weightByEndpoints: true\n`)
+  await node.write(
+    'web.yaml',
+    serviceText('web', NEIGHBOR.node).replace('Policy: Cluster', 'Policy: Local'),
+  )
+  await node.start()
+  const prefix = `${await node.addressOf('web')}/32`
+  const hasWeight = (weight?: number) =>
+    hearing.hears(prefix, (route) => route.bandwidthMbit === weight)
+  await hasWeight(1)
+
+  // The file of accepted objects has the field, too, so it cannot stand in.
+  await speaker.kill('SIGTERM')
+  const rejection = await speaker.tells(/BGPAdvertisement.*weightByEndpoints/)
+  await speaker.start(released)
+  await rejection.line()
+  await hearing.hearsWithdrawn(prefix)
+
+  await speaker.kill('SIGTERM')
+  await speaker.start()
+  await hasWeight(1)
+  await speaker.kill('SIGTERM')
+  // Only FRR and the file still have the weight.
+  await node.write('advertisement.yaml', plain)
+  const mark = hearing.mark()
+  await speaker.start(released)
+  await hasWeight(undefined)
+  await eventually(async () => assert.doesNotMatch(await node.confText(), /bandwidth/))
+  assert.deepEqual(hearing.told(mark), [`+${prefix}`])
+})
+
 async function upgradeAndRollBack(commit: string): Promise<void> {
   assertThere(version)
   using files = temporaryFolder()

@@ -9,6 +9,8 @@ export interface Attributes {
   localPref?: number
   communities: string[]
   largeCommunities: string[]
+  /** Of the transitive link bandwidth community. */
+  bandwidthMbit?: number
 }
 
 export interface Announced extends Attributes {
@@ -95,6 +97,13 @@ function readAttribute(read: ReadAttributes, code: number, at: Cursor): void {
       read.unreach = { afi, prefixes: prefixes(at, afi === 2 ? 16 : 4) }
       return
     }
+    case 16:
+      while (!at.done) {
+        const [type, _asn, value] = [at.uint(2), at.uint(2), at.uint(4)]
+        const [bytesPerSecond = 0] = new Float32Array(Uint32Array.of(value).buffer)
+        if (type === 0x0004) read.bandwidthMbit = bytesPerSecond / 125_000
+      }
+      return
     case 32:
       while (!at.done) {
         read.largeCommunities.push(`${at.uint(4)}:${at.uint(4)}:${at.uint(4)}`)
