@@ -62,7 +62,8 @@ for (const component of ['controller', 'speaker'] as const) {
     assertReadsExactly(
       rolesOf(component),
       KINDS,
-      (kind) => isRead(kind) || FOR_CONDITIONS.includes(kind.kind),
+      // A speaker finds the others by their Pods.
+      (kind) => isRead(kind) || [...FOR_CONDITIONS, 'Pod'].includes(kind.kind),
     )
   })
 

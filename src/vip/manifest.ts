@@ -23,7 +23,7 @@ export function buildVipPod(
     imagePullPolicy: 'IfNotPresent',
     args: ['vip', ...argumentsOf(flags)],
     ...(metricsPort > 0 && { livenessProbe: { httpGet, timeoutSeconds: 10, failureThreshold: 6 } }),
-    resources: { requests: { cpu: '50m', memory: '96Mi' }, limits: { memory: '256Mi' } },
+    resources: { requests: { cpu: '50m', memory: '112Mi' }, limits: { memory: '256Mi' } },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: {
       runAsUser: 0,

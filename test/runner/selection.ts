@@ -16,7 +16,7 @@ export const USAGE = `usage: node test/runner/main.ts all|checks|TIER… [PART O
 
 tiers: ${TIERS.join(', ')}
 parts of the drills:
-${[...DRILLS].map(([name, { about }]) => `  ${name.padEnd(13)}${about}`).join('\n')}`
+${[...DRILLS].map(([name, { about }]) => `  ${name.padEnd(19)}${about}`).join('\n')}`
 
 /** Returns a sentence when the arguments select nothing, so that a typing error never passes. */
 export function selectStages(args: readonly string[], all: readonly TestFile[]): Stage[] | string {
