@@ -28,11 +28,10 @@ function ring() {
         parseVipMember({
           name: other.name,
           meta: printVipMetadata(other.last!.self),
-          state: 'alive',
         }),
       )
     const facts = {
-      isHealthy: server === 'up' && hasLink,
+      isHealthy: server === 'up',
       isRefused: server === 'dead',
       isHolder: Boolean(last?.claim),
     }
@@ -142,7 +141,7 @@ test('after drawn failures, each side with a healthy member has one holder, whic
       Object.assign(members[at]!, facts)
       after(seconds)
     }
-    assert.equal(after(61), after(5))
+    assert.equal(after(65), after(5))
     for (const side of Map.groupBy(members, (member) => member.side).values()) {
       const healthy = side.filter(({ server, hasLink }) => server === 'up' && hasLink)
       const holders = side.filter(({ last }) => last!.claim)
@@ -151,4 +150,21 @@ test('after drawn failures, each side with a healthy member has one holder, whic
     }
   })
   fc.assert(holds, { numRuns: 40 })
+})
+
+test('a holder whose link returns waits, and old news of the others does not confirm it', () => {
+  const { members, after } = ring()
+  const [{ election, last }, ...rest] = members as [(typeof members)[0], ...typeof members]
+  const old = rest.map((other) => other.last!.self)
+  const decide = (hasLink: boolean, isHolder: boolean, now: number) =>
+    election.decide({ ...last!.self, hasLink, isHolder, isRefused: false }, old, now)
+  assert.equal(last!.self.isConfirmed, true)
+  decide(false, false, 1_000)
+  assert.equal(decide(true, false, 3_500).because, 'noLink')
+  assert.equal(decide(true, false, 4_000).because, 'elected')
+  assert.equal(decide(true, true, 4_500).self.isConfirmed, false)
+  members[0]!.side = 1
+  assert.equal(after(5), '0,1')
+  members[0]!.side = 0
+  assert.equal(after(0), '1')
 })

@@ -14,7 +14,8 @@ export const VIP_REASONS = {
   otherHolder: 'another member holds the address',
   otherElected: 'another member is elected for the address',
   unhealthy: 'this node does not hold the address, because its API server is not healthy',
-  noLink: 'this node does not hold the address, because its interface cannot answer',
+  noLink:
+    'this node does not hold the address, because its interface cannot answer, or has just returned',
 } as const
 
 export type VipReason = keyof typeof VIP_REASONS
@@ -27,12 +28,15 @@ export interface VipMember {
   /** Its API server and its interface work. */
   readonly isHealthy: boolean
   readonly isHolder: boolean
-  /** Counts the holders, so that a former one takes nothing back when it returns. 0 while no other member has seen this one hold. */
+  /** Counts the holders, so that a former one takes nothing back when it returns. 0 for other members. */
   readonly term: number
-  readonly isSuspect?: boolean
+  /** Another member has followed this term. A member that is cut off takes the address, too, but none follows it. */
+  readonly isConfirmed: boolean
+  /** `NAME/TERM` of the best other holder that it knows, or empty. */
+  readonly follows: string
 }
 
-export interface OwnVipFacts extends Omit<VipMember, 'term'> {
+export interface OwnVipFacts extends Omit<VipMember, 'term' | 'isConfirmed' | 'follows'> {
   readonly hasLink: boolean
   /** Nothing listens on the port of the API server. */
   readonly isRefused: boolean
@@ -53,13 +57,17 @@ export interface VipDecision {
 const PATIENCE_MS = { min: 3_000, max: 60_000 }
 /** Covers the lifetime of the address in the kernel of a holder that has crashed. */
 const FORMER_HOLDER_MS = 10_000
+/** A switch forwards later than it gives a carrier. Until then probes get no answer, and the gossip has only old news. */
+const LINK_RETURN_MS = 3_000
 const TERM_MAX = 0xff_ffff
 
 const CLAIMING: readonly VipReason[] = ['elected', 'holding', 'noHealthyMember', 'waitingForOthers']
 
 export class VipElection {
   #term = 0
+  #isConfirmed = false
   #highestTerm = 0
+  #linkReadyAt = 0
   #healthyAt = 0
   /** Since then another member is healthy, and this one is not. */
   #behindSince: number | undefined
@@ -67,12 +75,16 @@ export class VipElection {
   readonly #holders = new Map<string, number>()
 
   /** Call it after each change, and twice a second. `others` are the living members. */
-  decide(own: OwnVipFacts, others: readonly VipMember[], now: number): VipDecision {
+  decide(facts: OwnVipFacts, others: readonly VipMember[], now: number): VipDecision {
+    if (!facts.hasLink) this.#linkReadyAt = now + LINK_RETURN_MS
+    const hasLink = now >= this.#linkReadyAt
+    const own = { ...facts, hasLink, isHealthy: facts.isHealthy && hasLink }
     this.#noteHolders(own, others, now)
     this.#noteHealth(own, others, now)
-    const { hasLink: _link, isRefused: _refused, ...member } = own
-    const self = { ...member, term: this.#term }
-    const because = this.#reasonOf({ ...own, ...self }, others, now)
+    const [best] = others.filter(({ isHolder }) => isHolder).sort(byRank)
+    const follows = best && !own.isHolder ? `${best.name}/${best.term}` : ''
+    const self = { ...own, term: this.#term, isConfirmed: this.#isConfirmed, follows }
+    const because = this.#reasonOf(self, others, now)
     if (!CLAIMING.includes(because)) {
       return { because, self: { ...self, isHolder: false }, claim: undefined }
     }
@@ -82,7 +94,7 @@ export class VipElection {
   }
 
   #reasonOf(self: OwnVipFacts & VipMember, others: readonly VipMember[], now: number): VipReason {
-    const isBetter = (other: VipMember): boolean => Buffer.compare(rankOf(other), rankOf(self)) < 0
+    const isBetter = (other: VipMember): boolean => byRank(other, self) < 0
     const holders = others.filter(({ isHolder }) => isHolder)
     if (!self.hasLink) return 'noLink'
     if (!self.isHolder) {
@@ -99,16 +111,15 @@ export class VipElection {
     return isOwnFailure ? 'unhealthy' : 'waitingForOthers'
   }
 
-  #noteHolders({ isHolder }: OwnVipFacts, others: readonly VipMember[], now: number): void {
+  #noteHolders({ name, isHolder }: OwnVipFacts, others: readonly VipMember[], now: number): void {
     const holders = others.filter((other) => other.isHolder)
     for (const { mac } of holders) this.#holders.set(mac, now)
     for (const [mac, at] of this.#holders)
       if (now >= at + FORMER_HOLDER_MS) this.#holders.delete(mac)
     this.#highestTerm = Math.max(this.#highestTerm, this.#term, ...others.map(({ term }) => term))
-    // A member that is cut off takes the address, too. Without a term it yields when it is back.
-    const isConfirmed = holders.length === 0 && others.some(({ isSuspect }) => !isSuspect)
-    if (!isHolder) this.#term = 0
-    else if (isConfirmed && this.#term === 0) this.#term = Math.min(this.#highestTerm + 1, TERM_MAX)
+    this.#term = isHolder ? this.#term || Math.min(this.#highestTerm + 1, TERM_MAX) : 0
+    const isFollowed = others.some(({ follows }) => follows === `${name}/${this.#term}`)
+    this.#isConfirmed = isHolder && (this.#isConfirmed || isFollowed)
   }
 
   #noteHealth({ isHealthy }: OwnVipFacts, others: readonly VipMember[], now: number): void {
@@ -119,36 +130,36 @@ export class VipElection {
 }
 
 /** The lower one wins. No speaker's rank begins with 0, so no Service takes the address on the LAN. */
-function rankOf({ name, addresses, isHealthy, isHolder, term }: VipMember): Uint8Array {
+function rankOf({
+  name,
+  addresses,
+  isHealthy,
+  isHolder,
+  isConfirmed,
+  term,
+}: VipMember): Uint8Array {
   const rank = Buffer.alloc(RANK_BYTES)
   rank[3] = Number(!isHealthy)
   rank[4] = Number(!isHolder)
-  rank.writeUIntBE(TERM_MAX - (isHolder ? term : 0), 5, 3)
+  rank.writeUIntBE(TERM_MAX - (isConfirmed ? term : 0), 5, 3)
   rank.set(digestHeadOf(name, addresses[0]!).subarray(0, 4), 8)
   return rank
 }
 
-/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 healthy holder=3`. */
-export const printVipMetadata = ({
-  addresses,
-  mac,
-  isHealthy,
-  isHolder,
-  term,
-}: VipMember): string =>
-  [
-    `vip=${addresses.map(({ text }) => text).join()}`,
-    `mac=${mac}`,
-    ...(isHealthy ? ['healthy'] : []),
-    ...(isHolder ? [`holder=${term}`] : []),
-  ].join(' ')
+const byRank = (a: VipMember, b: VipMember): number => Buffer.compare(rankOf(a), rankOf(b))
+
+/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 healthy holder=3 confirmed`. */
+export function printVipMetadata(member: VipMember): string {
+  const words = [`vip=${member.addresses.map(({ text }) => text).join()}`, `mac=${member.mac}`]
+  if (member.isHealthy) words.push('healthy')
+  if (member.isHolder) words.push(`holder=${member.term}`)
+  if (member.isHolder && member.isConfirmed) words.push('confirmed')
+  if (member.follows) words.push(`follows=${member.follows}`)
+  return words.join(' ')
+}
 
 /** Ignores unknown words, so that a later version may add some. */
-export function parseVipMember({
-  name,
-  meta,
-  state,
-}: Pick<MemberRow, 'name' | 'meta' | 'state'>): VipMember {
+export function parseVipMember({ name, meta }: Pick<MemberRow, 'name' | 'meta'>): VipMember {
   const words = new Map(meta.split(' ').map((word) => word.split('=', 2) as [string, string]))
   return {
     name,
@@ -157,6 +168,7 @@ export function parseVipMember({
     isHealthy: words.has('healthy'),
     isHolder: words.has('holder'),
     term: Number(words.get('holder')) & TERM_MAX,
-    isSuspect: state === 'suspect',
+    isConfirmed: words.has('confirmed'),
+    follows: words.get('follows') ?? '',
   }
 }

@@ -149,7 +149,7 @@ class VipDriver implements AsyncDisposable {
       name: place.own.text,
       addresses,
       mac: link?.mac ?? '',
-      isHealthy: health.isHealthy && hasLink,
+      isHealthy: health.isHealthy,
       isHolder: answered.length > 0,
       hasLink,
       isRefused: health.last.result === 'refused',

@@ -1,0 +1,55 @@
+// Drill: vip. After a rollback, the controller of 0.3.0 gives the address of the API server to a Service. Its speaker must yield.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { macOf } from '../../tools/lab/netns.ts'
+import { eventually } from '../support/eventually.ts'
+import { nodeText, poolText, serviceText } from '../support/many-services.ts'
+import { RELEASES, unpackRelease } from '../support/release.ts'
+import { skipOutsideCi } from '../support/skip.ts'
+import { Component } from './support/component-process.ts'
+import { everyAnswer } from './support/responding.ts'
+import { openVipSite } from './support/vip-site.ts'
+
+const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
+const ADVERTISEMENT =
+  '---\n{ apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: { name: all } }\n'
+
+test('a speaker of 0.3.0 leaves the address to each holder', { skip }, async () => {
+  await using site = await openVipSite([4])
+  const { dir, folder, nodes, client } = site
+  const address = site.addresses[0]!
+  const answersOnly = (mac: string) =>
+    eventually(async () => assert.deepEqual(await everyAnswer(client, address), [mac]))
+  const worker = nodeText({
+    node: 'worker',
+    nodeAddress: '192.0.2.4',
+    nodeAsn: 0,
+    address: '',
+    asn: 0,
+  })
+  folder.write(
+    'objects/all.yaml',
+    worker + poolText('all', `${address}/32`) + ADVERTISEMENT + serviceText('web', 'worker'),
+  )
+  const args = [
+    'standalone',
+    `--objects=${dir}/objects`,
+    '--node=worker',
+    `--frr-run-dir=${dir}`,
+    `--frr-config-dir=${dir}`,
+  ]
+  const released = new Component({
+    netns: await site.addMachine('worker', 4),
+    dir,
+    name: 'worker',
+    args,
+  })
+  await released.start(await unpackRelease(RELEASES['0.3.0'], folder.path('release')))
+  await answersOnly(macOf('worker', 'eth0'))
+
+  for (const node of nodes) await Promise.all([node.startServer(), node.vip.start()])
+  const first = await site.settled().catch(site.withLogs)
+  await answersOnly(first.mac)
+  await first.vip.kill('SIGKILL')
+  await answersOnly((await site.settled(site.without(first))).mac)
+})
