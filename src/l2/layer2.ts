@@ -27,8 +27,9 @@ export interface L2Address {
  * - `none`: probe first whether another machine has the address.
  * - `living`: it gives the address up, so clients wait for this node.
  * - `dead`: the gossip says so. If only the gossip is blocked, it still answers, so it is probed for a moment.
+ * - `lost`: the same, but with all three probes, for an address whose needless move costs more than the wait.
  */
-export type LastOwner = 'none' | 'living' | 'dead'
+export type LastOwner = 'none' | 'living' | 'dead' | 'lost'
 
 export const RANK_BYTES = 12
 

@@ -122,7 +122,7 @@ test('the kernel of the former holder is excused for a short time only', () => {
   members[0]!.side = 1
   after(5)
   assert.partialDeepStrictEqual(members[1]!.last!.claim, {
-    lastOwner: 'dead',
+    lastOwner: 'lost',
     kernelMacs: [members[0]!.mac],
   })
   after(6)
@@ -167,4 +167,16 @@ test('a holder whose link returns waits, and old news of the others does not con
   assert.equal(after(5), '0,1')
   members[0]!.side = 0
   assert.equal(after(0), '1')
+})
+
+test('the holder announces once when a member returns, also if it never saw that one hold', () => {
+  const { members } = ring()
+  const [self, ...others] = members.map(({ last }) => last!.self)
+  const own = { ...self!, hasLink: true, isRefused: false }
+  assert.deepEqual(
+    [others, others.slice(1), others, others].map(
+      (seen) => members[0]!.election.decide(own, seen, 1_000).hasNewFollower,
+    ),
+    [false, false, true, false],
+  )
 })

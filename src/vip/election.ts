@@ -46,6 +46,8 @@ export interface VipDecision {
   readonly because: VipReason
   /** This member as the others shall see it. */
   readonly self: VipMember
+  /** A member has begun to follow this one. It may have held the address unseen, so clients need an announcement. */
+  readonly hasNewFollower?: boolean
   /** For each of its addresses. Undefined: this member leaves them alone. */
   readonly claim: Omit<L2Address, 'address' | 'interfaces'> | undefined
 }
@@ -66,6 +68,7 @@ const CLAIMING: readonly VipReason[] = ['elected', 'holding', 'noHealthyMember',
 export class VipElection {
   #term = 0
   #isConfirmed = false
+  #followers: ReadonlySet<string> = new Set()
   #highestTerm = 0
   #linkReadyAt = 0
   #healthyAt = 0
@@ -79,6 +82,7 @@ export class VipElection {
     if (!facts.hasLink) this.#linkReadyAt = now + LINK_RETURN_MS
     const hasLink = now >= this.#linkReadyAt
     const own = { ...facts, hasLink, isHealthy: facts.isHealthy && hasLink }
+    const followersBefore = this.#followers
     this.#noteHolders(own, others, now)
     this.#noteHealth(own, others, now)
     const [best] = others.filter(({ isHolder }) => isHolder).sort(byRank)
@@ -89,8 +93,9 @@ export class VipElection {
       return { because, self: { ...self, isHolder: false }, claim: undefined }
     }
     const kernelMacs = [...this.#holders.keys()]
-    const lastOwner = kernelMacs.length > 0 ? 'dead' : 'none'
-    return { because, self, claim: { rank: rankOf(self), lastOwner, kernelMacs } }
+    const lastOwner = kernelMacs.length > 0 ? 'lost' : 'none'
+    const hasNewFollower = !this.#followers.isSubsetOf(followersBefore)
+    return { because, self, hasNewFollower, claim: { rank: rankOf(self), lastOwner, kernelMacs } }
   }
 
   #reasonOf(self: OwnVipFacts & VipMember, others: readonly VipMember[], now: number): VipReason {
@@ -118,8 +123,9 @@ export class VipElection {
       if (now >= at + FORMER_HOLDER_MS) this.#holders.delete(mac)
     this.#highestTerm = Math.max(this.#highestTerm, this.#term, ...others.map(({ term }) => term))
     this.#term = isHolder ? this.#term || Math.min(this.#highestTerm + 1, TERM_MAX) : 0
-    const isFollowed = others.some(({ follows }) => follows === `${name}/${this.#term}`)
-    this.#isConfirmed = isHolder && (this.#isConfirmed || isFollowed)
+    const followers = others.filter(({ follows }) => follows === `${name}/${this.#term}`)
+    this.#followers = new Set(followers.map((follower) => follower.name))
+    this.#isConfirmed = isHolder && (this.#isConfirmed || followers.length > 0)
   }
 
   #noteHealth({ isHealthy }: OwnVipFacts, others: readonly VipMember[], now: number): void {

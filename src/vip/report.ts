@@ -11,7 +11,7 @@ import type { VipFlags } from './flags.ts'
 import type { ApiCheck, ApiHealth } from './health.ts'
 import type { VipPlace } from './place.ts'
 
-export interface VipState extends Omit<VipDecision, 'claim'> {
+export interface VipState extends Pick<VipDecision, 'because' | 'self'> {
   readonly others: readonly VipMember[]
   readonly strangers: readonly VipMember[]
   readonly health: ApiHealth

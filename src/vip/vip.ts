@@ -131,7 +131,6 @@ class VipDriver implements AsyncDisposable {
   #known: readonly string[] = []
   #seeds = ''
   #metadata = ''
-  #hasRival = false
   #acceptor: Acceptor | undefined
 
   constructor(parts: VipParts) {
@@ -154,14 +153,15 @@ class VipDriver implements AsyncDisposable {
       hasLink,
       isRefused: health.last.result === 'refused',
     }
-    const { because, self, claim } = this.#election.decide(own, others, performance.now())
+    const { because, self, claim, hasNewFollower } = this.#election.decide(
+      own,
+      others,
+      performance.now(),
+    )
     kernel.set(claim ? addresses.filter(({ text }) => answered.includes(text)) : [], link)
     const claimed = claim ? addresses.map((address) => ({ address, interfaces: [], ...claim })) : []
     await layer2.apply(claimed, { allNodesAlive: others.length > 0, hasOtherCandidates: true })
-    const hasRival = self.isHolder && others.some(({ isHolder }) => isHolder)
-    // The other holder has yielded, and clients may have followed it.
-    if (this.#hasRival && !hasRival) layer2.announceAgain()
-    this.#hasRival = hasRival
+    if (hasNewFollower) layer2.announceAgain()
     // The socket stays open without the address, and works again when that returns.
     if (kernel.held[0] === addresses[0])
       this.#acceptor ??= await members.listenAt(addresses[0]!.text)

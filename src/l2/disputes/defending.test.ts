@@ -382,3 +382,17 @@ test('the kernel of a former holder causes no conflict, but another machine does
   until(LATER + 1000)
   assert.deepEqual(take().slice(1), [`${LATER + SETTLE_MS} report 1 ${rival}`])
 })
+
+test('a lost owner gets three probes, and the answer of a kernel does not delay the takeover', () => {
+  const { send, claim, until, take } = run()
+  const entry = addressEntryOf({ ...VIP, interfaces: [], slot: 0, sinceMs: 0, lastOwner: 'lost' })
+  send({ kind: 'put', entries: [entry] }, 0)
+  claim(SOON_MS, RIVAL, '192.0.2.1', { entry, isDirect: true })
+  until(1_000)
+  assert.deepEqual(take(), [
+    `0 ${probe}`,
+    `65 ${probe}`,
+    `130 ${probe}`,
+    '195 announce 192.0.2.1@2',
+  ])
+})

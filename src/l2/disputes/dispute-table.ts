@@ -264,4 +264,4 @@ const conflictOf = (
 
 /** True while this node probes the address of a node that the gossip has declared dead. */
 export const isTakeover = ({ state, entry }: Dispute): boolean =>
-  state === 'probing' && entry.lastOwner === 'dead'
+  state === 'probing' && (entry.lastOwner === 'dead' || entry.lastOwner === 'lost')

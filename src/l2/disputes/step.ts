@@ -108,12 +108,12 @@ function removeLink(table: DisputeTable, index: number): void {
 /** RFC 5227 §2.1: a host probes an address before it uses it. */
 function beginProbing(table: DisputeTable, entry: AddressEntry, link: AnsweringLink, now: number) {
   if (!canAnswerOn(entry, link) || table.find(entry.address.text, link.index)) return
-  const isOfDeadNode = entry.lastOwner === 'dead'
+  const isOfDeadNode = entry.lastOwner === 'dead' || entry.lastOwner === 'lost'
   // Only speakers count as an answer for the address of a dead node, so `skipsProbe` leaves that probe on.
   if (isOfDeadNode ? table.uncontested >= TAKEOVER_PROBES_MAX : table.options.skipsProbe) return
   const dispute = table.open({ entry, link }, now)
   table.enter(dispute, 'probing', now)
-  dispute.unanswered = isOfDeadNode ? PROBES - 1 : 0
+  dispute.unanswered = entry.lastOwner === 'dead' ? PROBES - 1 : 0
   dispute.probeAt = now
   table.wakeAt(now)
 }

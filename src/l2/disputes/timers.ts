@@ -6,7 +6,7 @@
 //   defending   one defense, replies to speakers, and a judgment of each claimant (claimant.ts).
 
 import type { Claimant } from './claimant.ts'
-import { addressAndIndexOf, type Dispute, type DisputeTable, isTakeover } from './dispute-table.ts'
+import { addressAndIndexOf, type Dispute, type DisputeTable } from './dispute-table.ts'
 import { PATIENCE_MS, PROBES, PROBES_PER_SECOND } from './probed-machines.ts'
 
 /** RFC 5227 §2.1.1 waits for seconds, which clients of a new Service would have to wait, too. */
@@ -111,7 +111,7 @@ function sendProbe(table: DisputeTable, dispute: Dispute, now: number): void {
 /** The time from a probe without an answer to the next step. */
 function patienceOf(dispute: Dispute, now: number): number {
   if (dispute.state !== 'probing') return Math.min(PATIENCE_MS, probeGapOf(dispute, now))
-  return isTakeover(dispute) ? TAKEOVER_GAP_MS : NEW_ADDRESS_GAP_MS
+  return dispute.entry.lastOwner === 'dead' ? TAKEOVER_GAP_MS : NEW_ADDRESS_GAP_MS
 }
 
 function runDefense(table: DisputeTable, dispute: Dispute, now: number): void {
