@@ -5,7 +5,6 @@ import type { CommandHelp } from '../program/help.ts'
 import { openLog } from '../program/log.ts'
 import { printData } from '../program/print.ts'
 import { checkedVipFlags, VIP_FLAGS } from '../vip/flags.ts'
-import { buildVipPod } from '../vip/manifest.ts'
 
 const FLAGS = {
   ...VIP_FLAGS,
@@ -30,8 +29,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   if (unexpected !== undefined) throw new UsageError(`unexpected argument "${unexpected}"`)
   const flags = checkedVipFlags(written)
   if (rest[0] === 'manifest') {
-    const { stringify } = await import('yaml')
-    printData(stringify(buildVipPod(flags), { version: '1.1' }).trimEnd())
+    const { renderVipPod } = await import('../vip/manifest.ts')
+    printData(renderVipPod(flags).trimEnd())
     return 0
   }
   if (flags.image !== '') throw new UsageError('--image: only "vip manifest" takes an image')

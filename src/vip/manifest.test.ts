@@ -1,22 +1,19 @@
 // The flags, the Pod that has them, and what the controller makes of that Pod.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { parse } from 'yaml'
 import { build, NAMESPACE, pool, service } from '../../test/support/build.ts'
 import { ControllerRun } from '../../test/support/controller-run.ts'
 import { objectsIn } from '../folder/file-objects.ts'
 import { onlyFlags } from '../program/flags.ts'
 import { remarksOnNetwork } from '../report/remarks/network.ts'
 import { checkedVipFlags, VIP_FLAGS } from './flags.ts'
-import { buildVipPod } from './manifest.ts'
+import { renderVipPod } from './manifest.ts'
 
 const USUAL = '--address 192.0.2.10 --key-file /key'
 const flagsOf = (line: string) => checkedVipFlags(onlyFlags(VIP_FLAGS, line.split(' ')))
 const podOf = (line: string, more: object = {}) =>
-  JSON.parse(
-    JSON.stringify(
-      buildVipPod({ ...flagsOf(line), image: 'ferrule:dev', namespace: NAMESPACE, ...more }),
-    ),
-  )
+  parse(renderVipPod({ ...flagsOf(line), image: 'ferrule:dev', namespace: NAMESPACE, ...more }))
 
 for (const [more, words] of Object.entries({
   '--address 192.0.2.11': /--address: 192\.0\.2\.11 is a second IPv4/,

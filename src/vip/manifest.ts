@@ -1,13 +1,14 @@
-// Builds the static Pod that runs `ferrule vip` with the given flags.
+// Renders the static Pod that runs `ferrule vip` with the given flags.
 import { isAbsolute } from 'node:path'
+import { stringify } from 'yaml'
 import { VIP_LABEL } from '../api/annotations.ts'
 import type { Address } from '../net/address.ts'
 import { flagName, UsageError } from '../program/flags.ts'
 import { VIP_FLAGS, type VipFlags } from './flags.ts'
 
-export function buildVipPod(
+export function renderVipPod(
   flags: VipFlags & Readonly<Record<'image' | 'namespace', string>>,
-): object {
+): string {
   const { image, namespace, metricsHost, metricsPort } = flags
   if (!/^\w\S*$/.test(image)) throw new UsageError('name the image of Ferrule: --image NAME:TAG')
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace)) {
@@ -34,7 +35,7 @@ export function buildVipPod(
     },
     volumeMounts: files.map(([mountPath, name]) => ({ name, mountPath, readOnly: true })),
   }
-  return {
+  const pod = {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: 'ferrule-vip', namespace, labels: { [VIP_LABEL]: 'true' } },
@@ -47,6 +48,8 @@ export function buildVipPod(
       volumes: files.map(([path, name]) => ({ name, hostPath: { path, type: 'File' } })),
     },
   }
+  // The kubelet reads YAML 1.1, in which more words need quotes.
+  return stringify(pod, { version: '1.1' })
 }
 
 /** Leaves the defaults out. */
