@@ -142,7 +142,18 @@ suite('forged packets', { skip }, () => {
 
   test('forged segments do not make a node give up an idle connection', { timeout }, async () => {
     await site.route('n1')
+    await nft(
+      netnsOf('n1'),
+      'table inet trial { set first { typeof tcp sequence; flags dynamic; }; }',
+    )
+    await using _ = await withChain(
+      netnsOf('n1'),
+      `prerouting priority -450; ip saddr ${CLIENT.v4} tcp flags syn add @first { tcp sequence }`,
+    )
     const talk = await site.connect(ROUTED.v4)
+    const [, first] = /elements = \{ (\d+) \}/.exec(
+      await nft(netnsOf('n1'), 'list set inet trial first'),
+    )!
     await site.route('n2')
     const n2 = netnsOf('n2')
     const forged = {
@@ -151,6 +162,8 @@ suite('forged packets', { skip }, () => {
       port: Number(talk.port),
       kind: 'ack',
       hopLimit: 64,
+      // Far ahead of the window. The owner's conntrack takes a segment behind it for a late one, and answers the question.
+      sequence: (Number(first) + 2 ** 30) % 2 ** 32,
     } as const
     await asClient(forged, 'n2')
     assert.match(await nft(n2, 'list set ip ferrule asked'), /elements/)

@@ -6,6 +6,8 @@ export interface ForgedPacket {
   readonly port: number
   readonly kind: 'syn' | 'ack' | 'udp'
   readonly hopLimit: number
+  /** Of a segment. */
+  readonly sequence?: number
   /** The length of a datagram, and the identification of its packet. */
   readonly signature?: readonly [number, number]
 }
@@ -17,10 +19,11 @@ function checksumOf(bytes: Buffer): number {
 }
 
 export function frameOf(macs: Record<'from' | 'to', string>, packet: ForgedPacket): Buffer {
-  const { from, to, port, kind, hopLimit, signature = [8, 0] } = packet
+  const { from, to, port, kind, hopLimit, sequence = 1, signature = [8, 0] } = packet
   const flags = kind === 'syn' ? '02' : '10'
+  const number = sequence.toString(16).padStart(8, '0')
   const body = Buffer.from(
-    kind === 'udp' ? '0000005000000000' : `00000050000000010000000150${flags}ffff00000000`,
+    kind === 'udp' ? '0000005000000000' : `00000050${number}0000000150${flags}ffff00000000`,
     'hex',
   )
   const protocol = kind === 'udp' ? 17 : 6
