@@ -82,7 +82,9 @@ for (const [where, setUp, table] of [
     site.put('web', ...servedObjects('web', ...BOTH))
     await eventually(() => {
       for (const address of BOTH) {
-        assert.ok(site.wire.senders('answer', address, 0).some(({ mac }) => mac === OTHER_MAC))
+        assert.ok(
+          site.wire.senders('other-answer', address, 0).some(({ mac }) => mac === OTHER_MAC),
+        )
         assert.ok(site.wire.senders('announcement', address, 0).some(({ vlan }) => vlan === 100))
       }
     }, PATIENCE.timeoutMs)

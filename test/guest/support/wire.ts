@@ -30,8 +30,13 @@ export interface Sender {
 }
 
 export interface WireFrame extends Sender {
-  /** `question`: an ARP request that claims nothing, such as a probe. `announcement`: a claim to all machines. */
-  readonly kind: 'answer' | 'announcement' | 'question'
+  /**
+   * - `answer`: to a question of `ask`.
+   * - `other-answer`: to another machine, such as a speaker, which may probe at any time.
+   * - `announcement`: a claim to all machines.
+   * - `question`: an ARP request that claims nothing, such as a probe.
+   */
+  readonly kind: 'answer' | 'other-answer' | 'announcement' | 'question'
   readonly address: string
   /** `performance.now()` when the test read the frame. */
   readonly at: number
@@ -147,7 +152,8 @@ export class Wire implements Disposable {
 }
 
 function claimIn(frame: Buffer): Pick<WireFrame, 'kind' | 'address' | 'mac'> | undefined {
-  const kind = frame[0]! & 1 ? 'announcement' : 'answer'
+  const answer = readMac(frame, 0) === ASKER.mac ? 'answer' : 'other-answer'
+  const kind = frame[0]! & 1 ? 'announcement' : answer
   const type = frame.readUint16BE(12)
   if (type === ETHERTYPE.ipv6 && frame[20] === 58 && frame[54] === NEIGHBOR_ADVERTISEMENT) {
     const target = addressOf(6, BigInt(`0x${frame.toString('hex', 62, 78)}`))
