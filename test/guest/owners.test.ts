@@ -110,7 +110,8 @@ suite('three nodes', () => {
     const machine = ['link add vm up master br0 type veth peer name vm-end', 'link set vm-end up']
     await site.ip('n1', 'link add br0 up type bridge', 'link set eth1.100 master br0', ...machine)
     await answeredBy(...NODES)
-    const reason = await speakers.get('n1')!.tells(/its uplink eth1.100 has no carrier/)
+    // The kernel reports the card before its VLAN, and the speaker may withdraw between the two messages.
+    const reason = await speakers.get('n1')!.tells(/br0: its uplink eth1(\.100)? has no carrier/)
     await site.sw.ip('link set n1-eth1 down')
     await answeredBy('n2', 'n3')
     await reason.line()

@@ -230,6 +230,11 @@ for (const [name, stack, why] of [
     `${BRIDGE}, bond0.5 vlan on bond0 in br0 off, bond0 bond off, eth0 card in bond0 off`,
     'its uplink bond0.5 has no carrier',
   ],
+  [
+    'a bridge on a VLAN whose loss the kernel has not reported yet',
+    `${BRIDGE}, eth0.5 vlan on eth0 in br0, eth0 card off`,
+    CUT,
+  ],
   ['a bond that does not watch its ports', 'bond0 bond, eth0 veth in bond0 off', CUT],
   ['a bridge on such a bond', `${BRIDGE}, bond0 bond in br0, eth0 card in bond0 off`, CUT],
   ['a bridge without an uplink', `${BRIDGE}, eth0 veth in br0 off, vm2 tun in br0 off`, undefined],

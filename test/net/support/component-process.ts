@@ -79,11 +79,12 @@ export class Component {
   /** Finds a log line that is written after this call. Call `line` to wait for it. */
   async tells(what: RegExp): Promise<{ line(): Promise<string> }> {
     const from = (await this.log()).length
-    const found = async () =>
-      (await this.log())
-        .slice(from)
-        .split('\n')
-        .find((line) => what.test(line))
+    const found = async () => {
+      const lines = (await this.log()).slice(from).split('\n')
+      const match = lines.find((line) => what.test(line))
+      if (match === undefined) throw new Error(`its last lines:\n${lines.slice(-20).join('\n')}`)
+      return match
+    }
     const { name } = this.#options
     return { line: () => until(`${name} logs ${what}`, found, { timeoutMs: 180_000 }) }
   }
