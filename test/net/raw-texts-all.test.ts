@@ -131,6 +131,10 @@ for (const version of await frrVersions()) {
         await node.frr.stop()
         await node.frr.startAll()
         assertSameState(await node.settles({ inForce: [MIXED] }), before)
+        // The entry would stay if the speaker had taken it for the effect of another line.
+        const shorter = MIXED.replace(/^ip prefix-list .*\n/m, '')
+        await node.setText('rawConfig', shorter)
+        await node.settles({ inForce: [shorter] })
         await node.setText('rawConfig')
         assertSameState(await node.settles({}), plain)
       }))

@@ -9,7 +9,7 @@ import { eventually } from '../../../test/support/eventually.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer, type VtyServerOptions } from '../../../test/support/frr/vty-server.ts'
 import { type StoppedClock, stopClock } from '../../../test/support/stopped-clock.ts'
-import { socketOf } from '../daemons/daemons.ts'
+import { LOADED_AFTER_MS, socketOf } from '../daemons/daemons.ts'
 import { EXTRAS_MARK } from '../raw/split.ts'
 import { equalTrees, parseTree } from '../syntax/tree.ts'
 import { type FrrClient, openFrr } from './apply.ts'
@@ -609,6 +609,7 @@ test('a user’s line that FRR accepted before is not blamed for the end of bgpd
   await assert.rejects(frr.apply(conf))
   endsWith = ''
   isEnding = false
+  lab.clock.advance(LOADED_AFTER_MS)
   assert.notEqual((await frr.apply(conf)).kind, 'rejected')
 })
 
@@ -630,3 +631,38 @@ test('a bfdd that starts in the middle of a change keeps its profiles, and the r
   assert.ok(lab.simulated.profiles.has('fast'))
   assert.notEqual((await frr.apply(conf)).kind, 'rejected')
 })
+
+const WITH_TEXT = `bgp route-map delay-timer 0\n${EXTRAS_MARK}\nroute-map mine permit 10\n match old\nexit\n`
+
+for (const [name, meanwhile, isSent] of [
+  [
+    'nothing while it loads the raw text from frr.conf',
+    (lab: Lab) => lab.simulated.take(['route-map mine permit 10'], 'match old'),
+    false,
+  ],
+  [
+    'the raw text when the time for frr.conf is over',
+    (lab: Lab) => lab.clock.advance(LOADED_AFTER_MS),
+    true,
+  ],
+  ['the raw text at once if frr.conf lacks it', undefined, true],
+] as const) {
+  test(`an FRR that has just started gets ${name}`, async (t) => {
+    let readingsLeft = Number.POSITIVE_INFINITY
+    await using lab = new Lab(t, await mkdtemp(join(tmpdir(), 'apply-')))
+    await lab.serve('bgpd', {
+      override: (line) => {
+        if (line === 'show running-config' && --readingsLeft === 0) meanwhile?.(lab)
+        return undefined
+      },
+    })
+    await (await lab.frr()).apply(WITH_TEXT)
+    lab.simulated.entries.delete('mine 10')
+    lab.sent('bgpd')
+    if (!meanwhile) await rm(join(lab.dir, 'frr.conf'))
+    readingsLeft = 6
+    await (await lab.frr()).apply(WITH_TEXT)
+    assert.equal(lab.sent('bgpd').includes('match old'), isSent)
+    lab.assertRuns(WITH_TEXT)
+  })
+}

@@ -250,6 +250,9 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const base = known
       ? this.#knownBase(known, isShort ? change.before : known.text)
       : await this.#readBase({ isCorrection: true })
+    const hasWaited =
+      !this.#applied && (await this.#raw.awaitLoad(() => this.#storedText(), this.#checks.loadedAt))
+    if (hasWaited) return await this.#applyAfresh(text)
     const daemons = [...base.vtys.keys()]
     const wanted = parseTree(own, this.#raw.overlay)
     const unsendable = findUnsendable(wanted)

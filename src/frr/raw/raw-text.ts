@@ -1,5 +1,6 @@
 // Makes FRR run the raw text of users as it would from a file, or none of a new text. Ferrule cannot know what a line means,
 // so it gives FRR the new lines, measures their effects, and then undoes the effects of the lines that have gone.
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { ROUTE_MAP_DELAY } from '../diff/map-removal.ts'
 import { linesIn } from '../diff/printed-forms.ts'
@@ -56,6 +57,8 @@ export interface RawFailure extends WalkFailure {
 /** To remove a line may remove others, and FRR then gets those again. The limit ends a text that never settles. */
 const ROUNDS_MAX = 5
 
+const LOAD_POLL_MS = 200
+
 const NONE: RawInForce = { text: '', isWhole: true, idle: [], effects: [] }
 
 /** Each new line costs a reading of FRR's configuration, and changes of routes wait meanwhile. */
@@ -110,6 +113,25 @@ export class RawKeeper {
     }
   }
 
+  /**
+   * Waits while vtysh loads frr.conf, at most until `deadline`. Returns whether it waited. The file's lines would count as
+   * effects of those that Ferrule sends meanwhile. The text ends the file, so the load is over when FRR shows its effects.
+   */
+  async awaitLoad(conf: () => Promise<string>, deadline: number): Promise<boolean> {
+    if (this.text === '' || performance.now() >= deadline) return false
+    // After a reboot of the node the effects are still known, but the file is without the text.
+    const effects = this.#effectsWithin(splitConf(await conf()).raw)
+    // One connection for all readings: mgmtd 10.3 can lose the file if a connection ends during the load.
+    await using shell = await Shell.open(this.#options.runDir)
+    let hasWaited = false
+    while (performance.now() < deadline && !effects.every((effect) => holds(effect, shell))) {
+      hasWaited = true
+      await delay(LOAD_POLL_MS)
+      await shell.read()
+    }
+    return hasWaited
+  }
+
   async screen(text: string, version: string | undefined): Promise<RawRejection | undefined> {
     const { runDir, log } = this.#options
     try {
@@ -146,8 +168,12 @@ export class RawKeeper {
 
   /** The effects of the lines that this text still has. */
   overlayWithin(text: string): Overlay {
+    return overlayOf(this.#effectsWithin(text))
+  }
+
+  #effectsWithin(text: string): LineEffect[] {
     const lines = new Set(commandsIn(text).map(({ line }) => line))
-    return overlayOf(this.#inForce.effects.filter((effect) => lines.has(lineOf(effect))))
+    return this.#inForce.effects.filter((effect) => lines.has(lineOf(effect)))
   }
 
   async #run(shell: Shell, change: RawChange): Promise<WalkFailure | undefined> {
