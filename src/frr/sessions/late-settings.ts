@@ -2,6 +2,7 @@
 // of them a session uses. Separate from settings-in-use.ts, because only a running speaker can know them.
 import type { LateSetting } from '../diff/resets.ts'
 import { type BgpSession, isSameStart, placeKey, type SessionStart } from './sessions.ts'
+import { isAgreed, type SettingsInUse } from './settings-in-use.ts'
 
 interface LateSession {
   readonly start: SessionStart
@@ -13,7 +14,8 @@ export type LateSettings = ReadonlyMap<string, LateSession>
 
 export const NO_LATE_SETTINGS: LateSettings = new Map()
 
-type CountedSession = Pick<BgpSession, 'vrf' | 'peer' | 'isUp' | 'established' | 'startedAt'>
+type CountedSession = Pick<BgpSession, 'vrf' | 'peer' | 'isUp' | 'established' | 'startedAt'> &
+  Partial<SettingsInUse>
 
 /** Adds what FRR took last, and forgets sessions that have ended since. */
 export function addLateSettings(
@@ -28,7 +30,10 @@ export function addLateSettings(
     const own = taken.filter(
       (setting) => setting.neighbor === peer && (setting.vrf ?? 'default') === vrf,
     )
-    const all = own.reduce(withSetting, lateSettingsOf(known, session))
+    // A change can take seconds, and a session that came up meanwhile may have the new value.
+    const all = own
+      .reduce(withSetting, lateSettingsOf(known, session))
+      .filter((setting) => !isAgreed(setting, session.holdTime))
     if (all.length > 0) next.set(placeKey(session), { start: session, settings: all })
   }
   return next

@@ -91,6 +91,19 @@ test('of several changes of a setting, the value before the first is in use', ()
   assert.deepEqual(lateSettingsOf(reverted, session), [])
 })
 
+for (const next of [30, 60]) {
+  test(`a session that came up during a change has the new hold time, so ${next} s are pending later`, () => {
+    const seen = [{ ...session, holdTime: { seconds: 15, configuredSeconds: 30 } }]
+    const first = addLateSettings(NO_LATE_SETTINGS, [late('timers', '5 30', '5 15')], seen)
+    const second = addLateSettings(first, [late('timers', '5 15', `5 ${next}`)], seen)
+    const agreed = { holdSeconds: 15, keepaliveSeconds: 5 }
+    assert.deepEqual(settingsInUse(agreed, configured(next, 5), lateSettingsOf(second, session)), {
+      holdTime: { seconds: 15, configuredSeconds: next, isOfNeighbor: false },
+      pending: [{ setting: 'holdTime', inUse: '15s', configured: `${next}s` }],
+    })
+  })
+}
+
 test('a session that restarts uses all settings', () => {
   const known = addLateSettings(NO_LATE_SETTINGS, [late('tcp-mss', '1000')], [session])
   const restarted = { ...session, established: 2 }

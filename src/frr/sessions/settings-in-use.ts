@@ -52,8 +52,7 @@ export function settingsInUse(
   const { holdSeconds: seconds, keepaliveSeconds } = agreed
   const { holdSeconds: configuredSeconds } = timers
   const timersBefore = late?.find(({ setting }) => setting === TIMERS)?.before
-  const proposed =
-    timersBefore === undefined ? configuredSeconds : Number(timersBefore.split(' ')[1])
+  const proposed = timersBefore === undefined ? configuredSeconds : holdSecondsIn(timersBefore)
   // The next session gets at most the configured time, and more than now only if this side asked for the present one.
   const isHoldPending =
     seconds > configuredSeconds || (seconds === proposed && seconds < configuredSeconds)
@@ -86,6 +85,12 @@ export function settingsInUse(
     ...(pending.length > 0 ? { pending } : {}),
   }
 }
+
+/** True if a session with this hold time shows that it has the new value. */
+export const isAgreed = ({ setting, after = '' }: LateSetting, holdTime?: HoldTimeInUse): boolean =>
+  setting === TIMERS && holdSecondsIn(after) === holdTime?.seconds
+
+const holdSecondsIn = (timers: string): number => Number(timers.split(' ')[1])
 
 const TIMERS = 'timers'
 /** FRR says which values of these are in use. */
