@@ -8,6 +8,8 @@ export interface Behaviour {
   readonly facts: ReadonlyMap<string, string>
   /** Names the TCP connection. Undefined unless the session has been up for 2 s: with BFD, many come up twice. */
   readonly connection: string | undefined
+  /** Messages wait in bgpd. */
+  readonly hasQueue: boolean
 }
 
 type Json = Record<string, unknown>
@@ -61,6 +63,7 @@ export async function observe(site: Site, sessions: readonly Session[]): Promise
     return {
       facts: new Map([...facts, ...flatten('routes', received.get(nameOf(lane)) ?? {})]),
       connection: isSteady ? `${row.hostLocal} ${row.portLocal}` : undefined,
+      hasQueue: isSteady && Number((row.messageStats as Json).depthOutq) > 0,
     }
   })
 }

@@ -182,6 +182,11 @@ class EditedNode implements AsyncDisposable {
     let differences: string[][] = []
     const agree = async (mayPend: boolean) => {
       const [own, wanted] = [await observe(site, sessions), await observe(fresh, sessions)]
+      // The fresh FRR has no speaker that wakes its writing thread (see `flushQueue`), and a KEEPALIVE may never come.
+      for (const { neighbor } of sessions.filter((_, at) => wanted[at]!.hasQueue)) {
+        console.log(`messages for ${neighbor} wait in the fresh FRR`)
+        await fresh.frr.vtysh(`clear bgp ${neighbor} soft out`)
+      }
       const { rows } = (await this.#status()).speaker!.sessions
       pending = rows.filter((row) => mayPend && row.pending).map(({ peer }) => peer)
       this.#last = own
