@@ -41,7 +41,8 @@ const waitFor = ({ server }: ControlPlane, name: string) =>
   server.kubectl(
     'wait',
     '--for=condition=ferrule.dev/Announced',
-    '--timeout=2m',
+    // It runs beside several other waits of a step, and must outlast them.
+    '--timeout=5m',
     '-n',
     SHOP,
     `svc/${name}`,
