@@ -151,6 +151,21 @@ for (const version of await frrVersions()) {
       },
     )
 
+    step("no edit is pending while the router's hold time of 90 s is the limit", async () => {
+      const holdTime = async () => (await json()).sessions[0]!.holdTime
+      const configure = async (seconds: number) => {
+        await node.write('peer.yaml', peerText(NEIGHBOR, { holdTime: `${seconds}s` }))
+        await eventually(async () => assert.equal((await holdTime())?.configuredSeconds, seconds))
+      }
+      await configure(120)
+      assert.equal((await clear(PEER, '--yes')).exitCode, 0)
+      await eventually(async () => assert.equal((await holdTime())?.isOfNeighbor, true))
+      for (const seconds of [90, 150, 90]) {
+        await configure(seconds)
+        assert.deepEqual(await settings(), [90])
+      }
+    })
+
     step('`ferrule clear` asks on a terminal, and does nothing after a no', async () => {
       const dropped = async () => (await json()).sessions[0]!.dropped
       const before = await dropped()

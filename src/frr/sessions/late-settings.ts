@@ -17,12 +17,14 @@ export const NO_LATE_SETTINGS: LateSettings = new Map()
 type CountedSession = Pick<BgpSession, 'vrf' | 'peer' | 'isUp' | 'established' | 'startedAt'> &
   Partial<SettingsInUse>
 
-/** Adds what FRR took last, and forgets sessions that have ended since. */
+/** Adds what FRR took last, and forgets sessions that have ended since. `earlier` has the sessions before that change. */
 export function addLateSettings(
   known: LateSettings,
   taken: readonly LateSetting[],
   sessions: readonly CountedSession[],
+  earlier: readonly CountedSession[] = [],
 ): LateSettings {
+  const starts = new Map(earlier.map((session) => [placeKey(session), session]))
   const next = new Map<string, LateSession>()
   for (const session of sessions) {
     const { vrf, peer, isUp } = session
@@ -30,10 +32,12 @@ export function addLateSettings(
     const own = taken.filter(
       (setting) => setting.neighbor === peer && (setting.vrf ?? 'default') === vrf,
     )
+    const start = starts.get(placeKey(session))
+    const wasUp = start !== undefined && isSameStart(start, session)
     // A change can take seconds, and a session that came up meanwhile may have the new value.
     const all = own
       .reduce(withSetting, lateSettingsOf(known, session))
-      .filter((setting) => !isAgreed(setting, session.holdTime))
+      .filter((setting) => wasUp || !isAgreed(setting, session.holdTime))
     if (all.length > 0) next.set(placeKey(session), { start: session, settings: all })
   }
   return next

@@ -104,6 +104,19 @@ for (const next of [30, 60]) {
   })
 }
 
+for (const [what, earlier, isLate] of [
+  ['was up', session, true],
+  ['was down', { ...session, isUp: false, established: 0 }, false],
+  ['has restarted', { ...session, startedAt: 60_000 }, false],
+] as const) {
+  test(`an edit sets the hold time in use, and the session ${what}`, () => {
+    const seen = [{ ...session, holdTime: { seconds: 15, configuredSeconds: 30 } }]
+    const taken = [late('timers', '5 30', '5 15')]
+    const known = addLateSettings(NO_LATE_SETTINGS, taken, seen, [earlier])
+    assert.deepEqual(lateSettingsOf(known, session), isLate ? taken : [])
+  })
+}
+
 test('a session that restarts uses all settings', () => {
   const known = addLateSettings(NO_LATE_SETTINGS, [late('tcp-mss', '1000')], [session])
   const restarted = { ...session, established: 2 }

@@ -124,9 +124,10 @@ export class BgpLoop {
 
   async #apply(world: SpeakerWorld): Promise<void> {
     const { sessions } = this.#options
+    const earlier = sessions.sessions()
     const { plan, isTaken, error } = await this.#driver.apply(world, this.#planner.plan(world))
     const { accepted, applied, bytes, announcedBefore } = this.#driver
-    if (applied?.late && applied !== this.#state?.applied) sessions.addLate(applied.late)
+    if (applied?.late && applied !== this.#state?.applied) sessions.addLate(applied.late, earlier)
     sessions.follow(plan.frr)
     this.#holdTimes.follow({ isTaken })
     const rejected = this.#driver.problems()

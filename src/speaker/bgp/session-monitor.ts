@@ -102,8 +102,8 @@ export class SessionMonitor {
   }
 
   /** FRR took these settings just now. Sessions that are up use them only after their next start. */
-  addLate(taken: readonly LateSetting[]): void {
-    this.#late = addLateSettings(this.#late, taken, this.sessions())
+  addLate(taken: readonly LateSetting[], earlier: readonly PeerSession[]): void {
+    this.#late = addLateSettings(this.#late, taken, this.sessions(), earlier)
   }
 
   /** Daemons that do not answer, each with the reason. */
