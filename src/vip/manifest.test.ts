@@ -6,6 +6,7 @@ import { build, NAMESPACE, pool, service } from '../../test/support/build.ts'
 import { ControllerRun } from '../../test/support/controller-run.ts'
 import { objectsIn } from '../folder/file-objects.ts'
 import { onlyFlags } from '../program/flags.ts'
+import { remarksOnAddresses } from '../report/remarks/addresses.ts'
 import { remarksOnNetwork } from '../report/remarks/network.ts'
 import { checkedVipFlags, VIP_FLAGS } from './flags.ts'
 import { renderVipPod } from './manifest.ts'
@@ -75,6 +76,22 @@ test('no Service gets the address until the Pod is gone', () => {
   )
   assert.deepEqual(run.delete(mirror()), { any: '192.0.2.11', thief: '192.0.2.10' })
 })
+
+for (const [title, objects, codes] of [
+  ['without a pool', [mirror()], ['external-ip-of-api-server']],
+  ['in a pool', [mirror(), LAN], ['external-ip-of-api-server']],
+  ['without the Pod', [LAN], ['external-ip-in-pool']],
+  ["with a tenant's Pod", [mirror('tenant')], []],
+] as const) {
+  test(`the warning about the address in externalIPs: ${title}`, () => {
+    const spec = { type: 'ClusterIP', externalIPs: ['198.51.100.1', '192.0.2.10'] }
+    const { snapshot } = new ControllerRun(...objects, service('web', spec))
+    assert.deepEqual(
+      remarksOnAddresses(snapshot.world(0), []).map(({ path, code }) => [path, code]),
+      codes.map((code) => ['spec.externalIPs[1]', code]),
+    )
+  })
+}
 
 const sharer = (name: string, port: number) =>
   service(name, { ports: [port] }, { annotations: { 'metallb.io/allow-shared-ip': 'k' } })

@@ -152,6 +152,15 @@ test('the printed Pod on kubelets', { skip: await skipWithoutNodes() }, async (t
     assert.equal((await servingNode()).name, holder.name)
   })
 
+  step('`ferrule check` names a Service that has an address in its externalIPs', async () => {
+    const spec = { type: 'ClusterIP', ports: [{ port: 8080 }], externalIPs: [ADDRESSES[0]] }
+    await server.apply(JSON.stringify(service('external', spec)))
+    const warning = /default\/external.*192\.0\.2\.10 is the address of the API server/
+    assert.match(await page.run('ferrule check || true'), warning)
+    await server.kubectl('delete', 'service', 'external')
+    assert.doesNotMatch(await page.run('ferrule check || true'), warning)
+  })
+
   step('the routes of the holder do not have the shared address as their next hop', async () => {
     const shown = await cluster.router.vtysh(`show bgp ipv6 unicast ${OF_SERVICE[1]}/128`)
     assert.doesNotMatch(shown, new RegExp(`${ADDRESSES[1]}\\b`))

@@ -1,5 +1,5 @@
 // Pure. The warnings about addresses in use: a reservation that they contradict, a count that is not met,
-// and `externalIPs` inside a pool. None of these moves an address.
+// and `externalIPs` that belong to a pool or to the API server. None of these moves an address.
 import type { Service } from '../../api/core.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
 import { refOfKind } from '../../config/objects.ts'
@@ -15,8 +15,10 @@ import { parseAddress } from '../../net/address.ts'
 /** `others` are more Services that it concerns. */
 type Remark = readonly [path: string, code: string, message: string, others?: readonly string[]]
 
+type AddressWorld = Pick<World, 'config' | 'services' | 'namespace' | 'apiAddresses'>
+
 export function remarksOnAddresses(
-  { config, services, namespace }: Pick<World, 'config' | 'services' | 'namespace'>,
+  { config, services, namespace, apiAddresses = [] }: AddressWorld,
   decisions: readonly ServiceDecision[],
 ): Problem[] {
   const index = indexPools(config.pools)
@@ -28,7 +30,7 @@ export function remarksOnAddresses(
   const ofServices = [...services.values()].flatMap((service) => {
     const decision = decisionAt(decisions, serviceKey(service))
     const remarks = [
-      ...externalAddresses(service, index, decision?.addresses ?? []),
+      ...externalAddresses(service, index, { own: decision?.addresses ?? [], apiAddresses }),
       ...(decision?.addresses.length ? unmet(service, decision, { index, aside, waiting }) : []),
     ]
     const ref = refOfKind(service, 'Service')
@@ -68,13 +70,22 @@ function misspeltNames(
 }
 
 /** Some Gateways write their address there. */
-const externalAddresses = ({ spec }: Service, index: PoolIndex, own: readonly string[]): Remark[] =>
+const externalAddresses = (
+  { spec }: Service,
+  index: PoolIndex,
+  { own, apiAddresses }: Record<'own' | 'apiAddresses', readonly string[]>,
+): Remark[] =>
   (spec.externalIPs ?? []).flatMap((text, at): Remark[] => {
     const address = parseAddress(text)
+    const path = `spec.externalIPs[${at}]`
+    if (address && apiAddresses.includes(address.text)) {
+      const message = `${text} is the address of the API server. kube-proxy takes this Service's ports of that address, and Ferrule cannot prevent that; use another address`
+      return [[path, 'external-ip-of-api-server', message]]
+    }
     const pool = address && !own.includes(address.text) && poolHolding(index, address)
     if (!pool) return []
     const message = `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; use the annotation metallb.io/loadBalancerIPs instead`
-    return [[`spec.externalIPs[${at}]`, 'external-ip-in-pool', message]]
+    return [[path, 'external-ip-in-pool', message]]
   })
 
 interface Inventory {
