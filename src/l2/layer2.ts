@@ -73,8 +73,15 @@ export interface L2Conflict {
   readonly ip?: string
   /** The time of the latest report, in milliseconds since 1970. */
   readonly at: number
-  /** The other machine is a speaker of Ferrule, so the gossip between it and this node is blocked. */
+  /** The other machine is a speaker of this cluster. Without a `cause`, the gossip between it and this node is blocked. */
   readonly isSpeaker?: boolean
+  /**
+   * - `otherCluster`: a speaker of another cluster answers for the address.
+   * - `waitingCluster`: a speaker of another cluster is elected for the address, too, and stays silent.
+   * - `deafSpeaker`: the speaker announces the address and answers no probe, so it sends but does not receive.
+   * - `noApiServer`: this node has lost the API server, and yields to a speaker that has not.
+   */
+  readonly cause?: 'otherCluster' | 'waitingCluster' | 'deafSpeaker' | 'noApiServer'
   /** This node does not answer for the address, because the other machine does. */
   readonly isSilent?: boolean
   /** With `isSilent`: other interfaces on which this node still answers clients of the address. Absent without any. */

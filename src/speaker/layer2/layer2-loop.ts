@@ -32,6 +32,8 @@ export interface Layer2State
   /** True when the responder answers as planned. */
   readonly isTaken: boolean
   readonly conflicts: readonly L2Conflict[]
+  /** The members that have lost the API server while others reach it, sorted. They rank last. Absent without any. */
+  readonly withoutApiServer?: readonly string[] | undefined
 }
 
 /** The part of `Gossip` that the speaker uses. */
