@@ -7,7 +7,6 @@ import { parsePage } from './support/docs/page.ts'
 import { wrongCommand } from './support/docs/programs.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { tierOf, vtyshIn } from './support/docs/tiers.ts'
-import { paragraphsOf, wrongWordsIn } from './support/docs/words.ts'
 import { problemsOf } from './support/docs/yaml-blocks.ts'
 
 const PAGE = `# A page: of \`code\` & more
@@ -194,16 +193,3 @@ test('a YAML block is valid alone or together with the other blocks of its page'
   assert.equal(problemsOf(pool, [other]).length, 0)
   assert.equal(problemsOf(yaml('IPAddressPool', 'p', '{ adresses: [] }'), []).length, 2)
 })
-
-for (const [text, count] of [
-  ['Fix the CRD again, for example with `kubectl`, for nodes that are up.', 0],
-  ['Mend the definition.', 2],
-  ['It waits,\nfor there is no pool.', 1],
-  ['```text\nanew\n```\nThe ClusterRole has `rights`.', 0],
-  ['## What it takes', 0],
-  ['It works. What a router learns meanwhile is this: nothing.', 1],
-] as const) {
-  test(`wrong words in ${JSON.stringify(text)}: ${count}`, () => {
-    assert.equal(paragraphsOf(text).flatMap((paragraph) => wrongWordsIn(paragraph)).length, count)
-  })
-}

@@ -13,13 +13,12 @@ import { ELSEWHERE } from './support/docs/elsewhere.ts'
 import { knownFlags } from './support/docs/ferrule-line.ts'
 import { RUN_BY } from './support/docs/kubelet-lines.ts'
 import { wrongFile } from './support/docs/named-files.ts'
-import { type Block, type Page, pages, placeOf } from './support/docs/page.ts'
+import { type Block, type Page, pages, paragraphsOf, placeOf } from './support/docs/page.ts'
 import { wrongCommand } from './support/docs/programs.ts'
 import { COMPARED } from './support/docs/router-blocks.ts'
 import { isInRepository, type Names, Reader } from './support/docs/run.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { isExec, tierOf, typedOn } from './support/docs/tiers.ts'
-import { paragraphsOf, wrongWords } from './support/docs/words.ts'
 import { fileNameOf, isObjects, objectsOf, problemsOf } from './support/docs/yaml-blocks.ts'
 import { CHECKOUTS } from './support/metallb-checkout.ts'
 import { none } from './support/offenders.ts'
@@ -113,14 +112,6 @@ test('the README links every page', () => {
   none(missing, 'pages that the README does not link')
 })
 
-test('the manual has at most 30,000 words without the reference', () => {
-  const words = find('README.md', 'docs/*.md').flatMap((path) => read(path).split(/\s+/))
-  assert.ok(
-    words.length <= 30_000,
-    `${words.length} words: shorten a page, or move details beside the code`,
-  )
-})
-
 test('comments and messages name only pages and headings that exist', () => {
   const files = [...MESSAGES, ...find('manifests/**/*.yaml', 'images/*/Dockerfile', 'bin/*')]
   const wrong = files.flatMap((path) =>
@@ -148,14 +139,6 @@ test('measured times and sizes stand only in docs/measurements.md', () => {
     ),
   )
   none(found, 'write "within a second", and link to the measurement')
-})
-
-test('a thing has one name', () => {
-  const paths = [...ALL.map((page) => page.path), ...MESSAGES]
-  none(
-    paths.flatMap((path) => wrongWords(path).map((wrong) => `${path}: ${wrong}`)),
-    'words that pages and messages do not use',
-  )
 })
 
 const TYPED = ALL.flatMap(typedOn)

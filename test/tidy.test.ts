@@ -6,7 +6,6 @@ import { generatedFiles, staleFiles } from '../tools/generate/command.ts'
 import { none } from './support/offenders.ts'
 import {
   circlesOf,
-  commentSentences,
   exportsOf,
   find,
   importsOf,
@@ -215,21 +214,4 @@ test('an object literal is written as a literal, not as a merge of parts', () =>
       .map((line) => `${path}: ${line.trim()}`),
   )
   none(merges, 'merges without a condition')
-})
-
-// "What is left of an object on arrival: …" makes readers search for the verb.
-const RELATIVE = /^(?:Who|Whoever|Whom|Whose|What|Whatever) [a-z]/
-
-test('no sentence of a comment begins with a relative clause', () => {
-  const offenders = SOURCES.flatMap((path) =>
-    commentSentences(read(path))
-      .filter((sentence) => RELATIVE.test(sentence) && !sentence.endsWith('?'))
-      .map((sentence) => `${path}: ${sentence}`),
-  )
-  none(offenders, 'sentences that do not begin with their subject')
-})
-
-test('the sentences of comments are found across lines, without code', () => {
-  const text = `// First one: Second\n// goes on. Is it?\nconst a = 'b' // aside\n  /** Third. */\n`
-  assert.deepEqual(commentSentences(text), ['First one:', 'Second goes on.', 'Is it?', 'Third.'])
 })

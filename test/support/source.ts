@@ -29,12 +29,6 @@ const STRING_OR_COMMENT =
 export const withoutComments = (text: string): string =>
   text.replaceAll(STRING_OR_COMMENT, (_, string: string | undefined) => string ?? '')
 
-/** The strings with at least two words: messages, help and descriptions. Inserted values become `…`. */
-export const literalsOf = (text: string): string[] =>
-  [...text.matchAll(STRING_OR_COMMENT)]
-    .map(([, string]) => string?.slice(1, -1).replaceAll(/\$\{[^}]*\}/g, '…') ?? '')
-    .filter((string) => /\w [\w…]/.test(string))
-
 const STATEMENT =
   /^(?:import|export)\s+(?<type>type\s+)?(?:(?<what>[^'"`;]*?)\s*from\s*)?'(?<from>[^']+)'/gm
 const DYNAMIC = /\bimport\(\s*'(?<from>[^']+)'/g
@@ -94,16 +88,3 @@ const EXPORTED =
 export const exportsOf = (path: string): string[] => [
   ...new Set([...read(path).matchAll(EXPORTED)].map(([, name]) => name!)),
 ]
-
-const COMMENTS = /(?:^[ \t]*\/\/[^\n]*\n)+|\/\*\*.*?\*\//gms
-const COMMENT_SIGNS = /^[ \t]*(?:\/\*\*|\/\/|\*\/|\*)|\*\/$/gm
-
-/** Sentences of whole-line comments, each on one line. */
-export const commentSentences = (text: string): string[] =>
-  [...text.matchAll(COMMENTS)].flatMap(([comment]) =>
-    comment
-      .replaceAll(COMMENT_SIGNS, '')
-      .replaceAll(/\s+/g, ' ')
-      .trim()
-      .split(/(?<=[.?!:]) (?=[A-Z])/),
-  )

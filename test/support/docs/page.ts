@@ -113,3 +113,12 @@ const anchorOf = (heading: string): string =>
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}_ -]/gu, '')
     .replaceAll(' ', '-')
+
+/** Each paragraph, list item and row of a table on one line, without code. */
+export const paragraphsOf = (markdown: string): string[] =>
+  markdown
+    .replaceAll(/^( *)```.*?^\1```$/gms, '')
+    .replaceAll(/<!-- differs: .* -->/g, '')
+    .replaceAll(/`[^`]*`/g, 'CODE')
+    .split(/\n(?=\s*(?:\n|[|#]|[-*] |\d+\. ))/)
+    .map((paragraph) => paragraph.replaceAll(/\s+/g, ' ').trim())
