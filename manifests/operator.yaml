@@ -2226,8 +2226,12 @@ spec:
                         description: Its name, if it is a node.
                         type: string
                       isSpeaker:
-                        description: It runs a speaker of Ferrule, so the gossip is blocked.
+                        description: It runs a speaker of this cluster. Without `cause`, the gossip is blocked.
                         type: boolean
+                      cause:
+                        description: "`otherCluster`: it belongs to another cluster. `deafSpeaker`: its speaker sends, but does not
+                          receive. `noApiServer`: this node has lost the API server."
+                        type: string
                       isSilent:
                         description: This node does not answer on that interface.
                         type: boolean
@@ -2265,6 +2269,40 @@ spec:
                       - reason
                       - detail
                       - addresses
+                waitingClusters:
+                  description: Nodes of other clusters that wait for an address of this node, and do not answer. At most 1,000.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      address:
+                        description: The address of the Service.
+                        type: string
+                      mac:
+                        description: Hardware address of the other machine.
+                        type: string
+                      ip:
+                        description: Its own IPv4 address, if this node knows it.
+                        type: string
+                    required:
+                      - address
+                      - mac
+                withoutApiServer:
+                  description: Other nodes whose speakers have lost the API server, so that their statuses are old. At most
+                    three speakers report them.
+                  type: object
+                  properties:
+                    nodes:
+                      description: Their names, at most 1,000.
+                      type: array
+                      items:
+                        type: string
+                    since:
+                      description: When this speaker began to report these names. The newest report counts.
+                      type: string
+                  required:
+                    - nodes
+                    - since
                 subnets:
                   description: The subnets of the node's interfaces, at most 100.
                   type: array

@@ -23,13 +23,21 @@ const text = (description: string) => z.string().meta({ description })
 const texts = (description: string) => z.array(z.string()).meta({ description })
 const flag = (description: string) => z.boolean().optional().meta({ description })
 
+export type ConflictCause = 'otherCluster' | 'waitingCluster' | 'deafSpeaker' | 'noApiServer'
+
 export const ReportedConflict = z.strictObject({
   address: text('The address of the Service.'),
   interface: text('The interface of this node on which the other machine answers.'),
   mac: text('Hardware address of the other machine.'),
   ip: text('Its own IPv4 address, if this node knows it.').optional(),
   otherNode: text('Its name, if it is a node.').optional(),
-  isSpeaker: flag('It runs a speaker of Ferrule, so the gossip is blocked.'),
+  isSpeaker: flag('It runs a speaker of this cluster. Without `cause`, the gossip is blocked.'),
+  // No enum: this CRD would reject the whole status of a later speaker that knows one more cause.
+  cause: (
+    text(
+      '`otherCluster`: it belongs to another cluster. `deafSpeaker`: its speaker sends, but does not receive. `noApiServer`: this node has lost the API server.',
+    ) as z.ZodType<ConflictCause>
+  ).optional(),
   isSilent: flag('This node does not answer on that interface.'),
   answersOn: texts('Other interfaces on which this node still answers.').optional(),
 })
@@ -71,6 +79,23 @@ const stateFacts = {
     .meta({
       description:
         'Addresses that this node is elected for and does not answer for, at most 10,000.',
+    }),
+  waitingClusters: z
+    .array(ReportedConflict.pick({ address: true, mac: true, ip: true }))
+    .optional()
+    .meta({
+      description:
+        'Nodes of other clusters that wait for an address of this node, and do not answer. At most 1,000.',
+    }),
+  withoutApiServer: z
+    .strictObject({
+      nodes: texts('Their names, at most 1,000.'),
+      since: text('When this speaker began to report these names. The newest report counts.'),
+    })
+    .optional()
+    .meta({
+      description:
+        'Other nodes whose speakers have lost the API server, so that their statuses are old. At most three speakers report them.',
     }),
   subnets: texts("The subnets of the node's interfaces, at most 100.").optional(),
   gateways: texts('Its default gateways. Only with an L2Advertisement.').optional(),

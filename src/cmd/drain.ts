@@ -1,4 +1,5 @@
 // `ferrule drain`: moves the traffic of a node to other nodes, and waits until the node can be switched off.
+
 import { DRAIN_LABEL } from '../api/annotations.ts'
 import { nodeIn, readClaims, readWorld } from '../inspect/asked-world.ts'
 import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
@@ -12,6 +13,7 @@ import { print, warn } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
 import { previewDrain } from '../reconciler/speaker/drain-outlook.ts'
 import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
+import { evidenceIn, withoutApiServerIn } from '../report/verdict/evidence.ts'
 
 const flags = {
   timeout: durationFlag(
@@ -72,12 +74,21 @@ async function preview(
   signal: AbortSignal,
 ): Promise<number> {
   using reader = await openReader(given, signal)
-  const { world, states = [], running } = await readWorld(reader, { ...given, nodeName: name })
+  const {
+    world,
+    states = [],
+    speakers,
+    running,
+  } = await readWorld(reader, { ...given, nodeName: name })
   const owners = await readClaims(reader, 'ServiceL2Status', { node: name })
   // A folder without a speaker has no reports.
   const isKnown = owners !== undefined && (reader.isLive || owners.length > 0)
   const holders = isKnown ? holdersIn(owners.map((claim) => ({ ...claim, since: 0 }))) : undefined
-  const knownCauses = reportedAvoidance(reportedConditions(states))
+  const evidence = evidenceIn(
+    { isLive: reader.isLive, sessions: undefined, states, speakers },
+    world,
+  )
+  const knownCauses = reportedAvoidance(reportedConditions(states), withoutApiServerIn(evidence))
   const node = nodeIn(world, name)
   const rows = previewDrain(
     { ...world, ...given, ...running, knownCauses, node, hostname: node },

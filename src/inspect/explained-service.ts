@@ -1,9 +1,11 @@
 // Pure. Puts together everything that `ferrule explain` prints about one Service, from the objects and the reports.
+
 import { hasNodeValues, problemsWithNodes, worldOfNode } from '../config/node-world.ts'
 import { type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { PlanFlags } from '../program/component-flags.ts'
+import { printCause } from '../program/words.ts'
 import { printUnready, unreadySpeakers } from '../report/cluster-status.ts'
 import { type Explanation, explainService } from '../report/explain.ts'
 import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
@@ -11,9 +13,10 @@ import { remarksOnSetUp } from '../report/remarks/set-up.ts'
 import { printReported, readStates } from '../report/reported-states.ts'
 import { faultySessionsIn } from '../report/sessions-down.ts'
 import { printConflict, printUnanswered } from '../report/verdict/address-faults.ts'
-import { evidenceIn, type SpeakerReports } from '../report/verdict/evidence.ts'
+import { evidenceIn, type SpeakerReports, withoutApiServerIn } from '../report/verdict/evidence.ts'
 import type { AddressVerdict } from '../report/verdict/findings.ts'
 import { decideVerdicts } from '../report/verdict/verdicts.ts'
+import { lostApiServerCause } from '../report/without-api-server.ts'
 import type { WorldRead } from './asked-world.ts'
 import type { ExplanationContext } from './explanation.ts'
 import { isNeededForVerdict } from './unread.ts'
@@ -42,7 +45,8 @@ export function explainedService(
   const evidence = evidenceIn(reports, objects)
   const states = readStates(reports.states ?? [])
   const conditions = reportedConditions(reports.states ?? [])
-  const knownCauses = reportedAvoidance(conditions)
+  const outdated = withoutApiServerIn(evidence)
+  const knownCauses = reportedAvoidance(conditions, outdated)
   const world = { ...objects, ...given, ...running, knownCauses }
   const nodes = node === undefined ? [...world.nodes.keys()] : [node]
   const asked = world.services.get(service)!
@@ -89,7 +93,10 @@ export function explainedService(
     frrRejections: reported(({ code }) => code === REFUSED_BY_FRR),
     sessionsDown,
     flawedSessions,
-    doubts: doubtful.length > 0 ? [printUnready(doubtful)] : [],
+    doubts: [
+      ...(outdated.length > 0 ? [printCause(lostApiServerCause(outdated))] : []),
+      ...(doubtful.length > 0 ? [printUnready(doubtful)] : []),
+    ],
     conditions: conditions.filter(({ node }) => nodes.includes(node)),
     conflicts: ofAddresses(evidence.conflicts, printConflict),
     unanswered: ofAddresses(evidence.unanswered, printUnanswered),

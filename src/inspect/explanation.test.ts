@@ -260,12 +260,9 @@ test('layer 2: prints the node that answers, its interfaces, and the reasons of 
   ])
 })
 
-test('layer 2: assumes nothing when the living speakers are known, and no list means all interfaces', () => {
+test('layer 2: assumes nothing when the living speakers are known, and names no interface without a list', () => {
   const layer2 = { owner: 'n2', isAssumed: false, nodes: [answering('n2')] }
-  assert.equal(
-    print({ nodes: [notAnnouncing('n1')], layer2 }).at(-1),
-    'Layer 2: node n2 answers, on all its interfaces',
-  )
+  assert.equal(print({ nodes: [notAnnouncing('n1')], layer2 }).at(-1), 'Layer 2: node n2 answers')
 })
 
 test('layer 2: names the owner even when only another node was asked about, or says that there is none', () => {
@@ -303,7 +300,7 @@ test('says that a Service is announced when its speaker reports so, and what the
   ])
   const layer2 = { isAssumed: false, nodes: [{ ...answering('n3'), sentence: 'no advertisement' }] }
   assert.deepEqual(print({ layer2 }).slice(4, 6), [
-    'Layer 2: node n3 answers, on all its interfaces',
+    'Layer 2: node n3 answers',
     '  by the objects as they are written now: no advertisement',
   ])
 })
@@ -339,7 +336,7 @@ test('a protocol that the pool does not use is one line, if the other protocol s
   assert.deepEqual(print({ nodes, layer2: onlyLayer2 }).slice(4, 7), [
     'BGP: not used, because no BGPAdvertisement of its pool includes a node',
     '',
-    'Layer 2: node n1 answers, on all its interfaces',
+    'Layer 2: node n1 answers',
   ])
   // Nobody serves it, so both reasons count.
   assert.equal(print({ nodes, layer2: onlyBgp }).join('\n').includes('not used'), false)

@@ -363,12 +363,15 @@ const ASSUMED =
 
 function whoAnswers(
   answering: readonly Layer2OnNode[],
-  { owner, isAssumed }: Layer2Explanation,
+  { owner, isAssumed, nodes }: Layer2Explanation,
 ): string {
+  if (owner === undefined && nodes.some(({ because }) => because === 'noApiServer'))
+    return 'no node is known to answer'
   const verb = isAssumed ? 'would answer' : 'answers'
   if (answering.length === 0) return `${owner === undefined ? 'no node' : `node ${owner}`} ${verb}`
+  // Without named interfaces, only the speaker knows which of its ports answer.
   const each = answering.map(({ node, interfaces }) => {
-    return `node ${node} ${verb}, on ${interfaces.join(', ') || 'all its interfaces'}`
+    return `node ${node} ${verb}${interfaces.length > 0 ? `, on ${interfaces.join(', ')}` : ''}`
   })
   return each.join('; ')
 }

@@ -333,7 +333,7 @@ test('an address of another node is listed, but no problem', () => {
   const status = nodeStatus({ ...GUIDE, speaker: { plan: planOf('layer2-and-bgp') } })
   const lines = layoutStatus(status, 80).map((line) => paint(line, false))
   assert.ok(lines.includes('Layer 2: 1 answered from here'))
-  assert.ok(lines.includes('192.0.2.2  this node     all         default/two'), lines.join('\n'))
+  assert.ok(lines.includes('192.0.2.2  this node     auto        default/two'), lines.join('\n'))
   assert.ok(lines.includes('192.0.2.1  n2 (elected)              default/one'), lines.join('\n'))
 })
 

@@ -1,7 +1,8 @@
 // Pure. Computes the output of `ferrule status` from the answers of FRR and the speaker. It takes the
 // sessions from FRR itself, not from the speaker's `/status.json`, so that the command also works while the
 // speaker hangs. Then only Services and layer 2 are missing.
-import { printProblem } from '../config/problem.ts'
+
+import { type Problem, printProblem } from '../config/problem.ts'
 import type { ConfSession, Drift } from '../frr/apply/drift.ts'
 import type { SessionAttempt } from '../frr/sessions/attempts.ts'
 import { decideCause, decideFlaw, unknownCause } from '../frr/sessions/causes.ts'
@@ -25,8 +26,15 @@ import {
 } from '../reconciler/speaker/announce-reasons.ts'
 import { bySlot } from '../reconciler/speaker/announcements.ts'
 import { isFaulty } from '../report/node-conditions.ts'
+import { mergeRemarks } from '../report/remarks/set-up.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
-import { faultLines, isAddressFault, printRival } from '../report/verdict/address-faults.ts'
+import {
+  faultLines,
+  isAddressFault,
+  printRival,
+  printWhySilent,
+  WAITING_CLUSTER_CODE,
+} from '../report/verdict/address-faults.ts'
 import { verdictCause } from '../report/verdict/findings.ts'
 import { type OwnAddress, OwnNodeView } from '../report/verdict/own-node.ts'
 import {
@@ -35,6 +43,7 @@ import {
   type UnreachedService,
   unreachedLines,
 } from '../report/verdict/unreached.ts'
+import { NO_API_SERVER_CODE } from '../report/without-api-server.ts'
 import { answeringOwnerOf, bgpState, STATE_OF_REASON } from '../status/speaker-report.ts'
 import type { AnnouncedState } from '../status/status-report.ts'
 import {
@@ -123,6 +132,8 @@ export interface NodeStatusReport
   readonly drift: readonly Drift[]
   /** One sentence for each problem. */
   readonly wrong: readonly string[]
+  /** Warnings about other nodes and clusters. Absent without any. */
+  readonly remarks?: readonly Problem[]
   /** True while the speaker does not know yet whether it hears all others; absent otherwise. */
   readonly isListening?: true
   /** The Services whose several addresses one node answers for, because a speaker cannot spread them. */
@@ -150,6 +161,9 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
   const services = plan && servicesOf(plan, view!)
   const drift = 'drift' in observation.conf ? observation.conf.drift : []
   const unspread = plan?.services.flatMap(({ key, l2 }) => (l2?.isUnspread ? key : [])) ?? []
+  const remarks = mergeRemarks(
+    (plan?.problems ?? []).filter(isRemark).map((problem) => ({ ...problem, severity: 'warning' })),
+  )
   return {
     at: observation.at,
     ...(plan ? { node: plan.node, layer2: layer2Of(plan, view!) } : {}),
@@ -162,6 +176,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     ...(passesTo ? { passesTo } : {}),
     ...(exclusion ? { exclusion } : {}),
     ...(unspread.length > 0 ? { unspread } : {}),
+    ...(remarks.length > 0 ? { remarks } : {}),
     ...(unreached.length > 0 ? { unreached } : {}),
     ...(speakers && isListening(speakers.rows, observation.at) ? { isListening: true } : {}),
     wrong: [
@@ -175,6 +190,9 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
     ],
   }
 }
+
+const isRemark = ({ code }: Problem): boolean =>
+  code === WAITING_CLUSTER_CODE || code === NO_API_SERVER_CODE
 
 /** Each cause once. A session that is down is one problem, however many Services need it. */
 function serviceProblems(
@@ -213,7 +231,9 @@ function serviceProblems(
       const names = someNames(alike.map(({ service }) => service))
       return `${alike.length === 1 ? `Service ${names} is` : `Services ${names} are`} not announced: ${sentence}`
     }),
-    ...problems.filter((problem) => !isAddressFault(problem)).map(printProblem),
+    ...problems
+      .filter((problem) => !isAddressFault(problem) && !isRemark(problem))
+      .map(printProblem),
     ...faultLines(conflicts.filter(isOpen), unanswered.filter(isOpen)),
   ]
 }
@@ -339,6 +359,7 @@ const isExpected = (because: AnnounceReason): boolean => EXPECTED.includes(STATE
 const LISTED_ONLY: readonly AnnounceReason[] = [
   'noEndpoints',
   'waitingForProxy',
+  'probing',
   'noPeers',
   'sessionsDown',
   'sessionsUnknown',
@@ -365,6 +386,8 @@ function servicesOf(
     const isOff = EXPECTED.includes(bgpState(row, view))
     const because = isOff ? ofLayer2 : view.whyNoRoute(row)
     if (!because || (isOff && isExpected(because))) return []
+    const conflict = because === 'addressTaken' && view.answersOf(row)[0]?.taken?.[0]
+    if (conflict) return [{ service: key, addresses, because, sentence: printWhySilent(conflict) }]
     const detail = isOff && l2 && !l2.announce ? l2.detail : undefined
     const sentence = because in ANNOUNCE_REASONS ? explainReason({ because, detail }) : because
     return [{ service: key, addresses, because, sentence }]

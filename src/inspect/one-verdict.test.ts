@@ -71,6 +71,9 @@ const noCarrier = (...addresses: string[]) => ({
     { reason: 'noWorkingInterface' as const, detail: 'eth0: it has no carrier', addresses },
   ],
 })
+const lostApi = (name: string, since = '2030-01-01T00:00:00Z') => ({
+  withoutApiServer: { nodes: [name], since },
+})
 const NO_REPORTS = { isLive: false, speakers: undefined, sessions: [] }
 
 type Reports = Partial<ClusterObservation>
@@ -293,7 +296,7 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     { owners: [claim('n1')] },
     'n1',
     'True Announced',
-    /node n1 answers, on all its interfaces Node n2: another node is elected/,
+    /node n1 answers Node n2: another node is elected/,
   ],
   [
     'a speaker with other labels answers',
@@ -388,6 +391,125 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     /node n1 answers.*Node n2: another speaker answers for it: the gossip/,
   ],
   [
+    'the silent node has no status',
+    [...LAYER2, web()],
+    { states: [state('n2', { conflicts: [TAKEN] })] },
+    'notAnnounced AddressTaken',
+    'False AddressTaken',
+    /Node n2: another machine has its address/,
+  ],
+  [
+    'the gossip is blocked, and only the node that answers has a status',
+    [...LAYER2, web()],
+    {
+      owners: [claim('n1')],
+      states: [state('n2', { conflicts: [{ ...TAKEN, isSpeaker: true }] })],
+    },
+    'n1',
+    'True Announced',
+    /Node n2: another speaker answers for it: the gossip/,
+  ],
+  [
+    'another cluster had the address first',
+    [...LAYER2, web()],
+    { states: [state('n2', { conflicts: [{ ...TAKEN, cause: 'otherCluster' }] })] },
+    'notAnnounced AddressTaken',
+    'False AddressTaken',
+    /^(?!.*gossip).*another cluster has its address .*To fix: give the two clusters pools/,
+  ],
+  [
+    'another cluster waits for the address',
+    [...LAYER2, web()],
+    { owners: [claim('n2')], states: [state('n2', { waitingClusters: [TAKEN] })] },
+    'n2',
+    'True Announced',
+    /warning: .*another cluster .* waits for its address/,
+  ],
+  [
+    'another node sends but does not receive',
+    [...LAYER2, web()],
+    {
+      owners: [claim('n2')],
+      states: [
+        state('n2', {
+          conflicts: [{ ...TAKEN, isSilent: false, isSpeaker: true, cause: 'deafSpeaker' }],
+        }),
+      ],
+    },
+    'n2',
+    'True Announced',
+    /^(?!.*gossip).*its switch port/,
+  ],
+  [
+    'the address is left on a node that forwards to the Pod',
+    [...LAYER2, web()],
+    { states: [state('n2', { conflicts: [{ ...TAKEN, otherNode: 'n1' }] })] },
+    'n1',
+    'True Announced',
+    /strictARP.*keepalived/,
+  ],
+  [
+    'the address is left on a node that drops its traffic',
+    [...LAYER2, LOCAL],
+    { states: [state('n2', { conflicts: [{ ...TAKEN, otherNode: 'n1' }] })] },
+    'notAnnounced AddressTaken',
+    'False AddressTaken',
+    /a node without its Pods .*To fix: .*strictARP.*keepalived/,
+  ],
+  [
+    'a node without the API server has left old reports',
+    [...LAYER2, web()],
+    {
+      owners: [claim('n1'), claim('n2')],
+      states: [
+        state('n1', lostApi('n2')),
+        state('n2', { conflicts: [{ ...TAKEN, isSpeaker: true }] }),
+      ],
+    },
+    'n1',
+    'True Announced',
+    /^(?!.*gossip).*Node n2: its speaker has lost the API server.*To fix: check routes/,
+  ],
+  [
+    'only a node without the API server has a Pod',
+    [...LAYER2, LOCAL],
+    { states: [state('n1', lostApi('n2'))] },
+    'unknown NoNode',
+    'Unknown NoNode',
+    /lost the API server .*\(node n2\).*no node is known to answer/,
+  ],
+  [
+    'the prediction passes over a node without the API server',
+    [...LAYER2, web()],
+    { owners: undefined, states: [state('n1', lostApi('n2'))] },
+    'unknown NotConfirmed',
+    'Unknown NotConfirmed',
+    /node n1 would answer/,
+  ],
+  [
+    'the reporter has lost the API server, and the other node has it again',
+    [...LAYER2, web()],
+    {
+      owners: [claim('n1'), claim('n2')],
+      states: [state('n1', lostApi('n2')), state('n2', lostApi('n1', '2030-01-01T00:01:00Z'))],
+    },
+    'n2',
+    'True Announced',
+    /Node n1: its speaker has lost/,
+  ],
+  [
+    'the reporter of a lost API server is dead',
+    [...LAYER2, web()],
+    {
+      owners: [claim('n1'), claim('n2')],
+      speakers: pods(false, true),
+      states: [state('n1', lostApi('n2'))],
+    },
+    'n2',
+    'True Announced',
+    /^(?!.*API server)/,
+  ],
+  [
     'the address is that of a node',
     [POOL, ON_N2, l2Ad('all'), node('n1', {}, at('192.0.2.1')), node('n2'), web()],
     {},
@@ -477,6 +599,21 @@ test('the row of a node counts nothing that a dead speaker has reported', () => 
       ['n10', 'none', 0, 0, 0, true],
     ],
   )
+})
+
+test('a node without the API server is one fault, and keeps its routes', () => {
+  const reports = { routes: [claim('n2', 'r1')], states: [state('n1', lostApi('n2'))] }
+  assert.match(ask([...BGP, web()], reports).explain, /Node n2: announced over BGP 192/)
+  const { wrong, nodes } = ask([...LAYER2, web()], {
+    owners: [claim('n1')],
+    states: reports.states,
+    speakers: pods(true, false),
+  }).findings.status
+  assert.deepEqual(
+    wrong.map((text) => text.split(';')[0]),
+    ['the speaker of n2 has lost the API server'],
+  )
+  assert.match(nodes[1]!.avoided!, /lost the API server/)
 })
 
 test('a dead controller is wrong before any Service waits for it', () => {

@@ -91,6 +91,8 @@ function verdictOf(status: Verdict): TextSpan {
   if (wrong.length > 0) return { text: `${countText(wrong, 'thing')} wrong`, tone: 'bad' }
   if (unreached.length > 0) return { text: unreachedHeadline(unreached) }
   if (unconfirmed) return { text: `no speaker has confirmed ${someNames(unconfirmed, 1)} yet` }
+  // One node does not know about all addresses.
+  if (remarks && services) return { text: `see ${countRemarks(remarks)}` }
   if (remarks) return { text: `all addresses are announced, but see ${countRemarks(remarks)}` }
   if (isListening) return { text: STILL_LISTENING }
   // The list of these Services is at the end, where a small terminal may cut it.
@@ -224,7 +226,7 @@ function layer2Rows(layer2Address: Layer2Address): TableCell[][] {
   const here = [
     address,
     { text: 'this node', tone: 'good' } as const,
-    interfaces.join(' ') || 'all',
+    interfaces.join(' ') || 'auto',
     service,
   ]
   const taken = [

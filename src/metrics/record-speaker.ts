@@ -57,7 +57,7 @@ export class SpeakerMetrics {
 }
 
 const isFault = (because: AnnounceReason | undefined): because is AnnounceReason =>
-  because !== undefined && because !== 'addressOfNode'
+  because !== undefined && because !== 'addressOfNode' && because !== 'probing'
 
 /** `labelsOf` returns more labels, or false for no series. */
 const addressSamples = (

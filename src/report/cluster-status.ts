@@ -1,5 +1,6 @@
 // Pure. The state of all nodes and Services, from objects in the API server alone. `ferrule status --cluster`, the page of
 // the cluster and the conditions of Services all read it.
+
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import type { Problem } from '../config/problem.ts'
 import { NOT_ANNOUNCED } from '../config/remarks.ts'
@@ -28,7 +29,13 @@ import { peerFromState, type SessionReport } from './session-states.ts'
 import { causeIn } from './sessions-down.ts'
 import { printMoreErrors } from './status-objects.ts'
 import { faultLines } from './verdict/address-faults.ts'
-import { type Evidence, evidenceIn, evidenceOn, type SpeakerReports } from './verdict/evidence.ts'
+import {
+  type Evidence,
+  evidenceIn,
+  evidenceOn,
+  type SpeakerReports,
+  withoutApiServerIn,
+} from './verdict/evidence.ts'
 import type { ServiceVerdict } from './verdict/findings.ts'
 import {
   explainedAddresses,
@@ -40,6 +47,7 @@ import {
   unreachedByCause,
 } from './verdict/unreached.ts'
 import { decideVerdicts, type VerdictWorld } from './verdict/verdicts.ts'
+import { lostApiServerCause } from './without-api-server.ts'
 
 export interface ClusterObservation extends SpeakerReports {
   /** Milliseconds since 1970. */
@@ -140,12 +148,14 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
       ? services.length > 0
       : unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED,
   )
+  const outdated = withoutApiServerIn(evidence)
+  const current = states.filter(({ node = '' }) => !outdated.includes(node))
   const faults = [
-    ...processFaults(observation),
+    ...processFaults(observation, outdated),
     ...sessionFaults(faulty),
     ...unreachedByCause(unreached.filter((service) => !mayBeMeant(service))).map(serviceFault),
     ...conditionLines(conditions.filter(isFaulty)).map(plainFault),
-    ...(observation.states ? reportedOnce(states, unreached) : [UNREAD_PROBLEMS]).map(plainFault),
+    ...(observation.states ? reportedOnce(current, unreached) : [UNREAD_PROBLEMS]).map(plainFault),
   ]
   const status = {
     at,
@@ -196,7 +206,7 @@ function nodesOf(
   return [...names].sort(byName).map((node) => {
     const pods = podsOf.get(node) ?? []
     const pod = pods.find(({ isReady }) => isReady) ?? pods[0]
-    const { speaker: state } = evidenceOn(context.evidence, node)
+    const { speaker: state, answers: claims } = evidenceOn(context.evidence, node)
     const isHeard = state === 'ready' || state === 'unknown'
     const isReady = pod?.isReady ?? isHeard
     const all = sessionsOf.get(node) ?? []
@@ -204,13 +214,17 @@ function nodesOf(
       node,
       speaker: !speakers ? 'unknown' : isReady ? 'ready' : pod ? 'notReady' : 'none',
       version: pod?.version,
-      avoided: exclusionOf(context, nodes?.get(node)) ?? drainOf.get(node),
+      avoided:
+        exclusionOf(context, nodes?.get(node)) ??
+        (claims === 'old' ? RANKS_LAST : drainOf.get(node)),
       sessions: all.length,
       sessionsUp: isHeard ? all.filter(({ status }) => status?.bgpStatus === UP).length : 0,
       layer2: isHeard ? new Set(answersOf.get(node)?.map(({ address }) => address)).size : 0,
     }
   })
 }
+
+const RANKS_LAST = 'The node has lost the API server, so it ranks last on layer 2'
 
 const EXCLUSIONS = {
   nodeLabeledExcludeBalancers:
@@ -295,8 +309,11 @@ const byName = (a: string, b: string): number => a.length - b.length || (a < b ?
 const byPlace = (a: ClusterSession, b: ClusterSession): number =>
   byName(a.node, b.node) || byName(a.peer, b.peer)
 
-/** The controllers and speakers that do not run. */
-function processFaults({ speakers, controllers = [] }: ClusterObservation): ClusterFault[] {
+/** The controllers and speakers that do not run, or have lost the API server. */
+function processFaults(
+  { speakers, controllers = [] }: ClusterObservation,
+  outdated: readonly string[],
+): ClusterFault[] {
   const faults: ClusterFault[] = []
   if (controllers.length > 0 && !controllers.some(({ isReady }) => isReady)) {
     const text = 'no controller is ready, so no new Service gets an address'
@@ -304,7 +321,13 @@ function processFaults({ speakers, controllers = [] }: ClusterObservation): Clus
   }
   if (speakers?.length === 0)
     faults.push(plainFault('there is no Pod of a speaker in this namespace'))
-  const silent = unreadySpeakers(speakers)
+  if (outdated.length > 0) {
+    faults.push({
+      ...lostApiServerCause(outdated),
+      subjects: outdated.map((node) => `node ${node}`),
+    })
+  }
+  const silent = unreadySpeakers(speakers).filter((node) => !outdated.includes(node))
   if (silent.length === 0) return faults
   return [...faults, { text: printUnready(silent), subjects: silent.map((node) => `node ${node}`) }]
 }

@@ -18,7 +18,7 @@ import type { L2Decision } from '../reconciler/speaker/election/announce-l2.ts'
 import type { L2World } from '../reconciler/speaker/election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from '../reconciler/speaker/plan.ts'
 import type { HeardAttributes } from '../render/model.ts'
-import { GOSSIP_BLOCKED, printRival } from './verdict/address-faults.ts'
+import { printRival, printWhySilent } from './verdict/address-faults.ts'
 import { type Evidence, evidenceOn } from './verdict/evidence.ts'
 import type { AddressVerdict } from './verdict/findings.ts'
 import { betterFinding, FINDINGS, type Finding, type VerdictState } from './verdict/findings.ts'
@@ -155,14 +155,17 @@ function explainLayer2(decided: readonly DecidedOnNode[], input: ExplainInput): 
   const taken = addresses.flatMap((address) => takenAddresses(address, evidence))
   const isReported =
     addresses.some((address) => evidence.unanswered.has(address)) || taken.length > 0
-  const isOpen = (node: string) => findWithoutClaim(evidenceOn(evidence, node)).state === 'unknown'
+  const isOpen = (node: string) =>
+    [FINDINGS.noReport, FINDINGS.unconfirmed].includes(findWithoutClaim(evidenceOn(evidence, node)))
   const isAssumed =
     !answering &&
     !isReported &&
     (elected === undefined ? evidence.nodes.size === 0 : isOpen(elected))
   const owner = answering ?? (isAssumed ? elected : taken[0]?.node)
-  const claims = (evidence.answers.get(service) ?? []).filter((claim) =>
-    addresses.some((address) => coversAddress(claim, address)),
+  const claims = (evidence.answers.get(service) ?? []).filter(
+    (claim) =>
+      evidenceOn(evidence, claim.node).answers !== 'old' &&
+      addresses.some((address) => coversAddress(claim, address)),
   )
   return {
     ...(owner === undefined ? {} : { owner }),
@@ -218,8 +221,7 @@ function asFound(
   if (verdicts.some(({ layer2 }) => layer2.includes(node)))
     return { node, ...(best === FINDINGS.confirmed && ruledOut), answers: true, interfaces }
   if (ruledOut) return ruledOut
-  if (taken[0]?.isSpeaker)
-    return silentOn(node, 'addressTaken', `another speaker answers for it: ${GOSSIP_BLOCKED}`)
+  if (taken[0]) return silentOn(node, 'addressTaken', printWhySilent(taken[0]))
   if (best.because) return silentOn(node, best.because)
   const hasOwner = verdicts.some(
     ({ address, layer2 }) => layer2.length > 0 || evidence.conflicts.has(address),
@@ -331,7 +333,7 @@ export interface TakenAddress {
   readonly address: string
   readonly interface: string
   readonly node: string
-  /** `another machine`, `another speaker` or `node "n2"`. */
+  /** `another machine`, `another cluster`, `another speaker` or `node "n2"`. */
   readonly by: string
   /** Other interfaces on which the node still answers. */
   readonly answersOn?: readonly string[]

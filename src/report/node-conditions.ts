@@ -36,12 +36,17 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
     .sort((a, b) => compareText(a.node, b.node))
 
 /** For the plans of a command, which cannot see the health gate of a node. */
-export const reportedAvoidance = (conditions: readonly ReportedCondition[]): KnownCauses =>
-  new Map(
-    conditions
-      .filter(({ type }) => type === DRAIN_CONDITION)
-      .map(({ node, message }) => [node, reportedCauses(message)]),
-  )
+export function reportedAvoidance(
+  conditions: readonly ReportedCondition[],
+  withoutApiServer: readonly string[] = [],
+): KnownCauses {
+  const drains = conditions.filter(({ type }) => type === DRAIN_CONDITION)
+  const causes = new Map(drains.map(({ node, message }) => [node, reportedCauses(message)]))
+  for (const node of withoutApiServer) {
+    causes.set(node, [...(causes.get(node) ?? []), { because: 'noApiServer' }])
+  }
+  return causes
+}
 
 /** One line for all nodes that report the same. */
 export const conditionLines = (conditions: readonly ReportedCondition[]): string[] =>

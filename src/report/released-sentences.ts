@@ -1,8 +1,10 @@
 // Pure. Parses the sentences in which speakers and controllers up to 0.3.0 report their errors. Later ones report fields, too,
 // but an old CRD drops those. No other file reads a fact out of a sentence.
+
 import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
 import { NODE_VALUE_MISSING, type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
 import { API_REJECTS, STATUS_REFUSED } from '../kube/source.ts'
+import { CONFLICT_ADVICE } from './verdict/address-faults.ts'
 
 type SummaryFields = Required<Pick<ConfigurationStateStatus, 'errors' | 'conflicts' | 'unanswered'>>
 
@@ -42,13 +44,16 @@ function parseConflict(message: string): SummaryFields['conflicts'][number] | un
   const [, rival, otherNode, mac, ip, address, link, silence, others, gossip] =
     CONFLICT.exec(message) ?? []
   if (!rival || !mac || !address || !link) return undefined
+  const [cause] = CONFLICT_ADVICE.entries().find(([, advice]) => message.endsWith(advice)) ?? []
+  const isSpeaker = gossip || cause === 'deafSpeaker' || cause === 'noApiServer'
   return {
     address,
     interface: link,
     mac,
     ...(ip && { ip }),
     ...(otherNode && { otherNode }),
-    ...(gossip && { isSpeaker: true }),
+    ...(isSpeaker && { isSpeaker: true }),
+    ...(cause && { cause }),
     ...(silence && { isSilent: true }),
     ...(others && { answersOn: others.split(', ') }),
   }

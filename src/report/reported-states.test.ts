@@ -20,7 +20,7 @@ const released = (errorSummary: string, name = 'speaker-n1') =>
 const CONFLICT = { node: 'n1', address: '192.0.2.1', interface: 'eth0', mac: '02:00:00:00:00:02' }
 const FACT = 'answers for "192.0.2.1" on interface "eth0" of node "n1" with protocol "layer2"'
 
-// The sentences are those of 0.3.0. Its commands and controllers parse them, so today's must be the same.
+// The sentences are those of 0.3.0. Its commands and controllers parse them, so today's must begin in the same way.
 const CONFLICTS: [Partial<NodeConflict>, string][] = [
   [{}, `another machine (02:00:00:00:00:02) ${FACT}`],
   [
@@ -41,7 +41,7 @@ const CONFLICTS: [Partial<NodeConflict>, string][] = [
   ],
   [
     { ip: '10.0.0.2', otherNode: 'n2' },
-    `node "n2" (02:00:00:00:00:02, 10.0.0.2) ${FACT}: if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration`,
+    `node "n2" (02:00:00:00:00:02, 10.0.0.2) ${FACT}: if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration; otherwise remove the address from the interface of that node, where keepalived or kube-vip may have left it`,
   ],
 ]
 
@@ -51,6 +51,24 @@ for (const [fields, sentence] of CONFLICTS) {
     assert.equal(printConflict(conflict), sentence)
     const { conflicts, errors } = released(`Service default/web: ${sentence}`)
     assert.deepEqual([conflicts, errors], [[conflict], []])
+  })
+}
+
+const CAUSES: Partial<NodeConflict>[] = [
+  { cause: 'otherCluster', isSilent: true },
+  { cause: 'deafSpeaker', isSpeaker: true },
+  { cause: 'noApiServer', isSpeaker: true, isSilent: true },
+]
+
+for (const { cause, ...fields } of CAUSES) {
+  test(`the cause ${cause} survives the CRDs of 0.3.0 and 0.4.0`, () => {
+    const pruned = { ...CONFLICT, ...fields }
+    const errorSummary = `Service a/b: ${printConflict({ ...pruned, cause })}`
+    assert.doesNotMatch(errorSummary, /gossip/)
+    for (const status of [{ errorSummary }, { errorSummary, conflicts: [pruned] }]) {
+      const [state] = readStates([{ metadata: { name: 'speaker-n1' }, status }])
+      assert.deepEqual(state!.conflicts, [{ ...pruned, cause }])
+    }
   })
 }
 

@@ -1,6 +1,6 @@
 // Pure. Reads the ConfigurationStates of the controller and the speakers. Only these processes know some of the facts: what FRR
 // rejects on a node, which addresses other machines have, and which Services the API server does not let the controller write.
-import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import type { ConfigurationStateStatus, ReportedConflict } from '../api/status-kinds.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { RunningFlags } from '../program/component-flags.ts'
@@ -35,12 +35,25 @@ export const readStates = (states: readonly StateReport[]): ReportedState[] =>
       reporter,
       node,
       errors,
-      conflicts: conflicts.map((conflict) => ({ ...conflict, node: node ?? reporter })),
+      conflicts: withCauses(conflicts, status.errorSummary).map((conflict) => ({
+        ...conflict,
+        node: node ?? reporter,
+      })),
       unanswered: unanswered.flatMap(({ addresses, ...cause }) =>
         addresses.map((address) => ({ ...cause, address, node: node ?? reporter })),
       ),
     }
   })
+
+/** The CRD of 0.4.0 keeps a conflict, and drops its cause. */
+function withCauses(conflicts: ReportedConflict[], summary = ''): ReportedConflict[] {
+  if (conflicts.length === 0 || conflicts.some(({ cause }) => cause)) return conflicts
+  const causes = new Map(parseErrorSummary(summary).conflicts.map(({ mac, cause }) => [mac, cause]))
+  return conflicts.map((conflict) => {
+    const cause = causes.get(conflict.mac)
+    return cause ? { ...conflict, cause } : conflict
+  })
+}
 
 export const printReported = (problem: Problem): string =>
   problem.kind === '' ? problem.message : printProblem(problem)

@@ -12,6 +12,7 @@ import { bySlot, type ServiceAnnouncement } from '../reconciler/speaker/announce
 import { addressesOfNode } from '../reconciler/speaker/plan-bgp.ts'
 import type { ReportedPlan, SpeakerStatus } from '../report/process-status.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
+import { printWhySilent } from '../report/verdict/address-faults.ts'
 import { type OwnAddress, OwnNodeView, type OwnPlan } from '../report/verdict/own-node.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, type ReportQuery } from './report-list.ts'
@@ -189,6 +190,8 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   addressOfGateway: 'fault',
   noSpeaker: 'fault',
   speakerNotReady: 'fault',
+  noApiServer: 'fault',
+  probing: 'waiting',
   noAnswer: 'fault',
   routesNotSent: 'fault',
   routesPartlySent: 'fault',
@@ -283,7 +286,11 @@ function layer2Cell(row: ServiceAnnouncement, view: OwnNodeView): Layer2Announce
   }
   const answers = view.answersOf(row)
   const answered = answers.filter(isAnnounced)
-  if (answered.length === 0) return notAnnounced(view.whyNoAnswer(row)!)
+  if (answered.length === 0) {
+    const reason = notAnnounced(view.whyNoAnswer(row)!)
+    const conflict = answers[0]?.taken?.[0]
+    return conflict ? { ...reason, sentence: printWhySilent(conflict) } : reason
+  }
   const { interfaces = [] } = answered.find(({ taken }) => taken?.length) ?? answered[0]!
   const { insteadOf } = l2
   return { announced: true, interfaces, ...(insteadOf && { insteadOf }), ...leftOut(answers) }

@@ -37,6 +37,8 @@ export const ANNOUNCE_REASONS = {
   // A plan knows nothing of sessions and of other speakers, so only the verdict gives the reasons from here on.
   noSpeaker: 'no speaker is ready on this node',
   speakerNotReady: 'its speaker is not ready, so its last report may be old',
+  noApiServer: 'its speaker has lost the API server, so it answers only if no other node can',
+  probing: 'this node is elected, and first checks whether another machine has the address',
   noAnswer: 'its speaker does not report that it answers',
   routesNotSent: 'its BGP sessions are up, but FRR sends no route of this IP family',
   routesPartlySent: 'FRR does not send all routes of this IP family',

@@ -28,6 +28,7 @@ const AVOID_CAUSES = {
     sentence: 'it has not reached the Pods of other nodes since the boot',
   },
   recovering: { rank: 'unhealthy', sentence: 'it has been healthy for less than 10 seconds' },
+  noApiServer: { rank: 'unhealthy', sentence: 'its speaker has lost the API server' },
 } as const satisfies Record<string, { rank: Exclude<NodeRank, 'usual'>; sentence: string }>
 
 export interface AvoidCause {
@@ -43,8 +44,11 @@ export interface AvoidanceWorld extends Pick<World, 'nodes'>, Pick<PlanFlags, 'd
   readonly knownCauses?: KnownCauses | undefined
 }
 
-/** Empty for a node that is not avoided. */
-export function whyAvoided(world: AvoidanceWorld, name: string): readonly AvoidCause[] {
+/** Empty for a node that is not avoided. A lost API server counts only in the election of layer 2, and changes no route. */
+export const whyAvoided = (world: AvoidanceWorld, name: string): readonly AvoidCause[] =>
+  allCauses(world, name).filter(({ because }) => because !== 'noApiServer')
+
+function allCauses(world: AvoidanceWorld, name: string): readonly AvoidCause[] {
   const node = world.nodes.get(name)
   const causes = node ? drainCausesOf(node, world.drainOn) : []
   const known = world.knownCauses?.get(name) ?? []
@@ -61,12 +65,12 @@ export function nodeRankOf(causes: readonly AvoidCause[]): NodeRank {
 
 const isUnhealthy = ({ because }: AvoidCause): boolean => AVOID_CAUSES[because].rank === 'unhealthy'
 
-/** Drained or unhealthy. */
+/** Drained or unhealthy, as the gossip would show them. */
 export const avoidedNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
-  new Set(world.nodes.keys().filter((name) => whyAvoided(world, name).length > 0))
+  new Set(world.nodes.keys().filter((name) => allCauses(world, name).length > 0))
 
 export const unhealthyNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
-  new Set(world.nodes.keys().filter((name) => whyAvoided(world, name).some(isUnhealthy)))
+  new Set(world.nodes.keys().filter((name) => allCauses(world, name).some(isUnhealthy)))
 
 /** The causes that a command takes from the message of a speaker. They give the node the same rank. */
 export function reportedCauses(message: string): AvoidCause[] {

@@ -1,5 +1,6 @@
 // Pure. All warnings and notes about a set-up that is valid, and probably does not do what its user means. `ferrule check`
 // prints all of them. `status`, `explain` and `ui` print those that concern a Service. Files and clusters get the same.
+
 import { DRAIN_LABEL, unknownAnnotations } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { refOfKind } from '../../config/objects.ts'
@@ -11,6 +12,7 @@ import { countedNoun, someNames } from '../../program/words.ts'
 import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
 import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
 import type { ReportedState } from '../reported-states.ts'
+import { printWaitingCluster, waitingWarnings } from '../verdict/address-faults.ts'
 import type { ServiceVerdict } from '../verdict/findings.ts'
 import type { VerdictWorld } from '../verdict/verdicts.ts'
 import { remarksOnAddresses } from './addresses.ts'
@@ -34,6 +36,7 @@ export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] 
   ...[...world.services].flatMap(([key, service]) => remarksOnService(key, service, world)),
   ...falseDrains(world),
   ...onlyAvoided(facts),
+  ...waitingClusters(facts),
 ]
 
 function remarksOnService(key: string, service: Service, { slices }: SetUpWorld): Problem[] {
@@ -67,6 +70,17 @@ const falseDrains = ({ nodes }: SetUpWorld): Problem[] =>
     const problem = problemAt(refOfKind(node, 'Node'), 'metadata.labels', 'drain-label', message)
     return [{ ...problem, severity: 'warning' }]
   })
+
+function waitingClusters({ states, decisions }: SetUpFacts): Problem[] {
+  const all = states.flatMap((state) => state.waitingClusters ?? [])
+  if (all.length === 0) return []
+  const byAddress = new Map(all.map((machine) => [machine.address, machine]))
+  return decisions.flatMap(({ key: service, addresses }) => {
+    const [machine] = addresses.flatMap((address) => byAddress.get(address) ?? [])
+    const sentences = machine ? [{ service, sentence: printWaitingCluster(machine) }] : []
+    return waitingWarnings(sentences).map((warning) => ({ ...warning, services: [service] }))
+  })
+}
 
 /** An avoided node cannot see whether the routers have another path. */
 function onlyAvoided({ verdicts, conditions = [] }: SetUpFacts): Problem[] {

@@ -1,13 +1,19 @@
 // Pure. The reasons that only a speaker can see why it does not answer for an address on layer 2: another machine has the
 // address, or no interface can answer. They travel as fields, and this file has their sentences.
-import type { ConfigurationStateStatus, ReportedConflict } from '../../api/status-kinds.ts'
+
+import type {
+  ConfigurationStateStatus,
+  ConflictCause,
+  ReportedConflict,
+} from '../../api/status-kinds.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
-import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
+import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { bySlot, type Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import type { UnansweredAddress } from '../../reconciler/speaker/election/announce-l2.ts'
+import { REACH_API_SERVER } from '../without-api-server.ts'
 
 /** `node` is the node whose speaker reports it. */
 export interface NodeConflict extends ReportedConflict {
@@ -68,11 +74,19 @@ export const unansweredOfService = (row: DecidedRow, node: string): NodeUnanswer
 const UNANSWERED_MAX = 10_000
 const CONFLICTS_MAX = 1_000
 
-/** For the ConfigurationState of the speaker. */
+/** The other machine does not answer, so the Service works. */
+export const isOnlyWaiting = ({ cause }: NodeConflict): boolean => cause === 'waitingCluster'
+
+/** For the ConfigurationState of the speaker. Released commands take every entry of `conflicts` for a machine that answers. */
 export function faultFields(
-  conflicts: readonly NodeConflict[],
+  all: readonly NodeConflict[],
   unanswered: readonly NodeUnanswered[],
-): Pick<ConfigurationStateStatus, 'conflicts' | 'unanswered'> {
+): Pick<ConfigurationStateStatus, 'conflicts' | 'waitingClusters' | 'unanswered'> {
+  const conflicts = all.filter((conflict) => !isOnlyWaiting(conflict))
+  const waitingClusters = all
+    .filter(isOnlyWaiting)
+    .slice(0, CONFLICTS_MAX)
+    .map(({ address, mac, ip }) => ({ address, mac, ...(ip && { ip }) }))
   const groups = byCause(unanswered.slice(0, UNANSWERED_MAX)).map((alike) => {
     const { reason, detail } = alike[0]!
     return { reason, detail, addresses: [...new Set(alike.map(({ address }) => address))] }
@@ -81,6 +95,7 @@ export function faultFields(
     ...(conflicts.length > 0 && {
       conflicts: conflicts.slice(0, CONFLICTS_MAX).map(({ node: _, ...conflict }) => conflict),
     }),
+    ...(waitingClusters.length > 0 && { waitingClusters }),
     ...(groups.length > 0 && { unanswered: groups }),
   }
 }
@@ -95,22 +110,60 @@ export const printUnanswered = ({ node, address, detail }: NodeUnanswered): stri
   `node "${node}" is elected, but cannot answer for "${address}": ${detail}`
 
 export function printConflict(conflict: NodeConflict): string {
-  const { address, interface: link, node, mac, ip, isSilent, answersOn } = conflict
-  const known = ip === undefined ? mac : `${mac}, ${ip}`
-  const fact = `${printRival(conflict)} (${known}) answers for "${address}" on interface "${link}" of node "${node}" with protocol "layer2"`
-  const rest = answersOn ? `; it still answers on "${answersOn.join(', ')}"` : ''
-  const result = isSilent ? `${fact}, so this node does not${rest}` : fact
-  if (conflict.isSpeaker) return `${result}: ${GOSSIP_BLOCKED}`
-  return conflict.otherNode ? `${result}: ${KERNEL_ANSWERS}` : result
+  if (isOnlyWaiting(conflict)) return printWaitingCluster(conflict)
+  const advice = adviceOn(conflict)
+  return printConflictFact(conflict) + (advice ? `: ${advice}` : '')
 }
 
-export const GOSSIP_BLOCKED =
-  'the gossip between the two nodes is blocked, so open port 7946 for TCP and UDP between all nodes, and give all speakers the same key'
-const KERNEL_ANSWERS =
-  'if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration'
+export function printConflictFact(conflict: NodeConflict): string {
+  const { address, interface: link, node, isSilent, answersOn } = conflict
+  // The released parsers do not know the words "another cluster".
+  const rival = printRival({ ...conflict, cause: undefined })
+  const fact = `${rival} (${printMachine(conflict)}) answers for "${address}" on interface "${link}" of node "${node}" with protocol "layer2"`
+  const rest = answersOn ? `; it still answers on "${answersOn.join(', ')}"` : ''
+  return isSilent ? `${fact}, so this node does not${rest}` : fact
+}
 
-/** `another machine`, `another speaker` or `node "n2"`. */
-export function printRival({ otherNode, isSpeaker }: ReportedConflict): string {
+type OtherMachine = Pick<ReportedConflict, 'mac' | 'ip'>
+
+const printMachine = ({ mac, ip }: OtherMachine): string => (ip ? `${mac}, ${ip}` : mac)
+
+export const printWaitingCluster = (machine: OtherMachine): string =>
+  `a node of another cluster (${printMachine(machine)}) waits for its address, and takes it about 8 s after this cluster stops answering, so ${SEPARATE_POOLS}`
+
+/** The sentence of `addressTaken` in the row of the silent node. */
+export function printWhySilent(conflict: ReportedConflict): string {
+  if (conflict.isSpeaker)
+    return `another speaker answers for it: ${adviceOn(conflict) ?? conflict.cause}`
+  return ANNOUNCE_REASONS.addressTaken.replace('another machine', printRival(conflict))
+}
+
+/** The cause and its remedy. Undefined for a machine of which nothing more is known. */
+function adviceOn({ cause, isSpeaker, otherNode }: ReportedConflict): string | undefined {
+  if (cause) return CONFLICT_ADVICE.get(cause)
+  if (isSpeaker) return GOSSIP_BLOCKED
+  return otherNode && FREE_ON_NODE
+}
+
+export const SEPARATE_POOLS = 'give the two clusters pools that do not overlap'
+export const FREE_ON_NODE =
+  'if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration; otherwise remove the address from the interface of that node, where keepalived or kube-vip may have left it'
+export const REPAIR_GOSSIP =
+  'open port 7946 for TCP and UDP between all nodes, and give all speakers the same key'
+const GOSSIP_BLOCKED = `the gossip between the two nodes is blocked, so ${REPAIR_GOSSIP}`
+
+export const CONFLICT_ADVICE: ReadonlyMap<ConflictCause, string> = new Map([
+  ['otherCluster', `it belongs to another cluster, so ${SEPARATE_POOLS}`],
+  [
+    'deafSpeaker',
+    'that node sends but does not receive, so check its interface and its switch port; meanwhile this node announces the address again after each of its frames',
+  ],
+  ['noApiServer', `this node has lost the API server, so ${REACH_API_SERVER}`],
+])
+
+/** `another machine`, `another cluster`, `another speaker` or `node "n2"`. */
+export function printRival({ otherNode, isSpeaker, cause }: ReportedConflict): string {
+  if (cause === 'otherCluster') return 'another cluster'
   if (otherNode) return `node "${otherNode}"`
   return isSpeaker ? 'another speaker' : 'another machine'
 }
@@ -128,7 +181,10 @@ export function faultLines(
     const same = ` (the same for ${countedNoun(more.length, 'more address', 'more addresses')}: ${someNames(more, 3)})`
     return print(alike[0]!) + (more.length > 0 ? same : '')
   }
-  const byRival = Map.groupBy(conflicts, (some) => `${some.node} ${some.interface} ${some.mac}`)
+  const byRival = Map.groupBy(
+    conflicts,
+    (some) => `${some.node} ${some.interface} ${some.mac} ${some.cause}`,
+  )
   return [
     ...[...byRival.values()].map((alike) => line(printConflict, alike)),
     ...byCause(unanswered).map((alike) => line(printUnanswered, alike)),
@@ -166,6 +222,7 @@ export const unansweredSentences = (
   )
 
 export const CONFLICT_CODE = 'address-conflict'
+export const WAITING_CLUSTER_CODE = 'other-cluster-waits'
 export const UNANSWERED_CODE = 'no-working-interface'
 
 /** Such a problem repeats a fact that also travels as a field. */
@@ -180,3 +237,9 @@ export const serviceProblems = (sentences: readonly ServiceSentence[], code: str
     const [namespace = '', name = ''] = service.split('/')
     return problemAt({ kind: 'Service', namespace, name }, '', code, sentence)
   })
+
+export const waitingWarnings = (sentences: readonly ServiceSentence[]): Problem[] =>
+  serviceProblems(sentences, WAITING_CLUSTER_CODE).map((problem) => ({
+    ...problem,
+    severity: 'warning',
+  }))

@@ -1,5 +1,6 @@
 // Pure. The facts that a verdict rests on, as typed values: which speakers run, their sessions, and what they report about
 // each Service and address. This file builds them from the reports of a cluster or a folder; `own-node.ts` from a speaker's own.
+
 import type { Node } from '../../api/core.ts'
 import type { BgpSessionStateStatus, SentRoutes } from '../../api/status-kinds.ts'
 import type { Peer } from '../../config/config.ts'
@@ -13,6 +14,7 @@ import { DEFAULT_VRF } from '../../net/machine.ts'
 import { sessionFamilies } from '../../render/neighbor.ts'
 import { type ReportedState, readStates, type StateReport } from '../reported-states.ts'
 import { peerFromState, type SessionReport } from '../session-states.ts'
+import { nodesWithoutApiServer } from '../without-api-server.ts'
 import type { NodeConflict, NodeUnanswered } from './address-faults.ts'
 
 export interface Evidence {
@@ -40,8 +42,11 @@ export interface NodeEvidence {
   readonly sessions: ReadonlyMap<string, SessionEvidence>
   /** Whether a missing ServiceBGPStatus means that the speaker has written none. */
   readonly reportsRoutes: boolean
-  /** Its ServiceL2Statuses. `absent`: the folder has no report of this node, which may have a copy of its own. */
-  readonly answers: 'read' | 'absent' | 'unread'
+  /**
+   * Its ServiceL2Statuses. `absent`: the folder has no report of this node, which may have a copy of its own. `old`: other
+   * speakers report that it has lost the API server.
+   */
+  readonly answers: 'read' | 'absent' | 'unread' | 'old'
 }
 
 export interface SessionEvidence {
@@ -71,6 +76,9 @@ export const NO_EVIDENCE: Evidence = {
 
 export const evidenceOn = ({ nodes, others }: Evidence, node: string): NodeEvidence =>
   nodes.get(node) ?? others
+
+export const withoutApiServerIn = ({ nodes }: Evidence): string[] =>
+  [...nodes].flatMap(([name, { answers }]) => (answers === 'old' ? name : [])).sort()
 
 /** A list is undefined when it may not be read. */
 export interface SpeakerReports {
@@ -105,29 +113,34 @@ export function evidenceIn(reports: SpeakerReports, { config, nodes }: EvidenceW
   }
   const peersAt = Map.groupBy(config.peers, (peer) => placeKey(placeOfPeer(peer)))
   const withValues = reports.sessions ? config.peers.filter(({ fromNode }) => fromNode) : []
-  const evidenceOf = (node: string): NodeEvidence => {
+  const speakerOn = (node: string): NodeEvidence['speaker'] => {
     const pods = podsOf.get(node)
+    if (pods) return speakerWith(pods, nodes.get(node), stateOf.get(node))
+    return reporting.has(node) ? 'ready' : others.speaker
+  }
+  const ofReady = states.filter(({ node }) => node && speakerOn(node) === 'ready')
+  const outdated = new Set(nodesWithoutApiServer(ofReady.map((state) => state.withoutApiServer)))
+  const evidenceOf = (node: string): NodeEvidence => {
     const state = stateOf.get(node)
-    const withoutPod = reporting.has(node) ? 'ready' : others.speaker
     return {
-      speaker: pods ? speakerWith(pods, nodes.get(node), state) : withoutPod,
+      speaker: speakerOn(node),
       sessions: new Map([
         // A node that lacks a value for such a peer has no session with it.
         ...(state ? withValues : []).map(({ name }) => [name, NO_SESSION] as const),
         ...(sessionsOf.get(node) ?? []).flatMap((status) => namedSessions(status, peersAt)),
       ]),
       reportsRoutes: routes !== undefined && !areRoutesPartial && !state?.omitsServiceBGPStatuses,
-      answers: owners ? 'read' : 'unread',
+      answers: outdated.has(node) ? 'old' : owners ? 'read' : 'unread',
     }
   }
-  const names = new Set([...reporting, ...podsOf.keys(), ...sessionsOf.keys()])
+  const names = new Set([...reporting, ...outdated, ...podsOf.keys(), ...sessionsOf.keys()])
   return {
     nodes: new Map([...names].map((node) => [node, evidenceOf(node)])),
     others,
     families: new Map(config.peers.map((peer) => [peer.name, sessionFamilies(peer)])),
     routes: Map.groupBy(routes ?? [], ({ service }) => service),
     answers: Map.groupBy(owners ?? [], ({ service }) => service),
-    ...faultsByAddress(states),
+    ...faultsByAddress(states.filter(({ node = '' }) => !outdated.has(node))),
   }
 }
 

@@ -1,6 +1,9 @@
 // Pure. Everything that one node can turn out to do for one address over one protocol, each with its words. The best finding
 // of all nodes is the verdict on the address, so the node that gets furthest explains a failure.
+
 import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
+import { REACH_API_SERVER } from '../without-api-server.ts'
+import { FREE_ON_NODE, REPAIR_GOSSIP, SEPARATE_POOLS } from './address-faults.ts'
 
 export type VerdictState = 'announced' | 'notAnnounced' | 'unknown'
 
@@ -82,11 +85,18 @@ const WORST_FIRST = {
     'its BGP sessions are up, but FRR sends no route of this IP family',
     ENABLE_FAMILY,
   ),
+  /** Such a node ranks last in the election, so any other candidate explains more. */
+  noApiServer: maybe(
+    'noApiServer',
+    'NoNode',
+    'only nodes that have lost the API server may still answer for it',
+    REACH_API_SERVER,
+  ),
   noAnswer: no(
     undefined,
     'NoNode',
     'no node answers for its address on layer 2',
-    'check interfaces of the L2Advertisement, and the links of the nodes',
+    'check interfaces of the L2Advertisement, the links of the nodes, and that every speaker reaches the API server',
   ),
   noInterface: no(
     'noInterface',
@@ -152,6 +162,21 @@ export const FINDINGS = Object.fromEntries(
 ) as Readonly<Record<keyof typeof WORST_FIRST, Finding>>
 
 export const betterFinding = (a: Finding, b: Finding): Finding => (b.rank > a.rank ? b : a)
+
+/** These replace the cause of `addressTaken` when the speaker knows what the other machine is. */
+export const TAKEN_CAUSES = {
+  cluster: verdictCause('AddressTaken', 'another cluster has its address', SEPARATE_POOLS),
+  speaker: verdictCause(
+    'AddressTaken',
+    'a speaker that the gossip does not reach has its address',
+    REPAIR_GOSSIP,
+  ),
+  node: verdictCause(
+    'AddressTaken',
+    'externalTrafficPolicy is Local, and the kernel of a node without its Pods has its address',
+    FREE_ON_NODE,
+  ),
+} as const
 
 /** The causes that the objects show without a look at a node. */
 export const OBJECT_CAUSES = {

@@ -68,6 +68,7 @@ export function findAnswer(
   { node, service, address }: AnswerQuestion,
 ): FoundAnswer {
   const own = evidenceOn(evidence, node)
+  if (own.answers === 'old') return silent(FINDINGS.noApiServer)
   const claim = evidence.answers
     .get(service)
     ?.find((some) => some.node === node && coversAddress(some, address))
@@ -92,6 +93,7 @@ export function findAnswer(
 
 /** For layer 2, and a node that has reported nothing about the address. */
 export function findWithoutClaim({ speaker, answers }: NodeEvidence): Finding {
+  if (answers === 'old') return FINDINGS.noApiServer
   if (speaker !== 'ready' && speaker !== 'unknown') return FINDINGS.noSpeaker
   if (answers === 'read') return FINDINGS.noAnswer
   return answers === 'absent' ? FINDINGS.noReport : FINDINGS.unconfirmed

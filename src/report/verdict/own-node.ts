@@ -96,10 +96,11 @@ export class OwnNodeView {
   answersOf(row: OwnRow): OwnAddress[] {
     const node = this.#node
     const faulty = unansweredOfService(row, node).map(({ address }) => address)
+    // A status leaves out only the address of another node. An elected node has no status until it answers.
+    const unclaimed = this.evidence.answers.has(row.key) ? 'addressOfNode' : 'probing'
     return [...new Set([...answeredAddresses(row), ...faulty])].map((address) => {
       const { finding, ...found } = findAnswer(this.evidence, { node, service: row.key, address })
-      // The plan leaves out of its answers only the address of another node.
-      const because = finding.cause && (finding.because ?? 'addressOfNode')
+      const because = finding.cause && (finding.because ?? unclaimed)
       return { address, protocol: 'layer2', because, ...found }
     })
   }

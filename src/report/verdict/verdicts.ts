@@ -29,7 +29,7 @@ import {
 } from '../../reconciler/speaker/announce.ts'
 import { mayElectTwo } from '../../reconciler/speaker/election/candidates.ts'
 import { sessionFamilies } from '../../render/neighbor.ts'
-import { printConflict } from './address-faults.ts'
+import { type NodeConflict, printConflictFact } from './address-faults.ts'
 import { type Evidence, evidenceOn, isLost } from './evidence.ts'
 import {
   type AddressVerdict,
@@ -38,10 +38,11 @@ import {
   type Finding,
   OBJECT_CAUSES,
   type ServiceVerdict,
+  TAKEN_CAUSES,
   type VerdictCause,
   verdictCause,
 } from './findings.ts'
-import { findAnswer, findRoute, findWithoutClaim } from './on-node.ts'
+import { type AnswerQuestion, findAnswer, findRoute, findWithoutClaim } from './on-node.ts'
 
 export interface VerdictWorld extends Pick<World, 'config' | 'services' | 'nodes' | 'lbClass'> {
   readonly slices: Pick<World['slices'], 'get'>
@@ -83,6 +84,8 @@ interface Lead {
   readonly finding: Finding
   readonly nodes: readonly string[]
   readonly detail?: string | undefined
+  /** More exact than that of the finding. */
+  readonly cause?: VerdictCause
 }
 
 /** For one advertisement and IP family, before any report about a Service. */
@@ -148,7 +151,7 @@ class Judge {
       return { ...verdict, cause: isElsewhere ? OBJECT_CAUSES.podsElsewhere : all.cause! }
     }
     const detail = lead.detail ?? (NAMES_NODES.has(finding) ? printNodes(lead.nodes) : undefined)
-    return { ...verdict, cause: finding.cause, ...(detail && { detail }) }
+    return { ...verdict, cause: lead.cause ?? finding.cause, ...(detail && { detail }) }
   }
 
   /** A claim counts whatever the objects say: speakers use the last valid version of an object, and wait after a deletion. */
@@ -178,21 +181,22 @@ class Judge {
       ...(l2.length > 0 ? (evidence.unanswered.get(address) ?? []) : []),
     ]
     const reported = [...new Set(reports.map(({ node }) => node))]
-      .map((node) => this.#reportedLead(node, service, address))
+      .map((node) => this.#reportedLead({ node, service, address }, localNodes))
       .reduce(joinLeads, NO_LEAD)
     // One node is elected, so its word leaves nothing open.
     if (reported.finding.rank > FINDINGS.noAnswer.rank) return reported
+    // No other node has taken over, perhaps because none is in the LAN of the address.
+    if (reported.finding === FINDINGS.noApiServer) return reported
     return this.#leadOfAds(l2, family, localNodes)
   }
 
-  #reportedLead(node: string, service: string, address: string): Lead {
-    const { finding, taken, detail } = findAnswer(this.#evidence, { node, service, address })
+  #reportedLead(question: AnswerQuestion, localNodes: Offer['localNodes']): Lead {
+    const { node } = question
+    const { finding, taken, detail } = findAnswer(this.#evidence, question)
     const [conflict] = finding === FINDINGS.addressTaken ? taken : []
     if (finding === FINDINGS.noInterface) return { finding, nodes: [node], detail: `node ${node}` }
     if (!conflict) return { finding, nodes: [node], detail: detail && `node ${node}: ${detail}` }
-    // The node has seen the answers of that other node, and clients get them, too.
-    if (conflict.otherNode) return { finding: FINDINGS.confirmed, nodes: [conflict.otherNode] }
-    return { finding, nodes: [node], detail: printConflict(conflict) }
+    return leadOfConflict(conflict, localNodes)
   }
 
   #offerOf(key: string, service: Service, pool: Pool): Offer {
@@ -269,9 +273,31 @@ class Judge {
   }
 }
 
+/** For an elected node that leaves the address to another machine. */
+function leadOfConflict(conflict: NodeConflict, localNodes: Offer['localNodes']): Lead {
+  const { node, otherNode, isSpeaker, cause } = conflict
+  const taken = {
+    finding: FINDINGS.addressTaken,
+    nodes: [node],
+    detail: printConflictFact(conflict),
+  }
+  if (cause === 'otherCluster') return { ...taken, cause: TAKEN_CAUSES.cluster }
+  if (otherNode) {
+    // Clients get the answers of that node, too. Its proxy serves them, unless it needs a Pod of its own.
+    const isServed = isSpeaker || (localNodes?.includes(otherNode) ?? true)
+    return isServed
+      ? { finding: FINDINGS.confirmed, nodes: [otherNode] }
+      : { ...taken, cause: TAKEN_CAUSES.node }
+  }
+  // A speaker with newer objects answers, and this node cannot read its status.
+  if (cause === 'noApiServer') return { finding: FINDINGS.unconfirmed, nodes: [] }
+  return isSpeaker ? { ...taken, cause: TAKEN_CAUSES.speaker } : taken
+}
+
 /** The remedy of these findings is on certain nodes. */
 const NAMES_NODES: ReadonlySet<Finding> = new Set([
   FINDINGS.noSpeaker,
+  FINDINGS.noApiServer,
   FINDINGS.speakerNotReady,
   FINDINGS.sessionsUnknown,
 ])

@@ -38,11 +38,14 @@ import {
   conflictSentences,
   conflictsOfNode,
   faultFields,
+  isOnlyWaiting,
   serviceProblems,
   UNANSWERED_CODE,
   unansweredOfService,
   unansweredSentences,
+  waitingWarnings,
 } from '../../report/verdict/address-faults.ts'
+import { buildOutageReport, lostApiServerWarnings } from '../../report/without-api-server.ts'
 import { together } from '../../tasks/at-once.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
 import type { FrrEdge } from '../bgp/conf-sender.ts'
@@ -187,7 +190,10 @@ export class ReportLoop {
     const { plan, isTaken, conflicts } = state
     if (isTaken) {
       this.#takeovers.note(plan, before?.plan)
-      this.#news.reportLayer2Assignments(plan, state)
+      // An elected node may still probe, or leave the address to another machine.
+      const answered = new Set(plan.l2?.statuses.map(({ service }) => service))
+      const services = plan.services.filter(({ key }) => answered.has(key))
+      this.#news.reportLayer2Assignments({ services }, state)
     }
     this.#news.reportChanges(before?.plan.services ?? [], plan.services, state)
     this.#news.reportUnanswered(before?.plan, plan, state)
@@ -209,7 +215,8 @@ export class ReportLoop {
     const own = layer2?.conflicts.filter(({ address }) =>
       decisions.l2?.addresses.some((some) => some.address.text === address),
     )
-    const conflicts = conflictsOfNode(own ?? [], { node, nodes: world.nodes })
+    const rivals = conflictsOfNode(own ?? [], { node, nodes: world.nodes })
+    const conflicts = rivals.filter((rival) => !isOnlyWaiting(rival))
     const faulty = this.#unansweredRows.of(decisions.services, (row) =>
       unansweredOfService(row, node).length > 0 ? row : undefined,
     )
@@ -226,16 +233,27 @@ export class ReportLoop {
       ...serviceProblems(conflictSentences(conflicts, decisions.services), CONFLICT_CODE),
       ...unanswered.problems,
       ...warnings,
+      ...waitingWarnings(conflictSentences(rivals.filter(isOnlyWaiting), decisions.services)),
     ]
-    this.#plan = { ...plan, problems, ...(conflicts.length > 0 && { conflicts }) }
+    this.#plan = {
+      ...plan,
+      problems: [...problems, ...lostApiServerWarnings(layer2?.withoutApiServer)],
+      ...(conflicts.length > 0 && { conflicts }),
+    }
     const isConfirmed = bgp.isTaken && !bgp.rejected.some(({ code }) => code === 'not-run-by-frr')
     metrics.recordSpeaker(this.#plan, { isRejected: bgp.rejected.length > 0, isConfirmed })
     metrics.recordUnplanned(unplanned)
-    const facts = { ...this.#facts, ...faultFields(conflicts, unanswered.faults) }
+    const facts = { ...this.#facts, ...faultFields(rivals, unanswered.faults) }
     const reporter = { namespace, node, facts }
     this.#configurationState = configurationState(
       reporter,
-      [...problems, ...(world.apiWarnings ?? []), ...holdTimeWarnings(plan.frr, namespace)],
+      [
+        ...problems,
+        // With an old CRD, only this sentence arrives.
+        ...lostApiServerWarnings(facts.withoutApiServer?.nodes),
+        ...(world.apiWarnings ?? []),
+        ...holdTimeWarnings(plan.frr, namespace),
+      ],
       world.now,
       this.#configurationState,
     )
@@ -280,8 +298,11 @@ export class ReportLoop {
     const subnets = this.#options.subnets
       ?.of({ isNeeded: true })
       .filter((subnet) => !isLinkLocal(subnet))
+    const withoutApiServer =
+      layer2 && buildOutageReport(layer2, { node, now: Date.now() }, this.#facts?.withoutApiServer)
     return {
       node,
+      ...(withoutApiServer && { withoutApiServer }),
       ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
       ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),
       ...(lbClass && { lbClass }),
@@ -298,5 +319,5 @@ const unansweredIn = (services: readonly Layer2Announcement[], node: string) => 
   problems: serviceProblems(unansweredSentences(services, node), UNANSWERED_CODE),
 })
 
-const identityOf = ({ address, interface: link, mac }: L2Conflict): string =>
-  [address, link, mac].join(' ')
+const identityOf = ({ address, interface: link, mac, cause }: L2Conflict): string =>
+  [address, link, mac, cause].join(' ')

@@ -233,7 +233,7 @@ const exceptions = (except = []) =>
 function answeredBy(layer2) {
   if (layer2.announced) {
     const { interfaces, insteadOf, except } = layer2
-    const where = `answers on ${interfaces.length === 0 ? 'all interfaces' : interfaces.join(', ')}`
+    const where = `answers on ${interfaces.length === 0 ? 'this node' : interfaces.join(', ')}`
     const instead = [' ', quiet(`instead of ${insteadOf}, whose interfaces cannot answer now`)]
     return [where, ...(insteadOf === undefined ? [] : instead), ...exceptions(except)]
   }

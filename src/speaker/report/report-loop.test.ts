@@ -1,0 +1,47 @@
+// Proves what a running speaker reports when another cluster has, or wants, one of its addresses.
+import assert from 'node:assert/strict'
+import test from 'node:test'
+import { l2Ad, node, pool, service, slice, world } from '../../../test/support/build.ts'
+import { temporaryFolder } from '../../../test/support/folder.ts'
+import { startSpeaker } from '../../../test/support/start-speaker.ts'
+import { readReports } from '../../folder/status-folder.ts'
+import type { StateReport } from '../../report/reported-states.ts'
+import { OwnNodeView } from '../../report/verdict/own-node.ts'
+
+const OBJECTS = [
+  pool('p', ['192.0.2.0/24']),
+  node('n1'),
+  l2Ad('all'),
+  service('web', {}, { ips: ['192.0.2.2'] }),
+  slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]),
+]
+const MACHINE = { address: '192.0.2.2', mac: '02:00:00:00:00:09' }
+const CONFLICT = { ...MACHINE, interface: 'eth0', at: 1 }
+
+test('a cluster that waits for an address is a warning, and makes nothing invalid', async () => {
+  using files = temporaryFolder()
+  const { component, l2, newEvents } = startSpeaker(files.dir)
+  l2.openConflicts = [{ ...CONFLICT, cause: 'waitingCluster' }]
+  await component.pass(world(OBJECTS))
+  await component.finish()
+  assert.match(
+    newEvents().join(),
+    /nodeAssigned web.*addressConflict web: .*another cluster .* waits/,
+  )
+  const [state] = readReports<StateReport>(files.dir, 'ConfigurationState', '')
+  const { result, conflicts, waitingClusters } = state!.status!
+  assert.deepEqual([result, conflicts, waitingClusters], ['Valid', undefined, [MACHINE]])
+})
+
+test('an elected node without a status probes, or leaves the address to another machine', async () => {
+  using files = temporaryFolder()
+  const { component, l2 } = startSpeaker(files.dir)
+  l2.openConflicts = [{ ...CONFLICT, cause: 'otherCluster', isSilent: true }]
+  await component.pass(world(OBJECTS))
+  await component.finish()
+  const plan = { ...component.plan()!, l2: { statuses: [] } }
+  const reasons = [[], plan.conflicts].map((conflicts) =>
+    new OwnNodeView({ ...plan, conflicts }, []).whyNoAnswer(plan.services[0]!),
+  )
+  assert.deepEqual(reasons, ['probing', 'addressTaken'])
+})
