@@ -71,14 +71,17 @@ const NO_PERMISSION = /User ".*" cannot \w+ resource /
 /** 4xx answers that say nothing about the object: no login, no such object, another version, too busy. */
 const NOT_ABOUT_OBJECT: ReadonlySet<number> = new Set([401, 404, 408, 409, 429])
 
+/** An admission webhook does not answer, and its configuration says that nothing passes without it. */
+export const isWebhookOutage = ({ status, reason, detail }: ErrorResponse): boolean =>
+  reason === NO_ANSWER || (status === 500 && detail.includes('failed calling webhook'))
+
 /**
  * Whether the API server rejects a write because of its object: a policy, an admission webhook, a quota or a schema
  * does not allow it. The same write to another object may succeed.
  */
-export function isRejection({ status, reason, detail }: ErrorResponse): boolean {
-  if (reason === NO_ANSWER) return true
-  // The webhook does not answer, and its configuration says that nothing passes without it.
-  if (status === 500) return detail.includes('failed calling webhook')
+export function isRejection(response: ErrorResponse): boolean {
+  if (isWebhookOutage(response)) return true
+  const { status, detail } = response
   const isClientError = status >= 400 && status < 500
   return isClientError && !NOT_ABOUT_OBJECT.has(status) && !NO_PERMISSION.test(detail)
 }

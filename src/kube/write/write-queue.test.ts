@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
-import { ApiError } from '../client/api-error.ts'
+import { ApiError, noAnswer } from '../client/api-error.ts'
 import { WriteQueue, type WriteQueueOptions } from './write-queue.ts'
 
 const answer = (status: number, detail: string, retryAfterMs?: number) =>
@@ -13,6 +13,7 @@ const answer = (status: number, detail: string, retryAfterMs?: number) =>
   })
 
 const POLICY = answer(403, 'admission webhook "validate.example" denied the request: no label')
+const NO_WEBHOOK = answer(500, 'failed calling webhook "x"')
 const RBAC = answer(
   403,
   'services "a" is forbidden: User "x" cannot patch resource "services/status"',
@@ -47,7 +48,7 @@ function openQueue(t: TestContext, options: Partial<WriteQueueOptions<string>> =
 for (const [what, error, isRejected] of [
   ['a policy', POLICY, true],
   ['an invalid object', answer(422, 'ValidatingAdmissionPolicy says no'), true],
-  ['an admission webhook that does not answer', answer(500, 'failed calling webhook "x"'), true],
+  ['an admission webhook that does not answer', NO_WEBHOOK, true],
   ['a missing permission', RBAC, false],
   ['an overloaded server', answer(429, 'later', 1_000), false],
   ['etcd without a leader', answer(500, 'etcdserver: leader changed'), false],
@@ -80,6 +81,42 @@ test('a rejected write is sent again after a growing delay of at most five minut
   outcomes.clear()
   await pass(300_000, 1_000)
   assert.deepEqual([...queue.problems()], [])
+})
+
+for (const [what, error, lastsMs] of [
+  ['one rejection', POLICY, 5_000],
+  ['ten minutes without a webhook', NO_WEBHOOK, 600_000],
+  ['ten minutes without an answer', noAnswer('PATCH /x', 10_000), 600_000],
+] as const) {
+  test(`a write arrives within seconds after an outage and ${what}`, async (t) => {
+    const { queue, outcomes, pass } = openQueue(t)
+    outcomes.set('a', new Error('reset'))
+    queue.set('a', '1')
+    await pass(60_000, 1_000)
+    outcomes.set('a', error)
+    await pass(lastsMs, 1_000)
+    assert.equal([...queue.problems()][0]?.error, error)
+    outcomes.clear()
+    await pass(5_000, 1_000)
+    assert.deepEqual([...queue.problems()], [])
+  })
+}
+
+test('writes at a webhook that hangs leave most workers free', async (t) => {
+  const hanging: ((error: Error) => void)[] = []
+  const write = () => new Promise<boolean>((_, reject) => hanging.push(reject))
+  const { queue, pass } = openQueue(t, { atOnce: 4, write })
+  queue.setAll([...'abcdefgh'], String)
+  const busy: number[] = []
+  for (let round = 0; round < 100; round++) {
+    await pass()
+    const begun = hanging.splice(0)
+    await pass(10_000, 10_000)
+    busy.push(begun.length)
+    for (const reject of begun) reject(NO_WEBHOOK)
+  }
+  const writes = busy.slice(50).reduce((sum, count) => sum + count)
+  assert.ok(writes > 0 && writes <= 50, `${writes} writes in 50 rounds`)
 })
 
 test('a rejected write with another value waits only for the first delay', async (t) => {

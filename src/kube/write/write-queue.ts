@@ -3,7 +3,12 @@
 // key alone. docs/design.md#one-write-queue has the reasons.
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { type Backoff, backoffMs } from '../../tasks/backoff.ts'
-import { apiErrorIn, isRejection } from '../client/api-error.ts'
+import {
+  apiErrorIn,
+  type ErrorResponse,
+  isRejection,
+  isWebhookOutage,
+} from '../client/api-error.ts'
 import { Corrections, type FieldsOfWriter } from './corrections.ts'
 
 export interface WriteQueueOptions<Value> {
@@ -44,16 +49,33 @@ export interface WriteProblem {
 }
 
 interface FailedWrite extends WriteProblem {
-  readonly attempts: number
+  /** Each cause has its own count, so that the quick attempts of an outage do not lengthen another delay. */
+  readonly attempts: Readonly<Partial<Record<FailureCause, number>>>
   /** A change of the object may be what a policy asks for, so a mark moves `dueAt` forward to this time. */
   readonly soonestAt: number
   dueAt: number
+}
+
+type FailureCause = 'outage' | 'webhookOutage' | 'rejection'
+
+function causeOf(answer: ErrorResponse | undefined): FailureCause {
+  if (!answer || !isRejection(answer)) return 'outage'
+  return isWebhookOutage(answer) ? 'webhookOutage' : 'rejection'
 }
 
 /** For rejections: a person has to change the object or the policy. */
 const REJECTED: Backoff = { firstMs: 1_000, maxMs: 5 * 60_000 }
 /** For a server or a disk that cannot write at the moment. */
 const FAILED: Backoff = { firstMs: 50, maxMs: 5_000 }
+
+/** `roundMs` is the time that one worker needs to repeat all failed writes. */
+function backoffOf(cause: FailureCause, roundMs: number): Backoff {
+  if (cause === 'outage') return FAILED
+  if (cause === 'rejection') return REJECTED
+  // A webhook returns by itself, and no event says so. But one that hangs must leave workers for the other objects.
+  const maxMs = Math.min(Math.max(FAILED.maxMs, roundMs), REJECTED.maxMs)
+  return { firstMs: REJECTED.firstMs, maxMs }
+}
 
 /**
  * Events do not use this queue, because they are an ordered log and no desired state. Nor do Leases, certificates and
@@ -210,6 +232,7 @@ export class WriteQueue<Value> {
 
   async #write(key: string): Promise<void> {
     const desired = this.#desired.get(key)
+    const beganAt = this.#now()
     this.#running.set(key, false)
     await this.#options.write(key, desired).then(
       (hasWritten) => {
@@ -226,7 +249,7 @@ export class WriteQueue<Value> {
       },
       (error: Error) => {
         const isWithdrawn = desired !== undefined && !this.#desired.has(key)
-        if (!isWithdrawn && !this.#isStopped) this.#noteFailure(key, error)
+        if (!isWithdrawn && !this.#isStopped) this.#noteFailure(key, error, this.#now() - beganAt)
       },
     )
     const isMarked = this.#running.get(key)
@@ -236,16 +259,18 @@ export class WriteQueue<Value> {
     this.#work()
   }
 
-  #noteFailure(key: string, error: Error): void {
+  #noteFailure(key: string, error: Error, tookMs: number): void {
     if (this.#failures.size === 0) this.#options.onError?.(error)
     const before = this.#failures.get(key)
     const answer = apiErrorIn(error)
     const rejection = answer && isRejection(answer) ? answer.detail || answer.reason : undefined
-    const after = (attempts: number) =>
-      this.#now() +
-      Math.max(backoffMs(rejection ? REJECTED : FAILED, attempts), answer?.retryAfterMs ?? 0)
-    const attempts = (before?.attempts ?? 0) + 1
-    const [soonestAt, dueAt] = [after(1), after(attempts)]
+    const cause = causeOf(answer)
+    const backoff = backoffOf(cause, this.#failures.size * tookMs)
+    const after = (count: number) =>
+      this.#now() + Math.max(backoffMs(backoff, count), answer?.retryAfterMs ?? 0)
+    const count = (before?.attempts[cause] ?? 0) + 1
+    const attempts = { ...before?.attempts, [cause]: count }
+    const [soonestAt, dueAt] = [after(1), after(count)]
     this.#failures.set(key, { key, error, rejection, attempts, soonestAt, dueAt })
     this.#hasNews ||= !before || before.rejection !== rejection
   }
