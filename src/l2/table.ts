@@ -33,6 +33,17 @@ export interface AnsweringLink {
   readonly stack?: number
   /** Interfaces in the same LAN that answer instead of this one, for every address that they may (shared-lans.ts). */
   readonly ahead?: readonly AnsweringLink[]
+  /** The kernel's routes into that LAN, the best first. They go before `ahead`. */
+  readonly routes?: readonly LanRoute[]
+}
+
+export interface LanRoute {
+  /** The prefix as text, and as its first address with its length in bits. */
+  readonly text: string
+  readonly bytes: Uint8Array
+  readonly length: number
+  /** Without `ahead` and `routes`. */
+  readonly link: AnsweringLink
 }
 
 export interface AddressEntryFields {
@@ -53,9 +64,26 @@ export function addressEntryOf(fields: AddressEntryFields): AddressEntry {
   return { address, bytes, interfaces: names, slot, sinceMs, rank, lastOwner, kernelMacs }
 }
 
-export const isAnnouncedOn = (entry: AddressEntry, link: AnsweringLink): boolean =>
-  (entry.interfaces === undefined || entry.interfaces.has(link.name)) &&
-  !link.ahead?.some((other) => canAnswerOn(entry, other))
+export function isAnnouncedOn(entry: AddressEntry, link: AnsweringLink): boolean {
+  if (entry.interfaces !== undefined && !entry.interfaces.has(link.name)) return false
+  const { routes, ahead } = link
+  // This runs for every frame, and a callback would be garbage.
+  for (let i = 0; routes && i < routes.length; i++) {
+    const route = routes[i]!
+    if (leadsTo(route, entry.bytes) && canAnswerOn(entry, route.link))
+      return route.link.index === link.index
+  }
+  for (let i = 0; ahead && i < ahead.length; i++) if (canAnswerOn(entry, ahead[i]!)) return false
+  return true
+}
+
+function leadsTo({ bytes, length }: LanRoute, address: Uint8Array): boolean {
+  if (bytes.length !== address.length) return false
+  for (let at = 0, left = length; left > 0; at++, left -= 8) {
+    if ((bytes[at]! ^ address[at]!) >> Math.max(0, 8 - left) !== 0) return false
+  }
+  return true
+}
 
 /** True if the address is announced on the interface and the interface speaks the protocol of its family. */
 export function canAnswerOn(entry: AddressEntry, link: AnsweringLink): boolean {

@@ -11,6 +11,7 @@ import { Answerer, type FrameAnswer } from './answer.ts'
 import { FrameCounters } from './counters.ts'
 import { DisputeWatch } from './disputes/dispute-watch.ts'
 import { openProxyCheck } from './kernel/gateways.ts'
+import { LinkRouteWatch } from './kernel/link-routes.ts'
 import { MulticastGroups } from './kernel/multicast-groups.ts'
 import { PacketSocket } from './kernel/packet-socket.ts'
 import { PromiscuousLinks } from './kernel/promiscuous-links.ts'
@@ -51,6 +52,7 @@ class Layer2Worker implements Disposable {
   }
   readonly #linkTable: LinkTable
   readonly #links: AnsweringLinks
+  readonly #routes: LinkRouteWatch
   #linkTimer: NodeJS.Timeout | undefined
   readonly #announcer: Announcer
   readonly #disputes: DisputeWatch
@@ -94,6 +96,7 @@ class Layer2Worker implements Disposable {
     const warn = (message: string) => report({ kind: 'note', level: 'warn', message })
     this.#groups = stack.use(new MulticastGroups(warn))
     this.#promiscuous = stack.use(new PromiscuousLinks(settings.promiscuous, warn))
+    this.#routes = stack.use(new LinkRouteWatch(() => this.#readLinks()))
     stack.use(new LinkWatch(this.#linkTable, () => this.#readLinks()))
     this.#stack = stack.move()
   }
@@ -216,7 +219,7 @@ class Layer2Worker implements Disposable {
   #readLinks(): void {
     const now = performance.now()
     const overview = this.#linkTable.read()
-    const decision = this.#links.decide(overview, addressLookup(), now)
+    const decision = this.#links.decide(overview, addressLookup(), now, this.#routes.routesOf)
     if (decision.hasReturned) this.#report({ kind: 'link-back' })
     const before = this.#state.links
     const links = new Map(decision.links.map((link) => [link.index, link]))

@@ -4,7 +4,7 @@ import type { L2Link } from '../layer2.ts'
 import type { AnsweringLink } from '../table.ts'
 import { LinkAdmission } from './link-admission.ts'
 import type { LinkOverview } from './links.ts'
-import { explainLans, SharedLans } from './shared-lans.ts'
+import { explainLans, type LinksToArrange, SharedLans } from './shared-lans.ts'
 import { SteadyLinks } from './steady-links.ts'
 
 export interface LinkDecision {
@@ -35,11 +35,12 @@ export class AnsweringLinks {
     return this.#lans.hear(indexes, now)
   }
 
-  /** `hasAddress` is as in `LinksToArrange`. */
+  /** `hasAddress` and `routesOf` are as in `LinksToArrange`. */
   decide(
     { seen, answering, below }: LinkOverview,
     hasAddress: (link: AnsweringLink) => boolean,
     now: number,
+    routesOf?: LinksToArrange['routesOf'],
   ): LinkDecision {
     const admitted = this.admission.admit({ seen, answering }, now)
     const steady = this.#steady.read(seen, now)
@@ -47,7 +48,7 @@ export class AnsweringLinks {
     const members = admitted.answering.map((link) => {
       return { link, below: below.get(link.index), isSteady: isSteady.has(link.index) }
     })
-    const { links, toBeHeard } = this.#lans.arrange({ members, seen, hasAddress }, now)
+    const { links, toBeHeard } = this.#lans.arrange({ members, seen, hasAddress, routesOf }, now)
     this.#links = links.map((link) => this.#keepIfSame(link))
     return {
       links: this.#links,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { address } from '../../net/address.ts'
+import { parseCidr } from '../../net/prefix.ts'
 import type { L2Link } from '../layer2.ts'
 import { type AnsweringLink, addressEntryOf, canAnswerOn } from '../table.ts'
 import { CONFIRM_MS, explainLans, type LanMember, SharedLans } from './shared-lans.ts'
@@ -135,4 +136,63 @@ test('the finding lasts from one refresh to the next, also if they are rare', ()
   first(0, member(2), member(3))
   lans.hear([2, 3], 0)
   assert.deepEqual(first(11 * MINUTE, member(2), member(3)), [2])
+})
+
+/** eth2 and eth3 share a LAN, and eth4 has its own. A route is `PREFIX INDEX [TABLE]`. */
+function arrangeRouted(lines: readonly string[]) {
+  const lans = new SharedLans()
+  const members = [2, 3, 4].map((index) => member(index))
+  const asked: (readonly number[])[] = []
+  const routesOf = (indexes: readonly number[]) => {
+    asked.push(indexes)
+    return lines.map((line) => {
+      const [text = '', index, table = 254] = line.split(' ')
+      return { prefix: parseCidr(text)!, index: Number(index), table: Number(table) }
+    })
+  }
+  const seen = members.map(({ link }) => seenOf(link))
+  const input = { members, seen, hasAddress: () => true, routesOf }
+  lans.arrange(input, 0)
+  lans.hear([2, 3], 0)
+  return { links: lans.arrange(input, 0).links, seen, asked }
+}
+
+const OF_PODS = Array.from({ length: 200 }, (_, host) => `10.1.0.${host}/32 2`)
+
+for (const [name, routes, expected, interfaces = []] of [
+  ['its subnet', ['10.0.0.0/24 2', '192.0.2.0/24 3'], 3],
+  ['the longer prefix', ['192.0.2.0/24 2', '192.0.2.96/27 3'], 3],
+  ['the route that the kernel lists first', ['192.0.2.0/24 3', '192.0.2.0/24 2'], 3],
+  ['its subnet among many routes', [...OF_PODS, '192.0.2.0/24 3', ...OF_PODS], 3],
+  ['the lower index, of two VRFs', ['192.0.2.0/24 3 10', '192.0.2.0/24 2'], 2],
+  ['the lower index, without a route', ['192.0.2.64/27 3', 'c000::/8 3'], 2],
+  ['its name in the advertisement', ['192.0.2.0/24 3'], 2, ['eth2', 'eth4']],
+] as [string, string[], number, string[]?][]) {
+  test(`an address is answered on the interface with ${name}`, () => {
+    const entry = addressEntryOf({
+      address: address('192.0.2.100'),
+      interfaces,
+      slot: 0,
+      sinceMs: 0,
+    })
+    const answering = arrangeRouted(routes).links.filter((link) => canAnswerOn(entry, link))
+    assert.deepEqual(
+      answering.map(({ index }) => index),
+      [expected, 4],
+    )
+  })
+}
+
+test('only interfaces that share a LAN need their routes, and name them as the reason', () => {
+  const { links, seen, asked } = arrangeRouted(['10.0.0.0/24 2', '192.0.2.0/24 3'])
+  assert.deepEqual(asked, [[], [2, 3]])
+  const routed = '192.0.2.0/24, which the kernel routes through eth3'
+  assert.deepEqual(
+    explainLans(seen, links).map(({ why }) => why),
+    [
+      `eth3 is in the same LAN, and answers for ${routed}`,
+      `eth2 is in the same LAN, and answers for every address that it may, except in ${routed}`,
+      undefined,
+    ],
+  )
 })

@@ -1,14 +1,19 @@
-// Pure. Finds interfaces of this node that lead to one LAN, and puts them in order: each answers only for addresses
-// that none before it can answer for. If all answered, clients would hear two hardware addresses in turn, and
-// switches would see the addresses move every minute.
+// Pure. Finds interfaces of this node that lead to one LAN, and chooses one for each address. If all answered, clients
+// would hear two hardware addresses in turn. The kernel's route to the address's network decides, because rp_filter drops
+// the packets of that network on every other interface. Without such a route, a fixed order decides.
+import { widthOf } from '../../net/address.ts'
+import { someNames } from '../../program/words.ts'
 import { REFRESH_EVERY_MS } from '../announce/gratuitous.ts'
 import type { L2Link } from '../layer2.ts'
-import type { AnsweringLink } from '../table.ts'
+import { type AnsweringLink, bytesOf, type LanRoute } from '../table.ts'
+import type { LinkRoute } from '../wire/gateway-dumps.ts'
 
 /** Each interface that answers refreshes an address in every period, so silence means that a cable was moved. */
 const SILENT_PERIODS = 5
 /** An interface that is back may be in another LAN now, so it has to hear the others again. */
 export const CONFIRM_MS = 3_000
+/** Each frame is compared with the routes of its LAN. The widest ones stay, because a CNI may add one for each Pod. */
+const ROUTES_MAX = 64
 
 export interface LanMember {
   readonly link: AnsweringLink
@@ -27,10 +32,12 @@ export interface LinksToArrange {
    * Called only for interfaces that share a LAN, because the look-up is slow on machines with many addresses.
    */
   readonly hasAddress: (link: AnsweringLink) => boolean
+  /** Called once, with the indexes of all interfaces that share a LAN. Absent: the kernel has no routes. */
+  readonly routesOf?: ((indexes: readonly number[]) => readonly LinkRoute[]) | undefined
 }
 
 export interface ArrangedLans {
-  /** The same links, those behind others with `ahead`. */
+  /** The same links, with `ahead` and `routes` where they share a LAN. */
   readonly links: readonly AnsweringLink[]
   /** Indexes of interfaces that have to announce something now, to be heard by one that is back. */
   readonly toBeHeard: readonly number[]
@@ -61,23 +68,28 @@ export class SharedLans {
     return isNew
   }
 
-  arrange({ members, seen, hasAddress }: LinksToArrange, now: number): ArrangedLans {
+  arrange({ members, seen, hasAddress, routesOf }: LinksToArrange, now: number): ArrangedLans {
     const before = this.#present
     this.#present = new Set(members.map(({ link }) => link.index))
     const existing = new Set(seen.map(({ index }) => index))
     const toBeHeard = this.#updatePairs(before, existing, now)
     // A node may have hundreds of interfaces for Pods, and comparing each with each takes long.
-    if (this.#pairs.size === 0 && members.every(({ below }) => below === undefined)) {
-      return { links: members.map(({ link }) => link), toBeHeard }
-    }
-    const links = members.map((member) => {
-      const lan = this.#lanOf(member, members)
-      if (lan.length === 1) return member.link
+    const mayShare = this.#pairs.size > 0 || members.some(({ below }) => below !== undefined)
+    const lans = members.map((member) => (mayShare ? this.#lanOf(member, members) : [member]))
+    const sharing = members.filter((_, at) => lans[at]!.length > 1)
+    const allRoutes = routesOf?.(sharing.map(({ link }) => link.index)) ?? []
+    const links = members.map(({ link }, at) => {
+      const lan = lans[at]!
+      if (lan.length === 1) return link
       const ranked = lan.toSorted((a, b) =>
         compareRanks(rankOf(a, hasAddress), rankOf(b, hasAddress)),
       )
-      const ahead = ranked.slice(0, ranked.indexOf(member)).map(({ link }) => link)
-      return ahead.length === 0 ? member.link : { ...member.link, ahead }
+      const ahead = ranked.slice(0, ranked.indexOf(members[at]!)).map((member) => member.link)
+      const routes = routesInto(ranked, allRoutes)
+      const routed = routes.some((route) => route.link !== ranked[0]!.link)
+        ? { ...link, routes }
+        : link
+      return ahead.length === 0 ? routed : { ...routed, ahead }
     })
     return { links, toBeHeard }
   }
@@ -130,6 +142,29 @@ const rankOf = (
   link.index,
 ]
 
+/** The longest prefix comes first. Routes of equal rank keep the kernel's order. */
+function routesInto(ranked: readonly LanMember[], all: readonly LinkRoute[]): LanRoute[] {
+  const members = new Map(ranked.map((member) => [member.link.index, member]))
+  const tables = ranked.map(({ link }) => all.find(({ index }) => index === link.index)?.table)
+  const rankOfRoute = ({ prefix, index, table }: LinkRoute) => [
+    widthOf(prefix.family) - prefix.length,
+    // A loose cable must not move addresses between two interfaces of one subnet all the time.
+    members.get(index)!.isSteady ? 0 : 1,
+    // No metric compares the routes of two VRFs.
+    tables.indexOf(table),
+  ]
+  return all
+    .filter(({ index }) => members.has(index))
+    .sort((a, b) => compareRanks(rankOfRoute(a), rankOfRoute(b)))
+    .slice(-ROUTES_MAX)
+    .map(({ prefix, index }) => ({
+      text: prefix.text,
+      bytes: bytesOf(prefix),
+      length: prefix.length,
+      link: members.get(index)!.link,
+    }))
+}
+
 const compareRanks = (a: readonly number[], b: readonly number[]): number =>
   a.map((value, i) => value - b[i]!).find((difference) => difference !== 0) ?? 0
 
@@ -139,9 +174,25 @@ export function explainLans(
   answering: readonly AnsweringLink[],
 ): readonly L2Link[] {
   return seen.map((link) => {
-    const first = answering.find(({ index }) => index === link.index)?.ahead?.[0]
-    if (!first) return link
-    const why = `${first.name} is in the same LAN, and answers for every address that it may`
+    const arranged = answering.find(({ index }) => index === link.index)
+    const why = arranged && whyOthersAnswer(arranged)
+    if (!why) return link
     return { ...link, why: link.why ? `${why}; ${link.why}` : why }
   })
+}
+
+function whyOthersAnswer({ name, ahead, routes = [] }: AnsweringLink): string {
+  const used = routes.filter((route) => route === routes.find(({ text }) => text === route.text))
+  const byName = Map.groupBy(used, ({ link }) => link.name)
+  const networksOf = (through: string) =>
+    `${someNames(byName.get(through)!.map(({ text }) => text))}, which the kernel routes through ${through}`
+  const first = ahead?.[0]
+  if (first) {
+    const except = byName.has(name) ? `, except in ${networksOf(name)}` : ''
+    return `${first.name} is in the same LAN, and answers for every address that it may${except}`
+  }
+  return [...byName.keys()]
+    .filter((other) => other !== name)
+    .map((other) => `${other} is in the same LAN, and answers for ${networksOf(other)}`)
+    .join('; ')
 }

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Gateways, mayChangeDefault } from './gateway-dumps.ts'
+import {
+  decodeLinkRoutes,
+  Gateways,
+  mayChangeDefault,
+  mayChangeLinkRoutes,
+} from './gateway-dumps.ts'
 import { encodeHostAddress } from './rtnetlink.ts'
 
 const zeros = (count: number) => new Array<number>(count).fill(0)
@@ -39,4 +44,35 @@ test('a renewed address causes no reading of the routes, but a removed one does'
   const change = (validSeconds: number) =>
     encodeHostAddress({ index: 2, address: Uint8Array.of(192, 0, 2, 10), validSeconds })
   assert.deepEqual([3, 0].map(change).map(mayChangeDefault), [false, true])
+})
+
+/** A unicast route to 10.0.0.0. */
+function routeOf(length: number, ...attributes: number[][]): Uint8Array {
+  const bytes = Uint8Array.from(message(24, [...attribute(1, [10, 0, 0, 0]), ...attributes.flat()]))
+  bytes.set([2, length, 0, 0, 0, 0, 0, 1], 16)
+  return bytes
+}
+const through = (index: number, table: number) => [
+  ...attribute(4, [index, 0, 0, 0]),
+  ...attribute(15, [table, 0, 0, 0]),
+]
+
+test('an interface has the routes of its own table that need no gateway', () => {
+  const links = [
+    { index: 2, master: undefined },
+    { index: 3, master: 9 },
+    { index: 9, master: undefined, routingTable: 10 },
+  ]
+  for (const [attributes, isOwn, concernsSecond] of [
+    [through(2, 254), true, true],
+    [through(2, 10), false, true],
+    [through(3, 10), true, false],
+    [through(3, 254), false, false],
+    [[...through(2, 254), ...attribute(5, V4)], false, false],
+  ] as [number[], boolean, boolean][]) {
+    const bytes = routeOf(24, attributes)
+    const found = decodeLinkRoutes(bytes, links).map(({ prefix }) => prefix.text)
+    assert.deepEqual(found, isOwn ? ['10.0.0.0/24'] : [])
+    assert.equal(mayChangeLinkRoutes(bytes, [2]), concernsSecond)
+  }
 })

@@ -123,6 +123,52 @@ export const decodeDestinations = (datagram: Uint8Array): Prefix[] =>
       : []
   })
 
+/** The kernel reaches this network through an interface, without a gateway. */
+export interface LinkRoute {
+  readonly prefix: Prefix
+  readonly index: number
+  readonly table: number
+}
+
+/**
+ * The routes of each interface in its own table: that of its VRF, or the main one. A dump lists the routes of one prefix
+ * in the order in which the kernel prefers them.
+ */
+export const decodeLinkRoutes = (
+  datagram: Uint8Array,
+  links: readonly Pick<LinkMessage, 'index' | 'master' | 'routingTable'>[],
+): LinkRoute[] =>
+  recordsIn(datagram).flatMap((message) => {
+    const route = message[4] === RTM_NEWROUTE && linkRouteIn(message)
+    if (!route) return []
+    const master = links.find(({ index }) => index === route.index)?.master
+    const table = links.find(({ index }) => index === master)?.routingTable ?? RT_TABLE_MAIN
+    return route.table === table ? route : []
+  })
+
+function linkRouteIn(message: Uint8Array): LinkRoute | undefined {
+  if (message[23] !== RTN_UNICAST || !IP_FAMILIES.includes(message[16]!)) return undefined
+  const attributes = recordsIn(message.subarray(HEAD_BYTES))
+  if (findValue(attributes, RTA_GATEWAY) || findValue(attributes, RTA_VIA)) return undefined
+  const bytes = findValue(attributes, RTA_DST)
+  const index = numberOf(findValue(attributes, RTA_OIF))
+  const table = numberOf(findValue(attributes, RTA_TABLE))
+  if (!bytes || index === undefined || table === undefined) return undefined
+  const prefix = prefixAround(addressIn(bytes), message[17]!)
+  // Every interface has this route.
+  return prefix.text === 'fe80::/64' ? undefined : { prefix, index, table }
+}
+
+/** As `mayChangeDefault`, for the routes of these interfaces. */
+export const mayChangeLinkRoutes = (datagram: Uint8Array, indexes: readonly number[]): boolean =>
+  recordsIn(datagram).some((message) => {
+    if (message[4] === RTM_NEWADDR) return false
+    const isRoute = message[4] === RTM_NEWROUTE || message[4] === RTM_DELROUTE
+    // `struct ifinfomsg` and `struct ifaddrmsg` have the index at the same place.
+    const index = isRoute ? linkRouteIn(message)?.index : numberOf(message.subarray(20))
+    return index !== undefined && indexes.includes(index)
+  })
+
 function addressIn(bytes: Uint8Array): Address {
   const bits = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n)
   return addressOf(bytes.length === 4 ? 4 : 6, bits)
