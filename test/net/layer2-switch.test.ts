@@ -72,11 +72,11 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
     }
 
     /** The other machine is the node's gateway, in a routing table that is not the main one. */
-    async function lanWithGateway(via: string) {
+    async function lanWithGateway(via: string, to = 'default') {
       const lan = await openLan()
       await lan.node.ip(
         'address add 192.0.2.2/24 dev eth0',
-        `route add default table 100 via ${via} dev eth0`,
+        `route add ${to} table 100 via ${via} dev eth0`,
         `neigh replace ${via} lladdr ${lan.mac} dev eth0`,
       )
       return lan
@@ -104,6 +104,14 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
       await giveAddress(other, V4)
       await using one = await ownNew(node, address)
       await announces(one)
+    })
+
+    test(`another node has the address, and is the next hop of its Pods: ${family}`, async () => {
+      const pods = address === V4 ? '10.244.2.0/24' : 'fd00:244:2::/64'
+      const { node, other, mac } = await lanWithGateway(gateway, pods)
+      await giveAddress(other, address)
+      await using one = await ownNew(node, address)
+      await yieldsTo(one, mac)
     })
 
     test(`a gateway keeps its own address: ${family}`, async () => {

@@ -10,7 +10,7 @@ const READ_AGAIN_MS = 1_000
 
 /**
  * Returns a function that says whether the answer of a machine leaves open that the address is in use. That holds for
- * gateways, which may have proxy ARP or proxy NDP, and for all nodes if kube-proxy runs in IPVS mode without strictARP.
+ * routers, which may have proxy ARP or proxy NDP, and for all nodes if kube-proxy runs in IPVS mode without strictARP.
  */
 export function openProxyCheck(): (mac: Mac, entry: AddressEntry) => boolean {
   let readAt = Number.NEGATIVE_INFINITY
@@ -23,7 +23,9 @@ export function openProxyCheck(): (mac: Mac, entry: AddressEntry) => boolean {
       readAt = performance.now()
     }
     if (gateways.hasAddress(bytes)) return false
-    return gateways.hasMac(mac) || (doAllNodes && address.family === 4)
+    // The owner of an IPv6 address sets the flag Override (RFC 4861 §7.2.4), and the caller then asks no further.
+    if (address.family === 6) return gateways.hasMac(mac)
+    return gateways.isRouter(mac) || doAllNodes
   }
 }
 
