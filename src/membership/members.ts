@@ -18,6 +18,7 @@ import { TickTimer } from './tick-timer.ts'
 import { type GossipSocket, openGossipSocket } from './udp.ts'
 import { wireAddress, wireAddressText } from './wire/endpoint.ts'
 import {
+  electsByEvidence,
   electsByHealth,
   electsByLans,
   isExtended,
@@ -62,6 +63,7 @@ export interface MemberRow {
   readonly isExtended: boolean
   readonly electsByLans: boolean
   readonly electsByHealth: boolean
+  readonly electsByEvidence: boolean
 }
 
 /** Disposing waits for a `leave` under way. Without one it closes the sockets silently, as a crash would. */
@@ -267,6 +269,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
         isExtended: isExtended(vsn),
         electsByLans: electsByLans(vsn),
         electsByHealth: electsByHealth(vsn),
+        electsByEvidence: electsByEvidence(vsn),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }

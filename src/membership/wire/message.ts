@@ -119,10 +119,10 @@ export type GossipMessage = PacketMessage | StreamMessage
 
 /**
  * The version vector of this member: protocol 1 to 5, speaking 2; then the same for the application's own
- * messages and metadata, where MetalLB's speakers have 0 to 0. Ferrule has 0 to 3 and speaks 0, which
+ * messages and metadata, where MetalLB's speakers have 0 to 0. Ferrule has 0 to 4 and speaks 0, which
  * memberlist accepts beside them.
  */
-export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 3, 0)
+export const VSN: Uint8Array = Uint8Array.of(1, 5, 2, 0, 4, 0)
 
 /** Whether a member reads the metadata of others and Ferrule's own messages. MetalLB's speakers do not. */
 export const isExtended = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 1
@@ -132,6 +132,9 @@ export const electsByLans = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 2
 
 /** Whether a member prefers a drained node to an unhealthy one. Ferrule 0.3.0 gives both one rank. */
 export const electsByHealth = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 3
+
+/** Whether a member prefers a node that is in the LAN of an address to one that only might be. Ferrule does since 0.5.0. */
+export const electsByEvidence = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
 
 /**
  * Why received bytes are no message: the label of a metric and a word in the log. The list is closed, so

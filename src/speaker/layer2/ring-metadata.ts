@@ -50,7 +50,11 @@ export const ruleIn = (meta: string): string =>
     .filter((word) => !/^(off|keys)=/.test(word))
     .join(' ')
 
-type MemberRows = readonly { readonly name: string; readonly meta: string }[]
+type MemberRows = readonly {
+  readonly name: string
+  readonly meta: string
+  readonly electsByEvidence?: boolean
+}[]
 
 interface NodeFacts {
   readonly unable: UnableNodes
@@ -82,6 +86,7 @@ export class RingFacts {
     const avoided = new Set<string>()
     const unhealthy = new Set<string>()
     const offers = new Map<string, string>()
+    const marksGuesses = rows.every(({ electsByEvidence }) => electsByEvidence)
     for (const { name, meta } of rows) {
       const word = meta.split(' ').find((some) => some.startsWith(OFF)) ?? ''
       const [head = '', text] = word.slice(OFF.length).split(LANS)
@@ -93,8 +98,12 @@ export class RingFacts {
       if (offer) offers.set(name, offer.slice(PASS.length))
       if (off) unable.set(name, parseUnableLinks(off))
       if (!text) continue
-      links.set(text, links.get(text) ?? this.#links.get(text) ?? parseLanLinks(text))
-      lans.set(name, links.get(text)!)
+      const key = `${marksGuesses} ${text}`
+      links.set(
+        key,
+        links.get(key) ?? this.#links.get(key) ?? parseLanLinks(text, { marksGuesses }),
+      )
+      lans.set(name, links.get(key)!)
     }
     const before = this.#facts
     this.#rows = rows

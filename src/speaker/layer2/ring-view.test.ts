@@ -18,6 +18,8 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   withoutLans: readonly string[] = []
   /** Nodes with a speaker of 0.3.0. */
   withTwoRanks: readonly string[] = []
+  /** Nodes with a speaker of 0.4.0. */
+  withoutEvidence: readonly string[] = []
   published = ''
   isMember = false
   isWatching = true
@@ -36,6 +38,9 @@ class FakeRing extends EventEmitter implements SpeakerRing {
       isExtended: !this.old.includes(name),
       electsByLans: !this.old.includes(name) && !this.withoutLans.includes(name),
       electsByHealth: ![...this.old, ...this.withoutLans, ...this.withTwoRanks].includes(name),
+      electsByEvidence: ![this.old, this.withoutLans, this.withTwoRanks, this.withoutEvidence]
+        .flat()
+        .includes(name),
       address: `10.0.0.${name.slice(1)}`,
       state,
       meta: this.#metadata[name] ?? '',
@@ -317,6 +322,17 @@ test('an unhealthy node ranks behind a drained one only when no speaker of 0.3.0
   ring.withTwoRanks = []
   ring.become({ n1: 'alive', n2: 'alive' })
   assert.deepEqual([view.avoided(), view.unhealthy()], [new Set(['n1', 'n2']), new Set(['n1'])])
+})
+
+test('an interface without an address is a guess only when no speaker of 0.4.0 lives', () => {
+  const ring = new FakeRing()
+  using view = new RingView(ring, { meetMs: NEVER_MS })
+  const guesses = [['n2'], [], ['n2']].map((earlier) => {
+    ring.withoutEvidence = earlier
+    ring.become({ n1: 'alive', n2: 'alive' }, { n2: 'off=lans=0' })
+    return view.lans()!.get('n2')![0]!.isGuess === true
+  })
+  assert.deepEqual(guesses, [false, true, false])
 })
 
 test('the fast detector rests unless layer 2 is in use or a speaker takes part in the hand-over', () => {

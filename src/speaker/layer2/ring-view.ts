@@ -28,6 +28,7 @@ interface RingRow {
   readonly isExtended: boolean
   readonly electsByLans: boolean
   readonly electsByHealth: boolean
+  readonly electsByEvidence: boolean
 }
 
 /** The part of layer 2 that this speaker cannot do. */

@@ -114,8 +114,10 @@ export interface CandidateList extends AdvertisedNodes {
   readonly lan: AddressLan | undefined
   /** The nodes whose interfaces can answer there now. */
   readonly able: readonly string[]
-  /** Also those with interfaces that came back a short time ago. */
+  /** Also those with interfaces that came back a short time ago, and those in `guessed`. */
   readonly returned: readonly string[]
+  /** The nodes that only might be in that LAN. They win only if no other node can answer. */
+  readonly guessed: ReadonlySet<string>
   /** The first of these lists that has a node counts. */
   readonly choices: readonly (readonly string[])[]
   /** The nodes that can win, unless `localNodes` excludes them. */
@@ -232,22 +234,41 @@ export class Candidates {
     const lan = addressLanOf(
       rows.flatMap(({ links = [], interfaces }) => linksInSubnet(links, interfaces, address)),
     )
-    const ableNodes = (isSteady: boolean): readonly string[] => {
+    const ableNodes = (
+      isSteady: boolean,
+      mayGuess: (node: string) => boolean,
+    ): readonly string[] => {
       const found = rows.filter(({ node, links, interfaces }) => {
         const inLan = links && linksInLan(links, { address, interfaces, lan })
-        if (inLan) return inLan.some((link) => answersFor(link, address.family, { isSteady }))
-        return canAnswer(this.#unable.get(node), interfaces, address.family, { isSteady })
+        if (!inLan)
+          return canAnswer(this.#unable.get(node), interfaces, address.family, { isSteady })
+        return inLan.some(
+          (link) =>
+            answersFor(link, address.family, { isSteady }) && (!link.isGuess || mayGuess(node)),
+        )
       })
       // The elections know a list by its identity.
       return found.length === nodes.length ? nodes : found.map(({ node }) => node)
     }
-    const [able, returned] = [ableNodes(true), ableNodes(false)]
-    const first = this.#lowerRanks.flatMap((lower) =>
-      [able, returned].map((some) => some.filter((node) => !lower.has(node))),
-    )
-    const choices = [...first, able, returned, nodes]
+    // A user who prefers a node to all that are known to be in the LAN knows where it is.
+    const scoreOf = (node: string) => scores.get(node) ?? 0
+    const knownScore = Math.max(0, ...ableNodes(false, () => false).map(scoreOf))
+    const isPreferred = (node: string) => scoreOf(node) > knownScore
+    const [able, known] = [ableNodes(true, isPreferred), ableNodes(false, isPreferred)]
+    const returned = ableNodes(false, () => true)
+    const guessed = new Set(returned).difference(new Set(known))
+    const byGuess = guessed.size > 0 ? this.#byRank([ableNodes(true, () => true), returned]) : []
+    const choices = [...this.#byRank([able, known]), ...byGuess, nodes]
     const best = choices[0] === nodes ? preferred : bestOf(choices, scores)
-    return { ...advertised, lan, able, returned, choices, best }
+    return { ...advertised, lan, able, returned, guessed, choices, best }
+  }
+
+  /** The lists without the avoided nodes, then without the unhealthy ones, and then whole. */
+  #byRank(lists: readonly (readonly string[])[]): (readonly string[])[] {
+    const first = this.#lowerRanks.flatMap((lower) =>
+      lists.map((some) => some.filter((node) => !lower.has(node))),
+    )
+    return [...first, ...lists]
   }
 }
 

@@ -33,6 +33,9 @@ interface Options {
   /** With externalTrafficPolicy Local. */
   readonly onlyPodOn?: string
   readonly isBesideOldSpeakers?: boolean
+  readonly marksGuesses?: boolean
+  readonly preferred?: string
+  readonly avoided?: string[]
 }
 
 /** The decisions of n1, n2 and n3. The hash elects n3 for 192.0.2.4, then n2. */
@@ -40,17 +43,27 @@ function decide(links: readonly (readonly L2Link[])[], options: Options = {}): L
   const { interfaces = [], ips = ['192.0.2.4'], onlyPodOn, isBesideOldSpeakers } = options
   const web = service('web', onlyPodOn ? { externalTrafficPolicy: 'Local' } : {}, { ips })
   const pods = slice('web', [{ nodeName: onlyPodOn ?? 'n1', addresses: ['10.1.0.1'] }])
-  const nodes = NODES.map((name) => node(name))
-  const base = world([pool('p', [V4, V6]), l2Ad('a', { interfaces }), ...nodes, web, pods])
+  const nodes = NODES.map((name) => node(name, { name }))
+  const preferredNodeSelectors = options.preferred
+    ? [{ weight: 10, preference: { matchLabels: { name: options.preferred } } }]
+    : []
+  const base = world([
+    pool('p', [V4, V6]),
+    l2Ad('a', { interfaces, preferredNodeSelectors }),
+    ...nodes,
+    web,
+    pods,
+  ])
   const { pools } = base.config
   const byNode = <T>(of: (name: string, own: readonly L2Link[]) => T) =>
     new Map(NODES.map((name, at) => [name, of(name, links[at]!)]))
   const gossip = !isBesideOldSpeakers && {
+    avoided: new Set(options.avoided),
     unable: byNode((name, own) => unableLinksOf(pools, name, own)),
     lans: new Map(
       [...byNode((name, own) => printLanLinks(pools, name, own))]
         .filter(([, text]) => text !== '')
-        .map(([name, text]) => [name, parseLanLinks(text)]),
+        .map(([name, text]) => [name, parseLanLinks(text, options)]),
     ),
   }
   const shared = { ...base, ...PLAN_FLAGS, members: new Set(NODES), ...gossip }
@@ -68,6 +81,9 @@ const textOf = (decision: L2Decision): string =>
     : [decision.because, decision.owner, decision.detail].filter(Boolean).join(' ')
 
 const OUTSIDE = 'other nodes have its subnet, and no interface here is in that LAN'
+const GUESS =
+  'eno2: it has no subnet, so it may be in another LAN; if it is in the right one, name it in the L2Advertisement'
+const BARE = [GOSSIP, card('eno2')]
 const RETURNED = { arp: false, ndp: false, isUnsteady: true, why: 'it came back' } as const
 
 for (const [name, others, own, expected, options] of [
@@ -106,7 +122,19 @@ for (const [name, others, own, expected, options] of [
     [card('eth1.100', 'fd00:9::/64')],
     'yes',
   ],
-  ['it has the second card without an address', ON_CARD, [GOSSIP, card('eno2')], 'yes'],
+  ['its LAN is a guess', ON_CARD, BARE, `interfaceDown n2 ${GUESS}`],
+  [
+    'a guess, and the others are drained',
+    ON_CARD,
+    BARE,
+    `interfaceDown n2 ${GUESS}`,
+    { avoided: ['n1', 'n2'] },
+  ],
+  ['a guess, and the others have no carrier', [dead(card('eth1', V4))], BARE, 'yes'],
+  ['a guess, with the only Pod', ON_CARD, BARE, 'yes', { onlyPodOn: 'n3' }],
+  ['a guess that the advertisement names', ON_CARD, BARE, 'yes', { interfaces: ['eth1', 'eno2'] }],
+  ['a guess that the advertisement prefers', ON_CARD, BARE, 'yes', { preferred: 'n3' }],
+  ['a guess beside 0.4.0', ON_CARD, BARE, 'yes', { marksGuesses: false }],
   ['it has another subnet of the same LAN', [card('eth0', '10.0.0.0/24', V4)], [GOSSIP], 'yes'],
   ['it has a wider mask', ON_CARD, [card('eth1', '192.0.0.0/16')], 'yes'],
   [

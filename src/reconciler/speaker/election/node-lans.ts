@@ -1,6 +1,6 @@
 // Pure. Which interfaces of a node are in the LAN of an address. Each speaker tells the others its subnets and VLANs in
-// the metadata of its gossip, so that all prefer the same nodes. An interface needs no address to answer, so a node is
-// passed over only if nothing suggests that it is in that LAN.
+// the metadata of its gossip, so that all prefer the same nodes. An interface needs no address to answer, so a node that
+// only might be in that LAN takes part, too, behind the others.
 import { type Config, includesNode } from '../../../config/config.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
 import { type Address, type Family, widthOf } from '../../../net/address.ts'
@@ -11,7 +11,12 @@ import { TELLABLE } from './unable-links.ts'
 export interface LanLink extends Pick<L2Link, 'name' | 'arp' | 'ndp' | 'isUnsteady'> {
   readonly tag: string
   readonly subnets: readonly Prefix[]
+  /** Neither a subnet nor a VLAN ID says where the interface leads. It may be a second port, or the /32 of a distant server. */
+  readonly isGuess?: true
 }
+
+const markGuess = (link: LanLink): LanLink =>
+  link.tag === '0' && link.subnets.length === 0 ? { ...link, isGuess: true } : link
 
 /** By node. Nodes that have told nothing are missing, and count as in every LAN. */
 export type NodeLans = ReadonlyMap<string, readonly LanLink[]>
@@ -19,7 +24,7 @@ export const NO_LANS: NodeLans = new Map()
 
 export const lanLinksOf = (links: readonly L2Link[]): LanLink[] =>
   links.flatMap(({ lan, ...link }) =>
-    lan ? { ...link, tag: lan.tag, subnets: subnetsIn(lan.subnets) } : [],
+    lan ? markGuess({ ...link, tag: lan.tag, subnets: subnetsIn(lan.subnets) }) : [],
   )
 
 const subnetsIn = (texts: readonly string[]): Prefix[] =>
@@ -113,11 +118,12 @@ export function printLanLinks(
   return ads.length === 0 ? '' : [...new Set(texts)].sort().join(';')
 }
 
-export const parseLanLinks = (text: string): LanLink[] =>
+/** `marksGuesses` is false beside speakers that take a guess for evidence, because all must elect the same node. */
+export const parseLanLinks = (text: string, { marksGuesses = true } = {}): LanLink[] =>
   text.split(';').map((link) => {
     const [tag = '', ...fields] = link.split('|')
     const isAble = (family: Family): boolean => !fields.includes(`!${family}`)
-    return {
+    const parsed: LanLink = {
       name: fields.find((field) => field.startsWith('@'))?.slice(1) ?? '',
       tag,
       subnets: subnetsIn(fields),
@@ -125,4 +131,5 @@ export const parseLanLinks = (text: string): LanLink[] =>
       ndp: isAble(6),
       ...(fields.includes('~') && { isUnsteady: true }),
     }
+    return marksGuesses ? markGuess(parsed) : parsed
   })

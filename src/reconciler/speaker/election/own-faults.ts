@@ -22,6 +22,8 @@ export function whyNoAnswer(links: OwnLinks, question: LanQuestion): string | un
 }
 
 const FAULTS_MAX = 4
+const ONLY_A_GUESS =
+  'it has no subnet, so it may be in another LAN; if it is in the right one, name it in the L2Advertisement'
 
 export function faultsOf(links: OwnLinks, question: LanQuestion): string {
   const names = namesFor(links, question)
@@ -30,8 +32,12 @@ export function faultsOf(links: OwnLinks, question: LanQuestion): string {
       ? 'other nodes have its subnet, and no interface here is in that LAN'
       : 'there is no interface'
   }
+  const inLan = linksInLan(links.inLans, question) ?? []
+  const guesses = new Set(inLan.filter(({ isGuess }) => isGuess).map(({ name }) => name))
   const faults = names.map((name) => {
     const link = links.byName.get(name)
+    if (link && guesses.has(name) && answersFor(link, question.address.family, { isSteady: true }))
+      return `${name}: ${ONLY_A_GUESS}`
     // The others hear of a returned interface some seconds later, so that addresses move only once.
     return `${name}: ${link ? (link.why ?? 'it was down until now') : 'it does not exist'}`
   })
