@@ -61,6 +61,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-upgrade': { about: 'open connections during the upgrade from 0.3.0, and back' },
     vip: { about: 'the address of three API servers in every failure, and its Pod on kubelets' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
+    layer2: { about: 'drawn faults on layer 2: a client ends up at a node that can serve it' },
     answers: withOtherFrr(
       'answers',
       '26 everyday faults, and what commands, log and page say about each',

@@ -215,10 +215,19 @@ export class Layer2Cluster extends ControlPlane {
     await writeFile(join(this.#keyDir, 'secretkey'), found, { mode: 0o600 })
   }
 
+  /** The switch of the LAN in which layer 2 answers. */
+  get lan(): Lan {
+    return this.#serving
+  }
+
+  /** Adds a machine to that LAN. The addresses have a prefix length. */
+  addMachine(name: string, addresses: readonly string[]): Promise<Netns> {
+    return addMachine({ net: this.#site.net, lan: this.#serving }, name, addresses)
+  }
+
   /** Adds a second client machine, for questions that must not disturb the first one. */
   async addVisitor(name: string, address: string, everyMs?: number): Promise<Visitor> {
-    const place = { net: this.#site.net, lan: this.#serving }
-    const netns = await addMachine(place, name, [`${address}/24`])
+    const netns = await this.addMachine(name, [`${address}/24`])
     return this.#site.stack.use(await openVisitor({ netns, everyMs }))
   }
 

@@ -78,11 +78,13 @@ export interface Layer2ServiceOptions {
   readonly labels?: Readonly<Record<string, string>>
   readonly isDual?: boolean
   readonly count?: number
+  /** For a folder. An API server assigns them itself. */
+  readonly clusterIPs?: readonly string[] | undefined
 }
 
 /** A Service that requests an address. `endpointsText` creates its endpoints. */
 export function layer2ServiceText(name: string, options: Layer2ServiceOptions = {}): string {
-  const { address, policy = 'Cluster', labels, isDual = false, count } = options
+  const { address, policy = 'Cluster', labels, isDual = false, count, clusterIPs } = options
   const annotations = {
     'metallb.io/loadBalancerIPs': address,
     'ferrule.dev/address-count': count?.toString(),
@@ -93,6 +95,7 @@ export function layer2ServiceText(name: string, options: Layer2ServiceOptions = 
     metadata: { name, namespace: SHOP, annotations, labels },
     spec: {
       type: 'LoadBalancer',
+      clusterIPs,
       selector: { app: name },
       externalTrafficPolicy: policy,
       ...(isDual ? { ipFamilyPolicy: 'RequireDualStack' } : {}),
