@@ -5,7 +5,7 @@ import { execa } from 'execa'
 import { ROOT } from './source.ts'
 
 /** The commit of each release. */
-export const RELEASES = { '0.2.0': 'c990f48', '0.3.0': 'bb729c00' } as const
+export const RELEASES = { '0.2.0': 'c990f48', '0.3.0': 'bb729c00', '0.4.0': 'b3aee55f' } as const
 
 /** Returns its entry point. It uses the packages of this checkout. */
 export async function unpackRelease(commit: string, dir: string): Promise<string> {

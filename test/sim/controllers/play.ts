@@ -7,7 +7,7 @@ import { Clock } from '../clock.ts'
 import { type Random, seededRandom } from '../random.ts'
 import { type ApiAnswer, LATE_WRITE_MAX_MS, LINK_TROUBLES } from './api-link.ts'
 import { type ControllerSurroundings, VirtualController } from './virtual-controller.ts'
-import { EPOCH, passTime, VirtualProcess } from './virtual-process.ts'
+import { EPOCH, passTime, VirtualProcess } from '../virtual-process.ts'
 
 const ALL_SERVICES = '/api/v1/services'
 const SERVICES = '/api/v1/namespaces/default/services'

@@ -15,7 +15,7 @@ import { openLog } from '../../../src/program/log.ts'
 import type { Clock } from '../clock.ts'
 import type { Random } from '../random.ts'
 import { ApiLink, type LinkEnd } from './api-link.ts'
-import { replace, VirtualProcess } from './virtual-process.ts'
+import { replace, VirtualProcess } from '../virtual-process.ts'
 
 export interface ControllerSurroundings extends LinkEnd {
   readonly clock: Clock

@@ -3,8 +3,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
 import timers, { setImmediate as settle } from 'node:timers/promises'
-import type { Clock } from '../clock.ts'
-import type { Random } from '../random.ts'
+import type { Clock } from './clock.ts'
+import type { Random } from './random.ts'
 
 export const EPOCH = Date.UTC(2030, 0, 1)
 

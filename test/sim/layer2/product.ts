@@ -1,0 +1,70 @@
+// Loads layer 2 of today's sources and of release 0.4.0, with stand-ins.ts in place of the files that call the kernel.
+// Everything else is the product: the gossip, the election, both threads of the responder, and the bytes of its frames.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { registerHooks } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { RELEASES, unpackRelease } from '../../support/release.ts'
+import { ROOT } from '../../support/source.ts'
+
+const STAND_INS = new URL('./stand-ins.ts', import.meta.url).href
+
+/** By importing file: the imports that stand-ins.ts replaces. */
+const REPLACED: Readonly<Record<string, RegExp>> = {
+  'l2/responder.ts': /kernel\/|thread/,
+  'l2/worker.ts': /kernel\/|link-watch/,
+  'l2/announce/announcer.ts': /kernel\//,
+  'membership/members.ts': /udp|acceptor|node:crypto/,
+  'membership/outgoing-streams.ts': /node:net|wire\/stream/,
+}
+
+const EDITS: Readonly<Record<string, readonly [RegExp, string]>> = {
+  // The rest of the file connects the class to a real thread.
+  'l2/worker.ts': [/^assert\(parentPort.*/ms, 'export { Layer2Worker }'],
+  // A member without the fast detector stands for MetalLB.
+  'membership/swim/ring.ts': [/vsn: VSN/, 'vsn: fastDetector ? VSN : VSN.with(4, 0)'],
+}
+
+const fileOf = (url = ''): string => url.split('/src/').at(-1)!
+
+registerHooks({
+  resolve: (specifier, context, next) =>
+    next(REPLACED[fileOf(context.parentURL)]?.test(specifier) ? STAND_INS : specifier, context),
+  load(url, context, next) {
+    const loaded = next(url, context)
+    const edit = EDITS[fileOf(url)]
+    if (!edit) return loaded
+    assert.match(String(loaded.source), edit[0])
+    return { ...loaded, source: String(loaded.source).replace(...edit) }
+  },
+})
+
+export type Product = typeof import('../../../src/l2/responder.ts') &
+  typeof import('../../../src/membership/members.ts') &
+  typeof import('../../../src/speaker/layer2/gossip.ts') &
+  typeof import('../../../src/speaker/layer2/layer2-loop.ts') &
+  typeof import('../../../src/speaker/layer2/layer2-ownership.ts') &
+  typeof import('../../../src/speaker/layer2/takeovers.ts') & {
+    Layer2Worker: import('./stand-ins.ts').WorkerClass
+  }
+
+async function load(root: string): Promise<Product> {
+  const speaker = ['gossip', 'layer2-loop', 'layer2-ownership', 'takeovers']
+  const files = ['l2/responder', 'l2/worker', 'membership/members']
+  const paths = [...files, ...speaker.map((name) => `speaker/layer2/${name}`)]
+  const modules = await Promise.all(paths.map((path) => import(join(root, 'src', `${path}.ts`))))
+  return Object.assign({}, ...modules)
+}
+
+async function loadRelease(commit: string): Promise<Product> {
+  const dir = mkdtempSync(join(tmpdir(), 'ferrule-release-'))
+  try {
+    await unpackRelease(commit, join(dir, 'tree'))
+    return await load(join(dir, 'tree'))
+  } finally {
+    rmSync(dir, { recursive: true })
+  }
+}
+
+export const PRODUCTS = { today: await load(ROOT), '0.4.0': await loadRelease(RELEASES['0.4.0']) }
