@@ -3,9 +3,8 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { CAPTURED } from '../../test/support/captured-frames.ts'
 import { address } from '../net/address.ts'
-import { Answerer, type FrameAnswer, REPLY_MAX_BYTES } from './answer.ts'
+import { Answerer, type AnsweringState, type FrameAnswer, REPLY_MAX_BYTES } from './answer.ts'
 import { RANK_BYTES } from './layer2.ts'
-import { Silence } from './silence.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf, bytesOf } from './table.ts'
 import {
   type ArpPacket,
@@ -43,8 +42,12 @@ for (const [text, interfaces] of [
 ] as const) {
   table.put(addressEntryOf({ address: address(text), interfaces, slot: 0, sinceMs: 0 }))
 }
-const silence = new Silence()
-const answerer = new Answerer({ table, links, ownMacs: new Set([NODE, NODE_2]), silence })
+const silent = new Set<string>()
+const disputes: AnsweringState['disputes'] = {
+  isSilent: ({ address }, { index }) => silent.has(`${address.text} ${index}`),
+  rankOf: ({ rank }) => rank,
+}
+const answerer = new Answerer({ table, links, ownMacs: new Set([NODE, NODE_2]), disputes })
 
 const tx = new Uint8Array(200)
 interface From {
@@ -313,7 +316,7 @@ for (const [what, changes, drop, claimed] of [
 test('the answer to a speaker carries the rank, and the answer to a client does not', () => {
   const own = new Uint8Array(RANK_BYTES).fill(7)
   const asking = new Uint8Array(RANK_BYTES).fill(9)
-  const state = { table: new AddressTable(), links, ownMacs: new Set<number>(), silence }
+  const state = { table: new AddressTable(), links, ownMacs: new Set<number>(), disputes }
   for (const text of ['192.0.2.2', '2001:db8::2']) {
     const fields = { address: address(text), interfaces: [], slot: 0, sinceMs: 0, rank: own }
     state.table.put(addressEntryOf(fields))
@@ -335,20 +338,13 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
     assert.equal(readNdpRank({ ...frameOf(reply.bytes), length: replied }, heard), hasRank)
   }
   assert.deepEqual(heard, own)
-  // While the main thread hangs, a speaker that asks takes the address over.
-  state.silence.isHung = () => true
-  const question = arp({ senderAddress: 0 })
-  assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME.answered)
-  writeArpRank(question, 0, asking)
-  assert.equal(answerer.arp(frameOf(question, 2, 0), reply).outcome, OUTCOME['silent-address'])
-  state.silence.isHung = () => false
 })
 
 test('an address that another machine has gets no answer, on this interface only', () => {
-  silence.add('192.0.2.2', 2)
+  silent.add('192.0.2.2 2')
   assert.deepEqual(hearArp(CAPTURED.arpRequest).outcome, dropped('silent-address'))
   assert.equal(hearArp(CAPTURED.arpRequest, { index: 3 }).outcome.outcome, 'answered')
-  silence.delete('192.0.2.2', 2)
+  silent.clear()
   assert.equal(hearArp(CAPTURED.arpRequest).outcome.outcome, 'answered')
 })
 

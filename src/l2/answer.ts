@@ -2,8 +2,8 @@
 // reason why there is none. It also notices other machines that claim an address of this node. It runs for
 // every frame of a flood and makes next to no garbage.
 
-import { RANK_BYTES } from './layer2.ts'
-import type { Silence } from './silence.ts'
+import type { DisputeTable } from './disputes/dispute-table.ts'
+import { RANK_BYTES, TENURE_BYTES } from './layer2.ts'
 import { type AddressEntry, type AddressTable, type AnsweringLink, isAnnouncedOn } from './table.ts'
 import {
   ARP_FRAME_BYTES,
@@ -51,7 +51,7 @@ export interface AnsweringState {
   readonly links: ReadonlyMap<number, AnsweringLink>
   /** Hardware addresses of all interfaces of this node: two of them on one LAN hear each other's frames. */
   readonly ownMacs: ReadonlySet<Mac>
-  readonly silence: Silence
+  readonly disputes: Pick<DisputeTable, 'isSilent' | 'rankOf'>
 }
 
 /** The position in a send buffer where a reply belongs. */
@@ -90,7 +90,7 @@ export class Answerer {
   readonly #arpReply = emptyArp()
   readonly #ndp = emptyNdp()
   readonly #ndpReply = emptyNdp()
-  readonly #rank = new Uint8Array(RANK_BYTES)
+  readonly #rank = new Uint8Array(RANK_BYTES + TENURE_BYTES)
   readonly #answer: FrameAnswer = {
     length: 0,
     outcome: OUTCOME.answered,
@@ -117,7 +117,6 @@ export class Answerer {
     if (answer.claimed || this.#arp.senderAddress === 0) {
       this.#noteRank(readArpRank(frame, this.#rank), this.#arp.senderMac)
     }
-    this.#yieldWhileHung()
     if (answer.outcome === OUTCOME.answered) answer.length = this.#writeArp(link!, reply)
     return answer
   }
@@ -130,7 +129,6 @@ export class Answerer {
     answer.isDirect = frame.packetType === PACKET_HOST
     this.#decideNdp(this.#ndp, link!)
     this.#noteRank(readNdpRank(frame, this.#rank), this.#ndp.source)
-    this.#yieldWhileHung()
     if (answer.outcome === OUTCOME.answered) answer.length = this.#writeNdp(link!, reply)
     return answer
   }
@@ -185,9 +183,8 @@ export class Answerer {
     packet.targetMac = senderMac
     packet.targetAddress = senderAddress
     const length = writeArp(reply.bytes, reply.at, packet)
-    const { asked, rank } = this.#answer
-    if (rank && asked?.rank) writeArpRank(reply.bytes, reply.at, asked.rank)
-    return length
+    const rank = this.#rankOfReply(link)
+    return rank ? writeArpRank(reply.bytes, reply.at, rank) : length
   }
 
   #readNdp(frame: Frame, link: AnsweringLink | undefined): OutcomeCode {
@@ -231,14 +228,13 @@ export class Answerer {
     // answers from an address of another scope.
     copyAddress(asked.target, 0, packet.from, 0)
     copyAddress(asked.target, 0, packet.target, 0)
-    const { asked: entry, rank } = this.#answer
-    return writeNdp(reply.bytes, reply.at, packet, rank && entry?.rank)
+    return writeNdp(reply.bytes, reply.at, packet, this.#rankOfReply(link))
   }
 
   #findAsked(entry: AddressEntry | undefined, link: AnsweringLink): void {
     const answer = this.#answer
     if (entry !== undefined && isAnnouncedOn(entry, link)) {
-      if (this.#state.silence.covers(entry, link)) answer.outcome = OUTCOME['silent-address']
+      if (this.#state.disputes.isSilent(entry, link)) answer.outcome = OUTCOME['silent-address']
       else answer.asked = entry
       return
     }
@@ -263,9 +259,10 @@ export class Answerer {
     if (!answer.claimed) answer.claimant = sender
   }
 
-  #yieldWhileHung(): void {
-    const answer = this.#answer
-    if (answer.rank && this.#state.silence.isHung()) answer.outcome = OUTCOME['silent-address']
+  /** Only another speaker gets this node's rank. */
+  #rankOfReply(link: AnsweringLink): Uint8Array | undefined {
+    const { asked, rank } = this.#answer
+    return rank && asked && this.#state.disputes.rankOf(asked, link)
   }
 
   /** The look-up in the set allocates a 16-byte number, which is all the garbage that a frame makes. */

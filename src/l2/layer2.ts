@@ -25,13 +25,19 @@ export interface L2Address {
 
 /**
  * - `none`: probe first whether another machine has the address.
+ * - `stranger`: the same, and another machine or cluster had it a moment ago, which gets it back if it returns.
  * - `living`: it gives the address up, so clients wait for this node.
  * - `dead`: the gossip says so. If only the gossip is blocked, it still answers, so it is probed for a moment.
  * - `lost`: the same, but with all three probes, for an address whose needless move costs more than the wait.
  */
-export type LastOwner = 'none' | 'living' | 'dead' | 'lost'
+export type LastOwner = 'none' | 'stranger' | 'living' | 'dead' | 'lost'
+
+/** For so long, a stranger gets its address back. A machine, or the only speaker of a cluster, restarts in less time. */
+export const CAME_LATER_MS = 180_000
 
 export const RANK_BYTES = 12
+/** See rank.ts. */
+export const TENURE_BYTES = 8
 
 /**
  * A network interface of this node. `arp` and `ndp` are right within milliseconds after a change, and nodes are
@@ -107,10 +113,14 @@ export interface L2ApplyOptions {
    */
   readonly allNodesAlive?: boolean
   /**
-   * True when other nodes take over the addresses of this one if it seems dead. Then layer 2 falls silent while
+   * True when other nodes take over the addresses of this one if it seems dead. Then layer 2 yields to them while
    * the main thread hangs, until the next `apply`. False if left out.
    */
   readonly hasOtherCandidates?: boolean
+  /** 24 bits that tell this cluster from others in the LAN. 0 or left out: every speaker counts as one of this cluster. */
+  readonly cluster?: number
+  /** This node has lost the API server, which explains why it yields to other speakers. */
+  readonly lacksApiServer?: boolean
 }
 
 export interface Layer2 extends AsyncDisposable {
@@ -135,13 +145,15 @@ export interface Layer2 extends AsyncDisposable {
   counters(): readonly L2Counters[]
   /** Numbers of received frames: answered ones, and the others by the reason why they got no answer. */
   frames(): Readonly<Record<FrameOutcome, number>>
-  /** Current conflicts. A conflict ends when the other machine has been silent for three minutes. */
+  /** Current conflicts. A conflict ends when the other machine no longer answers or announces. */
   conflicts(): readonly L2Conflict[]
+  /** The addresses for which clients get no answer from this node: it probes them, or leaves them to another machine. */
+  silent(): ReadonlySet<string>
   /** How often the worker thread died and was replaced. */
   restarts(): number
   /**
    * - `change`: the list of links changed.
-   * - `conflict`: a conflict began, was reported again, or ended.
+   * - `conflict`: a conflict began, was reported again, or ended, or `silent` changed.
    * - `back`: an interface that answered before has its carrier again.
    * - `split`: another speaker claims an address of this node, so the gossip may have lost it.
    */

@@ -16,11 +16,10 @@ const now = (): number => Number(process.hrtime.bigint()) / 1e6
 export const isMainThreadHung = ({ beatAt }: FrameCounters): boolean =>
   beatAt > 0 && now() >= beatAt + LAPSE_MS
 
-/** For the main thread. Calls `onLapse` when it runs again after it hung. */
-export function writeSignsOfLife(counters: FrameCounters, onLapse: () => void): Disposable {
+/** For the main thread. */
+export function writeSignsOfLife(counters: FrameCounters): Disposable {
   counters.beatAt = now()
   const beats = repeatEvery(BEAT_MS, () => {
-    if (isMainThreadHung(counters)) onLapse()
     counters.beatAt = now()
   })
   return {

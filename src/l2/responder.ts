@@ -65,6 +65,9 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #loading: Promise<void> | undefined
   #isClosed = false
   #allNodesAlive = false
+  #cluster = 0
+  #lacksApiServer = false
+  #silent: readonly string[] = []
   /** Number of changes of the address table that were sent, and the latest one that the worker confirmed. */
   #generation = 0
   #applied = 0
@@ -76,7 +79,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   /** Writes signs of life. Undefined while no other node could take over. */
   #beat: Disposable | undefined
   /** The main thread hung, and the worker waits for the next `apply`. */
-  #isSilent = false
+  #isStalled = false
 
   constructor(options: L2Options) {
     super()
@@ -85,9 +88,15 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   }
 
   links = () => this.#links
-  conflicts = () => this.#conflicts.list()
+  conflicts = () => this.#conflicts.list().map((conflict) => this.#withCause(conflict))
   frames = () => this.#counters.frames()
   restarts = () => this.#restarts
+
+  silent(): ReadonlySet<string> {
+    // A foreign machine in another LAN takes no client of this one.
+    const answered = this.conflicts().filter(({ answersOn, isSpeaker }) => answersOn && !isSpeaker)
+    return new Set(this.#silent).difference(new Set(answered.map(({ address }) => address)))
+  }
 
   counters(): L2Counters[] {
     return this.#wanted.all.map(({ address, slot }) => ({
@@ -101,20 +110,21 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     await this.#untilApplied()
   }
 
-  async apply(
-    addresses: readonly L2Address[],
-    { allNodesAlive = false, hasOtherCandidates = false }: L2ApplyOptions = {},
-  ): Promise<void> {
+  async apply(addresses: readonly L2Address[], options: L2ApplyOptions = {}): Promise<void> {
+    const { allNodesAlive = false, hasOtherCandidates = false, cluster = 0 } = options
+    if (cluster !== this.#cluster) this.#thread?.order({ kind: 'cluster', cluster })
+    this.#cluster = cluster
+    this.#lacksApiServer = options.lacksApiServer ?? false
     const change = this.#wanted.change(addresses, this.#generation + 1)
     if (change) {
       this.#sendChange(change)
       this.#checkStrictArp()
     }
     this.#setAllNodesAlive(allNodesAlive)
-    // A sign of life comes before the order to resume, or the worker would fall silent again.
-    if (this.#isSilent) this.#setWatched(false)
+    // A sign of life comes before the order to resume, or the worker would stall again.
+    if (this.#isStalled) this.#setWatched(false)
     this.#setWatched(hasOtherCandidates && addresses.length > 0)
-    if (this.#isSilent) this.#resume()
+    if (this.#isStalled) this.#resume()
     const isNeeded = this.#thread || this.#loading || addresses.length > 0
     if (isNeeded) await this.start()
   }
@@ -164,12 +174,11 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #setWatched(isWatched: boolean): void {
     if (isWatched === (this.#beat !== undefined)) return
     this.#beat?.[Symbol.dispose]()
-    const onLapse = () => this.#thread?.order({ kind: 'lapse' })
-    this.#beat = isWatched ? writeSignsOfLife(this.#counters, onLapse) : undefined
+    this.#beat = isWatched ? writeSignsOfLife(this.#counters) : undefined
   }
 
   #resume(): void {
-    this.#isSilent = false
+    this.#isStalled = false
     this.#thread?.order({ kind: 'resume' })
     this.#options.log.info({ op: 'layer2', event: 'resumed' }, 'layer 2 answers again')
   }
@@ -208,6 +217,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     })
     this.#generation += 1
     const generation = this.#generation
+    if (this.#cluster !== 0) thread.order({ kind: 'cluster', cluster: this.#cluster })
     thread.order({ kind: 'change', generation, put: this.#wanted.all, removed: [] })
     if (this.#allNodesAlive) thread.order({ kind: 'nodes', allAlive: true })
     this.#thread = thread
@@ -226,10 +236,14 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         this.emit('split')
         return
       case 'silent':
-        this.#isSilent = true
+        this.#silent = report.addresses
+        this.emit('conflict')
+        return
+      case 'stalled':
+        this.#isStalled = true
         this.#options.log.warn(
           { op: 'layer2', event: 'mainThreadHung' },
-          'the speaker was too busy to answer the other speakers for a second, so another node took over, and this one stopped answering on layer 2',
+          'the speaker was too busy to answer the other speakers for a second, so it left its addresses on layer 2 to every node that took them over',
         )
         // The next pass applies the table of now.
         this.emit('change')
@@ -254,7 +268,8 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         this.#addConflict(report.conflict)
         return
       case 'conflict-over':
-        this.#conflicts.end(report.conflict)
+        // When an address leaves this node, the other machine may still have it.
+        if (!this.#conflicts.end(report.conflict)) return
         this.#options.log.info(
           { ...fieldsOf(report.conflict), event: 'conflictOver' },
           'address conflict is over',
@@ -270,15 +285,23 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     this.#conflicts.put(conflict)
     this.#options.log.warn(
       { ...fieldsOf(conflict), event: 'conflict' },
-      conflictMessageOf(conflict),
+      conflictMessageOf(this.#withCause(conflict)),
     )
     this.emit('conflict')
+  }
+
+  #withCause(conflict: L2Conflict): L2Conflict {
+    const isOutdated = this.#lacksApiServer && conflict.isSpeaker && conflict.isSilent
+    return isOutdated ? { ...conflict, cause: 'noApiServer' } : conflict
   }
 
   #replaceThread(why: Error): void {
     const now = performance.now()
     this.#thread = undefined
-    this.#isSilent = false
+    this.#isStalled = false
+    // The next worker reports what it finds, and knows nothing of these.
+    this.#silent = []
+    for (const conflict of this.#conflicts.list()) this.#conflicts.end(conflict)
     this.#deaths = [...this.#deaths.filter((at) => at > now - DEATHS_WITHIN_MS), now]
     const fields = { op: 'layer2', event: 'workerDied', error: why }
     this.#options.log.error(fields, 'the worker thread of layer 2 died')
@@ -336,7 +359,16 @@ const fieldsOf = ({ address, interface: link, mac, ip, answersOn }: L2Conflict) 
   ...(answersOn && { answersOn }),
 })
 
-function conflictMessageOf({ isSpeaker, isSilent, answersOn }: L2Conflict): string {
+const CAUSE_MESSAGES = {
+  otherCluster: 'a speaker of another cluster answers for an address that this node owns',
+  waitingCluster: 'a speaker of another cluster waits for an address that this node announces',
+  deafSpeaker:
+    'another speaker announces an address of this node, and answers no probe: it sends, but does not receive',
+  noApiServer: 'this node has lost the API server, so it leaves an address to another speaker',
+} as const
+
+function conflictMessageOf({ cause, isSpeaker, isSilent, answersOn }: L2Conflict): string {
+  if (cause) return CAUSE_MESSAGES[cause]
   if (isSpeaker) {
     return 'another speaker answers for an address that this node owns, too: the gossip between them is blocked'
   }
@@ -368,8 +400,9 @@ export class CurrentConflicts {
     if (this.#byKey.size > CONFLICTS_MAX) this.#byKey.delete(this.#byKey.keys().next().value!)
   }
 
-  end(conflict: L2Conflict): void {
-    this.#byKey.delete(conflictKeyOf(conflict))
+  /** Returns false if the conflict is not known. */
+  end(conflict: L2Conflict): boolean {
+    return this.#byKey.delete(conflictKeyOf(conflict))
   }
 
   /** This node no longer announces the address, so its conflicts end. */

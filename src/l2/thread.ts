@@ -42,8 +42,8 @@ export type WorkerOrder =
   | { readonly kind: 'exclude'; readonly patterns: readonly string[] }
   /** Other nodes believed that this one was dead, and may have claimed its addresses. */
   | { readonly kind: 'announce-all' }
-  /** The main thread hung for so long that other nodes may be taking over. */
-  | { readonly kind: 'lapse' }
+  /** See `L2ApplyOptions`. */
+  | { readonly kind: 'cluster'; readonly cluster: number }
   /** The table is right, and the main thread runs again. */
   | { readonly kind: 'resume' }
   | { readonly kind: 'stop' }
@@ -58,8 +58,10 @@ export type WorkerReport =
   | { readonly kind: 'link-back' }
   /** Another speaker claims an address of this node. */
   | { readonly kind: 'split' }
-  /** The main thread hung, so the worker answers for nothing until the order to resume. */
-  | { readonly kind: 'silent' }
+  /** The main thread hung, so the worker yields to every rival until the order to resume. */
+  | { readonly kind: 'stalled' }
+  /** All addresses that some interface does not answer for. It comes before the `applied` of a new address. */
+  | { readonly kind: 'silent'; readonly addresses: readonly string[] }
   /** The worker answers by the table of this generation. */
   | { readonly kind: 'applied'; readonly generation: number }
   /** See `onAnswered` in responder.ts. */

@@ -6,10 +6,10 @@ import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'
 import { Announcer } from './announce/announcer.ts'
-import type { GratuitousEvent } from './announce/gratuitous.ts'
+import { Gratuitous } from './announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from './answer.ts'
 import { FrameCounters } from './counters.ts'
-import { DisputeWatch } from './disputes/dispute-watch.ts'
+import { DisputeTable } from './disputes/dispute-table.ts'
 import { openProxyCheck } from './kernel/gateways.ts'
 import { LinkRouteWatch } from './kernel/link-routes.ts'
 import { MulticastGroups } from './kernel/multicast-groups.ts'
@@ -21,7 +21,6 @@ import { AnsweringLinks } from './links/answering-links.ts'
 import { parseExclusion } from './links/exclusion.ts'
 import { LinkWatch } from './links/link-watch.ts'
 import { LinkTable } from './links/links.ts'
-import { Silence } from './silence.ts'
 import {
   type AddressEntry,
   AddressTable,
@@ -48,14 +47,17 @@ class Layer2Worker implements Disposable {
     readonly table: AddressTable
     links: Map<number, AnsweringLink>
     ownMacs: ReadonlySet<Mac>
-    readonly silence: Silence
+    readonly disputes: DisputeTable
   }
   readonly #linkTable: LinkTable
   readonly #links: AnsweringLinks
   readonly #routes: LinkRouteWatch
   #linkTimer: NodeJS.Timeout | undefined
   readonly #announcer: Announcer
-  readonly #disputes: DisputeWatch
+  readonly #gratuitous: Gratuitous
+  readonly #disputes: DisputeTable
+  /** The main thread hung, and has not applied its table since. */
+  #isStalled = false
   readonly #groups: MulticastGroups
   readonly #promiscuous: PromiscuousLinks
   /** The links of the latest report, as JSON. Undefined until all links are known. */
@@ -69,28 +71,34 @@ class Layer2Worker implements Disposable {
     using stack = new DisposableStack()
     const counters = new FrameCounters(settings.counters)
     this.#report = report
-    const silence = new Silence()
-    silence.isHung = () => isMainThreadHung(counters)
-    this.#state = { table: this.#table, links: new Map(), ownMacs: new Set(), silence }
+    const disputes = new DisputeTable({
+      isProxy: openProxyCheck(),
+      isStalled: () => this.#noteStall(counters),
+      skipsProbe: settings.skipsProbe,
+      epochMs: performance.timeOrigin,
+    })
+    this.#disputes = disputes
+    this.#state = { table: this.#table, links: new Map(), ownMacs: new Set(), disputes }
     this.#linkTable = new LinkTable(parseExclusion(settings.excluded))
     this.#links = new AnsweringLinks(settings.refreshEveryMs)
     const { arp, ndp } = this.#openSockets(counters, stack)
     const { refreshEveryMs, packetsPerSecond } = settings
+    const mayAnnounce = disputes.mayAnnounce.bind(disputes)
+    this.#gratuitous = new Gratuitous({
+      table: this.#table,
+      mayAnnounce,
+      refreshEveryMs,
+      packetsPerSecond,
+    })
     this.#announcer = stack.use(
-      new Announcer(
-        { table: this.#table, silence, refreshEveryMs, packetsPerSecond },
-        { arp: arp.announcements, ndp: ndp.announcements },
-      ),
-    )
-    this.#disputes = stack.use(
-      new DisputeWatch({
+      new Announcer({
+        disputes,
+        gratuitous: this.#gratuitous,
+        arp: arp.announcements,
+        ndp: ndp.announcements,
         counters,
         report,
-        silence,
-        isProxy: openProxyCheck(),
-        skipsProbe: settings.skipsProbe,
-        announce: (event) => this.#announcer.handle(event),
-        onStep: settings.reportsAnswered ? () => this.#reportAnswered() : undefined,
+        onRun: settings.reportsAnswered ? () => this.#reportAnswered() : undefined,
       }),
     )
     const warn = (message: string) => report({ kind: 'note', level: 'warn', message })
@@ -107,22 +115,18 @@ class Layer2Worker implements Disposable {
         this.#change(order)
         return
       case 'nodes':
-        this.#disputes.handle(order)
         this.#links.admission.setNodes(order.allAlive)
         break
       case 'exclude':
         this.#linkTable.exclude(parseExclusion(order.patterns))
         break
-      case 'lapse':
-        this.#disputes.handle({ kind: 'believed-dead' })
+      case 'cluster':
+        this.#disputes.cluster = order.cluster
         return
       case 'resume':
-        this.#state.silence.isTotal = false
-        this.#disputes.handle({ kind: 'tick' })
-        this.#announcer.handle({ kind: 'announce-all' })
+        this.#isStalled = false
         return
       case 'announce-all':
-        this.#disputes.handle({ kind: 'believed-dead' })
         this.#links.admission.requestAnnounceAll(performance.now())
         break
     }
@@ -131,12 +135,13 @@ class Layer2Worker implements Disposable {
     if (this.#reportedLinks !== undefined) this.#readLinks()
   }
 
-  /** Another node takes over. This one cannot learn which addresses it still has before its main thread is back. */
-  #fallSilent(): void {
-    // The nodes that took over claim the addresses until they know that this one is back.
-    this.#disputes.handle({ kind: 'believed-dead' })
-    this.#state.silence.isTotal = true
-    this.#report({ kind: 'silent' })
+  /** This node cannot learn which addresses it still has before its main thread has applied a table. */
+  #noteStall(counters: FrameCounters): boolean {
+    if (!this.#isStalled && isMainThreadHung(counters)) {
+      this.#isStalled = true
+      this.#report({ kind: 'stalled' })
+    }
+    return this.#isStalled
   }
 
   [Symbol.dispose](): void {
@@ -166,11 +171,9 @@ class Layer2Worker implements Disposable {
   #change({ generation, put, removed }: WorkerOrder & { readonly kind: 'change' }): void {
     this.#remove(removed)
     const entries = put.map((address) => this.#put(address))
-    if (entries.length > 0) {
-      // An address that may be in use is silent before the first announcement could leave.
-      this.#disputes.handle({ kind: 'put', entries })
-      this.#announcer.handle({ kind: 'put', entries })
-    }
+    for (const entry of entries) this.#disputes.put(entry, performance.now())
+    this.#gratuitous.handle({ kind: 'put', entries })
+    this.#announcer.run()
     if (this.#reportedLinks === undefined) this.#waitingGeneration = generation
     else this.#report({ kind: 'applied', generation })
   }
@@ -190,10 +193,10 @@ class Layer2Worker implements Disposable {
     if (addresses.length === 0) return
     for (const text of addresses) {
       const entry = this.#table.remove(text)
+      this.#disputes.remove(text)
       if (entry?.address.family === 6) this.#groups.removeAddress(entry.bytes)
     }
-    this.#announcer.handle({ kind: 'removed', addresses })
-    this.#disputes.handle({ kind: 'removed', addresses })
+    this.#gratuitous.handle({ kind: 'removed', addresses })
   }
 
   #claim(answer: FrameAnswer, index: number): void {
@@ -201,10 +204,10 @@ class Layer2Worker implements Disposable {
     const link = this.#state.links.get(index)
     const entry = claimed ?? asked
     if (!entry || !link) return
-    const { silence } = this.#state
-    if (!silence.isTotal && silence.isHung()) this.#fallSilent()
-    const kind = claimed ? 'claim' : 'probe'
-    this.#disputes.handle({ kind, entry, link, mac: claimant, rank, isDirect, overrides })
+    const claim = isDirect ? 'answer' : 'claim'
+    const kind = claimed ? claim : 'probe'
+    this.#disputes.hear({ kind, entry, link, mac: claimant, rank, overrides }, performance.now())
+    this.#announcer.schedule()
   }
 
   /** Two interfaces in one LAN hear each other. The one that stays announces once more, to be the last one heard. */
@@ -213,7 +216,8 @@ class Layer2Worker implements Disposable {
     const from = this.#linkTable.senderOf(readMac(bytes, at + 6), sender)
     if (from === undefined || !this.#links.hear([from, index], performance.now())) return
     this.#readLinks()
-    for (const moved of [from, index]) this.#announcer.handle({ kind: 'link-moved', index: moved })
+    for (const moved of [from, index]) this.#gratuitous.handle({ kind: 'link-moved', index: moved })
+    this.#announcer.run()
   }
 
   #readLinks(): void {
@@ -226,16 +230,21 @@ class Layer2Worker implements Disposable {
     this.#state.ownMacs = overview.ownMacs
     this.#state.links = links
     for (const index of before.keys()) {
-      if (!links.has(index)) this.#passLinkEvent({ kind: 'link-gone', index })
+      if (links.has(index)) continue
+      this.#disputes.removeLink(index)
+      this.#gratuitous.handle({ kind: 'link-gone', index })
     }
     for (const link of links.values()) {
-      if (before.get(link.index) !== link) this.#passLinkEvent({ kind: 'link', link })
+      if (before.get(link.index) === link) continue
+      this.#disputes.putLink(link, now)
+      this.#gratuitous.handle({ kind: 'link', link })
     }
     for (const index of this.#linkTable.takeMoved()) {
-      this.#announcer.handle({ kind: 'link-moved', index })
+      this.#gratuitous.handle({ kind: 'link-moved', index })
     }
     for (const link of decision.toBeHeard) this.#announceOne(link)
-    if (decision.announceAll) this.#announcer.handle({ kind: 'announce-all' })
+    if (decision.announceAll) this.#gratuitous.handle({ kind: 'announce-all' })
+    this.#announcer.run()
     this.#groups.setLinks(overview.multicast)
     this.#promiscuous.setLinks(decision.links)
     this.#reportLinks(decision.reported)
@@ -245,13 +254,7 @@ class Layer2Worker implements Disposable {
   #announceOne(link: AnsweringLink): void {
     const entry = [...this.#table.entries()].find((entry) => canAnswerOn(entry, link))
     if (!entry) return
-    this.#announcer.handle({ kind: 'defend', address: entry.address.text, index: link.index })
-  }
-
-  /** The order matters: what is silent must not be announced. */
-  #passLinkEvent(event: GratuitousEvent & { readonly kind: 'link' | 'link-gone' }): void {
-    this.#disputes.handle(event)
-    this.#announcer.handle(event)
+    this.#gratuitous.handle({ kind: 'defend', address: entry.address.text, index: link.index })
   }
 
   #readLinksAfter(delayMs: number): void {
@@ -262,9 +265,9 @@ class Layer2Worker implements Disposable {
   }
 
   #reportAnswered(): void {
-    const { links, silence } = this.#state
+    const { links, disputes } = this.#state
     const isAnswered = (entry: AddressEntry): boolean =>
-      links.values().some((link) => canAnswerOn(entry, link) && !silence.covers(entry, link))
+      links.values().some((link) => canAnswerOn(entry, link) && !disputes.isSilent(entry, link))
     const addresses = [...this.#table.entries()]
       .filter(isAnswered)
       .map(({ address }) => address.text)

@@ -14,6 +14,7 @@ import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
 import { CauseWatch } from './bgp/cause-watch.ts'
 import { SubnetWatch } from './bgp/own-subnets.ts'
 import { openHealthEdge } from './health/health-edge.ts'
+import { openApiEdge } from './layer2/api-standing.ts'
 import {
   followExcludedInterfaces,
   l2ExcludeFile,
@@ -102,6 +103,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     {
       ...edges,
       drain: openDrainEdge({ client, objects: flags.objects, namespace: flags.namespace, signal }),
+      api: client && openApiEdge(client, source, log),
       loadRoutes: loadRouteKernel,
       subnets: stack.use(new SubnetWatch(SUBNETS_EVERY_MS)),
       handover: kernel && { durationMs, kernel, gossip, address, port },

@@ -2,7 +2,8 @@
 // a client is led to another machine, and when no machine or several machines answer.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ForeignMachine, Lan, LanClient, LanNode, type NodeFacts } from './lan.ts'
+import { ForeignMachine, Lan } from './layer2/lan.ts'
+import { LanClient, LanNode, type NodeFacts } from './layer2/responders.ts'
 import { seededRandom } from './random.ts'
 
 const VIP = '192.0.2.1'
@@ -88,7 +89,7 @@ scenario(
   'the gossip loses a node that is dead: another one answers',
   { size: 2 },
   ({ client, nodes, runUntil }) => {
-    nodes[0]!.die()
+    nodes[0]!.kill()
     nodes[1]!.own([VIP], 'dead')
     runUntil(MINUTE_MS)
     assert.equal(client.owner, nodes[1]!.mac)
@@ -103,7 +104,8 @@ scenario(
   ({ client, nodes, runUntil }) => {
     nodes[1]!.own([VIP])
     runUntil(10 * MINUTE_MS)
-    assert.equal(client.changesAfter(START_MS + 5_000), 0)
+    // Each defends the address twice, ten seconds apart.
+    assert.equal(client.changesAfter(START_MS + 12_000), 0)
   },
 )
 
@@ -136,7 +138,7 @@ scenario(
   ({ client, nodes, best, runUntil }) => {
     for (const node of nodes.slice(1)) node.own([VIP])
     runUntil(MINUTE_MS)
-    best.die()
+    best.kill()
     runUntil(10 * MINUTE_MS)
     assert.notEqual(client.owner, best.mac)
     assert.equal(client.changesAfter(START_MS + MINUTE_MS + 6_000), 0)
@@ -153,8 +155,8 @@ scenario(
     lan.wire = (from, to) => !(to === deaf!.mac && from === other!.mac)
     other!.own([VIP])
     runUntil(10 * MINUTE_MS)
-    assert.ok(client.changesAfter(START_MS + 10_000) <= 3)
-    assert.equal(client.changesAfter(START_MS + 3 * MINUTE_MS), 0)
+    // One defense follows each refresh of the deaf node.
+    assert.deepEqual([client.changesAfter(START_MS + 10_000), client.owner], [2 * 10, other!.mac])
     assert.deepEqual(client.unanswered, [])
   },
 )
@@ -203,7 +205,7 @@ scenario(
     runUntil(5 * MINUTE_MS)
     assert.deepEqual([client.owner, client.changes.length], [machine.mac, 1])
     assert.deepEqual([client.doubled, nodes[0]!.news], [[], [`conflict yielded ${text} 99`]])
-    machine.leave()
+    machine.hasLeft = true
     runUntil(6 * MINUTE_MS)
     assert.equal(client.owner, nodes[0]!.mac)
     assert.deepEqual(nodes[0]!.news.at(-1), `conflict-over yielded ${text} 99`)
@@ -257,7 +259,7 @@ for (const suppresses of ['broadcasts', 'all'] as const) {
         { size: 2, isRanked: fate !== 'has no rank' },
         ({ lan, client, nodes: [former, next], runUntil }) => {
           lan.suppresses = suppresses
-          if (fate === 'is dead') former!.die()
+          if (fate === 'is dead') former!.kill()
           else former!.disown([VIP])
           next!.own([VIP], lastOwner)
           runUntil(lastOwner === 'none' ? 1_300 : 50)
@@ -294,7 +296,7 @@ for (const suppresses of ['broadcasts', 'all'] as const) {
       runUntil(5 * MINUTE_MS)
       assert.deepEqual([client.owner, client.changes.length], [machine.mac, 1])
       assert.deepEqual(node!.news, [`conflict yielded ${text} 99`])
-      machine.leave()
+      machine.hasLeft = true
       runUntil(5.5 * MINUTE_MS)
       assert.equal(client.owner, node!.mac)
       assert.deepEqual(node!.news.slice(1), [`conflict-over yielded ${text} 99`])
@@ -311,7 +313,7 @@ for (const suppresses of ['broadcasts', 'all'] as const) {
       runUntil(MINUTE_MS)
       assert.deepEqual([client.owner, client.changesAfter(START_MS + 3_000)], [best.mac, 0])
       assert.equal(other.news.at(-1), `conflict yielded ${VIP} ${best.mac & 0xff}`)
-      best.die()
+      best.kill()
       runUntil(MINUTE_MS + 4_000)
       assert.equal(client.owner, other.mac)
     },
@@ -327,7 +329,7 @@ for (const answersAnnouncements of [false, true]) {
       node!.own(texts)
       for (const [nth, text] of texts.entries()) {
         lan.clock.after(50 + 100 * nth, () => {
-          new ForeignMachine(lan, nth, text).answersAnnouncements = answersAnnouncements
+          new ForeignMachine(lan, nth, text).reaction = answersAnnouncements ? 'answer' : 'none'
         })
       }
       runUntil(20_000)

@@ -137,6 +137,8 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
   /** By the name of an interface. */
   faults: Record<string, Partial<L2Link>> = {}
   links = () => (this.isStarted ? this.names.map((name) => link(name, this.faults[name])) : [])
+  silentAddresses: ReadonlySet<string> = new Set()
+  silent = () => this.silentAddresses
   counters = () => this.counted
   frames: Layer2['frames'] = () => ({ ...NO_FRAMES, answered: 3 })
   restarts = () => 0
@@ -147,6 +149,7 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
 }
 
 export class FakeMembers extends EventEmitter implements NonNullable<SpeakerEdges['gossip']> {
+  readonly knowledge = () => new Map()
   #alive: ReadonlySet<string> = new Set()
   readonly isEligible = true
   /** The latest argument of `joinElection`. */

@@ -19,7 +19,7 @@ import {
   type GratuitousOptions,
   SLICE_FRAMES,
   writeAnnouncement,
-  writeMessage,
+  writeProbe,
 } from './gratuitous.ts'
 import { framesOf } from './link-queue.ts'
 
@@ -44,16 +44,22 @@ interface Sent {
 /** Runs a simulated clock with a tick whenever one is due, and lists what was sent and when. */
 function run(options: Partial<GratuitousOptions> = {}) {
   const table = new AddressTable()
-  const gratuitous = new Gratuitous({ table, refreshEveryMs: 0, ...options })
+  const gratuitous = new Gratuitous({
+    table,
+    refreshEveryMs: 0,
+    mayAnnounce: () => true,
+    ...options,
+  })
   const sent: Sent[] = []
   const questions: string[] = []
   let now = 0
   let nextAt = Number.POSITIVE_INFINITY
   let steps = 0
-  const step = (event: GratuitousEvent) => {
+  const step = (event?: GratuitousEvent) => {
+    if (event) gratuitous.handle(event)
     steps += 1
-    const { sends, messages, nextAt: next } = gratuitous.step(event, now)
-    for (const { kind, entry, link, to } of messages) {
+    const { sends, probes, nextAt: next } = gratuitous.step(now)
+    for (const { kind, entry, link, to } of probes) {
       // Every burst has questions to all machines. One test looks at them.
       if (to === undefined) questions.push(`${now} ${entry.address.text}@${link.name}`)
       else sent.push({ at: now, what: `${kind} ${entry.address.text}@${link.name}`, frames: 1 })
@@ -61,7 +67,7 @@ function run(options: Partial<GratuitousOptions> = {}) {
     for (const { entry, link, frames } of sends) {
       sent.push({ at: now, what: `${entry.address.text}@${link.name}`, frames })
     }
-    const frames = sends.reduce((sum, send) => sum + send.frames, messages.length)
+    const frames = sends.reduce((sum, send) => sum + send.frames, probes.length)
     assert.ok(frames <= SLICE_FRAMES, `${frames} frames in one slice`)
     nextAt = next
   }
@@ -82,7 +88,7 @@ function run(options: Partial<GratuitousOptions> = {}) {
     until(end: number) {
       while (nextAt <= end) {
         now = Math.max(now, nextAt)
-        step({ kind: 'tick' })
+        step()
       }
       now = end
     },
@@ -119,14 +125,15 @@ test('putting a known address again does not announce it again', () => {
 
 test('the next round uses the changed entry, so that its new counters count', () => {
   const table = new AddressTable()
-  const gratuitous = new Gratuitous({ table })
+  const gratuitous = new Gratuitous({ table, mayAnnounce: () => true })
   const changed = { ...entry('192.0.2.1'), slot: 7 }
-  gratuitous.step({ kind: 'link', link: eth0 }, 0)
-  gratuitous.step({ kind: 'put', entries: [entry('192.0.2.1')] }, 0)
-  gratuitous.step({ kind: 'put', entries: [changed] }, 500)
-  assert.deepEqual(gratuitous.step({ kind: 'tick' }, 1100).sends, [
-    { entry: changed, link: eth0, frames: 2 },
-  ])
+  gratuitous.handle({ kind: 'link', link: eth0 })
+  gratuitous.step(0)
+  gratuitous.handle({ kind: 'put', entries: [entry('192.0.2.1')] })
+  gratuitous.step(0)
+  gratuitous.handle({ kind: 'put', entries: [changed] })
+  gratuitous.step(500)
+  assert.deepEqual(gratuitous.step(1100).sends, [{ entry: changed, link: eth0, frames: 2 }])
 })
 
 test('announce-all starts a whole burst for each address on each interface', () => {
@@ -255,14 +262,14 @@ test('an interface that disappears gets nothing, and is new when it comes back',
   assert.deepEqual(take(), burst('192.0.2.1@eth0', 10_000))
 })
 
-test('a defence sends one round at once, and nothing during a burst', () => {
+test('a defence sends one round at once, and does not lengthen a burst', () => {
   const { put, link, step, until, take } = run()
   link(eth0)
   put(entry('192.0.2.1'))
   const defend = { kind: 'defend', address: '192.0.2.1', index: 2 } as const
   step(defend)
   until(10_000)
-  assert.deepEqual(take(), burst('192.0.2.1@eth0'))
+  assert.deepEqual(take(), ['0 192.0.2.1@eth0', ...burst('192.0.2.1@eth0').slice(0, -1)])
   step(defend)
   step({ kind: 'defend', address: '192.0.2.99', index: 2 })
   until(20_000)
@@ -277,63 +284,47 @@ test('a burst asks twice whether another machine has the address, after a previo
   assert.deepEqual(questions, ['2200 192.0.2.1@eth0', '3300 192.0.2.1@eth0'])
 })
 
-test('an address that another machine claims is not refreshed until the machine is silent', () => {
-  const { put, link, step, until, take } = run({ refreshEveryMs: 60_000 })
+test('an address that must not be announced skips its rounds and refreshes, and needs no event to go on', () => {
+  let may = false
+  const { put, link, step, until, take } = run({ refreshEveryMs: 60_000, mayAnnounce: () => may })
   link(eth0)
   put(entry('192.0.2.1'))
-  step({ kind: 'contested', address: '192.0.2.1', index: eth0.index, isContested: true })
-  until(600_000)
-  assert.equal(take().length, BURST.length)
-  step({ kind: 'defend', address: '192.0.2.1', index: 2 })
-  assert.equal(take().length, 1)
-  until(900_000)
-  assert.equal(take().length, 0)
-  step({ kind: 'contested', address: '192.0.2.1', index: eth0.index, isContested: false })
-  until(959_000)
-  assert.deepEqual(take(), ['900000 192.0.2.1@eth0'])
-})
-
-test('an address on hold is not announced until it begins a new burst', () => {
-  const { put, link, step, until, take } = run({ refreshEveryMs: 60_000 })
-  link(eth0)
-  put(entry('192.0.2.1'))
-  const place = { address: '192.0.2.1', index: 2 }
-  step({ kind: 'hold', ...place })
-  take()
   step({ kind: 'announce-all' })
-  step({ kind: 'defend', ...place })
   until(100_000)
   assert.equal(take().length, 0)
-  step({ kind: 'announce', ...place })
-  until(110_000)
-  assert.equal(take().length, BURST.length)
+  may = true
+  until(160_000)
+  assert.equal(take().length, 1)
+  step({ kind: 'announce', address: '192.0.2.1', index: 2 })
+  until(170_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0', 160_000))
 })
 
-test('a message is sent once, even during a burst, and only on its interface', () => {
+test('a probe is sent once, even during a burst, and only on its interface', () => {
   const { put, link, step, until, take } = run()
   link(eth0)
   link(eth1)
   put(entry('192.0.2.1', ['eth0']))
   take()
-  const message = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
-  step(message)
-  step({ ...message, link: { ...eth0, index: 4 } })
+  const probe = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  step(probe)
+  step({ ...probe, link: { ...eth0, index: 4 } })
   assert.deepEqual(take(), ['0 probe 192.0.2.1@eth0'])
   until(10_000)
   assert.equal(take().length, BURST.length - 1)
-  step({ ...message, kind: 'claim' })
-  assert.deepEqual(take(), ['10000 claim 192.0.2.1@eth0'])
+  step({ ...probe, entry: entry('192.0.2.99') })
+  assert.deepEqual(take(), [])
 })
 
-test('messages keep to the budget, and equal ones are sent once', () => {
+test('probes keep to the budget, and equal ones are sent once', () => {
   const { put, link, step, until, take } = run({ packetsPerSecond: 10 })
   link(eth0)
   put(entry('192.0.2.1'))
   until(20_000)
   take()
   for (let i = 0; i < 4; i++) put(entry(`192.0.2.${2 + i}`))
-  const message = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
-  for (let i = 0; i < 10; i++) step(message)
+  const probe = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
+  for (let i = 0; i < 10; i++) step(probe)
   until(30_000)
   const asked = take().filter((line) => line.includes('probe'))
   assert.equal(asked.length, 1)
@@ -455,7 +446,7 @@ test('interfaces on one card share its budget in equal parts, and another card h
   const { put, link, step, until, sent, questions } = run({ packetsPerSecond: 10 })
   for (const added of [...STACK, eth1]) link(added)
   put(...many(30))
-  for (const added of STACK) step({ kind: 'claim', entry: many(1)[0]!, link: added, to: 7 })
+  for (const added of STACK) step({ kind: 'probe', entry: many(1)[0]!, link: added, to: 7 })
   until(10_000)
   const parts = STACK.map(({ name }) => framesOn(sent, name))
   assert.ok(Math.max(...parts) - Math.min(...parts) <= 2, `parts of ${parts}`)
@@ -489,7 +480,7 @@ test('a new address comes before the refreshes of its card, however often other 
   put(entry('192.0.2.1', ['eth0.2']))
   for (let at = 60_010; at <= 60_410; at += 10) {
     until(at)
-    step({ kind: 'tick' })
+    step()
   }
   assert.match(take()[0]!, /192.0.2.1@eth0.2/)
 })
@@ -511,25 +502,25 @@ test('a probe leads no neighbor to another machine', () => {
   const bytes = new Uint8Array(128)
   const arp = emptyArp()
   const v4 = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: undefined } as const
-  assert.equal(readArp({ ...frameOf(bytes), length: writeMessage(bytes, 0, v4) }, arp), 0)
+  assert.equal(readArp({ ...frameOf(bytes), length: writeProbe(bytes, 0, v4) }, arp), 0)
   assert.deepEqual(
     [arp.operation, arp.senderMac, arp.senderAddress, arp.targetAddress, arp.destination],
     [1, eth0.mac, 0, 0xc0000201, 0xffff_ffff_ffff],
   )
   const ndp = emptyNdp()
   const v6 = { ...v4, entry: entry('2001:db8::12:3456') }
-  assert.equal(readNdp({ ...frameOf(bytes), length: writeMessage(bytes, 0, v6) }, ndp), 0)
+  assert.equal(readNdp({ ...frameOf(bytes), length: writeProbe(bytes, 0, v6) }, ndp), 0)
   // The answer to a source of `::` would go to all machines.
   assert.deepEqual([ndp.target, ndp.from, ndp.linkLayer], [v6.entry.bytes, LINK_LOCAL, eth0.mac])
   assert.deepEqual(
     [ndp.to, ndp.destination],
     [bytesOf(address('ff02::1:ff12:3456')), 0x3333ff123456],
   )
-  assert.equal(writeMessage(bytes, 0, { ...v6, link: { ...eth0, linkLocal: undefined } }), 0)
+  assert.equal(writeProbe(bytes, 0, { ...v6, link: { ...eth0, linkLocal: undefined } }), 0)
 })
 
 for (const text of ['192.0.2.1', '2001:db8::1']) {
-  test(`announcements and messages carry the rank, and a message goes to one machine: ${text}`, () => {
+  test(`announcements and probes carry the rank, and a probe goes to one machine: ${text}`, () => {
     const rank = Uint8Array.from({ length: RANK_BYTES }, (_, i) => i + 1)
     const onLink = { entry: { ...entry(text), rank }, link: eth0 }
     const bytes = new Uint8Array(128)
@@ -540,10 +531,21 @@ for (const text of ['192.0.2.1', '2001:db8::1']) {
       assert.deepEqual(heard, rank)
     }
     check(writeAnnouncement(bytes, 0, onLink, 0))
-    for (const kind of ['probe', 'claim'] as const) {
-      check(writeMessage(bytes, 0, { ...onLink, kind, to: 0x02000000aa02 }))
-      assert.equal(readMac(bytes, 0), 0x02000000aa02)
-    }
+    // A speaker before 0.5.0 reads only the first bytes, as `check` does.
+    const withTenure = Uint8Array.of(...rank, 0x80, 2, 3, 4, 5, 6, 7, 8)
+    const length = writeProbe(
+      bytes,
+      0,
+      { ...onLink, kind: 'probe', to: 0x02000000aa02 },
+      withTenure,
+    )
+    check(length)
+    assert.equal(readMac(bytes, 0), 0x02000000aa02)
+    const whole = new Uint8Array(withTenure.length)
+    readRank({ ...frameOf(bytes), length }, whole)
+    assert.deepEqual(whole, withTenure)
+    readRank({ ...frameOf(bytes), length: writeAnnouncement(bytes, 0, onLink, 0) }, whole)
+    assert.deepEqual(whole, withTenure.fill(0, RANK_BYTES))
     const plain = writeAnnouncement(bytes, 0, { ...onLink, entry: entry(text) }, 0)
     assert.equal(readRank({ ...frameOf(bytes), length: plain }, heard), false)
   })

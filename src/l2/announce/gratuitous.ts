@@ -2,7 +2,6 @@
 // interface, then a slow refresh, all within a packet budget. The queues change in place: with 10,000
 // addresses on four interfaces, copying them for each step would be most of the work.
 
-import type { Silence } from '../silence.ts'
 import { type AddressEntry, type AddressTable, type AnsweringLink, canAnswerOn } from '../table.ts'
 import {
   ARP_REPLY,
@@ -17,8 +16,10 @@ import { writeSolicitation, writeUnsolicitedAdvertisement } from '../wire/ndp.ts
 import {
   type AddressOnLink,
   type Announcement,
+  type LanProbe,
   LinkQueue,
-  type Message,
+  type LinkQueueOptions,
+  ROUNDS,
   type Slice,
   type StackBudgets,
   stackBudgetsOf,
@@ -33,8 +34,7 @@ export const SLICE_FRAMES = 256
 export interface GratuitousOptions {
   /** The owner changes the table first and then sends the event. */
   readonly table: AddressTable
-  /** An address that this node does not answer for is not announced, either. */
-  readonly silence?: Silence | undefined
+  readonly mayAnnounce: LinkQueueOptions['mayAnnounce']
   /** Period of the refreshes; 0: no refreshes. */
   readonly refreshEveryMs?: number | undefined
   /** The limit of each card or bond, for all interfaces on it together. */
@@ -50,40 +50,25 @@ export type GratuitousEvent =
   | { readonly kind: 'link-gone'; readonly index: number }
   /** Frames to the interface take another way, which the LAN learns from its next frames. */
   | { readonly kind: 'link-moved'; readonly index: number }
-  /** Another machine claims the address on this interface (claims.ts). */
-  | { readonly kind: 'defend'; readonly address: string; readonly index: number }
-  /** Another machine claims the address on this interface, so it is not refreshed until the claims end. */
-  | {
-      readonly kind: 'contested'
-      readonly address: string
-      readonly index: number
-      readonly isContested: boolean
-    }
-  /** Another machine may have the address on this interface, so it is not announced until `announce`. */
-  | { readonly kind: 'hold' | 'announce'; readonly address: string; readonly index: number }
-  /** A cross-check counts the answers for the address on this interface, so no round has a probe until `checked`. */
-  | { readonly kind: 'checking' | 'checked'; readonly address: string; readonly index: number }
-  | Message
+  /** `announce` starts a whole burst on this interface, and `defend` sends one round. */
+  | { readonly kind: 'announce' | 'defend'; readonly address: string; readonly index: number }
+  | LanProbe
   /** Another node may have claimed all addresses on all interfaces. */
   | { readonly kind: 'announce-all' }
-  | { readonly kind: 'tick' }
 
 export interface GratuitousStep {
   readonly sends: readonly Announcement[]
   /** Each has one frame. Together with `sends` they have at most SLICE_FRAMES frames. */
-  readonly messages: readonly Message[]
-  /** When the next tick is due. At or before `now`: as soon as waiting requests are answered. */
+  readonly probes: readonly LanProbe[]
+  /** When the next step is due. At or before `now`: as soon as waiting requests are answered. */
   readonly nextAt: number
 }
-
-const NOTHING = { sends: [], messages: [] }
 
 const stackOf = ({ index, stack = index }: AnsweringLink): number => stack
 
 export class Gratuitous {
   readonly #table: AddressTable
-  readonly #silence: Silence | undefined
-  readonly #refreshEveryMs: number
+  readonly #queueOptions: LinkQueueOptions
   readonly #packetsPerSecond: number
   /** By index of the interface. */
   readonly #queues = new Map<number, LinkQueue>()
@@ -95,18 +80,17 @@ export class Gratuitous {
 
   constructor({
     table,
-    silence,
+    mayAnnounce,
     refreshEveryMs = REFRESH_EVERY_MS,
     packetsPerSecond = PACKETS_PER_SECOND,
   }: GratuitousOptions) {
     this.#table = table
-    this.#silence = silence
-    this.#refreshEveryMs = refreshEveryMs
+    this.#queueOptions = { refreshEveryMs, mayAnnounce }
     this.#packetsPerSecond = packetsPerSecond
   }
 
-  step(event: GratuitousEvent, now: number): GratuitousStep {
-    this.#handle(event)
+  /** Call it after events, and when the last step says so. */
+  step(now: number): GratuitousStep {
     const queues = [...this.#queues.values()]
     for (const { budgets } of queues) {
       budgets.frames.refill(now)
@@ -114,14 +98,13 @@ export class Gratuitous {
     }
     // A budget waits until it allows a whole announcement. Otherwise single frames would use it up for ever.
     const ready = new Set(queues.filter(({ budgets }) => budgets.frames.readyAt(now) <= now))
-    const { sends, messages } = this.#takeSlice(ready, now)
+    const { sends, probes } = this.#takeSlice(ready, now)
     const nextAt = Math.min(...queues.map((queue) => queue.nextAt(now)))
-    // Afterwards all addresses are announced again.
-    return this.#silence?.isTotal ? { ...NOTHING, nextAt } : { sends, messages, nextAt }
+    return { sends, probes, nextAt }
   }
 
   #takeSlice(ready: ReadonlySet<LinkQueue>, now: number): Slice {
-    const slice: Slice = { sends: [], messages: [], room: SLICE_FRAMES }
+    const slice: Slice = { sends: [], probes: [], room: SLICE_FRAMES }
     for (const { urgency, line } of this.#turns) {
       for (const queue of [...line]) {
         const { room } = slice
@@ -134,7 +117,7 @@ export class Gratuitous {
     return slice
   }
 
-  #handle(event: GratuitousEvent): void {
+  handle(event: GratuitousEvent): void {
     switch (event.kind) {
       case 'put':
         for (const entry of event.entries) {
@@ -156,37 +139,22 @@ export class Gratuitous {
       case 'link-moved':
         this.#queues.get(event.index)?.announceAll()
         return
-      case 'defend':
-        this.#queues.get(event.index)?.announceOnce(event.address)
-        return
-      case 'contested':
-        this.#queues.get(event.index)?.setContested(event.address, event.isContested)
-        return
-      case 'hold':
-        this.#queues.get(event.index)?.hold(event.address)
-        return
       case 'announce':
-        this.#queues.get(event.index)?.announce(event.address)
-        return
-      case 'checking':
-      case 'checked':
-        this.#queues.get(event.index)?.setChecking(event.address, event.kind === 'checking')
+      case 'defend':
+        this.#queues.get(event.index)?.announce(event.address, event.kind === 'defend' ? 1 : ROUNDS)
         return
       case 'probe':
-      case 'claim':
-        this.#queues.get(event.link.index)?.addMessage(event)
+        this.#queues.get(event.link.index)?.addProbe(event)
         return
       case 'announce-all':
         for (const queue of this.#queues.values()) queue.announceAll()
-        return
-      case 'tick':
         return
     }
   }
 
   #putLink(link: AnsweringLink): void {
     const budgets = this.#budgetsOf(link)
-    const queue = this.#queues.get(link.index) ?? new LinkQueue(link, budgets, this.#refreshEveryMs)
+    const queue = this.#queues.get(link.index) ?? new LinkQueue(link, budgets, this.#queueOptions)
     this.#queues.set(link.index, queue)
     for (const { line } of this.#turns) line.add(queue)
     // Neighbors still have the old hardware address, for example after a bond changed its port.
@@ -203,7 +171,7 @@ export class Gratuitous {
 
   #putOrRemove(queue: LinkQueue, entry: AddressEntry): void {
     if (!canAnswerOn(entry, queue.link)) queue.remove(entry.address.text)
-    else queue.put(entry, this.#silence?.covers(entry, queue.link))
+    else queue.put(entry)
   }
 }
 
@@ -231,22 +199,19 @@ export function writeAnnouncement(
   return writeUnsolicitedAdvertisement(bytes, at, { mac, target, rank })
 }
 
-/** Writes the frame of a message and returns its length; 0: nothing to send. */
-export function writeMessage(bytes: Uint8Array, at: number, message: Message): number {
-  const { entry, link, kind, to } = message
+/** Writes the frame of a probe and returns its length; 0: nothing to send. */
+export function writeProbe(
+  bytes: Uint8Array,
+  at: number,
+  { entry, link, to }: LanProbe,
+  rank?: Uint8Array,
+): number {
   const { mac, linkLocal } = link
-  const { bytes: target, rank } = entry
+  const { bytes: target } = entry
   if (entry.address.family === 4) {
-    const address = readU32(target, 0)
-    const length =
-      kind === 'probe'
-        ? writeArpProbe(bytes, at, { mac, address, to })
-        : writeGratuitousArp(bytes, at, { mac, address, operation: ARP_REPLY, to })
-    if (rank) writeArpRank(bytes, at, rank)
-    return length
+    const length = writeArpProbe(bytes, at, { mac, address: readU32(target, 0), to })
+    return rank ? writeArpRank(bytes, at, rank) : length
   }
   if (linkLocal === undefined) return 0
-  return kind === 'probe'
-    ? writeSolicitation(bytes, at, { mac, target, rank, to, from: linkLocal })
-    : writeUnsolicitedAdvertisement(bytes, at, { mac, target, rank, to })
+  return writeSolicitation(bytes, at, { mac, target, rank, to, from: linkLocal })
 }

@@ -3,8 +3,7 @@
 //
 //   fresh ── first round ──▶ repeats ── 1.1 s apart, last round ──▶ idle ── refresh ──▶ idle, at the end
 //
-// While another machine claims an address, it waits in `held` instead of `idle`: each refresh would lead the
-// neighbors here, and the next frame of the other machine would lead them back.
+// The queues keep only the time. An address that must not be announced when its turn comes (decide.ts) skips that turn.
 //
 // All rounds are the same time apart, so a queue stays sorted without a heap or a scan.
 import assert from 'node:assert/strict'
@@ -44,11 +43,17 @@ export interface Announcement extends AddressOnLink {
   readonly frames: number
 }
 
-/** A frame for one machine, or a probe to all machines: `to` is undefined then. */
-export interface Message extends AddressOnLink {
-  /** A `probe` asks whether the machine has the address. A `claim` says that this node has it. */
-  readonly kind: 'probe' | 'claim'
+/** Asks whether a machine has the address. */
+export interface LanProbe extends AddressOnLink {
+  readonly kind: 'probe'
+  /** Undefined: all machines. */
   readonly to: Mac | undefined
+}
+
+export interface LinkQueueOptions {
+  /** The period of the refreshes; 0: no refreshes. */
+  readonly refreshEveryMs: number
+  readonly mayAnnounce: (entry: AddressEntry, link: AnsweringLink) => boolean
 }
 
 interface QueuedAddress {
@@ -58,12 +63,6 @@ interface QueuedAddress {
   /** When the next round is due. It counts in `repeats` only. */
   dueAt: number
   queue: Queue
-  /** Nothing is announced, until a new burst begins. */
-  isHeld: boolean
-  /** Another machine claims the address, so it is not refreshed. */
-  isContested: boolean
-  /** See the event `checking`. */
-  isChecking?: boolean
 }
 /** A map keeps the order of insertion, and an address can leave it from the middle. */
 type Queue = Map<string, QueuedAddress>
@@ -84,13 +83,13 @@ export const stackBudgetsOf = (packetsPerSecond: number): StackBudgets => ({
 })
 
 /** The kinds of frames, the most urgent first. */
-export const URGENCIES = ['messages', 'fresh', 'repeats', 'refreshes'] as const
+export const URGENCIES = ['probes', 'fresh', 'repeats', 'refreshes'] as const
 export type Urgency = (typeof URGENCIES)[number]
 
 /** The frames of one step. */
 export interface Slice {
   readonly sends: Announcement[]
-  readonly messages: Message[]
+  readonly probes: LanProbe[]
   /** How many more frames fit. */
   room: number
 }
@@ -98,35 +97,32 @@ export interface Slice {
 export class LinkQueue {
   link: AnsweringLink
   budgets: StackBudgets
-  readonly #refreshEveryMs: number
+  readonly #options: LinkQueueOptions
   readonly #all = new Map<string, QueuedAddress>()
   readonly #fresh: Queue = new Map()
   readonly #repeats: Queue = new Map()
   readonly #idle: Queue = new Map()
-  readonly #held: Queue = new Map()
   /** By their text, so that equal ones leave once. */
-  readonly #messages = new Map<string, Message>()
+  readonly #probes = new Map<string, LanProbe>()
   #refreshedAt = 0
 
-  /** `refreshEveryMs` is the period of the refreshes; 0: no refreshes. */
-  constructor(link: AnsweringLink, budgets: StackBudgets, refreshEveryMs: number) {
+  constructor(link: AnsweringLink, budgets: StackBudgets, options: LinkQueueOptions) {
     this.link = link
     this.budgets = budgets
-    this.#refreshEveryMs = refreshEveryMs
+    this.#options = options
   }
 
-  /** Starts a burst of announcements if the address is new on this interface and not held. */
-  put(entry: AddressEntry, isHeld = false): void {
+  /** Starts a burst of announcements if the address is new on this interface. */
+  put(entry: AddressEntry): void {
     const { text } = entry.address
     const known = this.#all.get(text)
     if (known) {
       known.entry = entry
       return
     }
-    const queue = isHeld ? this.#held : this.#fresh
-    const queued = { entry, roundsLeft: ROUNDS, dueAt: 0, queue, isHeld, isContested: false }
+    const queued = { entry, roundsLeft: ROUNDS, dueAt: 0, queue: this.#fresh }
     this.#all.set(text, queued)
-    queue.set(text, queued)
+    this.#fresh.set(text, queued)
   }
 
   remove(text: string): void {
@@ -136,44 +132,17 @@ export class LinkQueue {
 
   /** Forgets every address, so that `put` announces each as new. */
   clear(): void {
-    const queues = [this.#fresh, this.#repeats, this.#idle, this.#held]
-    for (const map of [this.#all, this.#messages, ...queues]) map.clear()
+    const queues = [this.#fresh, this.#repeats, this.#idle]
+    for (const map of [this.#all, this.#probes, ...queues]) map.clear()
   }
 
-  /** Announces the address no more, until `announce`. */
-  hold(text: string): void {
+  /** Sends a round at once, and at least so many in all. */
+  announce(text: string, rounds: number): void {
     const queued = this.#all.get(text)
     if (!queued) return
-    queued.isHeld = true
-    move(queued, this.#held)
-  }
-
-  /** Starts a whole burst. */
-  announce(text: string): void {
-    const queued = this.#all.get(text)
-    if (queued) this.#startBurst(queued)
-  }
-
-  /** An address that another machine claims is not refreshed. A burst goes on. */
-  setContested(text: string, isContested: boolean): void {
-    const queued = this.#all.get(text)
-    if (!queued) return
-    queued.isContested = isContested
-    if (isContested && queued.queue === this.#idle) move(queued, this.#held)
-    if (!isContested && queued.queue === this.#held && !queued.isHeld) move(queued, this.#idle)
-  }
-
-  setChecking(text: string, isChecking: boolean): void {
-    const queued = this.#all.get(text)
-    if (queued) queued.isChecking = isChecking
-  }
-
-  /** Sends one round at once. An address whose burst is still under way is left as it is. */
-  announceOnce(text: string): void {
-    const queued = this.#all.get(text)
-    if (!queued || queued.isHeld || queued.roundsLeft > 0) return
-    queued.roundsLeft = 1
-    move(queued, this.#fresh)
+    queued.roundsLeft = Math.max(queued.roundsLeft, rounds)
+    queued.dueAt = 0
+    if (queued.queue !== this.#fresh) move(queued, this.#fresh)
   }
 
   /**
@@ -181,24 +150,20 @@ export class LinkQueue {
    * frequent calls do not send more than one round in ROUND_MS.
    */
   announceAll(): void {
-    for (const queued of this.#all.values()) if (!queued.isHeld) this.#startBurst(queued)
+    for (const queued of this.#all.values()) {
+      queued.roundsLeft = ROUNDS
+      if (queued.queue !== this.#repeats) move(queued, this.#fresh)
+    }
   }
 
-  #startBurst(queued: QueuedAddress): void {
-    queued.isHeld = false
-    queued.roundsLeft = ROUNDS
-    if (queued.queue !== this.#repeats) move(queued, this.#fresh)
-  }
-
-  /** Sends the message once, however often it is added before that. */
-  addMessage(message: Message): void {
-    const { kind, entry, to = '' } = message
-    this.#messages.set(`${kind} ${entry.address.text} ${to}`, message)
+  /** Sends the probe once, however often it is added before that. */
+  addProbe(probe: LanProbe): void {
+    this.#probes.set(`${probe.entry.address.text} ${probe.to}`, probe)
   }
 
   /** Adds the frames of this kind that are due, and that the budgets and the slice allow. */
   take(urgency: Urgency, slice: Slice, now: number): void {
-    if (urgency === 'messages') this.#takeMessages(slice)
+    if (urgency === 'probes') this.#takeProbes(slice)
     else if (urgency === 'refreshes') this.#takeRefreshes(slice, now)
     else this.#takeFrom(urgency === 'fresh' ? this.#fresh : this.#repeats, slice, now)
   }
@@ -209,26 +174,26 @@ export class LinkQueue {
       ? this.#refreshedAt + Math.max(this.#refreshGapMs(), REFRESH_WAKE_MS)
       : Number.POSITIVE_INFINITY
     const dueAt = Math.min(
-      this.#fresh.size + this.#messages.size > 0 ? now : Number.POSITIVE_INFINITY,
+      this.#fresh.size + this.#probes.size > 0 ? now : Number.POSITIVE_INFINITY,
       first(this.#repeats)?.dueAt ?? Number.POSITIVE_INFINITY,
       Math.max(refreshAt, this.budgets.refreshes.readyAt(now)),
     )
     return Math.max(dueAt, this.budgets.frames.readyAt(now))
   }
 
-  #takeMessages(slice: Slice): void {
-    for (const [key, message] of this.#messages) {
-      if (!this.#spend(1, slice)) break
-      this.#messages.delete(key)
-      slice.messages.push({ ...message, link: this.link })
+  #takeProbes(slice: Slice): void {
+    for (const [key, probe] of this.#probes) {
+      // A probe tells other speakers that this node wants the address, so none leaves after its removal.
+      const entry = this.#all.get(probe.entry.address.text)?.entry
+      if (entry && !this.#spend(1, slice)) break
+      this.#probes.delete(key)
+      if (entry) slice.probes.push({ ...probe, entry, link: this.link })
     }
   }
 
   #takeFrom(queue: Queue, slice: Slice, now: number): void {
     for (const queued of queue.values()) {
-      const cost = framesOf(queued.entry)
-      if (queued.dueAt > now || !this.#spend(cost, slice)) break
-      this.#send(queued, slice, now, cost)
+      if (queued.dueAt > now || !this.#takeTurn(queued, slice, now, framesOf(queued.entry))) break
     }
   }
 
@@ -238,10 +203,10 @@ export class LinkQueue {
     const { refreshes } = this.budgets
     const gap = this.#refreshGapMs()
     this.#refreshedAt = Math.max(this.#refreshedAt, now - Math.max(gap, REFRESH_DEBT_MS))
-    while (this.#refreshedAt + gap <= now && refreshes.has(1) && this.#spend(1, slice)) {
+    while (this.#refreshedAt + gap <= now && refreshes.has(1)) {
+      if (!this.#takeTurn(first(this.#idle)!, slice, now, 1)) break
       refreshes.spend(1)
       this.#refreshedAt += gap
-      this.#send(first(this.#idle)!, slice, now, 1)
     }
   }
 
@@ -251,26 +216,31 @@ export class LinkQueue {
     return true
   }
 
-  #send(queued: QueuedAddress, { sends }: Slice, now: number, frames: number): void {
+  /** Returns false if the address has to wait for the budget or the next slice. */
+  #takeTurn(queued: QueuedAddress, slice: Slice, now: number, frames: number): boolean {
     const { entry } = queued
-    sends.push({ entry, link: this.link, frames })
-    if (!queued.isChecking && PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
-      this.addMessage({ kind: 'probe', entry, link: this.link, to: undefined })
+    const { link } = this
+    if (this.#options.mayAnnounce(entry, link)) {
+      if (!this.#spend(frames, slice)) return false
+      slice.sends.push({ entry, link, frames })
+      if (PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
+        this.addProbe({ kind: 'probe', entry, link, to: undefined })
+      }
     }
     queued.roundsLeft = Math.max(0, queued.roundsLeft - 1)
     queued.dueAt = queued.roundsLeft > 0 ? now + ROUND_MS : 0
     if (this.#idle.size === 0) this.#refreshedAt = now
-    const last = queued.isContested ? this.#held : this.#idle
-    move(queued, queued.roundsLeft > 0 ? this.#repeats : last)
+    move(queued, queued.roundsLeft > 0 ? this.#repeats : this.#idle)
+    return true
   }
 
   get #refreshes(): boolean {
-    return this.#refreshEveryMs > 0 && this.#idle.size > 0
+    return this.#options.refreshEveryMs > 0 && this.#idle.size > 0
   }
 
   /** Time between the refreshes of two addresses. */
   #refreshGapMs(): number {
-    return this.#refreshEveryMs / this.#idle.size
+    return this.#options.refreshEveryMs / this.#idle.size
   }
 }
 

@@ -1,267 +1,441 @@
-// Pure. The state of each address on each interface, and what a change of the state does. claims.ts changes it when a
-// frame arrives, timers.ts when time passes. The table changes in place, because a flood of claims must cost as little
-// as a flood of requests.
-//
-//   state       answers  announces   comes from
-//   probing     no       no          a new address, or an address of a dead node
-//   owner       yes      yes         probes without an answer, or an address that a living node gave up
-//   defending   yes      no refresh  a claim of a machine to which this node does not yield
-//   challenged  yes      no          a claim of a speaker with a better rank
-//   yielded     no       no          an answer to a probe while probing or challenged
-//
-// Nearly every address is in the state `owner`, so that state has no row.
-
+// Pure. The disputes of this node. After each observation it asks decide.ts, and turns the decision into probes and
+// announcements. Nearly every address has no rival and needs no probe: it has no row, and its decision is `owner`.
+// The rows change in place, because a flood of claims must cost little.
 import type { GratuitousEvent } from '../announce/gratuitous.ts'
-import type { AddressOnLink, Message } from '../announce/link-queue.ts'
-import type { Silence } from '../silence.ts'
+import type { AddressOnLink } from '../announce/link-queue.ts'
+import { CAME_LATER_MS, type LastOwner } from '../layer2.ts'
 import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
-import type { Mac } from '../wire/bytes.ts'
-import type { Claimant } from './claimant.ts'
-import type { CrossCheck } from './cross-check.ts'
-import { ProbedMachines } from './probed-machines.ts'
+import { type Mac, macText } from '../wire/bytes.ts'
+import { type ConflictReport, ConflictReports } from './conflict-reports.ts'
+import { decideOnLan, type LanDecision, MOVE_MS, type OwnStanding } from './decide.ts'
+import {
+  forgottenAt,
+  type HeardFrame,
+  newRival,
+  type ObservedDispute,
+  type ObservedRival,
+  observeAbsence,
+  observeBroadcast,
+  observeFrame,
+  observePresence,
+} from './observations.ts'
+import { areOfTwoClusters, hasTenure, saysSilent, WORST_RANK, withTenure } from './rank.ts'
+import { RivalCheck } from './rival-check.ts'
 
-/** Bounds the memory on a LAN where an attacker claims every address. */
-export const CONTESTED_MAX = 256
-const YIELD_REPORTS_MAX = 256
-
-export type DisputeState = 'probing' | 'owner' | 'defending' | 'challenged' | 'yielded'
-
-export interface RankedMachine {
-  readonly mac: Mac
-  /** Undefined: the machine is no speaker, or a speaker without ranks. */
-  readonly rank: Uint8Array | undefined
-}
-
-/** One address on one interface. A time of `Infinity` means that nothing is due. */
-export interface Dispute {
-  entry: AddressEntry
-  link: AnsweringLink
-  state: DisputeState
-  since: number
-  /** The best machine that may keep the address instead of this node. */
-  rival: RankedMachine | undefined
-  probeAt: number
-  /** A cross-check counts the answers until this time, so the dispute sends nothing that could get one. */
-  pausedUntil: number
-  /** Probes since the last answer. */
-  unanswered: number
-  /** The report that this node has yielded. */
-  reported: MachineConflict | undefined
-  /** The machines against which this node keeps the address. Undefined while there are none. */
-  claimants: Map<Mac, Claimant> | undefined
-  /** The latest claim that neighbors heard, too. */
-  claimedAt: number
-  defendAt: number
-  defendedAt: number
-}
-
-export interface MachineConflict extends AddressOnLink {
-  readonly mac: Mac
-  readonly isSpeaker: boolean
-  /** This node has yielded. */
-  readonly isSilent: boolean
-  /** If this node has yielded: the interfaces on which it still answers, sorted. */
-  readonly answersOn?: readonly string[]
-}
+/** RFC 5227 §2.1.1 waits for seconds, which clients of a new Service would have to wait, too. */
+const FULL_PROBE = { probesLeft: 3, probeGapMs: 65 }
+/** Clients wait for the address of a dead node. A speaker that lives answers within a millisecond. */
+const QUICK_PROBE = { probesLeft: 1, probeGapMs: 20 }
+/** When a node with more addresses dies, a probe for each would take longer than it helps. */
+const TAKEOVER_PROBES_MAX = 256
+/** Bounds the repeated checks of rivals, however many addresses are disputed. */
+const CHECKS_PER_SECOND = 200
+const EARLY_CHECK_MS = 50
+/** Bounds the memory on a LAN where an attacker invents hardware addresses. */
+const RIVALS_MAX = { usual: 8, withManyRows: 2, manyRows: 1_024 }
 
 export type DisputeEffect =
-  | Extract<
-      GratuitousEvent,
-      { kind: 'defend' | 'contested' | 'hold' | 'announce' | 'checking' | 'checked' }
-    >
-  | Message
-  /** Another speaker claims an address of this node, so the gossip may have lost it. */
-  | { readonly kind: 'split' }
-  /** Report a conflict, or report it again. `claims` is the number of claims since the last report. */
-  | ({ readonly kind: 'conflict'; readonly claims: number } & MachineConflict)
-  | ({ readonly kind: 'conflict-over' } & MachineConflict)
+  | Extract<GratuitousEvent, { kind: 'announce' | 'defend' | 'probe' }>
+  | ConflictReport
+  /** `split`: a speaker of this cluster answers, too, so the gossip may have lost it. `silence`: `silent` has changed. */
+  | { readonly kind: 'split' | 'silence' }
 
 export interface DisputeTableOptions {
-  /** The table keeps it up to date, and the answerer reads it. */
-  readonly silence: Silence
   /** True for a machine that answers for addresses that it does not have (gateways.ts). */
-  readonly isProxy?: ((mac: Mac, entry: AddressEntry) => boolean) | undefined
+  readonly isProxy: (mac: Mac, entry: AddressEntry) => boolean
+  /** As in `OwnStanding`. */
+  readonly isStalled: () => boolean
   /** As in `L2Options`. */
   readonly skipsProbe?: boolean | undefined
+  /** The time 0 of the caller's clock, in milliseconds since 1970. */
+  readonly epochMs: number
+}
+
+interface Row extends ObservedDispute {
+  action: LanDecision['action']
+  probeGapMs: number
+  /** When the next probe to all machines leaves. With `isProbeOut`: when the last one has had its time. */
+  probeAt: number
+  isProbeOut: boolean
+  dueAt: number
 }
 
 export class DisputeTable {
-  readonly options: DisputeTableOptions
-  readonly links = new Map<number, AnsweringLink>()
+  /** As in `L2ApplyOptions`. */
+  cluster = 0
+  /** When to call `tick`. */
+  nextAt = Infinity
+  /** The caller takes them out. */
+  readonly effects: DisputeEffect[] = []
+  readonly #options: DisputeTableOptions
+  readonly #links = new Map<number, AnsweringLink>()
+  /** By the text of the address, with one row for each interface. */
+  readonly #rows = new Map<string, readonly Row[]>()
   /** Addresses that each interface must probe before it answers, until one interface has found them free. */
-  readonly unprobed = new Map<string, AddressEntry>()
-  readonly machines = new ProbedMachines()
-  /** By interface, address and machine. */
-  readonly checks = new Map<string, CrossCheck>()
-  /** From this time on a claim cannot come from a node that was cut off. */
-  calmAt = Number.POSITIVE_INFINITY
-  /** Until this time other nodes may claim what they took over from this one. */
-  givenBackAt = Number.NEGATIVE_INFINITY
-  /** The effects of the present step. */
-  effects: DisputeEffect[] = []
-  nextAt = Number.POSITIVE_INFINITY
-  /** The row with the latest probe is the last one, so that each row gets its turn. */
-  readonly #rows = new Map<string, Dispute>()
-  /** The rows with claimants. The row with the latest claim is the last one. */
-  readonly #contested = new Set<Dispute>()
-  #yieldReports = 0
+  readonly #unprobed = new Map<string, AddressEntry>()
+  readonly #reports = new ConflictReports((report) => this.effects.push(report))
+  /** A rival's latest answer about any address. */
+  readonly #answeredAt = new Map<Mac, number>()
+  readonly #nextCheckAt = turns({ perSecond: CHECKS_PER_SECOND, atOnce: CHECKS_PER_SECOND })
+  /** The packet budget of an interface allows the probes for so many new addresses. */
+  readonly #nextProbeAt = turns({ perSecond: 5_000, atOnce: 1_000 })
 
   constructor(options: DisputeTableOptions) {
-    this.options = options
+    this.#options = options
   }
 
-  rows = (): Dispute[] => [...this.#rows.values()]
-  find = (address: string, index: number) => this.#rows.get(keyOf(address, index))
-
-  /** The number of rows that only wait for probes. */
-  get uncontested(): number {
-    return this.#rows.size - this.#contested.size
+  isSilent(entry: AddressEntry, link: AnsweringLink): boolean {
+    return this.#find(entry, link)?.isAnswering === false
   }
 
-  /** Returns the row. A new one is in the state `owner`, and the caller must change that. */
-  open({ entry, link }: AddressOnLink, now: number): Dispute {
-    const key = keyOf(entry.address.text, link.index)
-    const dispute: Dispute = this.#rows.get(key) ?? {
+  mayAnnounce(entry: AddressEntry, link: AnsweringLink): boolean {
+    return (this.#find(entry, link)?.action ?? 'announce') === 'announce'
+  }
+
+  /** The addresses that some interface does not answer for. */
+  silent(): string[] {
+    return [...this.#rows].flatMap(([text, rows]) =>
+      rows.every((row) => row.isAnswering) ? [] : text,
+    )
+  }
+
+  /** With its tenure, for a probe or the answer to one. */
+  rankOf(entry: AddressEntry, link: AnsweringLink): Uint8Array | undefined {
+    if (!entry.rank) return undefined
+    const row = this.#find(entry, link)
+    return withTenure(this.#options.isStalled() ? WORST_RANK : entry.rank, {
+      cameLater: (row?.cameLaterUntil ?? 0) > 0,
+      isSilent: row?.isAnswering === false,
+      sinceSeconds: (this.#options.epochMs + entry.sinceMs) / 1000,
+      cluster: this.cluster,
+    })
+  }
+
+  /** The entry is new or changed. */
+  put(entry: AddressEntry, now: number): void {
+    const { text } = entry.address
+    if (isUnprobed(entry.lastOwner)) this.#unprobed.set(text, entry)
+    const { lastOwner } = this.#unprobed.get(text) ?? entry
+    if (isUnprobed(lastOwner)) this.#unprobed.set(text, { ...entry, lastOwner })
+    for (const link of this.#links.values()) this.#place({ entry, link }, lastOwner, now)
+  }
+
+  remove(text: string): void {
+    this.#unprobed.delete(text)
+    for (const row of this.#rows.get(text) ?? []) this.#close(row)
+  }
+
+  putLink(link: AnsweringLink, now: number): void {
+    this.#links.set(link.index, link)
+    for (const { entry } of this.#rowsOn(link.index)) this.#place({ entry, link }, 'living', now)
+    for (const entry of this.#unprobed.values()) this.#place({ entry, link }, entry.lastOwner, now)
+  }
+
+  removeLink(index: number): void {
+    this.#links.delete(index)
+    for (const row of this.#rowsOn(index)) this.#leave(row)
+  }
+
+  hear(frame: HeardFrame, now: number): void {
+    const known = this.#find(frame.entry, frame.link)
+    const before = known?.rivals.find(({ mac }) => mac === frame.mac)
+    if (this.#ignores(frame, known, before)) return
+    const row = known ?? this.#open(frame)
+    const rival = before ?? this.#addRival(row, newRival(frame.mac, now))
+    if (observeFrame(row, rival, frame, now)) this.#notePresence(row, rival, now)
+    this.#settle(row, now)
+  }
+
+  /** Call it for each frame that has left for all machines. */
+  noteBroadcast({ entry, link }: AddressOnLink, kind: 'announcement' | 'probe', now: number): void {
+    const row = this.#find(entry, link)
+    if (!row) return
+    observeBroadcast(row, kind, now)
+    this.#settle(row, now)
+  }
+
+  tick(now: number): void {
+    if (now < this.nextAt) return
+    this.nextAt = Infinity
+    for (const rows of this.#rows.values()) {
+      for (const row of rows) {
+        if (now >= row.dueAt) this.#settle(row, now)
+        else this.#wake(row, row.dueAt)
+      }
+    }
+  }
+
+  #ignores(frame: HeardFrame, row: Row | undefined, rival: ObservedRival | undefined): boolean {
+    const { kind, entry, link, mac, rank, overrides } = frame
+    if (kind === 'probe' && rank) {
+      if (!hasTenure(rank)) return true
+      // A silent speaker of this cluster reports the conflict by itself.
+      return !rival && saysSilent(rank) && !areOfTwoClusters(rank, this.rankOf(entry, link))
+    }
+    if (rank) return false
+    if (entry.kernelMacs?.includes(macText(mac))) return true
+    if (kind === 'claim' || (rival && rival.claimedAt > -Infinity)) return false
+    // Only a speaker can stop a takeover, so clients need not wait for a cross-check.
+    if (row && !row.isAnswering && !row.isNew && !rival && row.cameLaterUntil === 0) return true
+    return this.#options.skipsProbe || (!overrides && this.#options.isProxy(mac, entry))
+  }
+
+  /** Brings a row to the present: ends what has had its time, decides, and acts. */
+  #settle(row: Row, now: number): void {
+    row.dueAt = Infinity
+    this.#expire(row, now)
+    this.#runCheck(row, now)
+    let decision = decideOnLan(row, this.#standingOf(row), now)
+    if (this.#setAnswering(row, decision, now))
+      decision = decideOnLan(row, this.#standingOf(row), now)
+    this.#act(row, decision, now)
+    const answersOn = () => this.#answersOn(row.entry)
+    const decided = { dispute: row, own: this.#standingOf(row), decision, answersOn }
+    for (const rival of row.rivals) {
+      this.#reports.update(decided, rival, now)
+      this.#wake(row, forgottenAt(row, rival, now))
+    }
+    if (row.cameLaterUntil > 0) this.#wake(row, row.cameLaterUntil)
+    else if (decision.because === 'owner' && row.rivals.length === 0) this.#close(row)
+  }
+
+  #expire(row: Row, now: number): void {
+    if (now >= row.cameLaterUntil) row.cameLaterUntil = 0
+    if (row.isProbeOut && now >= row.probeAt) {
+      row.isProbeOut = false
+      row.probesLeft -= 1
+    }
+    for (const rival of row.rivals)
+      if (now >= forgottenAt(row, rival, now)) this.#forget(row, rival)
+  }
+
+  /** Returns true if that is a change. */
+  #setAnswering(row: Row, { action }: LanDecision, now: number): boolean {
+    const isAnswering = action === 'answer' || action === 'announce'
+    if (isAnswering === row.isAnswering) return false
+    row.isAnswering = isAnswering
+    row.misled = isAnswering ? { at: now } : undefined
+    this.effects.push({ kind: 'silence' })
+    if (isAnswering) {
+      row.isNew = false
+      this.#unprobed.delete(row.entry.address.text)
+    }
+    return true
+  }
+
+  #act(row: Row, decision: LanDecision, now: number): void {
+    const { entry, link } = row
+    row.action = decision.action
+    switch (decision.because) {
+      case 'hadItFirst':
+        row.cameLaterUntil = now + CAME_LATER_MS
+        return
+      case 'betterSpeaker':
+        row.isNew = false
+        return
+      case 'unprobed':
+        if (now >= row.probeAt) {
+          row.isProbeOut = true
+          row.probeAt = now + row.probeGapMs
+          this.effects.push({ kind: 'probe', entry, link, to: undefined })
+        }
+        this.#wake(row, row.probeAt)
+        return
+      case 'paced':
+        this.#wake(row, decision.until)
+        return
+      case 'misled': {
+        const kind = row.misled?.by ? 'defend' : 'announce'
+        this.effects.push({ kind, address: entry.address.text, index: link.index })
+      }
+    }
+  }
+
+  #runCheck(row: Row, now: number): void {
+    const { entry, link, rivals } = row
+    if (!row.check) {
+      const [next] = rivals.toSorted((a, b) => a.checkAt - b.checkAt)
+      const startAt = Math.max(next?.checkAt ?? Infinity, next?.rank ? 0 : row.quietAt)
+      if (!next || now < startAt) {
+        this.#wake(row, startAt)
+        return
+      }
+      const waitsForCluster =
+        !row.isAnswering &&
+        next.presence === 'present' &&
+        areOfTwoClusters(next.rank, this.rankOf(entry, link))
+      row.check = new RivalCheck(next, waitsForCluster, now)
+    }
+    const { check } = row
+    if (now >= check.dueAt) {
+      const to = check.step(now)
+      if (to === undefined) this.#noteAbsence(row, check, now)
+      else this.effects.push({ kind: 'probe', entry, link, to })
+    }
+    this.#wake(row, check.dueAt)
+  }
+
+  #notePresence(row: Row, rival: ObservedRival, now: number): void {
+    const wasChecked = row.check?.rival === rival
+    observePresence(row, rival, now)
+    const isEarly = now < rival.since + MOVE_MS
+    // A speaker that has lost the gossip notices it a moment after the others, and its next answer gives the address up.
+    if (isEarly && rival.rank && !row.isAnswering) {
+      const affordableMs = (1000 * this.#rows.size) / CHECKS_PER_SECOND
+      rival.checkAt = Math.min(rival.checkAt, now + Math.max(EARLY_CHECK_MS, affordableMs))
+    }
+    if (wasChecked) rival.checkAt = Math.max(rival.checkAt, this.#nextCheckAt(now))
+    if (this.#answeredAt.size > RIVALS_MAX.manyRows) this.#answeredAt.clear()
+    this.#answeredAt.set(rival.mac, now)
+    const isOfCluster =
+      rival.rank && !areOfTwoClusters(rival.rank, this.rankOf(row.entry, row.link))
+    if (isOfCluster && !(isEarly && row.isAnswering)) this.effects.push({ kind: 'split' })
+  }
+
+  #noteAbsence(row: Row, { rival, startedAt }: RivalCheck<ObservedRival>, now: number): void {
+    // Another machine may have taken the address over.
+    if (rival.presence === 'present') Object.assign(row, rival.rank ? QUICK_PROBE : FULL_PROBE)
+    observeAbsence(row, rival, now)
+    if ((this.#answeredAt.get(rival.mac) ?? Infinity) > startedAt) return
+    // The rival has answered about no address at all, so its other addresses do not wait for their turn.
+    this.#answeredAt.delete(rival.mac)
+    for (const other of this.#rowsOn(row.link.index)) {
+      const same = other.rivals.find(
+        ({ mac, presence }) => mac === rival.mac && presence === 'present',
+      )
+      if (!same) continue
+      same.checkAt = now
+      this.#wake(other, now)
+    }
+  }
+
+  /** RFC 5227 §2.1: a host probes an address before it uses it. */
+  #place(subject: AddressOnLink, lastOwner: LastOwner, now: number): void {
+    const known = this.#find(subject.entry, subject.link)
+    if (known) Object.assign(known, subject)
+    if (!canAnswerOn(subject.entry, subject.link)) {
+      if (known) this.#leave(known)
+      return
+    }
+    if (known) this.#settle(known, now)
+    if (known || lastOwner === 'living') return
+    const isNew = isUnprobed(lastOwner)
+    // Only speakers count as an answer for the address of a dead node, so `skipsProbe` leaves that probe on.
+    if (isNew ? this.#options.skipsProbe : this.#rows.size >= TAKEOVER_PROBES_MAX) return
+    const row = Object.assign(this.#open(subject), lastOwner === 'dead' ? QUICK_PROBE : FULL_PROBE)
+    row.isAnswering = false
+    row.isNew = isNew
+    if (isNew) row.probeAt = this.#nextProbeAt(now)
+    if (lastOwner === 'stranger') row.cameLaterUntil = now + CAME_LATER_MS
+    this.effects.push({ kind: 'silence' })
+    this.#settle(row, now)
+  }
+
+  /** The interface no longer answers for the address. When one does again, a rival may still have it. */
+  #leave(row: Row): void {
+    const { entry, isNew, cameLaterUntil } = row
+    const lastOwner = cameLaterUntil > 0 ? 'stranger' : 'none'
+    if (isNew || cameLaterUntil > 0) this.#unprobed.set(entry.address.text, { ...entry, lastOwner })
+    this.#close(row)
+  }
+
+  #open({ entry, link }: AddressOnLink): Row {
+    const row: Row = {
       entry,
       link,
-      state: 'owner',
-      since: now,
-      rival: undefined,
-      probeAt: Number.POSITIVE_INFINITY,
-      pausedUntil: Number.NEGATIVE_INFINITY,
-      unanswered: 0,
-      reported: undefined,
-      claimants: undefined,
-      claimedAt: Number.NEGATIVE_INFINITY,
-      defendAt: Number.POSITIVE_INFINITY,
-      defendedAt: Number.NEGATIVE_INFINITY,
+      rivals: [],
+      isAnswering: true,
+      isNew: false,
+      cameLaterUntil: 0,
+      misled: undefined,
+      defendedAt: -Infinity,
+      check: undefined,
+      quietAt: 0,
+      action: 'announce',
+      probesLeft: 0,
+      probeGapMs: 0,
+      probeAt: 0,
+      isProbeOut: false,
+      dueAt: Infinity,
     }
-    this.#rows.set(key, dispute)
-    return dispute
+    this.#rows.set(entry.address.text, [...(this.#rows.get(entry.address.text) ?? []), row])
+    return row
   }
 
-  enter(dispute: Dispute, state: 'probing' | 'challenged' | 'yielded', now: number): void {
-    const { address, index } = addressAndIndexOf(dispute)
-    if (state === 'challenged') this.effects.push({ kind: 'hold', address, index })
-    else this.options.silence.add(address, index)
-    // A node that does not answer has no conflict with other claimants.
-    if (state === 'yielded') this.#endConflicts(dispute)
-    dispute.state = state
-    dispute.since = now
+  #close(row: Row): void {
+    const { text } = row.entry.address
+    const rest = this.#rows.get(text)!.filter((other) => other !== row)
+    if (rest.length > 0) this.#rows.set(text, rest)
+    else this.#rows.delete(text)
+    for (const rival of row.rivals) this.#forget(row, rival)
+    if (!row.isAnswering) this.effects.push({ kind: 'silence' })
   }
 
-  /** Enters `defending` unless the row is `challenged`, and returns the claimants. */
-  contest(dispute: Dispute): Map<Mac, Claimant> {
-    if (dispute.state === 'owner') dispute.state = 'defending'
-    this.#contested.delete(dispute)
-    this.#contested.add(dispute)
-    if (dispute.claimants) return dispute.claimants
-    this.effects.push({ kind: 'contested', ...addressAndIndexOf(dispute), isContested: true })
-    if (this.#contested.size > CONTESTED_MAX) this.uncontest(this.#contested.values().next().value!)
-    dispute.claimants = new Map()
-    return dispute.claimants
-  }
-
-  /** Forgets the claimants without a report. `defending` becomes `owner`. */
-  uncontest(dispute: Dispute): void {
-    if (!this.#contested.delete(dispute)) return
-    dispute.claimants = undefined
-    dispute.defendAt = Number.POSITIVE_INFINITY
-    this.effects.push({ kind: 'contested', ...addressAndIndexOf(dispute), isContested: false })
-    if (dispute.state === 'defending') this.#delete(dispute)
-  }
-
-  /** No rival has the address, so this node answers and announces it. */
-  take(dispute: Dispute): void {
-    if (dispute.claimants) {
-      dispute.state = 'defending'
-      dispute.rival = undefined
-      dispute.probeAt = Number.POSITIVE_INFINITY
-      dispute.unanswered = 0
-    } else this.close(dispute)
-    this.unprobed.delete(dispute.entry.address.text)
-    this.effects.push({ kind: 'announce', ...addressAndIndexOf(dispute) })
-  }
-
-  /** Deletes the row, and reports the end of its conflicts. */
-  close(dispute: Dispute): void {
-    this.#endConflicts(dispute)
-    this.#delete(dispute)
-    if (!dispute.reported) return
-    this.#yieldReports -= 1
-    this.effects.push({ kind: 'conflict-over', ...dispute.reported })
-  }
-
-  /** Reports once, and again when this node answers on other interfaces. */
-  reportYield(dispute: Dispute, { mac, rank }: RankedMachine): void {
-    const { entry, reported } = dispute
-    if (!reported && this.#yieldReports >= YIELD_REPORTS_MAX) return
-    const answersOn = [...this.links.values()]
-      .filter((link) => canAnswerOn(entry, link) && !this.options.silence.covers(entry, link))
-      .map(({ name }) => name)
-      .sort()
-    if (reported?.answersOn?.join() === answersOn.join()) return
-    if (!reported) this.#yieldReports += 1
-    const conflict = reported ?? conflictOf(dispute, { mac, isSpeaker: rank !== undefined })
-    dispute.reported = { ...conflict, answersOn }
-    this.effects.push({ kind: 'conflict', claims: reported ? 0 : 1, ...dispute.reported })
-  }
-
-  reportClaimant(dispute: Dispute, claimant: Claimant, now: number): void {
-    const claims = claimant.noteReport(now)
-    this.effects.push({ kind: 'conflict', claims, ...conflictOf(dispute, claimant) })
-  }
-
-  forgetClaimant(dispute: Dispute, claimant: Claimant): void {
-    if (claimant.isReported) {
-      this.effects.push({ kind: 'conflict-over', ...conflictOf(dispute, claimant) })
+  /** The first rivals stay: they are more likely to be real machines than later, invented ones. */
+  #addRival(row: Row, rival: ObservedRival): ObservedRival {
+    const { usual, withManyRows, manyRows } = RIVALS_MAX
+    if (row.rivals.length >= (this.#rows.size < manyRows ? usual : withManyRows)) {
+      this.#forget(
+        row,
+        row.rivals.findLast(({ presence }) => presence !== 'present') ?? row.rivals.at(-1)!,
+      )
     }
-    dispute.claimants?.delete(claimant.mac)
-    if (dispute.claimants?.size === 0) this.uncontest(dispute)
+    row.rivals.push(rival)
+    return rival
   }
 
-  moveToEnd(dispute: Dispute): void {
-    const key = keyOf(dispute.entry.address.text, dispute.link.index)
-    this.#rows.delete(key)
-    this.#rows.set(key, dispute)
+  #forget(row: Row, rival: ObservedRival): void {
+    row.rivals = row.rivals.filter((other) => other !== rival)
+    if (row.check?.rival === rival) row.check = undefined
+    this.#reports.end(rival)
   }
 
-  /** Call this after each change of a cross-check. */
-  waitFor({ subject, hasAddress, dueAt }: CrossCheck): void {
-    const dispute = this.find(subject.entry.address.text, subject.link.index)
-    if (dispute && hasAddress === undefined)
-      dispute.pausedUntil = Math.max(dispute.pausedUntil, dueAt)
-    this.wakeAt(dueAt)
+  /** The answerer calls this for every request, so it makes no garbage. */
+  #find({ address }: AddressEntry, { index }: AnsweringLink): Row | undefined {
+    const rows = this.#rows.get(address.text)
+    if (rows) for (const row of rows) if (row.link.index === index) return row
+    return undefined
   }
 
-  wakeAt(at: number): void {
+  #rowsOn(index: number): Row[] {
+    return [...this.#rows.values()].flat().filter(({ link }) => link.index === index)
+  }
+
+  #standingOf({ entry, link }: Row): OwnStanding {
+    return { rank: this.rankOf(entry, link), isStalled: this.#options.isStalled() }
+  }
+
+  #answersOn(entry: AddressEntry): string[] {
+    const links = [...this.#links.values()].filter(
+      (link) => canAnswerOn(entry, link) && !this.isSilent(entry, link),
+    )
+    return links.map(({ name }) => name).sort()
+  }
+
+  #wake(row: Row, at: number): void {
+    row.dueAt = Math.min(row.dueAt, at)
     this.nextAt = Math.min(this.nextAt, at)
-  }
-
-  #endConflicts(dispute: Dispute): void {
-    for (const claimant of dispute.claimants?.values() ?? []) this.forgetClaimant(dispute, claimant)
-  }
-
-  #delete(dispute: Dispute): void {
-    const { address, index } = addressAndIndexOf(dispute)
-    this.#rows.delete(keyOf(address, index))
-    this.options.silence.delete(address, index)
-    if (this.uncontested === 0) this.machines.forgetProbes()
   }
 }
 
-const keyOf = (address: string, index: number): string => `${index} ${address}`
+const isUnprobed = (lastOwner: LastOwner): boolean =>
+  lastOwner === 'none' || lastOwner === 'stranger'
 
-export const addressAndIndexOf = ({ entry, link }: AddressOnLink) => ({
-  address: entry.address.text,
-  index: link.index,
-})
+/** A timer for each turn would keep the thread busy. */
+const TURNS_TOGETHER_MS = 50
 
-const conflictOf = (
-  { entry, link, state }: Dispute,
-  { mac, isSpeaker }: Pick<Claimant, 'mac' | 'isSpeaker'>,
-): MachineConflict => ({ entry, link, mac, isSpeaker, isSilent: state === 'yielded' })
-
-/** True while this node probes the address of a node that the gossip has declared dead. */
-export const isTakeover = ({ state, entry }: Dispute): boolean =>
-  state === 'probing' && (entry.lastOwner === 'dead' || entry.lastOwner === 'lost')
+/** Returns a function that gives the time of the next free turn, which may have passed. */
+function turns({
+  perSecond,
+  atOnce,
+}: {
+  perSecond: number
+  atOnce: number
+}): (now: number) => number {
+  const gapMs = 1000 / perSecond
+  let at = -Infinity
+  return (now) => {
+    at = Math.max(at, now - atOnce * gapMs) + gapMs
+    return Math.floor(at / TURNS_TOGETHER_MS) * TURNS_TOGETHER_MS
+  }
+}

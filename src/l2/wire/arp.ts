@@ -97,16 +97,25 @@ interface GratuitousArp {
   readonly to?: Mac | undefined
 }
 
-/** Writes the rank into the padding of a frame that `writeArp` has written. Receivers ignore the padding. */
-export function writeArpRank(bytes: Uint8Array, at: number, rank: Uint8Array): void {
+/** The tenure follows the index of the sender, and makes the frame longer. */
+const placeOfRankByte = (nth: number): number =>
+  nth < RANK_BYTES ? RANK_AT + nth : ARP_FRAME_BYTES + nth - RANK_BYTES
+
+/**
+ * Writes the rank into the padding of a frame that `writeArp` has written, and returns the frame's length. Receivers ignore
+ * the padding.
+ */
+export function writeArpRank(bytes: Uint8Array, at: number, rank: Uint8Array): number {
   writeU32(bytes, at + RANK_AT - 4, RANK_MARK)
-  for (let i = 0; i < RANK_BYTES; i++) bytes[at + RANK_AT + i] = rank[i]!
+  for (let i = 0; i < rank.length; i++) bytes[at + placeOfRankByte(i)] = rank[i]!
+  return placeOfRankByte(rank.length)
 }
 
-/** Copies the sender's rank, and returns false if the frame has none. */
+/** Copies the sender's rank, and returns false if the frame has none. A missing tenure becomes zeros. */
 export function readArpRank({ bytes, at, length }: Frame, rank: Uint8Array): boolean {
   if (length < RANK_AT + RANK_BYTES || readU32(bytes, at + RANK_AT - 4) !== RANK_MARK) return false
-  for (let i = 0; i < RANK_BYTES; i++) rank[i] = bytes[at + RANK_AT + i]!
+  const sent = length < placeOfRankByte(rank.length) ? RANK_BYTES : rank.length
+  for (let i = 0; i < rank.length; i++) rank[i] = i < sent ? bytes[at + placeOfRankByte(i)]! : 0
   return true
 }
 

@@ -2,7 +2,7 @@
 // in arp.ts, `readNdp` and `writeNdp` fill objects of the caller. `readNdp` makes every check that §7.1
 // demands.
 
-import { RANK_BYTES } from '../layer2.ts'
+import { RANK_BYTES, TENURE_BYTES } from '../layer2.ts'
 import {
   isUnicastMac,
   type Mac,
@@ -46,9 +46,9 @@ const USUAL_FRAME_BYTES = 86
  */
 const RANK_OPTION = 253
 const RANK_MARK = 0x4665
-const RANK_OPTION_BYTES = 4 + RANK_BYTES
+const RANK_HEAD_BYTES = 4
 /** The longest frame that `writeNdp` makes. */
-export const NDP_FRAME_BYTES = USUAL_FRAME_BYTES + RANK_OPTION_BYTES
+export const NDP_FRAME_BYTES = USUAL_FRAME_BYTES + RANK_HEAD_BYTES + RANK_BYTES + TENURE_BYTES
 
 const ETHERTYPE_IPV6 = 0x86dd
 const NEXT_HEADER_ICMPV6 = 58
@@ -116,13 +116,15 @@ function readOptions(bytes: Uint8Array, from: number, end: number, packet: NdpPa
   return OUTCOME.answered
 }
 
-/** Copies the sender's rank, and returns false if the frame has none. Call this after `readNdp`. */
+/** Copies the sender's rank, and returns false if the frame has none. A missing tenure becomes zeros. Call this after `readNdp`. */
 export function readNdpRank({ bytes, at, length }: Frame, rank: Uint8Array): boolean {
   const option = at + USUAL_FRAME_BYTES
   // Speakers always send it behind the link-layer address.
-  if (length < NDP_FRAME_BYTES || bytes[option] !== RANK_OPTION) return false
+  const sent = Math.min(length - USUAL_FRAME_BYTES, 8 * (bytes[option + 1] ?? 0)) - RANK_HEAD_BYTES
+  if (sent < RANK_BYTES || bytes[option] !== RANK_OPTION) return false
   if (readU16(bytes, option + 2) !== RANK_MARK) return false
-  for (let i = 0; i < RANK_BYTES; i++) rank[i] = bytes[option + 4 + i]!
+  for (let i = 0; i < rank.length; i++)
+    rank[i] = i < sent ? bytes[option + RANK_HEAD_BYTES + i]! : 0
   return true
 }
 
@@ -151,7 +153,7 @@ export function writeNdp(
   const ip = at + ETHERNET_BYTES
   const icmp = at + HEADER_BYTES
   const usualBytes = packet.linkLayer === 0 ? ICMP_BYTES : ICMP_BYTES + 8
-  const icmpBytes = rank ? usualBytes + RANK_OPTION_BYTES : usualBytes
+  const icmpBytes = rank ? usualBytes + RANK_HEAD_BYTES + rank.length : usualBytes
   writeMac(bytes, at, packet.destination)
   writeMac(bytes, at + 6, packet.source)
   writeU16(bytes, at + 12, ETHERTYPE_IPV6)
@@ -178,9 +180,9 @@ export function writeNdp(
 
 function writeRankOption(bytes: Uint8Array, at: number, rank: Uint8Array): void {
   bytes[at] = RANK_OPTION
-  bytes[at + 1] = RANK_OPTION_BYTES / 8
+  bytes[at + 1] = (RANK_HEAD_BYTES + rank.length) / 8
   writeU16(bytes, at + 2, RANK_MARK)
-  for (let i = 0; i < RANK_BYTES; i++) bytes[at + 4 + i] = rank[i]!
+  bytes.set(rank, at + RANK_HEAD_BYTES)
 }
 
 interface Speaking {

@@ -43,7 +43,8 @@ export const ARP_FILTER: readonly BpfInstruction[] = assemble({
     // Request or reply.
     { bytes: 2, at: 20, oneOf: [1, 2] },
   ],
-  acceptBytes: 64,
+  // The probe of a speaker, with its tenure and a VLAN tag.
+  acceptBytes: 72,
 })
 
 /**

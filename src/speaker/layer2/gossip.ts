@@ -100,7 +100,7 @@ export interface GossipOptions {
 /** The gossip ring as the speaker, its metrics and `--l2-ownership` see it. */
 export interface Gossip
   extends Pick<Members, 'isCutOff' | 'isDead' | 'list' | 'counters' | 'hurry' | 'setOwner'>,
-    Pick<RingView, 'avoided' | 'unhealthy' | 'offers' | 'setOffer'>,
+    Pick<RingView, 'avoided' | 'unhealthy' | 'knowledge' | 'offers' | 'setOffer'>,
     AsyncDisposable {
   /** False if this machine can never answer on layer 2. Then `stand` does nothing. */
   readonly isEligible: boolean
@@ -122,7 +122,7 @@ export interface Gossip
   /**
    * - `change`: another set of nodes is alive, or `isCutOff` changed.
    * - `regained`: this node was cut off from most others, and reaches them again.
-   * - `revived`: other speakers took this node for dead, and may have claimed its addresses.
+   * - `revived`: other speakers took this node for dead, or it was cut off from them. They may have claimed its addresses.
    */
   on(event: 'change' | 'regained' | 'revived', listener: () => void): unknown
 }
@@ -137,6 +137,7 @@ const NO_MEMBER: Gossip = {
   lans: () => undefined,
   avoided: () => undefined,
   unhealthy: () => undefined,
+  knowledge: () => new Map(),
   offers: () => undefined,
   setOffer: () => {},
   alive: () => NO_MEMBERS,
@@ -203,6 +204,7 @@ export async function openGossip(options: GossipOptions): Promise<Gossip | undef
     lans: () => view.lans(),
     avoided: () => view.avoided(),
     unhealthy: () => view.unhealthy(),
+    knowledge: () => view.knowledge(),
     offers: () => view.offers(),
     setOffer: (offer) => view.setOffer(offer),
     isUnanimous: () => view.isUnanimous(),

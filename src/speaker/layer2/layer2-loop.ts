@@ -2,7 +2,7 @@
 // publishes the result. Only this loop knows the gossip. The responder starts with the first Service on layer 2, because a
 // cluster without one needs neither its thread nor its sockets.
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
-import { hasSameFields } from '../../config/incremental/memoize.ts'
+import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
 import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
@@ -15,19 +15,25 @@ import { printLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 import {
   type Layer2Decisions,
   Layer2Planner,
+  withoutSilent,
 } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { isMute, unableLinksOf } from '../../reconciler/speaker/election/unable-links.ts'
 import type { SpeakerContact } from '../../report/speaker-contacts.ts'
+import { repeatEvery } from '../../tasks/repeat.ts'
 import { runInTurns, type Steps } from '../../tasks/steps.ts'
+import { type ApiEdge, ApiStanding, lacksApiServer } from './api-standing.ts'
+import { clusterMarkOf } from './cluster-mark.ts'
 import type { Gossip } from './gossip.ts'
-import { addLastOwners } from './last-owners.ts'
+import { LastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
 import { OwnGateways } from './own-gateways.ts'
+import type { SpeakerKnowledge } from './ring-metadata.ts'
 
 export interface Layer2State
   extends Pick<L2World, 'members' | 'avoided' | 'unhealthy' | 'gateways'> {
   /** The Services that the plan decides about. */
   readonly services: World['services']
+  /** Its statuses leave out the Services for which the responder is silent. */
   readonly plan: Layer2Decisions
   /** True when the responder answers as planned. */
   readonly isTaken: boolean
@@ -46,6 +52,7 @@ export type GossipEdge = Pick<
   | 'isDead'
   | 'isEligible'
   | 'joinElection'
+  | 'knowledge'
   | 'lans'
   | 'on'
   | 'setOwner'
@@ -60,6 +67,8 @@ export interface Layer2LoopOptions {
   readonly gossip?: GossipEdge | undefined
   /** Undefined with `--l2-ownership=hash`. */
   readonly ownership?: OwnershipEdge | undefined
+  /** Undefined when the objects come from a folder. */
+  readonly api?: ApiEdge | undefined
   /** Undefined in tests without a kernel. */
   readonly loadRoutes?: (() => Promise<RouteKernel>) | undefined
   readonly metrics: Metrics
@@ -73,6 +82,7 @@ interface OwnCandidacy extends Pick<L2World, 'config' | 'node'> {
 const NO_MEMBERS: ReadonlySet<string> = new Set()
 /** The other speakers start their responders within this time. A node that no advertisement selects never tells its LANs. */
 const LANS_MS = 500
+const KNOWLEDGE_EVERY_MS = 1_000
 
 export class Layer2Loop {
   readonly #options: Layer2LoopOptions
@@ -85,8 +95,12 @@ export class Layer2Loop {
   #done: object | undefined
   /** Undefined while this node is no candidate. */
   #joined: OwnCandidacy | undefined
-  /** All Services at the last election that this node took part in. */
-  #elected: Layer2Decisions['services'] | undefined
+  readonly #lastOwners = new LastOwners()
+  readonly #api: ApiStanding | undefined
+  #knowledge: SpeakerKnowledge = {}
+  readonly #knowledgeTimer: Disposable | undefined
+  readonly #withoutSilent = memoize(withoutSilent)
+  #silent: ReadonlySet<string> | undefined
   #state: Layer2State | undefined
 
   /** Calls `wake` when a pass is needed although no object changed. */
@@ -98,6 +112,15 @@ export class Layer2Loop {
       wake()
     }
     this.#gatewayWatch = options.loadRoutes && new OwnGateways(wake, options.loadRoutes)
+    this.#api = options.api && new ApiStanding(options.api)
+    this.#knowledgeTimer =
+      gossip &&
+      repeatEvery(KNOWLEDGE_EVERY_MS, async () => {
+        if (!this.#joined) return
+        const { node } = this.#joined
+        await this.#api?.update(node, gossip.knowledge())
+        if (this.#joined?.isInUse && this.#updateKnowledge(node)) applyAgain()
+      })
     l2.on('change', () => {
       // The other speakers take over at once, while this one may have thousands of Services to decide about.
       if (this.#joined) this.#joinElection(this.#joined)
@@ -148,6 +171,7 @@ export class Layer2Loop {
   }
 
   finish(): void {
+    this.#knowledgeTimer?.[Symbol.dispose]()
     this.#gatewayWatch?.[Symbol.dispose]()
   }
 
@@ -161,6 +185,8 @@ export class Layer2Loop {
     const { config, node } = given
     const own = { config, node, rank: nodeRankOf(whyAvoided(given, node)), isInUse }
     const startFailure = isInUse ? await this.#start(own) : undefined
+    this.#updateKnowledge(node)
+    const { api } = this.#knowledge
     const interfaces = {
       links: this.#links,
       gateways: this.#gateways,
@@ -168,7 +194,14 @@ export class Layer2Loop {
       lans: gossip?.lans(),
     }
     // Other speakers learn of this node's health only from the gossip, and all must elect the same owner.
-    const world = { ...given, knownCauses: undefined, ...interfaces, ...this.#electorate() }
+    const apiStanding = { lacksApiServer: lacksApiServer(api), isBehind: api === 'behind' }
+    const world = {
+      ...given,
+      knownCauses: undefined,
+      ...apiStanding,
+      ...interfaces,
+      ...this.#electorate(),
+    }
     const plan = await runInTurns(planOf(world), nextTurn)
     const options = plan.l2 ? applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
@@ -181,6 +214,7 @@ export class Layer2Loop {
       rank: own.rank,
       isInUse,
       gateways,
+      knowledge: this.#knowledge,
       ...options,
     }
     if (hasSameFields(this.#done, input)) return
@@ -197,6 +231,18 @@ export class Layer2Loop {
     }
     this.#joinElection(own)
     this.#publish(world, plan, true)
+  }
+
+  /** Returns true if this node has news for the others. */
+  #updateKnowledge(node: string): boolean {
+    const { l2, gossip } = this.#options
+    const others = new Map(gossip?.knowledge())
+    others.delete(node)
+    const taken = this.#lastOwners.update(others, l2.conflicts(), performance.now())
+    const api = this.#api?.word
+    const before = this.#knowledge
+    this.#knowledge = keepIdentity(before, { ...(api && { api }), ...(taken && { taken }) })
+    return this.#knowledge !== before
   }
 
   /** The plan depends on the interfaces. Returns the reason if layer 2 cannot work. */
@@ -246,21 +292,24 @@ export class Layer2Loop {
   async #answer(world: L2World, plan: Layer2Decisions, options: L2ApplyOptions): Promise<void> {
     const { l2, gossip } = this.#options
     const { node, members } = world
-    const hasOthers = options.hasOtherCandidates ?? false
-    const isDead = (name: string) => gossip?.isDead(name) ?? false
-    const last = { before: this.#elected, hasOthers, isDead }
-    const elected = plan.l2 ? addLastOwners(plan.l2, plan.services, last) : []
+    const now = performance.now()
+    // A node with old objects must ask the LAN before it announces anything.
+    const isDead = (name: string) => world.isBehind || (gossip?.isDead(name) ?? false)
+    const elected = this.#lastOwners.of(plan, isDead, now)
     const waiting = new Set(waitingAddresses(world))
     const addresses = elected.filter(({ address }) => !waiting.has(address.text))
+    const applied = l2.apply(addresses, options)
     const isWhole = addresses.length === elected.length
-    if (isWhole && (!members || members.has(node))) this.#elected = plan.services
-    await l2.apply(addresses, options)
+    if (isWhole && (!members || members.has(node))) this.#lastOwners.noteElection(plan, now)
+    await applied
     gossip?.setOwner(addresses.length > 0)
   }
 
   /** Tells the other speakers that this node can answer, in which LANs, and on which interfaces it cannot. */
   #joinElection(own: OwnCandidacy): void {
-    const { config, node, rank, isInUse } = own
+    const { config, node, isInUse } = own
+    // Speakers of earlier versions know this rank, too.
+    const rank = this.#knowledge.api === 'behind' ? 'unhealthy' : own.rank
     const { l2, gossip } = this.#options
     const links = l2.links()
     // Before the responder has started, no interface is known, and none must count as unable.
@@ -271,7 +320,7 @@ export class Layer2Loop {
       lans: printLanLinks(pools, node, links),
       isMute: isMute(pools, node, links),
       ...(rank !== 'usual' && { rank }),
-      ...(!isInUse && { isLayer2Unused: true }),
+      ...(isInUse ? this.#knowledge : { isLayer2Unused: true }),
     })
   }
 
@@ -280,8 +329,20 @@ export class Layer2Loop {
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
     const { members, avoided, unhealthy, gateways } = world
-    const conflicts = this.#options.l2.conflicts()
-    this.#state = { services, plan, isTaken, conflicts, members, avoided, unhealthy, gateways }
+    const { l2, gossip } = this.#options
+    const behind = [...(gossip?.knowledge() ?? [])].filter(([, { api }]) => api === 'behind')
+    this.#silent = keepIdentity(this.#silent, l2.silent())
+    this.#state = {
+      services,
+      plan: this.#withoutSilent(plan, this.#silent),
+      isTaken,
+      conflicts: l2.conflicts(),
+      members,
+      avoided,
+      unhealthy,
+      gateways,
+      ...(behind.length > 0 && { withoutApiServer: behind.map(([name]) => name) }),
+    }
   }
 }
 
@@ -293,8 +354,10 @@ const waitingAddresses = ({ unconfirmed, services }: L2World): string[] =>
   })
 
 /** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
-function applyOptionsIn({ nodes, members }: L2World): L2ApplyOptions {
-  if (!members) return { allNodesAlive: true, hasOtherCandidates: false }
+function applyOptionsIn(world: L2World): L2ApplyOptions {
+  const { nodes, members, lacksApiServer = false } = world
+  const own = { cluster: clusterMarkOf(world), lacksApiServer }
+  if (!members) return { ...own, allNodesAlive: true, hasOtherCandidates: false }
   const allNodesAlive = nodes.size > 0 && nodes.keys().every((name) => members.has(name))
-  return { allNodesAlive, hasOtherCandidates: members.size > 1 }
+  return { ...own, allNodesAlive, hasOtherCandidates: members.size > 1 }
 }

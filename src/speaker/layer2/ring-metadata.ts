@@ -1,5 +1,5 @@
 // Pure. A speaker's metadata in the gossip: the rule for owners, and then what the others must know of its node.
-// `ferrule-l2=sticky off=eth1,avoid=1,sick=1,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
+// `ferrule-l2=sticky off=eth1,avoid=1,sick=1,api=lost,taken=…,pass=…,lans=0|10.0.0.0/24`. Speakers of 0.2.0 take every word but `off=` and `keys=`
 // for a part of the rule, and skip an item of `off=` that names no interface. So all later facts are such items.
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
@@ -20,12 +20,29 @@ const AVOID = 'avoid=1'
 /** Stands beside `AVOID`, which is all that speakers of 0.3.0 read. */
 const SICK = 'sick=1'
 const PASS = 'pass='
+const API = 'api='
+const TAKEN = 'taken='
 const LANS = 'lans='
 const RANK_ITEMS = { usual: [], drained: [AVOID], unhealthy: [AVOID, SICK] } as const
-/** Metadata has at most 512 bytes, and a change of the key needs 23. A node leaves out its LANs, and then its offer, if they do not fit. */
+/** Metadata has at most 512 bytes, and a change of the key needs 23. A node leaves out its marks, then its LANs, and then its offer, if they do not fit. */
 const TEXT_MAX = 485
 
-export interface SpeakerMetadata {
+/** See api-standing.ts. */
+export type ApiWord = 'lost' | 'reached' | 'behind'
+
+export interface SpeakerKnowledge {
+  readonly api?: ApiWord | undefined
+  /** See last-owners.ts. Undefined until the cluster has probed its addresses. */
+  readonly taken?: readonly string[] | undefined
+}
+
+/** By living member, sorted. Speakers before 0.5.0 and those of MetalLB tell nothing. */
+export type MemberKnowledge = ReadonlyMap<
+  string,
+  SpeakerKnowledge & { readonly isEarlierVersion?: boolean }
+>
+
+export interface SpeakerMetadata extends SpeakerKnowledge {
   readonly rule: string
   readonly unable: UnableLinks
   readonly lans: string
@@ -35,11 +52,13 @@ export interface SpeakerMetadata {
 }
 
 export function printMetadata(metadata: SpeakerMetadata): string {
-  const { rule, unable, lans, rank = 'usual', offer } = metadata
-  const facts = [...RANK_ITEMS[rank], offer && PASS + offer, lans && LANS + lans]
+  const { rule, unable, lans, rank = 'usual', offer, api, taken } = metadata
+  const knowledge = [api && API + api, taken && TAKEN + taken.join('.')]
+  const facts = [...RANK_ITEMS[rank], ...knowledge, offer && PASS + offer, lans && LANS + lans]
   const off = [printUnableLinks(unable), ...facts].filter(Boolean).join()
   const text = [rule, off && OFF + off].filter(Boolean).join(' ')
   if (text.length <= TEXT_MAX) return text
+  if (taken?.length) return printMetadata({ ...metadata, taken: [] })
   if (lans) return printMetadata({ ...metadata, lans: '' })
   return offer ? printMetadata({ ...metadata, offer: '' }) : text
 }
@@ -63,6 +82,7 @@ interface NodeFacts {
   readonly unhealthy: ReadonlySet<string>
   /** By node: the text of its offer for the hand-over. */
   readonly offers: ReadonlyMap<string, string>
+  readonly knowledge: MemberKnowledge
 }
 
 /** Reads the metadata of all members. Each result stays the same object until it changes. */
@@ -74,6 +94,7 @@ export class RingFacts {
     avoided: new Set(),
     unhealthy: new Set(),
     offers: new Map(),
+    knowledge: new Map(),
   }
   /** By their text, which most nodes have in common. */
   #links: ReadonlyMap<string, readonly LanLink[]> = new Map()
@@ -87,15 +108,23 @@ export class RingFacts {
     const unhealthy = new Set<string>()
     const offers = new Map<string, string>()
     const marksGuesses = rows.every(({ electsByEvidence }) => electsByEvidence)
-    for (const { name, meta } of rows) {
+    const knowledge = new Map<string, SpeakerKnowledge & { isEarlierVersion: boolean }>()
+    for (const { name, meta, electsByEvidence } of rows) {
       const word = meta.split(' ').find((some) => some.startsWith(OFF)) ?? ''
       const [head = '', text] = word.slice(OFF.length).split(LANS)
       const items = head.split(',')
       const off = items.filter((item) => !item.includes('=')).join()
-      const offer = items.find((item) => item.startsWith(PASS))
+      const textAfter = (key: string) =>
+        items.find((item) => item.startsWith(key))?.slice(key.length)
+      const offer = textAfter(PASS)
+      knowledge.set(name, {
+        api: textAfter(API) as ApiWord | undefined,
+        taken: textAfter(TAKEN)?.split('.').filter(Boolean),
+        isEarlierVersion: !electsByEvidence,
+      })
       if (items.includes(AVOID)) avoided.add(name)
       if (items.includes(SICK)) unhealthy.add(name)
-      if (offer) offers.set(name, offer.slice(PASS.length))
+      if (offer) offers.set(name, offer)
       if (off) unable.set(name, parseUnableLinks(off))
       if (!text) continue
       const key = `${marksGuesses} ${text}`
@@ -114,6 +143,7 @@ export class RingFacts {
       avoided: keepIdentity(before.avoided, avoided),
       unhealthy: keepIdentity(before.unhealthy, unhealthy),
       offers: keepIdentity(before.offers, offers),
+      knowledge,
     }
     return this.#facts
   }

@@ -6,7 +6,13 @@ import type { NodeRank } from '../../reconciler/speaker/avoidance.ts'
 import type { NodeLans } from '../../reconciler/speaker/election/node-lans.ts'
 import type { UnableLinks, UnableNodes } from '../../reconciler/speaker/election/unable-links.ts'
 import { type SpeakerContact, speakerContacts } from '../../report/speaker-contacts.ts'
-import { printMetadata, RingFacts, ruleIn } from './ring-metadata.ts'
+import {
+  type MemberKnowledge,
+  printMetadata,
+  RingFacts,
+  ruleIn,
+  type SpeakerKnowledge,
+} from './ring-metadata.ts'
 
 /** The part of `Members` that this file uses. */
 export interface SpeakerRing {
@@ -32,7 +38,7 @@ interface RingRow {
 }
 
 /** The part of layer 2 that this speaker cannot do. */
-export interface Candidacy {
+export interface Candidacy extends SpeakerKnowledge {
   /** The others leave this node out of the elections that need these interfaces. */
   readonly unable: UnableLinks
   /** See `printLanLinks`. */
@@ -101,6 +107,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #isMute = false
   #hasMet = false
   #isCutOff = false
+  #livingCount = 0
   /** Living speakers. Undefined after a change of the ring. */
   #living: readonly RingRow[] | undefined
   #contacts: readonly SpeakerContact[] = []
@@ -168,6 +175,10 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     const living = this.#livingRows()
     const isElectedBy = living.every(({ electsByHealth }) => electsByHealth)
     return isElectedBy ? this.#facts.of(living).unhealthy : undefined
+  }
+
+  knowledge(): MemberKnowledge {
+    return this.#facts.of(this.#livingRows()).knowledge
   }
 
   /** All living speakers. Undefined while this one cannot tell them its own offer. */
@@ -274,6 +285,8 @@ export class RingView extends EventEmitter<Events> implements Disposable {
       rule: this.#metadata,
       unable: candidacy?.unable ?? new Set(),
       rank: candidacy?.rank,
+      api: candidacy?.api,
+      taken: isSafe ? candidacy?.taken : undefined,
       lans: (isSafe && candidacy?.lans) || '',
       offer: isSafe && candidacy ? this.#offer : '',
     })
@@ -302,14 +315,19 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     if (this.#hasMet) return
     this.#hasMet = true
     this.#isCutOff = this.#reachesFew()
+    this.#livingCount = this.#livingRows().length
     this.#publish()
     this.emit('change')
   }
 
   #reportChange(): void {
     const wasCutOff = this.#isCutOff
+    const hasGrown = this.#livingRows().length > this.#livingCount
     this.#isCutOff = this.#reachesFew()
+    this.#livingCount = this.#livingRows().length
     this.emit('change')
+    // The LAN may have missed this node's announcements, too, and the others need not tell it of its death.
+    if (wasCutOff && hasGrown) this.emit('revived')
     if (wasCutOff && !this.#isCutOff) this.emit('regained')
   }
 

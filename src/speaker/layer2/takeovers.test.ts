@@ -1,13 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { eventually } from '../../../test/support/eventually.ts'
-import { address } from '../../net/address.ts'
 import { openLog } from '../../program/log.ts'
-import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
-import type { ServiceAnnouncement } from '../../reconciler/speaker/announcements.ts'
-import type { L2Decision } from '../../reconciler/speaker/election/announce-l2.ts'
-import { planLayer2 } from '../../reconciler/speaker/election/plan-layer2.ts'
-import { addLastOwners } from './last-owners.ts'
 import { Takeovers } from './takeovers.ts'
 
 type Plan = NonNullable<Parameters<Takeovers['note']>[1]>
@@ -92,61 +86,14 @@ for (const [what, areDecisive, lateMs, expected] of [
   })
 }
 
-const announcement = (key: string, l2: L2Decision): ServiceAnnouncement => ({
-  key,
-  addresses: ['192.0.2.1'],
-  bgp: { announce: false, because: 'notOwner' },
-  l2,
-})
-const OWN = {
-  announce: true,
-  pool: 'p',
-  addresses: [address('192.0.2.1')],
-  interfaces: [],
-  rank: new Uint8Array(12),
-} as const
-const no = (because: AnnounceReason, owner?: string): L2Decision => ({
-  announce: false,
-  because,
-  ...(owner && { owner }),
-})
-
-for (const [name, before, hasOthers, expected] of [
-  ['another node answered for it', [announcement('d/web', no('otherOwner', 'n2'))], true, 'living'],
-  [
-    'another node answered for it and died',
-    [announcement('d/web', no('otherOwner', 'n9'))],
-    true,
-    'dead',
-  ],
-  ['no node answered for it', [announcement('d/web', no('noEndpoints'))], true, 'none'],
-  ['this node lacked an interface', [announcement('d/web', no('noInterface', 'n1'))], true, 'none'],
-  ['the Service is new', [], true, 'none'],
-  ['the speaker has just started, and there are others', undefined, true, 'living'],
-  ['the speaker has just started, alone', undefined, false, 'none'],
-] as [string, ServiceAnnouncement[] | undefined, boolean, string][]) {
-  test(`the last owner of an address: ${name}`, () => {
-    const services = [announcement('d/web', OWN)]
-    const isDead = (node: string) => node === 'n9'
-    const last = { before, hasOthers, isDead }
-    const [marked] = addLastOwners(planLayer2(services), services, last)
-    assert.equal(marked!.lastOwner, expected)
-  })
-}
-
-test('of several slots, only the one that moved has a last owner', () => {
-  const second = { ...OWN, addresses: [address('192.0.2.2')] }
-  const withSecond = (l2: L2Decision) => {
-    const slots = [
-      { addresses: ['192.0.2.1'], l2: OWN },
-      { addresses: ['192.0.2.2'], l2 },
-    ]
-    return [announcement('d/web', { ...OWN, slots })]
-  }
-  const services = withSecond(second)
-  const last = { before: withSecond(no('otherOwner', 'n2')), hasOthers: true, isDead: () => true }
-  assert.deepEqual(
-    addLastOwners(planLayer2(services), services, last).map(({ lastOwner }) => lastOwner),
-    ['none', 'dead'],
-  )
+test('the last owner keeps its status until this node really answers', async () => {
+  const silent = { ...plan('b'), l2: { addresses: [], statuses: [] } }
+  const answering = { ...plan('b'), services: silent.services }
+  const { all, steps } = takeovers(answering)
+  all.note(silent, plan('b:n2'))
+  await all.finish()
+  assert.equal(steps.length, 0)
+  all.note(answering, silent)
+  await all.finish()
+  assert.deepEqual(steps, ['b'])
 })

@@ -30,6 +30,8 @@ export class Takeovers {
   readonly #latestPlan: () => Layer2Decisions | undefined
   /** Services that may still have a status of another node, each with the time of its takeover. The oldest is first. */
   readonly #taken = new Map<string, number>()
+  /** Services that this node has won, and does not answer for yet. The last owner may still do so. */
+  #silent: ReadonlySet<string> = new Set()
   readonly #queue: WriteQueue<never>
 
   constructor(options: TakeoversOptions, latestPlan: () => Layer2Decisions | undefined) {
@@ -41,7 +43,11 @@ export class Takeovers {
 
   /** Call this when layer 2 answers for `plan`, instead of `before`. Set the node's own statuses in the same turn. */
   note(plan: Layer2Decisions, before: Layer2Decisions | undefined): void {
-    for (const key of takenOverIn(plan, before)) {
+    const won = this.#silent.union(new Set(takenOverIn(plan, before)))
+    if (won.size === 0) return
+    const answered = new Set(plan.l2?.statuses.map(({ service }) => service))
+    this.#silent = won.intersection(new Set(electedIn(plan))).difference(answered)
+    for (const key of won.intersection(answered)) {
       this.#taken.delete(key)
       this.#taken.set(key, this.#now())
       this.#queue.mark(KIND)
@@ -84,8 +90,11 @@ function partnersIn(plan: Layer2Decisions | undefined): Pick<Takeover, 'partners
   return rows.length > 0 ? { partners: new Map(rows) } : {}
 }
 
+const electedIn = ({ services }: Layer2Decisions): string[] =>
+  services.filter(({ l2 }) => l2?.announce).map(({ key }) => key)
+
 /** The Services that another node answered for before. After a start of the speaker this can be any of them. */
 function takenOverIn(plan: Layer2Decisions, before: Layer2Decisions | undefined): string[] {
-  if (!before) return (plan.l2?.statuses ?? []).map(({ service }) => service)
+  if (!before) return electedIn(plan)
   return takeoversIn(before.services, plan.services).map(({ key }) => key)
 }

@@ -14,8 +14,8 @@ import { onlyFlags } from '../../../src/program/flags.ts'
 import { openLog } from '../../../src/program/log.ts'
 import type { Clock } from '../clock.ts'
 import type { Random } from '../random.ts'
-import { ApiLink, type LinkEnd } from './api-link.ts'
 import { replace, VirtualProcess } from '../virtual-process.ts'
+import { ApiLink, type LinkEnd } from './api-link.ts'
 
 export interface ControllerSurroundings extends LinkEnd {
   readonly clock: Clock

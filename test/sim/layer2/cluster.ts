@@ -47,7 +47,8 @@ export class SimCluster {
     ])
     this.objects = { version: 1, services: new Map(), world, holders: new Map() }
     this.nodes = versions.map(
-      (version, at) => new SimNode(lan, { cluster: this, id: firstId + at, name: names[at]!, version }),
+      (version, at) =>
+        new SimNode(lan, { cluster: this, id: firstId + at, name: names[at]!, version }),
     )
     for (const node of this.nodes) node.peers = this.nodes
   }
@@ -59,7 +60,9 @@ export class SimCluster {
     const spec = { externalTrafficPolicy: isLocal ? 'Local' : 'Cluster' }
     const object = world.services.get(key) ?? build.service(name, spec, { ips: [address] })
     const endpoints = pods.map((nodeName, at) => ({ nodeName, addresses: [`10.244.0.${at + 1}`] }))
-    const sorted = [...new Map(world.services).set(key, object)].sort(([a], [b]) => (a < b ? -1 : 1))
+    const sorted = [...new Map(world.services).set(key, object)].sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    )
     const slices = new Map(world.slices).set(key, [build.slice(name, endpoints)])
     this.#publish({
       services: new Map(services).set(address, service),

@@ -55,7 +55,8 @@ function restart(node: SimNode): void {
   node.start()
 }
 
-const drawService = ({ random, cluster }: Site) => random.oneOf([...cluster.objects.services.values()])
+const drawService = ({ random, cluster }: Site) =>
+  random.oneOf([...cluster.objects.services.values()])
 
 function addMachine(site: Site, address: string, isFirst: boolean): () => void {
   const machine = new ForeignMachine(site.lan, 50 + site.machines.size, address)
@@ -89,10 +90,13 @@ export const FAULTS = {
   twoKeys: (site) => splitGossip(site, ({ mac }) => mac % 2),
   nodeWithoutApi: (site, node) => blockApi(site, [node]),
   allWithoutApi: (site) => blockApi(site, site.cluster.nodes),
-  movingPod(site, { name }) {
-    const service = { ...drawService(site), pods: site.random.chance(0.4) ? [name] : site.drawPods() }
-    site.note(`the Pods of ${service.address} are on ${service.pods}`)
-    site.cluster.put(service)
+  movingPods(site, { name }) {
+    for (const service of site.cluster.objects.services.values()) {
+      if (site.random.chance(0.3)) continue
+      const pods = site.random.chance(0.3) ? [name] : site.drawPods()
+      site.note(`the Pods of ${service.address} are on ${pods}`)
+      site.cluster.put({ ...service, pods })
+    }
   },
   /** A Pod moves and returns before the watches of its node have said anything. */
   briefMove(site, { name }) {

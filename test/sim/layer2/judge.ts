@@ -9,6 +9,8 @@ import type { Site } from './site.ts'
 /** The rules hold from this time after a fault was detectable. */
 export const GRACE_MS = 10_000
 export const LOOK_MS = 250
+/** The refresh of a deaf node looks like a move at first, so the owner needs up to 0.7 s to correct it. */
+const WRONG_LOOKS_MAX = 3
 /** One machine may send so many frames about one address in FLOOD_MS, besides answers. */
 const FLOOD = { frames: 100, ms: 10_000 }
 
@@ -29,8 +31,8 @@ export class Judge {
   readonly #listener: Client
   /** It asks before each look. */
   readonly #asker: Client
-  /** The owner needs a moment to correct the frame of a deaf node, so a rule must be broken at two looks in a row. */
-  readonly #wrong = new Set<string>()
+  /** By address: the looks at which a rule was broken, since the last fault. */
+  readonly #wrongLooks = new Map<string, number>()
   readonly #frames = new Map<string, number>()
 
   constructor(site: Site) {
@@ -40,7 +42,8 @@ export class Judge {
     this.#asker = new Client(site.lan, 99)
     site.lan.onSend = ({ kind, address, from, to }) => {
       if (from === this.#asker.mac || to === this.#asker.mac) return
-      if (site.options.trace) site.trace(`  ${address} ${kind} ${this.#nameOf(from)} → ${to ? this.#nameOf(to) : 'all'}`)
+      if (site.options.trace)
+        site.trace(`  ${address} ${kind} ${this.#nameOf(from)} → ${to ? this.#nameOf(to) : 'all'}`)
       if (kind !== 'answer') this.#countFrame(from, address)
     }
   }
@@ -54,9 +57,9 @@ export class Judge {
     const { lan, cluster, detectableAt } = this.#site
     const dueInMs = detectableAt + GRACE_MS - lan.clock.now
     for (const address of cluster.objects.services.keys()) {
-      this.#limits.observe(address, this.#listener.cache.get(address))
+      this.#limits.observe(address)
       if (dueInMs <= 0) this.#judge(address)
-      else this.#wrong.delete(address)
+      else this.#wrongLooks.delete(address)
       if (dueInMs <= LOOK_MS) this.#asker.ask(address)
     }
   }
@@ -74,12 +77,18 @@ export class Judge {
   }
 
   #judge(address: string): void {
-    const broken = this.#checkClients(address) ?? this.#checkReports(address) ?? this.#checkStatus(address)
-    const limit = broken && this.#limits.excuse(address, broken.rule)
+    const broken =
+      this.#checkClients(address) ?? this.#checkReports(address) ?? this.#checkStatus(address)
+    const view = {
+      cached: this.#listener.cache.get(address),
+      answers: this.#asker.answers.get(address)!,
+    }
+    const limit = broken && this.#limits.excuse(address, view)
     this.counts.set(limit ?? 'judged', (this.counts.get(limit ?? 'judged') ?? 0) + 1)
-    if (!broken || limit) this.#wrong.delete(address)
-    else if (this.#wrong.has(address)) this.#note({ ...broken, address })
-    else this.#wrong.add(address)
+    if (!broken || limit) return
+    const looks = (this.#wrongLooks.get(address) ?? 0) + 1
+    this.#wrongLooks.set(address, looks)
+    if (looks > WRONG_LOOKS_MAX) this.#note({ ...broken, address })
   }
 
   #checkClients(address: string): Omit<Violation, 'address'> | undefined {
@@ -155,5 +164,8 @@ export class Judge {
 /** kube-proxy forwards without a speaker, but only by the objects that it knows. */
 function canServe({ name, hasLink, objects, cluster }: SimNode, address: string): boolean {
   const copies = [objects, cluster.objects].map(({ services }) => services.get(address))
-  return hasLink && copies.every((service) => service && (!service.isLocal || service.pods.includes(name)))
+  return (
+    hasLink &&
+    copies.every((service) => service && (!service.isLocal || service.pods.includes(name)))
+  )
 }

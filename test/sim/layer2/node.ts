@@ -2,6 +2,7 @@
 // behaves as MetalLB's does.
 import { EventEmitter } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
+import { ETHERTYPE } from '../../../src/l2/wire/frame.ts'
 import { GOSSIP_PROFILES } from '../../../src/membership/settings.ts'
 import type { Metrics } from '../../../src/metrics/record.ts'
 import { address } from '../../../src/net/address.ts'
@@ -11,7 +12,6 @@ import { elect } from '../../../src/reconciler/speaker/election/elect.ts'
 import type { Layer2State } from '../../../src/speaker/layer2/layer2-loop.ts'
 import type { TakeoversOptions } from '../../../src/speaker/layer2/takeovers.ts'
 import { Loop } from '../../../src/tasks/loop.ts'
-import { ETHERTYPE } from '../../../src/l2/wire/frame.ts'
 import { NAMESPACE, PLAN_FLAGS } from '../../support/build.ts'
 import type { ObjectsCopy, SimCluster } from './cluster.ts'
 import { isArpRequest, readMessage } from './frames.ts'
@@ -69,10 +69,9 @@ export class SimNode extends Host {
   /** Call it when the objects have changed. */
   watch(): void {
     const { clock, random } = this.lan
-    const { objects } = this.cluster
     clock.at(Math.max(clock.now + random.between(1, 30), this.watchResumesAt), () => {
-      if (!this.reachesApi || this.hasOutage || objects.version < this.objects.version) return
-      this.objects = objects
+      if (!this.reachesApi || this.hasOutage) return
+      this.objects = this.cluster.objects
       this.main.whenRunning(() => this.#speaker?.wake())
     })
   }
@@ -93,7 +92,9 @@ export class SimNode extends Host {
       this.objects = this.cluster.objects
       this.hasOutage = false
       const { version } = this
-      this.#speaker = await (version === 'metallb' ? this.#metalLb() : this.#ferrule(PRODUCTS[version]))
+      this.#speaker = await (version === 'metallb'
+        ? this.#metalLb()
+        : this.#ferrule(PRODUCTS[version]))
     })
   }
 
@@ -134,8 +135,13 @@ export class SimNode extends Host {
       refresh: () => this.noticeApiAfter(0),
       [Symbol.asyncDispose]: async () => {},
     })
-    const ownership = mode === 'hash' ? undefined : new product.AgreedOwnership({ mode, gossip, holders, log })
-    const api = { isLost: () => this.hasOutage, answers: () => this.#askApi() }
+    const ownership =
+      mode === 'hash' ? undefined : new product.AgreedOwnership({ mode, gossip, holders, log })
+    const isLost = () => {
+      notePromise()
+      return this.hasOutage
+    }
+    const api = { isLost, answers: () => this.#askApi() }
     const edges = { l2: await product.openL2({ log }), gossip, ownership, api, metrics: METRICS }
     const wake = () => {
       notePromise()
@@ -204,7 +210,9 @@ export class SimNode extends Host {
     const wake = (hasRingChanged = false) => {
       for (const [text, service] of this.objects.services) {
         if (!hasRingChanged && seen.get(text) === service) continue
-        const nodes = [...members.alive()].filter((node) => !service.isLocal || service.pods.includes(node))
+        const nodes = [...members.alive()].filter(
+          (node) => !service.isLocal || service.pods.includes(node),
+        )
         const isOwner = elect(nodes, address(text))[0] === name
         if (isOwner && !owned.has(text)) announce(text)
         if (isOwner) owned.set(text, lan.clock.now + 5_000)

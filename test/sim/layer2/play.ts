@@ -8,7 +8,7 @@ import { GRACE_MS, Judge, LOOK_MS } from './judge.ts'
 import type { SpeakerVersion } from './node.ts'
 import { Site, type SiteOptions } from './site.ts'
 
-const NAMES = [...Object.keys(FAULTS), 'movingPod', 'movingPod', 'briefMove'] as FaultName[]
+const NAMES = [...Object.keys(FAULTS), 'movingPods', 'movingPods', 'briefMove'] as FaultName[]
 const ROUNDS = 2
 const START_MS = 6_000
 /** A few runs last beyond the next refresh. */
@@ -17,8 +17,7 @@ const WATCH_MS = { usual: 2_000, long: 65_000 }
 export async function play(options: SiteOptions) {
   const site = new Site(options)
   const judge = new Judge(site)
-  const { random, lan } = site
-  const drawn: FaultName[] = []
+  const { random, lan, faults: drawn } = site
   let lookAt = 0
   const pass = async (endsAt: () => number) => {
     for (; lookAt < endsAt() && !judge.isOver; lookAt += LOOK_MS) {
@@ -47,7 +46,8 @@ export async function play(options: SiteOptions) {
   }
   await pass(() => START_MS)
   for (let round = 0; round <= ROUNDS && !judge.isOver; round++) {
-    for (const end of lasting) if ((round === ROUNDS || random.chance(0.5)) && lasting.delete(end)) end()
+    for (const end of lasting)
+      if ((round === ROUNDS || random.chance(0.5)) && lasting.delete(end)) end()
     for (let left = round < ROUNDS ? random.whole(1, 3) : 0; left > 0; left--) {
       begin(random.oneOf(NAMES))
       const nextAt = lan.clock.now + random.between(0, 3_000)
@@ -67,10 +67,19 @@ if (import.meta.main) {
     const trace = first === last ? console.log : undefined
     const { violation, counts, drawn } = await play({ seed, version, trace })
     for (const [name, count] of counts) sums[name] = (sums[name] ?? 0) + count
+    if (process.env.LIM)
+      console.log(
+        'L',
+        seed,
+        violation?.rule ?? '',
+        [...counts].filter(([k]) => k !== 'judged').join(';'),
+      )
     if (!violation) continue
     sums.violations!++
     process.exitCode = 1
-    console.log(`${seed} ${violation.rule}: ${violation.address}, ${violation.seen} [${drawn.join(' ')}]`)
+    console.log(
+      `${seed} ${violation.rule}: ${violation.address}, ${violation.seen} [${drawn.join(' ')}]`,
+    )
   }
   console.log(sums)
 }

@@ -14,7 +14,10 @@ export interface SiteOptions {
 
 export class Site {
   readonly options: SiteOptions
+  /** The speakers draw from the LAN's numbers, so that every version meets the same faults. */
   readonly random: Random
+  /** The names of all faults so far. */
+  readonly faults: string[] = []
   readonly lan: Lan
   readonly cluster: SimCluster
   /** It has a copy of the first cluster's pool. */
@@ -31,7 +34,7 @@ export class Site {
     this.options = options
     this.random = random
     this.#addresses = random.whole(0, 90)
-    this.lan = new Lan(random)
+    this.lan = new Lan(seededRandom(~options.seed))
     if (random.chance(0.15)) this.lan.suppresses = random.oneOf(['broadcasts', 'all'] as const)
     else this.lan.stripsPadding = random.chance(0.08)
     const versions = Array.from({ length: random.oneOf([2, 3, 3, 3, 4, 5]) }, () => options.version)
@@ -47,10 +50,16 @@ export class Site {
 
   startCluster(name: 'n' | 't', versions: readonly SpeakerVersion[]): SimCluster {
     const mode = this.random.oneOf(OWNERSHIP_MODES)
-    const cluster = new SimCluster(this.lan, { name, firstId: name === 'n' ? 1 : 11, mode, versions })
+    const cluster = new SimCluster(this.lan, {
+      name,
+      firstId: name === 'n' ? 1 : 11,
+      mode,
+      versions,
+    })
     this.note(`cluster ${name}: ${mode}, ${versions.join(' ')}`)
     for (const node of cluster.nodes) {
-      if (this.options.trace) node.onLog = (...line) => this.trace(`  ${node.name} ${JSON.stringify(line)}`)
+      if (this.options.trace)
+        node.onLog = (...line) => this.trace(`  ${node.name} ${JSON.stringify(line)}`)
       node.main.after(this.random.between(0, 500), () => node.start())
     }
     return cluster
@@ -63,7 +72,9 @@ export class Site {
 
   createService(address: string): void {
     const service = { address, isLocal: this.random.chance(0.7), pods: this.drawPods() }
-    this.note(`Service ${address}, ${service.isLocal ? 'Local' : 'Cluster'}, Pods on ${service.pods}`)
+    this.note(
+      `Service ${address}, ${service.isLocal ? 'Local' : 'Cluster'}, Pods on ${service.pods}`,
+    )
     this.cluster.put(service)
   }
 

@@ -48,13 +48,14 @@ function channel<Message>(to: Host['main'], receive: (message: Message) => void)
 }
 
 class Idle {
+  readonly routesOf = () => []
   addAddress(): void {}
   removeAddress(): void {}
   setLinks(): void {}
   [Symbol.dispose](): void {}
 }
 
-export { Idle as MulticastGroups, Idle as PromiscuousLinks }
+export { Idle as MulticastGroups, Idle as PromiscuousLinks, Idle as LinkRouteWatch }
 export const UNCOUNTED = -1
 export const WITHOUT_STRICT_ARP = ''
 export const lacksStrictArp = () => false

@@ -72,7 +72,9 @@ export interface L2Slot {
 }
 
 /** The inputs that are the same for every Service. */
-export interface L2Context extends ServiceContext, Pick<L2World, 'node'> {
+export interface L2Context
+  extends ServiceContext,
+    Pick<L2World, 'node' | 'lacksApiServer' | 'isBehind'> {
   readonly candidates: Candidates
   readonly draft: ElectionDraft
   /** Undefined while no Service has several slots. */
@@ -160,11 +162,12 @@ interface SlotElection {
 function decideSlot(
   context: L2Context,
   found: ServiceOnL2,
-  { owner, priority, passedOver }: SlotElection,
+  { owner: elected, priority, passedOver }: SlotElection,
 ): L2Decision {
   const { candidates, links } = context
   const { pool, addresses, ads } = found
   const address = addresses[0]!
+  const owner = standsBy(context, found) ? context.node : elected
   const insteadOf =
     passedOver === undefined || passedOver === owner ? {} : { insteadOf: passedOver }
   if (owner !== context.node) {
@@ -207,6 +210,18 @@ function decideSlot(
   return { ...no('noWorkingInterface', pool, owner), detail, standby: answer, ...faults }
 }
 
+/**
+ * A node with old objects cannot know whether the Pods of other nodes still exist. So it elects itself where it has a Pod, and
+ * its rank keeps it silent while another node answers.
+ */
+function standsBy(
+  { node, isBehind, candidates }: L2Context,
+  { ads, addresses, localNodes }: ServiceOnL2,
+): boolean {
+  if (!isBehind || !localNodes?.has(node)) return false
+  return isAmong(candidates.listFor(ads, addresses[0]!).nodes, node)
+}
+
 const OF_GATEWAY = {
   why: 'the address is its default gateway',
   because: 'addressOfGateway',
@@ -242,15 +257,15 @@ function whyNotThisNode(
 
 const UINT16_MAX = 0xffff
 /** A node that does not hold the address yet. */
-const NOT_HELD = 0xffff_ffff
+const NOT_HELD = 0xffff_fffe
 
 /**
  * The order of the election as bytes, behind the size of the ring that this node sees. A node that lost the others also
- * lost their Pods, so it must not keep an address from them.
+ * lost their Pods, so it must not keep an address from them. A node without the API server is the last of its ring.
  * The speakers' clocks have no part in the rank, because both halves of a split ring would have to agree on them.
  */
 function rankOf(
-  { node, hasOwnership, ringOrder }: L2Context,
+  { node, hasOwnership, ringOrder, lacksApiServer }: L2Context,
   address: Address,
   { score, priority }: { readonly score: number; readonly priority: OwnerPriority | undefined },
 ): Uint8Array {
@@ -261,6 +276,7 @@ function rankOf(
   const isHolder = priority?.isHeld === true && priority.nodes.has(node)
   const since = isHolder ? Math.min(priority.heldSince, NOT_HELD - 1) : NOT_HELD
   numbers.setUint32(3, hasOwnership ? since : 0)
+  if (lacksApiServer) rank.fill(0xff, 1, 7)
   rank.set(digestHeadOf(node, address).subarray(0, RANK_BYTES - 7), 7)
   return rank
 }

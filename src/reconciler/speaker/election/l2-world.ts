@@ -11,6 +11,10 @@ export interface L2World extends SpeakerWorld {
   readonly areOwnersUnknown?: boolean | undefined
   /** This node has lost most members, which replace it. */
   readonly isCutOff?: boolean | undefined
+  /** This node's watches fail, so its objects may be old. */
+  readonly lacksApiServer?: boolean | undefined
+  /** Other members reach the API server meanwhile. */
+  readonly isBehind?: boolean | undefined
   /** This node's interfaces, the same list until it changes. Absent until layer 2 has read them. */
   readonly links?: readonly L2Link[] | undefined
   /** The addresses of this node's default gateways, the same set until it changes. Commands do not know them. */

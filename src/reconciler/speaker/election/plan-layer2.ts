@@ -165,6 +165,8 @@ export class Layer2Planner {
       node,
       whyNoCandidate: whyNoCandidate(world),
       ringOrder: Math.clz32(isCutOff ? 1 : (members?.size ?? 1)),
+      lacksApiServer: world.lacksApiServer,
+      isBehind: world.isBehind,
       hasOwnership: world.ownership !== undefined,
       links: this.#linksOf(world.links),
       nodeAt: this.#nodeAt,
@@ -231,7 +233,7 @@ export interface AnsweredService {
   readonly addresses?: readonly string[]
 }
 
-export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan {
+function statusesOf(services: readonly Layer2Announcement[]): AnsweredService[] {
   const statuses: AnsweredService[] = []
   for (const { key: service, addresses, l2 } of services) {
     if (!l2?.announce) continue
@@ -239,6 +241,11 @@ export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan 
     const own = isPart && { addresses: l2.addresses.map(({ text }) => text) }
     statuses.push({ service, interfaces: l2.interfaces, ...own })
   }
+  return statuses
+}
+
+export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan {
+  const statuses = statusesOf(services)
   const answered = new Map<string, L2Address>()
   for (const { l2 } of services.flatMap(bySlot)) {
     const answer = l2?.announce ? l2 : l2?.standby
@@ -252,6 +259,20 @@ export function planLayer2(services: readonly Layer2Announcement[]): Layer2Plan 
   }
   const addresses = [...answered.values()]
   return { addresses: addresses.sort((a, b) => compareAddresses(a.address, b.address)), statuses }
+}
+
+/** Only a node that answers has a status. */
+export function withoutSilent(plan: Layer2Decisions, silent: ReadonlySet<string>): Layer2Decisions {
+  if (!plan.l2 || silent.size === 0) return plan
+  const answering = plan.services.flatMap((row) => {
+    if (!row.l2?.announce) return []
+    // A slot has one holder for both families, so it stays whole while one of them gets answers.
+    const addresses = bySlot(row).flatMap(({ l2 }) =>
+      l2?.announce && l2.addresses.some(({ text }) => !silent.has(text)) ? l2.addresses : [],
+    )
+    return addresses.length > 0 ? { ...row, l2: { ...row.l2, addresses } } : []
+  })
+  return { ...plan, l2: { ...plan.l2, statuses: statusesOf(answering) } }
 }
 
 /** Services that share an address may have another first address each. */
