@@ -145,7 +145,7 @@ async function claimBriefly(round: Round): Promise<void> {
       await site.movePod(service, rival.name)
       await site.capture.waitFor(`a frame about ${service.addresses[0]}`, isOfRival, wait)
       await site.movePod(service, owner)
-      await round.expect('meanwhile', { cutOff: [owner] })
+      await round.expect('meanwhile', { unaware: owner })
     }
   }
   await round.expectBack([owner], { unnoticedMs: WATCH_MS })

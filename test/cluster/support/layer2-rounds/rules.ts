@@ -9,6 +9,8 @@ export interface Situation {
   readonly cutOff?: readonly NodeName[]
   /** This Service changed after they lost it. */
   readonly changed?: RoundService | undefined
+  /** This node cannot write, and has not noticed that yet. */
+  readonly unaware?: NodeName
   /** By Service: the machine that must keep its addresses. */
   readonly keepers?: ReadonlyMap<RoundService, string>
   /** Nothing can keep this machine from answering requests. */
@@ -34,9 +36,9 @@ export function violationsOf(
   sighting: Sighting,
   situation: Situation,
 ): Violation[] {
-  const { down, cutOff = [], intruder } = situation
+  const { down, cutOff = [], unaware, intruder } = situation
   const right = machinesFor(service, situation)
-  const writers = NAMES.filter((node) => node !== down && !cutOff.includes(node))
+  const writers = NAMES.filter((node) => ![down, unaware, ...cutOff].includes(node))
   const withStatus = writers.filter((name) =>
     sighting.statuses.some(
       ({ serviceName, node }) => serviceName === service.name && node === name,

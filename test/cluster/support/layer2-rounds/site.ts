@@ -1,7 +1,7 @@
 // The LAN of the drill `layer2`: a cluster with dual-stack Services, a client that never asks again, a client that always
 // asks, and a machine outside the cluster. Kernels and tcpdump say where an address is; Ferrule has no part in that.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ReportedConflict } from '../../../../src/api/status-kinds.ts'
+import type { ConfigurationStateStatus } from '../../../../src/api/status-kinds.ts'
 import { pathOf, RESOURCES } from '../../../../src/kube/client/resources.ts'
 import { macOf, type Netns } from '../../../../tools/lab/netns.ts'
 import { captureFrames, type FrameCapture } from '../frame-capture.ts'
@@ -159,9 +159,9 @@ export class RoundSite implements AsyncDisposable {
     return this.capture.since(mark).filter(({ from, to }) => from !== ASKER_MAC && to !== ASKER_MAC)
   }
 
-  async conflicts(): Promise<readonly ReportedConflict[]> {
+  async states(): Promise<readonly ConfigurationStateStatus[]> {
     const states = await this.cluster.list('ConfigurationState')
-    return states.flatMap(({ status }) => status?.conflicts ?? [])
+    return states.flatMap(({ status }) => status ?? [])
   }
 
   nameOf(mac: string): string {

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { ConfigurationStateStatus, ConflictCause } from '../../../../src/api/status-kinds.ts'
 import { readReports } from '../../../../src/folder/status-folder.ts'
-import type { L2Conflict } from '../../../../src/l2/layer2.ts'
 import { Component } from '../../../net/support/component-process.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
@@ -34,15 +34,8 @@ export const STRANGER_FAULTS: readonly RoundFault[] = [
   { name: 'a second cluster comes later', play: meetCluster },
 ]
 
-interface Conflict {
-  readonly address: string
-  readonly mac: string
-  readonly cause?: string | undefined
-  readonly isSpeaker?: boolean | undefined
-}
-
 interface Reporter {
-  conflicts(): Promise<readonly Conflict[]>
+  states(): Promise<readonly ConfigurationStateStatus[]>
 }
 
 /** Makes the stranger want the addresses. Only a cluster has reports. */
@@ -141,15 +134,18 @@ async function untilStrangerSends(
 async function untilReported(
   reporter: Reporter,
   services: readonly RoundService[],
-  cause: L2Conflict['cause'],
+  cause: ConflictCause | undefined,
 ): Promise<void> {
   await eventually(async () => {
-    const conflicts = await reporter.conflicts()
+    const states = await reporter.states()
+    const fitting = states.flatMap(({ conflicts = [], waitingClusters = [] }) => {
+      if (cause === 'waitingCluster') return waitingClusters
+      return conflicts.filter((conflict) => conflict.cause === cause && !conflict.isSpeaker)
+    })
     for (const address of addressesOf(services)) {
-      const found = conflicts.filter((conflict) => conflict.address === address)
       assert.ok(
-        found.some((conflict) => conflict.cause === cause && !conflict.isSpeaker),
-        `${address}: no report of ${cause ?? 'a foreign machine'} in ${JSON.stringify(found)}`,
+        fitting.some((report) => report.address === address),
+        `${address}: no report of ${cause ?? 'a foreign machine'} in ${JSON.stringify(states)}`,
       )
     }
   }, LIMIT_MS)
@@ -194,11 +190,9 @@ async function startCluster({ stranger }: RoundSite, services: readonly RoundSer
   const standalone = new Component({ netns: stranger, dir, name: 'standalone', args })
   stack.defer(() => standalone.end())
   await standalone.start()
-  const conflicts = async () =>
-    readReports<{ status?: { conflicts?: Conflict[] } }>(
-      objects,
-      'ConfigurationState',
-      'conflicts',
-    ).flatMap(({ status }) => status?.conflicts ?? [])
-  return Object.assign(stack.move(), { reporter: { conflicts } })
+  const states = async () =>
+    readReports<{ status: ConfigurationStateStatus }>(objects, 'ConfigurationState', 'status').map(
+      ({ status }) => status,
+    )
+  return Object.assign(stack.move(), { reporter: { states } })
 }
