@@ -328,7 +328,10 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
     const question = arp({ senderAddress: 0 })
     if (hasRank) writeArpRank(question, 0, asking)
     const answer = answerer.arp(frameOf(question, 2, 0), reply)
-    assert.deepEqual([answer.rank, answer.isDirect], [hasRank ? asking : undefined, true])
+    assert.deepEqual(
+      [answer.rank?.subarray(0, RANK_BYTES), answer.isDirect],
+      [hasRank ? asking : undefined, true],
+    )
     assert.equal(readArpRank({ ...frameOf(reply.bytes), length: answer.length }, heard), hasRank)
 
     const bytes = new Uint8Array(128)

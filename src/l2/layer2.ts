@@ -105,6 +105,13 @@ export interface L2Counters {
   readonly conflicts: number
 }
 
+/** The facts by which layer 2 tells this cluster's machines from others in the LAN. */
+export interface L2Cluster {
+  /** 24 bits. 0: every speaker counts as one of this cluster. */
+  readonly mark: number
+  readonly nodeAddresses: readonly string[]
+}
+
 export interface L2ApplyOptions {
   /**
    * True when every node that could answer instead of this one is alive. While a node is missing, it may come
@@ -117,8 +124,8 @@ export interface L2ApplyOptions {
    * the main thread hangs, until the next `apply`. False if left out.
    */
   readonly hasOtherCandidates?: boolean
-  /** 24 bits that tell this cluster from others in the LAN. 0 or left out: every speaker counts as one of this cluster. */
-  readonly cluster?: number
+  /** The same object until it changes. */
+  readonly cluster?: L2Cluster
   /** This node has lost the API server, which explains why it yields to other speakers. */
   readonly lacksApiServer?: boolean
 }

@@ -195,14 +195,13 @@ test('announceAgain sends an order to a running worker only', async () => {
   await l2[Symbol.asyncDispose]()
 })
 
-test('a worker that fell silent resumes after the next apply, and gets signs of life only while others take over', async () => {
+test('a stalled worker resumes after the next apply, and gets signs of life only while others take over', async () => {
   const reporting = `
     const links = []
     parentPort.on('message', (order) => {
       if (order.kind === 'stop') return parentPort.close()
       if (order.kind === 'change') return say({ kind: 'applied', generation: order.generation })
-      if (order.kind === 'nodes') return say({ kind: 'silent' })
-      if (order.kind === 'lapse') return
+      if (order.kind === 'nodes') return say({ kind: 'stalled' })
       links.push({ name: order.kind + (counters.at(-1) > 0 ? ' watched' : ' alone') })
       say({ kind: 'links', links })
     })`

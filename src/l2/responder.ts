@@ -65,7 +65,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   #loading: Promise<void> | undefined
   #isClosed = false
   #allNodesAlive = false
-  #cluster = 0
+  #cluster: L2ApplyOptions['cluster']
   #lacksApiServer = false
   #silent: readonly string[] = []
   /** Number of changes of the address table that were sent, and the latest one that the worker confirmed. */
@@ -111,8 +111,8 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   }
 
   async apply(addresses: readonly L2Address[], options: L2ApplyOptions = {}): Promise<void> {
-    const { allNodesAlive = false, hasOtherCandidates = false, cluster = 0 } = options
-    if (cluster !== this.#cluster) this.#thread?.order({ kind: 'cluster', cluster })
+    const { allNodesAlive = false, hasOtherCandidates = false, cluster } = options
+    if (cluster && cluster !== this.#cluster) this.#thread?.order({ kind: 'cluster', cluster })
     this.#cluster = cluster
     this.#lacksApiServer = options.lacksApiServer ?? false
     const change = this.#wanted.change(addresses, this.#generation + 1)
@@ -217,7 +217,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     })
     this.#generation += 1
     const generation = this.#generation
-    if (this.#cluster !== 0) thread.order({ kind: 'cluster', cluster: this.#cluster })
+    if (this.#cluster) thread.order({ kind: 'cluster', cluster: this.#cluster })
     thread.order({ kind: 'change', generation, put: this.#wanted.all, removed: [] })
     if (this.#allNodesAlive) thread.order({ kind: 'nodes', allAlive: true })
     this.#thread = thread

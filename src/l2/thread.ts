@@ -2,7 +2,7 @@
 // thread ended. responder.ts decides what follows from its end.
 import { Worker } from 'node:worker_threads'
 import type { PromiscuousMode } from './kernel/promiscuous-links.ts'
-import type { L2Conflict, L2Link } from './layer2.ts'
+import type { L2Cluster, L2Conflict, L2Link } from './layer2.ts'
 import type { AddressChange } from './wanted-addresses.ts'
 
 /** The limits keep a memory leak in the worker from taking the memory of the speaker. */
@@ -42,8 +42,7 @@ export type WorkerOrder =
   | { readonly kind: 'exclude'; readonly patterns: readonly string[] }
   /** Other nodes believed that this one was dead, and may have claimed its addresses. */
   | { readonly kind: 'announce-all' }
-  /** See `L2ApplyOptions`. */
-  | { readonly kind: 'cluster'; readonly cluster: number }
+  | { readonly kind: 'cluster'; readonly cluster: L2Cluster }
   /** The table is right, and the main thread runs again. */
   | { readonly kind: 'resume' }
   | { readonly kind: 'stop' }

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'
+import { address } from '../net/address.ts'
 import { Announcer } from './announce/announcer.ts'
 import { Gratuitous } from './announce/gratuitous.ts'
 import { Answerer, type FrameAnswer } from './answer.ts'
@@ -26,6 +27,7 @@ import {
   AddressTable,
   type AnsweringLink,
   addressEntryOf,
+  bytesOf,
   canAnswerOn,
 } from './table.ts'
 import type { WorkerData, WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
@@ -58,6 +60,7 @@ class Layer2Worker implements Disposable {
   readonly #disputes: DisputeTable
   /** The main thread hung, and has not applied its table since. */
   #isStalled = false
+  #nodeAddresses: readonly Uint8Array[] = []
   readonly #groups: MulticastGroups
   readonly #promiscuous: PromiscuousLinks
   /** The links of the latest report, as JSON. Undefined until all links are known. */
@@ -72,7 +75,7 @@ class Layer2Worker implements Disposable {
     const counters = new FrameCounters(settings.counters)
     this.#report = report
     const disputes = new DisputeTable({
-      isProxy: openProxyCheck(),
+      isProxy: openProxyCheck(() => this.#nodeAddresses),
       isStalled: () => this.#noteStall(counters),
       skipsProbe: settings.skipsProbe,
       epochMs: performance.timeOrigin,
@@ -121,11 +124,14 @@ class Layer2Worker implements Disposable {
         this.#linkTable.exclude(parseExclusion(order.patterns))
         break
       case 'cluster':
-        this.#disputes.cluster = order.cluster
+        this.#disputes.cluster = order.cluster.mark
+        this.#nodeAddresses = order.cluster.nodeAddresses.map((text) => bytesOf(address(text)))
         return
       case 'resume':
         this.#isStalled = false
-        return
+        // The socket may have had no room for the claims of that time.
+        this.#gratuitous.handle({ kind: 'announce-all' })
+        break
       case 'announce-all':
         this.#links.admission.requestAnnounceAll(performance.now())
         break

@@ -32,8 +32,8 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
   }
   const giveAddress = (netns: Netns, address: string) =>
     netns.ip(`address add ${address} dev eth0${address === V6 ? ' nodad' : ''}`)
-  const ownNew = (node: Netns, address: string) =>
-    startResponding(node, { addresses: [[address]], lastOwner: 'none', rank: 1 })
+  const ownNew = (node: Netns, address: string, nodeAddresses: string[] = []) =>
+    startResponding(node, { addresses: [[address]], lastOwner: 'none', rank: 1, nodeAddresses })
   const announces = (one: Responding) =>
     eventually(async () => {
       const { counters, conflicts, frames } = await one.state()
@@ -97,7 +97,10 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
     })
 
     test(`a gateway of another routing table answers as a proxy, and the node takes the address: ${family}`, async () => {
-      const { node, other } = await lanWithGateway(gateway)
+      const { node, other } = await lanWithGateway(
+        gateway,
+        address === V4 ? '198.51.100.0/24' : 'default',
+      )
       await other.sysctl({ 'ipv6/conf/eth0/proxy_ndp': 1, 'ipv6/neigh/eth0/proxy_delay': 0 })
       await other.ip(`neigh add proxy ${V6} dev eth0`)
       // The proxy ARP of Linux ignores probes. With the address it answers them, as other routers do.
@@ -110,7 +113,7 @@ suite('third parties on layer 2', { skip: skipOutsideCi(missing), concurrency: t
       const pods = address === V4 ? '10.244.2.0/24' : 'fd00:244:2::/64'
       const { node, other, mac } = await lanWithGateway(gateway, pods)
       await giveAddress(other, address)
-      await using one = await ownNew(node, address)
+      await using one = await ownNew(node, address, [gateway])
       await yieldsTo(one, mac)
     })
 

@@ -121,7 +121,8 @@ export class FakeLayer2 extends EventEmitter implements Layer2 {
   }
 
   async apply(addresses: readonly L2Address[], others: L2ApplyOptions = {}): Promise<void> {
-    this.others = others
+    const { cluster: _, lacksApiServer: __, ...ofNodes } = others
+    this.others = ofNodes
     if (addresses.length > 0) await this.start()
     this.answered = addresses.map(({ address, interfaces }) =>
       [address.text, ...(interfaces.length > 0 ? ['on', ...interfaces] : [])].join(' '),

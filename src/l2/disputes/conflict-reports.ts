@@ -3,7 +3,12 @@
 import type { L2Conflict } from '../layer2.ts'
 import { macText } from '../wire/bytes.ts'
 import type { LanDecision, OwnStanding } from './decide.ts'
-import { isDeaf, isWaiting, type ObservedDispute, type ObservedRival } from './observations.ts'
+import {
+  isDeaf,
+  isWaitingSpeaker,
+  type ObservedDispute,
+  type ObservedRival,
+} from './observations.ts'
 import { areOfTwoClusters } from './rank.ts'
 
 /** A node that was cut off claims every address when it is back, and gives them up in less time. */
@@ -47,11 +52,11 @@ export class ConflictReports {
       this.end(rival)
       return
     }
-    // Clients reach only one machine while one of the two is silent, so these count once.
-    const isSettled = conflict.isSilent || isWaiting(rival)
+    // Clients reach only one machine while one of the two is silent, so only the silent side counts, and only once.
+    const isSettled = conflict.isSilent || isWaitingSpeaker(rival)
     const isDue = !last || (!isSettled && rival.frames > 0 && now >= last.at + REPORT_AGAIN_MS)
     if (!isDue && JSON.stringify(last.conflict) === JSON.stringify(conflict)) return
-    const frames = isSettled ? Number(!last) : rival.frames
+    const frames = isSettled ? Number(!last && !isWaitingSpeaker(rival)) : rival.frames
     const report = { kind: 'conflict', conflict, frames, slot: decided.dispute.entry.slot } as const
     rival.frames = 0
     this.#reported.set(rival, { ...report, at: now })
@@ -87,14 +92,14 @@ function isConflict(rival: ObservedRival, { dispute, own, decision }: DecidedDis
     return decision.rival === rival && (hasLasted || decision.because === 'hadItFirst')
   }
   if (!dispute.isAnswering) return false
-  if (isWaiting(rival)) return areOfTwoClusters(rival.rank, own.rank)
+  if (isWaitingSpeaker(rival)) return areOfTwoClusters(rival.rank, own.rank)
   return hasLasted || (isDeaf(rival) && claimedAt >= since + LASTING_MS)
 }
 
 function causeOf(rival: ObservedRival, own: OwnStanding): Pick<L2Conflict, 'isSpeaker' | 'cause'> {
   if (!rival.rank) return {}
   if (areOfTwoClusters(rival.rank, own.rank)) {
-    return { cause: isWaiting(rival) ? 'waitingCluster' : 'otherCluster' }
+    return { cause: isWaitingSpeaker(rival) ? 'waitingCluster' : 'otherCluster' }
   }
   return isDeaf(rival) ? { isSpeaker: true, cause: 'deafSpeaker' } : { isSpeaker: true }
 }

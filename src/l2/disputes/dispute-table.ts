@@ -11,6 +11,7 @@ import { decideOnLan, type LanDecision, MOVE_MS, type OwnStanding } from './deci
 import {
   forgottenAt,
   type HeardFrame,
+  isDeaf,
   newRival,
   type ObservedDispute,
   type ObservedRival,
@@ -61,7 +62,7 @@ interface Row extends ObservedDispute {
 }
 
 export class DisputeTable {
-  /** As in `L2ApplyOptions`. */
+  /** The mark of `L2Cluster`. */
   cluster = 0
   /** When to call `tick`. */
   nextAt = Infinity
@@ -245,7 +246,9 @@ export class DisputeTable {
         this.#wake(row, decision.until)
         return
       case 'misled': {
-        const kind = row.misled?.by ? 'defend' : 'announce'
+        // A rival that is gone will not react, so a whole burst can make up for lost frames.
+        const by = row.misled?.by
+        const kind = by && (by.presence !== 'absent' || isDeaf(by)) ? 'defend' : 'announce'
         this.effects.push({ kind, address: entry.address.text, index: link.index })
       }
     }

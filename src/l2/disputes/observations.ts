@@ -60,7 +60,7 @@ export const newRival = (mac: Mac, now: number): ObservedRival => ({
 export const isDeaf = ({ emptyClaims }: ObservedRival): boolean => emptyClaims >= 2
 
 /** It is elected for the address, too, and stays silent. */
-export const isWaiting = ({ rank, presence }: Rival): boolean =>
+export const isWaitingSpeaker = ({ rank, presence }: Rival): boolean =>
   presence === 'absent' && rank !== undefined && saysSilent(rank)
 
 /** Returns true if the frame proves that the rival has the address. */
@@ -167,6 +167,6 @@ export function observeBroadcast(
 export function forgottenAt(dispute: Dispute, rival: ObservedRival, now: number): number {
   if (rival.presence !== 'absent') return Infinity
   if (mayReturn(dispute, rival, now)) return dispute.cameLaterUntil
-  if (isWaiting(rival)) return rival.heardAt + WAITING_MS
+  if (isWaitingSpeaker(rival)) return rival.heardAt + WAITING_MS
   return rival.emptyClaims > 0 ? rival.heardAt + QUIET_MS : rival.checkedAt + ABSENT_MS
 }

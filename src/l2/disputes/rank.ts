@@ -20,7 +20,7 @@ export interface Tenure {
   readonly cameLater: boolean
   readonly isSilent: boolean
   readonly sinceSeconds: number
-  /** As in `L2ApplyOptions`. */
+  /** The mark of `L2Cluster`. */
   readonly cluster: number
 }
 

@@ -10,27 +10,27 @@ const READ_AGAIN_MS = 1_000
 
 /**
  * Returns a function that says whether the answer of a machine leaves open that the address is in use. That holds for
- * routers, which may have proxy ARP or proxy NDP, and for all nodes if kube-proxy runs in IPVS mode without strictARP.
+ * gateways, which may have proxy ARP or proxy NDP, and for all nodes if kube-proxy runs in IPVS mode without strictARP.
  */
-export function openProxyCheck(): (mac: Mac, entry: AddressEntry) => boolean {
+export function openProxyCheck(
+  nodeAddresses: () => readonly Uint8Array[],
+): (mac: Mac, entry: AddressEntry) => boolean {
   let readAt = Number.NEGATIVE_INFINITY
   let doAllNodes = false
   let gateways = new Gateways()
   return (mac, { address, bytes }) => {
     if (performance.now() >= readAt + READ_AGAIN_MS) {
       doAllNodes = lacksStrictArp()
-      gateways = readGateways()
+      gateways = readGateways(nodeAddresses())
       readAt = performance.now()
     }
     if (gateways.hasAddress(bytes)) return false
-    // The owner of an IPv6 address sets the flag Override (RFC 4861 §7.2.4), and the caller then asks no further.
-    if (address.family === 6) return gateways.hasMac(mac)
-    return gateways.isRouter(mac) || doAllNodes
+    return gateways.hasMac(mac) || (doAllNodes && address.family === 4)
   }
 }
 
-function readGateways(): Gateways {
-  const gateways = new Gateways()
+function readGateways(nodeAddresses: readonly Uint8Array[]): Gateways {
+  const gateways = new Gateways(nodeAddresses)
   for (const what of ['routes', 'neighbors'] as const) {
     for (const datagram of readDump(encodeGatewayDump(what))) gateways.read(datagram)
   }

@@ -76,17 +76,3 @@ test('an interface has the routes of its own table that need no gateway', () => 
     assert.equal(mayChangeLinkRoutes(bytes, [2]), concernsSecond)
   }
 })
-
-for (const [routes, lengths, isRouter] of [
-  ['the default route', [0], true],
-  ['the network of a site', [16], true],
-  ['a wide route among narrow ones', [24, 8, 24], true],
-  ['the Pods of a node', [24, 26, 32], false],
-] as const) {
-  test(`the next hop of ${routes} is ${isRouter ? 'a' : 'no'} router`, () => {
-    const gateways = new Gateways()
-    for (const length of lengths) gateways.read(routeOf(length, attribute(5, V4)))
-    gateways.read(Uint8Array.from(neighbor(V4, 1)))
-    assert.equal(gateways.isRouter(1), isRouter)
-  })
-}

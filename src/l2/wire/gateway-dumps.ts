@@ -42,49 +42,43 @@ export function encodeGatewayDump(what: GatewayDump): Uint8Array {
   return bytes
 }
 
-/** The Pods of one node have at most a /20 or a /64. By the address family of the route. */
-const POD_PREFIX_MIN: Readonly<Record<number, number>> = { 2: 20, 10: 64 }
-
-/** The next hops of all routes. A CNI without tunnels makes every other node one, so only a wider route shows a router. */
 export class Gateways {
-  /** Each with whether it is a router. */
-  readonly #addresses = new Map<string, boolean>()
+  readonly #addresses = new Set<string>()
   readonly #macs = new Set<Mac>()
-  readonly #routerMacs = new Set<Mac>()
+  readonly #nodes: ReadonlySet<string>
+
+  /** A CNI without tunnels makes every other node a next hop, but no gateway. */
+  constructor(nodeAddresses: readonly Uint8Array[] = []) {
+    this.#nodes = new Set(nodeAddresses.map(keyOf))
+  }
 
   /** Takes the datagrams of the routes first, then those of the neighbors. */
   read(datagram: Uint8Array): void {
     for (const message of recordsIn(datagram)) {
       const attributes = recordsIn(message.subarray(HEAD_BYTES))
-      if (message[4] === RTM_NEWROUTE) {
-        this.#readNextHops(attributes, message[17]! < (POD_PREFIX_MIN[message[16]!] ?? 0))
-      }
+      if (message[4] === RTM_NEWROUTE) this.#readNextHops(attributes)
       if (message[4] === RTM_NEWNEIGH) this.#readNeighbor(attributes)
     }
   }
 
   hasAddress = (address: Uint8Array): boolean => this.#addresses.has(keyOf(address))
   hasMac = (mac: Mac): boolean => this.#macs.has(mac)
-  isRouter = (mac: Mac): boolean => this.#routerMacs.has(mac)
 
-  #readNextHops(attributes: readonly Uint8Array[], isWide: boolean): void {
+  #readNextHops(attributes: readonly Uint8Array[]): void {
     // The address family comes before an IPv6 gateway of an IPv4 route.
     const address =
       findValue(attributes, RTA_GATEWAY) ?? findValue(attributes, RTA_VIA)?.subarray(2)
-    if (address && (isWide || !this.hasAddress(address)))
-      this.#addresses.set(keyOf(address), isWide)
+    if (address && !this.#nodes.has(keyOf(address))) this.#addresses.add(keyOf(address))
     const hops = findValue(attributes, RTA_MULTIPATH)
     for (const hop of hops ? recordsIn(hops) : []) {
-      this.#readNextHops(recordsIn(hop.subarray(NEXT_HOP_BYTES)), isWide)
+      this.#readNextHops(recordsIn(hop.subarray(NEXT_HOP_BYTES)))
     }
   }
 
   #readNeighbor(attributes: readonly Uint8Array[]): void {
     const address = findValue(attributes, NDA_DST)
     const mac = findValue(attributes, NDA_LLADDR)
-    if (!address || mac?.length !== 6 || !this.hasAddress(address)) return
-    this.#macs.add(readMac(mac, 0))
-    if (this.#addresses.get(keyOf(address))) this.#routerMacs.add(readMac(mac, 0))
+    if (address && mac?.length === 6 && this.hasAddress(address)) this.#macs.add(readMac(mac, 0))
   }
 }
 

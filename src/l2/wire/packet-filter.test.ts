@@ -46,10 +46,10 @@ function arp(operation: number, change: readonly [at: number, value: number] = [
 }
 
 for (const [name, bytes, type, accepted] of [
-  ['a request to all', arp(1), PACKET_BROADCAST, 64],
-  ['a request to this host', arp(1), PACKET_HOST, 64],
-  ['a reply to this host', arp(2), PACKET_HOST, 64],
-  ['an announcement as a reply to all', arp(2), PACKET_BROADCAST, 64],
+  ['a request to all', arp(1), PACKET_BROADCAST, 72],
+  ['a request to this host', arp(1), PACKET_HOST, 72],
+  ['a reply to this host', arp(2), PACKET_HOST, 72],
+  ['an announcement as a reply to all', arp(2), PACKET_BROADCAST, 72],
   ['a request to another host, or of a VLAN without interface', arp(1), PACKET_OTHERHOST, 0],
   ['a request to a multicast group', arp(1), PACKET_MULTICAST, 0],
   ['RARP', arp(3), PACKET_BROADCAST, 0],

@@ -12,8 +12,6 @@ const RESTART_STEP_MIN = 5
 const REFUTED_WITHIN_MS = 5_000
 /** By then, a member that was cut off knows better. */
 const RETURNING_MS = 5_000
-/** The members pass one death on for about so long. */
-const SAME_NEWS_MS = 3_000
 const FIRST_HOLD_MS = 60_000
 const MAX_HOLD_MS = 600_000
 
@@ -104,16 +102,12 @@ export function tellMissedDeath(
 }
 
 /**
- * Reports that other members believe this one dead. It counts even if this member has refuted that incarnation already, and
- * again some seconds later: a node that receives but cannot send hears of its death long before it returns.
- * A mere suspicion does not count: it moves no address.
+ * Reports that other members believe this one dead, once for each incarnation. It counts even if this member
+ * has refuted that incarnation already. A mere suspicion does not count: it moves no address.
  */
 export function noteOwnDeath(ring: GossipRing, incarnation: number, now: number): void {
-  const { calledDead, calledDeadAt } = ring
-  if (ring.phase !== 'up' || incarnation < calledDead) return
-  if (incarnation === calledDead && now < calledDeadAt + SAME_NEWS_MS) return
+  if (ring.phase !== 'up' || incarnation <= ring.calledDead) return
   ring.calledDead = incarnation
-  ring.calledDeadAt = now
   // This member was cut off. The nodes that it suspected meanwhile can refute it only now.
   for (const { suspicion } of ring.suspected.values()) suspicion!.startedAt = now
   // Its kernel finds the hardware addresses of the others again one by one, within a second or two.

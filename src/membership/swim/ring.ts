@@ -170,8 +170,6 @@ export interface GossipRing {
   incarnation: number
   /** The highest incarnation of this member that others called dead. Ignores those before its start. */
   calledDead: number
-  /** When it heard of that death. Infinity: the death is that of an earlier process. */
-  calledDeadAt: number
   /** memberlist's awareness: how badly this member's own probes go. 0 is healthy. */
   health: number
   seqNo: number
@@ -223,7 +221,6 @@ export function openRing(options: GossipRingOptions): GossipRing {
     isRejected: false,
     incarnation,
     calledDead: incarnation - 1,
-    calledDeadAt: Infinity,
     health: 0,
     seqNo: 0,
     ranAt: Number.NEGATIVE_INFINITY,

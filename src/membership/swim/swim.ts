@@ -138,7 +138,6 @@ function start(ring: GossipRing, now: number): void {
     // The others ignore the incarnation with which this member left.
     raiseIncarnation(ring)
     ring.calledDead = ring.incarnation - 1
-    ring.calledDeadAt = Infinity
   }
   const { probeIntervalMs, pushPullIntervalMs } = ring.timing
   ring.phase = 'up'

@@ -22,7 +22,7 @@ import type { SpeakerContact } from '../../report/speaker-contacts.ts'
 import { repeatEvery } from '../../tasks/repeat.ts'
 import { runInTurns, type Steps } from '../../tasks/steps.ts'
 import { type ApiEdge, ApiStanding, lacksApiServer } from './api-standing.ts'
-import { clusterMarkOf } from './cluster-mark.ts'
+import { l2ClusterOf } from './cluster-mark.ts'
 import type { Gossip } from './gossip.ts'
 import { LastOwners } from './last-owners.ts'
 import type { OwnershipEdge } from './layer2-ownership.ts'
@@ -99,7 +99,9 @@ export class Layer2Loop {
   readonly #api: ApiStanding | undefined
   #knowledge: SpeakerKnowledge = {}
   readonly #knowledgeTimer: Disposable | undefined
+  readonly #clusterOf = memoize(l2ClusterOf)
   readonly #withoutSilent = memoize(withoutSilent)
+  #cluster: L2ApplyOptions['cluster']
   #silent: ReadonlySet<string> | undefined
   #state: Layer2State | undefined
 
@@ -203,7 +205,7 @@ export class Layer2Loop {
       ...this.#electorate(),
     }
     const plan = await runInTurns(planOf(world), nextTurn)
-    const options = plan.l2 ? applyOptionsIn(world) : {}
+    const options = plan.l2 ? this.#applyOptionsIn(world) : {}
     const waiting = plan.l2 ? waitingAddresses(world) : []
     const { gateways } = world
     const input = {
@@ -289,6 +291,25 @@ export class Layer2Loop {
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }
 
+  /** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
+  #applyOptionsIn({
+    nodes,
+    members,
+    namespaces,
+    namespace,
+    lacksApiServer,
+  }: L2World): L2ApplyOptions {
+    const uid = namespaces.get(namespace)?.metadata.uid
+    this.#cluster = keepIdentity(this.#cluster, this.#clusterOf(uid, nodes))
+    return {
+      allNodesAlive:
+        !members || (nodes.size > 0 && nodes.keys().every((name) => members.has(name))),
+      hasOtherCandidates: (members?.size ?? 0) > 1,
+      cluster: this.#cluster,
+      lacksApiServer,
+    }
+  }
+
   async #answer(world: L2World, plan: Layer2Decisions, options: L2ApplyOptions): Promise<void> {
     const { l2, gossip } = this.#options
     const { node, members } = world
@@ -352,12 +373,3 @@ const waitingAddresses = ({ unconfirmed, services }: L2World): string[] =>
     const service = wait === 'both' ? services.get(key) : undefined
     return (service && allocatedAddresses(service)?.map(({ text }) => text)) ?? []
   })
-
-/** Without Node objects it is unknown whether every node is alive. Without gossip no node takes over. */
-function applyOptionsIn(world: L2World): L2ApplyOptions {
-  const { nodes, members, lacksApiServer = false } = world
-  const own = { cluster: clusterMarkOf(world), lacksApiServer }
-  if (!members) return { ...own, allNodesAlive: true, hasOtherCandidates: false }
-  const allNodesAlive = nodes.size > 0 && nodes.keys().every((name) => members.has(name))
-  return { ...own, allNodesAlive, hasOtherCandidates: members.size > 1 }
-}

@@ -21,6 +21,7 @@ class FakeRing extends EventEmitter implements SpeakerRing {
   /** Nodes with a speaker of 0.4.0. */
   withoutEvidence: readonly string[] = []
   published = ''
+  isCutOff = () => false
   isMember = false
   isWatching = true
 

@@ -17,6 +17,7 @@ import {
 /** The part of `Members` that this file uses. */
 export interface SpeakerRing {
   alive(): ReadonlySet<string>
+  isCutOff(): boolean
   list(): readonly RingRow[]
   join(addresses: readonly string[]): void
   on(event: 'change' | 'revived', listener: () => void): unknown
@@ -70,6 +71,9 @@ const MEET_MS = 3_000
  */
 const MUTE_MS = 2_000
 
+/** A busy node takes itself for cut off for shorter times. */
+const CUT_OFF_MS = 1_000
+
 export interface RingViewOptions {
   readonly meetMs?: number
   readonly muteMs?: number
@@ -107,7 +111,8 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #isMute = false
   #hasMet = false
   #isCutOff = false
-  #livingCount = 0
+  /** The other members that this one hears, and since when that is at most half of them. */
+  #contact = { heard: 0, fewSince: Infinity }
   /** Living speakers. Undefined after a change of the ring. */
   #living: readonly RingRow[] | undefined
   #contacts: readonly SpeakerContact[] = []
@@ -315,20 +320,27 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     if (this.#hasMet) return
     this.#hasMet = true
     this.#isCutOff = this.#reachesFew()
-    this.#livingCount = this.#livingRows().length
+    this.#noteContact()
     this.#publish()
     this.emit('change')
   }
 
   #reportChange(): void {
     const wasCutOff = this.#isCutOff
-    const hasGrown = this.#livingRows().length > this.#livingCount
     this.#isCutOff = this.#reachesFew()
-    this.#livingCount = this.#livingRows().length
     this.emit('change')
-    // The LAN may have missed this node's announcements, too, and the others need not tell it of its death.
-    if (wasCutOff && hasGrown) this.emit('revived')
+    this.#noteContact()
     if (wasCutOff && !this.#isCutOff) this.emit('regained')
+  }
+
+  /** The LAN may have missed the announcements of a node that was cut off, and no member has to tell it so. */
+  #noteContact(): void {
+    const now = performance.now()
+    const before = this.#contact
+    const heard = this.#ring.isCutOff() ? 0 : this.#livingRows().length - 1
+    const hearsFew = heard === 0 || this.#isCutOff
+    this.#contact = { heard, fewSince: hearsFew ? Math.min(before.fewSince, now) : Infinity }
+    if (heard > before.heard && now >= before.fewSince + CUT_OFF_MS) this.emit('revived')
   }
 
   /** True when at most half of the other speakers are alive. Speakers that left on purpose do not count. */

@@ -36,6 +36,7 @@ export interface NodeOptions extends Omit<L2Options, 'log' | 'entry'> {
   /** The rank for all addresses, the lower the better. */
   readonly rank?: number
   readonly lastOwner?: LastOwner
+  readonly nodeAddresses?: readonly string[]
 }
 
 const {
@@ -45,6 +46,7 @@ const {
   hasOtherCandidates = false,
   rank,
   lastOwner,
+  nodeAddresses = [],
   ...options
 } = JSON.parse(process.argv[2] ?? '{}') as NodeOptions
 const log = openLog('info')
@@ -116,7 +118,7 @@ async function apply(all: readonly Announced[]): Promise<void> {
       ...(rank !== undefined && { rank: new Uint8Array(RANK_BYTES).fill(rank) }),
       ...(lastOwner && { lastOwner }),
     })),
-    { allNodesAlive, hasOtherCandidates },
+    { allNodesAlive, hasOtherCandidates, cluster: { mark: 0, nodeAddresses } },
   )
 }
 

@@ -4,7 +4,7 @@ import { type Claim, holdersIn } from '../../../src/kube/cluster/service-reports
 import type { Holders, OwnershipMode } from '../../../src/reconciler/speaker/election/l2-world.ts'
 import * as build from '../../support/build.ts'
 import type { Lan } from './lan.ts'
-import { SimNode, type SpeakerVersion } from './node.ts'
+import { SimNode, type SpeakerVersion, serviceKeyOf } from './node.ts'
 
 export interface SimService {
   readonly address: string
@@ -26,9 +26,6 @@ export interface SimClusterOptions {
   readonly mode: OwnershipMode
   readonly versions: readonly SpeakerVersion[]
 }
-
-const nameOf = (address: string): string => `s-${address.replaceAll(/\W+/g, '-')}`
-export const serviceKeyOf = (address: string): string => `default/${nameOf(address)}`
 
 export class SimCluster {
   readonly mode: OwnershipMode
@@ -56,7 +53,8 @@ export class SimCluster {
   put(service: SimService): void {
     const { address, isLocal, pods } = service
     const { world, services } = this.objects
-    const [name, key] = [nameOf(address), serviceKeyOf(address)]
+    const key = serviceKeyOf(address)
+    const name = key.split('/')[1]!
     const spec = { externalTrafficPolicy: isLocal ? 'Local' : 'Cluster' }
     const object = world.services.get(key) ?? build.service(name, spec, { ips: [address] })
     const endpoints = pods.map((nodeName, at) => ({ nodeName, addresses: [`10.244.0.${at + 1}`] }))

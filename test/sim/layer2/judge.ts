@@ -1,9 +1,8 @@
 // The rules of layer 2, judged from the caches of clients and from the wire. No rule asks a speaker what it has decided.
 import { type Mac, macText } from '../../../src/l2/wire/bytes.ts'
-import { serviceKeyOf } from './cluster.ts'
 import { Client } from './lan.ts'
 import { Limits } from './limits.ts'
-import type { SimNode } from './node.ts'
+import { type SimNode, serviceKeyOf } from './node.ts'
 import type { Site } from './site.ts'
 
 /** The rules hold from this time after a fault was detectable. */

@@ -1,7 +1,6 @@
 // The cases in which a rule does not hold: no speaker knows enough, or the machine at fault is not today's Ferrule.
 // docs/design.md#limits-of-the-rules names them. The judge counts each use, so that none can grow unnoticed.
 import type { Mac } from '../../../src/l2/wire/bytes.ts'
-import { serviceKeyOf } from './cluster.ts'
 import type { SimNode } from './node.ts'
 import type { Site } from './site.ts'
 
@@ -47,7 +46,7 @@ export class Limits {
       state?.conflicts.some((some) => some.address === address && some.isSilent)
     if (later.some((node) => isSilent(node) && later.every((other) => hears(other, node))))
       this.#known.add(address)
-    const takers = later.filter((node) => hasStatus(node, address))
+    const takers = later.filter((node) => node.answersFor(address))
     if (takers.length === 0 || this.#lost.has(address)) return
     if (takers.some(({ hasLink }) => !hasLink))
       this.#lost.set(address, 'a node cannot hear the first machine')
@@ -55,7 +54,7 @@ export class Limits {
     else if (later === cluster.nodes) {
       if (this.#site.faults.some((name) => name !== 'earlierMachine'))
         this.#lost.set(address, 'the next owner cannot know of the conflict')
-    } else if (!cluster.nodes.some((node) => works(node) && hasStatus(node, address))) {
+    } else if (!cluster.nodes.some((node) => works(node) && node.answersFor(address))) {
       this.#lost.set(address, 'the second cluster found the address free')
     }
   }
@@ -69,10 +68,15 @@ export class Limits {
   }
 
   #ofStrangers(address: string, { cached }: ClientsView): string | undefined {
-    const { machines, lan } = this.#site
+    const { machines, lan, faults, cluster } = this.#site
     const { machine, isFirst } = machines.get(address) ?? {}
     if (machine && !machine.hasLeft && !isFirst) {
       if (machine.reaction === 'announcement') return 'a later machine always defends'
+      const hasRestarted =
+        faults.some((name) => /restart|crash/.test(name)) &&
+        faults.filter((name) => /restart/.test(name) || OF_THE_RING.test(name)).length > 1
+      if (hasRestarted && !cluster.nodes.some((node) => works(node) && node.answersFor(address)))
+        return 'no speaker remembers who was first'
       if (lan.suppresses !== 'none' && cached !== machine.mac)
         return 'the switch learns from a later machine'
     }
@@ -86,7 +90,7 @@ export class Limits {
       objects.services.get(address) !== cluster.objects.services.get(address)
     if (working.every((node) => !node.reachesApi) && working.some(isOld))
       return 'all objects are old'
-    if (working.some((node) => this.#unaware.has(node) && hasStatus(node, address)))
+    if (working.some((node) => this.#unaware.has(node) && node.answersFor(address)))
       return 'a lone node cannot see its link return'
     if (
       lan.stripsPadding &&
@@ -109,9 +113,9 @@ export class Limits {
     if (!old || faults.every((name) => EVERYDAY.test(name))) return undefined
     const lacksApi = cluster.nodes.some((node) => works(node) && !node.reachesApi)
     const isInvolved =
-      (cached === old.mac && works(old)) ||
+      (cached === old.mac && old.isRunning) ||
       answers.has(old.mac) ||
-      hasStatus(old, address) ||
+      old.answersFor(address) ||
       this.#hasStranger(address) ||
       lacksApi
     return isInvolved ? `a speaker of ${old.version} takes part` : undefined
@@ -127,6 +131,3 @@ const works = ({ isRunning, hasLink }: SimNode): boolean => isRunning && hasLink
 
 const hears = (node: SimNode, other: SimNode): boolean =>
   works(other) && other.reach(node.ip) === node && node.state?.members?.has(other.name) === true
-
-const hasStatus = ({ state }: SimNode, address: string): boolean =>
-  state?.plan.l2?.statuses.some(({ service }) => service === serviceKeyOf(address)) ?? false

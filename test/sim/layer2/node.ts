@@ -28,6 +28,9 @@ interface SimNodeOptions {
   readonly version: SpeakerVersion
 }
 
+export const serviceKeyOf = (address: string): string =>
+  `default/s-${address.replaceAll(/\W+/g, '-')}`
+
 const METRICS = { timePass: (pass: () => unknown) => pass() } as unknown as Metrics
 
 export class SimNode extends Host {
@@ -44,6 +47,8 @@ export class SimNode extends Host {
   watchResumesAt = 0
   state: Layer2State | undefined
   onLog: (fields: unknown, message?: string) => void = () => {}
+  /** Address → the end of its announcements. */
+  readonly #ownedByMetalLb = new Map<string, number>()
   #speaker: { wake(): void; leave(): void } | undefined
 
   constructor(lan: Lan, { cluster, id, name, version }: SimNodeOptions) {
@@ -64,6 +69,13 @@ export class SimNode extends Host {
 
   get isRunning(): boolean {
     return this.#speaker !== undefined && this.main.resumesAt <= this.lan.clock.now
+  }
+
+  /** By the speaker's own word. */
+  answersFor(address: string): boolean {
+    const statuses = this.state?.plan.l2?.statuses ?? []
+    const key = serviceKeyOf(address)
+    return this.#ownedByMetalLb.has(address) || statuses.some(({ service }) => service === key)
   }
 
   /** Call it when the objects have changed. */
@@ -104,6 +116,7 @@ export class SimNode extends Host {
 
   override kill(): void {
     super.kill()
+    this.#ownedByMetalLb.clear()
     this.#speaker = undefined
     this.state = undefined
   }
@@ -203,8 +216,7 @@ export class SimNode extends Host {
       fastDetector: false,
       log: this.#log,
     })
-    /** Address → the end of its announcements. */
-    const owned = new Map<string, number>()
+    const owned = this.#ownedByMetalLb
     const announce = (address: string) => lan.say({ kind: 'announcement', address, from })
     let seen: ObjectsCopy['services'] = new Map()
     const wake = (hasRingChanged = false) => {

@@ -34,7 +34,7 @@ export class LanNode extends Host {
       () => new PRODUCTS.today.Layer2Worker(all, (report) => this.#note(report)),
     )
     this.#order = (order) => this.worker.run(() => worker.handle(order))
-    this.#order({ kind: 'cluster', cluster })
+    this.#order({ kind: 'cluster', cluster: { mark: cluster, nodeAddresses: [] } })
     lan.clock.runUntil(lan.clock.now)
   }
 
