@@ -337,7 +337,7 @@ test('the answer to a speaker carries the rank, and the answer to a client does 
     const bytes = new Uint8Array(128)
     const length = writeNdp(bytes, 0, SOLICITATION, hasRank ? asking : undefined)
     const { length: replied, rank } = answerer.ndp({ ...frameOf(bytes, 2, 0), length }, reply)
-    assert.deepEqual(rank, hasRank ? asking : undefined)
+    assert.deepEqual(rank?.subarray(0, RANK_BYTES), hasRank ? asking : undefined)
     assert.equal(readNdpRank({ ...frameOf(reply.bytes), length: replied }, heard), hasRank)
   }
   assert.deepEqual(heard, own)

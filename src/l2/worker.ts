@@ -76,7 +76,7 @@ class Layer2Worker implements Disposable {
     this.#report = report
     const disputes = new DisputeTable({
       isProxy: openProxyCheck(() => this.#nodeAddresses),
-      isStalled: () => this.#noteStall(counters),
+      isStalled: () => this.#isStalled || isMainThreadHung(counters),
       skipsProbe: settings.skipsProbe,
       epochMs: performance.timeOrigin,
     })
@@ -129,6 +129,7 @@ class Layer2Worker implements Disposable {
         return
       case 'resume':
         this.#isStalled = false
+        this.#disputes.decideAgain()
         // The socket may have had no room for the claims of that time.
         this.#gratuitous.handle({ kind: 'announce-all' })
         break
@@ -141,13 +142,11 @@ class Layer2Worker implements Disposable {
     if (this.#reportedLinks !== undefined) this.#readLinks()
   }
 
-  /** This node cannot learn which addresses it still has before its main thread has applied a table. */
-  #noteStall(counters: FrameCounters): boolean {
-    if (!this.#isStalled && isMainThreadHung(counters)) {
-      this.#isStalled = true
-      this.#report({ kind: 'stalled' })
-    }
-    return this.#isStalled
+  /** Another node takes over. This one cannot learn which addresses it still has before its main thread has applied a table. */
+  #noteStall(counters: FrameCounters): void {
+    if (this.#isStalled || !isMainThreadHung(counters)) return
+    this.#isStalled = true
+    this.#report({ kind: 'stalled' })
   }
 
   [Symbol.dispose](): void {
@@ -157,7 +156,10 @@ class Layer2Worker implements Disposable {
 
   #openSockets(counters: FrameCounters, stack: DisposableStack) {
     const answerer = new Answerer(this.#state)
-    const onClaim = (answer: FrameAnswer, index: number) => this.#claim(answer, index)
+    const onClaim = (answer: FrameAnswer, index: number) => {
+      this.#noteStall(counters)
+      this.#claim(answer, index)
+    }
     const onArp = (frame: Frame) => this.#hearOwn(frame, readArpSender(frame))
     const onNdp = (frame: Frame) => this.#hearOwn(frame, 0)
     const note = (message: string) => this.#report({ kind: 'note', level: 'info', message })

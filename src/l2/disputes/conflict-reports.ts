@@ -87,7 +87,7 @@ function conflictWith(rival: ObservedRival, decided: DecidedDispute): SeenConfli
 function isConflict(rival: ObservedRival, { dispute, own, decision }: DecidedDispute): boolean {
   const { presence, since, answeredAt, claimedAt } = rival
   const hasLasted = presence === 'present' && answeredAt >= since + LASTING_MS
-  if (decision.action === 'silent') {
+  if (decision.action === 'silent' && decision.because !== 'stalled') {
     // The next owner must know at once that the address is taken (last-owners.ts).
     return decision.rival === rival && (hasLasted || decision.because === 'hadItFirst')
   }

@@ -45,12 +45,10 @@ export interface OwnStanding {
   readonly isStalled: boolean
 }
 
+type SilenceReason = 'hadItFirst' | 'betterSpeaker' | 'stalled'
+
 export type LanDecision =
-  | {
-      readonly action: 'silent'
-      readonly because: 'stalled' | 'betterSpeaker' | 'hadItFirst'
-      readonly rival: Rival
-    }
+  | { readonly action: 'silent'; readonly because: SilenceReason; readonly rival: Rival }
   | { readonly action: 'probe'; readonly because: 'uncheckedRival' | 'unprobed' }
   | { readonly action: 'answer'; readonly because: 'challenged' | 'contested' }
   | { readonly action: 'answer'; readonly because: 'paced'; readonly until: number }
@@ -63,12 +61,12 @@ const AT_ONCE_MS = 5
 
 export function decideOnLan(dispute: Dispute, own: OwnStanding, now: number): LanDecision {
   const { rivals, isAnswering, probesLeft, misled } = dispute
-  const better = rivals.filter((rival) => precedes(rival, dispute, own, now))
+  const better = rivals.filter((rival) => whyBehind(rival, dispute, own, now))
   const patienceMs = isAnswering && !own.isStalled ? MOVE_MS : 0
   const rival = better.find(
     ({ presence, answeredAt, since }) => presence === 'present' && answeredAt >= since + patienceMs,
   )
-  if (rival) return { action: 'silent', because: whyYielded(rival, own), rival }
+  if (rival) return { action: 'silent', because: whyBehind(rival, dispute, own, now)!, rival }
   if (!isAnswering && better.length > 0) return { action: 'probe', because: 'uncheckedRival' }
   if (!isAnswering && probesLeft > 0) return { action: 'probe', because: 'unprobed' }
   if (better.length > 0) return { action: 'answer', because: 'challenged' }
@@ -84,20 +82,23 @@ export function decideOnLan(dispute: Dispute, own: OwnStanding, now: number): La
   return { action: 'announce', because: 'owner' }
 }
 
-/** A machine can forge a rank and silence this node. It gains nothing, because it could claim the address as well. */
-function precedes(rival: Rival, dispute: Dispute, own: OwnStanding, now: number): boolean {
-  if (rival.presence === 'absent') return false
-  if (rival.rank && own.rank) {
-    return (compareRanks(rival.rank, own.rank) || rival.mac - dispute.link.mac) < 0
+/** Undefined if this node keeps the address. A machine that forges a rank gains nothing: it could claim the address as well. */
+function whyBehind(
+  rival: Rival,
+  dispute: Dispute,
+  own: OwnStanding,
+  now: number,
+): SilenceReason | undefined {
+  if (rival.presence === 'absent') return undefined
+  if (!rival.rank || !own.rank) {
+    // RFC 5227 §2.1.1: a new address belongs to any machine that has it already.
+    if (dispute.isNew || now < dispute.cameLaterUntil) return 'hadItFirst'
+    // A speaker of MetalLB may have taken over.
+    return own.isStalled ? 'stalled' : undefined
   }
-  // RFC 5227 §2.1.1: a new address belongs to any machine that has it already. A speaker of MetalLB, which takes over
-  // from a stalled node, has no rank either.
-  return dispute.isNew || now < dispute.cameLaterUntil || own.isStalled
-}
-
-function whyYielded({ rank }: Rival, own: OwnStanding): 'stalled' | 'betterSpeaker' | 'hadItFirst' {
-  if (own.isStalled) return 'stalled'
-  return rank && !areOfTwoClusters(rank, own.rank) ? 'betterSpeaker' : 'hadItFirst'
+  if ((compareRanks(rival.rank, own.rank) || rival.mac - dispute.link.mac) > 0) return undefined
+  if (areOfTwoClusters(rival.rank, own.rank)) return 'hadItFirst'
+  return own.isStalled ? 'stalled' : 'betterSpeaker'
 }
 
 /**

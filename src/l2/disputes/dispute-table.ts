@@ -6,6 +6,7 @@ import type { AddressOnLink } from '../announce/link-queue.ts'
 import { CAME_LATER_MS, type LastOwner } from '../layer2.ts'
 import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
 import { type Mac, macText } from '../wire/bytes.ts'
+import { CheckSchedule, openTurns } from './check-schedule.ts'
 import { type ConflictReport, ConflictReports } from './conflict-reports.ts'
 import { decideOnLan, type LanDecision, MOVE_MS, type OwnStanding } from './decide.ts'
 import {
@@ -15,13 +16,10 @@ import {
   newRival,
   type ObservedDispute,
   type ObservedRival,
-  observeAbsence,
   observeBroadcast,
   observeFrame,
-  observePresence,
 } from './observations.ts'
 import { areOfTwoClusters, hasTenure, saysSilent, WORST_RANK, withTenure } from './rank.ts'
-import { RivalCheck } from './rival-check.ts'
 
 /** RFC 5227 §2.1.1 waits for seconds, which clients of a new Service would have to wait, too. */
 const FULL_PROBE = { probesLeft: 3, probeGapMs: 65 }
@@ -29,9 +27,6 @@ const FULL_PROBE = { probesLeft: 3, probeGapMs: 65 }
 const QUICK_PROBE = { probesLeft: 1, probeGapMs: 20 }
 /** When a node with more addresses dies, a probe for each would take longer than it helps. */
 const TAKEOVER_PROBES_MAX = 256
-/** Bounds the repeated checks of rivals, however many addresses are disputed. */
-const CHECKS_PER_SECOND = 200
-const EARLY_CHECK_MS = 50
 /** Bounds the memory on a LAN where an attacker invents hardware addresses. */
 const RIVALS_MAX = { usual: 8, withManyRows: 2, manyRows: 1_024 }
 
@@ -75,11 +70,9 @@ export class DisputeTable {
   /** Addresses that each interface must probe before it answers, until one interface has found them free. */
   readonly #unprobed = new Map<string, AddressEntry>()
   readonly #reports = new ConflictReports((report) => this.effects.push(report))
-  /** A rival's latest answer about any address. */
-  readonly #answeredAt = new Map<Mac, number>()
-  readonly #nextCheckAt = turns({ perSecond: CHECKS_PER_SECOND, atOnce: CHECKS_PER_SECOND })
+  readonly #checks = new CheckSchedule()
   /** The packet budget of an interface allows the probes for so many new addresses. */
-  readonly #nextProbeAt = turns({ perSecond: 5_000, atOnce: 1_000 })
+  readonly #nextProbeAt = openTurns({ perSecond: 5_000, atOnce: 1_000 })
 
   constructor(options: DisputeTableOptions) {
     this.#options = options
@@ -143,7 +136,12 @@ export class DisputeTable {
     if (this.#ignores(frame, known, before)) return
     const row = known ?? this.#open(frame)
     const rival = before ?? this.#addRival(row, newRival(frame.mac, now))
-    if (observeFrame(row, rival, frame, now)) this.#notePresence(row, rival, now)
+    if (observeFrame(row, rival, frame, now)) {
+      this.#checks.noteAnswer(row, rival, this.#rows.size, now)
+      const isOfCluster = rival.rank && !areOfTwoClusters(rival.rank, this.#standingOf(row).rank)
+      const mayBeMove = row.isAnswering && now < rival.since + MOVE_MS
+      if (isOfCluster && !mayBeMove) this.effects.push({ kind: 'split' })
+    }
     this.#settle(row, now)
   }
 
@@ -153,6 +151,11 @@ export class DisputeTable {
     if (!row) return
     observeBroadcast(row, kind, now)
     this.#settle(row, now)
+  }
+
+  /** The next tick looks at every row. */
+  decideAgain(): void {
+    for (const rows of this.#rows.values()) for (const row of rows) this.#wake(row, 0)
   }
 
   tick(now: number): void {
@@ -255,61 +258,14 @@ export class DisputeTable {
   }
 
   #runCheck(row: Row, now: number): void {
-    const { entry, link, rivals } = row
-    if (!row.check) {
-      const [next] = rivals.toSorted((a, b) => a.checkAt - b.checkAt)
-      const startAt = Math.max(next?.checkAt ?? Infinity, next?.rank ? 0 : row.quietAt)
-      if (!next || now < startAt) {
-        this.#wake(row, startAt)
-        return
-      }
-      const waitsForCluster =
-        !row.isAnswering &&
-        next.presence === 'present' &&
-        areOfTwoClusters(next.rank, this.rankOf(entry, link))
-      row.check = new RivalCheck(next, waitsForCluster, now)
-    }
-    const { check } = row
-    if (now >= check.dueAt) {
-      const to = check.step(now)
-      if (to === undefined) this.#noteAbsence(row, check, now)
-      else this.effects.push({ kind: 'probe', entry, link, to })
-    }
-    this.#wake(row, check.dueAt)
-  }
-
-  #notePresence(row: Row, rival: ObservedRival, now: number): void {
-    const wasChecked = row.check?.rival === rival
-    observePresence(row, rival, now)
-    const isEarly = now < rival.since + MOVE_MS
-    // A speaker that has lost the gossip notices it a moment after the others, and its next answer gives the address up.
-    if (isEarly && rival.rank && !row.isAnswering) {
-      const affordableMs = (1000 * this.#rows.size) / CHECKS_PER_SECOND
-      rival.checkAt = Math.min(rival.checkAt, now + Math.max(EARLY_CHECK_MS, affordableMs))
-    }
-    if (wasChecked) rival.checkAt = Math.max(rival.checkAt, this.#nextCheckAt(now))
-    if (this.#answeredAt.size > RIVALS_MAX.manyRows) this.#answeredAt.clear()
-    this.#answeredAt.set(rival.mac, now)
-    const isOfCluster =
-      rival.rank && !areOfTwoClusters(rival.rank, this.rankOf(row.entry, row.link))
-    if (isOfCluster && !(isEarly && row.isAnswering)) this.effects.push({ kind: 'split' })
-  }
-
-  #noteAbsence(row: Row, { rival, startedAt }: RivalCheck<ObservedRival>, now: number): void {
+    const { entry, link } = row
+    const { nextAt, to, lost } = this.#checks.step(row, this.rankOf(entry, link), now)
+    this.#wake(row, nextAt)
+    if (to !== undefined) this.effects.push({ kind: 'probe', entry, link, to })
+    if (!lost) return
     // Another machine may have taken the address over.
-    if (rival.presence === 'present') Object.assign(row, rival.rank ? QUICK_PROBE : FULL_PROBE)
-    observeAbsence(row, rival, now)
-    if ((this.#answeredAt.get(rival.mac) ?? Infinity) > startedAt) return
-    // The rival has answered about no address at all, so its other addresses do not wait for their turn.
-    this.#answeredAt.delete(rival.mac)
-    for (const other of this.#rowsOn(row.link.index)) {
-      const same = other.rivals.find(
-        ({ mac, presence }) => mac === rival.mac && presence === 'present',
-      )
-      if (!same) continue
-      same.checkAt = now
-      this.#wake(other, now)
-    }
+    Object.assign(row, lost.rank ? QUICK_PROBE : FULL_PROBE)
+    if (this.#checks.hurry(lost, () => this.#rowsOn(link.index), now)) this.decideAgain()
   }
 
   /** RFC 5227 §2.1: a host probes an address before it uses it. */
@@ -423,22 +379,3 @@ export class DisputeTable {
 
 const isUnprobed = (lastOwner: LastOwner): boolean =>
   lastOwner === 'none' || lastOwner === 'stranger'
-
-/** A timer for each turn would keep the thread busy. */
-const TURNS_TOGETHER_MS = 50
-
-/** Returns a function that gives the time of the next free turn, which may have passed. */
-function turns({
-  perSecond,
-  atOnce,
-}: {
-  perSecond: number
-  atOnce: number
-}): (now: number) => number {
-  const gapMs = 1000 / perSecond
-  let at = -Infinity
-  return (now) => {
-    at = Math.max(at, now - atOnce * gapMs) + gapMs
-    return Math.floor(at / TURNS_TOGETHER_MS) * TURNS_TOGETHER_MS
-  }
-}

@@ -82,7 +82,7 @@ export function observeFrame(
     return false
   }
   const isProof = kind === 'answer' && (rank !== undefined || provesAnswer(dispute, rival))
-  if (isProof || kind === 'claim' || now >= rival.checkedAt + ABSENT_MS) suspect(rival, now)
+  if (kind === 'claim' ? !isDeaf(rival) : now >= rival.checkedAt + ABSENT_MS) suspect(rival, now)
   if (kind === 'claim') {
     if (now >= rival.claimedAt + paceAgainst(rival).seriesMs) rival.defenses = 0
     rival.claimedAt = now

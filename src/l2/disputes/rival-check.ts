@@ -23,7 +23,6 @@ const PROBES = { usual: 3, ofOtherCluster: 12 }
  */
 export class RivalCheck<Other extends Rival> {
   readonly rival: Other
-  readonly startedAt: number
   /** When to call `step`. */
   dueAt: number
   readonly #probesMax: number
@@ -36,7 +35,6 @@ export class RivalCheck<Other extends Rival> {
   constructor(rival: Other, waitsForCluster: boolean, now: number) {
     const isLasting = rival.presence === 'present' && now >= rival.since + LASTING.afterMs
     this.rival = rival
-    this.startedAt = now
     this.dueAt = now
     this.#probesMax = waitsForCluster ? PROBES.ofOtherCluster : PROBES.usual
     this.#answerMs = isLasting || waitsForCluster ? LASTING.answerMs : ANSWER_MS
