@@ -25,6 +25,8 @@ export interface ApiRequest {
   readonly signal?: AbortSignal
   /** Called when the request leaves, which may be long after the call. When it throws, nothing is sent. */
   readonly beforeSending?: () => void
+  /** Called when the server has accepted the request, before the body of its answer. */
+  readonly onAccepted?: () => void
   /** Gets the time by the server's clock, if the answer has it. */
   readonly onServerTime?: (ms: number) => void
   /** A POST that creates nothing. The client may repeat it after a broken connection. */
@@ -215,6 +217,7 @@ class KubeClient implements Client {
     this.#answeredAt = performance.now()
     if (status >= 200 && status < 300) {
       this.#answered()
+      request.onAccepted?.()
       if (headers.date) request.onServerTime?.(Date.parse(headers.date))
       return body
     }

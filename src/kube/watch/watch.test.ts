@@ -382,3 +382,27 @@ test('ends a long wait when the server has answered another request', async () =
   stop.abort()
   await done
 })
+
+test('a watch that waits for its connection does not end a row of failures', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] })
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
+  const stop = new AbortController()
+  const sink = new Copy()
+  const client = {
+    onBack: () => () => {},
+    async *list() {
+      yield { items: [], resourceVersion: '1' }
+    },
+    lines() {
+      now += 5_000
+      t.mock.timers.tick(5_000)
+      throw new Error('no connection')
+    },
+  } as unknown as Client
+  const pause = async () => {
+    if (sink.failures.length === 2) stop.abort()
+  }
+  await watch({ client, selection: { path: NODES }, sink, signal: stop.signal, pause })
+  assert.deepEqual([sink.failures.length, sink.recoveredCount], [2, 0])
+})

@@ -186,10 +186,14 @@ export class Watcher {
     const rareMs = silenceMs / 10
     // For a kind without changes, only a tick can report the end of a failure.
     const everyMs = failures > 0 ? Math.min(RECOVERY_MS, rareMs) : rareMs
-    const ticker = setInterval(() => {
-      instead = this.#dispatch({ kind: 'tick' })
-      if (instead) stop.abort()
-    }, everyMs)
+    let ticker: NodeJS.Timeout | undefined
+    // Behind a firewall that drops packets, a watch takes seconds to fail, and must not count as open meanwhile.
+    const onAccepted = () => {
+      ticker = setInterval(() => {
+        instead = this.#dispatch({ kind: 'tick' })
+        if (instead) stop.abort()
+      }, everyMs)
+    }
     try {
       const query = {
         watch: 1,
@@ -200,7 +204,7 @@ export class Watcher {
         timeoutSeconds,
       }
       const both = AbortSignal.any([signal, stop.signal])
-      for await (const lines of client.lines({ path, query, signal: both })) {
+      for await (const lines of client.lines({ path, query, onAccepted, signal: both })) {
         for (const line of lines) {
           instead = this.#dispatch(parseLine(line, exact ? parseExact : JSON.parse))
           if (instead) return instead
