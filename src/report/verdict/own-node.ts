@@ -96,8 +96,9 @@ export class OwnNodeView {
   answersOf(row: OwnRow): OwnAddress[] {
     const node = this.#node
     const faulty = unansweredOfService(row, node).map(({ address }) => address)
-    // A status leaves out only the address of another node. An elected node has no status until it answers.
-    const unclaimed = this.evidence.answers.has(row.key) ? 'addressOfNode' : 'probing'
+    // A status leaves out the address of another node, and a silent slot. An elected node has no status until it answers.
+    const unclaimed =
+      this.evidence.answers.has(row.key) && !row.l2?.slots ? 'addressOfNode' : 'probing'
     return [...new Set([...answeredAddresses(row), ...faulty])].map((address) => {
       const { finding, ...found } = findAnswer(this.evidence, { node, service: row.key, address })
       const because = finding.cause && (finding.because ?? unclaimed)
