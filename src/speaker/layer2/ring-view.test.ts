@@ -355,3 +355,20 @@ test('the fast detector rests unless layer 2 is in use or a speaker takes part i
   assert.equal(ring.isWatching, true)
   view[Symbol.dispose]()
 })
+
+test('a speaker announces again after it was alone, but not after another one was away', (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
+  const { ring, view } = start()
+  let revivals = 0
+  view.on('revived', () => revivals++)
+  view.meet([])
+  const counts = ['alive', 'dead'].map((n2) => {
+    ring.become({ n1: 'alive', n2: 'alive', n3: 'alive' })
+    ring.become({ n1: 'alive', n2, n3: 'dead' })
+    now += 5_000
+    ring.become({ n1: 'alive', n2: 'alive', n3: 'alive' })
+    return revivals
+  })
+  assert.deepEqual(counts, [0, 1])
+})

@@ -111,8 +111,8 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   #isMute = false
   #hasMet = false
   #isCutOff = false
-  /** The other members that this one hears, and since when that is at most half of them. */
-  #contact = { heard: 0, fewSince: Infinity }
+  /** Infinity while this speaker hears other members. */
+  #aloneSince = Infinity
   /** Living speakers. Undefined after a change of the ring. */
   #living: readonly RingRow[] | undefined
   #contacts: readonly SpeakerContact[] = []
@@ -336,11 +336,10 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   /** The LAN may have missed the announcements of a node that was cut off, and no member has to tell it so. */
   #noteContact(): void {
     const now = performance.now()
-    const before = this.#contact
-    const heard = this.#ring.isCutOff() ? 0 : this.#livingRows().length - 1
-    const hearsFew = heard === 0 || this.#isCutOff
-    this.#contact = { heard, fewSince: hearsFew ? Math.min(before.fewSince, now) : Infinity }
-    if (heard > before.heard && now >= before.fewSince + CUT_OFF_MS) this.emit('revived')
+    const isAlone = this.#ring.isCutOff() || this.#livingRows().length <= 1
+    const hasReturned = !isAlone && now >= this.#aloneSince + CUT_OFF_MS
+    this.#aloneSince = isAlone ? Math.min(this.#aloneSince, now) : Infinity
+    if (hasReturned) this.emit('revived')
   }
 
   /** True when at most half of the other speakers are alive. Speakers that left on purpose do not count. */
