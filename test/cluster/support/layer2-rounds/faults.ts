@@ -157,8 +157,11 @@ async function mixReleases(round: Round): Promise<void> {
   using folder = temporaryFolder()
   const released = await unpackRelease(RELEASE_0_4_0, folder.path('release'))
   await speaker.kill('SIGTERM')
+  const loaded = await speaker.tells(/"level"/)
   await speaker.start(released)
   try {
+    // The release runs from its sources, which load much more slowly than a bundle.
+    await loaded.line()
     await round.expectBack([node], { unnoticedMs: START_MS })
     await round.movePod(node)
     await round.expect('meanwhile')
