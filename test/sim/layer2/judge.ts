@@ -32,6 +32,7 @@ export class Judge {
   readonly #asker: Client
   /** By address: the looks at which a rule was broken, since the last fault. */
   readonly #wrongLooks = new Map<string, number>()
+  readonly #announcers = new Map<string, Set<Mac>>()
   readonly #frames = new Map<string, number>()
 
   constructor(site: Site) {
@@ -43,6 +44,8 @@ export class Judge {
       if (from === this.#asker.mac || to === this.#asker.mac) return
       if (site.options.trace)
         site.trace(`  ${address} ${kind} ${this.#nameOf(from)} → ${to ? this.#nameOf(to) : 'all'}`)
+      if (kind === 'announcement')
+        this.#announcers.set(address, (this.#announcers.get(address) ?? new Set<Mac>()).add(from))
       if (kind !== 'answer') this.#countFrame(from, address)
     }
   }
@@ -56,7 +59,7 @@ export class Judge {
     const { lan, cluster, detectableAt } = this.#site
     const dueInMs = detectableAt + GRACE_MS - lan.clock.now
     for (const address of cluster.objects.services.keys()) {
-      this.#limits.observe(address)
+      this.#limits.observe(address, this.#announcers.get(address))
       if (dueInMs <= 0) this.#judge(address)
       else this.#wrongLooks.delete(address)
       if (dueInMs <= LOOK_MS) this.#asker.ask(address)

@@ -30,8 +30,8 @@ export class Limits {
     this.#site = site
   }
 
-  /** Call it at each look. */
-  observe(address: string): void {
+  /** Call it at each look, with all machines that have announced the address so far. */
+  observe(address: string, announcers: ReadonlySet<Mac> | undefined): void {
     const { machines, cluster, second } = this.#site
     for (const node of cluster.nodes) {
       if (!node.hasLink) this.#unaware.add(node)
@@ -46,7 +46,9 @@ export class Limits {
       state?.conflicts.some((some) => some.address === address && some.isSilent)
     if (later.some((node) => isSilent(node) && later.every((other) => hears(other, node))))
       this.#known.add(address)
-    const takers = later.filter((node) => node.answersFor(address))
+    const hasTaken = (node: SimNode) =>
+      node.hasLink ? announcers?.has(node.mac) : node.answersFor(address)
+    const takers = later.filter(hasTaken)
     if (takers.length === 0 || this.#lost.has(address)) return
     if (takers.some(({ hasLink }) => !hasLink))
       this.#lost.set(address, 'a node cannot hear the first machine')

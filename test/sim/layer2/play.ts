@@ -1,7 +1,7 @@
 // Plays drawn faults on a LAN, and judges them.
 //
 //   node test/sim/layer2/play.ts SEED [VERSION]         prints one run frame by frame
-//   node test/sim/layer2/play.ts FIRST-LAST [VERSION]   prints each violation, and the sums
+//   node test/sim/layer2/play.ts FIRST-LAST [VERSION]   prints each violation, and in how many runs each limit applied
 import { FAULTS, type FaultName } from './faults.ts'
 import { runUntil } from './host.ts'
 import { GRACE_MS, Judge, LOOK_MS } from './judge.ts'
@@ -66,14 +66,7 @@ if (import.meta.main) {
   for (let seed = first; seed <= last; seed++) {
     const trace = first === last ? console.log : undefined
     const { violation, counts, drawn } = await play({ seed, version, trace })
-    for (const [name, count] of counts) sums[name] = (sums[name] ?? 0) + count
-    if (process.env.LIM)
-      console.log(
-        'L',
-        seed,
-        violation?.rule ?? '',
-        [...counts].filter(([k]) => k !== 'judged').join(';'),
-      )
+    for (const name of counts.keys()) sums[name] = (sums[name] ?? 0) + 1
     if (!violation) continue
     sums.violations!++
     process.exitCode = 1

@@ -22,6 +22,8 @@ const REPLACED: Readonly<Record<string, RegExp>> = {
 const EDITS: Readonly<Record<string, readonly [RegExp, string]>> = {
   // The rest of the file connects the class to a real thread.
   'l2/worker.ts': [/^assert\(parentPort.*/ms, 'export { Layer2Worker }'],
+  // Shared memory is freed late, and thousands of runs would need gigabytes for their counters.
+  'l2/counters.ts': [/ADDRESSES_MAX = \w+/, 'ADDRESSES_MAX = 64'],
   // A member without the fast detector stands for MetalLB.
   'membership/swim/ring.ts': [/vsn: VSN/, 'vsn: fastDetector ? VSN : VSN.with(4, 0)'],
 }

@@ -5,13 +5,12 @@ import type { Netns } from '../../../../tools/lab/netns.ts'
 import { kill } from '../../../../tools/lab/process.ts'
 import type { Random } from '../../../sim/random.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
-import { unpackRelease } from '../../../support/release.ts'
+import { RELEASES, unpackRelease } from '../../../support/release.ts'
 import type { CapturedFrame } from '../frame-capture.ts'
 import { NAMES, type NodeName } from '../objects.ts'
 import { LIMIT_MS, type Round, type RoundFault } from './round.ts'
 import { STRANGER_FAULTS } from './strangers.ts'
 
-const RELEASE_0_4_0 = 'b3aee55f'
 /** A watch notices dropped packets so late. After an outage, it waits about as long before it tries again. */
 const WATCH_MS = 35_000
 /** The slow detection of the gossip, and a node without the API server, have both reacted after this time. */
@@ -155,7 +154,7 @@ async function mixReleases(round: Round): Promise<void> {
   const node = round.drawOwner()
   const { speaker } = round.site.cluster.node(node)
   using folder = temporaryFolder()
-  const released = await unpackRelease(RELEASE_0_4_0, folder.path('release'))
+  const released = await unpackRelease(RELEASES['0.4.0'], folder.path('release'))
   await speaker.kill('SIGTERM')
   const loaded = await speaker.tells(/"level"/)
   await speaker.start(released)
