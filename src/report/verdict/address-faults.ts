@@ -14,6 +14,7 @@ import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/
 import { bySlot, type Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import type { UnansweredAddress } from '../../reconciler/speaker/election/announce-l2.ts'
 import { REACH_API_SERVER } from '../without-api-server.ts'
+import { FREE_ON_NODE, REPAIR_GOSSIP, SEPARATE_POOLS } from './findings.ts'
 
 /** `node` is the node whose speaker reports it. */
 export interface NodeConflict extends ReportedConflict {
@@ -145,11 +146,6 @@ function adviceOn({ cause, isSpeaker, otherNode }: ReportedConflict): string | u
   return otherNode && FREE_ON_NODE
 }
 
-export const SEPARATE_POOLS = 'give the two clusters pools that do not overlap'
-export const FREE_ON_NODE =
-  'if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration; otherwise remove the address from the interface of that node, where keepalived or kube-vip may have left it'
-export const REPAIR_GOSSIP =
-  'open port 7946 for TCP and UDP between all nodes, and give all speakers the same key'
 const GOSSIP_BLOCKED = `the gossip between the two nodes is blocked, so ${REPAIR_GOSSIP}`
 
 export const CONFLICT_ADVICE: ReadonlyMap<ConflictCause, string> = new Map([

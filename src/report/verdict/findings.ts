@@ -3,7 +3,12 @@
 
 import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { REACH_API_SERVER } from '../without-api-server.ts'
-import { FREE_ON_NODE, REPAIR_GOSSIP, SEPARATE_POOLS } from './address-faults.ts'
+
+export const SEPARATE_POOLS = 'give the two clusters pools that do not overlap'
+export const FREE_ON_NODE =
+  'if kube-proxy runs there in IPVS mode, set ipvs.strictARP to true in its configuration; otherwise remove the address from the interface of that node, where keepalived or kube-vip may have left it'
+export const REPAIR_GOSSIP =
+  'open port 7946 for TCP and UDP between all nodes, and give all speakers the same key'
 
 export type VerdictState = 'announced' | 'notAnnounced' | 'unknown'
 
