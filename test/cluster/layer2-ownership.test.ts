@@ -133,7 +133,7 @@ suite('ownership of addresses', { skip: await skipWithoutCluster() }, () => {
     await untilOwnedBy('n2')
     const before = [await statusesOf('moving'), await statusesOf('standing')]
     // The interface of n1 has stood for long enough, so that n1 takes part in elections again.
-    const isSteady = /"memberUpdated".*"n1".*"metadata":"ferrule-l2=sticky off=lans=[^"~!]*"/
+    const isSteady = /"memberUpdated".*"n1".*"metadata":"ferrule-l2=sticky off=taken=,lans=[^"~!]*"/
     const back = await cluster.node('n2').speaker.tells(isSteady)
     await cluster.plug('n1')
     await back.line()

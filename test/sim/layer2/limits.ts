@@ -104,7 +104,7 @@ export class Limits {
       cluster.nodes.some((other) => node.state?.members?.has(other.name) && !hears(node, other)),
     )
     const isSlow =
-      faults.filter((name) => OF_THE_RING.test(name)).length > 1 &&
+      faults.filter((name) => OF_THE_RING.test(name) || name === 'nodeWithoutApi').length > 1 &&
       lan.clock.now < detectableAt + SLOW_DEATH_MS
     return hasGhost && isSlow ? 'the gossip is slow after several faults' : undefined
   }
