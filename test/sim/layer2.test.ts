@@ -19,6 +19,16 @@ test(`the rules hold in ${SEEDS} runs, and their limits excuse few looks`, async
   assert.ok(looks.excused < 0.04 * looks.judged, JSON.stringify(looks))
 })
 
+for (const [seed, what] of [
+  [3416, 'a waiting cluster follows two failovers of the first one'],
+  [4162, 'a node that could not send announces again'],
+  [4921, 'news in its metadata does not bring a deaf node back'],
+] as const) {
+  test(what, async () => {
+    assert.equal((await play({ seed, version: 'today' })).violation, undefined)
+  })
+}
+
 // These show that the judge can fail. After a change of the faults, `play.ts 1-1000 0.4.0` finds other seeds.
 for (const [fault, seed, rule] of [
   ['a node without the API server stays elected', 145, 'served'],

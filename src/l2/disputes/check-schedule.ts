@@ -17,7 +17,6 @@ const EARLY_CHECK_MS = 50
 const MACHINES_MAX = 1_024
 
 export interface CheckStep {
-  readonly nextAt: number
   /** The receiver of a probe. */
   readonly to?: Mac
   /** This rival answered until now. */
@@ -30,23 +29,23 @@ export class CheckSchedule {
   readonly #turnOfPresent = openTurns({ perSecond: CHECKS_PER_SECOND, atOnce: CHECKS_PER_SECOND })
   readonly #turnOfAbsent = openTurns({ perSecond: 20, atOnce: 100 })
 
+  /** Only a tick may call it. Between two frames of one batch, a new check would count answers to earlier probes. */
   step(dispute: ObservedDispute, ownRank: Uint8Array | undefined, now: number): CheckStep {
+    if (now < checkDueAt(dispute)) return {}
     if (!dispute.check) {
-      const [next] = dispute.rivals.toSorted((a, b) => a.checkAt - b.checkAt)
-      const nextAt = Math.max(next?.checkAt ?? Infinity, next?.rank ? 0 : dispute.quietAt)
-      if (!next || now < nextAt) return { nextAt }
-      const waits = !dispute.isAnswering && next.presence === 'present'
+      const next = nextRivalOf(dispute)!
+      const present = dispute.rivals.filter(({ presence }) => presence === 'present')
+      const waits = !dispute.isAnswering && present.length === 1 && present[0] === next
       dispute.check = new RivalCheck(next, waits && areOfTwoClusters(next.rank, ownRank), now)
     }
     const { check } = dispute
-    if (now < check.dueAt) return { nextAt: check.dueAt }
     const to = check.step(now)
-    if (to !== undefined) return { nextAt: check.dueAt, to }
+    if (to !== undefined) return { to }
     const { rival } = check
     const lost = rival.presence === 'present' ? rival : undefined
     observeAbsence(dispute, rival, now)
     if (rival.checkAt < Infinity) rival.checkAt = Math.max(rival.checkAt, this.#turnOfAbsent(now))
-    return { nextAt: now, lost }
+    return { lost }
   }
 
   /** `disputes` is the number of disputed addresses. */
@@ -71,6 +70,14 @@ export class CheckSchedule {
     }
     return true
   }
+}
+
+const nextRivalOf = ({ rivals }: ObservedDispute): ObservedRival | undefined =>
+  rivals.toSorted((a, b) => a.checkAt - b.checkAt)[0]
+
+export function checkDueAt(dispute: ObservedDispute): number {
+  const { checkAt = Infinity, rank } = nextRivalOf(dispute) ?? {}
+  return dispute.check?.dueAt ?? Math.max(checkAt, rank ? 0 : dispute.quietAt)
 }
 
 /** A timer for each turn would keep the thread busy. */

@@ -6,7 +6,7 @@ import type { AddressOnLink } from '../announce/link-queue.ts'
 import { CAME_LATER_MS, type LastOwner } from '../layer2.ts'
 import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
 import { type Mac, macText } from '../wire/bytes.ts'
-import { CheckSchedule, openTurns } from './check-schedule.ts'
+import { CheckSchedule, checkDueAt, openTurns } from './check-schedule.ts'
 import { type ConflictReport, ConflictReports } from './conflict-reports.ts'
 import { decideOnLan, type LanDecision, MOVE_MS, type OwnStanding } from './decide.ts'
 import {
@@ -163,8 +163,10 @@ export class DisputeTable {
     this.nextAt = Infinity
     for (const rows of this.#rows.values()) {
       for (const row of rows) {
-        if (now >= row.dueAt) this.#settle(row, now)
-        else this.#wake(row, row.dueAt)
+        if (now >= row.dueAt) {
+          this.#runCheck(row, now)
+          this.#settle(row, now)
+        } else this.#wake(row, row.dueAt)
       }
     }
   }
@@ -188,7 +190,7 @@ export class DisputeTable {
   #settle(row: Row, now: number): void {
     row.dueAt = Infinity
     this.#expire(row, now)
-    this.#runCheck(row, now)
+    this.#wake(row, checkDueAt(row))
     let decision = decideOnLan(row, this.#standingOf(row), now)
     if (this.#setAnswering(row, decision, now))
       decision = decideOnLan(row, this.#standingOf(row), now)
@@ -259,8 +261,7 @@ export class DisputeTable {
 
   #runCheck(row: Row, now: number): void {
     const { entry, link } = row
-    const { nextAt, to, lost } = this.#checks.step(row, this.rankOf(entry, link), now)
-    this.#wake(row, nextAt)
+    const { to, lost } = this.#checks.step(row, this.rankOf(entry, link), now)
     if (to !== undefined) this.effects.push({ kind: 'probe', entry, link, to })
     if (!lost) return
     // Another machine may have taken the address over.

@@ -82,7 +82,8 @@ export function observeFrame(
     return false
   }
   const isProof = kind === 'answer' && (rank !== undefined || provesAnswer(dispute, rival))
-  if (kind === 'claim' ? !isDeaf(rival) : now >= rival.checkedAt + ABSENT_MS) suspect(rival, now)
+  if (kind === 'claim' ? !isDeaf(rival) : now >= rival.checkedAt + ABSENT_MS)
+    suspect(dispute, rival, now)
   if (kind === 'claim') {
     if (now >= rival.claimedAt + paceAgainst(rival).seriesMs) rival.defenses = 0
     rival.claimedAt = now
@@ -102,10 +103,12 @@ function noteRank(rival: Rival, rank: Uint8Array | undefined): void {
   else rival.rank = rank?.slice()
 }
 
-function suspect(rival: ObservedRival, now: number): void {
+function suspect(dispute: ObservedDispute, rival: ObservedRival, now: number): void {
   if (rival.presence !== 'absent') return
   rival.checkAt = Math.min(rival.checkAt, now + (rival.rank ? 0 : ANSWER_MS))
   if (isDeaf(rival)) return
+  // This may be the next owner in the other cluster.
+  if (rival.rank && dispute.check?.waitsForCluster) endCheck(dispute, dispute.check.rival, now)
   rival.presence = 'unknown'
   rival.since = now
 }

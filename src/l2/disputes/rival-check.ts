@@ -25,7 +25,7 @@ export class RivalCheck<Other extends Rival> {
   readonly rival: Other
   /** When to call `step`. */
   dueAt: number
-  readonly #probesMax: number
+  readonly waitsForCluster: boolean
   readonly #answerMs: number
   /** Those to the rival. The probe to no machine has the number 0. */
   #probes: number
@@ -36,7 +36,7 @@ export class RivalCheck<Other extends Rival> {
     const isLasting = rival.presence === 'present' && now >= rival.since + LASTING.afterMs
     this.rival = rival
     this.dueAt = now
-    this.#probesMax = waitsForCluster ? PROBES.ofOtherCluster : PROBES.usual
+    this.waitsForCluster = waitsForCluster
     this.#answerMs = isLasting || waitsForCluster ? LASTING.answerMs : ANSWER_MS
     this.#probes = rival.rank ? 0 : -1
   }
@@ -50,7 +50,7 @@ export class RivalCheck<Other extends Rival> {
 
   /** Returns the receiver of the next probe, or undefined if the rival is absent. */
   step(now: number): Mac | undefined {
-    if (this.#probes === this.#probesMax) return undefined
+    if (this.#probes === PROBES[this.waitsForCluster ? 'ofOtherCluster' : 'usual']) return undefined
     this.#probes += 1
     this.dueAt = now + (this.#probes === 0 ? ANSWER_MS : this.#answerMs)
     return this.#probes === 0 ? NO_MACHINE : this.rival.mac

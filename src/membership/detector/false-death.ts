@@ -12,6 +12,8 @@ const RESTART_STEP_MIN = 5
 const REFUTED_WITHIN_MS = 5_000
 /** By then, a member that was cut off knows better. */
 const RETURNING_MS = 5_000
+/** The members pass one death on for about so long. */
+const SAME_NEWS_MS = 3_000
 const FIRST_HOLD_MS = 60_000
 const MAX_HOLD_MS = 600_000
 
@@ -102,17 +104,21 @@ export function tellMissedDeath(
 }
 
 /**
- * Reports that other members believe this one dead, once for each incarnation. It counts even if this member
+ * Reports that other members believe this one dead. It counts even if this member
  * has refuted that incarnation already. A mere suspicion does not count: it moves no address.
  */
 export function noteOwnDeath(ring: GossipRing, incarnation: number, now: number): void {
-  if (ring.phase !== 'up' || incarnation <= ring.calledDead) return
+  if (ring.phase !== 'up') return
+  // A node that receives but cannot send hears of its death at once, and again when it returns.
+  if (incarnation <= ring.calledDead && now < ring.revivedAt + SAME_NEWS_MS) return
+  ring.revivedAt = now
+  ring.effects.push({ kind: 'revived' })
+  if (incarnation <= ring.calledDead) return
   ring.calledDead = incarnation
   // This member was cut off. The nodes that it suspected meanwhile can refute it only now.
   for (const { suspicion } of ring.suspected.values()) suspicion!.startedAt = now
   // Its kernel finds the hardware addresses of the others again one by one, within a second or two.
   for (const watched of ring.detector?.watched ?? []) watched.sparedUntil = now + RETURNING_MS
-  ring.effects.push({ kind: 'revived' })
 }
 
 function sendDead(ring: GossipRing, to: GossipEndpoint, accusation: Omit<Dead, 'kind'>): void {

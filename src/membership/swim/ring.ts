@@ -170,6 +170,8 @@ export interface GossipRing {
   incarnation: number
   /** The highest incarnation of this member that others called dead. Ignores those before its start. */
   calledDead: number
+  /** When it last reported such a death. Infinity before the first one. */
+  revivedAt: number
   /** memberlist's awareness: how badly this member's own probes go. 0 is healthy. */
   health: number
   seqNo: number
@@ -221,6 +223,7 @@ export function openRing(options: GossipRingOptions): GossipRing {
     isRejected: false,
     incarnation,
     calledDead: incarnation - 1,
+    revivedAt: Infinity,
     health: 0,
     seqNo: 0,
     ranAt: Number.NEGATIVE_INFINITY,

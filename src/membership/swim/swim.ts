@@ -138,6 +138,7 @@ function start(ring: GossipRing, now: number): void {
     // The others ignore the incarnation with which this member left.
     raiseIncarnation(ring)
     ring.calledDead = ring.incarnation - 1
+    ring.revivedAt = Infinity
   }
   const { probeIntervalMs, pushPullIntervalMs } = ring.timing
   ring.phase = 'up'

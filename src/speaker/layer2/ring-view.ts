@@ -102,6 +102,7 @@ export class RingView extends EventEmitter<Events> implements Disposable {
   /** Undefined while this speaker is no member. */
   #candidacy: Candidacy | undefined
   #offer = ''
+  #knowledge: SpeakerKnowledge = {}
   #isMember = false
   /** The speakers to meet after joining. */
   #expected: readonly string[] | undefined
@@ -286,12 +287,16 @@ export class RingView extends EventEmitter<Events> implements Disposable {
     const candidacy = this.#hasOldSpeakers() ? undefined : this.#candidacy
     // Such a speaker may be among those not met yet. It would give up a rule for owners when it sees another text.
     const isSafe = this.#hasMet || this.#metadata === ''
+    // New metadata refutes a death. A node that sends but does not receive would get its addresses back by that.
+    if (!this.#ring.isCutOff()) {
+      const { api } = this.#livingRows().length > 1 ? (candidacy ?? {}) : this.#knowledge
+      this.#knowledge = { api, taken: candidacy?.taken }
+    }
     const text = printMetadata({
       rule: this.#metadata,
       unable: candidacy?.unable ?? new Set(),
       rank: candidacy?.rank,
-      api: candidacy?.api,
-      taken: isSafe ? candidacy?.taken : undefined,
+      ...(isSafe && candidacy && this.#knowledge),
       lans: (isSafe && candidacy?.lans) || '',
       offer: isSafe && candidacy ? this.#offer : '',
     })

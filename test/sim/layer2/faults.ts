@@ -38,7 +38,8 @@ const pause =
   (...threads: ('main' | 'worker')[]): Fault =>
   (site, node) => {
     const ms = site.random.chance(0.8) ? site.random.between(300, 6_000) : 25_000
-    for (const thread of threads) node[thread].resumesAt = site.lan.clock.now + ms
+    for (const thread of threads)
+      node[thread].resumesAt = Math.max(node[thread].resumesAt, site.lan.clock.now + ms)
     site.lan.clock.after(ms, () => site.note(`${node.name} runs again`))
     return undefined
   }

@@ -90,7 +90,8 @@ export class Judge {
     if (!broken || limit) return
     const looks = (this.#wrongLooks.get(address) ?? 0) + 1
     this.#wrongLooks.set(address, looks)
-    if (looks > WRONG_LOOKS_MAX) this.#note({ ...broken, address })
+    if (looks > WRONG_LOOKS_MAX * Math.max(1, this.#site.lan.deaf.size))
+      this.#note({ ...broken, address })
   }
 
   #checkClients(address: string): Omit<Violation, 'address'> | undefined {

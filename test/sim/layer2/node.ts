@@ -98,8 +98,8 @@ export class SimNode extends Host {
 
   /** A speaker does nothing before it has listed the objects. */
   start(): void {
-    notePromise()
-    void this.main.run(async () => {
+    this.main.after(0, async () => {
+      notePromise()
       while (!this.reachesApi) await delay(500)
       this.objects = this.cluster.objects
       this.hasOutage = false
