@@ -131,7 +131,7 @@ class Layer2Worker implements Disposable {
         this.#isStalled = false
         this.#disputes.decideAgain()
         // The socket may have had no room for the claims of that time.
-        this.#gratuitous.handle({ kind: 'announce-all' })
+        this.#gratuitous.announceAll()
         break
       case 'announce-all':
         this.#links.admission.requestAnnounceAll(performance.now())
@@ -178,9 +178,10 @@ class Layer2Worker implements Disposable {
 
   #change({ generation, put, removed }: WorkerOrder & { readonly kind: 'change' }): void {
     this.#remove(removed)
-    const entries = put.map((address) => this.#put(address))
-    for (const entry of entries) this.#disputes.put(entry, performance.now())
-    this.#gratuitous.handle({ kind: 'put', entries })
+    for (const entry of put.map((address) => this.#put(address))) {
+      this.#disputes.put(entry, performance.now())
+      this.#gratuitous.put(entry)
+    }
     this.#announcer.run()
     if (this.#reportedLinks === undefined) this.#waitingGeneration = generation
     else this.#report({ kind: 'applied', generation })
@@ -198,13 +199,12 @@ class Layer2Worker implements Disposable {
   }
 
   #remove(addresses: readonly string[]): void {
-    if (addresses.length === 0) return
     for (const text of addresses) {
       const entry = this.#table.remove(text)
       this.#disputes.remove(text)
+      this.#gratuitous.remove(text)
       if (entry?.address.family === 6) this.#groups.removeAddress(entry.bytes)
     }
-    this.#gratuitous.handle({ kind: 'removed', addresses })
   }
 
   #claim(answer: FrameAnswer, index: number): void {
@@ -224,7 +224,7 @@ class Layer2Worker implements Disposable {
     const from = this.#linkTable.senderOf(readMac(bytes, at + 6), sender)
     if (from === undefined || !this.#links.hear([from, index], performance.now())) return
     this.#readLinks()
-    for (const moved of [from, index]) this.#gratuitous.handle({ kind: 'link-moved', index: moved })
+    for (const moved of [from, index]) this.#gratuitous.queueOf(moved)?.announceAll()
     this.#announcer.run()
   }
 
@@ -240,18 +240,16 @@ class Layer2Worker implements Disposable {
     for (const index of before.keys()) {
       if (links.has(index)) continue
       this.#disputes.removeLink(index)
-      this.#gratuitous.handle({ kind: 'link-gone', index })
+      this.#gratuitous.removeLink(index)
     }
     for (const link of links.values()) {
       if (before.get(link.index) === link) continue
       this.#disputes.putLink(link, now)
-      this.#gratuitous.handle({ kind: 'link', link })
+      this.#gratuitous.putLink(link)
     }
-    for (const index of this.#linkTable.takeMoved()) {
-      this.#gratuitous.handle({ kind: 'link-moved', index })
-    }
+    for (const index of this.#linkTable.takeMoved()) this.#gratuitous.queueOf(index)?.announceAll()
     for (const link of decision.toBeHeard) this.#announceOne(link)
-    if (decision.announceAll) this.#gratuitous.handle({ kind: 'announce-all' })
+    if (decision.announceAll) this.#gratuitous.announceAll()
     this.#announcer.run()
     this.#groups.setLinks(overview.multicast)
     this.#promiscuous.setLinks(decision.links)
@@ -261,8 +259,7 @@ class Layer2Worker implements Disposable {
 
   #announceOne(link: AnsweringLink): void {
     const entry = [...this.#table.entries()].find((entry) => canAnswerOn(entry, link))
-    if (!entry) return
-    this.#gratuitous.handle({ kind: 'defend', address: entry.address.text, index: link.index })
+    if (entry) this.#gratuitous.queueOf(link.index)?.announce(entry.address.text, 1)
   }
 
   #readLinksAfter(delayMs: number): void {

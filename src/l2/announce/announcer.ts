@@ -84,8 +84,11 @@ export class Announcer implements Disposable {
           counters.addConflicts(effect.slot, effect.frames)
           report({ kind: effect.kind, conflict: { ...effect.conflict, at: Date.now() } })
           break
-        default:
-          gratuitous.handle(effect)
+        case 'probe':
+          gratuitous.queueOf(effect.link.index)?.addProbe(effect)
+          break
+        case 'announce':
+          gratuitous.queueOf(effect.link.index)?.announce(effect.entry.address.text, effect.rounds)
       }
     }
     if (hasSilenceChanged) report({ kind: 'silent', addresses: disputes.silent() })
@@ -94,12 +97,8 @@ export class Announcer implements Disposable {
   #sendProbe(probe: LanProbe, now: number): void {
     const { disputes } = this.#parts
     const sender = this.#senderOf(probe)
-    const length = writeProbe(
-      sender.bytes,
-      sender.at,
-      probe,
-      disputes.rankOf(probe.entry, probe.link),
-    )
+    const rank = disputes.rankOf(probe.entry, probe.link)
+    const length = writeProbe(sender.bytes, sender.at, probe, rank)
     if (length > 0) sender.push(probe.link.index, length, UNCOUNTED)
     if (probe.to === undefined) disputes.noteBroadcast(probe, 'probe', now)
   }

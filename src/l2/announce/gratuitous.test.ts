@@ -15,13 +15,12 @@ import { frameOf } from '../wire/frame.ts'
 import { emptyNdp, readNdp, readNdpRank } from '../wire/ndp.ts'
 import {
   Gratuitous,
-  type GratuitousEvent,
   type GratuitousOptions,
   SLICE_FRAMES,
   writeAnnouncement,
   writeProbe,
 } from './gratuitous.ts'
-import { framesOf } from './link-queue.ts'
+import { framesOf, type LanProbe } from './link-queue.ts'
 
 const LINK_LOCAL = bytesOf(address('fe80::1'))
 const eth0: AnsweringLink = {
@@ -55,8 +54,8 @@ function run(options: Partial<GratuitousOptions> = {}) {
   let now = 0
   let nextAt = Number.POSITIVE_INFINITY
   let steps = 0
-  const step = (event?: GratuitousEvent) => {
-    if (event) gratuitous.handle(event)
+  const step = (change?: (changed: Gratuitous) => void) => {
+    change?.(gratuitous)
     steps += 1
     const { sends, probes, nextAt: next } = gratuitous.step(now)
     for (const { kind, entry, link, to } of probes) {
@@ -78,13 +77,15 @@ function run(options: Partial<GratuitousOptions> = {}) {
     steps: () => steps,
     put(...entries: AddressEntry[]) {
       for (const added of entries) table.put(added)
-      step({ kind: 'put', entries })
+      for (const added of entries) gratuitous.put(added)
+      step()
     },
     remove(...addresses: string[]) {
       for (const text of addresses) table.remove(text)
-      step({ kind: 'removed', addresses })
+      for (const text of addresses) gratuitous.remove(text)
+      step()
     },
-    link: (link: AnsweringLink) => step({ kind: 'link', link }),
+    link: (link: AnsweringLink) => step((all) => all.putLink(link)),
     until(end: number) {
       while (nextAt <= end) {
         now = Math.max(now, nextAt)
@@ -100,6 +101,10 @@ function run(options: Partial<GratuitousOptions> = {}) {
     take: () => sent.splice(0).map(({ at, what }) => `${at} ${what}`),
   }
 }
+const announce = (text: string, rounds: number) => (all: Gratuitous) =>
+  all.queueOf(2)?.announce(text, rounds)
+const addProbe = (probe: LanProbe) => (all: Gratuitous) =>
+  all.queueOf(probe.link.index)?.addProbe(probe)
 const BURST = [0, 1100, 2200, 3300, 4400]
 const burst = (what: string, from = 0) => BURST.map((at) => `${from + at} ${what}`)
 
@@ -127,11 +132,11 @@ test('the next round uses the changed entry, so that its new counters count', ()
   const table = new AddressTable()
   const gratuitous = new Gratuitous({ table, mayAnnounce: () => true })
   const changed = { ...entry('192.0.2.1'), slot: 7 }
-  gratuitous.handle({ kind: 'link', link: eth0 })
+  gratuitous.putLink(eth0)
   gratuitous.step(0)
-  gratuitous.handle({ kind: 'put', entries: [entry('192.0.2.1')] })
+  gratuitous.put(entry('192.0.2.1'))
   gratuitous.step(0)
-  gratuitous.handle({ kind: 'put', entries: [changed] })
+  gratuitous.put(changed)
   gratuitous.step(500)
   assert.deepEqual(gratuitous.step(1100).sends, [{ entry: changed, link: eth0, frames: 2 }])
 })
@@ -143,7 +148,7 @@ test('announce-all starts a whole burst for each address on each interface', () 
   put(entry('192.0.2.1', ['eth0']), entry('2001:db8::1', ['eth1']))
   until(50_000)
   take()
-  step({ kind: 'announce-all' })
+  step((all) => all.announceAll())
   until(100_000)
   const both = BURST.flatMap((at) => [
     `${50_000 + at} 192.0.2.1@eth0`,
@@ -159,8 +164,8 @@ test('when frames to an interface take another way, only that interface announce
   put(entry('192.0.2.1'))
   until(50_000)
   take()
-  step({ kind: 'link-moved', index: 3 })
-  step({ kind: 'link-moved', index: 9 })
+  step((all) => all.queueOf(3)?.announceAll())
+  step((all) => all.queueOf(9)?.announceAll())
   until(100_000)
   assert.deepEqual(take(), burst('192.0.2.1@eth1', 50_000))
 })
@@ -171,7 +176,7 @@ test('announce-all during a burst starts the rounds over, but not faster', () =>
   put(entry('192.0.2.1'))
   for (const at of [100, 1200, 1300, 1400]) {
     until(at)
-    step({ kind: 'announce-all' })
+    step((all) => all.announceAll())
   }
   until(100_000)
   const times = [0, 1, 2, 3, 4, 5, 6].map((round) => round * 1100)
@@ -187,12 +192,12 @@ test('announce-all leaves out removed addresses', () => {
   put(entry('192.0.2.1'), entry('192.0.2.2'))
   until(50_000)
   take()
-  step({ kind: 'announce-all' })
+  step((all) => all.announceAll())
   remove('192.0.2.1')
   until(51_000)
   assert.deepEqual(take().sort(), ['50000 192.0.2.1@eth0', '50000 192.0.2.2@eth0'])
   remove('192.0.2.2')
-  step({ kind: 'announce-all' })
+  step((all) => all.announceAll())
   until(100_000)
   assert.deepEqual(take(), [])
 })
@@ -254,7 +259,7 @@ test('an interface that disappears gets nothing, and is new when it comes back',
   const { put, link, step, until, take } = run()
   link(eth0)
   put(entry('192.0.2.1'))
-  step({ kind: 'link-gone', index: 2 })
+  step((all) => all.removeLink(2))
   until(10_000)
   assert.deepEqual(take(), ['0 192.0.2.1@eth0'])
   link(eth0)
@@ -266,12 +271,12 @@ test('a defence sends one round at once, and does not lengthen a burst', () => {
   const { put, link, step, until, take } = run()
   link(eth0)
   put(entry('192.0.2.1'))
-  const defend = { kind: 'defend', address: '192.0.2.1', index: 2 } as const
+  const defend = announce('192.0.2.1', 1)
   step(defend)
   until(10_000)
   assert.deepEqual(take(), ['0 192.0.2.1@eth0', ...burst('192.0.2.1@eth0').slice(0, -1)])
   step(defend)
-  step({ kind: 'defend', address: '192.0.2.99', index: 2 })
+  step(announce('192.0.2.99', 1))
   until(20_000)
   assert.deepEqual(take(), ['10000 192.0.2.1@eth0'])
 })
@@ -289,13 +294,13 @@ test('an address that must not be announced skips its rounds and refreshes, and 
   const { put, link, step, until, take } = run({ refreshEveryMs: 60_000, mayAnnounce: () => may })
   link(eth0)
   put(entry('192.0.2.1'))
-  step({ kind: 'announce-all' })
+  step((all) => all.announceAll())
   until(100_000)
   assert.equal(take().length, 0)
   may = true
   until(160_000)
   assert.equal(take().length, 1)
-  step({ kind: 'announce', address: '192.0.2.1', index: 2 })
+  step(announce('192.0.2.1', 5))
   until(170_000)
   assert.deepEqual(take(), burst('192.0.2.1@eth0', 160_000))
 })
@@ -307,12 +312,12 @@ test('a probe is sent once, even during a burst, and only on its interface', () 
   put(entry('192.0.2.1', ['eth0']))
   take()
   const probe = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
-  step(probe)
-  step({ ...probe, link: { ...eth0, index: 4 } })
+  step(addProbe(probe))
+  step(addProbe({ ...probe, link: { ...eth0, index: 4 } }))
   assert.deepEqual(take(), ['0 probe 192.0.2.1@eth0'])
   until(10_000)
   assert.equal(take().length, BURST.length - 1)
-  step({ ...probe, entry: entry('192.0.2.99') })
+  step(addProbe({ ...probe, entry: entry('192.0.2.99') }))
   assert.deepEqual(take(), [])
 })
 
@@ -324,7 +329,7 @@ test('probes keep to the budget, and equal ones are sent once', () => {
   take()
   for (let i = 0; i < 4; i++) put(entry(`192.0.2.${2 + i}`))
   const probe = { kind: 'probe', entry: entry('192.0.2.1'), link: eth0, to: 7 } as const
-  for (let i = 0; i < 10; i++) step(probe)
+  for (let i = 0; i < 10; i++) step(addProbe(probe))
   until(30_000)
   const asked = take().filter((line) => line.includes('probe'))
   assert.equal(asked.length, 1)
@@ -446,7 +451,8 @@ test('interfaces on one card share its budget in equal parts, and another card h
   const { put, link, step, until, sent, questions } = run({ packetsPerSecond: 10 })
   for (const added of [...STACK, eth1]) link(added)
   put(...many(30))
-  for (const added of STACK) step({ kind: 'probe', entry: many(1)[0]!, link: added, to: 7 })
+  for (const added of STACK)
+    step(addProbe({ kind: 'probe', entry: many(1)[0]!, link: added, to: 7 }))
   until(10_000)
   const parts = STACK.map(({ name }) => framesOn(sent, name))
   assert.ok(Math.max(...parts) - Math.min(...parts) <= 2, `parts of ${parts}`)

@@ -2,7 +2,7 @@
 // interface, then a slow refresh, all within a packet budget. The queues change in place: with 10,000
 // addresses on four interfaces, copying them for each step would be most of the work.
 
-import { type AddressEntry, type AddressTable, type AnsweringLink, canAnswerOn } from '../table.ts'
+import type { AddressEntry, AddressTable, AnsweringLink } from '../table.ts'
 import {
   ARP_REPLY,
   ARP_REQUEST,
@@ -19,7 +19,6 @@ import {
   type LanProbe,
   LinkQueue,
   type LinkQueueOptions,
-  ROUNDS,
   type Slice,
   type StackBudgets,
   stackBudgetsOf,
@@ -32,7 +31,7 @@ const PACKETS_PER_SECOND = 20_000
 export const SLICE_FRAMES = 256
 
 export interface GratuitousOptions {
-  /** The owner changes the table first and then sends the event. */
+  /** The owner changes the table first and then calls `put` or `remove`. */
   readonly table: AddressTable
   readonly mayAnnounce: LinkQueueOptions['mayAnnounce']
   /** Period of the refreshes; 0: no refreshes. */
@@ -40,21 +39,6 @@ export interface GratuitousOptions {
   /** The limit of each card or bond, for all interfaces on it together. */
   readonly packetsPerSecond?: number | undefined
 }
-
-export type GratuitousEvent =
-  /** Entries are new or changed. An address is announced only on interfaces where it is new. */
-  | { readonly kind: 'put'; readonly entries: Iterable<AddressEntry> }
-  | { readonly kind: 'removed'; readonly addresses: Iterable<string> }
-  /** An interface appeared or changed. */
-  | { readonly kind: 'link'; readonly link: AnsweringLink }
-  | { readonly kind: 'link-gone'; readonly index: number }
-  /** Frames to the interface take another way, which the LAN learns from its next frames. */
-  | { readonly kind: 'link-moved'; readonly index: number }
-  /** `announce` starts a whole burst on this interface, and `defend` sends one round. */
-  | { readonly kind: 'announce' | 'defend'; readonly address: string; readonly index: number }
-  | LanProbe
-  /** Another node may have claimed all addresses on all interfaces. */
-  | { readonly kind: 'announce-all' }
 
 export interface GratuitousStep {
   readonly sends: readonly Announcement[]
@@ -89,7 +73,7 @@ export class Gratuitous {
     this.#packetsPerSecond = packetsPerSecond
   }
 
-  /** Call it after events, and when the last step says so. */
+  /** Call it after each change, and when the last step says so. */
   step(now: number): GratuitousStep {
     const queues = [...this.#queues.values()]
     for (const { budgets } of queues) {
@@ -117,42 +101,31 @@ export class Gratuitous {
     return slice
   }
 
-  handle(event: GratuitousEvent): void {
-    switch (event.kind) {
-      case 'put':
-        for (const entry of event.entries) {
-          for (const queue of this.#queues.values()) this.#putOrRemove(queue, entry)
-        }
-        return
-      case 'removed':
-        for (const address of event.addresses) {
-          for (const queue of this.#queues.values()) queue.remove(address)
-        }
-        return
-      case 'link':
-        this.#putLink(event.link)
-        return
-      case 'link-gone':
-        for (const { line } of this.#turns) line.delete(this.#queues.get(event.index)!)
-        this.#queues.delete(event.index)
-        return
-      case 'link-moved':
-        this.#queues.get(event.index)?.announceAll()
-        return
-      case 'announce':
-      case 'defend':
-        this.#queues.get(event.index)?.announce(event.address, event.kind === 'defend' ? 1 : ROUNDS)
-        return
-      case 'probe':
-        this.#queues.get(event.link.index)?.addProbe(event)
-        return
-      case 'announce-all':
-        for (const queue of this.#queues.values()) queue.announceAll()
-        return
-    }
+  /** The entry is new or changed. An address is announced only on interfaces where it is new. */
+  put(entry: AddressEntry): void {
+    for (const queue of this.#queues.values()) queue.put(entry)
   }
 
-  #putLink(link: AnsweringLink): void {
+  remove(text: string): void {
+    for (const queue of this.#queues.values()) queue.remove(text)
+  }
+
+  /** Undefined for an interface that does not answer. */
+  queueOf(index: number): LinkQueue | undefined {
+    return this.#queues.get(index)
+  }
+
+  /** Another node may have claimed all addresses on all interfaces. */
+  announceAll(): void {
+    for (const queue of this.#queues.values()) queue.announceAll()
+  }
+
+  removeLink(index: number): void {
+    for (const { line } of this.#turns) line.delete(this.#queues.get(index)!)
+    this.#queues.delete(index)
+  }
+
+  putLink(link: AnsweringLink): void {
     const budgets = this.#budgetsOf(link)
     const queue = this.#queues.get(link.index) ?? new LinkQueue(link, budgets, this.#queueOptions)
     this.#queues.set(link.index, queue)
@@ -161,17 +134,12 @@ export class Gratuitous {
     if (queue.link.mac !== link.mac) queue.clear()
     queue.link = link
     queue.budgets = budgets
-    for (const entry of this.#table.entries()) this.#putOrRemove(queue, entry)
+    for (const entry of this.#table.entries()) queue.put(entry)
   }
 
   #budgetsOf(link: AnsweringLink): StackBudgets {
     const sibling = this.#queues.values().find((queue) => stackOf(queue.link) === stackOf(link))
     return sibling?.budgets ?? stackBudgetsOf(this.#packetsPerSecond)
-  }
-
-  #putOrRemove(queue: LinkQueue, entry: AddressEntry): void {
-    if (!canAnswerOn(entry, queue.link)) queue.remove(entry.address.text)
-    else queue.put(entry)
   }
 }
 

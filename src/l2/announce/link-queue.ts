@@ -7,7 +7,7 @@
 //
 // All rounds are the same time apart, so a queue stays sorted without a heap or a scan.
 import assert from 'node:assert/strict'
-import type { AddressEntry, AnsweringLink } from '../table.ts'
+import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
 import type { Mac } from '../wire/bytes.ts'
 
 /** How often a new address is announced. */
@@ -116,13 +116,13 @@ export class LinkQueue {
   put(entry: AddressEntry): void {
     const { text } = entry.address
     const known = this.#all.get(text)
-    if (known) {
-      known.entry = entry
-      return
+    if (!canAnswerOn(entry, this.link)) this.remove(text)
+    else if (known) known.entry = entry
+    else {
+      const queued = { entry, roundsLeft: ROUNDS, dueAt: 0, queue: this.#fresh }
+      this.#all.set(text, queued)
+      this.#fresh.set(text, queued)
     }
-    const queued = { entry, roundsLeft: ROUNDS, dueAt: 0, queue: this.#fresh }
-    this.#all.set(text, queued)
-    this.#fresh.set(text, queued)
   }
 
   remove(text: string): void {

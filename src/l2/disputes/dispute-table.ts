@@ -1,8 +1,7 @@
 // Pure. The disputes of this node. After each observation it asks decide.ts, and turns the decision into probes and
 // announcements. Nearly every address has no rival and needs no probe: it has no row, and its decision is `owner`.
 // The rows change in place, because a flood of claims must cost little.
-import type { GratuitousEvent } from '../announce/gratuitous.ts'
-import type { AddressOnLink } from '../announce/link-queue.ts'
+import { type AddressOnLink, type LanProbe, ROUNDS } from '../announce/link-queue.ts'
 import { CAME_LATER_MS, type LastOwner } from '../layer2.ts'
 import { type AddressEntry, type AnsweringLink, canAnswerOn } from '../table.ts'
 import { type Mac, macText } from '../wire/bytes.ts'
@@ -31,7 +30,8 @@ const TAKEOVER_PROBES_MAX = 256
 const RIVALS_MAX = { usual: 8, withManyRows: 2, manyRows: 1_024 }
 
 export type DisputeEffect =
-  | Extract<GratuitousEvent, { kind: 'announce' | 'defend' | 'probe' }>
+  | (AddressOnLink & { readonly kind: 'announce'; readonly rounds: number })
+  | LanProbe
   | ConflictReport
   /** `split`: a speaker of this cluster answers, too, so the gossip may have lost it. `silence`: `silent` has changed. */
   | { readonly kind: 'split' | 'silence' }
@@ -253,8 +253,8 @@ export class DisputeTable {
       case 'misled': {
         // A rival that is gone will not react, so a whole burst can make up for lost frames.
         const by = row.misled?.by
-        const kind = by && (by.presence !== 'absent' || isDeaf(by)) ? 'defend' : 'announce'
-        this.effects.push({ kind, address: entry.address.text, index: link.index })
+        const rounds = by && (by.presence !== 'absent' || isDeaf(by)) ? 1 : ROUNDS
+        this.effects.push({ kind: 'announce', entry, link, rounds })
       }
     }
   }

@@ -114,10 +114,8 @@ export interface CandidateList extends AdvertisedNodes {
   readonly lan: AddressLan | undefined
   /** The nodes whose interfaces can answer there now. */
   readonly able: readonly string[]
-  /** Also those with interfaces that came back a short time ago, and those in `guessed`. */
+  /** Also those with interfaces that came back a short time ago, and those that only might be in that LAN. */
   readonly returned: readonly string[]
-  /** The nodes that only might be in that LAN. They win only if no other node can answer. */
-  readonly guessed: ReadonlySet<string>
   /** The first of these lists that has a node counts. */
   readonly choices: readonly (readonly string[])[]
   /** The nodes that can win, unless `localNodes` excludes them. */
@@ -256,11 +254,11 @@ export class Candidates {
     const isPreferred = (node: string) => scoreOf(node) > knownScore
     const [able, known] = [ableNodes(true, isPreferred), ableNodes(false, isPreferred)]
     const returned = ableNodes(false, () => true)
-    const guessed = new Set(returned).difference(new Set(known))
-    const byGuess = guessed.size > 0 ? this.#byRank([ableNodes(true, () => true), returned]) : []
+    const byGuess =
+      returned.length > known.length ? this.#byRank([ableNodes(true, () => true), returned]) : []
     const choices = [...this.#byRank([able, known]), ...byGuess, nodes]
     const best = choices[0] === nodes ? preferred : bestOf(choices, scores)
-    return { ...advertised, lan, able, returned, guessed, choices, best }
+    return { ...advertised, lan, able, returned, choices, best }
   }
 
   /** The lists without the avoided nodes, then without the unhealthy ones, and then whole. */
