@@ -52,7 +52,8 @@ export class CheckSchedule {
   noteAnswer(dispute: ObservedDispute, rival: ObservedRival, disputes: number, now: number): void {
     const wasChecked = dispute.check?.rival === rival
     observePresence(dispute, rival, now)
-    if (now < rival.since + MOVE_MS && rival.rank && !dispute.isAnswering) {
+    const isTakeover = !dispute.isAnswering && dispute.cameLaterUntil === 0
+    if (isTakeover && rival.rank && now < rival.since + MOVE_MS) {
       const affordableMs = (1000 * disputes) / CHECKS_PER_SECOND
       rival.checkAt = Math.min(rival.checkAt, now + Math.max(EARLY_CHECK_MS, affordableMs))
     }

@@ -61,5 +61,6 @@ export class RivalCheck<Other extends Rival> {
 export function checkGapMs({ rank, since, presence }: Rival, now: number): number {
   const ageMs = now - since
   if (!rank || presence === 'absent') return ageMs < 5_000 ? 1_000 : 5_000
-  return ageMs < LASTING.afterMs ? 250 : 1_000
+  if (ageMs >= LASTING.afterMs) return 1_000
+  return ageMs < 1_000 ? 250 : 500
 }
