@@ -8,8 +8,9 @@ import type { Site } from './site.ts'
 /** The rules hold from this time after a fault was detectable. */
 export const GRACE_MS = 10_000
 export const LOOK_MS = 250
-/** The refresh of a deaf node looks like a move at first, so the owner needs up to 0.7 s to correct it. */
+/** The first two claims of a deaf node look like a move, so the owner needs up to 0.7 s to correct each. */
 const WRONG_LOOKS_MAX = 3
+const REPORT_MS = 2_000
 /** One machine may send so many frames about one address in FLOOD_MS, besides answers. */
 const FLOOD = { frames: 100, ms: 10_000 }
 
@@ -85,13 +86,22 @@ export class Judge {
       cached: this.#listener.cache.get(address),
       answers: this.#asker.answers.get(address)!,
     }
-    const limit = broken && this.#limits.excuse(address, view)
+    const limit =
+      broken && (this.#limits.excuse(address, view) ?? this.#excuseReport(address, broken))
     this.counts.set(limit ?? 'judged', (this.counts.get(limit ?? 'judged') ?? 0) + 1)
     if (!broken || limit) return
     const looks = (this.#wrongLooks.get(address) ?? 0) + 1
     this.#wrongLooks.set(address, looks)
-    if (looks > WRONG_LOOKS_MAX * Math.max(1, this.#site.lan.deaf.size))
+    if (looks > WRONG_LOOKS_MAX * Math.max(1, 2 * this.#site.lan.deaf.size))
       this.#note({ ...broken, address })
+  }
+
+  /** The other cluster must find a new owner before that one can report it. */
+  #excuseReport(address: string, { rule, seen }: Omit<Violation, 'address'>): string | undefined {
+    if (rule !== 'reported' || !seen.startsWith('no conflict')) return undefined
+    const move = this.#listener.changes.findLast((change) => change.address === address)
+    const isRecent = move && this.#site.lan.clock.now < move.at + REPORT_MS
+    return isRecent ? 'the owner has just changed' : undefined
   }
 
   #checkClients(address: string): Omit<Violation, 'address'> | undefined {

@@ -114,7 +114,12 @@ export class Limits {
     const old = cluster.nodes.find(({ version }) => version !== options.version)
     if (!old || faults.every((name) => EVERYDAY.test(name))) return undefined
     const lacksApi = cluster.nodes.some((node) => works(node) && !node.reachesApi)
+    const { isLocal, pods } = cluster.objects.services.get(address)!
+    const hasOnlyPod =
+      isLocal &&
+      cluster.nodes.every((node) => (works(node) && pods.includes(node.name)) === (node === old))
     const isInvolved =
+      hasOnlyPod ||
       (cached === old.mac && old.isRunning) ||
       answers.has(old.mac) ||
       old.answersFor(address) ||
