@@ -98,6 +98,19 @@ const stateFacts = {
         'Other nodes whose speakers have lost the API server, so that their statuses are old. At most three speakers report them.',
     }),
   subnets: texts("The subnets of the node's interfaces, at most 100.").optional(),
+  routedInterfaces: z
+    .array(
+      z.strictObject({
+        name: text('The interface that answers.'),
+        insteadOf: text('The interface that answers for all other addresses in that LAN.'),
+        subnets: texts('The networks that the kernel routes through `name`, at most 64.'),
+      }),
+    )
+    .optional()
+    .meta({
+      description:
+        'Interfaces that share a LAN with another one, and answer for their own networks.',
+    }),
   gateways: texts('Its default gateways. Only with an L2Advertisement.').optional(),
   lbClass: text('The flag `--lb-class` of the speaker.').optional(),
   ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),

@@ -57,6 +57,8 @@ export interface L2Link {
   readonly isUnsteady?: true
   /** The reason why the interface does not answer ARP, NDP or both, or leaves answers to another interface. */
   readonly why?: string
+  /** It answers in these networks instead of another interface of its LAN, because the kernel routes them through it. */
+  readonly routed?: { readonly insteadOf: string; readonly subnets: string[] }
   /** Absent for an interface that never answers, whatever its cable does: a port of a bond, for example. */
   readonly lan?: L2Lan
 }

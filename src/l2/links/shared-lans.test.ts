@@ -186,6 +186,10 @@ for (const [name, routes, expected, interfaces = []] of [
 test('only interfaces that share a LAN need their routes, and name them as the reason', () => {
   const { links, seen, asked } = arrangeRouted(['10.0.0.0/24 2', '192.0.2.0/24 3'])
   assert.deepEqual(asked, [[], [2, 3]])
+  assert.deepEqual(
+    explainLans(seen, links).map(({ routed }) => routed),
+    [undefined, { insteadOf: 'eth2', subnets: ['192.0.2.0/24'] }, undefined],
+  )
   const routed = '192.0.2.0/24, which the kernel routes through eth3'
   assert.deepEqual(
     explainLans(seen, links).map(({ why }) => why),

@@ -177,15 +177,24 @@ export function explainLans(
     const arranged = answering.find(({ index }) => index === link.index)
     const why = arranged && whyOthersAnswer(arranged)
     if (!why) return link
-    return { ...link, why: link.why ? `${why}; ${link.why}` : why }
+    const subnets = subnetsByInterface(arranged).get(link.name)
+    const insteadOf = arranged.ahead?.[0]?.name
+    const routed = subnets && insteadOf && { routed: { insteadOf, subnets } }
+    return { ...link, why: link.why ? `${why}; ${link.why}` : why, ...routed }
   })
 }
 
-function whyOthersAnswer({ name, ahead, routes = [] }: AnsweringLink): string {
+function subnetsByInterface({ routes = [] }: AnsweringLink): Map<string, string[]> {
   const used = routes.filter((route) => route === routes.find(({ text }) => text === route.text))
   const byName = Map.groupBy(used, ({ link }) => link.name)
+  return new Map([...byName].map(([name, some]) => [name, some.map(({ text }) => text)]))
+}
+
+function whyOthersAnswer(link: AnsweringLink): string {
+  const { name, ahead } = link
+  const byName = subnetsByInterface(link)
   const networksOf = (through: string) =>
-    `${someNames(byName.get(through)!.map(({ text }) => text))}, which the kernel routes through ${through}`
+    `${someNames(byName.get(through)!)}, which the kernel routes through ${through}`
   const first = ahead?.[0]
   if (first) {
     const except = byName.has(name) ? `, except in ${networksOf(name)}` : ''

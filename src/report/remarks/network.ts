@@ -1,7 +1,7 @@
 // Pure. Warnings and notes about pools that do not fit the network of the nodes: a pool with an address that the network needs,
 // and one on the wrong side of a subnet's border. The speakers report their subnets. Without them, each is taken for a /24 or /64.
 import { includesNode, type Pool } from '../../config/config.ts'
-import { type Problem, problemAt, type Severity } from '../../config/problem.ts'
+import { type Problem, problemAt } from '../../config/problem.ts'
 import { internalAddresses, type World } from '../../config/world.ts'
 import type { ServiceDecision } from '../../ipam/decision.ts'
 import { indexPools, poolHolding } from '../../ipam/pool-index.ts'
@@ -15,10 +15,15 @@ import {
   prefixAround,
 } from '../../net/prefix.ts'
 import { someNames } from '../../program/words.ts'
-import type { ReportedState } from '../reported-states.ts'
+import {
+  type NodeNetwork,
+  nodesOutsideSubnet,
+  type PoolRemark,
+  routedInterfaces,
+  touchesPool,
+} from './lans.ts'
 
 type NetworkWorld = Pick<World, 'config' | 'nodes' | 'namespace' | 'apiAddresses'>
-type NodeNetwork = Pick<ReportedState, 'node' | 'subnets' | 'gateways'>
 
 /** `decisions` only name the Services that a remark concerns. */
 export function remarksOnNetwork(
@@ -33,7 +38,12 @@ export function remarksOnNetwork(
     poolHolding(index, address),
   )
   return world.config.pools.flatMap((pool) => {
-    const found = [...takesNeeded(pool, neededIn.get(pool) ?? []), ...misfits(pool, subnets)]
+    const found = [
+      ...takesNeeded(pool, neededIn.get(pool) ?? []),
+      ...misfits(pool, subnets),
+      ...(subnets.isGuessed ? [] : nodesOutsideSubnet(pool, subnets.byNode)),
+      ...routedInterfaces(pool, states),
+    ]
     return found.map(({ code, severity, message, concerns }): Problem => {
       const ref = { kind: pool.kind, namespace: world.namespace, name: pool.name }
       const services = (usersOf.get(pool.name) ?? [])
@@ -42,11 +52,6 @@ export function remarksOnNetwork(
       return { ...problemAt(ref, 'spec.addresses', code, message), severity, services }
     })
   })
-}
-
-interface PoolRemark extends Pick<Problem, 'code' | 'message'> {
-  readonly severity: Severity
-  readonly concerns: (address: Address) => boolean
 }
 
 interface NodeSubnets {
@@ -173,9 +178,7 @@ function misfits({ bgp, l2, blocks }: Pool, { byNode, isGuessed }: NodeSubnets):
       3,
     )
   if (bgp.length > 0) {
-    const touches = (subnet: Prefix) =>
-      blocks.some(({ prefixes }) => prefixes.some((part) => overlaps(part, subnet)))
-    const around = subnets.filter(touches)
+    const around = subnets.filter((subnet) => touchesPool(subnet, { blocks }))
     if (around.length === 0) return []
     const message = `${is} inside the subnet ${names(around)} of the nodes, and has only a BGPAdvertisement. Clients in that subnet ask with ARP or NDP, and get no answer; add an L2Advertisement, or use addresses outside the subnet`
     return [{ code: 'pool-inside-subnet', severity: 'note', message, concerns: isInside }]

@@ -30,7 +30,7 @@ import { OwnGateways } from './own-gateways.ts'
 import type { SpeakerKnowledge } from './ring-metadata.ts'
 
 export interface Layer2State
-  extends Pick<L2World, 'members' | 'avoided' | 'unhealthy' | 'gateways'> {
+  extends Pick<L2World, 'members' | 'avoided' | 'unhealthy' | 'gateways' | 'links'> {
   /** The Services that the plan decides about. */
   readonly services: World['services']
   /** Its statuses leave out the Services for which the responder is silent. */
@@ -349,7 +349,7 @@ export class Layer2Loop {
     if (this.#planner.isDraft) return
     // A state may last for months, and must not keep the objects of its time in memory without need.
     const services = plan.l2 ? world.services : new Map()
-    const { members, avoided, unhealthy, gateways } = world
+    const { members, avoided, unhealthy, gateways, links } = world
     const { l2, gossip } = this.#options
     const behind = [...(gossip?.knowledge() ?? [])].filter(([, { api }]) => api === 'behind')
     this.#silent = keepIdentity(this.#silent, l2.silent())
@@ -362,6 +362,7 @@ export class Layer2Loop {
       avoided,
       unhealthy,
       gateways,
+      links,
       ...(behind.length > 0 && { withoutApiServer: behind.map(([name]) => name) }),
     }
   }

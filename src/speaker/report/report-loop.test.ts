@@ -1,4 +1,4 @@
-// Proves what a running speaker reports when another cluster has, or wants, one of its addresses.
+// Proves what a running speaker reports about its LAN: other clusters, its own silence, and two interfaces.
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { l2Ad, node, pool, service, slice, world } from '../../../test/support/build.ts'
@@ -44,4 +44,30 @@ test('an elected node without a status probes, or leaves the address to another 
     new OwnNodeView({ ...plan, conflicts }, []).whyNoAnswer(plan.services[0]!),
   )
   assert.deepEqual(reasons, ['probing', 'addressTaken'])
+})
+
+test('the event nodeAssigned waits until the node answers', async () => {
+  using files = temporaryFolder()
+  const { component, l2, newEvents } = startSpeaker(files.dir)
+  const objects = world(OBJECTS)
+  l2.silentAddresses = new Set([MACHINE.address])
+  await component.pass(objects)
+  assert.deepEqual(newEvents(), [])
+  l2.silentAddresses = new Set()
+  l2.emit('conflict')
+  await component.pass(objects)
+  await component.finish()
+  assert.match(newEvents().join(), /^nodeAssigned web/)
+})
+
+test('the state names the interface that answers because of a route', async () => {
+  using files = temporaryFolder()
+  const { component, l2 } = startSpeaker(files.dir)
+  const routed = { insteadOf: 'eth0', subnets: ['192.0.2.0/24'] }
+  l2.names = ['eth0', 'eth1']
+  l2.faults = { eth1: { routed } }
+  await component.pass(world(OBJECTS))
+  await component.finish()
+  const [state] = readReports<StateReport>(files.dir, 'ConfigurationState', '')
+  assert.deepEqual(state!.status!.routedInterfaces, [{ name: 'eth1', ...routed }])
 })

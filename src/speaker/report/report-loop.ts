@@ -300,8 +300,12 @@ export class ReportLoop {
       .filter((subnet) => !isLinkLocal(subnet))
     const withoutApiServer =
       layer2 && buildOutageReport(layer2, { node, now: Date.now() }, this.#facts?.withoutApiServer)
+    const routedInterfaces = layer2?.links?.flatMap(({ name, routed }) =>
+      routed ? { name, ...routed } : [],
+    )
     return {
       node,
+      ...(routedInterfaces?.length && { routedInterfaces }),
       ...(withoutApiServer && { withoutApiServer }),
       ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
       ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),

@@ -239,6 +239,27 @@ spec:
                   type: array
                   items:
                     type: string
+                routedInterfaces:
+                  description: Interfaces that share a LAN with another one, and answer for their own networks.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        description: The interface that answers.
+                        type: string
+                      insteadOf:
+                        description: The interface that answers for all other addresses in that LAN.
+                        type: string
+                      subnets:
+                        description: The networks that the kernel routes through `name`, at most 64.
+                        type: array
+                        items:
+                          type: string
+                    required:
+                      - name
+                      - insteadOf
+                      - subnets
                 gateways:
                   description: Its default gateways. Only with an L2Advertisement.
                   type: array
