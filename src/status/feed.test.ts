@@ -64,6 +64,17 @@ test('a pass without changes keeps the revision', async () => {
   assert.equal((await feed.report()).revision, before.revision)
 })
 
+test('the page changes when an elected node begins to answer', async () => {
+  const answering = (...services: string[]) => {
+    const l2 = { addresses: [], statuses: services.map((service) => ({ service, interfaces: [] })) }
+    return { speaker: { ...well.speaker, plan: { ...well.speaker.plan!, l2 } } }
+  }
+  using feed = open(answering(), {})
+  const before = await feed.report()
+  feed.show(answering('shop/web'))
+  assert.notEqual((await feed.report()).revision, before.revision)
+})
+
 test('many changes at once are one event', async () => {
   using feed = open(well, { soonMs: 20 })
   const { received } = feed.listen()

@@ -119,6 +119,8 @@ function isSameSpeaker(a: SpeakerStatus | undefined, b: SpeakerStatus | undefine
   if (!a?.plan || !b?.plan) return a?.plan === b?.plan
   return (
     hasSameItems(a.plan.services, b.plan.services) &&
+    // An elected node gets its status later, when it begins to answer.
+    isDeepStrictEqual(a.plan.l2?.statuses, b.plan.l2?.statuses) &&
     isDeepStrictEqual(a.sessions, b.sessions) &&
     isDeepStrictEqual(a.silent, b.silent) &&
     isDeepStrictEqual(a.resets, b.resets) &&
