@@ -64,11 +64,16 @@ export async function runJob(job: Job, onReport: (report: FileReport) => void): 
 
   const seconds = (performance.now() - started) / 1000
   const hasFailures = reports.some(({ failures }) => failures.length > 0)
-  if (reports.length === 0 || (code !== 0 && !hasFailures)) {
-    const failures = code === 0 ? [] : [`✖ ${job.name} ended with ${signal ?? `code ${code}`}`]
-    const passed = code === 0 ? 1 : 0
+  // After SIGTERM, `node --test` may end with the code 0 and without a report.
+  const hasFailed = code !== 0 || child.killed
+  if (reports.length === 0 || (hasFailed && !hasFailures)) {
+    const how = child.killed
+      ? 'was stopped before its end'
+      : `ended with ${signal ?? `code ${code}`}`
+    const failures = hasFailed ? [`✖ ${job.name} ${how}`] : []
+    const passed = hasFailed ? 0 : 1
     const nothingElse = { skipped: 0, figures: [], skippedBecause: [] }
     onReport({ file: job.name, passed, seconds, failures, ...nothingElse })
   }
-  return { seconds, hasFailed: code !== 0, output: code === 0 ? '' : output.trim() }
+  return { seconds, hasFailed, output: hasFailed ? output.trim() : '' }
 }
