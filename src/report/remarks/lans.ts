@@ -29,7 +29,7 @@ export function nodesOutsideSubnet(
     .map(({ node }) => node)
   if (around.length === 0 || outside.length === 0) return []
   const has = outside.length === 1 ? 'has' : 'have'
-  const message = `is in the subnet ${printSubnets(around)}, in which ${someNames(outside, 3)} ${has} no address. Unless its VLAN shows that such a node is in that LAN, it answers only if no other node can, and clients may not reach it; name its interface in the L2Advertisement, or leave it out with nodeSelectors`
+  const message = `is in the subnet ${printSubnets(around)}, in which ${someNames(outside, 3)} ${has} no address. Such a node may be at another site, so the speakers may pass it over. If it is in that LAN, name its interface in the L2Advertisement; if not, leave it out with nodeSelectors`
   return [noteOn(around, 'node-outside-subnet', message)]
 }
 
