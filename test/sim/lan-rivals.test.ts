@@ -183,6 +183,22 @@ for (const [count, withinMs] of [
   })
 }
 
+test('a node that has the gossip back takes its address from the other speaker, and reports no new conflict', () => {
+  for (const withdrawnMs of [0, 100, 400]) {
+    const { lan, node, client, pass } = withOwner()
+    const other = new LanNode(lan, { id: 2, rank: 3, cluster: 1 })
+    other.own([VIP], 'dead')
+    pass(10_000)
+    node.rank = 1
+    node.own([VIP])
+    pass(withdrawnMs)
+    other.disown([VIP])
+    pass(5_000)
+    assert.equal(client.owner, node.mac)
+    assert.deepEqual(node.news, [`conflict yielded ${VIP} 2`, `conflict-over yielded ${VIP} 2`])
+  }
+})
+
 test('10,000 new addresses are probed a part at a time, and all are announced', () => {
   const { node, sent, pass } = openLan()
   node.own(many(10_000), 'none')

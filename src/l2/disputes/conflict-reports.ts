@@ -2,7 +2,7 @@
 // so a rival must last.
 import type { L2Conflict } from '../layer2.ts'
 import { macText } from '../wire/bytes.ts'
-import type { LanDecision, OwnStanding } from './decide.ts'
+import { type LanDecision, MOVE_MS, type OwnStanding } from './decide.ts'
 import {
   isDeaf,
   isWaitingSpeaker,
@@ -93,7 +93,9 @@ function isConflict(rival: ObservedRival, { dispute, own, decision }: DecidedDis
   }
   if (!dispute.isAnswering) return false
   if (isWaitingSpeaker(rival)) return areOfTwoClusters(rival.rank, own.rank)
-  return hasLasted || (isDeaf(rival) && claimedAt >= since + LASTING_MS)
+  // A rival to which this node had yielded needs a moment to give the address up.
+  const hasStayed = hasLasted && answeredAt >= dispute.changedAt + MOVE_MS
+  return hasStayed || (isDeaf(rival) && claimedAt >= since + LASTING_MS)
 }
 
 function causeOf(rival: ObservedRival, own: OwnStanding): Pick<L2Conflict, 'isSpeaker' | 'cause'> {

@@ -12,6 +12,7 @@ import {
   forgottenAt,
   type HeardFrame,
   isDeaf,
+  newDispute,
   newRival,
   type ObservedDispute,
   type ObservedRival,
@@ -220,6 +221,7 @@ export class DisputeTable {
     const isAnswering = action === 'answer' || action === 'announce'
     if (isAnswering === row.isAnswering) return false
     row.isAnswering = isAnswering
+    row.changedAt = now
     row.misled = isAnswering ? { at: now } : undefined
     this.effects.push({ kind: 'silence' })
     if (isAnswering) {
@@ -299,26 +301,17 @@ export class DisputeTable {
     this.#close(row)
   }
 
-  #open({ entry, link }: AddressOnLink): Row {
+  #open(subject: AddressOnLink): Row {
+    const { text } = subject.entry.address
     const row: Row = {
-      entry,
-      link,
-      rivals: [],
-      isAnswering: true,
-      isNew: false,
-      cameLaterUntil: 0,
-      misled: undefined,
-      defendedAt: -Infinity,
-      check: undefined,
-      quietAt: 0,
+      ...newDispute(subject),
       action: 'announce',
-      probesLeft: 0,
       probeGapMs: 0,
       probeAt: 0,
       isProbeOut: false,
       dueAt: Infinity,
     }
-    this.#rows.set(entry.address.text, [...(this.#rows.get(entry.address.text) ?? []), row])
+    this.#rows.set(text, [...(this.#rows.get(text) ?? []), row])
     return row
   }
 

@@ -32,6 +32,8 @@ export interface ObservedDispute extends Dispute<ObservedRival> {
   check: RivalCheck<ObservedRival> | undefined
   /** Until then earlier frames of this node may get answers, which would spoil a cross-check. */
   quietAt: number
+  /** The latest change of `isAnswering`. */
+  changedAt: number
 }
 
 /** A switch goes on naming an absent machine. Only a claim starts another check in this time. */
@@ -40,6 +42,22 @@ const ABSENT_MS = 5_000
 const QUIET_MS = 180_000
 /** A cluster that waits for thousands of addresses probes each at least this often. */
 const WAITING_MS = 60_000
+
+/** This node answers, and has no rival yet. */
+export const newDispute = ({ entry, link }: AddressOnLink): ObservedDispute => ({
+  entry,
+  link,
+  rivals: [],
+  isAnswering: true,
+  isNew: false,
+  cameLaterUntil: 0,
+  probesLeft: 0,
+  misled: undefined,
+  defendedAt: -Infinity,
+  check: undefined,
+  quietAt: 0,
+  changedAt: -Infinity,
+})
 
 export const newRival = (mac: Mac, now: number): ObservedRival => ({
   mac,
