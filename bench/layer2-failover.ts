@@ -1,5 +1,5 @@
-// Measures how long a client sends to the old owner of an address after that owner fails, and how long two nodes answer
-// for the address. Each node has two interfaces: the gossip and the API server use one, the client is behind the other.
+// Measures how long a client sends to the old owner of an address after that owner fails, and how long two nodes or none
+// answer for it. Each node has two interfaces: the gossip and the API server use one, the client is behind the other.
 // A client sends to each address every few milliseconds, another one asks for them all the time.
 //
 // All nodes share the cores of one machine, and the start of a speaker takes them from the others. So some nodes fail one
@@ -48,8 +48,6 @@ const SAME_PROCESS_MS = 5_200
 /** The share of the nodes that may be away at the same time. */
 const AWAY_SHARE = 0.4
 const ASK_EVERY_MS = 50
-/** Two nodes that both answer do so within this time. */
-const WINDOW_MS = 250
 const PRELOAD = new URL('../test/cluster/support/block.ts', import.meta.url).pathname
 
 interface Failure {
@@ -119,6 +117,8 @@ interface Outcome {
   readonly moved: number
   /** The time in which two nodes answered for the address, from the failure until the owner is back. */
   readonly twice: number
+  /** The same for no node. */
+  readonly unanswered: number
 }
 
 interface Testbed {
@@ -167,23 +167,24 @@ async function oneRound(
   for (const owner of failure.staysAway ? [] : owners) await datagramTo(cluster, owner, 'its owner')
   await delay(failure.isSameProcess ? SAME_PROCESS_MS : REST_MS)
   const frames = asker.capture.since(asked)
-  return owners.map(({ address }, at) => ({ moved: moved[at]!, twice: twice(frames, address) }))
+  return owners.map(({ address }, at) => {
+    const own = frames.filter((frame) => frame.address === address)
+    return { moved: moved[at]!, ...answerTimes(own, asker.mac) }
+  })
 }
 
-/** The time in which answers of two machines came within WINDOW_MS. */
-function twice(frames: readonly CapturedFrame[], address: string): number {
-  const last = new Map<string, number>()
-  let sum = 0
-  let until = 0
-  for (const { kind, address: about, from, at } of frames) {
-    if (about !== address || (kind !== 'answer' && kind !== 'claim')) continue
-    last.set(from, at)
-    const others = [...last].filter(([machine]) => machine !== from).map(([, time]) => time)
-    const since = Math.max(...others, until)
-    if (others.some((time) => at - time < WINDOW_MS)) sum += Math.min(at - since, WINDOW_MS)
-    until = at
+/** Each question stands for the time until the next one. In a clean move, every question has one answer. */
+function answerTimes(frames: readonly CapturedFrame[], asker: string): Omit<Outcome, 'moved'> {
+  const times = { twice: 0, unanswered: 0 }
+  let last: { at: number; nodes: Set<string> } | undefined
+  for (const { kind, from, at } of frames) {
+    if (kind === 'answer') last?.nodes.add(from)
+    if (kind !== 'question' || from !== asker) continue
+    if (last?.nodes.size === 0) times.unanswered += at - last.at
+    if (last && last.nodes.size > 1) times.twice += at - last.at
+    last = { at, nodes: new Set() }
   }
-  return sum
+  return times
 }
 
 async function oneSize(
@@ -225,10 +226,12 @@ async function oneSize(
       outcomes.push(...(await oneRound({ cluster, asker }, failure, victims.splice(0, awayMax))))
     }
     const what = caseOf(names.length, failure)
-    const [moved, twice] = [outcomes.map((one) => one.moved), outcomes.map((one) => one.twice)]
+    const samplesOf = (field: keyof Outcome) => outcomes.map((one) => one[field])
+    const moved = samplesOf('moved')
     say(`${what}: the slowest took ${Math.max(...moved).toFixed(0)} ms`)
     rows.push({ what: `${what}: another node gets the traffic`, unit: 'ms', samples: moved })
-    rows.push({ what: `${what}: two nodes answer`, unit: 'ms', samples: twice })
+    rows.push({ what: `${what}: two nodes answer`, unit: 'ms', samples: samplesOf('twice') })
+    rows.push({ what: `${what}: no node answers`, unit: 'ms', samples: samplesOf('unanswered') })
   }
   say(`${names.length} nodes: ${await conflictsIn(cluster)} address conflicts were reported`)
   return rows

@@ -34,13 +34,13 @@ export class Visitor implements AsyncDisposable {
   readonly capture: FrameCapture
   readonly #sender: Sender
   readonly #targets = new Set<string>()
-  readonly #mac: string
+  readonly mac: string
 
   constructor(netns: Netns, capture: FrameCapture, sender: Sender) {
     this.netns = netns
     this.capture = capture
     this.#sender = sender
-    this.#mac = macOf(netns.name, 'eth0')
+    this.mac = macOf(netns.name, 'eth0')
   }
 
   /** Sends to the address from now on, and makes the kernel ask who has it. Resolves with the question. */
@@ -50,7 +50,7 @@ export class Visitor implements AsyncDisposable {
     this.#sender.stdin.write(`${[...this.#targets].join(' ')}\n`)
     await this.netns.exec(['ip', 'neigh', 'flush', 'to', address, 'dev', 'eth0'])
     const isQuestion = ({ kind, address: about, from }: CapturedFrame) =>
-      kind === 'question' && about === address && from === this.#mac
+      kind === 'question' && about === address && from === this.mac
     return await this.capture.waitFor(`the question who has ${address}`, isQuestion, { mark })
   }
 
