@@ -15,7 +15,7 @@ async function openReview() {
   const context = { ...snapshot.admissionContext(), world: snapshot.world(0) }
   const review = new LossReview({ client: fake.client, log: openLog('none') })
   /** Without a spec, the advertisement is deleted. */
-  async function warningsOn(spec?: object): Promise<string> {
+  async function warningsOn(spec?: object, ageMs = () => 0): Promise<string> {
     const request = {
       uid: '1',
       kind: { group: 'metallb.io', version: 'v1beta1', kind: 'BGPAdvertisement' },
@@ -25,7 +25,7 @@ async function openReview() {
       object: spec && raw('BGPAdvertisement', 'all', { spec }),
     }
     const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
-    return (await review.warningsOn(body, context)).join('\n')
+    return (await review.warningsOn(body, context, ageMs)).join('\n')
   }
   return { ...fake, warningsOn }
 }
@@ -55,4 +55,23 @@ test('a write that a flood keeps from its prediction says so', async () => {
   const all = await Promise.all(Array.from({ length: 65 }, () => review.warningsOn()))
   assert.match(all[0]!, /would lose/)
   assert.match(all.at(-1)!, /has not checked .* busy/)
+})
+
+test('a request that has waited too long gets its answer without a prediction', async () => {
+  await using review = await openReview()
+  assert.match(await review.warningsOn(undefined, () => 2_000), /has not checked .* busy/)
+})
+
+test('a prediction on a slow CPU gives up before the API server does', async () => {
+  await using review = await openReview()
+  let ageMs = 0
+  const slowClock = () => (ageMs += 700)
+  assert.match(await review.warningsOn(undefined, slowClock), /has not checked .* busy/)
+})
+
+test('while the API server hangs, a warning has what the objects show or says that it is missing', async () => {
+  await using review = await openReview()
+  review.server.intercept = () => true
+  assert.match(await review.warningsOn(undefined, () => 1_990), /would lose/)
+  assert.match(await review.warningsOn(on('n2'), () => 1_990), /has not checked/)
 })

@@ -23,9 +23,9 @@ export interface LossReviewOptions {
   readonly log: Log
 }
 
-/** The API server waits five seconds. A prediction must begin within the first time, and have its facts within the second. */
-const BEGIN_WITHIN_MS = 1_500
-const READ_WITHIN_MS = 1_500
+/** Both count from the arrival of the request. After five seconds, the API server would fail the write. */
+const READ_WITHIN_MS = 2_000
+const ANSWER_WITHIN_MS = 2_500
 const QUEUE_MAX = 64
 /** More names make the URL longer than some proxies allow. */
 const NAMES_MAX = 50
@@ -36,7 +36,7 @@ const unchecked = (why: string): string[] => [
 
 export class LossReview {
   readonly #options: LossReviewOptions
-  /** Predictions run one at a time, so that the leader renews its Lease between them. */
+  /** Predictions run one at a time, so that a burst does not make all of them late. */
   #queue: Promise<unknown> = Promise.resolve()
   #queued = 0
 
@@ -44,35 +44,52 @@ export class LossReview {
     this.#options = options
   }
 
-  /** `body` is an AdmissionReview whose write is allowed. */
-  async warningsOn(body: unknown, context: AdmissionContext): Promise<string[]> {
+  /** `body` is an AdmissionReview whose write is allowed. `ageMs` returns the time since it arrived. */
+  async warningsOn(
+    body: unknown,
+    context: AdmissionContext,
+    ageMs: () => number,
+  ): Promise<string[]> {
     try {
       const objects = objectsAfter(body, context.objects)
       const change = objects && changeOfWorld(context, objects)
       if (!change) return []
-      return (await this.#inTurn(change)) ?? unchecked('the webhook is busy')
+      return (
+        (await this.#inTurn(change, ageMs)) ?? unchecked('the webhook or the API server is busy')
+      )
     } catch (error) {
       this.#options.log.error({ op: 'webhook', error }, 'cannot predict the effects of a write')
       return unchecked('of an error that the log of the controller names')
     }
   }
 
-  async #inTurn(change: WorldChange): Promise<string[] | undefined> {
+  async #inTurn(change: WorldChange, ageMs: () => number): Promise<string[] | undefined> {
     if (this.#queued >= QUEUE_MAX) return undefined
-    const until = performance.now() + BEGIN_WITHIN_MS
     this.#queued++
-    const warnings = this.#queue.then(async () => {
-      if (performance.now() > until) return undefined
-      await nextTurn()
-      return warningsOnLosses(change, await this.#readFacts(change.before))
-    })
+    const warnings = this.#queue.then(() => this.#predict(change, ageMs))
     this.#queue = Promise.allSettled([warnings]).then(() => this.#queued--)
     return await warnings
   }
 
-  async #readFacts(world: World): Promise<ClusterFacts> {
+  /** Undefined if the time runs out. */
+  async #predict(change: WorldChange, ageMs: () => number): Promise<string[] | undefined> {
+    const readMs = Math.floor(READ_WITHIN_MS - ageMs())
+    if (readMs <= 0) return undefined
+    const signal = AbortSignal.timeout(readMs)
+    const facts = await this.#readFacts(change.before, signal)
+    const lacksFacts = signal.aborted
+    const steps = warningsOnLosses(change, facts)
+    while (ageMs() < ANSWER_WITHIN_MS) {
+      const { done, value } = steps.next()
+      if (done) return lacksFacts && value.length === 0 ? undefined : value
+      // Other requests and the renewal of the Lease get their turn.
+      await nextTurn()
+    }
+    return undefined
+  }
+
+  async #readFacts(world: World, signal: AbortSignal): Promise<ClusterFacts> {
     const { client, log } = this.#options
-    const signal = AbortSignal.timeout(READ_WITHIN_MS)
     const goOnWithout = (error: unknown): undefined => {
       log.warn({ op: 'webhook', error }, 'a warning about lost Services may be missing')
     }
@@ -94,12 +111,13 @@ async function listLocalSlices(
   const local = [...services].filter(([, { spec }]) => isLocalOnly(spec))
   const found = new Map(local.map(([key]): [string, EndpointSlice[]] => [key, []]))
   if (local.length === 0) return found
-  const names = [...new Set(local.map(([, { metadata }]) => metadata.name))]
-  const labelSelector = SERVICE_NAME_LABEL + (names.length > NAMES_MAX ? '' : ` in (${names})`)
+  const names = new Set(local.map(([, { metadata }]) => metadata.name))
+  const labelSelector = SERVICE_NAME_LABEL + (names.size > NAMES_MAX ? '' : ` in (${[...names]})`)
   const { apiVersion, kind } = RESOURCES.EndpointSlice
   const path = pathOf(RESOURCES.EndpointSlice)
   for await (const items of pagesOf(client, path, { labelSelector, signal })) {
     for (const item of items) {
+      if (!names.has(item.metadata.labels?.[SERVICE_NAME_LABEL] ?? '')) continue
       const slice = endpointSliceSchema.safeParse({ ...item, apiVersion, kind, ownNode: '' }).data
       if (slice) found.get(serviceKeyOfSlice(slice))?.push(slice)
     }

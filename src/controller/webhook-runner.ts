@@ -151,11 +151,11 @@ export class WebhookRunner implements AsyncDisposable {
     const webhook = await openWebhook(
       { host, port, tls, certificate },
       {
-        async review(body) {
+        async review(body, ageMs) {
           const context = admissionContext()
           const review = await grammar.review(body, context)
           if ('rejected' in review || !review.response.allowed) return review
-          return withWarnings(review, await losses.warningsOn(body, context))
+          return withWarnings(review, await losses.warningsOn(body, context, ageMs))
         },
         convert,
         onError: (error) =>

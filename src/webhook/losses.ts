@@ -10,10 +10,11 @@ import { planController } from '../reconciler/controller/plan.ts'
 import { EFFECT_WORDS, printLossReason } from '../reconciler/prediction/effect-words.ts'
 import {
   type ClusterFacts,
-  predictEffects,
+  effectsInSteps,
   type ServiceEffect,
   type WorldChange,
 } from '../reconciler/prediction/effects.ts'
+import type { Steps } from '../tasks/steps.ts'
 import type { AdmissionContext } from './review.ts'
 
 /**
@@ -51,8 +52,9 @@ function differingPools(config: Config, other: Config): Pool[] {
   )
 }
 
-export function warningsOnLosses(change: WorldChange, facts: ClusterFacts): string[] {
-  const losses = predictEffects(change, facts).filter(({ effect }) => !effect.startsWith('gains'))
+export function* warningsOnLosses(change: WorldChange, facts: ClusterFacts): Steps<string[]> {
+  const effects = yield* effectsInSteps(change, facts)
+  const losses = effects.filter(({ effect }) => !effect.startsWith('gains'))
   const ofLosses = [...Map.groupBy(losses, printLoss)].flatMap(([text, alike]) =>
     warningOn([...new Set(alike.map(({ service }) => service))], text),
   )

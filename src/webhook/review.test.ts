@@ -22,6 +22,7 @@ import {
 import type { KindName, RawObject } from '../api/kinds.ts'
 import { resolveConfig } from '../config/resolve.ts'
 import { NO_CLUSTER_FACTS } from '../reconciler/prediction/effects.ts'
+import { runAtOnce } from '../tasks/steps.ts'
 import { changeOfWorld, warningsOnLosses } from './losses.ts'
 import {
   type AdmissionContext,
@@ -562,7 +563,7 @@ test('an edit or a deletion of a pool is allowed, with a warning that names the 
     const request = asked(operation, written('IPAddressPool', name, spec))
     const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
     const change = changeOfWorld(context, objectsAfter(body, context.objects)!)
-    const warnings = change ? warningsOnLosses(change, NO_CLUSTER_FACTS) : []
+    const warnings = change ? runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS)) : []
     return { ...answerTo(request, context), ...(warnings.length > 0 && { warnings }) }
   }
   const warning = (text: string) => ({ ...ALLOWED, warnings: [text] })

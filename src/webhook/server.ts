@@ -16,7 +16,11 @@ import type { TlsSettings } from './tls-settings.ts'
 import { Turns } from './turns.ts'
 
 export interface WebhookHandlers {
-  readonly review: (body: unknown) => object | BadRequest | Promise<object | BadRequest>
+  /** `ageMs` returns the time since the request arrived. */
+  readonly review: (
+    body: unknown,
+    ageMs: () => number,
+  ) => object | BadRequest | Promise<object | BadRequest>
   readonly convert: (body: unknown) => object | BadRequest
   /** A handler threw, which is a bug in Ferrule. The API server gets status 500. */
   readonly onError: (error: unknown) => void
@@ -198,6 +202,8 @@ async function answer(
   handlers: WebhookHandlers,
   { held, turns }: Shared,
 ): Promise<Reply | undefined> {
+  const arrivedAt = performance.now()
+  const ageMs = () => performance.now() - arrivedAt
   const path = request.url?.split('?')[0] ?? ''
   const isConvert = path === '/convert'
   if (!isConvert && !REVIEWS.has(path)) {
@@ -214,7 +220,7 @@ async function answer(
   if (valuesIn(body) > limits.values) return { status: 413, text: 'the body has too many values\n' }
   const value = parseJson(body.toString())
   if (value === undefined) return { status: 400, text: 'the body is not JSON\n' }
-  const result = isConvert ? handlers.convert(value) : await handlers.review(value)
+  const result = isConvert ? handlers.convert(value) : await handlers.review(value, ageMs)
   if ('rejected' in result) return { status: 400, text: `${result.rejected}\n` }
   return { status: 200, type: 'application/json', text: JSON.stringify(result) }
 }

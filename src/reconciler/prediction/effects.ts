@@ -2,8 +2,10 @@
 // the addresses before and after, and `Offers` the nodes that could announce them.
 import type { EndpointSlice } from '../../api/core.ts'
 import type { Peer } from '../../config/config.ts'
+import { memoize } from '../../config/incremental/memoize.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { hasServedClass, type World } from '../../config/world.ts'
+import { runAtOnce, type Steps } from '../../tasks/steps.ts'
 import { planController, withAddressesGiven } from '../controller/plan.ts'
 import type { AnnounceReason } from '../speaker/announce-reasons.ts'
 import { ingressOf } from '../speaker/announcements.ts'
@@ -58,11 +60,20 @@ const PROTOCOLS = [
 type Protocol = (typeof PROTOCOLS)[number]
 
 /** In the order of the Services. */
-export function predictEffects(change: WorldChange, facts: ClusterFacts): ServiceEffect[] {
+export const predictEffects = (change: WorldChange, facts: ClusterFacts): ServiceEffect[] =>
+  runAtOnce(effectsInSteps(change, facts))
+
+const SERVICES_IN_STEP = 200
+
+/** For a caller with a deadline. No step takes longer than one plan of the controller. */
+export function* effectsInSteps(change: WorldChange, facts: ClusterFacts): Steps<ServiceEffect[]> {
   const before = new Outcome(change.before, facts)
+  yield
   const after = new Outcome(change.after, withNewSessions(change, facts))
-  return [...change.before.services].flatMap(([service, present]) => {
-    if (!hasServedClass(change.before, present)) return []
+  const effects: ServiceEffect[] = []
+  for (const [at, [service, present]] of [...change.before.services].entries()) {
+    if (at % SERVICES_IN_STEP === 0) yield
+    if (!hasServedClass(change.before, present)) continue
     const [had, has] = [before.addressesOf(service), after.addressesOf(service)]
     // A Service cannot lose an address that the controller has yet to write.
     const held = had.filter((address) => ingressOf(present).includes(address))
@@ -75,8 +86,9 @@ export function predictEffects(change: WorldChange, facts: ClusterFacts): Servic
         return effect ? { service, addresses: [address], ...effect } : []
       }),
     )
-    return [...addressEffects(service, { lost, gained }), ...ofProtocols]
-  })
+    effects.push(...addressEffects(service, { lost, gained }), ...ofProtocols)
+  }
+  return effects
 }
 
 function addressEffects(
@@ -151,7 +163,7 @@ class Outcome {
   readonly hasPeers: boolean
   readonly #services: World['services']
   /** By address. Services that share one also share its route and its answer. */
-  readonly #offers: Readonly<Record<View, ReadonlyMap<string, readonly AddressOffer[]>>>
+  readonly #offers: Readonly<Record<View, (address: string) => readonly AddressOffer[]>>
   readonly #reasons = new Map<NodeOffers, AnnounceReason>()
 
   constructor(given: WorldChange['before'], facts: ClusterFacts) {
@@ -159,13 +171,20 @@ class Outcome {
     const world = { ...withAddressesGiven(given, planController(given)), ignoreExcludeLb }
     // A cluster may get its objects before its first Node.
     const nodes = world.nodes.size > 0 ? [...world.nodes.keys()] : ['']
+    const held = [...world.services].flatMap(([key, service]) =>
+      ingressOf(service).map((address) => ({ key, service, address })),
+    )
+    const holders = Map.groupBy(held, ({ address }) => address)
     const offersWith = (known: ClusterFacts) => {
       const offers = new Offers(world, nodes, known)
-      const all = [...world.services].flatMap(([key, service]) => {
-        const found = offers.of(service, known.slicesOf(key))
-        return typeof found === 'string' ? [] : found
-      })
-      return Map.groupBy(all, ({ address }) => address.text)
+      return memoize((text: string) =>
+        holders.get(text)!.flatMap(({ key, service }) => {
+          const found = offers.of(service, known.slicesOf(key))
+          return typeof found === 'string'
+            ? []
+            : found.filter(({ address }) => address.text === text)
+        }),
+      )
     }
     this.#services = world.services
     this.#offers = {
@@ -182,12 +201,12 @@ class Outcome {
   }
 
   announces(view: View, address: string, protocol: Protocol['name']): boolean {
-    const offers = this.#offers[view].get(address) ?? []
+    const offers = this.#offers[view](address)
     return offers.some((offer) => offeringNodes(offer[protocol]).length > 0)
   }
 
   whyNot(view: View, address: string, protocol: Protocol['name']): AnnounceReason {
-    const offer: ProtocolOffer = this.#offers[view].get(address)?.[0]?.[protocol] ?? 'ipNotAllowed'
+    const offer: ProtocolOffer = this.#offers[view](address)[0]?.[protocol] ?? 'ipNotAllowed'
     if (typeof offer === 'string') return offer
     const { nodes } = offer
     if (nodes.able.length > 0) return 'noLocalEndpoints'
