@@ -121,11 +121,11 @@ suite('the chart at an API server', { skip }, () => {
 
     assert.match(
       await upgradeWithJob({ l2Advertisements }),
-      /^1: Service default\/web: would lose its address 192.0.2.100/,
+      /^1: Service default\/web: would lose an address \(192.0.2.100\)/,
     )
     assert.match(
       await upgradeWithJob({ ipAddressPools }),
-      /^1: Service default\/web: nothing would announce/,
+      /^1: Service default\/web: would lose the answer on layer 2/,
     )
     const misspelt = { ipAddressPools: { lan: { ...ipAddressPools.lan, autoassign: false } } }
     assert.match(await upgradeWithJob(misspelt), /^1: IPAddressPool lb\/lan spec.autoassign: /)
