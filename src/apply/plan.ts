@@ -33,7 +33,7 @@ export interface ApplyInput extends HomeNamespaces, StepsInput, ClusterReading {
   /** Empty: that of the running speakers. */
   readonly lbClass: string
   readonly layer2Only?: boolean | undefined
-  /** Only of a dry run: Secrets that the user writes with another tool. */
+  /** Only of a dry run: Secrets that the user writes with another tool, before the objects that need them. */
   readonly secrets?: readonly RawObject[]
 }
 
@@ -46,6 +46,8 @@ export interface ApplyPlan {
   /** Empty beside a problem. */
   readonly effects: readonly ServiceEffect[]
   readonly change: WorldChange
+  /** The first part of `change`, if there are `secrets`. */
+  readonly changeBySecrets: WorldChange | undefined
 }
 
 export function planApply(input: ApplyInput): ApplyPlan {
@@ -56,7 +58,10 @@ export function planApply(input: ApplyInput): ApplyPlan {
   )
   const snapshot = presentSnapshot(input, edits)
   const before = stateOf(snapshot, input)
-  snapshot.update([...edits, ...secrets.map((secret) => asChange(secret, namespace))])
+  snapshot.update(secrets.map((secret) => asChange(secret, namespace)))
+  const changeBySecrets =
+    secrets.length > 0 ? { before: before.world, after: stateOf(snapshot, input).world } : undefined
+  snapshot.update(edits)
   const after = stateOf(snapshot, input)
 
   const wanted = new Set(given.map((object) => refKey(refOf(object, namespace))))
@@ -76,7 +81,7 @@ export function planApply(input: ApplyInput): ApplyPlan {
   const slicesOf = (key: string) => (hasSlices ? (before.world.slices.get(key) ?? []) : undefined)
   const facts = { ...nodeFactsIn(reports, before.world), slicesOf }
   const effects = problems.length > 0 ? [] : predictEffects(change, facts)
-  return { steps, problems, warnings, effects, change }
+  return { steps, problems, warnings, effects, change, changeBySecrets }
 }
 
 /** The sentences that stand against a plan. Empty if it may be carried out. */

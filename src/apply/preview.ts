@@ -5,7 +5,13 @@ import type { ServiceEffect } from '../reconciler/prediction/effects.ts'
 import { flagsOfSpeakers } from '../report/reported-states.ts'
 import { nodeFactsIn } from '../report/verdict/node-facts.ts'
 import { printNodes } from '../report/verdict/verdicts.ts'
-import { type ApplyInput, objectionsTo, planApply, printServiceEffect } from './plan.ts'
+import {
+  type ApplyInput,
+  type ApplyPlan,
+  objectionsTo,
+  planApply,
+  printServiceEffect,
+} from './plan.ts'
 import { predictSessions, type SessionEffect } from './session-effects.ts'
 import type { ApplyStep } from './steps.ts'
 
@@ -34,8 +40,23 @@ export function previewApply(input: ApplyInput & { readonly allowsLosses: boolea
     warnings: warnings.map(withoutSelectors),
     objects: steps.map(({ verb, object }) => ({ verb, ...refOf(object, namespace) })),
     services: effects,
-    sessions: predictSessions(change, nodes),
+    sessions: sessionsOf(plan, nodes),
   }
+}
+
+/** A new password restarts a session, even if the objects then lead back to the old one. */
+function sessionsOf(
+  { change, changeBySecrets }: ApplyPlan,
+  nodes: readonly string[],
+): SessionEffect[] {
+  const keyOf = ({ node, neighbor }: SessionEffect) => `${node} ${neighbor}`
+  const lasting = predictSessions(change, nodes)
+  const listed = new Set(lasting.map(keyOf))
+  const early = changeBySecrets ? predictSessions(changeBySecrets, nodes) : []
+  return [
+    ...lasting,
+    ...early.filter((one) => one.effect === 'restarts' && !listed.has(keyOf(one))),
+  ]
 }
 
 export const previewOfErrors = (problems: readonly Problem[]): ApplyPreview => ({

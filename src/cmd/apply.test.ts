@@ -38,9 +38,21 @@ test('a dry run prints what the manual shows', async () => {
   assert.deepEqual({ stdout, exitCode }, { stdout: shown, exitCode: 1 })
 })
 
+function secretWith(name: string, password: string) {
+  const body = { type: 'kubernetes.io/basic-auth', stringData: { password } }
+  return raw('Secret', name, body, { namespace: 'metallb-system' })
+}
+
+test('a peer can move to a copy of its Secret, and restarts if the original changes first', async () => {
+  const peer = raw('BGPPeer', 'router', { spec: { ...PEER, passwordSecret: { name: 'copy' } } })
+  const move = [secretWith('copy', 'old'), peer]
+  assert.match((await dryRun(move)).stdout, /no session would restart/)
+  const { stdout } = await dryRun([...move, secretWith('bgp', 'new')])
+  assert.match(stdout, /would restart on nodes n1, n2/)
+})
+
 test('a new password restarts sessions, fails only with --strict, and is not printed', async () => {
-  const body = { type: 'kubernetes.io/basic-auth', stringData: { password: 'hunter2' } }
-  const secret = raw('Secret', 'bgp', body, { namespace: 'metallb-system' })
+  const secret = secretWith('bgp', 'hunter2')
   const { stdout, exitCode } = await dryRun([secret], '-o', 'json')
   assert.equal(exitCode, 0)
   assert.doesNotMatch(stdout, /hunter2/)
