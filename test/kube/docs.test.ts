@@ -107,7 +107,7 @@ for (const page of followed) {
 
     for (const block of page.blocks) {
       // When a block has a file name, a command of the page applies the file.
-      if (isObjects(block) && fileNameOf(block) === undefined) {
+      if (isObjects(block) && !OF_GITOPS.test(block.text) && fileNameOf(block) === undefined) {
         step(`${placeOf(block)}: the API server accepts the objects`, () => apply(cluster, block))
       }
       for (const typed of linesOf(block)) {
