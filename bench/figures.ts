@@ -56,8 +56,8 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
   ['bfd', { bench: ['bfd'] }],
   ['restarts', { bench: ['restarts'] }],
   ['leader', { bench: ['leader'], say: shown(/: a new Service has its address$/, '') }],
-  ['webhook', { bench: ['webhook'] }],
   ['large', { bench: ['large-cluster', '--no-quick'], say: shown(/^(?!of that: from).*/, '$&') }],
+  ['webhook', { bench: ['webhook'] }],
 ])
 
 const LARGER: Readonly<Record<string, string>> = { µs: 'ms', ms: 's' }
