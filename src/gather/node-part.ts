@@ -1,16 +1,18 @@
 // Gathers the state of one node without the API server: FRR over its sockets, files of FRR, the speaker's
-// pages on loopback, and the links, addresses and routes of the kernel. A source that hangs or is missing
-// becomes a line of the index and does not hold up the others.
+// pages on loopback, and the links, addresses, routes and hand-over of the kernel. A source that hangs or is
+// missing becomes a line of the index and does not hold up the others.
 import { open } from 'node:fs/promises'
 import { release } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { Vty } from '../frr/daemons/vty.ts'
+import { runProgram } from '../handover/programs.ts'
 import { describe } from '../net/describe.ts'
 import { askLoopback, FOLDER_PORT } from '../process/loopback.ts'
 import { versionAndCommit } from '../program/commit.ts'
 import { type Collection, type KeptPart, LIMITS } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES, fileOfCommand } from './frr-part.ts'
+import { gatherHandover, withoutTunnelKeys } from './handover-part.ts'
 
 export interface NodePartOptions {
   readonly frrRunDir: string
@@ -36,7 +38,12 @@ export async function gatherNode(files: Collection, options: NodePartOptions): P
   if (options.logFile !== '') {
     await addFile(files, 'node/log.txt', options.logFile, 'the end of the log file', 'tail')
   }
-  await Promise.all([gatherFrr(files, options), gatherSpeaker(files, options), gatherKernel(files)])
+  await Promise.all([
+    gatherFrr(files, options),
+    gatherSpeaker(files, options),
+    gatherKernel(files),
+    gatherHandover(files, 'node/network', (args) => runProgram('nft', args)),
+  ])
 }
 
 const versions = (): string =>
@@ -128,7 +135,7 @@ async function gatherKernel(files: Collection): Promise<void> {
         maxBuffer: ANSWER_MAX,
         stdin: 'ignore',
       })
-      files.addText(file, `${stdout}\n`, `${about} (ip ${args.join(' ')})`)
+      files.addText(file, `${withoutTunnelKeys(stdout)}\n`, `${about} (ip ${args.join(' ')})`)
     }
     await files.try(file, run, explainMissing('program ip'))
   }

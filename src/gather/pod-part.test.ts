@@ -91,3 +91,16 @@ test('gathers the logs also without the permission to run programs', async () =>
   assert.match(files.missing[0]!.why, /403/)
   assert.ok(texts.has('pods/speaker-x1/speaker.log'))
 })
+
+test('gathers the rules of a speaker with the hand-over, without their secrets', async () => {
+  const pod = { ...SPEAKER, spec: { containers: [{ name: 'speaker', args: ['--handover=5m'] }] } }
+  const { texts } = await gathered([pod, CONTROLLER], (socket, { searchParams }) => {
+    const command = searchParams.getAll('command').join(' ')
+    socket.write(frame(STDOUT, `${command}: seed 0xab12 tcp window set 40000 ip id 7 drop`))
+    socket.write(frame(STATUS, SUCCESS))
+  })
+  const line = (ip: string) =>
+    `nft --terse list table ${ip} ferrule: seed *** tcp window set *** ip id *** drop\n`
+  assert.equal(texts.get('pods/speaker-x1/handover.nft'), line('ip') + line('ip6'))
+  assert.ok(!texts.has('pods/controller-y2/handover.nft'))
+})

@@ -1,18 +1,19 @@
 // Gathers logs of the Pods in Ferrule's namespace, and from each speaker's Pod the files of FRR and the
-// output of its commands.
+// output of its commands, and the rules of the hand-over.
 import type { HomeNamespaces } from '../config/objects.ts'
 import type { Client } from '../kube/client/client.ts'
 import type { Access } from '../kube/client/credentials.ts'
 import { pathOf } from '../kube/client/resources.ts'
 import { type Collection, LIMITS } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES, fileOfCommand } from './frr-part.ts'
+import { gatherHandover } from './handover-part.ts'
 import { execInPod } from './pod-exec.ts'
 
 /** The fields of a Pod that the gathering reads. */
 export interface GatheredPod {
   readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   readonly spec?: {
-    readonly containers?: readonly { readonly name: string }[]
+    readonly containers?: readonly { readonly name: string; readonly args?: readonly string[] }[]
     readonly initContainers?: readonly { readonly name: string }[]
   }
   readonly status?: {
@@ -35,7 +36,7 @@ const PODS_AT_ONCE = 8
 const PODS_MAX = 1000
 const LOG_LINES = 20_000
 const LOG_MS = 60_000
-const EXEC_MS = 20_000
+const EXEC_LIMITS = { timeoutMs: 20_000, bytesMax: LIMITS.fileBytes + 4096 }
 const FRR_CONTAINER = 'frr'
 
 export async function gatherPods(
@@ -52,6 +53,7 @@ export async function gatherPods(
       options.say(`Pod ${pod.metadata.name}`)
       // Files of FRR come before logs, so that the redactor knows their passwords in the logs.
       if (isSpeaker(pod)) await gatherFrr(files, pod, options)
+      await gatherRules(files, pod, options)
       await gatherLogs(files, pod, options)
     }
   }
@@ -70,10 +72,9 @@ async function gatherFrr(
 ): Promise<void> {
   const run = async (file: string, argv: readonly string[], about: string) => {
     const path = `pods/${pod}/frr/${file}`
-    const limits = { timeoutMs: EXEC_MS, bytesMax: LIMITS.fileBytes + 4096 }
     const gather = async () => {
       const program = { namespace, pod, container: FRR_CONTAINER, argv }
-      const text = await execInPod(access, program, limits)
+      const text = await execInPod(access, program, EXEC_LIMITS)
       files.addText(path, text, about, file.endsWith('.log') ? 'tail' : 'head')
     }
     await files.try(path, gather)
@@ -85,6 +86,20 @@ async function gatherFrr(
   for (const { command, about } of FRR_COMMANDS) {
     await run(fileOfCommand(command), ['vtysh', '-c', command], `${about} (${command})`)
   }
+}
+
+async function gatherRules(
+  files: Collection,
+  { metadata: { name: pod }, spec }: GatheredPod,
+  { access, namespace }: PodPartOptions,
+): Promise<void> {
+  const container = spec?.containers?.find(({ args }) =>
+    args?.some((arg) => /^--?handover\b/.test(arg)),
+  )?.name
+  if (!container) return
+  await gatherHandover(files, `pods/${pod}`, (args) =>
+    execInPod(access, { namespace, pod, container, argv: ['nft', ...args] }, EXEC_LIMITS),
+  )
 }
 
 async function gatherLogs(

@@ -1,9 +1,10 @@
-// Counts the connections that conntrack has for the addresses of Services, and finds out whether it has them at all. Both need the
-// capability NET_ADMIN.
+// Counts the connections that conntrack has for the addresses of Services, and finds out whether it has them at all, and for how
+// long. Needs the capability NET_ADMIN.
 import { existsSync, readFileSync } from 'node:fs'
 import { execa } from 'execa'
 import { type Address, parseAddress } from '../net/address.ts'
-import { programFailure } from './program-failure.ts'
+import type { ConntrackTimeouts } from './paths.ts'
+import { programFailure } from './programs.ts'
 
 type AddressTest = (address: Address) => boolean
 
@@ -51,15 +52,28 @@ async function* destinations(selection: readonly string[]): AsyncGenerator<Addre
   }
 }
 
+export function readConntrackTimeouts(): ConntrackTimeouts {
+  const read = (name: string) =>
+    Number(readFileSync(`/proc/sys/net/netfilter/nf_conntrack_${name}`, 'utf8'))
+  const ofTcp = (state: string) => read(`tcp_timeout_${state}`)
+  return {
+    closedSeconds: Math.max(...['last_ack', 'time_wait', 'close'].map(ofTcp)),
+    openSeconds: ['established', 'close_wait', 'unacknowledged', 'max_retrans'].map(ofTcp),
+    udpStreamSeconds: read('udp_timeout_stream'),
+  }
+}
+
+export const RUNS_IPVS = 'kube-proxy runs in IPVS mode'
+
 /**
  * Why the Services of this node do not go through conntrack's NAT. Undefined if they do. Calico and Cilium have NAT rules for
  * other purposes, so their interfaces decide first. The port 10256 is no sign of kube-proxy, because both can answer there.
  */
 export async function whyUntracked(): Promise<string | undefined> {
-  if (hasInterface('kube-ipvs0')) return 'kube-proxy runs in IPVS mode'
+  if (hasInterface('kube-ipvs0')) return RUNS_IPVS
   if (hasInterface('bpfin.cali')) return 'Calico serves Services with eBPF'
   // On demand, because it needs koffi.
-  const { readChains } = await import('./nft-chains.ts')
+  const { readChains } = await import('./nft-netlink.ts')
   const hasCilium = hasInterface('cilium_host')
   for (const { table, name, translatesArrivals } of readChains()) {
     if (table === 'kube-proxy' || name === 'KUBE-SERVICES') return undefined

@@ -3,19 +3,29 @@
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { execa } from 'execa'
 import { readDump } from '../l2/kernel/socket.ts'
 import { decodeRoute } from '../l2/wire/rtnetlink.ts'
 import type { Address, Family } from '../net/address.ts'
-import type { HandoverRules } from './chains.ts'
-import { whyUntracked } from './connections.ts'
-import { parseStoredNodes, parseUnanswered, type StoredNode } from './listings.ts'
-import { type LoopbackSocket, openLoopbackSocket } from './loopback-socket.ts'
+import { RUNS_IPVS, readConntrackTimeouts, whyUntracked } from './connections.ts'
+import { checkKernelOptions } from './kernel-options.ts'
+import {
+  type LoopbackListeners,
+  type LoopbackSocket,
+  openLoopbackSocket,
+} from './loopback-socket.ts'
+import { readTableHandles } from './nft-netlink.ts'
 import { findHandoverLink } from './own-link.ts'
-import type { UnansweredPacket } from './packets.ts'
 import type { OwnMachine } from './paths.ts'
-import { programFailure } from './program-failure.ts'
-import { handoverTable, PACKET_OUTCOMES, type RulesChange, renderRuleset } from './ruleset.ts'
+import { listTable, runProgram, unlessMissing } from './programs.ts'
+import { parseStoredNodes, type StoredNode } from './rules/listings.ts'
+import {
+  HANDOVER_TABLE,
+  handoverTable,
+  PACKET_OUTCOMES,
+  type RulesChange,
+  renderRuleset,
+} from './rules/ruleset.ts'
+import type { HandoverRules } from './rules/words.ts'
 import {
   encodeLooseFilter,
   type HandoverTunnel,
@@ -26,54 +36,82 @@ import {
 } from './tunnel.ts'
 
 export interface HandoverKernel {
+  /** Throws if the kernel cannot run the rules. */
+  check(): Promise<void>
   /** `own` is the address of the gossip. */
   machine(own: Address): Promise<OwnMachine>
   /** The nodes in the rules of an earlier speaker. Empty after a boot. */
   stored(own: Address): Promise<StoredNode[]>
   apply(rules: HandoverRules, change: RulesChange): Promise<void>
-  /** Undefined removes the device. */
-  setTunnel(tunnel: HandoverTunnel | undefined): Promise<void>
+  /** Returns the index of the device. Undefined removes it. */
+  setTunnel(tunnel: HandoverTunnel | undefined): Promise<number | undefined>
+  /** Changes when a firewall restores a saved copy of the tables, which may be out of date. */
+  tableHandles(): string
+  /** On RHEL, `sysctl --system` makes the filter of every interface strict. */
+  isTunnelIntact(): boolean
   /** Packets by outcome, since the node got its first rules. */
   counters(families: readonly Family[]): Promise<Record<string, number>>
-  /** The recent questions that have waited so long. */
-  unanswered(families: readonly Family[], waitMs: number): Promise<UnansweredPacket[]>
   /** Whether the machine is up, with or without a program on this port. */
   isReachable(
     place: { readonly address: Address; readonly port: number },
     timeoutMs: number,
   ): Promise<boolean>
-  openSocket(onTested: (id: number) => void): LoopbackSocket
+  openSocket(listeners: LoopbackListeners): LoopbackSocket
 }
 
-const TIMEOUT_MS = 10_000
+const RP_FILTER = { off: 0, strict: 1, loose: 2 } as const
+
+function filterOf(name: string): number {
+  try {
+    return Number(readFileSync(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, 'utf8'))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return RP_FILTER.off
+    throw error
+  }
+}
+
+const ownFamilies = (): Family[] =>
+  ([4, 6] as const).filter((some) =>
+    networkInterfaces().lo?.some(({ family }) => family === `IPv${some}`),
+  )
 
 export const handoverKernel: HandoverKernel = {
+  check: () => checkKernelOptions(ownFamilies()),
   async machine(own) {
-    const interfaces = networkInterfaces()
-    const link = findHandoverLink(interfaces, own)
+    const link = findHandoverLink(networkInterfaces(), own)
     if (typeof link === 'string') throw new Error(link)
     const shown = await showLink(link.name)
-    const filterOf = (name: string) =>
-      Number(readFileSync(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, 'utf8'))
+    if (!shown) throw new Error(`the interface ${link.name} is gone`)
+    const why = await whyUntracked()
     return {
       link,
+      linkIndex: shown.ifindex,
       // The MTU of the loopback interface says nothing about the network.
-      mtu: shown?.link_type === 'loopback' ? USUAL_MTU : (shown?.mtu ?? USUAL_MTU),
-      isStrict: Math.max(filterOf('all'), filterOf(link.name)) === 1,
-      families: ([4, 6] as const).filter((some) =>
-        interfaces.lo?.some(({ family }) => family === `IPv${some}`),
-      ),
-      whyUntracked: await whyUntracked(),
+      mtu: shown.link_type === 'loopback' ? USUAL_MTU : shown.mtu,
+      timeouts: readConntrackTimeouts(),
+      isStrict: Math.max(filterOf('all'), filterOf(link.name)) === RP_FILTER.strict,
+      // IPVS comes after the rules, so it gets only the passed packets that they answer.
+      isUntracked: why !== undefined && why !== RUNS_IPVS,
+      families: ownFamilies(),
+      whyUntracked: why,
     }
   },
   async stored({ family }) {
-    const listing = run('nft', ['list', 'set', ...handoverTable(family).split(' '), 'stored'])
+    const listing = runProgram('nft', [
+      'list',
+      'set',
+      ...handoverTable(family).split(' '),
+      'stored',
+    ])
     return parseStoredNodes(await unlessMissing(listing))
   },
   async apply(rules, change) {
-    await nft(renderRuleset(rules, change))
+    const found = rules.families.map(async (family) => [family, await listTable(family)])
+    await nft(renderRuleset(rules, change, Object.fromEntries(await Promise.all(found))))
   },
   setTunnel,
+  tableHandles: () => readTableHandles(HANDOVER_TABLE),
+  isTunnelIntact: () => filterOf(TUNNEL_DEVICE) === RP_FILTER.loose,
   async counters(families) {
     const text = await nft(
       families.map((family) => `list counters table ${handoverTable(family)}\n`).join(''),
@@ -85,11 +123,6 @@ export const handoverKernel: HandoverKernel = {
       counts[name] = (counts[name] ?? 0) + Number(packets)
     }
     return counts
-  },
-  async unanswered(families, waitMs) {
-    const list = (family: Family) =>
-      run('nft', ['list', 'set', ...handoverTable(family).split(' '), 'unanswered'])
-    return parseUnanswered((await Promise.all(families.map(list))).join('\n'), waitMs)
   },
   isReachable: ({ address, port }, timeout) =>
     new Promise((resolve) => {
@@ -116,23 +149,25 @@ interface ShownLink {
 }
 
 async function showLink(name: string): Promise<ShownLink | undefined> {
-  const text = await unlessMissing(run('ip', ['-json', '-details', 'link', 'show', 'dev', name]))
+  const text = await unlessMissing(
+    runProgram('ip', ['-json', '-details', 'link', 'show', 'dev', name]),
+  )
   return text === '' ? undefined : JSON.parse(text)[0]
 }
 
 /** Keeps the device of an earlier speaker, because packets pass through it. */
-async function setTunnel(tunnel: HandoverTunnel | undefined): Promise<void> {
+async function setTunnel(tunnel: HandoverTunnel | undefined): Promise<number | undefined> {
   const found = await showLink(TUNNEL_DEVICE)
   if (found && found.linkinfo?.info_kind !== 'vxlan') {
-    if (!tunnel) return
+    if (!tunnel) return undefined
     throw new Error(`another program has an interface with the name ${TUNNEL_DEVICE}`)
   }
   const isKept =
     found?.address === tunnel?.keys.tunnelMac &&
     found?.linkinfo?.info_data?.port === tunnel?.ownPort
-  if (found && !isKept) await run('ip', ['link', 'delete', TUNNEL_DEVICE])
-  if (!tunnel) return
-  if (!isKept) await run('ip', ['-batch', '-'], renderDevice(tunnel))
+  if (found && !isKept) await runProgram('ip', ['link', 'delete', TUNNEL_DEVICE])
+  if (!tunnel) return undefined
+  if (!isKept) await runProgram('ip', ['-batch', '-'], renderDevice(tunnel))
   const { ifindex } = (isKept ? found : await showLink(TUNNEL_DEVICE)) ?? { ifindex: 0 }
   for (const answer of readDump(encodeLooseFilter(ifindex))) {
     const [failure] = decodeRoute(answer)
@@ -143,28 +178,15 @@ async function setTunnel(tunnel: HandoverTunnel | undefined): Promise<void> {
     }
   }
   const entries: { dst: string; lladdr?: string }[] = JSON.parse(
-    await run('ip', ['-json', 'neighbor', 'show', 'dev', TUNNEL_DEVICE, 'nud', 'permanent']),
+    await runProgram('ip', ['-json', 'neighbor', 'show', 'dev', TUNNEL_DEVICE, 'nud', 'permanent']),
   )
   const lines = renderEnds(
     tunnel,
     entries.map(({ dst, lladdr = '' }) => ({ hop: dst, mac: lladdr })),
   )
-  await run('bridge', ['-batch', '-'], lines.bridge)
-  await run('ip', ['-batch', '-'], lines.ip)
+  await runProgram('bridge', ['-batch', '-'], lines.bridge)
+  await runProgram('ip', ['-batch', '-'], lines.ip)
+  return ifindex
 }
 
-const nft = (input: string): Promise<string> => run('nft', ['--file', '-'], input)
-
-async function run(program: string, args: readonly string[], input = ''): Promise<string> {
-  try {
-    return (await execa(program, args, { input, timeout: TIMEOUT_MS })).stdout
-  } catch (error) {
-    throw programFailure(program, error)
-  }
-}
-
-const unlessMissing = (output: Promise<string>): Promise<string> =>
-  output.catch((error: Error) => {
-    if (/No such file or directory|does not exist/.test(error.message)) return ''
-    throw error
-  })
+const nft = (input: string): Promise<string> => runProgram('nft', ['--file', '-'], input)

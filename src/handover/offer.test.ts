@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { address } from '../net/address.ts'
-import { ALL_GROUPS, type HandoverOffer, parseOffer, printOffer } from './offer.ts'
+import { type HandoverOffer, parseOffer, printOffer } from './offer.ts'
 import { findHandoverLink } from './own-link.ts'
+import { ALL_GROUPS } from './silent-nodes.ts'
 
 const OFFER: HandoverOffer = {
   mac: '02:00:00:00:00:01',

@@ -5,12 +5,7 @@ import { type Address, parseAddress } from '../net/address.ts'
 /** One bit for each last byte of an address. */
 export type AddressGroups = bigint
 
-const GROUP_COUNT = 256
-export const ALL_GROUPS: AddressGroups = (1n << BigInt(GROUP_COUNT)) - 1n
-
-export const lastBytesIn = (groups: AddressGroups): number[] =>
-  [...Array(GROUP_COUNT).keys()].filter((byte) => ((groups >> BigInt(byte)) & 1n) === 1n)
-
+export const GROUP_COUNT = 256
 export const SECRET_BYTES = 12
 
 export interface HandoverOffer {

@@ -1,5 +1,5 @@
-// Pure. The messages between nodes, and the two packets that the speaker builds itself: a test and a reset.
-import { type Address, address, type Family, widthOf } from '../net/address.ts'
+// Pure. The messages between nodes, and the two packets that the speaker builds itself: a test, and the repetition of a client's.
+import { type Address, address, addressOf, type Family, widthOf } from '../net/address.ts'
 
 /**
  * A message is a copy of the client's packet, and its hop limit says what it means. 0.3.0 takes any value below 16 for
@@ -18,8 +18,8 @@ export const MESSAGES = {
   tested: 10,
 } as const
 
-/** The marks of the speaker's own packets. Any other one is the id of the path to test. */
-export const OWN_MARKS = { selfTest: 1, reset: 2 } as const
+/** The mark of a test of the node's own rules. That of any other test is the id of its path. */
+export const SELF_TEST_MARK = 1
 
 /** Addresses of no machine (RFC 7600, RFC 6666). Like those of clients, they lie behind the default route. */
 export const TEST_CLIENTS = { 4: address('192.0.0.8'), 6: address('100::1') } as const
@@ -30,10 +30,9 @@ export const IP_BYTES = { 4: 20, 6: 40 } as const
 export const TCP_BYTES = 20
 /** Positions in a frame. */
 export const HOP_LIMIT_AT = { 4: ETHERNET_BYTES + 8, 6: ETHERNET_BYTES + 7 } as const
-export const SOURCE_AT = { 4: ETHERNET_BYTES + 12, 6: ETHERNET_BYTES + 8 } as const
+const SOURCE_AT = { 4: ETHERNET_BYTES + 12, 6: ETHERNET_BYTES + 8 } as const
 
 const TCP = 6
-const RST = 0x04
 const ACK = 0x10
 const DISCARD_PORT = 9
 
@@ -42,11 +41,13 @@ interface TcpEnd {
   readonly port: number
 }
 
-/** The last packet of a connection that no node has claimed. */
-export interface UnansweredPacket {
-  readonly client: TcpEnd
-  readonly service: TcpEnd
+/** The header of a segment that only acknowledges. */
+export interface TcpSegment {
+  readonly from: TcpEnd
+  readonly to: TcpEnd
+  readonly sequence: number
   readonly acknowledgement: number
+  readonly window: number
 }
 
 export interface PathTest {
@@ -57,43 +58,52 @@ export interface PathTest {
   readonly bytes: number
 }
 
-export const encodeTest = ({ id, to, bytes }: PathTest): Buffer =>
-  encodeSegment({
+export function encodeTest({ id, to, bytes }: PathTest): Buffer {
+  const segment = {
     from: { address: TEST_CLIENTS[to.family], port: DISCARD_PORT },
     to: { address: to, port: DISCARD_PORT },
     sequence: id,
-    flags: ACK,
-    bytes,
-  })
-
-export const idInTest = (frame: Buffer, family: Family): number =>
-  frame.readUInt32BE(ETHERNET_BYTES + IP_BYTES[family] + 4)
-
-/** RFC 9293 §3.10.7.1: the answer of a machine that has no such connection. */
-export const encodeReset = ({ client, service, acknowledgement }: UnansweredPacket): Buffer =>
-  encodeSegment({
-    from: service,
-    to: client,
-    sequence: acknowledgement,
-    flags: RST,
-    bytes: IP_BYTES[client.address.family] + TCP_BYTES,
-  })
-
-interface TcpSegment {
-  readonly from: TcpEnd
-  readonly to: TcpEnd
-  readonly sequence: number
-  readonly flags: number
-  readonly bytes: number
+    acknowledgement: 0,
+    window: 0,
+  }
+  return encodeSegment(segment, { bytes })
 }
 
-/** A frame for the loopback interface. The rules send it on, which costs one hop. */
-function encodeSegment({ from, to, sequence, flags, bytes }: TcpSegment): Buffer {
+/** Undefined unless a whole TCP header follows the IP header. */
+export function decodeSegment(frame: Buffer, family: Family): TcpSegment | undefined {
+  const ip = frame.subarray(ETHERNET_BYTES)
+  if (ip.length < IP_BYTES[family] || ip[family === 4 ? 9 : 6] !== TCP) return undefined
+  const tcp = ip.subarray(family === 4 ? (ip[0]! & 0xf) * 4 : IP_BYTES[6])
+  if (tcp.length < TCP_BYTES) return undefined
+  const bytes = widthOf(family) / 8
+  const addressAt = (at: number) =>
+    addressOf(family, BigInt(`0x${frame.toString('hex', at, at + bytes)}`))
+  return {
+    from: { address: addressAt(SOURCE_AT[family]), port: tcp.readUInt16BE(0) },
+    to: { address: addressAt(SOURCE_AT[family] + bytes), port: tcp.readUInt16BE(2) },
+    sequence: tcp.readUInt32BE(4),
+    acknowledgement: tcp.readUInt32BE(8),
+    window: tcp.readUInt16BE(14),
+  }
+}
+
+interface FrameOptions {
+  /** Of the IP packet. By default it has no data. */
+  readonly bytes?: number
+  /** Of the interface. By default that of the loopback interface. */
+  readonly mac?: string | undefined
+}
+
+/** A frame from the node to itself. The rules send a test on, which costs one hop. */
+export function encodeSegment(segment: TcpSegment, options: FrameOptions): Buffer {
+  const { from, to, sequence, acknowledgement, window } = segment
   const { family } = to.address
+  const { bytes = IP_BYTES[family] + TCP_BYTES, mac = '' } = options
   const frame = Buffer.alloc(ETHERNET_BYTES + bytes)
   const ip = frame.subarray(ETHERNET_BYTES, ETHERNET_BYTES + IP_BYTES[family])
   const tcp = frame.subarray(ETHERNET_BYTES + ip.length)
   const ends = Buffer.concat([from.address, to.address].map(bytesOf))
+  frame.write(mac.replaceAll(':', '').repeat(2), 'hex')
   frame.writeUInt16BE(ETHERTYPES[family], 12)
   frame[HOP_LIMIT_AT[family]] = MESSAGES.test + 1
   ends.copy(frame, SOURCE_AT[family])
@@ -110,8 +120,10 @@ function encodeSegment({ from, to, sequence, flags, bytes }: TcpSegment): Buffer
   tcp.writeUInt16BE(from.port, 0)
   tcp.writeUInt16BE(to.port, 2)
   tcp.writeUInt32BE(sequence, 4)
+  tcp.writeUInt32BE(acknowledgement, 8)
   tcp[12] = (TCP_BYTES / 4) << 4
-  tcp[13] = flags
+  tcp[13] = ACK
+  tcp.writeUInt16BE(window, 14)
   // The data consists of zeros, which add nothing.
   tcp.writeUInt16BE(
     checksumOf(Buffer.concat([ends, tcp.subarray(0, TCP_BYTES)]), TCP + tcp.length),

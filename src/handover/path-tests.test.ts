@@ -36,7 +36,7 @@ test('a path that never answers fails after 6 s, and is then tested seldom', () 
   )
 })
 
-test('a path that stops answering is doubtful, fails, and works again', () => {
+test('a path that stops answering fails, and works again', () => {
   const { changes } = run((ms) => ms < 1_000 || ms > 12_000, 20_000)
-  assert.deepEqual(changes, ['0 working', '5600 doubtful', '11000 failed', '16000 working'])
+  assert.deepEqual(changes, ['0 working', '11000 failed', '16000 working'])
 })

@@ -1,12 +1,10 @@
 // Pure. Decides when a path gets its next test packet, and what the answers say about it.
 
-/** `untested` and `doubtful` paths may still answer. */
-export type PathHealth = 'untested' | 'working' | 'doubtful' | 'failed'
+export type PathHealth = 'untested' | 'working' | 'failed'
 
 export const TEST_EVERY_MS = 200
 /** A new node must reach the others' rules through the gossip, before they answer. */
 const FAILED_AFTER = 30
-const DOUBTFUL_AFTER = 3
 const CALM_MS = 5_000
 /** In a large cluster, each working path waits longer. */
 const CALM_PER_SECOND = 20
@@ -36,8 +34,7 @@ export class PathTests {
   healthOf(id: number): PathHealth {
     const { hasWorked = false, misses = 0 } = this.#records.get(id) ?? {}
     if (misses >= FAILED_AFTER) return 'failed'
-    if (!hasWorked) return 'untested'
-    return misses >= DOUBTFUL_AFTER ? 'doubtful' : 'working'
+    return hasWorked ? 'working' : 'untested'
   }
 
   /** Whether the last test of the path was answered, or may still be. */

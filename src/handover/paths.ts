@@ -2,14 +2,7 @@
 // messages, and differ only in next hop and device (docs/design.md#the-hand-over).
 import { type Address, addressOf, type Family } from '../net/address.ts'
 import { contains } from '../net/prefix.ts'
-import {
-  ALL_GROUPS,
-  type HandoverOffer,
-  keysIn,
-  lastBytesIn,
-  NO_MAC,
-  type NodeKeys,
-} from './offer.ts'
+import { type HandoverOffer, keysIn, NO_MAC, type NodeKeys } from './offer.ts'
 import type { HandoverLink } from './own-link.ts'
 
 export interface HandoverNode extends HandoverOffer {
@@ -23,7 +16,7 @@ export interface HandoverNode extends HandoverOffer {
 }
 
 export interface HandoverPath {
-  /** The kernel remembers the owner of a flow by this number. */
+  /** The kernel remembers the owner of a flow by this number. It is odd for the tunnel. */
   readonly id: number
   readonly node: HandoverNode
   readonly family: Family
@@ -34,19 +27,21 @@ export interface HandoverPath {
   readonly keys: NodeKeys
 }
 
-/** A node on the link that delivers the packets it knows, and says nothing: it runs 0.3.0, or conntrack misses its Services. */
-export interface SilentNode {
-  readonly name: string
-  readonly family: Family
-  readonly hop: Address
-  readonly mac: string
-  readonly lastBytes: readonly number[]
+export interface ConntrackTimeouts {
+  /** The longest of the states after both sides have closed. */
+  readonly closedSeconds: number
+  /** Of the states in which a side may still send. */
+  readonly openSeconds: readonly number[]
+  readonly udpStreamSeconds: number
 }
 
 export interface OwnMachine {
   readonly link: HandoverLink
+  readonly linkIndex: number
   readonly mtu: number
+  readonly timeouts: ConntrackTimeouts
   /** See `HandoverOffer`. */
+  readonly isUntracked: boolean
   readonly isStrict: boolean
   /** Those that the kernel has turned on. */
   readonly families: readonly Family[]
@@ -56,8 +51,6 @@ export interface OwnMachine {
 
 /** The ids below are those of the speaker's own packets. */
 const PATHS_OF_A_NODE = 4
-/** Without conntrack each packet goes to all nodes, so their number has the limit that 0.3.0 had. */
-const UNTRACKED_MAX = 16
 /** Next hops on the tunnel's device. They only choose a hardware address, and appear in no packet. Clusters use the start of class E. */
 const TUNNEL_HOPS = { 4: 0xfffen << 16n, 6: 0xfe80n << 112n } as const
 
@@ -83,26 +76,14 @@ export function pathsTo(node: HandoverNode, family: Family, own: OwnMachine): Ha
   return family === 4 && (own.isStrict || node.isStrict) ? [tunnel, direct] : [direct, tunnel]
 }
 
-export function silentAmong(
-  nodes: readonly HandoverNode[],
-  family: Family,
-  own: OwnMachine,
-): SilentNode[] {
-  const near = nodes.flatMap((node) => {
-    const hop = hopOnLink(node, family, own.link)
-    return hop && (node.isUntracked || !node.secret) ? { node, hop } : []
-  })
-  const isCrowded = near.filter(({ node }) => node.isUntracked).length >= UNTRACKED_MAX
-  return near.map(({ node: { name, mac, secret, groups }, hop }) => {
-    const lastBytes = secret && isCrowded ? [] : lastBytesIn(secret ? ALL_GROUPS : groups)
-    return { name, family, hop, mac, lastBytes }
-  })
-}
-
 export const sharesLink = (node: HandoverNode, link: HandoverLink): boolean =>
   node.mac !== NO_MAC && link.mac !== NO_MAC && contains(link.subnet, node.address)
 
-function hopOnLink(node: HandoverNode, family: Family, link: HandoverLink): Address | undefined {
+export function hopOnLink(
+  node: HandoverNode,
+  family: Family,
+  link: HandoverLink,
+): Address | undefined {
   if (!sharesLink(node, link)) return undefined
   return [node.address, node.second].find((some) => some?.family === family)
 }

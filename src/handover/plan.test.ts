@@ -1,42 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { HANDOVER_WORLD, MACHINE, nodeAt as node } from '../../test/support/handover-world.ts'
 import { address } from '../net/address.ts'
 import { prefix } from '../net/prefix.ts'
-import { ALL_GROUPS, NO_MAC } from './offer.ts'
+import { NO_MAC } from './offer.ts'
 import type { PathHealth } from './path-tests.ts'
-import type { HandoverNode, OwnMachine } from './paths.ts'
+import type { HandoverNode } from './paths.ts'
 import { type HandoverWorld, planHandover } from './plan.ts'
-
-const node = (text: string, more: Partial<HandoverNode> = {}): HandoverNode => {
-  const number = Number(text.split('.').at(-1))
-  return {
-    name: `n${number}`,
-    address: address(text),
-    number,
-    mac: `02:00:00:00:00:0${number}`,
-    second: undefined,
-    groups: 0n,
-    secret: String(number).repeat(24),
-    isStrict: false,
-    isUntracked: false,
-    needsTunnel: false,
-    isAbsent: false,
-    ...more,
-  }
-}
-
-const MACHINE: OwnMachine = {
-  link: {
-    name: 'eth0',
-    mac: '02:00:00:00:00:05',
-    second: undefined,
-    subnet: prefix('10.0.0.0/24'),
-  },
-  mtu: 1_500,
-  isStrict: false,
-  families: [4, 6],
-  whyUntracked: undefined,
-}
+import { HOLD_MS } from './rules/words.ts'
+import { ALL_GROUPS } from './silent-nodes.ts'
 
 /** `health` has the direct path and then the tunnel, for all nodes. */
 const planOf = (
@@ -45,16 +17,9 @@ const planOf = (
   health: PathHealth[] = [],
 ) =>
   planHandover({
-    address: address('10.0.0.5'),
-    port: 7946,
-    secret: 'a'.repeat(24),
-    machine: MACHINE,
-    prefixes: [prefix('192.0.2.0/24')],
-    udpPrefixes: [],
+    ...HANDOVER_WORLD,
     nodes,
-    hasMet: true,
     healthOf: (id) => health[id % 2] ?? 'working',
-    canTunnel: true,
     ...more,
   })
 
@@ -98,9 +63,10 @@ for (const [what, plan, expected] of [
     planOf([{ ...FAR, isAbsent: true }], {}, ['failed', 'failed']),
     'asks tunnel, tests tunnel, tunnel',
   ],
-  ['a new node', planOf([NEAR], {}, ['untested']), 'asks direct, tests direct, patient, testing'],
-  ['a node misses tests', planOf([NEAR], {}, ['doubtful']), 'asks direct, tests direct, patient'],
-  ['the gossip has not met', planOf([], { hasMet: false }), 'patient, testing'],
+  ['a new node', planOf([NEAR], {}, ['untested']), 'asks direct, tests direct, testing'],
+  ['a speaker has restarted', planOf([], { hasMet: false }), 'testing'],
+  ['this node has booted', planOf([], { hasMet: false, isBooting: true }), 'patient, testing'],
+  ['its tests are back', planOf([NEAR], { isBooting: true }), 'asks direct, tests direct'],
   ['no pool', planOf([NEAR, FAR], { prefixes: [] }), ''],
 ] as const) {
   test(`paths: ${what}`, () => {
@@ -112,7 +78,7 @@ for (const [what, plan, expected] of [
       tests.length > 0 && `tests ${vias(tests.map(({ id }) => id))}`,
       rules.tunnel && 'tunnel',
       facts.unreached.length > 0 && `unreached ${facts.unreached}`,
-      rules.isPatient && 'patient',
+      rules.holdMs > HOLD_MS.usual && 'patient',
       facts.isTesting && 'testing',
     ]
     assert.equal(words.filter(Boolean).join(', '), expected)
@@ -157,10 +123,15 @@ test('of the new nodes on a link, only the first one with a speaker joins the ci
   assert.equal(groupsBeside(node('10.0.0.6')), 0n)
 })
 
-test('a node without conntrack says so, and gets both questions and copies, unless 16 are such', () => {
-  assert.ok(planOf([], { machine: { ...MACHINE, whyUntracked: 'IPVS' } }).offer.isUntracked)
+test('nodes without conntrack send each other both questions and copies, unless 16 are such', () => {
+  const machine = { ...MACHINE, isUntracked: true }
   const untracked = { ...NEAR, isUntracked: true }
-  const { rules } = planOf([untracked])
+  const { rules, offer } = planOf([untracked], { machine })
+  assert.ok(offer.isUntracked)
   assert.deepEqual([rules.chosen.length, rules.silent[0]?.lastBytes.length], [1, 256])
-  assert.equal(planOf(Array(16).fill(untracked)).rules.silent[0]?.lastBytes.length, 0)
+  assert.equal(planOf(Array(16).fill(untracked), { machine }).rules.silent[0]?.lastBytes.length, 0)
+})
+
+test('a node that waits for its kube-proxy does not change how the others ask', () => {
+  assert.deepEqual(planOf([{ ...NEAR, isUntracked: true }]).rules, planOf([NEAR]).rules)
 })

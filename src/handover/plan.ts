@@ -2,18 +2,12 @@
 // and what it may claim.
 import { type Address, addressOf } from '../net/address.ts'
 import { lastBits, type Prefix } from '../net/prefix.ts'
-import type { HandoverRules } from './chains.ts'
-import { ALL_GROUPS, type HandoverOffer } from './offer.ts'
+import type { HandoverOffer } from './offer.ts'
 import type { PathTest } from './packets.ts'
 import type { PathHealth } from './path-tests.ts'
-import {
-  type HandoverNode,
-  type HandoverPath,
-  type OwnMachine,
-  pathsTo,
-  sharesLink,
-  silentAmong,
-} from './paths.ts'
+import { type HandoverNode, type HandoverPath, type OwnMachine, pathsTo } from './paths.ts'
+import { type HandoverRules, HOLD_MS } from './rules/words.ts'
+import { groupsToJoin, silentAmong } from './silent-nodes.ts'
 import { planTunnel, USUAL_MTU } from './tunnel.ts'
 
 export interface HandoverWorld {
@@ -27,6 +21,8 @@ export interface HandoverWorld {
   readonly nodes: readonly HandoverNode[]
   /** False until the gossip knows the other speakers. */
   readonly hasMet: boolean
+  /** The kernel had no rules when the speaker started, and the first tests have not ended. */
+  readonly isBooting: boolean
   readonly healthOf: (id: number) => PathHealth
   /** False if the kernel has rejected the device. */
   readonly canTunnel: boolean
@@ -48,8 +44,6 @@ export interface HandoverFacts {
 export interface HandoverPlan {
   readonly rules: HandoverRules
   readonly offer: HandoverOffer
-  /** One address of the pools for each IP family. */
-  readonly pools: readonly Address[]
   readonly tests: readonly (PathTest & { readonly node: HandoverNode })[]
   readonly facts: HandoverFacts
 }
@@ -76,7 +70,7 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
     : undefined
   const isNarrow = udpPrefixes.length > 0 && tunnel && tunnel.mtu < USUAL_MTU
   const own = { mac: link.mac, second: link.second, isStrict, secret }
-  const isUnsure = ({ id }: HandoverPath) => ['untested', 'doubtful'].includes(healthOf(id))
+  const isTesting = !world.hasMet || chosen.some(({ id }) => healthOf(id) === 'untested')
   const namesOf = (some: readonly { readonly name: string }[]) =>
     [...new Set(some.map(({ name }) => name))].sort()
   return {
@@ -84,25 +78,27 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
       families: machine.families,
       prefixes,
       udpPrefixes,
-      interface: link.name,
+      testAddresses: pools,
+      linkIndex: machine.linkIndex,
       self: { ...own, address, number: 0 },
       others: nodes.flatMap(({ number, address, mac, second, isStrict, secret }) =>
         secret ? { number, address, mac, second, isStrict, secret } : [],
       ),
       paths: paths.map(({ node: _, ...path }) => path),
       chosen: chosen.map(({ id }) => id),
+      absent: paths.filter(({ node }) => node.isAbsent).map(({ id }) => id),
       silent,
       tunnel,
       port,
-      isPatient: !world.hasMet || chosen.some(isUnsure),
+      holdMs: world.isBooting && isTesting ? HOLD_MS.booted : HOLD_MS.usual,
+      timeouts: machine.timeouts,
     },
     offer: {
       ...own,
-      isUntracked: machine.whyUntracked !== undefined,
-      groups: isGateway(world) ? ALL_GROUPS : 0n,
+      isUntracked: machine.isUntracked,
+      groups: groupsToJoin(nodes, address, machine),
       needsTunnel,
     },
-    pools,
     tests: choices
       .flatMap(({ tried }) => tried.filter(isOpen))
       .map(({ id, node, family, via }) => {
@@ -112,7 +108,7 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
       }),
     facts: {
       passesTo: namesOf([...chosen.map(({ node }) => node), ...silent]),
-      isTesting: !world.hasMet || chosen.some(({ id }) => healthOf(id) === 'untested'),
+      isTesting,
       unreached: namesOf(
         choices.filter(({ node, isFailed }) => isFailed && !node.isAbsent).map(({ node }) => node),
       ),
@@ -124,7 +120,7 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
 
 /**
  * Takes the first path that has not failed, and goes on testing those before it. If all have failed, the questions take the
- * first one all the same: small packets may come through, and silence ends in a reset.
+ * first one all the same: small packets may come through, and silence costs only the hold.
  */
 function choose(
   all: readonly HandoverPath[],
@@ -135,15 +131,4 @@ function choose(
   const good = usable.find(({ id }) => healthOf(id) !== 'failed')
   const tried = good ? all.slice(0, all.indexOf(good) + 1) : all
   return { node, all, tried, path: good ?? usable[0], isFailed: all.length > 0 && !good }
-}
-
-/**
- * Speakers of 0.3.0 pass unknown packets around a circle of at most 16 nodes. One new node of the link joins every circle, and
- * treats those packets as it treats a client's.
- */
-function isGateway({ address, nodes, machine }: HandoverWorld): boolean {
-  const near = nodes.filter((node) => sharesLink(node, machine.link))
-  const isBefore = (node: HandoverNode) =>
-    node.secret && !node.isAbsent && node.address.bits < address.bits
-  return near.some(({ secret }) => !secret) && !near.some(isBefore)
 }

@@ -90,7 +90,7 @@ export interface TunnelEntry {
 
 /** The lines for `bridge -batch` and then `ip -batch`. An entry of the bridge that is missing cannot be deleted, so it is added first. */
 export function renderEnds(
-  { address, ends, port, mtu }: HandoverTunnel,
+  { address, keys, ends, port, mtu }: HandoverTunnel,
   found: readonly TunnelEntry[],
 ): Record<'ip' | 'bridge', string> {
   const dev = `dev ${TUNNEL_DEVICE}`
@@ -108,6 +108,8 @@ export function renderEnds(
     ),
   ]
   const bridge = [
+    // The speaker's own frames come straight back, and enter the node through the device.
+    `fdb replace ${keys.tunnelMac} ${dev} dst ${address.text}`,
     ...gone.flatMap(({ mac }) => [
       `fdb replace ${mac} ${dev} dst ${address.text}`,
       `fdb delete ${mac} ${dev}`,

@@ -152,7 +152,7 @@ export const TRAFFIC_METRICS = {
   ),
   packets: counter(
     'ferrule_handover_packets_total',
-    'Packets of connections that this node does not know, by outcome: passed to its owner, held while the node asks all others, or limited because too many connections were unknown.',
+    'Packets of connections that this node does not know, by outcome: passed to its owner, held while the node asks all others, limited because too many connections were unknown, or forgotten because the node had no room for the owner.',
     ['outcome'],
   ),
 } as const satisfies MetricGroup

@@ -1,6 +1,7 @@
 // Pure. The condition HandoverReady of a speaker's ConfigurationState. It is True only when test packets have come through.
 import { HANDOVER_CONDITION } from '../api/status-kinds.ts'
 import type { HandoverFacts } from '../handover/plan.ts'
+import { FLOWS_MAX } from '../handover/rules/words.ts'
 import { USUAL_MTU } from '../handover/tunnel.ts'
 import { someNames } from '../program/words.ts'
 import type { NodeCondition } from './node-conditions.ts'
@@ -13,6 +14,8 @@ export interface HandoverState extends Partial<HandoverFacts> {
   readonly failure?: string
   /** Why the kernel does not have the tunnel's device. */
   readonly tunnelFailure?: string | undefined
+  /** The kernel had no room for the owner of a flow. */
+  readonly isFull?: boolean
   /** Why conntrack does not know this node's connections. */
   readonly whyUntracked?: string | undefined
 }
@@ -36,9 +39,13 @@ export function handoverCondition(state: HandoverState): NodeCondition {
   if (unreached.length > 0) {
     const cause = tunnelFailure
       ? `the tunnel cannot be opened: ${tunnelFailure}`
-      : "check that the nodes' firewalls let out packets to the pools, and that the network carries the gossip's UDP port at full size"
+      : "check that the nodes' firewalls let out packets to the pools, that no reverse path filter drops them (such as IPv6_rpfilter of firewalld), and that the network carries the gossip's UDP port at full size"
     const which = `Test packets do not come back from ${someNames(unreached)}`
     return as('False', 'TestFailed', `${which}, so their ${effect} here: ${cause}`)
+  }
+  if (state.isFull) {
+    const limit = `The node remembers ${FLOWS_MAX} TCP connections and as many UDP flows of other nodes`
+    return as('False', 'TooManyFlows', `${limit}, and further ones can break when they move`)
   }
   if (state.isTesting)
     return as('Unknown', 'Testing', 'The hand-over waits for its first test packets')

@@ -30,7 +30,7 @@ const SOL_SOCKET = 1
 const SO_ATTACH_FILTER = 26
 const SO_MARK = 36
 /** The same in every network namespace. */
-const LOOPBACK_INDEX = 1
+export const LOOPBACK_INDEX = 1
 /** SO_RCVBUF and SO_SNDBUF, each with its FORCE variant. */
 const BUFFERS = {
   receive: { plain: 8, force: 33 },
@@ -74,7 +74,7 @@ export function openPacketSocket(options: PacketSocketOptions): number {
   })
 }
 
-/** Opens a socket that sends to the loopback interface, and receives only from it. */
+/** Opens a socket that receives only from the loopback interface. */
 export function openLoopbackTap(protocol: number, filter: readonly BpfInstruction[]): number {
   return setUpOrClose(openRawSocket(), (fd) => {
     attachFilter(fd, filter)
@@ -84,7 +84,7 @@ export function openLoopbackTap(protocol: number, filter: readonly BpfInstructio
 }
 
 /** The index 0 means all interfaces. */
-function bindToFrames(fd: number, protocol: number, index: number): void {
+export function bindToFrames(fd: number, protocol: number, index: number): void {
   // struct sockaddr_ll
   const name = memoryOf(20)
   name.view.setUint16(0, AF_PACKET, true)

@@ -2,13 +2,11 @@
 // nodes. A failure is a state, not a failed pass, because the speaker is to announce and to be ready without the rules.
 import { randomBytes } from 'node:crypto'
 import type { Pool } from '../../config/config.ts'
-import { keepIdentity, sameValue } from '../../config/incremental/same.ts'
+import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
-import type { HandoverRules } from '../../handover/chains.ts'
 import type { HandoverKernel } from '../../handover/kernel.ts'
 import { printOffer, SECRET_BYTES } from '../../handover/offer.ts'
 import type { OwnMachine } from '../../handover/paths.ts'
-import { type HandoverPlan, type HandoverWorld, planHandover } from '../../handover/plan.ts'
 import { type Address, address as addressIn } from '../../net/address.ts'
 import { describe } from '../../net/describe.ts'
 import type { Prefix } from '../../net/prefix.ts'
@@ -17,6 +15,7 @@ import { type HandoverState, handoverCondition } from '../../report/handover-con
 import { BOOT_MS } from '../health/boot-watch.ts'
 import type { Gossip } from '../layer2/gossip.ts'
 import { HandoverWatch } from './handover-watch.ts'
+import { HandoverInstaller } from './installer.ts'
 import { HandoverNeighbors } from './neighbors.ts'
 
 export interface HandoverEdge {
@@ -39,14 +38,11 @@ export class HandoverLoop {
   readonly #wake: () => void
   readonly #neighbors: HandoverNeighbors
   readonly #watch: HandoverWatch
+  readonly #installer: HandoverInstaller
   #secret: string | undefined
   #machine: OwnMachine | undefined
   #reviewedAt = -Infinity
-  #applied: HandoverRules | undefined
-  /** The kernel may lack a part of `#applied`. */
-  #isStale = false
-  #repairedAt = -Infinity
-  #tunnelFailure: string | undefined
+  #isBooting = false
   #learnsUntil = 0
   #timer: NodeJS.Timeout | undefined
   #state: HandoverState | undefined
@@ -56,21 +52,18 @@ export class HandoverLoop {
     const { durationMs, kernel, gossip, port, log } = options
     this.#options = options
     this.#wake = wake
+    this.#installer = new HandoverInstaller({ kernel, log, wake })
     this.#neighbors = new HandoverNeighbors({
       durationMs,
       isReachable: (address, timeoutMs) => kernel.isReachable({ address, port }, timeoutMs),
-      onDeath: () => {
-        this.#watch.noteDeath()
-        wake()
-      },
+      onDeath: wake,
     })
-    const onLostRules = () => this.#repair()
     this.#watch = new HandoverWatch({
       kernel,
       neighbors: this.#neighbors,
       log,
       onChange: wake,
-      onLostRules,
+      onDamage: (what) => this.#installer.repair(what),
     })
     gossip?.on('change', wake)
   }
@@ -86,15 +79,8 @@ export class HandoverLoop {
   }
 
   /** Empty while there are no rules. */
-  async counters(): Promise<Record<string, number>> {
-    const { kernel, log } = this.#options
-    try {
-      return this.#applied ? await kernel.counters(this.#applied.families) : {}
-    } catch (error) {
-      log.warn({ op: 'handover', error }, 'cannot read the counters')
-      this.#repair()
-      return {}
-    }
+  counters(): Promise<Record<string, number>> {
+    return this.#installer.counters()
   }
 
   async pass({ config }: Pick<World, 'config'>): Promise<void> {
@@ -104,14 +90,14 @@ export class HandoverLoop {
     if (this.#reviewAt() <= now) {
       this.#reviewedAt = now
       this.#machine = undefined
-      this.#isStale ||= this.#isFailing()
+      await this.#installer.review({ isFailing: this.#isFailing() })
     }
     try {
       this.#publish({ durationMs, ...(await this.#install(config.pools, now)) })
     } catch (error) {
       gossip?.setOffer('')
       this.#watch[Symbol.dispose]()
-      this.#applied = undefined
+      this.#installer.forget()
       this.#learnsUntil = 0
       this.#publish({ durationMs, passesTo: [], failure: describe(error) })
     }
@@ -144,9 +130,11 @@ export class HandoverLoop {
       udpPrefixes,
       nodes: this.#neighbors.follow(others, now),
       hasMet: gossip.alive().size > 0,
+      isBooting: this.#isBooting,
       healthOf: this.#watch.healthOf,
     }
-    const plan = await this.#apply(world)
+    const plan = await this.#installer.apply(world)
+    this.#isBooting &&= plan.facts.isTesting
     if (!speakers) throw new Error('speakers of MetalLB or of Ferrule 0.1.0 are in the gossip')
     this.#watch.follow(plan, world.nodes)
     // Until then the others go on with the offer of the last speaker. This one does not know yet whether 0.3.0 needs it.
@@ -158,56 +146,25 @@ export class HandoverLoop {
       // A node that joins says so itself. Otherwise every speaker would write its status twice.
       isTesting: plan.facts.isTesting && (isTesting || passesTo.length === 0),
       whyUntracked: world.machine.whyUntracked,
-      tunnelFailure: this.#tunnelFailure,
+      tunnelFailure: this.#installer.tunnelFailure,
+      isFull: this.#installer.isFull,
     }
   }
 
   /** Returns the secret of this boot. With it, the other nodes need no new rules when this speaker restarts. */
   async #recall(address: Address, hasUdp: boolean): Promise<string> {
-    const stored = await this.#options.kernel.stored(address)
+    const { kernel } = this.#options
+    await kernel.check()
+    const stored = await kernel.stored(address)
     const own = stored.find(({ number }) => number === 0)
     const now = performance.now()
     this.#neighbors.recall(
       stored.filter((node) => node !== own),
       now,
     )
+    this.#isBooting = !own
     if (!own && hasUdp) this.#learnsUntil = now + LEARNING_MS
     return own?.secret ?? randomBytes(SECRET_BYTES).toString('hex')
-  }
-
-  /** The rules name the tunnel's device, so it comes first. */
-  async #apply(world: Omit<HandoverWorld, 'canTunnel'>): Promise<HandoverPlan> {
-    const { kernel } = this.#options
-    const before = this.#isStale ? undefined : this.#applied
-    this.#isStale = false
-    if (!before) this.#tunnelFailure = undefined
-    let plan = planHandover({ ...world, canTunnel: !this.#tunnelFailure })
-    if (!before || !sameValue(before.tunnel, plan.rules.tunnel)) {
-      try {
-        await kernel.setTunnel(plan.rules.tunnel)
-      } catch (error) {
-        this.#tunnelFailure = describe(error)
-        plan = planHandover({ ...world, canTunnel: false })
-      }
-    }
-    if (!sameValue(before, plan.rules)) {
-      await kernel.apply(plan.rules, { before, asksAgain: !sameValue(this.#applied, plan.rules) })
-    }
-    this.#applied = plan.rules
-    return plan
-  }
-
-  /** A reload of the node's firewall removes all tables. */
-  #repair(): void {
-    const now = performance.now()
-    if (now < this.#repairedAt + REVIEW_MS.failing) return
-    this.#repairedAt = now
-    this.#isStale = true
-    this.#options.log.warn(
-      { op: 'handover' },
-      'the rules do not answer, and the speaker installs them again',
-    )
-    this.#wake()
   }
 
   #isFailing(): boolean {

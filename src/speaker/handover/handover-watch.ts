@@ -1,43 +1,54 @@
 // Watches the hand-over between the passes of its loop: tests the node's own rules and the paths to other nodes, notices the
-// death of a node, and then resets its clients.
+// death of a node, and repeats the packets that the rules hold.
 import type { HandoverKernel } from '../../handover/kernel.ts'
-import type { LoopbackSocket } from '../../handover/loopback-socket.ts'
-import { encodeReset, encodeTest, OWN_MARKS } from '../../handover/packets.ts'
+import type { FrameEntry, LoopbackSocket } from '../../handover/loopback-socket.ts'
+import {
+  encodeSegment,
+  encodeTest,
+  SELF_TEST_MARK,
+  type TcpSegment,
+} from '../../handover/packets.ts'
 import { type PathHealth, PathTests, TEST_EVERY_MS } from '../../handover/path-tests.ts'
 import type { HandoverNode } from '../../handover/paths.ts'
 import type { HandoverPlan } from '../../handover/plan.ts'
-import type { Family } from '../../net/address.ts'
+import { Repeats } from '../../handover/repeats.ts'
+import { describe } from '../../net/describe.ts'
+import { contains } from '../../net/prefix.ts'
 import type { Log } from '../../program/log.ts'
 import type { HandoverNeighbors } from './neighbors.ts'
 
 export interface HandoverWatchOptions {
-  readonly kernel: Pick<HandoverKernel, 'openSocket' | 'unanswered'>
+  readonly kernel: Pick<HandoverKernel, 'openSocket' | 'isTunnelIntact' | 'tableHandles'>
   readonly neighbors: HandoverNeighbors
   readonly log: Log
   /** A path or a node is in another state. */
   readonly onChange: () => void
-  /** The node's own rules do not answer. */
-  readonly onLostRules: () => void
+  /** Another program has changed the rules or the tunnel. */
+  readonly onDamage: (what: string) => void
+}
+
+export interface LoadedPlan extends HandoverPlan {
+  readonly tunnelIndex: number | undefined
+  readonly tableHandles: string
 }
 
 const SELF_TEST_EVERY_MS = 1_000
 const SELF_TEST_BYTES = 60
-/** After a death, so long the speaker resets connections itself. The rules do so only when a client repeats its packet. */
-const RESETTING_MS = 10_000
-/** A living owner answers much sooner. */
-const ANSWER_MS = 200
+/** Repetitions that are due at almost the same time share a timer. */
+const REPEAT_BATCH_MS = 10
 
 export class HandoverWatch implements Disposable {
   readonly #options: HandoverWatchOptions
   readonly #tests = new PathTests()
+  readonly #repeats = new Repeats<TcpSegment>()
   #socket: LoopbackSocket | undefined
-  #plan: HandoverPlan | undefined
+  #plan: LoadedPlan | undefined
   #absent: readonly HandoverNode[] = []
   /** The tests of the own rules that have not come back. */
   readonly #awaited = new Set<number>()
   #selfTestAt = 0
-  #resetting: { readonly until: number; readonly sent: Set<string>; isBusy: boolean } | undefined
   #timer: NodeJS.Timeout | undefined
+  #repeatTimer: NodeJS.Timeout | undefined
 
   constructor(options: HandoverWatchOptions) {
     this.#options = options
@@ -46,8 +57,9 @@ export class HandoverWatch implements Disposable {
   readonly healthOf = (id: number): PathHealth => this.#tests.healthOf(id)
 
   /** The kernel has the rules of this plan. */
-  follow(plan: HandoverPlan, nodes: readonly HandoverNode[]): void {
-    this.#socket ??= this.#options.kernel.openSocket(this.#onTested)
+  follow(plan: LoadedPlan, nodes: readonly HandoverNode[]): void {
+    const { kernel } = this.#options
+    this.#socket ??= kernel.openSocket({ onTested: this.#onTested, onHeld: this.#onHeld })
     this.#plan = plan
     const absent = nodes.filter(({ isAbsent }) => isAbsent)
     // The first probe runs beside the first tests, because clients wait for its result.
@@ -55,20 +67,16 @@ export class HandoverWatch implements Disposable {
     this.#absent = absent
     this.#tests.follow(plan.tests.map(({ id }) => id))
     this.#awaited.clear()
-    this.#resetting?.sent.clear()
     this.#look()
-  }
-
-  noteDeath(): void {
-    this.#resetting = { until: performance.now() + RESETTING_MS, sent: new Set(), isBusy: false }
-    if (this.#plan) void this.#resetClients(this.#plan)
   }
 
   /** `follow` starts again. */
   [Symbol.dispose](): void {
     clearTimeout(this.#timer)
+    clearTimeout(this.#repeatTimer)
+    this.#repeats.takeDue(Infinity)
     this.#socket?.[Symbol.dispose]()
-    this.#socket = this.#plan = undefined
+    this.#socket = this.#plan = this.#repeatTimer = undefined
   }
 
   /** The tests of the own rules have the ids 0 and 1, which no path has. */
@@ -76,32 +84,66 @@ export class HandoverWatch implements Disposable {
     if (!this.#awaited.delete(id) && this.#tests.answer(id)) this.#options.onChange()
   }
 
+  readonly #onHeld = (segment: TcpSegment): void => {
+    const { holdMs, prefixes } = this.#plan!.rules
+    // Any program of the node can send a packet with this hop limit.
+    if (!prefixes.some((prefix) => contains(prefix, segment.to.address))) return
+    this.#repeats.add(segment, { now: performance.now(), holdMs })
+    if (!this.#repeatTimer) this.#repeat()
+  }
+
+  readonly #repeat = (): void => {
+    const { rules, facts, tunnelIndex } = this.#plan!
+    const now = performance.now()
+    for (const { packet, isLast } of this.#repeats.takeDue(now)) {
+      // A repetition has no data. On a path that loses only large packets, its answer would leave the client hanging.
+      if (!isLast && facts.unreached.length > 0) continue
+      // A strict `rp_filter` drops a client's packet on the loopback interface. Such a node has the tunnel, which is loose.
+      const tunnel = packet.to.address.family === 4 ? rules.tunnel : undefined
+      const frame = encodeSegment(packet, { mac: tunnel?.keys.tunnelMac })
+      this.#send(frame, { index: tunnel && tunnelIndex })
+    }
+    const { nextAt } = this.#repeats
+    this.#repeatTimer =
+      nextAt === undefined
+        ? undefined
+        : setTimeout(this.#repeat, Math.max(REPEAT_BATCH_MS, nextAt - now + 1)).unref()
+  }
+
   readonly #look = (): void => {
     const plan = this.#plan!
     const now = performance.now()
-    try {
-      this.#testRules(plan, now)
-      this.#testPaths(plan, now)
-    } catch (error) {
-      // The missing answers make the condition False.
-      this.#options.log.debug({ op: 'handover', error }, 'cannot send a test packet')
-    }
-    if (this.#resetting && this.#resetting.until < now) this.#resetting = undefined
-    void this.#resetClients(plan)
-    const isBusy =
-      this.#tests.isBusy || this.#awaited.size > 0 || this.#absent.length > 0 || this.#resetting
+    this.#testRules(plan, now)
+    this.#testPaths(plan, now)
+    const isBusy = this.#tests.isBusy || this.#awaited.size > 0 || this.#absent.length > 0
     clearTimeout(this.#timer)
     this.#timer = setTimeout(this.#look, isBusy ? TEST_EVERY_MS : SELF_TEST_EVERY_MS).unref()
   }
 
-  #testRules({ pools }: HandoverPlan, now: number): void {
-    if (this.#awaited.size > 0) this.#options.onLostRules()
+  #send(frame: Buffer, entry: FrameEntry): void {
+    try {
+      this.#socket!.send(frame, entry)
+    } catch (error) {
+      // The missing answers to tests make the condition False.
+      this.#options.log.debug({ op: 'handover', error }, 'cannot send a packet to the rules')
+    }
+  }
+
+  #testRules({ rules, tableHandles }: LoadedPlan, now: number): void {
+    const { kernel, onDamage } = this.#options
+    if (this.#awaited.size > 0) onDamage('the rules do not answer')
     this.#awaited.clear()
     if (now < this.#selfTestAt) return
     this.#selfTestAt = now + SELF_TEST_EVERY_MS - TEST_EVERY_MS / 2
-    for (const [id, to] of pools.entries()) {
+    try {
+      if (kernel.tableHandles() !== tableHandles) onDamage('the tables are gone or replaced')
+      if (rules.tunnel && !kernel.isTunnelIntact()) onDamage('the tunnel has lost its settings')
+    } catch (error) {
+      onDamage(`the kernel does not answer (${describe(error)})`)
+    }
+    for (const [id, to] of rules.testAddresses.entries()) {
       this.#awaited.add(id)
-      this.#socket!.send(encodeTest({ id, to, bytes: SELF_TEST_BYTES }), OWN_MARKS.selfTest)
+      this.#send(encodeTest({ id, to, bytes: SELF_TEST_BYTES }), { mark: SELF_TEST_MARK })
     }
   }
 
@@ -117,7 +159,7 @@ export class HandoverWatch implements Disposable {
       neighbors.forget(node)
       onChange()
     }
-    for (const test of tests) if (due.has(test.id)) this.#socket!.send(encodeTest(test), test.id)
+    for (const test of tests) if (due.has(test.id)) this.#send(encodeTest(test), { mark: test.id })
   }
 
   #pathsOf({ number }: HandoverNode): number[] {
@@ -128,27 +170,5 @@ export class HandoverWatch implements Disposable {
     void this.#options.neighbors.probe(node, () =>
       this.#pathsOf(node).some(this.#tests.isAnswering),
     )
-  }
-
-  /** TCP doubles its pauses, so a client's next packet may be seconds away. The rules drop a reset if the flow has an owner. */
-  async #resetClients({ rules, pools }: HandoverPlan): Promise<void> {
-    const { kernel, log } = this.#options
-    const resetting = this.#resetting
-    if (!resetting || resetting.isBusy || rules.isPatient || rules.silent.length > 0) return
-    resetting.isBusy = true
-    try {
-      const families: Family[] = pools.map(({ family }) => family)
-      for (const frame of (await kernel.unanswered(families, ANSWER_MS)).map(encodeReset)) {
-        const key = frame.toString('latin1')
-        if (!resetting.sent.has(key)) this.#socket?.send(frame, OWN_MARKS.reset)
-        resetting.sent.add(key)
-      }
-      resetting.isBusy = false
-    } catch (error) {
-      log.warn(
-        { op: 'handover', error },
-        "cannot reset a dead node's clients before they repeat a packet",
-      )
-    }
   }
 }

@@ -1,9 +1,9 @@
 // The other nodes of the hand-over. A speaker that restarts leaves the gossip, while the kernel of its node keeps the
 // connections, and answers for them. So a node whose offer is gone counts until its machine is down.
 
-import type { StoredNode } from '../../handover/listings.ts'
 import { parseOffer } from '../../handover/offer.ts'
 import type { HandoverNode } from '../../handover/paths.ts'
+import type { StoredNode } from '../../handover/rules/listings.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import type { OfferingSpeaker } from '../layer2/ring-view.ts'
 

@@ -1,0 +1,45 @@
+// Pure. Reads what nft lists: the nodes that the speaker has stored in a set, and the names in a table.
+import { parseAddress } from '../../net/address.ts'
+import type { HandoverNode } from '../paths.ts'
+
+/** The fields that a speaker finds again after a restart. The node with the number 0 is its own. */
+export type StoredNode = Pick<
+  HandoverNode,
+  'number' | 'address' | 'mac' | 'second' | 'isStrict'
+> & {
+  readonly secret: string
+}
+
+/** A comment has at most 128 characters. */
+export const printStoredNode = ({
+  number,
+  address,
+  mac,
+  second,
+  isStrict,
+  secret,
+}: StoredNode): string =>
+  `${number} comment "${[address.text, mac, second?.text ?? '', Number(isStrict), secret].join(' ')}"`
+
+/** Reads `nft list set TABLE stored`. */
+export function parseStoredNodes(text: string): StoredNode[] {
+  const rows = text.matchAll(/0x([0-9a-f]+) comment "(\S+) (\S+) (\S*) ([01]) ([0-9a-f]{24})"/g)
+  return [...rows].flatMap(
+    ([, number = '', at = '', mac = '', second = '', strict, secret = '']) => {
+      const address = parseAddress(at)
+      if (!address) return []
+      return {
+        number: Number.parseInt(number, 16),
+        address,
+        mac,
+        second: parseAddress(second),
+        isStrict: strict === '1',
+        secret,
+      }
+    },
+  )
+}
+
+/** Such as `set pools`, in the order of the text. nft lists a map before the chains that it names. */
+export const parseDeclarations = (table: string): string[] =>
+  table.match(/(?<=^\s+)(?:set|map|chain) \w+(?= \{)/gm) ?? []
