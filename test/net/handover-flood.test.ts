@@ -1,14 +1,15 @@
 // Drill: handover. Alone. What stray packets cost among 40 nodes in two racks. The nodes have the rules without their speakers.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { questionLimit } from '../../src/handover/chains.ts'
 import type { HandoverNode } from '../../src/handover/paths.ts'
 import { planHandover } from '../../src/handover/plan.ts'
-import { renderRuleset } from '../../src/handover/ruleset.ts'
+import { renderRuleset } from '../../src/handover/rules/ruleset.ts'
+import { questionLimit } from '../../src/handover/rules/words.ts'
 import { renderDevice, renderEnds } from '../../src/handover/tunnel.ts'
 import { address } from '../../src/net/address.ts'
 import { prefix } from '../../src/net/prefix.ts'
 import { macOf, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { HANDOVER_WORLD, MACHINE } from '../support/handover-world.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import { nft, skip, timeout, withChain } from './support/handover-checks.ts'
 import { CLIENT_PROGRAM, ROUTED } from './support/handover-site.ts'
@@ -55,24 +56,22 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     })
     await netns.addRoute('default', `${rack}.1`)
     const link = { name: 'eth0', mac: node.mac, second: undefined, subnet: prefix(`${rack}.0/24`) }
+    const indexOf = async (name: string) =>
+      Number.parseInt(await netns.exec(['ip', 'link', 'show', name]), 10)
     const { rules } = planHandover({
+      ...HANDOVER_WORLD,
       address: node.address,
-      port: 7946,
       secret: node.secret!,
-      machine: { link, mtu: 1_500, isStrict: false, families: [4], whyUntracked: undefined },
+      machine: { ...MACHINE, link, linkIndex: await indexOf('eth0'), families: [4] },
       prefixes: [prefix(`${ROUTED.v4}/32`)],
-      udpPrefixes: [],
       nodes: NODES.filter((other) => other !== node),
-      hasMet: true,
-      healthOf: () => 'working',
-      canTunnel: true,
     })
     const ends = renderEnds(rules.tunnel!, [])
     await netns.exec(['ip', '-batch', '-'], { input: renderDevice(rules.tunnel!) + ends.ip })
     await netns.exec(['bridge', '-batch', '-'], { input: ends.bridge })
     await nft(
       netns,
-      `${renderRuleset(rules, { before: undefined, asksAgain: false })}
+      `${renderRuleset(rules, { before: undefined, tunnelIndex: await indexOf('ferrule') })}
       table ip trial {
         counter arrived { }
         chain in { type filter hook prerouting priority -450; ip daddr ${ROUTED.v4} ip ttl < 16 counter name arrived; }
@@ -108,7 +107,7 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
 
   // Each question reaches each node once, and causes no further packet.
   const before = await countIn(asker, 'counter ip ferrule held')
-  await nft(asker, 'flush set ip ferrule asked')
+  await nft(asker, 'flush set ip ferrule questions')
   await flood(1)
   const questions = (await countIn(asker, 'counter ip ferrule held')) - before
   assert.ok(questions > 0)

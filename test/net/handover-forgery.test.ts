@@ -2,13 +2,21 @@
 // packets never arrive.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { parseStoredNodes } from '../../src/handover/listings.ts'
 import { keysIn, type NodeKeys } from '../../src/handover/offer.ts'
 import { MESSAGES } from '../../src/handover/packets.ts'
+import { parseStoredNodes } from '../../src/handover/rules/listings.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { CLIENT, NEIGHBOR, NODES, type NodeName } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
-import { allReady, assertAlive, nft, skip, timeout, withChain } from './support/handover-checks.ts'
+import {
+  allReady,
+  assertAlive,
+  nft,
+  skip,
+  streamThrough,
+  timeout,
+  withChain,
+} from './support/handover-checks.ts'
 import { type ForgedPacket, frameOf } from './support/handover-frames.ts'
 import {
   CLIENT_PROGRAM,
@@ -83,9 +91,7 @@ suite('forged packets', { skip }, () => {
   ] as const
   for (const { who, owner, claimer, port, send } of FORGERS) {
     test(`${who} cannot divert a flow`, { timeout }, async () => {
-      await site.route(owner)
-      const flow = site.flow(ROUTED.v4, port)
-      for (const _ of [1, 2]) assert.equal(await flow.send(), owner)
+      const flow = await streamThrough(site, owner, ROUTED.v4, port)
       await site.route('n2')
       const { signature } = keys[claimer]
       const packet = { from: CLIENT.v4, to: ROUTED.v4, port, kind: 'udp' } as const
@@ -106,9 +112,7 @@ suite('forged packets', { skip }, () => {
   }
 
   test('a forger cannot make a third node claim a flow, or disown it', { timeout }, async () => {
-    await site.route('n3')
-    const flow = site.flow(ROUTED.v4, 20_004)
-    for (const _ of [1, 2]) assert.equal(await flow.send(), 'n3')
+    const flow = await streamThrough(site, 'n3', ROUTED.v4, 20_004)
     await site.route('n1')
     const packet = { from: CLIENT.v4, to: ROUTED.v4, port: 20_004, kind: 'udp' } as const
     {
@@ -166,9 +170,9 @@ suite('forged packets', { skip }, () => {
       sequence: (Number(first) + 2 ** 30) % 2 ** 32,
     } as const
     await asClient(forged, 'n2')
-    assert.match(await nft(n2, 'list set ip ferrule asked'), /elements/)
+    assert.match(await nft(n2, 'list set ip ferrule questions'), /elements/)
     await eventually(async () =>
-      assert.doesNotMatch(await nft(n2, 'list set ip ferrule waiting'), /elements/),
+      assert.doesNotMatch(await nft(n2, 'list set ip ferrule holding'), /elements/),
     )
     await assertAlive([talk])
   })
@@ -179,9 +183,7 @@ suite('forged packets', { skip }, () => {
   test('the tunnel delivers only packets of flows that the node has let in itself, even with all its secrets', {
     timeout,
   }, async () => {
-    await site.route('n2')
-    const flow = site.flow(ROUTED.v4, 20_003)
-    for (const _ of [1, 2]) assert.equal(await flow.send(), 'n2')
+    await streamThrough(site, 'n2', ROUTED.v4, 20_003)
     const n2 = netnsOf('n2')
     // After the rules of the hand-over, and before kube-proxy's.
     await using _ = await withChain(
@@ -215,13 +217,13 @@ suite('forged packets', { skip }, () => {
       n2,
       'prerouting priority -450; iifname ferrule tcp sport 30001 counter',
     )
-    await nft(n2, 'add rule inet firewall in udp dport 24330 accept')
+    await nft(n2, 'add rule inet firewall arrivals udp dport 24330 accept')
     await inTunnel(packets, site.server)
     await inTunnel(packets, site.server, 24330)
     await inTunnel(packets, netnsOf('n3'), 24330)
     await inTunnel(packets)
     await eventually(async () => assert.equal(await countOn(n2), 1))
-    await nft(n2, 'insert rule inet firewall in udp dport 7946 @th,64,8 8 counter drop')
+    await nft(n2, 'insert rule inet firewall arrivals udp dport 7946 @th,64,8 8 counter drop')
     await inTunnel(packets)
     await eventually(async () =>
       assert.match(await nft(n2, 'list table inet firewall'), /packets [1-9]/),

@@ -1,6 +1,7 @@
 // Drill: handover. The hand-over on nodes with filters, with IPv6 alone, without conntrack, and without the capability.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { FLOWS_MAX } from '../../src/handover/rules/words.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { bothOf, CLIENT, NODES } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
@@ -13,6 +14,7 @@ import {
   nft,
   ownerIn,
   skip,
+  streamThrough,
   timeout,
   withChain,
 } from './support/handover-checks.ts'
@@ -94,9 +96,9 @@ test('passed packets have right checksums where no interface vouches for them', 
   )
   await Promise.all([site.client, site.router, site.server].map(withoutOffloads))
   await allReady(site)
-  await site.route('n1')
-  const flows = bothOf(ROUTED).map((address, at) => site.flow(address, 20_000 + at))
-  for (const { send } of [...flows, ...flows]) assert.equal(await send(), 'n1')
+  const flows = await Promise.all(
+    bothOf(ROUTED).map((address, at) => streamThrough(site, 'n1', address, 20_000 + at)),
+  )
   for (const heir of ['n2', 'n3'] as const) {
     await assertAlive(await movedTalks(site, 'n1', heir), 100_000)
     for (const { send } of flows) assert.equal(await send(1_452), 'n1')
@@ -113,9 +115,9 @@ test("a connection to a Pod in its node's network survives", { skip, timeout }, 
   site.serve(netns)
   await nft(
     netns,
-    `insert rule inet firewall in tcp dport 80 accept
-    insert rule ip proxy in ip daddr ${ROUTED.v4} tcp dport 80 dnat to ${v4}
-    insert rule ip6 proxy in ip6 daddr ${ROUTED.v6} tcp dport 80 dnat to ${v6}`,
+    `insert rule inet firewall arrivals tcp dport 80 accept
+    insert rule ip proxy arrivals ip daddr ${ROUTED.v4} tcp dport 80 dnat to ${v4}
+    insert rule ip6 proxy arrivals ip6 daddr ${ROUTED.v6} tcp dport 80 dnat to ${v6}`,
   )
   await allReady(site)
   for (const heir of ['n2', 'n3'] as const) {
@@ -123,7 +125,7 @@ test("a connection to a Pod in its node's network survives", { skip, timeout }, 
     // A question alone would carry the packets for a second.
     for (const family of ['ip', 'ip6'])
       assert.match(
-        await nft(site.nodes[heir].netns, `list map ${family} ferrule owners`),
+        await nft(site.nodes[heir].netns, `list map ${family} ferrule tcp_owners`),
         /elements/,
       )
   }
@@ -144,6 +146,48 @@ test('a firewall that lets no copy out makes the condition False, and clients ge
   await assertReset(talks)
 })
 
+test('a test fails where a reverse path filter drops the packets of the tunnel', {
+  skip,
+  timeout,
+}, async () => {
+  await using site = await openHandoverSite(FLAGS, {}, { hasRacks: true })
+  await allReady(site)
+  const { netns } = site.nodes.n3
+  {
+    // The rule of firewalld.
+    await using _ = await withChain(
+      netns,
+      'prerouting priority 10; meta l4proto tcp meta nfproto ipv6 fib saddr . iif oif missing drop',
+    )
+    await site.reports('n1', 'TestFailed')
+    assert.match((await site.report('n1')).conditions[0].message, /from n3.*IPv6_rpfilter/)
+  }
+  await allReady(site)
+  // The speaker would repair a strict filter. A loose one drops a packet without a route to its source.
+  await netns.ip('route add unreachable 192.0.0.8')
+  await site.reports('n1', 'TestFailed')
+})
+
+test('a node without room for UDP flows says so, and keeps TCP connections', {
+  skip,
+  timeout,
+}, async () => {
+  await using site = await openHandoverSite(FLAGS, {}, { hasUdp: true })
+  await allReport(site, 'Ready')
+  const { netns } = site.nodes.n2
+  const strangers = Array.from(
+    { length: FLOWS_MAX },
+    (_, at) => `1:1 . ${at >> 16} . ${at & 0xffff} . 17 : 4`,
+  )
+  await nft(netns, `add element ip ferrule owners { ${strangers.join()} }`)
+  assert.match(await site.get('n2', '/metrics'), /outcome="forgotten"\} 0/)
+  await streamThrough(site, 'n1', ROUTED.v4, 20_000)
+  assert.match(await site.get('n2', '/metrics'), /outcome="forgotten"\} [1-9]/)
+  await site.reports('n2', 'TooManyFlows')
+  await assertAlive(await movedTalks(site, 'n1', 'n2'))
+  assert.match(await netns.exec(['nft', 'list map ip ferrule tcp_owners']), /elements/)
+})
+
 test('a tunnel over IPv6 carries TCP at an MTU of 1,500, and the condition names its limit for UDP', {
   skip,
   timeout,
@@ -155,8 +199,8 @@ test('a tunnel over IPv6 carries TCP at an MTU of 1,500, and the condition names
   )
   await allReport(site, 'SmallTunnel')
   assert.match((await site.report('n1')).conditions[0].message, /more than 1430 bytes.*by 70 bytes/)
-  await site.route('n1')
-  const flow = site.flow(ROUTED.v6, 20_000)
+  const flow = await streamThrough(site, 'n1', ROUTED.v6, 20_000)
+  await nft(site.nodes.n1.netns, 'flush set ip6 ferrule told')
   for (const bytes of [1_452, 1_452, 1_382]) assert.equal(await flow.send(bytes), 'n1')
   const talks = await movedTalks(site, 'n1', 'n3')
   await assertAlive(talks, 1_000_000)
@@ -196,7 +240,7 @@ test('nodes that translate before conntrack keep their connections, and claim no
   await assertAlive([talk], 100_000)
   await eventually(async () => {
     await assertAlive([talk])
-    assert.doesNotMatch(await nft(site.nodes.n2.netns, 'list set ip ferrule waiting'), /elements/)
+    assert.doesNotMatch(await nft(site.nodes.n2.netns, 'list set ip ferrule holding'), /elements/)
   })
   await assertAlive([talk], 100_000)
   await nft(site.nodes.n1.netns, 'flush set netdev early known')

@@ -8,12 +8,14 @@ import { eventually } from '../support/eventually.ts'
 import { assertWithinLimit } from '../support/limit.ts'
 import {
   allReady,
+  allReport,
   assertAlive,
   assertReset,
   movedTalks,
   nft,
   ownerIn,
   skip,
+  streamThrough,
   timeout,
   withChain,
 } from './support/handover-checks.ts'
@@ -38,6 +40,7 @@ suite('in two racks', { skip }, () => {
   let lastPort = 20_000
   before(async () => {
     site = await openHandoverSite(['--handover=10m'], {}, { hasRacks: true, hasUdp: true })
+    await allReport(site, 'Ready')
     await allReady(site)
   })
   after(() => site?.[Symbol.asyncDispose]())
@@ -45,13 +48,12 @@ suite('in two racks', { skip }, () => {
   const netnsOf = (name: NodeName) => site.nodes[name].netns
   const forgetAll = (name: NodeName) => netnsOf(name).exec(['conntrack', '--flush'])
 
-  /** One flow for each IP family. Its node claims it with the second datagram. */
+  /** One flow for each IP family. */
   async function flowsThrough(name: NodeName) {
-    await site.route(name)
-    const flows = bothOf(ROUTED).map((address) => site.flow(address, ++lastPort))
-    const through = (bytes = 1) => Promise.all(flows.map(({ send }) => send(bytes)))
-    for (const _ of [1, 2]) assert.deepEqual(await through(), [name, name])
-    return through
+    const flows = await Promise.all(
+      bothOf(ROUTED).map((address) => streamThrough(site, name, address, ++lastPort)),
+    )
+    return (bytes = 1) => Promise.all(flows.map(({ send }) => send(bytes)))
   }
 
   for (const [path, heir] of PATHS) {
@@ -139,7 +141,13 @@ suite('in two racks', { skip }, () => {
     )
     const { send, close } = site.flow(ON_LAN.v4, ++lastPort)
     const owner = await ownerIn(site)
-    for (const _ of [1, 2, 3]) assert.equal(await send(), owner)
+    await eventually(async () => {
+      assert.equal(await send(), owner)
+      assert.match(
+        await netnsOf(owner).exec(['conntrack', '--dump', '--dst', ON_LAN.v4]),
+        /udp.*ASSURED/,
+      )
+    })
     close()
     assert.match(await nft(netnsOf('n3'), 'list table inet trial'), /packets 0 /)
   })

@@ -18,6 +18,8 @@ export interface ComponentOptions {
   readonly args: readonly string[]
   /** The command to run instead of Node with Ferrule's source. */
   readonly program?: readonly string[]
+  /** A command that starts the process. */
+  readonly prefix?: readonly string[] | undefined
   /** A bundle to run instead of the source. */
   readonly entry?: string | undefined
   /** A module that Node loads before Ferrule. */
@@ -55,9 +57,9 @@ export class Component {
 
   /** `entry` is a bundle to run instead of the source. */
   async start(entry = this.#options.entry ?? MAIN): Promise<void> {
-    const { netns, args, program, preload } = this.#options
+    const { netns, args, program, preload, prefix = [] } = this.#options
     const plain = [...(await nodeAsShipped()), ...(preload ? ['--import', preload] : []), entry]
-    const command = [...(program ?? plain), ...args, ...this.#flags]
+    const command = [...prefix, ...(program ?? plain), ...args, ...this.#flags]
     this.#pid = await startDetached(this.#logPath, netns.command(command))
   }
 

@@ -32,6 +32,23 @@ export async function movedTalks(
   return talks
 }
 
+/** A UDP flow that its node has claimed. conntrack takes it for a stream after 2 s. */
+export async function streamThrough(
+  site: HandoverSite,
+  name: NodeName,
+  address: string,
+  port: number,
+) {
+  await site.route(name)
+  const flow = site.flow(address, port)
+  const claims = `list set ${address.includes(':') ? 'ip6' : 'ip'} ferrule told`
+  await eventually(async () => {
+    assert.equal(await flow.send(), name)
+    assert.match(await nft(site.nodes[name].netns, claims), new RegExp(` ${port} `))
+  })
+  return flow
+}
+
 export async function allReport(
   site: HandoverSite,
   reason: string,
@@ -40,16 +57,12 @@ export async function allReport(
   for (const name of nodes) await site.reports(name, reason)
 }
 
-/** A node that joins leaves the condition of the others as it is, so this also waits until no test is open. */
+/** A node that joins leaves the condition of the others as it is, so this also waits until all know each other. */
 export async function allReady(site: HandoverSite): Promise<void> {
-  await allReport(site, 'Ready')
   await eventually(async () => {
     for (const name of NODES) {
-      assert.equal((await site.report(name)).passesTo.length, NODES.length - 1)
-      assert.doesNotMatch(
-        await nft(site.nodes[name].netns, 'list set ip ferrule patient'),
-        /elements/,
-      )
+      const { passesTo, conditions } = await site.report(name)
+      assert.deepEqual([conditions.at(-1).reason, passesTo.length], ['Ready', NODES.length - 1])
     }
   }, 60_000)
 }

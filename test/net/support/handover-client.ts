@@ -1,5 +1,5 @@
 // Clients for the tests of the hand-over, each a program for a network namespace.
-//   node handover-client.ts echo ADDRESS          connects; for each number on stdin sends so many bytes, prints MB/s or the error
+//   node handover-client.ts echo ADDRESS PORT     connects; for each number on stdin sends so many bytes, prints MB/s or the error
 //   node handover-client.ts flow ADDRESS PORT     the same with datagrams from this port; prints the answer, or "lost"
 //   node handover-client.ts datagrams ADDRESS PORT HEX...
 //   node handover-client.ts frames HEX...         sends these frames over eth0
@@ -17,7 +17,7 @@ import { frameOf } from './handover-frames.ts'
 const [mode, host = '', mac = '', seconds] = process.argv.slice(2)
 
 async function echo(): Promise<void> {
-  const socket = connect({ host, port: 80 })
+  const socket = connect({ host, port: 80, localPort: Number(mac) })
   const failed = once(socket, 'error').then(([{ code }]) => code)
   await once(socket, 'data')
   console.log(socket.localPort)

@@ -45,14 +45,14 @@ export const PROXY = (['v4', 'v6'] as const)
   .map((family) => {
     const ip = family === 'v4' ? 'ip' : 'ip6'
     return `table ${ip} proxy {
-      chain in { type nat hook prerouting priority dstnat; ${ip} daddr { ${ROUTED[family]}, ${ON_LAN[family]} } meta l4proto { tcp, udp } th dport 80 dnat to ${plan.NEIGHBOR[family]}; }
-      chain out { type nat hook postrouting priority srcnat; ct status dnat masquerade; }
-      chain invalid { type filter hook forward priority 0; ct state invalid drop; }
+      chain arrivals { type nat hook prerouting priority dstnat; ${ip} daddr { ${ROUTED[family]}, ${ON_LAN[family]} } meta l4proto { tcp, udp } th dport 80 dnat to ${plan.NEIGHBOR[family]}; }
+      chain departures { type nat hook postrouting priority srcnat; ct status dnat masquerade; }
+      chain strays { type filter hook forward priority 0; ct state invalid drop; }
     }\n`
   })
   .join('')
 
-export const FIREWALL = `table inet firewall { chain in { type filter hook input priority 0; policy drop;
+export const FIREWALL = `table inet firewall { chain arrivals { type filter hook input priority 0; policy drop;
   iif lo accept; ct state established,related accept; meta l4proto { icmp, icmpv6 } accept; meta l4proto { tcp, udp } th dport 7946 accept; }; }`
 
 /** Answers a datagram with the address of the node through which it came. */
@@ -71,6 +71,8 @@ export interface SiteOptions {
   /** The pool of `ROUTED` keeps UDP flows. */
   readonly hasUdp?: boolean
   readonly gossip?: keyof plan.Dual
+  /** The speakers start with this program. */
+  readonly entry?: string
   /** Runs before the node's speaker starts. */
   readonly prepare?: (netns: Netns, name: plan.NodeName) => Promise<unknown>
 }
@@ -79,7 +81,7 @@ export interface SiteOptions {
 export async function openHandoverSite(
   flags: readonly string[],
   prefixes: Record<string, string[]> = {},
-  { hasRacks = false, hasUdp = false, gossip = 'v4', prepare }: SiteOptions = {},
+  { hasRacks = false, hasUdp = false, gossip = 'v4', prepare, entry }: SiteOptions = {},
 ) {
   const isFar = (name: plan.NodeName) => hasRacks && name === 'n3'
   const addressesOf = (name: plan.NodeName) =>
@@ -156,8 +158,10 @@ export async function openHandoverSite(
       ],
       ...flags,
     ]
-    const program = [...(prefixes[name] ?? []), process.execPath, MAIN]
-    nodes[name] = { netns, speaker: new Component({ netns, dir, name, args, program }) }
+    nodes[name] = {
+      netns,
+      speaker: new Component({ netns, dir, name, args, entry, prefix: prefixes[name] }),
+    }
     stack.defer(() => nodes[name].speaker.end())
     await nodes[name].speaker.start()
   }
@@ -168,6 +172,18 @@ export async function openHandoverSite(
       `fetch('http://127.0.0.1:9120${path}').then((r) => r.text()).then(console.log)`,
     ])
   const report = async (name: plan.NodeName) => JSON.parse(await get(name, '/status.json')).speaker
+  /** `send` returns the megabytes per second, or the code of the error. */
+  async function connectFrom(address: string, localPort: number) {
+    const child = start(client, [...CLIENT_PROGRAM, 'echo', address, String(localPort)])
+    const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+    const port: string = (await lines.next()).value ?? assert.fail(`no connection to ${address}`)
+    const send = async (bytes = 1): Promise<number | string> => {
+      child.stdin.write(`${bytes}\n`)
+      const { value } = await lines.next()
+      return Number(value) || String(value)
+    }
+    return { port, send, close: () => void child.stdin.end() }
+  }
   const opened = stack.move()
   return {
     nodes,
@@ -197,18 +213,8 @@ export async function openHandoverSite(
         `route replace ${ROUTED.v6} via ${v6}`,
       )
     },
-    /** `send` returns the megabytes per second, or the code of the error. */
-    async connect(address: string) {
-      const child = start(client, [...CLIENT_PROGRAM, 'echo', address])
-      const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
-      const port: string = (await lines.next()).value ?? assert.fail(`no connection to ${address}`)
-      const send = async (bytes = 1): Promise<number | string> => {
-        child.stdin.write(`${bytes}\n`)
-        const { value } = await lines.next()
-        return Number(value) || String(value)
-      }
-      return { port, send, close: () => void child.stdin.end() }
-    },
+    connect: (address: string) => connectFrom(address, 0),
+    connectFrom,
     /** `send` returns the node through which a datagram has reached the server, or `lost`. */
     flow(address: string, port: number) {
       const child = start(client, [...CLIENT_PROGRAM, 'flow', address, String(port)])

@@ -1,25 +1,32 @@
-// Drill: handover-upgrade. A cluster in one subnet, with only the documented ports open, goes from the images and manifests of
-// 0.3.0 to this checkout and back. The same connections stay open all the time. 0.3.0 keeps no UDP flows, so there are none.
+// A cluster with only the documented ports open goes from the images and manifests of a release to this checkout, and back.
+// The same connections stay open all the time. 0.3.0 keeps only TCP in one subnet; later releases get UDP and two racks.
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { parseAllDocuments } from 'yaml'
-import type { Images } from '../../tools/images/images.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { RELEASES, unpackRelease } from '../support/release.ts'
-import { read } from '../support/source.ts'
-import { type StepContext, story } from '../support/story.ts'
-import { skipWithoutNodes } from './support/cluster.ts'
-import { NODES, type NodeName } from './support/network.ts'
-import { OWN, speakersOf, without } from './support/speakers.ts'
-import { openTalkingCluster, rowOf, type TalkingCluster } from './support/talking-cluster.ts'
+import type { Images } from '../../../tools/images/images.ts'
+import { eventually } from '../../support/eventually.ts'
+import { temporaryFolder } from '../../support/folder.ts'
+import { RELEASES, unpackRelease } from '../../support/release.ts'
+import { read } from '../../support/source.ts'
+import { type StepContext, story } from '../../support/story.ts'
+import { skipWithoutNodes } from './cluster.ts'
+import { NODES, type NodeName, TWO_RACKS } from './network.ts'
+import { OWN, speakersOf, without } from './speakers.ts'
+import { openTalkingCluster, rowOf, type TalkingCluster } from './talking-cluster.ts'
 
-const TAG = 'release-0.3.0'
-const OLD_IMAGES: Images = { ferrule: `ferrule:${TAG}`, frr: `ferrule-frr:${TAG}` }
+type HandoverRelease = '0.3.0' | '0.4.0'
 
-suite('open connections during the upgrade from 0.3.0', { skip: await skipWithoutNodes() }, () => {
+export async function upgradedConnectionsSuite(release: HandoverRelease): Promise<void> {
+  const options = { skip: await skipWithoutNodes() }
+  suite(`open connections during the upgrade from ${release}`, options, () => addSteps(release))
+}
+
+function addSteps(release: HandoverRelease): void {
+  const isOldest = release === '0.3.0'
+  const tag = `release-${release}`
+  const oldImages: Images = { ferrule: `ferrule:${tag}`, frr: `ferrule-frr:${tag}` }
   let site: TalkingCluster
   let oldManifest: string
   const newManifest = read('manifests/install.yaml')
@@ -28,11 +35,12 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    oldManifest = await buildRelease()
+    oldManifest = await buildRelease(release, tag)
     site = await openTalkingCluster({
       bfd: { intervalMs: 300, multiplier: 3 },
       hasFirewall: true,
-      earlier: OLD_IMAGES,
+      earlier: oldImages,
+      ...(isOldest ? {} : { racks: TWO_RACKS, hasUdp: true }),
       install: async ({ server }) => void (await server.apply(withHandover(oldManifest))),
     })
   })
@@ -56,7 +64,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     const path = `jsonpath={range .items[*]}{.spec.nodeName} {.spec.containers[0].image}{"\\n"}{end}`
     const lines = await kubectl(...OWN, 'get', 'pod', '-l', 'component=speaker', '-o', path)
     const imageOn = (node: NodeName) =>
-      (nodes.includes(node) ? OLD_IMAGES : site.cluster.images).ferrule
+      (nodes.includes(node) ? oldImages : site.cluster.images).ferrule
     assert.deepEqual(
       lines.trim().split('\n').sort(),
       NODES.map((node) => `${node} ${imageOn(node)}`),
@@ -68,10 +76,12 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     await rolledOut()
     await assertOldSpeakers(oldOnes)
     for (const node of NODES) await reports('HandoverReady', node, 'Ready')
+    // After a boot, each node is avoided while it learns the UDP flows.
+    for (const node of NODES) await reports('TrafficDrained', node, '')
     await routes(NODES)
   }
 
-  step('0.3.0 moves connections to a node that was drained when they began', async (t) => {
+  step('the release moves connections to a node that was drained when they began', async (t) => {
     await rollOut(oldManifest, NODES)
     // The addresses on layer 2 return to their owner, so their connections move too.
     const owner = await eventually(async () => {
@@ -89,7 +99,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     await kubectl(...OWN, 'delete', ...speaker)
     await eventually(() => assertOldSpeakers(without('n1')))
     await kubectl(...OWN, 'wait', '--for=condition=Ready', '--timeout=120s', ...speaker)
-    await reports('HandoverReady', 'n1', 'OlderSpeakers')
+    await reports('HandoverReady', 'n1', isOldest ? 'OlderSpeakers' : 'Ready')
     await routes(NODES)
     await count(t)
   })
@@ -114,7 +124,7 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     await count(t)
   })
 
-  step('everything is rolled back to 0.3.0', async (t) => {
+  step('everything is rolled back', async (t) => {
     await rollOut(oldManifest, NODES)
     await count(t)
   })
@@ -128,15 +138,15 @@ suite('open connections during the upgrade from 0.3.0', { skip: await skipWithou
     const { broken, failed } = await site.noticed()
     assert.deepEqual([...broken, ...failed].slice(0, 10), [])
   })
-})
+}
 
 /** The release builds its own images, unless Docker has them. Returns its install.yaml, which names them. */
-async function buildRelease(): Promise<string> {
+async function buildRelease(release: HandoverRelease, tag: string): Promise<string> {
   using files = temporaryFolder()
-  const main = await unpackRelease(RELEASES['0.3.0'], files.path('release'))
-  await execa(process.execPath, [main, 'images', `--tag=${TAG}`])
+  const main = await unpackRelease(RELEASES[release], files.path('release'))
+  await execa(process.execPath, [main, 'images', `--tag=${tag}`])
   const manifest = await readFile(files.path('release/manifests/install.yaml'), 'utf8')
-  return manifest.replaceAll(/(image: ferrule(?:-frr)?):dev$/gm, `$1:${TAG}`)
+  return manifest.replaceAll(/(image: ferrule(?:-frr)?):dev$/gm, `$1:${tag}`)
 }
 
 /** The manifest of a user who has turned on the hand-over and the health gate. */
