@@ -13,6 +13,8 @@ export interface HandoverNode extends HandoverOffer {
   readonly number: number
   /** Its speaker is away, and its kernel may still have connections. */
   readonly isAbsent: boolean
+  /** Its machine has answered since then. */
+  readonly isRestarting?: boolean
 }
 
 export interface HandoverPath {

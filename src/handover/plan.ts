@@ -86,7 +86,7 @@ export function planHandover(world: HandoverWorld): HandoverPlan {
       ),
       paths: paths.map(({ node: _, ...path }) => path),
       chosen: chosen.map(({ id }) => id),
-      absent: paths.filter(({ node }) => node.isAbsent).map(({ id }) => id),
+      restarting: paths.filter(({ node }) => node.isRestarting).map(({ id }) => id),
       silent,
       tunnel,
       port,

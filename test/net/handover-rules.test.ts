@@ -64,7 +64,10 @@ suite('the rules in the kernel', { skip }, () => {
   }, async () => {
     const { netns } = site.nodes.n3
     await netns.sysctl({ 'ipv4/conf/all/rp_filter': 1 })
-    const talks = await movedTalks(site, 'n1', 'n3')
+    const withOwner = await movedTalks(site, 'n1', 'n3')
+    await assertAlive(withOwner)
+    const talks = [...withOwner, ...(await movedTalks(site, 'n1', 'n3'))]
+    await eventually(() => isEmpty('set checked', netns))
     await n1().exec(['conntrack', '--flush'])
     const onlyFirst = talks.map(
       ({ port }) => `iif eth1 tcp sport ${port} limit rate over 1/hour burst 1 packets drop`,

@@ -88,12 +88,14 @@ const udpMemory = ({ udpStreamSeconds }: ConntrackTimeouts): string =>
   `${Math.max(1, udpStreamSeconds - 1)}s`
 
 /** The rules reset nothing. Without an answer they give up, and kube-proxy gets the packet as it would without them. */
-function askingChains({ holdMs, absent }: HandoverRules, words: ChainWords): string {
+function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords): string {
   const { flow, limit, as, isMessage, hash, hashFlow, hashQuestion, giveUp, toSpeaker } = words
   const check = (answerMs: number) =>
-    `${IS_TCP} ${flow} != @checked add @checked { ${flow} timeout ${answerMs + 250}ms } update @tcp_owners { ${HASHED} timeout ${answerMs}ms : meta mark } ${as('ask')} ${FLIP_PORT} goto to_marked`
+    `${IS_TCP} ${flow} != @checked add @checked { ${flow} timeout ${answerMs + 250}ms } update @tcp_owners { ${HASHED} timeout ${answerMs}ms : meta mark } goto ask_owner`
+  const note = `${HASHED} != @questions add @holding { ${HASHED} timeout ${holdMs}ms } add @questions { ${HASHED} timeout ${holdMs + words.againSeconds * 1_000}ms }`
   // The next speaker of such a node may be 0.3.0, which stops answering before the gossip says so.
-  const checkAbsent = absent.length > 0 ? `meta mark { ${absent.join(', ')} } ${check(3_000)}` : ''
+  const checkRestarting =
+    restarting.length > 0 ? `meta mark { ${restarting.join(', ')} } ${check(3_000)}` : ''
   return `
   chain unknown_segment {
     # A node that this one does not know yet may have sent it.
@@ -112,7 +114,7 @@ function askingChains({ holdMs, absent }: HandoverRules, words: ChainWords): str
   chain ask_all {
     ${words.beforeAll}
     counter name "held" ${as('ask')}
-    ${HASHED} != @questions add @holding { ${HASHED} timeout ${holdMs}ms } add @questions { ${HASHED} timeout ${holdMs + words.againSeconds * 1_000}ms } ct state new,established ${toSpeaker}
+    ${note} ct state new,established ${toSpeaker}
     ${FLIP_PORT} jump to_all
     drop
   }
@@ -120,9 +122,15 @@ function askingChains({ holdMs, absent }: HandoverRules, words: ChainWords): str
     meta mark != @paths meta mark set 0 return
     counter name "passed"
     # Now and then the packet is a question. The node forgets the owner unless it answers.
-    ${checkAbsent}
+    ${checkRestarting}
     ${check(150)}
     ${as('pass')} goto to_marked
+  }
+  chain ask_owner {
+    ${as('ask')}
+    # The limit spares the speaker. Beyond it, the client's next packet asks all nodes.
+    ct state new,established limit rate 250/second burst 5000 packets ${hashQuestion} ${note} ${toSpeaker}
+    ${FLIP_PORT} goto to_marked
   }`
 }
 

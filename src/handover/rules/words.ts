@@ -21,8 +21,8 @@ export interface HandoverRules {
   readonly paths: readonly Omit<HandoverPath, 'node'>[]
   /** The ids of the paths for questions: one for each node and IP family. */
   readonly chosen: readonly number[]
-  /** The ids of the paths to nodes whose speaker is away. */
-  readonly absent: readonly number[]
+  /** The ids of the paths to nodes whose speaker is away, and whose machine is up. */
+  readonly restarting: readonly number[]
   readonly silent: readonly SilentNode[]
   readonly tunnel: HandoverTunnel | undefined
   /** Of the gossip. */

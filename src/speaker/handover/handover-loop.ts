@@ -56,7 +56,7 @@ export class HandoverLoop {
     this.#neighbors = new HandoverNeighbors({
       durationMs,
       isReachable: (address, timeoutMs) => kernel.isReachable({ address, port }, timeoutMs),
-      onDeath: wake,
+      onChange: wake,
     })
     this.#watch = new HandoverWatch({
       kernel,

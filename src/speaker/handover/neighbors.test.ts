@@ -20,16 +20,19 @@ const speaker = (secret: string | undefined) => {
 }
 
 function open(isUp = true) {
-  const seen = { deaths: 0 }
+  const seen = { changes: 0 }
   const neighbors = new HandoverNeighbors({
     durationMs: 1_000,
     isReachable: async () => isUp,
-    onDeath: () => seen.deaths++,
+    onChange: () => seen.changes++,
   })
   const follow = (now: number, ...speakers: ReturnType<typeof speaker>[]) =>
     neighbors
       .follow(speakers, now)
-      .map(({ number, isAbsent }) => `${number}${isAbsent ? ' absent' : ''}`)
+      .map(
+        ({ number, isAbsent, isRestarting }) =>
+          `${number}${isAbsent ? ' absent' : ''}${isRestarting ? ' up' : ''}`,
+      )
       .join()
   return { neighbors, follow, seen }
 }
@@ -53,18 +56,18 @@ test('a node that answers counts for an hour without its speaker, and a silent o
   }
 })
 
-for (const [what, isUp, isAnswering, isBack, deaths] of [
-  ['a machine that is down', false, false, false, 1],
-  ['a machine without rules', true, false, false, 0],
-  ['a late answer to a test', false, true, false, 0],
-  ['a speaker that is back', false, false, true, 0],
+for (const [what, isUp, isAnswering, isBack, changes, after] of [
+  ['a machine that is down', false, false, false, 1, ''],
+  ['a machine without rules', true, false, false, 1, '1 absent up'],
+  ['a late answer to a test', false, true, false, 0, '1 absent'],
+  ['a speaker that is back', false, false, true, 0, '1 absent'],
 ] as const) {
-  test(`${what} is ${deaths ? 'a' : 'no'} death`, async () => {
+  test(`${what} is ${after ? 'no' : 'a'} death`, async () => {
     const { neighbors, follow, seen } = open(isUp)
     follow(0, speaker('a'))
     const probing = neighbors.probe(neighbors.follow([], 1)[0]!, () => isAnswering)
     if (isBack) follow(2, speaker('a'))
     await probing
-    assert.deepEqual([seen.deaths, follow(3) === ''], [deaths, deaths > 0])
+    assert.deepEqual([seen.changes, follow(3)], [changes, after])
   })
 }

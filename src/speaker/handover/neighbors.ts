@@ -11,7 +11,8 @@ export interface NeighborsOptions {
   /** How long a silent node counts without its offer. */
   readonly durationMs: number
   readonly isReachable: (address: Address, timeoutMs: number) => Promise<boolean>
-  readonly onDeath: () => void
+  /** An absent node has turned out to be dead, or up. */
+  readonly onChange: () => void
 }
 
 /** A machine that has left the cluster must not get copies of packets for ever. */
@@ -75,14 +76,17 @@ export class HandoverNeighbors {
 
   /** Finds out whether an absent node is dead. One failure is final: a machine that answers again knows no connection. */
   async probe(node: HandoverNode, isAnswering: () => boolean): Promise<void> {
-    const { isReachable, onDeath } = this.#options
+    const { isReachable, onChange } = this.#options
     const key = node.address.text
     if (this.#probing.has(key)) return
     this.#probing.add(key)
     const isUp = await isReachable(node.address, node.secret ? PROBE_MS.answering : PROBE_MS.silent)
     this.#probing.delete(key)
-    if (isUp || isAnswering() || this.#known.get(key)?.node !== node) return
-    this.forget(node)
-    onDeath()
+    const known = this.#known.get(key)
+    if (known?.node !== node) return
+    if (isUp ? node.isRestarting : isAnswering()) return
+    if (isUp) this.#known.set(key, { ...known, node: { ...node, isRestarting: true } })
+    else this.forget(node)
+    onChange()
   }
 }
