@@ -1,5 +1,6 @@
 // Gathers the rules of the hand-over, and hides its secrets. They are plain numbers, which the redactor cannot tell from others.
-import { listingArgs, unlessMissing } from '../handover/programs.ts'
+import { unlessMissing } from '../handover/programs.ts'
+import { handoverTable } from '../handover/rules/ruleset.ts'
 import { TUNNEL_DEVICE } from '../handover/tunnel.ts'
 import type { Collection } from './collection.ts'
 
@@ -11,7 +12,9 @@ export async function gatherHandover(
 ): Promise<void> {
   const path = `${folder}/handover.nft`
   await files.try(path, async () => {
-    const tables = ([4, 6] as const).map((family) => unlessMissing(nft(listingArgs(family))))
+    const tables = ([4, 6] as const).map((family) =>
+      unlessMissing(nft(['--terse', 'list', 'table', ...handoverTable(family).split(' ')])),
+    )
     const text = withoutSecrets((await Promise.all(tables)).join('\n')).trim()
     if (text !== '') files.addText(path, `${text}\n`, 'rules and counters of the hand-over')
   })

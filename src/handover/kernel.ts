@@ -13,18 +13,12 @@ import {
   type LoopbackSocket,
   openLoopbackSocket,
 } from './loopback-socket.ts'
-import { readTableHandles } from './nft-netlink.ts'
+import { readCounters, readDeclarations, readTableHandles } from './nft-netlink.ts'
 import { findHandoverLink } from './own-link.ts'
 import type { OwnMachine } from './paths.ts'
-import { listTable, runProgram, unlessMissing } from './programs.ts'
-import { parseStoredNodes, type StoredNode } from './rules/listings.ts'
-import {
-  HANDOVER_TABLE,
-  handoverTable,
-  PACKET_OUTCOMES,
-  type RulesChange,
-  renderRuleset,
-} from './rules/ruleset.ts'
+import { runProgram, unlessMissing } from './programs.ts'
+import { handoverTable, type RulesChange, renderRuleset } from './rules/ruleset.ts'
+import { parseStoredNodes, type StoredNode } from './rules/stored-nodes.ts'
 import type { HandoverRules } from './rules/words.ts'
 import {
   encodeLooseFilter,
@@ -50,7 +44,7 @@ export interface HandoverKernel {
   /** On RHEL, `sysctl --system` makes the filter of every interface strict. */
   isTunnelIntact(): boolean
   /** Packets by outcome, since the node got its first rules. */
-  counters(families: readonly Family[]): Promise<Record<string, number>>
+  counters(): Record<string, number>
   /** Whether the machine is up, with or without a program on this port. */
   isReachable(
     place: { readonly address: Address; readonly port: number },
@@ -106,24 +100,12 @@ export const handoverKernel: HandoverKernel = {
     return parseStoredNodes(await unlessMissing(listing))
   },
   async apply(rules, change) {
-    const found = rules.families.map(async (family) => [family, await listTable(family)])
-    await nft(renderRuleset(rules, change, Object.fromEntries(await Promise.all(found))))
+    await runProgram('nft', ['--file', '-'], renderRuleset(rules, change, readDeclarations))
   },
   setTunnel,
-  tableHandles: () => readTableHandles(HANDOVER_TABLE),
+  tableHandles: readTableHandles,
   isTunnelIntact: () => filterOf(TUNNEL_DEVICE) === RP_FILTER.loose,
-  async counters(families) {
-    const text = await nft(
-      families.map((family) => `list counters table ${handoverTable(family)}\n`).join(''),
-    )
-    const counts: Record<string, number> = Object.fromEntries(
-      PACKET_OUTCOMES.map((name) => [name, 0]),
-    )
-    for (const [, name = '', packets] of text.matchAll(/counter (\w+) \{\s+packets (\d+)/g)) {
-      counts[name] = (counts[name] ?? 0) + Number(packets)
-    }
-    return counts
-  },
+  counters: readCounters,
   isReachable: ({ address, port }, timeout) =>
     new Promise((resolve) => {
       const socket = connect({ host: address.text, port, timeout }).unref()
@@ -188,5 +170,3 @@ async function setTunnel(tunnel: HandoverTunnel | undefined): Promise<number | u
   await runProgram('ip', ['-batch', '-'], lines.ip)
   return ifindex
 }
-
-const nft = (input: string): Promise<string> => runProgram('nft', ['--file', '-'], input)

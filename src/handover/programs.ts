@@ -1,7 +1,5 @@
 // Runs nft, conntrack, ip and bridge, and puts their failures into one line.
 import { ExecaError, execa } from 'execa'
-import type { Family } from '../net/address.ts'
-import { handoverTable } from './rules/ruleset.ts'
 
 const TIMEOUT_MS = 10_000
 
@@ -23,18 +21,6 @@ export const unlessMissing = (output: Promise<string>): Promise<string> =>
     if (/No such file or directory|does not exist/.test(error.message)) return ''
     throw error
   })
-
-/** The arguments of nft. The listing leaves out the elements of sets. */
-export const listingArgs = (family: Family): string[] => [
-  '--terse',
-  'list',
-  'table',
-  ...handoverTable(family).split(' '),
-]
-
-/** Empty if the kernel has no such table. */
-export const listTable = (family: Family): Promise<string> =>
-  unlessMissing(runProgram('nft', listingArgs(family)))
 
 /** They print several lines about one cause. */
 export function programFailure(program: string, error: unknown): unknown {

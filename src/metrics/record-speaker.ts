@@ -170,13 +170,12 @@ export class Layer2Metrics {
 }
 
 export interface HandoverView {
-  counters(): Promise<Readonly<Record<string, number>>>
+  counters(): Readonly<Record<string, number>>
 }
 
 export class TrafficMetrics {
   conditions: readonly NodeCondition[] = []
   handover: HandoverView | undefined
-  #packets: Readonly<Record<string, number>> = {}
 
   constructor(series: MetricSeries) {
     series.sampled(TRAFFIC_METRICS.conditions, () =>
@@ -184,12 +183,9 @@ export class TrafficMetrics {
         ({ type, status, reason }): MetricSample => [{ type, status, reason }, 1],
       ),
     )
-    series.sampled(TRAFFIC_METRICS.packets, () => samplesBy('outcome', this.#packets))
-  }
-
-  /** Call this before a scrape. */
-  async read(): Promise<void> {
-    this.#packets = (await this.handover?.counters()) ?? {}
+    series.sampled(TRAFFIC_METRICS.packets, () =>
+      samplesBy('outcome', this.handover?.counters() ?? {}),
+    )
   }
 }
 

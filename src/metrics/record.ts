@@ -150,7 +150,7 @@ export class Metrics {
   }
 
   async #read(): Promise<string> {
-    await Promise.all([this.#sessions?.read(), this.#traffic?.read()])
+    await this.#sessions?.read()
     return await this.#registry.metrics()
   }
 

@@ -71,10 +71,10 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
     await netns.exec(['bridge', '-batch', '-'], { input: ends.bridge })
     await nft(
       netns,
-      `${renderRuleset(rules, { before: undefined, tunnelIndex: await indexOf('ferrule') })}
+      `${renderRuleset(rules, { before: undefined, tunnelIndex: await indexOf('ferrule') }, () => [])}
       table ip trial {
         counter arrived { }
-        chain in { type filter hook prerouting priority -450; ip daddr ${ROUTED.v4} ip ttl < 16 counter name arrived; }
+        chain in { type filter hook prerouting priority -450; iif != lo ip daddr ${ROUTED.v4} ip ttl < 16 counter name arrived; }
         chain stray { type filter hook forward priority 0; drop; }
       }`,
     )
@@ -91,7 +91,7 @@ test('10,000 stray ACKs a second cause a bounded number of packets', {
   {
     await using _ = await withChain(
       asker,
-      `postrouting priority 0; ip daddr ${ROUTED.v4} counter drop`,
+      `postrouting priority 0; oif != lo ip daddr ${ROUTED.v4} counter drop`,
     )
     const start = performance.now()
     await flood(SECONDS)

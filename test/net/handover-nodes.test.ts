@@ -52,8 +52,8 @@ test('nodes take the tunnel while their link drops packets with foreign sources'
     input: `table bridge spoofing { chain ports { type filter hook forward priority 0;
       iifname "n2.eth0" ip daddr { ${ROUTED.v4}, ${ON_LAN.v4} } drop; iifname "n2.eth0" ip6 daddr { ${ROUTED.v6}, ${ON_LAN.v6} } drop; }; }`,
   })
-  await eventually(async () => assert.ok(await hasTunnel(site)), 60_000)
-  await allReady(site)
+  await eventually(async () => await assertAlive(await movedTalks(site, 'n1', 'n2')))
+  assert.ok(await hasTunnel(site))
   await assertAlive(talks, 100_000)
   await nft(site.lan.netns, 'delete table bridge spoofing')
   await eventually(async () => assert.ok(!(await hasTunnel(site))), 60_000)

@@ -78,7 +78,7 @@ function speakerMetrics(): Metrics {
   metrics.recordConditions([
     { type: 'HandoverReady', status: 'True', reason: 'Ready', message: '' },
   ])
-  metrics.observeHandover({ counters: async () => ({ passed: 1 }) })
+  metrics.observeHandover({ counters: () => ({ passed: 1 }) })
   metrics.observeGossip(members)
   metrics.observeSessions({
     sessions: () => [SESSION],

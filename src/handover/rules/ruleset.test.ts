@@ -5,20 +5,22 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { HANDOVER_WORLD, MACHINE, nodeAt } from '../../../test/support/handover-world.ts'
 import { prefix } from '../../net/prefix.ts'
-import { type HandoverWorld, planHandover } from '../plan.ts'
-import { parseDeclarations } from './listings.ts'
+import type { HandoverNode } from '../paths.ts'
+import { planHandover } from '../plan.ts'
 import { renderRuleset } from './ruleset.ts'
 
-function render(more: Partial<HandoverWorld> = {}, found = '') {
-  const { rules } = planHandover({
+const rulesBeside = (...nodes: HandoverNode[]) =>
+  planHandover({
     ...HANDOVER_WORLD,
     machine: { ...MACHINE, families: [4] },
     udpPrefixes: [prefix('192.0.2.0/25')],
-    nodes: [nodeAt('10.0.0.2'), nodeAt('10.0.1.3')],
-    ...more,
-  })
-  return renderRuleset(rules, { before: undefined, tunnelIndex: 3 }, { 4: found })
-}
+    nodes,
+  }).rules
+
+const RULES = rulesBeside(nodeAt('10.0.0.2'), nodeAt('10.0.1.3'))
+
+const render = (before?: typeof RULES, found: string[] = []) =>
+  renderRuleset(RULES, { before, tunnelIndex: 3 }, () => found)
 
 test('example.nft has the rules of today', () => {
   const path = join(import.meta.dirname, 'example.nft')
@@ -30,14 +32,18 @@ ${render()}`
 })
 
 test('the rules for 0.3.0 come with such a node, and go with it', () => {
-  const mixed = render({ nodes: [nodeAt('10.0.0.7', { secret: undefined, groups: 6n })] })
-  const added = parseDeclarations(mixed).filter(
-    (some) => !parseDeclarations(render()).includes(some),
-  )
-  assert.deepEqual(added, ['set repetitions', 'chain to_silent', 'chain unclaimed'])
-  assert.deepEqual(render({}, mixed).match(/^delete .*/gm), [
+  const mixed = rulesBeside(nodeAt('10.0.0.7', { secret: undefined, groups: 6n }))
+  assert.deepEqual(render(mixed).match(/^delete .*/gm), [
     'delete set ip ferrule repetitions',
     'delete chain ip ferrule to_silent',
     'delete chain ip ferrule unclaimed',
+  ])
+})
+
+test('a new speaker removes what another release has left, and keeps the owners', () => {
+  const text = render(undefined, ['set signatures', 'map owners', 'chain known', 'chain overdue'])
+  assert.deepEqual(text.match(/^delete .*/gm), [
+    'delete set ip ferrule signatures',
+    'delete chain ip ferrule overdue',
   ])
 })

@@ -3,12 +3,12 @@ import { sameValue } from '../../config/incremental/same.ts'
 import type { Family } from '../../net/address.ts'
 import { askingBesideSilent } from '../silent-nodes.ts'
 import { renderChains } from './chains.ts'
-import { parseDeclarations, printStoredNode } from './listings.ts'
+import { printStoredNode } from './stored-nodes.ts'
 import { HASHED, type HandoverRules, renderFlowSet, usualAsking, WORDS, wordsOf } from './words.ts'
 
 /** Without a test from any speaker, a node stops asking after this time. */
 const LEASE_SECONDS = 120
-export const PACKET_OUTCOMES = ['passed', 'held', 'limited', 'forgotten'] as const
+const PACKET_OUTCOMES = ['passed', 'held', 'limited', 'forgotten'] as const
 
 export const HANDOVER_TABLE = 'ferrule'
 export const handoverTable = (family: Family): string => `${WORDS[family].ip} ${HANDOVER_TABLE}`
@@ -19,17 +19,20 @@ export interface RulesChange {
   readonly before: HandoverRules | undefined
 }
 
-/** The kernel's tables, as nft lists them. */
-export type TableListings = Readonly<Partial<Record<Family, string>>>
+/** Returns the sets, maps and chains in the kernel's table. That takes long beside many chains of kube-proxy. */
+type DeclarationReader = (family: Family) => readonly string[]
+
+const declarationsIn = (table: string): string[] =>
+  table.match(/(?<=^ +)(?:set|map|chain) \w+(?= \{)/gm) ?? []
 
 /** One transaction. It replaces all rules, removes what other versions have left, and keeps counters and the owners of flows. */
 export const renderRuleset = (
   rules: HandoverRules,
   change: RulesChange,
-  found: TableListings = {},
+  readDeclarations: DeclarationReader,
 ): string =>
   rules.families
-    .map((family) => renderChange(rules, family, change, found[family] ?? ''))
+    .map((family) => renderChange(rules, family, change, readDeclarations))
     .join('')
     .replaceAll(/^ *\n/gm, '')
 
@@ -37,16 +40,19 @@ function renderChange(
   rules: HandoverRules,
   family: Family,
   change: RulesChange,
-  found: string,
+  readDeclarations: DeclarationReader,
 ): string {
-  const { before } = change
+  const before = change.before?.families.includes(family) ? change.before : undefined
   const table = handoverTable(family)
   const command = (verb: string, declaration: string) =>
     `${verb} ${declaration.replace(' ', ` ${table} `)}`
   const text = renderTable(rules, family, change)
-  const wanted = parseDeclarations(text)
-  const leftovers = parseDeclarations(found).filter((some) => !wanted.includes(some))
-  const kept = before?.families.includes(family) ? listsOf(before, family) : []
+  const wanted = declarationsIn(text)
+  const found = before
+    ? declarationsIn(renderTable(before, family, change))
+    : readDeclarations(family)
+  const leftovers = found.filter((some) => !wanted.includes(some))
+  const kept = before ? listsOf(before, family) : []
   const refills = listsOf(rules, family).flatMap(({ declaration, elements }, at) => {
     if (sameValue(elements, kept[at]?.elements)) return []
     const refill = `add element ${table} ${declaration.split(' ')[1]} { ${elements.join(', ')} }`

@@ -5,7 +5,7 @@ import { keysIn } from '../offer.ts'
 import { MESSAGES } from '../packets.ts'
 import type { ConntrackTimeouts, HandoverPath } from '../paths.ts'
 import type { HandoverTunnel } from '../tunnel.ts'
-import type { StoredNode } from './listings.ts'
+import type { StoredNode } from './stored-nodes.ts'
 
 export interface HandoverRules {
   readonly families: readonly Family[]

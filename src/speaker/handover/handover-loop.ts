@@ -79,7 +79,7 @@ export class HandoverLoop {
   }
 
   /** Empty while there are no rules. */
-  counters(): Promise<Record<string, number>> {
+  counters(): Record<string, number> {
     return this.#installer.counters()
   }
 
@@ -90,7 +90,7 @@ export class HandoverLoop {
     if (this.#reviewAt() <= now) {
       this.#reviewedAt = now
       this.#machine = undefined
-      await this.#installer.review({ isFailing: this.#isFailing() })
+      this.#installer.review({ isFailing: this.#isFailing() })
     }
     try {
       this.#publish({ durationMs, ...(await this.#install(config.pools, now)) })

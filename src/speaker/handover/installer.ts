@@ -81,17 +81,17 @@ export class HandoverInstaller {
   }
 
   /** While something fails that new rules may cure, the next `apply` repeats all commands. */
-  async review({ isFailing }: { readonly isFailing: boolean }): Promise<void> {
-    await this.counters()
+  review({ isFailing }: { readonly isFailing: boolean }): void {
+    this.counters()
     if (isFailing && !this.isFull) this.#phase = 'stale'
   }
 
   /** Empty while there are no rules. */
-  async counters(): Promise<Record<string, number>> {
+  counters(): Record<string, number> {
     const { kernel, wake } = this.#options
     if (!this.#loaded) return {}
     try {
-      const counts = await kernel.counters(this.#loaded.rules.families)
+      const counts = kernel.counters()
       const { forgotten = 0 } = counts
       if (forgotten > (this.#forgotten ?? forgotten)) {
         this.#fullUntil = performance.now() + FULL_MS

@@ -3,7 +3,7 @@
 
 import { parseOffer } from '../../handover/offer.ts'
 import type { HandoverNode } from '../../handover/paths.ts'
-import type { StoredNode } from '../../handover/rules/listings.ts'
+import type { StoredNode } from '../../handover/rules/stored-nodes.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import type { OfferingSpeaker } from '../layer2/ring-view.ts'
 

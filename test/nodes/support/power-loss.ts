@@ -8,7 +8,7 @@ import type { Cluster } from './cluster.ts'
 import { addClient } from './machines.ts'
 import { EAGER_CLIENT, type NodeName, rackOf } from './network.ts'
 import type { ClusterNode } from './node.ts'
-import { ROUTED, speakersOf, without } from './speakers.ts'
+import { LOCAL, ROUTED, speakersOf, without } from './speakers.ts'
 import { type Connection, Talker, type TalkResult } from './talker.ts'
 import type { TalkingCluster } from './talking-cluster.ts'
 
@@ -106,10 +106,15 @@ export function resetsText({ endings, moves }: PowerLoss): string {
 
 export function judgeResets(t: StepContext, { endings: { usual, eager } }: PowerLoss): void {
   assert.ok(usual.length > 0 && eager.length > 0, 'connections entered through the dead node')
-  assert.deepEqual([...eager, ...usual].filter((ending) => !isReset(ending)).slice(0, 10), [])
+  // With the policy Cluster, kube-proxy may choose the dead node's Pod, which sends no reset. So it does without the hand-over.
+  const local = [...eager, ...usual].filter(({ address }) =>
+    LOCAL.some((some) => some.address === address),
+  )
+  assert.ok(local.length > 0 && eager.some(isReset))
+  assert.deepEqual(local.filter((ending) => !isReset(ending)).slice(0, 10), [])
   assertWithinLimit(t, {
     what: 'from the death of a node to the last reset of its eager clients',
-    value: Math.max(...eager.map(({ afterMs }) => afterMs)),
+    value: Math.max(...eager.filter(isReset).map(({ afterMs }) => afterMs)),
     limit: RESET_LIMIT_MS,
     unit: 'ms',
   })

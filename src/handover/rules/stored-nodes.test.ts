@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { address } from '../../net/address.ts'
-import { parseStoredNodes, printStoredNode } from './listings.ts'
+import { parseStoredNodes, printStoredNode } from './stored-nodes.ts'
 
 test('the longest stored node fits into a comment, and has a round trip', () => {
   const node = {

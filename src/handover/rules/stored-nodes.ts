@@ -1,4 +1,4 @@
-// Pure. Reads what nft lists: the nodes that the speaker has stored in a set, and the names in a table.
+// Pure. The nodes that a speaker stores in a set of its table, for the next speaker.
 import { parseAddress } from '../../net/address.ts'
 import type { HandoverNode } from '../paths.ts'
 
@@ -39,7 +39,3 @@ export function parseStoredNodes(text: string): StoredNode[] {
     },
   )
 }
-
-/** Such as `set pools`, in the order of the text. nft lists a map before the chains that it names. */
-export const parseDeclarations = (table: string): string[] =>
-  table.match(/(?<=^\s+)(?:set|map|chain) \w+(?= \{)/gm) ?? []
