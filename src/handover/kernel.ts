@@ -13,7 +13,7 @@ import {
   type LoopbackSocket,
   openLoopbackSocket,
 } from './loopback-socket.ts'
-import { readCounters, readDeclarations, readTableHandles } from './nft-netlink.ts'
+import { readDeclarations, readRuleCounters, readTableHandles } from './nft-netlink.ts'
 import { findHandoverLink } from './own-link.ts'
 import type { OwnMachine } from './paths.ts'
 import { runProgram, unlessMissing } from './programs.ts'
@@ -105,7 +105,7 @@ export const handoverKernel: HandoverKernel = {
   setTunnel,
   tableHandles: readTableHandles,
   isTunnelIntact: () => filterOf(TUNNEL_DEVICE) === RP_FILTER.loose,
-  counters: readCounters,
+  counters: readRuleCounters,
   isReachable: ({ address, port }, timeout) =>
     new Promise((resolve) => {
       const socket = connect({ host: address.text, port, timeout }).unref()

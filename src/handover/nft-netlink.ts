@@ -57,7 +57,7 @@ export function readDeclarations(family: Family): string[] {
 }
 
 /** The packets of both IP families, by the name of the counter. */
-export function readCounters(): Record<string, number> {
+export function readRuleCounters(): Record<string, number> {
   const counts: Record<string, number> = {}
   for (const counter of readOwn('counter')) {
     const name = textOf(counter.get(COUNTER.name))

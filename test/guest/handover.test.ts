@@ -1,22 +1,10 @@
-// Drill: kernel. The hand-over names a missing option of the kernel, and then its rules run on this older Linux.
+// Drill: kernel. This kernel has nftables without the IP families, so the hand-over must name what is missing.
 import assert from 'node:assert/strict'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { handoverKernel } from '../../src/handover/kernel.ts'
 
-test('a kernel without dup, like that of Talos, is named', async () => {
-  // The guest's writes stay in its memory.
-  const path = '/run/modprobe.d/without-dup.conf'
-  mkdirSync('/run/modprobe.d', { recursive: true })
-  writeFileSync(path, 'install nft_dup_ipv4 /bin/false\ninstall nft_dup_ipv6 /bin/false\n')
-  try {
-    await assert.rejects(handoverKernel.check(), {
-      message: 'the kernel lacks CONFIG_NFT_DUP_IPV4 and CONFIG_NFT_DUP_IPV6',
-    })
-  } finally {
-    rmSync(path)
-  }
-  await handoverKernel.check()
+test('the hand-over names the missing options of the kernel', async () => {
+  await assert.rejects(handoverKernel.check(), {
+    message: 'the kernel lacks CONFIG_NF_TABLES_IPV4 and CONFIG_NF_TABLES_IPV6',
+  })
 })
-
-await import('../net/handover-rules.test.ts')

@@ -1,10 +1,12 @@
 // Drill: handover. The hand-over on nodes with filters, with IPv6 alone, without conntrack, and without the capability.
 import assert from 'node:assert/strict'
+import { chmod } from 'node:fs/promises'
 import { test } from 'node:test'
 import { FLOWS_MAX } from '../../src/handover/rules/words.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { bothOf, CLIENT, NODES } from '../nodes/support/network.ts'
 import { eventually } from '../support/eventually.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import {
   allReady,
   allReport,
@@ -264,6 +266,26 @@ test('two minutes after the last speaker, the rules ask no more', { skip, timeou
     await nft(netns, `flush set ${family} ferrule running`)
   }
   await assertReset(talks)
+})
+
+test('the condition names the option that the kernel of Talos lacks', {
+  skip,
+  timeout,
+}, async () => {
+  using files = temporaryFolder({
+    nft: `#!/bin/sh
+      case "$*" in *"dup to"*) echo "Error: Could not process rule: No such file or directory" >&2; exit 1; esac
+      exec /usr/sbin/nft "$@"`,
+  })
+  await chmod(files.path('nft'), 0o755)
+  const withoutDup = ['env', `PATH=${files.dir}:${process.env.PATH}`]
+  await using site = await openHandoverSite(FLAGS, { n1: withoutDup }, { hasRacks: true })
+  await site.reports('n1', 'NoRules')
+  assert.match(
+    (await site.report('n1')).conditions[0].message,
+    /lacks CONFIG_NFT_DUP_IPV4 and CONFIG_NFT_DUP_IPV6$/,
+  )
+  assert.equal(await hasTunnel(site), false)
 })
 
 test('a speaker without NET_ADMIN announces, is ready, and reports it', {
