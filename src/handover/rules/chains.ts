@@ -20,6 +20,8 @@ type ChainWords = TableWords & AskingWords
 /** The second time restores the port. */
 const FLIP_PORT = 'tcp dport set tcp dport ^ 0x8000'
 const RENEW_LEASE = 'update @running { meta protocol }'
+/** On another processor, an answer may empty both sets between two look-ups. The third one notices that. */
+const IS_OVERDUE = `${HASHED} @questions ${HASHED} != @holding ${HASHED} @questions`
 const DNS_PORT = 53
 
 export const renderChains = (rules: HandoverRules, words: ChainWords): string =>
@@ -104,7 +106,7 @@ function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords):
     ${hashQuestion}
     # No node answers a damaged packet, so its question says nothing about a sound one.
     ct state invalid ${hash('meta priority')}
-    ${HASHED} @questions ${HASHED} != @holding ${giveUp}
+    ${IS_OVERDUE} ${giveUp}
     ${limit} goto ask_all
     # The client's next packet has a rate of its own, which a flood of random ports does not use up.
     ${flow} != @deferred add @deferred { ${flow} } counter name "limited" drop
@@ -196,7 +198,7 @@ function receivingChains({ self, timeouts }: HandoverRules, words: ChainWords): 
     ${isTest} goto to_marked
     # The speaker repeats a held packet, because its client may not. After an answer, neither set has it.
     ${hashQuestion} ${HASHED} @holding ${limit} goto ask_all
-    ${HASHED} @questions ${HASHED} != @holding ${ttl} set 64 accept
+    ${IS_OVERDUE} ${ttl} set 64 accept
     drop
   }
   chain message {
