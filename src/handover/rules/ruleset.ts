@@ -23,7 +23,7 @@ export interface RulesChange {
 type DeclarationReader = (family: Family) => readonly string[]
 
 const declarationsIn = (table: string): string[] =>
-  table.match(/(?<=^ +)(?:set|map|chain) \w+(?= \{)/gm) ?? []
+  table.match(/(?<=^ {2})(?:set|map|chain) \w+(?= \{)/gm) ?? []
 
 /** One transaction. It replaces all rules, removes what other versions have left, and keeps counters and the owners of flows. */
 export const renderRuleset = (
