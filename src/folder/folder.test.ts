@@ -203,7 +203,8 @@ test('keeps the objects of a missing folder, and reports that it is missing', as
   renameSync(files.path('y'), files.path('x'))
   await eventually(() => assert.deepEqual(folder.problems(), []))
   await reader.becomes({ a: 1 })
-  await write(folder, '10.0.0.1')
+  // The queue pauses after a failed attempt, and reports its error meanwhile.
+  await eventually(() => write(folder, '10.0.0.1'))
   assert.deepEqual(readdirSync(files.path('x/.status')), ['Service'])
 })
 
