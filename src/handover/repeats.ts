@@ -2,7 +2,7 @@
 // when a packet comes, and the next keepalive of a client may be minutes away.
 
 /** Two more questions fit into the usual hold, so a lost one breaks nothing. */
-export const REPEAT_EVERY_MS = 125
+const REPEAT_EVERY_MS = 125
 /** Beyond this, the clients' own repetitions must do. */
 const WAITING_MAX = 10_000
 

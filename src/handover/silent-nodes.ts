@@ -1,5 +1,5 @@
 // Pure. All that serves nodes which deliver the packets they know, and answer no question. They run 0.3.0, or translate
-// before conntrack, as 0.3.0 allowed. The kernel has these rules only beside such a node.
+// before conntrack, as 0.3.0 allowed. The kernel has these rules only beside such a node, or one that may become one.
 import type { Address, Family } from '../net/address.ts'
 import { type AddressGroups, GROUP_COUNT } from './offer.ts'
 import { type HandoverNode, hopOnLink, type OwnMachine, sharesLink } from './paths.ts'
@@ -53,6 +53,15 @@ export function groupsToJoin(
     node.secret && !node.isAbsent && node.address.bits < address.bits
   return near.some(({ secret }) => !secret) && !near.some(isBefore) ? ALL_GROUPS : 0n
 }
+
+/**
+ * The next speaker of a restarting node may be 0.3.0, which stops answering before the gossip says so. So such an owner gets
+ * more time for its answer.
+ */
+export const checkRestarting = (
+  paths: readonly number[],
+  check: (answerMs: number) => string,
+): string => (paths.length > 0 ? `meta mark { ${paths.join(', ')} } ${check(3_000)}` : '')
 
 /**
  * A silent node gets a copy of every unclaimed packet. Only a client that sends the same data for the fourth time shows that its

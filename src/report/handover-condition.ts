@@ -39,7 +39,7 @@ export function handoverCondition(state: HandoverState): NodeCondition {
   if (unreached.length > 0) {
     const cause = tunnelFailure
       ? `the tunnel cannot be opened: ${tunnelFailure}`
-      : "check that the nodes' firewalls let out packets to the pools, that no reverse path filter drops them (such as IPv6_rpfilter of firewalld), and that the network carries the gossip's UDP port at full size"
+      : "check that the nodes have a default route, that their firewalls let out packets to the pools, that no reverse path filter drops them (such as IPv6_rpfilter of firewalld), and that the network carries the gossip's UDP port at full size"
     const which = `Test packets do not come back from ${someNames(unreached)}`
     return as('False', 'TestFailed', `${which}, so their ${effect} here: ${cause}`)
   }

@@ -4,6 +4,7 @@
 import { keysIn } from '../offer.ts'
 import { IP_BYTES, MESSAGES, SELF_TEST_MARK, TCP_BYTES, TEST_CLIENTS } from '../packets.ts'
 import type { ConntrackTimeouts } from '../paths.ts'
+import { checkRestarting } from '../silent-nodes.ts'
 import { PORT_BIT, TUNNEL_DEVICE } from '../tunnel.ts'
 import {
   type AskingWords,
@@ -95,9 +96,6 @@ function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords):
   const check = (answerMs: number) =>
     `${IS_TCP} ${flow} != @checked add @checked { ${flow} timeout ${answerMs + 250}ms } update @tcp_owners { ${HASHED} timeout ${answerMs}ms : meta mark } goto ask_owner`
   const note = `${HASHED} != @questions add @holding { ${HASHED} timeout ${holdMs}ms } add @questions { ${HASHED} timeout ${holdMs + words.againSeconds * 1_000}ms }`
-  // The next speaker of such a node may be 0.3.0, which stops answering before the gossip says so.
-  const checkRestarting =
-    restarting.length > 0 ? `meta mark { ${restarting.join(', ')} } ${check(3_000)}` : ''
   return `
   chain unknown_segment {
     # A node that this one does not know yet may have sent it.
@@ -124,7 +122,7 @@ function askingChains({ holdMs, restarting }: HandoverRules, words: ChainWords):
     meta mark != @paths meta mark set 0 return
     counter name "passed"
     # Now and then the packet is a question. The node forgets the owner unless it answers.
-    ${checkRestarting}
+    ${checkRestarting(restarting, check)}
     ${check(150)}
     ${as('pass')} goto to_marked
   }
