@@ -4,7 +4,7 @@ import { parseFlags, textFlag, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { openLog } from '../program/log.ts'
 import { printData } from '../program/print.ts'
-import { checkedVipFlags, VIP_FLAGS } from '../vip/flags.ts'
+import { checkedVipFlags, VIP_FLAGS, type VipFlags } from '../vip/flags.ts'
 
 const FLAGS = {
   ...VIP_FLAGS,
@@ -19,14 +19,15 @@ const FLAGS = {
 export const help: CommandHelp = {
   usage: 'vip [manifest] --address ADDRESSES --key-file FILE [flags]',
   about:
-    'Runs on each control plane node, and keeps one address on a node whose API server is healthy, with ARP and NDP. Needs no kubeconfig, no FRR and no speaker. With the word "manifest" it prints a static Pod with the same flags instead.',
+    'Runs on each control plane node, and keeps one address on the node with the best API server, with ARP and NDP. Needs no kubeconfig, no FRR and no speaker. With the word "manifest" it prints a static Pod with the same flags instead. "vip status" needs no flags, and shows the members, their health and the holder.',
   flags: FLAGS,
 }
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: written, rest } = parseFlags(FLAGS, args)
-  const unexpected = rest[rest[0] === 'manifest' ? 1 : 0]
+  const unexpected = rest[rest[0] === 'manifest' || rest[0] === 'status' ? 1 : 0]
   if (unexpected !== undefined) throw new UsageError(`unexpected argument "${unexpected}"`)
+  if (rest[0] === 'status') return await printStatus(written)
   const flags = checkedVipFlags(written)
   if (rest[0] === 'manifest') {
     const { renderVipPod } = await import('../vip/manifest.ts')
@@ -43,4 +44,14 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await runVip(flags, log, signal)
   log.info({ op: 'shutdown' }, 'stopped; this node does not have the address')
   return 0
+}
+
+async function printStatus({ metricsHost: host, metricsPort: port }: VipFlags): Promise<number> {
+  const url = `http://${host.includes(':') ? `[${host}]` : host}:${port}/status`
+  const answer = await fetch(url, { signal: AbortSignal.timeout(5_000) }).catch(({ cause }) => {
+    const advice = 'run this on a control plane node, with its --metrics-host and --metrics-port'
+    throw new Error(`no "ferrule vip" answers at ${url}; ${advice}`, { cause })
+  })
+  printData((await answer.text()).trimEnd())
+  return answer.ok ? 0 : 1
 }

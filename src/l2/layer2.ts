@@ -21,6 +21,8 @@ export interface L2Address {
    * rank, so they would count as those of a stranger.
    */
   readonly kernelMacs?: readonly string[]
+  /** This node hears no other, and may be deaf. So each refresh is a probe, which finds a rival and draws no clients. */
+  readonly isAlone?: boolean
 }
 
 /**

@@ -19,6 +19,7 @@ export interface AddressEntry {
   readonly rank: Uint8Array | undefined
   readonly lastOwner: LastOwner
   readonly kernelMacs?: readonly string[] | undefined
+  readonly isAlone?: boolean | undefined
 }
 
 /** An interface on which this node answers ARP, NDP or both. */
@@ -55,13 +56,15 @@ export interface AddressEntryFields {
   readonly rank?: Uint8Array | undefined
   readonly lastOwner?: LastOwner | undefined
   readonly kernelMacs?: readonly string[] | undefined
+  readonly isAlone?: boolean | undefined
 }
 
 export function addressEntryOf(fields: AddressEntryFields): AddressEntry {
-  const { address, interfaces, slot, sinceMs, rank, lastOwner = 'living', kernelMacs } = fields
+  const { address, interfaces, slot, sinceMs, rank } = fields
+  const { lastOwner = 'living', kernelMacs, isAlone } = fields
   const names = interfaces.length === 0 ? undefined : new Set(interfaces)
   const bytes = bytesOf(address)
-  return { address, bytes, interfaces: names, slot, sinceMs, rank, lastOwner, kernelMacs }
+  return { address, bytes, interfaces: names, slot, sinceMs, rank, lastOwner, kernelMacs, isAlone }
 }
 
 export function isAnnouncedOn(entry: AddressEntry, link: AnsweringLink): boolean {

@@ -70,11 +70,12 @@ export class WantedAddresses {
 /** `lastOwner` counts only when the address is new. */
 const isSame = (
   known: SlottedAddress | undefined,
-  { interfaces, rank, kernelMacs }: L2Address,
+  { interfaces, rank, kernelMacs, isAlone }: L2Address,
 ): boolean =>
   known !== undefined &&
   known.interfaces.join() === interfaces.join() &&
   known.rank?.join() === rank?.join() &&
+  known.isAlone === isAlone &&
   known.kernelMacs?.join() === kernelMacs?.join()
 
 /**

@@ -298,6 +298,7 @@ export const VIP_METRICS = {
     '1 while the kernel of this node has the address. The sum over all nodes should be 1.',
     ['ip'],
   ),
+  standbys: gauge('ferrule_vip_standbys', 'Ready members that could replace the holder.', ['ip']),
   takeovers: counter('ferrule_vip_takeovers_total', 'How often this node became the holder.'),
   healthy: gauge(
     'ferrule_vip_healthy_bool',

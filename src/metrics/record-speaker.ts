@@ -208,9 +208,9 @@ export class GossipMetrics {
   /** Undefined where speakers do not gossip. Then there are no series. */
   #view: GossipView | undefined
 
-  constructor(series: MetricSeries) {
+  constructor(series: MetricSeries, view = (): GossipView | undefined => this.#view) {
     const each = (metric: Metric, samples: (gossip: GossipView) => MetricSample[]) =>
-      series.sampled(metric, () => (this.#view ? samples(this.#view) : []))
+      series.sampled(metric, () => (view() ? samples(view()!) : []))
     each(GOSSIP_METRICS.members, membersByState)
     each(GOSSIP_METRICS.health, (gossip) => [[{}, gossip.counters().health]])
     each(GOSSIP_METRICS.packets, (gossip) => {

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { address } from '../net/address.ts'
+import { address, type Family } from '../net/address.ts'
 import { elect } from '../reconciler/speaker/election/elect.ts'
 import { parseVipMember, printVipMetadata, type VipDecision, VipElection } from './election.ts'
 
 const VIP = address('192.0.2.10')
+const addresses = [VIP, address('2001:db8::10')]
+const LEVELS = { up: 'ready', unready: 'answering', hung: 'silent', dead: 'dead' } as const
 const NAMES = elect(['192.0.2.1', '192.0.2.2', '192.0.2.3'], VIP)
 
 /** Three members, in the order of the hash. Those on one side of the LAN see each other, and each claim succeeds. */
@@ -17,11 +19,13 @@ function ring() {
     election: new VipElection(),
     server: 'up',
     hasLink: true,
+    lacks: [] as Family[],
+    isStopping: false,
     side: 0,
     last: undefined as VipDecision | undefined,
   }))
   function decide(member: (typeof members)[number]) {
-    const { name, mac, server, hasLink, side, last } = member
+    const { name, mac, server, hasLink, lacks, isStopping, side, last } = member
     const others = members
       .filter((other) => other !== member && other.side === side && other.last)
       .map((other) =>
@@ -31,12 +35,12 @@ function ring() {
         }),
       )
     const facts = {
-      isHealthy: server === 'up',
-      isRefused: server === 'dead',
+      server: LEVELS[server as 'up'],
+      isLinkDown: !hasLink,
       isHolder: Boolean(last?.claim),
     }
     member.last = member.election.decide(
-      { name, mac, addresses: [VIP], hasLink, ...facts },
+      { name, mac, addresses, lacks, isStopping, ...facts },
       others,
       now,
     )
@@ -60,30 +64,30 @@ const STORIES: Record<string, [string, number, string][]> = {
     ['up up up', 100, '1'],
   ],
   'an unready server loses it when the others stay ready': [
-    ['unready up up', 2.5, '0'],
+    ['unready up up', 0.5, '0'],
     ['unready up up', 1, '1'],
   ],
-  'only a healthy member takes it': [['dead unready up', 0, '2']],
+  'a ready member comes first': [['dead unready up', 0, '2']],
   'the last holder keeps it': [
     ['up dead dead', 1, '0'],
     ['dead dead dead', 100, '0'],
     ['dead dead up', 0, '2'],
   ],
-  'the holder notices the loss of etcd first, and its return last': [
-    ['unready up up', 2, '0'],
+  'the holder notices a common failure first, and its end last': [
+    ['unready up up', 0.5, '0'],
     ['unready unready unready', 60, '0'],
-    ['unready up up', 50, '0'],
+    ['unready up up', 0.5, '0'],
     ['up up up', 100, '0'],
   ],
-  'a short outage of etcd earns little patience': [
-    ['unready unready unready', 0, '0'],
-    ['unready unready unready', 2, '0'],
-    ['unready up up', 6, '1'],
-  ],
-  'a long one earns a minute': [
+  'after a common failure, the first ready server gets it': [
     ['unready unready unready', 600, '0'],
-    ['unready up up', 59, '0'],
-    ['unready up up', 2, '1'],
+    ['unready unready up', 1, '2'],
+  ],
+  'while none is ready, it goes to one that answers, and else to one that listens': [
+    ['unready unready unready', 10, '0'],
+    ['hung hung unready', 1, '2'],
+    ['dead hung dead', 0, '1'],
+    ['hung hung hung', 100, '1'],
   ],
 }
 for (const [title, steps] of Object.entries(STORIES)) {
@@ -129,9 +133,10 @@ test('the kernel of the former holder is excused for a short time only', () => {
   assert.deepEqual(members[1]!.last!.claim!.kernelMacs, [])
 })
 
-test('after drawn failures, each side with a healthy member has one holder, which is healthy and stays', () => {
+test('after drawn failures, the best member of each side is its only holder, and stays', () => {
   const change = fc.record({
-    server: fc.constantFrom('up', 'unready', 'dead'),
+    server: fc.constantFrom(...Object.keys(LEVELS)),
+    lacks: fc.constantFrom<Family[]>([], [4], [6]),
     hasLink: fc.boolean(),
     side: fc.nat(1),
   })
@@ -141,15 +146,22 @@ test('after drawn failures, each side with a healthy member has one holder, whic
       Object.assign(members[at]!, facts)
       after(seconds)
     }
-    assert.equal(after(65), after(5))
+    assert.equal(after(5), after(5))
     for (const side of Map.groupBy(members, (member) => member.side).values()) {
-      const healthy = side.filter(({ server, hasLink }) => server === 'up' && hasLink)
+      const alike = ['up', 'unready', 'hung'].flatMap((level) =>
+        [0, 1].map((count) =>
+          side.filter(
+            ({ server, hasLink, lacks }) => hasLink && server === level && lacks.length === count,
+          ),
+        ),
+      )
+      const best = alike.find(({ length }) => length > 0)
       const holders = side.filter(({ last }) => last!.claim)
       assert.ok(holders.length <= 1)
-      if (healthy.length > 0) assert.ok(healthy.includes(holders[0]!))
+      if (best) assert.ok(best.includes(holders[0]!))
     }
   })
-  fc.assert(holds, { numRuns: 40 })
+  fc.assert(holds, { numRuns: 100 })
 })
 
 test('a holder whose link returns waits, and old news of the others does not confirm it', () => {
@@ -157,7 +169,7 @@ test('a holder whose link returns waits, and old news of the others does not con
   const [{ election, last }, ...rest] = members as [(typeof members)[0], ...typeof members]
   const old = rest.map((other) => other.last!.self)
   const decide = (hasLink: boolean, isHolder: boolean, now: number) =>
-    election.decide({ ...last!.self, hasLink, isHolder, isRefused: false }, old, now)
+    election.decide({ ...last!.self, isLinkDown: !hasLink, isHolder, isStopping: false }, old, now)
   assert.equal(last!.self.isConfirmed, true)
   decide(false, false, 1_000)
   assert.equal(decide(true, false, 3_500).because, 'noLink')
@@ -172,11 +184,42 @@ test('a holder whose link returns waits, and old news of the others does not con
 test('the holder announces once when a member returns, also if it never saw that one hold', () => {
   const { members } = ring()
   const [self, ...others] = members.map(({ last }) => last!.self)
-  const own = { ...self!, hasLink: true, isRefused: false }
+  const own = { ...self!, isLinkDown: false, isStopping: false }
   assert.deepEqual(
     [others, others.slice(1), others, others].map(
       (seen) => members[0]!.election.decide(own, seen, 1_000).hasNewFollower,
     ),
     [false, false, true, false],
   )
+})
+
+test('a holder that stops waits only for a member that could follow it, and not for long', () => {
+  for (const server of ['unready', 'dead']) {
+    const { members, after } = ring()
+    for (const member of members.slice(1)) member.server = server
+    members[0]!.isStopping = true
+    assert.equal(after(0), server === 'dead' ? '' : '1')
+    assert.equal(members[0]!.last!.awaitsSuccessor, server !== 'dead')
+    after(2)
+    assert.equal(members[0]!.last!.awaitsSuccessor, false)
+  }
+})
+
+test('beside a member of 0.4.0, a missing family changes no rank', () => {
+  const { self } = ring().members[0]!.last!
+  const own = {
+    ...self,
+    lacks: [6] as const,
+    isHolder: false,
+    isLinkDown: false,
+    isStopping: false,
+  }
+  const reasonBeside = (words: string) => {
+    const other = parseVipMember({ name: NAMES[1]!, meta: `vip=192.0.2.10,2001:db8::10 ${words}` })
+    return new VipElection().decide(own, [other], 0).because
+  }
+  assert.deepEqual(['healthy', 'server=ready healthy'].map(reasonBeside), [
+    'elected',
+    'otherElected',
+  ])
 })

@@ -2,31 +2,43 @@
 // Layer 2 has the last word: a claim makes a holder only if no machine with a better rank answers on the LAN.
 import { type L2Address, RANK_BYTES } from '../l2/layer2.ts'
 import type { MemberRow } from '../membership/members.ts'
-import { type Address, parseAddress } from '../net/address.ts'
+import { type Address, type Family, parseAddress } from '../net/address.ts'
 import { digestHeadOf } from '../reconciler/speaker/election/elect.ts'
 
 export const VIP_REASONS = {
   elected: 'this node knows no holder, and probes for the address',
   holding: 'this node holds the address',
-  noHealthyMember: 'this node keeps the address, because no API server is healthy',
+  noHealthyMember:
+    'this node keeps the address, because no API server is ready, and none is better',
   waitingForOthers:
-    'this node keeps the address for a moment, because all API servers may have the same failure',
+    'this node keeps the address for a moment, because all members may have the same failure',
   otherHolder: 'another member holds the address',
   otherElected: 'another member is elected for the address',
   unhealthy: 'this node does not hold the address, because its API server is not healthy',
   noLink:
     'this node does not hold the address, because its interface cannot answer, or has just returned',
+  stopping: 'this member stops, and hands the address over',
 } as const
 
 export type VipReason = keyof typeof VIP_REASONS
+
+/**
+ * The best comes first. An `answering` server is unready or slow, or a certificate does not fit: it may well serve clients.
+ * A `silent` one hangs, or is slower still. A `dead` one rejects connections.
+ */
+export const API_LEVELS = ['ready', 'answering', 'silent', 'dead'] as const
+export type ApiLevel = (typeof API_LEVELS)[number]
 
 export interface VipMember {
   /** The address of its gossip. Cloned machines often have the same host name. */
   readonly name: string
   readonly addresses: readonly Address[]
   readonly mac: string
-  /** Its API server and its interface work. */
-  readonly isHealthy: boolean
+  readonly server: ApiLevel
+  /** It cannot serve its addresses of these IP families. */
+  readonly lacks: readonly Family[]
+  /** It runs 0.4.0, which knows only `ready` and `dead`, and no families. */
+  readonly isOutdated?: boolean
   readonly isHolder: boolean
   /** Counts the holders, so that a former one takes nothing back when it returns. 0 for other members. */
   readonly term: number
@@ -37,9 +49,8 @@ export interface VipMember {
 }
 
 export interface OwnVipFacts extends Omit<VipMember, 'term' | 'isConfirmed' | 'follows'> {
-  readonly hasLink: boolean
-  /** Nothing listens on the port of the API server. */
-  readonly isRefused: boolean
+  readonly isLinkDown: boolean
+  readonly isStopping: boolean
 }
 
 export interface VipDecision {
@@ -48,15 +59,16 @@ export interface VipDecision {
   readonly self: VipMember
   /** A member has begun to follow this one. It may have held the address unseen, so clients need an announcement. */
   readonly hasNewFollower?: boolean
+  /** The kernel shall go on serving clients until a successor has the address. */
+  readonly awaitsSuccessor: boolean
   /** For each of its addresses. Undefined: this member leaves them alone. */
   readonly claim: Omit<L2Address, 'address' | 'interfaces'> | undefined
 }
 
-/**
- * Without etcd, all API servers fail, but not at the same moment. So an unhealthy holder waits for the others to fail, too.
- * Nor do they recover together: their pauses between two attempts to connect grow with the outage, and so does this patience.
- */
-const PATIENCE_MS = { min: 3_000, max: 60_000 }
+/** Two more checks. All members lose etcd or get a prefix together, but do not notice it at the same moment. */
+const PATIENCE_MS = 900
+/** A successor needs a tenth of this. */
+const SUCCESSOR_MS = 2_000
 /** Covers the lifetime of the address in the kernel of a holder that has crashed. */
 const FORMER_HOLDER_MS = 10_000
 /** A switch forwards later than it gives a carrier. Until then probes get no answer, and the gossip has only old news. */
@@ -71,53 +83,67 @@ export class VipElection {
   #followers: ReadonlySet<string> = new Set()
   #highestTerm = 0
   #linkReadyAt = 0
-  #healthyAt = 0
-  /** Since then another member is healthy, and this one is not. */
+  #heldAt = -Infinity
+  /** Since then another member would serve better than this one. */
   #behindSince: number | undefined
   /** Hardware address → when its member held the address last. */
   readonly #holders = new Map<string, number>()
 
   /** Call it after each change, and twice a second. `others` are the living members. */
   decide(facts: OwnVipFacts, others: readonly VipMember[], now: number): VipDecision {
-    if (!facts.hasLink) this.#linkReadyAt = now + LINK_RETURN_MS
-    const hasLink = now >= this.#linkReadyAt
-    const own = { ...facts, hasLink, isHealthy: facts.isHealthy && hasLink }
     const followersBefore = this.#followers
-    this.#noteHolders(own, others, now)
-    this.#noteHealth(own, others, now)
+    this.#noteHolders(facts, others, now)
     const [best] = others.filter(({ isHolder }) => isHolder).sort(byRank)
-    const follows = best && !own.isHolder ? `${best.name}/${best.term}` : ''
-    const self = { ...own, term: this.#term, isConfirmed: this.#isConfirmed, follows }
-    const because = this.#reasonOf(self, others, now)
+    const follows = best && !facts.isHolder ? `${best.name}/${best.term}` : ''
+    const lacks = this.#lacksOf(facts, others, now)
+    const self = { ...facts, lacks, term: this.#term, isConfirmed: this.#isConfirmed, follows }
+    const isBehind = others.some((other) => handicapOf(other) < handicapOf(self))
+    this.#behindSince = isBehind ? (this.#behindSince ?? now) : undefined
+    const awaitsSuccessor = now < this.#heldAt + SUCCESSOR_MS && others.some(canServe)
+    const because = facts.isStopping ? 'stopping' : this.#reasonOf(self, others, now)
     if (!CLAIMING.includes(because)) {
-      return { because, self: { ...self, isHolder: false }, claim: undefined }
+      return { because, self: { ...self, isHolder: false }, awaitsSuccessor, claim: undefined }
     }
     const kernelMacs = [...this.#holders.keys()]
-    const lastOwner = kernelMacs.length > 0 ? 'lost' : 'none'
+    // One short probe is enough if the former holder itself says that it has let go.
+    const hasLetGo = kernelMacs.every((mac) => others.some((other) => other.mac === mac))
+    const lastOwner = kernelMacs.length === 0 ? 'none' : hasLetGo ? 'dead' : 'lost'
+    const claim = {
+      rank: rankOf(self),
+      lastOwner,
+      kernelMacs,
+      isAlone: others.length === 0,
+    } as const
     const hasNewFollower = !this.#followers.isSubsetOf(followersBefore)
-    return { because, self, hasNewFollower, claim: { rank: rankOf(self), lastOwner, kernelMacs } }
+    return { because, self, hasNewFollower, awaitsSuccessor, claim }
   }
 
-  #reasonOf(self: OwnVipFacts & VipMember, others: readonly VipMember[], now: number): VipReason {
+  #lacksOf(facts: OwnVipFacts, others: readonly VipMember[], now: number): readonly Family[] {
+    if (facts.isLinkDown) this.#linkReadyAt = now + LINK_RETURN_MS
+    if (facts.isStopping || now < this.#linkReadyAt) return facts.addresses.map((at) => at.family)
+    // Members that rank each other differently would each wait for the other.
+    return hasLink(facts) && others.some(({ isOutdated }) => isOutdated) ? [] : facts.lacks
+  }
+
+  #reasonOf(self: VipMember, others: readonly VipMember[], now: number): VipReason {
     const isBetter = (other: VipMember): boolean => byRank(other, self) < 0
     const holders = others.filter(({ isHolder }) => isHolder)
-    if (!self.hasLink) return 'noLink'
+    const isReady = self.server === 'ready'
+    if (!hasLink(self)) return 'noLink'
     if (!self.isHolder) {
-      if (!self.isHealthy) return 'unhealthy'
-      if (holders.length > 0) return 'otherHolder'
-      return others.some(isBetter) ? 'otherElected' : 'elected'
+      if (canServe(self) && holders.length === 0 && !others.some(isBetter)) return 'elected'
+      if (!isReady) return 'unhealthy'
+      return holders.length > 0 ? 'otherHolder' : 'otherElected'
     }
     if (holders.some(isBetter)) return 'otherHolder'
-    if (self.isHealthy) return 'holding'
-    if (this.#behindSince === undefined) return 'noHealthyMember'
-    const outageMs = this.#behindSince - this.#healthyAt
-    const patienceMs = Math.min(PATIENCE_MS.min + outageMs, PATIENCE_MS.max)
-    const isOwnFailure = self.isRefused || now >= this.#behindSince + patienceMs
-    return isOwnFailure ? 'unhealthy' : 'waitingForOthers'
+    if (this.#behindSince === undefined) return isReady ? 'holding' : 'noHealthyMember'
+    if (canServe(self) && now < this.#behindSince + PATIENCE_MS) return 'waitingForOthers'
+    return isReady ? 'otherElected' : 'unhealthy'
   }
 
   #noteHolders({ name, isHolder }: OwnVipFacts, others: readonly VipMember[], now: number): void {
     const holders = others.filter((other) => other.isHolder)
+    if (isHolder) this.#heldAt = now
     for (const { mac } of holders) this.#holders.set(mac, now)
     for (const [mac, at] of this.#holders)
       if (now >= at + FORMER_HOLDER_MS) this.#holders.delete(mac)
@@ -127,25 +153,23 @@ export class VipElection {
     this.#followers = new Set(followers.map((follower) => follower.name))
     this.#isConfirmed = isHolder && (this.#isConfirmed || followers.length > 0)
   }
-
-  #noteHealth({ isHealthy }: OwnVipFacts, others: readonly VipMember[], now: number): void {
-    const hasHealthyOther = others.some((other) => other.isHealthy)
-    if (isHealthy) this.#healthyAt = now
-    this.#behindSince = !isHealthy && hasHealthyOther ? (this.#behindSince ?? now) : undefined
-  }
 }
 
+const hasLink = ({ lacks, addresses }: OwnVipFacts | VipMember): boolean =>
+  lacks.length < addresses.length
+const canServe = (member: VipMember): boolean => hasLink(member) && member.server !== 'dead'
+export const isHealthyMember = (member: VipMember): boolean =>
+  hasLink(member) && member.server === 'ready'
+
+/** 0 for a ready server on a node that has all families. The server counts more than a family. */
+const handicapOf = (member: VipMember): number =>
+  canServe(member) ? 2 * API_LEVELS.indexOf(member.server) + member.lacks.length : 0xff
+
 /** The lower one wins. No speaker's rank begins with 0, so no Service takes the address on the LAN. */
-function rankOf({
-  name,
-  addresses,
-  isHealthy,
-  isHolder,
-  isConfirmed,
-  term,
-}: VipMember): Uint8Array {
+function rankOf(member: VipMember): Uint8Array {
+  const { name, addresses, isHolder, isConfirmed, term } = member
   const rank = Buffer.alloc(RANK_BYTES)
-  rank[3] = Number(!isHealthy)
+  rank[3] = handicapOf(member)
   rank[4] = Number(!isHolder)
   rank.writeUIntBE(TERM_MAX - (isConfirmed ? term : 0), 5, 3)
   rank.set(digestHeadOf(name, addresses[0]!).subarray(0, 4), 8)
@@ -154,10 +178,12 @@ function rankOf({
 
 const byRank = (a: VipMember, b: VipMember): number => Buffer.compare(rankOf(a), rankOf(b))
 
-/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 healthy holder=3 confirmed`. */
+/** Such as `vip=192.0.2.10 mac=02:00:00:00:00:01 server=ready healthy holder=3 confirmed`. */
 export function printVipMetadata(member: VipMember): string {
   const words = [`vip=${member.addresses.map(({ text }) => text).join()}`, `mac=${member.mac}`]
-  if (member.isHealthy) words.push('healthy')
+  words.push(`server=${member.server}`)
+  if (member.lacks.length > 0) words.push(`lacks=${member.lacks.join()}`)
+  if (isHealthyMember(member)) words.push('healthy')
   if (member.isHolder) words.push(`holder=${member.term}`)
   if (member.isHolder && member.isConfirmed) words.push('confirmed')
   if (member.follows) words.push(`follows=${member.follows}`)
@@ -167,11 +193,14 @@ export function printVipMetadata(member: VipMember): string {
 /** Ignores unknown words, so that a later version may add some. */
 export function parseVipMember({ name, meta }: Pick<MemberRow, 'name' | 'meta'>): VipMember {
   const words = new Map(meta.split(' ').map((word) => word.split('=', 2) as [string, string]))
+  const server = API_LEVELS.find((level) => level === words.get('server'))
   return {
     name,
     addresses: (words.get('vip') ?? '').split(',').flatMap((text) => parseAddress(text) ?? []),
     mac: words.get('mac') ?? '',
-    isHealthy: words.has('healthy'),
+    server: server ?? (words.has('healthy') ? 'ready' : 'dead'),
+    lacks: ([4, 6] as const).filter((family) => words.get('lacks')?.includes(`${family}`)),
+    isOutdated: !server,
     isHolder: words.has('holder'),
     term: Number(words.get('holder')) & TERM_MAX,
     isConfirmed: words.has('confirmed'),

@@ -85,7 +85,7 @@ export const VIP_FLAGS = {
     'Take the address although a switch, a router or another machine answers for it.',
   ),
   metricsHost: textFlag(
-    'Address to serve /metrics, /status.json and /livez on, to every client.',
+    'Address to serve /metrics, /status, /status.json and /livez on, to every client.',
     '127.0.0.1',
     { value: 'ADDRESS' },
   ),
@@ -95,7 +95,7 @@ export const VIP_FLAGS = {
 
 export type VipFlags = FlagValues<typeof VIP_FLAGS>
 
-/** Puts IPv4 first. The gossip uses the family of the first address. */
+/** Puts IPv4 first. The gossip uses the first family that the node has. */
 export function checkedVipFlags<Flags extends VipFlags>(written: Flags): Flags {
   const flags = { ...written, address: written.address.toSorted(compareAddresses) }
   const mistake = mistakeIn(flags)

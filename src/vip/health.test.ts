@@ -8,17 +8,31 @@ import { type TestContext, test } from 'node:test'
 import type { TLSSocket } from 'node:tls'
 import { writeApiCertificates } from '../../test/support/api-certificates.ts'
 import { temporaryFolder } from '../../test/support/folder.ts'
+import { API_LEVELS } from './election.ts'
 import { ApiChecker, stepApiHealth, UNCHECKED } from './health.ts'
 
-test('two passes make a server healthy; three failures in a row or one refusal end that', () => {
-  const RESULTS = { p: 'passed', f: 'failed', r: 'refused' } as const
-  let health = UNCHECKED
-  const seen = [...'pfppffpfffpprp'].map((letter) => {
-    health = stepApiHealth(health, { result: RESULTS[letter as 'p'] })
-    return Number(health.isHealthy)
+for (const [checks, levels] of [
+  ['rarraaraaarrdr', 'daarrrrrraardd'],
+  ['rrasassssasaa', 'drrraaasssssa'],
+] as const) {
+  test(`two better checks, three worse ones or a refusal change the level: ${checks}`, () => {
+    let health = UNCHECKED
+    const seen = [...checks].map((letter) => {
+      const level = API_LEVELS.find((name) => name.startsWith(letter))!
+      health = stepApiHealth(health, { result: 'failed', level })
+      return health.level[0]
+    })
+    assert.equal(seen.join(''), levels)
   })
-  assert.equal(seen.join(''), '00011111100100')
-})
+}
+
+const PASSED = { result: 'passed', level: 'ready' }
+
+async function assertFails(checker: ApiChecker, level: string, why: RegExp) {
+  const check = await checker.check()
+  assert.match(check.why!, why)
+  assert.equal(check.level, level)
+}
 
 async function serve(t: TestContext, answer: RequestListener) {
   const folder = temporaryFolder()
@@ -56,11 +70,11 @@ test('a CA that comes late or is corrected needs no restart, and one connection 
   )
   const healthCa = folder.path('later.crt')
   using checker = open({ healthCa })
-  assert.match((await checker.check()).why!, /cannot use --health-ca: ENOENT/)
+  await assertFails(checker, 'answering', /cannot use --health-ca: ENOENT/)
   copyFileSync(folder.path('client.crt'), healthCa)
-  assert.match((await checker.check()).why!, /is --health-ca the CA of the API server/)
+  await assertFails(checker, 'answering', /is --health-ca the CA of the API server/)
   copyFileSync(folder.path('ca.crt'), healthCa)
-  for (let nth = 0; nth < 3; nth++) assert.deepEqual(await checker.check(), { result: 'passed' })
+  for (let nth = 0; nth < 3; nth++) assert.deepEqual(await checker.check(), PASSED)
   assert.equal(sockets.size, 1)
 })
 
@@ -73,10 +87,10 @@ test('status 401 names the flags, and a renewed certificate needs no restart', a
     healthCert: folder.path('server.crt'),
     healthKey: folder.path('server.key'),
   })
-  assert.match((await checker.check()).why!, /status 401.*--health-cert and --health-key/)
+  await assertFails(checker, 'answering', /status 401.*--health-cert and --health-key/)
   for (const end of ['crt', 'key'])
     copyFileSync(folder.path(`client.${end}`), folder.path(`server.${end}`))
-  assert.deepEqual(await checker.check(), { result: 'passed' })
+  assert.deepEqual(await checker.check(), PASSED)
 })
 
 test('a server that is unready, hangs, or is gone', async (t) => {
@@ -87,9 +101,13 @@ test('a server that is unready, hangs, or is gone', async (t) => {
       : response.writeHead(500).end('[+]ping ok\n[-]etcd failed: withheld\n'),
   )
   using checker = open()
-  assert.deepEqual(await checker.check(), { result: 'failed', why: 'status 500, because of etcd' })
+  await assertFails(checker, 'answering', /^status 500, because of etcd$/)
   hangs = true
-  assert.deepEqual(await checker.check(), { result: 'failed', why: 'no answer within 2 s' })
+  await assertFails(checker, 'silent', /^no answer within 2 s$/)
+  // The next check needs a new connection, and the server still shakes hands.
+  await assertFails(checker, 'answering', /^no answer within 2 s$/)
   server.close()
-  assert.equal((await checker.check()).result, 'refused')
+  await assertFails(checker, 'dead', /ECONNREFUSED/)
+  using withoutCa = open({ healthCa: '/nowhere' })
+  await assertFails(withoutCa, 'dead', /cannot use --health-ca/)
 })

@@ -4,36 +4,37 @@ import http from 'node:http'
 import https from 'node:https'
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls'
 import { describe } from '../net/describe.ts'
+import { API_LEVELS, type ApiLevel } from './election.ts'
 import type { VipFlags } from './flags.ts'
 
 export interface ApiCheck {
   readonly result: 'passed' | 'failed' | 'refused'
+  readonly level: ApiLevel
   /** Absent after a pass. */
   readonly why?: string
 }
 
 export interface ApiHealth {
-  readonly isHealthy: boolean
-  readonly last: ApiCheck
-  /** The number of checks in a row with the result of the last one. */
-  readonly streak: number
+  readonly level: ApiLevel
+  /** The last three, the latest first. */
+  readonly checks: readonly [ApiCheck, ...ApiCheck[]]
 }
 
 export const UNCHECKED: ApiHealth = {
-  isHealthy: false,
-  last: { result: 'failed', why: 'not checked yet' },
-  streak: 0,
+  level: 'dead',
+  checks: [{ result: 'failed', level: 'dead', why: 'not checked yet' }],
 }
 
-/** So many equal results in a row decide. */
-const STREAKS = { passed: 2, failed: 3, refused: 1 }
 const TIMEOUT_MS = 2_000
 const BODY_MAX = 16_384
 
+/** Two better checks in a row raise the level. Three worse ones lower it, and so does one rejected connection. */
 export function stepApiHealth(before: ApiHealth, last: ApiCheck): ApiHealth {
-  const streak = last.result === before.last.result ? before.streak + 1 : 1
-  const isHealthy = streak >= STREAKS[last.result] ? last.result === 'passed' : before.isHealthy
-  return { isHealthy, last, streak }
+  const checks = [last, ...before.checks.slice(0, 2)] as const
+  if (last.level === 'dead') return { level: 'dead', checks }
+  const seen = checks.map(({ level }) => API_LEVELS.indexOf(level))
+  const raised = Math.min(API_LEVELS.indexOf(before.level), Math.max(...seen.slice(0, 2)))
+  return { level: API_LEVELS[Math.max(raised, Math.min(...seen))]!, checks }
 }
 
 type HealthFlags = Pick<VipFlags, 'healthUrl' | 'healthCa' | 'healthCert' | 'healthKey'>
@@ -44,7 +45,9 @@ export class ApiChecker implements Disposable {
   readonly #protocol: typeof http | typeof https
   readonly #agent: http.Agent
   /** Dropped after each failure: kubeadm may write the files later, and renews them. */
-  #context: SecureContext | undefined
+  #context: SecureContext | Error | undefined
+  /** Counts the answers and TLS handshakes of all checks. A slow server still has them, and one that hangs does not. */
+  #signsOfLife = 0
 
   constructor(flags: HealthFlags) {
     this.#flags = flags
@@ -60,14 +63,20 @@ export class ApiChecker implements Disposable {
   }
 
   async check(): Promise<ApiCheck> {
+    if (this.#protocol === https) this.#context ??= readContext(this.#flags)
+    const [context, signsBefore] = [this.#context, this.#signsOfLife]
     try {
-      await this.#ask()
-      return { result: 'passed' }
+      // Without the files, the check trusts no server, but still finds out whether one is there.
+      await this.#ask(context instanceof Error ? createSecureContext({ ca: [] }) : context)
+      return { result: 'passed', level: 'ready' }
     } catch (error) {
       this.#context = undefined
       const { code = '' } = error as NodeJS.ErrnoException
       const hint = /CERT|SIGNATURE/.test(code) ? '; is --health-ca the CA of the API server?' : ''
-      return { result: code === 'ECONNREFUSED' ? 'refused' : 'failed', why: describe(error) + hint }
+      const why = context instanceof Error ? describe(context) : describe(error) + hint
+      if (code === 'ECONNREFUSED') return { result: 'refused', level: 'dead', why }
+      const isAlive = this.#signsOfLife > signsBefore || /CERT|SIGNATURE|SSL|EPROTO/.test(code)
+      return { result: 'failed', level: isAlive ? 'answering' : 'silent', why }
     }
   }
 
@@ -75,12 +84,12 @@ export class ApiChecker implements Disposable {
     this.#agent.destroy()
   }
 
-  async #ask(): Promise<void> {
-    if (this.#protocol === https) this.#context ??= readContext(this.#flags)
-    const options = { agent: this.#agent, secureContext: this.#context }
+  async #ask(secureContext: SecureContext | undefined): Promise<void> {
+    const options = { agent: this.#agent, secureContext }
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const request = this.#protocol.get(this.#flags.healthUrl, options, (response) => {
       const { statusCode = 0, socket } = response
+      this.#signsOfLife++
       let body = ''
       response.on('data', (chunk: Buffer) => {
         if (body.length < BODY_MAX) body += chunk
@@ -92,7 +101,9 @@ export class ApiChecker implements Disposable {
         reject(new Error(printStatus(statusCode, body)))
       })
     })
-    request.on('error', reject)
+    request.on('error', reject).on('socket', (socket) => {
+      if (!request.reusedSocket) socket.once('secureConnect', () => this.#signsOfLife++)
+    })
     const giveUp = () => request.destroy(new Error(`no answer within ${TIMEOUT_MS / 1000} s`))
     using _timer = setTimeout(giveUp, TIMEOUT_MS)
     await promise
@@ -109,12 +120,14 @@ function printStatus(status: number, body: string): string {
   return `status ${status}${failed.length > 0 ? `, because of ${failed.join(', ')}` : ''}`
 }
 
-function readContext({ healthCa, healthCert, healthKey }: HealthFlags): SecureContext {
+function readContext({ healthCa, healthCert, healthKey }: HealthFlags): SecureContext | Error {
   const [ca, cert, key] = [healthCa, healthCert, healthKey]
   try {
     const read = (path: string): Buffer | undefined => (path ? readFileSync(path) : undefined)
     return createSecureContext({ ca: read(ca), cert: read(cert), key: read(key) })
   } catch (cause) {
-    throw new Error(`cannot use --health-ca${cert && ', --health-cert or --health-key'}`, { cause })
+    return new Error(`cannot use --health-ca${cert && ', --health-cert or --health-key'}`, {
+      cause,
+    })
   }
 }

@@ -6,31 +6,40 @@ import { readDump } from '../l2/kernel/socket.ts'
 import type { L2Link } from '../l2/layer2.ts'
 import { bytesOf } from '../l2/table.ts'
 import { decodeRoute, encodeHostAddress } from '../l2/wire/rtnetlink.ts'
-import { type Address, sameAddresses, withoutAddresses } from '../net/address.ts'
+import { type Address, withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
-import { interfacesWith } from '../net/machine.ts'
+import { addressesByInterface, interfacesWith, type Machine } from '../net/machine.ts'
+import type { Log } from '../program/log.ts'
+import { resetConnectionsAt } from './connections.ts'
 
 const VALID_SECONDS = 3
 /** Each second call of `set`, which comes twice a second. */
 const RENEW_MS = 750
 /** The kernel looks for expired addresses only about once a second. */
 const EXPIRY_MS = 1_000 * (VALID_SECONDS + 2)
+/** The address or the interface has just gone, or IPv6 is turned off. The next pass sees that, too. */
+const GONE = ['EADDRNOTAVAIL', 'ENODEV', 'ENXIO', 'EACCES', 'ENOTSUP']
 
 type NamedLink = Pick<L2Link, 'name' | 'index'>
 
 export class KernelAddresses implements Disposable {
   /** The kernel has confirmed these. */
   held: readonly Address[] = []
-  #link: NamedLink
+  readonly #log: Log
+  /** These have no connections left. At the start, a crashed predecessor may have left some. */
+  readonly #reset = new Set<Address>()
+  #link: NamedLink = { name: '', index: 0 }
   #renewAt = 0
 
-  constructor(link: NamedLink) {
-    this.#link = link
+  constructor(log: Log) {
+    this.#log = log
   }
 
   /** Waits until the addresses of a crashed predecessor have expired. Throws if this process could not hold them. */
-  async prepare(addresses: readonly Address[]): Promise<void> {
-    const { name } = this.#link
+  async moveTo({ name, index }: NamedLink, addresses: readonly Address[]): Promise<void> {
+    if (index === this.#link.index && name === this.#link.name) return
+    this[Symbol.dispose]()
+    this.#link = { name, index }
     const deadline = performance.now() + EXPIRY_MS
     for (const address of addresses) {
       while (interfacesWith(address.text, readMachine()).includes(name)) {
@@ -46,29 +55,47 @@ export class KernelAddresses implements Disposable {
     }
   }
 
-  set(addresses: readonly Address[], link = this.#link): void {
-    const now = performance.now()
-    if (sameAddresses(addresses, this.held) && now < this.#renewAt) return
-    for (const address of withoutAddresses(this.held, addresses)) this.#change(address, 0)
-    this.#link = link
-    for (const address of addresses) this.#change(address, VALID_SECONDS)
-    this.held = addresses
-    this.#renewAt = now + RENEW_MS
+  /** Only addresses that are `taken` by another machine lose their connections. Any other may be back in a moment. */
+  set({ wanted, taken }: Record<'wanted' | 'taken', readonly Address[]>, machine: Machine): void {
+    const ended = withoutAddresses(taken, [...wanted, ...this.#reset])
+    for (const address of ended) this.#resetConnections(address)
+    for (const address of withoutAddresses(this.held, wanted)) this.#change(address, 0)
+    // A client on this node may have connected again at once.
+    for (const address of ended) resetConnectionsAt(address)
+    const present = addressesByInterface(machine).get(this.#link.name) ?? []
+    const isDue = performance.now() >= this.#renewAt
+    if (isDue) this.#renewAt = performance.now() + RENEW_MS
+    this.held = wanted.filter((address) => {
+      this.#reset.delete(address)
+      // Other programs take the first IPv4 address for the node's own. A new one comes last; with IPv6, it comes first.
+      const isFirst = address.family === 4 && present[0] === address.text
+      if (isFirst) this.#change(address, 0)
+      const isInPlace = !isFirst && !isDue && present.includes(address.text)
+      return isInPlace || this.#change(address, VALID_SECONDS)
+    })
   }
 
   [Symbol.dispose](): void {
-    this.set([])
+    for (const address of this.held) this.#change(address, 0)
+    this.held = []
   }
 
-  #change(address: Address, validSeconds: number): void {
+  #resetConnections(address: Address): void {
+    this.#reset.add(address)
+    if (resetConnectionsAt(address)) return
+    const message = `this node's own connections to ${address.text} hang: the kernel lacks CONFIG_INET_DIAG_DESTROY`
+    this.#log.warn({ event: 'connectionsHang' }, message)
+  }
+
+  #change(address: Address, validSeconds: number): boolean {
     const { name, index } = this.#link
     const request = encodeHostAddress({ index, address: bytesOf(address), validSeconds })
     const [answer] = readDump(request).flatMap(decodeRoute)
     if (answer?.kind !== 'error')
       throw new Error(`the kernel does not confirm ${address.text} on ${name}`)
-    if (answer.errno === 0) return
+    if (answer.errno === 0) return true
     const cause = new SystemError('rtnetlink', answer.errno)
-    if (validSeconds === 0 && ['EADDRNOTAVAIL', 'ENODEV', 'ENXIO'].includes(cause.code)) return
+    if (GONE.includes(cause.code)) return false
     const hint = cause.code === 'EPERM' ? ' without the capability NET_ADMIN' : ''
     throw new Error(`cannot change ${address.text} on ${name}${hint}`, { cause })
   }

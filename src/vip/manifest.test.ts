@@ -7,6 +7,7 @@ import { ControllerRun } from '../../test/support/controller-run.ts'
 import { objectsIn } from '../folder/file-objects.ts'
 import { onlyFlags } from '../program/flags.ts'
 import { remarksOnAddresses } from '../report/remarks/addresses.ts'
+import { remarksOnApiAddress } from '../report/remarks/api-address.ts'
 import { remarksOnNetwork } from '../report/remarks/network.ts'
 import { checkedVipFlags, VIP_FLAGS } from './flags.ts'
 import { renderVipPod } from './manifest.ts'
@@ -89,6 +90,42 @@ for (const [title, objects, codes] of [
     assert.deepEqual(
       remarksOnAddresses(snapshot.world(0), []).map(({ path, code }) => [path, code]),
       codes.map((code) => ['spec.externalIPs[1]', code]),
+    )
+  })
+}
+
+const CALICO = 'projectcalico.org/IPv6Address'
+const FLANNEL = 'flannel.alpha.coreos.com/public-ip'
+for (const [shared, address, annotations, expected] of [
+  ['192.0.2.10', '192.0.2.100', { note: '192.0.2.10' }, ''],
+  ['192.0.2.10', '192.0.2.10', {}, 'warning status.addresses'],
+  [
+    '192.0.2.10',
+    '192.0.2.1',
+    { [FLANNEL]: '192.0.2.10' },
+    `warning metadata.annotations[${FLANNEL}]`,
+  ],
+  [
+    '2001:db8::10',
+    '2001:db8::1',
+    { [CALICO]: '2001:db8::10/128' },
+    `warning metadata.annotations[${CALICO}]`,
+  ],
+  ['2001:db8::10', '2001:db8::1', {}, 'note '],
+] as const) {
+  test(`a Node that may take ${shared} for its own: ${expected || 'no remark'}`, () => {
+    const node = build(
+      'Node',
+      'n1',
+      { status: { addresses: [{ type: 'InternalIP', address }] } },
+      { annotations },
+    )
+    const world = { ...new ControllerRun(node).snapshot.world(0), apiAddresses: [shared] }
+    assert.equal(
+      remarksOnApiAddress(world)
+        .map(({ severity, path }) => `${severity} ${path}`)
+        .join(),
+      expected,
     )
   })
 }

@@ -7,6 +7,8 @@ const CIDRS = {
   eth0: '192.0.2.1/24 192.0.2.10/32 2001:db8::ffff/64 2001:db8::1/64 fe80::1/64',
   eth1: '10.0.0.1/16 fe80::1/64',
   'eth2:a': '10.0.1.1/24',
+  eth3: '10.1.0.1/24',
+  br0: '10.1.0.2/24',
   'kube-ipvs0': '192.0.2.11/32',
 }
 const interfaces = Object.fromEntries(
@@ -16,24 +18,33 @@ const interfaces = Object.fromEntries(
   ]),
 )
 
-for (const [addresses, named, expected] of [
+for (const [addresses, named, expected, current = ''] of [
   ['192.0.2.10 2001:db8::10', '', /^eth0 192\.0\.2\.1$/],
   ['192.0.2.11', '', /^eth0 192\.0\.2\.1$/],
   ['2001:db8::10', '', /^eth0 2001:db8::1$/],
   ['10.0.1.9', 'eth2', /^eth2 10\.0\.1\.1$/],
   ['198.51.100.1', 'eth1', /^eth1 10\.0\.0\.1$/],
-  ['10.0.1.9', '', /subnets of eth1 and eth2; name one in --interface/],
-  ['10.0.0.9 2001:db8::10', '', /subnets of eth1 and eth0/],
-  ['192.0.2.10 2001:db9::1', '', /no interface .* with 2001:db9::1/],
-  ['192.0.2.1', 'eth1', /192\.0\.2\.1 is this node's own address on eth0/],
-  ['192.0.2.255', '', /broadcast address of 192\.0\.2\.0\/24/],
-  ['2001:db8::10', 'eth1', /"eth1" .* no IPv6 address/],
+  ['10.0.1.9', '', /^eth2 10\.0\.1\.1$/, 'eth1'],
+  ['10.1.0.9', '', /^without 10\.1\.0\.9: .* subnets of eth3 and br0; name one in --interface/],
+  ['10.1.0.9', '', /^br0 10\.1\.0\.2$/, 'br0'],
+  ['10.0.0.9 2001:db8::10', '', /^eth1 10\.0\.0\.1 without 2001:db8::10: eth1 has no subnet/],
+  ['192.0.2.10 2001:db9::1', '', /^eth0 192\.0\.2\.1 without 2001:db9::1: /],
+  ['198.51.100.1 2001:db8::10', '', /^eth0 2001:db8::1 without 198\.51\.100\.1: /],
+  ['2001:db9::1', '', /^without .* no interface .* with 2001:db9::1/],
+  ['2001:db8::10', 'eth1', /^without .* "eth1" .* no IPv6 address/],
+  ['192.0.2.1', 'eth1', /^--address: 192\.0\.2\.1 is this node's own address on eth0/],
+  ['192.0.2.255', '', /^--address: .* broadcast address of 192\.0\.2\.0\/24/],
 ] as const) {
-  test(`the place of ${addresses} with --interface=${named}`, () => {
-    const place = findVipPlace({ interfaces }, addresses.split(' ').map(address), named)
-    assert.match(
-      typeof place === 'string' ? place : `${place.interface} ${place.own.text}`,
-      expected,
-    )
+  test(`the place of ${addresses} with --interface=${named}, coming from "${current}"`, () => {
+    const all = addresses.split(' ').map(address)
+    const place = findVipPlace({ interfaces }, all, { named, current })
+    if (typeof place === 'string') return assert.match(place, expected)
+    const missing = all.filter((at) => !place.served.includes(at))
+    const words = [
+      place.interface,
+      place.own?.text,
+      ...missing.map(({ text }) => `without ${text}: ${place.why}`),
+    ]
+    assert.match(words.join(' ').trim(), expected)
   })
 }

@@ -1,48 +1,67 @@
 // Pure. Finds the interface for the address of the API server, and the address of this node from which it gossips.
-import { type Address, parseAddress, widthOf } from '../net/address.ts'
+import { type Address, parseAddress, widthOf, withoutAddresses } from '../net/address.ts'
 import type { Machine } from '../net/machine.ts'
 import { contains, isLinkLocal, lastBits, type Prefix, parseCidr } from '../net/prefix.ts'
 
-export interface VipPlace {
+interface OwnAddress {
   readonly interface: string
   readonly own: Address
+  readonly subnet: Prefix
 }
 
-/** Returns a sentence if there is no such place. `named` is `--interface`. */
+export interface VipPlace extends Partial<OwnAddress> {
+  /** The node has a network for these addresses on the interface. */
+  readonly served: readonly Address[]
+  /** The reason why an address is missing there. */
+  readonly why?: string
+}
+
+/**
+ * Returns a sentence for an address that can never work. A missing network is no such mistake, because it may come later.
+ * `named` is `--interface`. `current` stays the interface while another one fits no better.
+ */
 export function findVipPlace(
   { interfaces }: Pick<Machine, 'interfaces'>,
   addresses: readonly Address[],
-  named: string,
+  { named, current }: Readonly<Record<'named' | 'current', string>>,
 ): VipPlace | string {
-  const all = placesOn(interfaces)
-  const isShared = ({ own }: VipPlace): boolean => addresses.some(({ text }) => text === own.text)
-  const taken = all.find(
-    (place) => isShared(place) && place.subnet.length < widthOf(place.own.family),
-  )
+  const all = ownAddressesOn(interfaces)
+  const isShared = ({ own }: OwnAddress): boolean => addresses.some(({ text }) => text === own.text)
+  const taken = all.find((at) => isShared(at) && at.subnet.length < widthOf(at.own.family))
   if (taken)
     return `--address: ${taken.own.text} is this node's own address on ${taken.interface}; choose a free one`
-  const usable = all.filter((place) => !isShared(place) && (!named || place.interface === named))
-  const around = (address: Address) => usable.filter(({ subnet }) => contains(subnet, address))
-  for (const address of addresses) {
-    const border = around(address).find(({ subnet }) => isBorderOf(subnet, address))
-    if (border)
-      return `--address: ${address.text} is the network or broadcast address of ${border.subnet.text}`
-    if (!named && around(address).length === 0) {
-      return `--address: no interface that is up has a subnet with ${address.text}; correct it, or name one in --interface`
-    }
+  const usable = all.filter((at) => !isShared(at) && (!named || at.interface === named))
+  const fitting = (address: Address): OwnAddress[] => {
+    const around = usable.filter(({ subnet }) => contains(subnet, address))
+    if (around.length > 0 || !named) return around.sort((a, b) => b.subnet.length - a.subnet.length)
+    return usable.filter(({ own }) => own.family === address.family)
   }
-  const names = [...new Set(addresses.flatMap(around).map((place) => place.interface))]
-  if (names.length > 1)
-    return `--address: fits the subnets of ${names.join(' and ')}; name one in --interface`
-  const first = addresses[0]!
-  const place = around(first)[0] ?? usable.find(({ own }) => own.family === first.family)
-  if (!place)
-    return `--interface: "${named}" does not exist, is down, or has no IPv${first.family} address`
-  return { interface: place.interface, own: place.own }
+  const first = addresses.find((address) => fitting(address).length > 0)
+  if (!first) return { served: [], why: whyMissing(addresses[0]!, named) }
+  const best = fitting(first).filter((at, _, [top]) => at.subnet.length >= top!.subnet.length)
+  const names = [...new Set(best.map((at) => at.interface))]
+  if (names.length > 1 && !names.includes(current)) {
+    const why = `--address: fits the subnets of ${names.join(' and ')}; name one in --interface`
+    return { served: [], why }
+  }
+  const place = best.find((at) => at.interface === current) ?? best[0]!
+  if (isBorderOf(place.subnet, first))
+    return `--address: ${first.text} is the network or broadcast address of ${place.subnet.text}`
+  const served = addresses.filter((to) =>
+    fitting(to).some((at) => at.interface === place.interface),
+  )
+  const [missing] = withoutAddresses(addresses, served)
+  if (!missing) return { ...place, served }
+  return { ...place, served, why: `${place.interface} has no subnet with ${missing.text}` }
 }
 
+const whyMissing = ({ text, family }: Address, named: string): string =>
+  named
+    ? `--interface: "${named}" does not exist, is down, or has no IPv${family} address`
+    : `--address: no interface that is up has a subnet with ${text}; correct it, or name one in --interface`
+
 /** The oldest address of each family comes first, because later ones may be temporary. The kernel lists IPv6 the other way. */
-function placesOn(interfaces: Machine['interfaces']): (VipPlace & { readonly subnet: Prefix })[] {
+function ownAddressesOn(interfaces: Machine['interfaces']): OwnAddress[] {
   const all = Object.entries(interfaces).flatMap(([label, list = []]) =>
     list.flatMap(({ address, cidr, internal }) => {
       const [own, subnet] = [parseAddress(address), parseCidr(cidr ?? '')]

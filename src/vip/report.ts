@@ -1,28 +1,27 @@
 // The log, the metrics and the pages of `ferrule vip`. An address counts as held only when the kernel has confirmed it.
 import type { HttpAnswer, HttpRoute } from '../http/routes.ts'
 import { openServer } from '../http/server.ts'
-import type { Layer2 } from '../l2/layer2.ts'
-import type { Members } from '../membership/members.ts'
+import type { L2Link, Layer2 } from '../l2/layer2.ts'
 import { openVipMetrics, type VipFigures } from '../metrics/record-vip.ts'
 import type { Address } from '../net/address.ts'
 import type { Log } from '../program/log.ts'
-import { VIP_REASONS, type VipDecision, type VipMember } from './election.ts'
+import { textTable } from '../program/table.ts'
+import { isHealthyMember, VIP_REASONS, type VipDecision, type VipMember } from './election.ts'
 import type { VipFlags } from './flags.ts'
+import type { VipGossip, VipRing } from './gossip.ts'
 import type { ApiCheck, ApiHealth } from './health.ts'
 import type { VipPlace } from './place.ts'
 
-export interface VipState extends Pick<VipDecision, 'because' | 'self'> {
-  readonly others: readonly VipMember[]
-  readonly strangers: readonly VipMember[]
+export interface VipState extends Pick<VipDecision, 'because' | 'self'>, VipRing {
   readonly health: ApiHealth
   readonly held: readonly Address[]
-  readonly whyNoLink: string | undefined
+  readonly place: VipPlace
+  readonly link: L2Link | undefined
 }
 
 interface ReportedParts {
   readonly flags: VipFlags
-  readonly place: VipPlace
-  readonly members: Members
+  readonly gossip: VipGossip
   readonly layer2: Layer2
   readonly log: Log
 }
@@ -53,10 +52,10 @@ export class VipReport {
     this.#state = state
     this.#notedAt = performance.now()
     const url = this.#parts.flags.healthUrl.href
-    const { why } = health.last
-    if (health.isHealthy)
+    const [{ why }] = health.checks
+    if (health.level === 'ready')
       this.#logChange('health', 'info', { event: 'apiHealthy', url }, 'the API server is healthy')
-    else if (why && health.streak > 0) {
+    else if (why && health.checks.length > 1) {
       this.#logChange(
         'health',
         'warn',
@@ -67,12 +66,8 @@ export class VipReport {
     // The first checks are under way.
     if (!this.#logged.has('health')) return
     const { reason, message, held, holders } = this.#statusOf(state)
-    this.#logChange(
-      'address',
-      self.isHealthy ? 'info' : 'warn',
-      { event: reason, held, holders },
-      message,
-    )
+    const isWell = reason === 'stopping' || (self.server === 'ready' && self.lacks.length === 0)
+    this.#logChange('address', isWell ? 'info' : 'warn', { event: reason, held, holders }, message)
     if (strangers.length === 0) return
     const fields = { event: 'otherAddress', members: strangers.map(({ name }) => name) }
     this.#logChange(
@@ -85,9 +80,9 @@ export class VipReport {
 
   /** Undefined without a port. */
   async serve(): Promise<AsyncDisposable | undefined> {
-    const { flags, log } = this.#parts
+    const { flags, log, layer2, gossip } = this.#parts
     if (flags.metricsPort === 0) return undefined
-    const registry = openVipMetrics(() => this.#figuresOf(this.#state!), this.#parts)
+    const registry = openVipMetrics(() => this.#figuresOf(this.#state!), { layer2, gossip })
     const ifFresh = (answer: (state: VipState) => HttpAnswer | Promise<HttpAnswer>) => ({
       answer: () =>
         this.#state && performance.now() < this.#notedAt + STALE_MS
@@ -98,6 +93,7 @@ export class VipReport {
       `${JSON.stringify(this.#statusOf(state), null, 2)}\n`
     const routes = new Map<string, HttpRoute>([
       ['/livez', { ...ifFresh(() => ({ text: 'ok\n' })), isOpen: true }],
+      ['/status', ifFresh((state) => ({ text: this.#print(state) }))],
       [
         '/metrics',
         ifFresh(async () => ({ type: registry.contentType, text: await registry.metrics() })),
@@ -111,12 +107,11 @@ export class VipReport {
     return await openServer({ host: flags.metricsHost, port: flags.metricsPort, routes, onError })
   }
 
-  #statusOf({ because, self, others, health, held, whyNoLink }: VipState) {
-    const { place, layer2, flags } = this.#parts
+  #statusOf({ because, self, others, health, held, place, link }: VipState) {
+    const { layer2 } = this.#parts
     const all = [self, ...others]
-    const lacksLink = because === 'noLink' || (self.isHolder && held.length < flags.address.length)
     const details = [
-      ...(lacksLink && whyNoLink ? [`${place.interface}: ${whyNoLink}`] : []),
+      self.lacks.length > 0 && link?.why ? `${link.name}: ${link.why}` : place.why,
       ...layer2
         .conflicts()
         .slice(0, 4)
@@ -124,14 +119,34 @@ export class VipReport {
     ]
     return {
       member: self.name,
-      interface: place.interface,
+      interface: link?.name ?? '',
       reason: because,
-      message: [VIP_REASONS[because], ...details].join('; '),
+      message: [VIP_REASONS[because], ...details].filter(Boolean).join('; '),
       held: held.map(({ text }) => text),
       holders: all.filter(({ isHolder }) => isHolder).map(({ name }) => name),
-      lastCheck: health.last,
-      members: all.map(({ name, mac, isHealthy }) => ({ name, mac, isHealthy })),
+      lastCheck: health.checks[0],
+      members: all.map((member) => {
+        const { name, mac, server, lacks } = member
+        return { name, mac, isHealthy: isHealthyMember(member), server, lacks }
+      }),
     }
+  }
+
+  #print(state: VipState): string {
+    const { self, others, lost } = state
+    const { message, lastCheck } = this.#statusOf(state)
+    const rows = [self, ...others].map((member) => [
+      member === self ? `${member.name} (this node)` : member.name,
+      member.isHolder ? 'holder' : 'standby',
+      member.server,
+      member.lacks.map((family) => `IPv${family}`).join(', '),
+    ])
+    rows.push(...lost.map(({ name }) => [name, 'lost', 'unknown', '']))
+    const lines = [textTable(['MEMBER', 'ROLE', 'API SERVER', 'CANNOT SERVE'], rows), '', message]
+    if (lastCheck.why) lines.push(`the last check of its API server failed: ${lastCheck.why}`)
+    for (const at of self.addresses)
+      if (countStandbys(state, at) === 0) lines.push(`warning: ${at.text} has no healthy standby`)
+    return `${lines.join('\n')}\n`
   }
 
   #logChange(subject: string, level: 'info' | 'warn', fields: object, message: string): void {
@@ -140,18 +155,27 @@ export class VipReport {
     this.#logged.set(subject, line)
   }
 
-  #figuresOf({ held, health, others }: VipState): VipFigures {
-    const { address: all } = this.#parts.flags
+  #figuresOf(state: VipState): VipFigures {
+    const byAddress = (count: (address: Address) => number): Record<string, number> =>
+      Object.fromEntries(state.self.addresses.map((address) => [address.text, count(address)]))
     return {
-      held: Object.fromEntries(
-        all.map((address) => [address.text, Number(held.includes(address))]),
-      ),
+      held: byAddress((address) => Number(state.held.includes(address))),
+      standbys: byAddress((address) => countStandbys(state, address)),
       checks: this.#checks,
       takeovers: this.#takeovers,
-      isHealthy: health.isHealthy,
-      healthyOthers: others.filter(({ isHealthy }) => isHealthy).length,
+      isHealthy: state.health.level === 'ready',
+      healthyOthers: state.others.filter(isHealthyMember).length,
     }
   }
+}
+
+function countStandbys({ self, others }: VipState, { text, family }: Address): number {
+  const serves = ({ addresses, lacks }: VipMember): boolean =>
+    addresses.some((address) => address.text === text) && !lacks.includes(family)
+  const standbys = [self, ...others].filter(
+    ({ isHolder, server }) => !isHolder && server === 'ready',
+  )
+  return standbys.filter(serves).length
 }
 
 /** The lines of the gossip and of layer 2 name speakers and their Secret, which would send a reader to the wrong Pod. */

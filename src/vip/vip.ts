@@ -5,100 +5,75 @@ import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import type { L2Link, Layer2 } from '../l2/layer2.ts'
 import { openL2 } from '../l2/responder.ts'
-import type { Acceptor } from '../membership/acceptor.ts'
-import { type Members, openMembers } from '../membership/members.ts'
-import { GOSSIP_PROFILES, type GossipSettings } from '../membership/settings.ts'
-import { isMember } from '../membership/swim/ring.ts'
 import { withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
+import type { Machine } from '../net/machine.ts'
 import type { Log } from '../program/log.ts'
 import { answersFor } from '../reconciler/speaker/election/unable-links.ts'
 import { Loop } from '../tasks/loop.ts'
 import { repeatEvery } from '../tasks/repeat.ts'
-import { abortWith } from '../tasks/time-limit.ts'
-import { parseVipMember, printVipMetadata, VipElection, type VipMember } from './election.ts'
-import { VIP_MEMBERS_MAX, type VipFlags } from './flags.ts'
+import { VipElection } from './election.ts'
+import type { VipFlags } from './flags.ts'
+import { VipGossip } from './gossip.ts'
 import { ApiChecker, type ApiHealth, stepApiHealth, UNCHECKED } from './health.ts'
 import { KernelAddresses } from './kernel-addresses.ts'
 import { findVipPlace, type VipPlace } from './place.ts'
 import { logForMembers, VipReport, type VipState } from './report.ts'
 
 const CHECK_EVERY_MS = 500
-const JOIN_EVERY_MS = 10_000
-/** Two holders without gossip between them notice each other by these announcements. */
+/** Two holders without gossip between them notice each other at each refresh. */
 const REFRESH_EVERY_MS = 3_000
-/** A holder that is called dead by mistake still answers the probe of its successor, and keeps the address. */
-const GOSSIP: GossipSettings = {
-  ...GOSSIP_PROFILES.LAN,
-  timing: { ...GOSSIP_PROFILES.LAN.timing, hasFixedPatience: true },
-}
 const KEY_BYTES = { min: 16, max: 4096 }
 
 export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Promise<void> {
   const secret = await readKey(flags.keyFile)
-  const place = findVipPlace(readMachine(), flags.address, flags.interface)
-  if (typeof place === 'string') throw new Error(place)
   const stop = new AbortController()
-  using _following = abortWith(stop, signal)
   let health = UNCHECKED
   let answered: readonly string[] = []
   const loop = new Loop({
-    pass: async () => report.note(await driver.pass(health, answered)),
+    async pass() {
+      report.note(await driver.pass(health, answered, signal.aborted))
+      if (signal.aborted && kernel.held.length === 0) stop.abort()
+    },
     onFailure: ({ error }) => stop.abort(error),
     signal: stop.signal,
   })
-  await using members = await openMembers({
-    name: place.own.text,
-    bindAddress: place.own.text,
-    port: flags.gossipPort,
-    secret,
-    settings: GOSSIP,
-    joinPauseMaxMs: JOIN_EVERY_MS,
-    log: logForMembers(log),
-  })
+  const onChange = loop.markDirty
+  signal.addEventListener('abort', onChange)
   // The others take over when this member leaves, so that comes after layer 2 and the kernel have let go.
-  await using _leaving = { [Symbol.asyncDispose]: () => members.leave() }
+  await using gossip = new VipGossip({ flags, secret, log: logForMembers(log), onChange })
   await using layer2 = await openL2({
-    excluded: [`^(?!${place.interface.replaceAll(/\W/g, '\\$&')}$)`],
+    excluded: allBut(flags.interface),
     refreshEveryMs: REFRESH_EVERY_MS,
     skipsProbe: flags.l2SkipProbe,
     log: logForMembers(log),
     onAnswered: (addresses) => {
       answered = addresses
-      loop.markDirty()
+      onChange()
     },
   })
   layer2.on('error', (error) => stop.abort(error))
   await layer2.start()
-  using kernel = new KernelAddresses(usableLink(layer2, place))
-  await kernel.prepare(flags.address)
-  await using driver = new VipDriver({ flags, place, members, layer2, kernel })
-  const report = new VipReport({ flags, place, members, layer2, log })
+  using kernel = new KernelAddresses(log)
+  const driver = new VipDriver({ flags, gossip, layer2, kernel })
+  const report = new VipReport({ flags, gossip, layer2, log })
   await using _server = await report.serve()
-  members.on('change', loop.markDirty)
-  layer2.on('change', loop.markDirty)
-  for (const event of ['back', 'split'] as const) layer2.on(event, () => members.hurry())
+  layer2.on('change', onChange)
+  for (const event of ['back', 'split'] as const) layer2.on(event, () => gossip.members?.hurry())
   using checker = new ApiChecker(flags)
   // Checks overlap, so a server that hangs fails three of them in 3 s, not in 6.
   using _checks = repeatEvery(CHECK_EVERY_MS, async () => {
-    loop.markDirty()
+    onChange()
     const check = await checker.check()
-    const before = health
-    health = stepApiHealth(before, check)
+    health = stepApiHealth(health, check)
     report.count(check)
-    if (health.isHealthy !== before.isHealthy || health.streak === 1) loop.markDirty()
+    if (health.checks.some(({ why }) => why)) onChange()
   })
   await loop.run()
   if (!signal.aborted) throw stop.signal.reason
 }
 
-function usableLink(layer2: Layer2, place: VipPlace): L2Link {
-  const [link] = layer2.links()
-  if (link?.lan) return link
-  throw new Error(
-    `--interface: ${place.interface} cannot answer ARP or NDP: ${link?.why ?? 'it is gone'}`,
-  )
-}
+const allBut = (name: string): string[] => [`^(?!${name.replaceAll(/\W/g, '\\$&')}$)`]
 
 /** Editors add a line end or a byte order mark, so neither is part of the key. */
 async function readKey(path: string): Promise<Uint8Array> {
@@ -118,96 +93,80 @@ async function readKey(path: string): Promise<Uint8Array> {
 
 interface VipParts {
   readonly flags: VipFlags
-  readonly place: VipPlace
-  readonly members: Members
+  readonly gossip: VipGossip
   readonly layer2: Layer2
   readonly kernel: KernelAddresses
 }
 
-class VipDriver implements AsyncDisposable {
+class VipDriver {
   readonly #parts: VipParts
   readonly #election = new VipElection()
-  /** Former members, too: after a split, each half has a holder, and the address leads only to that one. */
-  #known: readonly string[] = []
-  #seeds = ''
-  #metadata = ''
-  #acceptor: Acceptor | undefined
+  /** Stays while the node has no network. */
+  #interface = ''
 
   constructor(parts: VipParts) {
     this.#parts = parts
   }
 
   /** Layer 2 has found the addresses in `answered` free, and answers for them. */
-  async pass(health: ApiHealth, answered: readonly string[]): Promise<VipState> {
-    const { flags, place, members, layer2, kernel } = this.#parts
-    const addresses = flags.address
-    const [link] = layer2.links()
-    const hasLink = link !== undefined && answersFor(link, place.own.family, { isSteady: false })
-    const { others = [], strangers = [] } = this.#readMembers()
-    const own = {
-      name: place.own.text,
-      addresses,
+  async pass(
+    health: ApiHealth,
+    answered: readonly string[],
+    isStopping: boolean,
+  ): Promise<VipState> {
+    const { flags, gossip, layer2, kernel } = this.#parts
+    const machine = readMachine()
+    const { place, link } = await this.#followNetwork(machine)
+    const able = flags.address.filter(
+      (at) => link && answersFor(link, at.family, { isSteady: false }),
+    )
+    const served = able.filter((at) => gossip.own && place.served.includes(at))
+    const isHolder = answered.length > 0
+    // A standby withdraws at its first failure, so that the holder does not hand over to a server with the same failure.
+    const isInDoubt = !isHolder && health.level === 'ready' && health.checks[0].level !== 'ready'
+    const facts = {
+      name: gossip.own?.text ?? '',
+      addresses: flags.address,
       mac: link?.mac ?? '',
-      isHealthy: health.isHealthy,
-      isHolder: answered.length > 0,
-      hasLink,
-      isRefused: health.last.result === 'refused',
+      server: isInDoubt ? 'answering' : health.level,
+      lacks: withoutAddresses(flags.address, served).map(({ family }) => family),
+      isHolder,
+      isLinkDown: link !== undefined && able.length === 0,
+      isStopping,
     }
-    const { because, self, claim, hasNewFollower } = this.#election.decide(
-      own,
-      others,
-      performance.now(),
+    const ring = gossip.read(facts)
+    const decision = this.#election.decide(facts, ring.others, performance.now())
+    const { because, self, claim, awaitsSuccessor } = decision
+    // On a named interface, IPv6 can work without an address of the node: the default route is link-local.
+    const usable = able.filter((at) => served.includes(at) || (flags.interface && at.family === 6))
+    const taken = flags.address.filter(
+      ({ text }) =>
+        ring.others.some((other) => other.isHolder) ||
+        layer2.conflicts().some(({ address, isSilent }) => isSilent && address === text),
     )
-    kernel.set(claim ? addresses.filter(({ text }) => answered.includes(text)) : [], link)
-    const claimed = claim ? addresses.map((address) => ({ address, interfaces: [], ...claim })) : []
-    await layer2.apply(claimed, { allNodesAlive: others.length > 0, hasOtherCandidates: true })
-    if (hasNewFollower) layer2.announceAgain()
-    // The socket stays open without the address, and works again when that returns.
-    if (kernel.held[0] === addresses[0])
-      this.#acceptor ??= await members.listenAt(addresses[0]!.text)
-    this.#gossip(self, others)
-    return {
-      because,
-      self,
-      others,
-      strangers,
-      health,
-      held: kernel.held,
-      whyNoLink: link ? link.why : 'it is gone',
+    const kept = awaitsSuccessor ? withoutAddresses(kernel.held, taken) : []
+    const wanted = usable.filter((at) => kept.includes(at) || (claim && answered.includes(at.text)))
+    kernel.set({ wanted, taken }, machine)
+    const claimed = claim ? usable.map((address) => ({ address, interfaces: [], ...claim })) : []
+    await layer2.apply(claimed, { allNodesAlive: ring.others.length > 0, hasOtherCandidates: true })
+    if (decision.hasNewFollower) layer2.announceAgain()
+    await gossip.publish(self, kernel.held)
+    return { ...ring, because, self, health, held: kernel.held, place, link }
+  }
+
+  /** Chooses the interface and the node's own address as a fresh start would. */
+  async #followNetwork(machine: Machine): Promise<{ place: VipPlace; link: L2Link | undefined }> {
+    const { flags, gossip, layer2, kernel } = this.#parts
+    const current = layer2.links().find(({ lan }) => lan)?.name ?? ''
+    const place = findVipPlace(machine, flags.address, { named: flags.interface, current })
+    if (typeof place === 'string') throw new Error(place)
+    if (place.interface && place.interface !== this.#interface) {
+      this.#interface = place.interface
+      layer2.exclude(allBut(place.interface))
     }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#acceptor?.close()
-  }
-
-  /** Strangers have the same key and port, but other addresses. */
-  #readMembers(): Partial<Record<'others' | 'strangers', VipMember[]>> {
-    const { members, place, flags } = this.#parts
-    const rows = members
-      .list()
-      .filter((row) => isMember(row) && row.meta && row.name !== place.own.text)
-    return Object.groupBy(rows.map(parseVipMember), ({ addresses }) =>
-      withoutAddresses(addresses, flags.address).length < addresses.length ? 'others' : 'strangers',
-    )
-  }
-
-  #gossip(self: VipMember, others: readonly VipMember[]): void {
-    const { members, flags } = this.#parts
-    const metadata = printVipMetadata(self)
-    if (metadata !== this.#metadata) members.setMeta(Buffer.from(metadata))
-    this.#metadata = metadata
-    this.#known = [...new Set([...others.map(({ name }) => name), ...this.#known])].slice(
-      0,
-      VIP_MEMBERS_MAX,
-    )
-    const knowsHolder = [self, ...others].some(({ isHolder }) => isHolder)
-    const named = [
-      ...withoutAddresses(flags.join, flags.address),
-      ...(knowsHolder ? [] : [flags.address[0]!]),
-    ]
-    const seeds = [...named.map(({ text }) => text), ...this.#known]
-    if (seeds.join() !== this.#seeds) members.join(seeds)
-    this.#seeds = seeds.join()
+    const link = layer2.links().find(({ name }) => name === this.#interface)
+    if (link) await kernel.moveTo(link, flags.address)
+    if (place.own) await gossip.bind(place.own)
+    return { place, link }
   }
 }

@@ -84,13 +84,34 @@ for (const family of [4, 6]) {
     step('a minute without etcd moves nothing', async () => {
       const before = await takeovers()
       await etcd.stop('SIGKILL')
-      const asked = site.answers().length
-      await eventually(() => assert.ok(site.answers().length >= asked + 1_200), 180_000)
+      await site.askFor(60)
       assert.equal((await holder.status()).reason, 'noHealthyMember')
       assert.equal(await site.holder(), holder)
-      await etcd.start()
-      assert.equal((await site.settled()).name, holder.name)
       assert.deepEqual(await takeovers(), before)
+    })
+
+    step('without etcd, the address leaves a server that hangs', async () => {
+      holder.server.signal('SIGSTOP')
+      await eventually(() => site.holder(site.without(holder)))
+      holder.server.signal('SIGCONT')
+    })
+
+    // An API server has one connection to etcd for /readyz, and one for each resource. Each has its own growing pause.
+    step('when etcd is back, a server may be ready long before it serves', async () => {
+      await etcd.start()
+      const answeredAt = async ({ own }: VipNode, path: string) => {
+        const curl = ['curl', '-skf', '--noproxy', '*', '-m', '1', '--oauth2-bearer', admin.token]
+        await eventually(() => site.client.exec([...curl, apiUrlOf(own) + path]), 180_000)
+        return Date.now()
+      }
+      const lags = nodes.map(async (node) => {
+        const readyAt = await answeredAt(node, '/readyz')
+        return (await answeredAt(node, '/api/v1/namespaces/default')) - readyAt
+      })
+      t.diagnostic(
+        `from ready to serving, at the nodes' own addresses: ${await Promise.all(lags)} ms`,
+      )
+      holder = await site.settled()
       await site.served(holder)
     })
 

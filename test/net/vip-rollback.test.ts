@@ -1,9 +1,11 @@
-// Drill: vip. After a rollback, the controller of 0.3.0 gives the address of the API server to a Service. Its speaker must yield.
+// Drill: vip. `ferrule vip` beside released versions. After a rollback, the controller of 0.3.0 gives its address to a Service.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { macOf } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
+import { assertWithinLimit } from '../support/limit.ts'
 import { nodeText, poolText, serviceText } from '../support/many-services.ts'
+import { MAIN } from '../support/program.ts'
 import { RELEASES, unpackRelease } from '../support/release.ts'
 import { skipOutsideCi } from '../support/skip.ts'
 import { Component } from './support/component-process.ts'
@@ -52,4 +54,26 @@ test('a speaker of 0.3.0 leaves the address to each holder', { skip }, async () 
   await answersOnly(first.mac)
   await first.vip.kill('SIGKILL')
   await answersOnly((await site.settled(site.without(first))).mac)
+})
+
+test('members of 0.4.0 and of this version replace each other', { skip }, async (t) => {
+  await using site = await openVipSite([4, 6])
+  const released = await unpackRelease(RELEASES['0.4.0'], site.folder.path('release'))
+  for (const node of site.nodes) await Promise.all([node.startServer(), node.vip.start(released)])
+  await site.startClient()
+  await site.served(await site.settled())
+  const since = Date.now()
+  for (const entry of [MAIN, released]) {
+    for (const { vip } of site.nodes) {
+      await vip.kill('SIGTERM')
+      await vip.start(entry)
+      const holder = await site.settled().catch(site.withLogs)
+      await holder.server.stop('SIGKILL')
+      await site.served(await site.settled(site.without(holder)).catch(site.withLogs))
+      await holder.startServer()
+      await site.settled()
+    }
+  }
+  const what = 'no answer in an upgrade and its rollback, while API servers die'
+  assertWithinLimit(t, { what, value: site.gapSince(since), limit: 3_000, unit: 'ms' })
 })

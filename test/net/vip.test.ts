@@ -1,13 +1,15 @@
 // `ferrule vip` with both IP families on a real LAN, beside machines that want its address. Small servers stand in for the API servers.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Netns } from '../../tools/lab/netns.ts'
+import { Daemon } from '../kube/support/daemon.ts'
 import { ask } from '../nodes/support/ask.ts'
 import { eventually } from '../support/eventually.ts'
 import { MAIN } from '../support/program.ts'
 import { skipOutsideCi } from '../support/skip.ts'
 import { story } from '../support/story.ts'
 import { everyAnswer, startResponding } from './support/responding.ts'
-import { heldBy, openVipSite, type VipNode } from './support/vip-site.ts'
+import { apiUrlOf, heldBy, openVipSite, type VipNode } from './support/vip-site.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
 
@@ -61,11 +63,11 @@ test('one healthy node has both addresses', { skip }, async (t) => {
     async () => {
       const failed = holder
       await using _speaker = await startResponding(failed.netns, { addresses: [[ipv4]], rank: 1 })
-      site.folder.write(`${failed.name}.fails`, '')
+      failed.setMode('fails')
       holder = await site.settled(site.without(failed))
       await eventually(async () => assert.deepEqual(await everyAnswer(client, ipv4), [holder.mac]))
       assert.match(await failed.vip.log(), /not healthy: status 500/)
-      site.folder.remove(`${failed.name}.fails`)
+      failed.setMode('ready')
       assert.equal((await site.settled()).name, holder.name)
     },
   )
@@ -79,10 +81,45 @@ test('one healthy node has both addresses', { skip }, async (t) => {
     assert.equal(status, 200)
   })
 
-  step('SIGTERM leaves no address behind', async () => {
+  step('while no server is ready, the addresses leave one that dies', async () => {
+    for (const node of nodes) node.setMode('denies')
+    await eventually(async () => assert.equal((await holder.status()).reason, 'noHealthyMember'))
+    await holder.server.stop('SIGKILL')
+    await eventually(() => site.holder(site.without(holder)))
+    const shown = await holder.netns.exec([process.execPath, MAIN, 'vip', 'status'])
+    assert.match(shown, /\(this node\) +standby +dead$/m)
+    assert.match(shown, / holder +answering$/m)
+    assert.match(shown, /warning: 192\.0\.2\.10 has no healthy standby/)
+    assert.match(await holder.metrics(), /^ferrule_vip_standbys\{ip="192.0.2.10"\} 0$/m)
+    for (const node of nodes) node.setMode('ready')
+    await holder.startServer()
+    holder = await site.settled()
+  })
+
+  step('SIGTERM leaves no address behind, and resets only the connections to it', async () => {
+    const isOpen = async (netns: Netns, to: string) =>
+      (await netns.exec([
+        'ss',
+        '-Htn',
+        'state',
+        'established',
+        'dst',
+        new URL(apiUrlOf(to)).host,
+      ])) !== ''
+    const ways = [client, holder.netns].flatMap((netns) =>
+      [...addresses, holder.own].map((to) => ({ netns, to })),
+    )
+    for (const { netns, to } of ways) {
+      const argv = ['bash', '-c', 'cat < "/dev/tcp/$0/6443"', to]
+      const idle = new Daemon({ name: 'idle', dir: site.dir, netns, argv })
+      await idle.start(() => isOpen(netns, to))
+    }
     await holder.vip.kill('SIGTERM')
     assert.deepEqual(await heldBy(holder.netns, addresses), [])
-    await site.settled(site.without(holder))
+    for (const { netns, to } of ways)
+      assert.equal(await isOpen(netns, to), to === holder.own, `${netns.name} to ${to}`)
+    const next = await site.settled(site.without(holder))
+    assert.match(await next.metrics(), /^ferrule_vip_standbys\{ip="192.0.2.10"\} 1$/m)
   })
 
   await runSteps(t).catch(site.withLogs)
@@ -101,7 +138,7 @@ test('a member that could not work says why and ends, but its Pod can be printed
     /--key-file: \S+short must have 16 to 4096 bytes/,
   )
   await assert.rejects(start([], [`--key-file=${site.dir}`]), /--key-file: cannot read .*EISDIR/)
-  await assert.rejects(start([], ['--interface=eth7']), /--interface: "eth7" does not exist/)
+  await assert.rejects(start([], ['status']), /no "ferrule vip" answers at .*ECONNREFUSED/)
   await assert.rejects(
     start(['setpriv', '--bounding-set=-net_raw']),
     /needs the capability NET_RAW/,

@@ -123,7 +123,6 @@ test('the printed Pod on kubelets', { skip: await skipWithoutNodes() }, async (t
       for (const node of nodes) assert.equal(await metric(node, 'ferrule_vip_healthy_others'), 1)
       return await servingNode()
     }, PATIENCE_MS)
-    await page.follow('Set it up', { blocks: [1], on: holder.netns })
   })
 
   step('no Service gets them, although its pool has them first', async () => {
@@ -159,6 +158,17 @@ test('the printed Pod on kubelets', { skip: await skipWithoutNodes() }, async (t
     assert.match(await page.run('ferrule check || true'), warning)
     await server.kubectl('delete', 'service', 'external')
     assert.doesNotMatch(await page.run('ferrule check || true'), warning)
+  })
+
+  step('`ferrule check` names a Node whose network plugin has taken an address', async () => {
+    const key = 'projectcalico.org/IPv6Address'
+    await server.kubectl('annotate', 'node', 'n1', `${key}=${ADDRESSES[1]}/128`)
+    assert.match(
+      await page.run('ferrule check || true'),
+      /n1\n.*IPv6Address.* is the shared address/,
+    )
+    await server.kubectl('annotate', 'node', 'n1', `${key}-`)
+    assert.match(await page.run('ferrule check || true'), /Linux lists 2001:db8:2::10 before/)
   })
 
   step('the routes of the holder do not have the shared address as their next hop', async () => {

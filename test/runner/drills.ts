@@ -67,6 +67,9 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-upgrade': { about: 'open connections during the upgrade from 0.4.0, and back' },
     'handover-oldest': { about: 'the same from 0.3.0' },
     vip: { about: 'the address of three API servers in every failure, and its Pod on kubelets' },
+    'vip-moves': { about: '100 moves of that address in each family, beside busy cores' },
+    'vip-keepalived': { about: '50 drawn faults beside keepalived, and the way from it' },
+    'vip-kubeadm': { about: 'kubeadm init, join and reset, with the Pod and the systemd unit' },
     faults: { about: 'outages of the API server, invalid objects, and who owns an address' },
     layer2: { about: 'drawn faults on layer 2: a client ends up at a node that can serve it' },
     answers: withOtherFrr(

@@ -30,6 +30,9 @@ const up = (name: string, job = 'speaker') =>
   `up{namespace="metallb-system",job="${job}",pod="${name}"}`
 const condition = (type: string, status: string, reason: string) =>
   `ferrule_speaker_condition{pod="speaker-1",type="${type}",status="${status}",reason="${reason}"}`
+const vip = (what: string, node: string) =>
+  `ferrule_vip_${what}{instance="${node}",ip="192.0.2.10"}`
+const oneHolder = { [vip('held_bool', 'n1')]: '1x9', [vip('held_bool', 'n2')]: '0x9' }
 
 export const ALERT_CASES: readonly AlertCase[] = [
   {
@@ -233,6 +236,8 @@ export const ALERT_CASES: readonly AlertCase[] = [
     quiet: {
       'ferrule_gossip_members{pod="speaker-1",state="alive"}': '1x9',
       'ferrule_gossip_members{pod="speaker-1",state="suspect"}': '1x9',
+      'ferrule_gossip_members{pod="vip-1",state="alive"}': '1x9',
+      'ferrule_vip_healthy_bool{pod="vip-1"}': '1x9',
       [up('speaker-1')]: '1x9',
       [up('speaker-2')]: '1x9',
     },
@@ -261,5 +266,21 @@ export const ALERT_CASES: readonly AlertCase[] = [
       [condition('HandoverReady', 'Unknown', 'NoNeighbor')]: '1x15',
       [condition('TrafficDrained', 'False', 'Moving')]: '1x15',
     },
+  },
+  {
+    alert: 'FerruleVIPNoStandby',
+    fires: { ...oneHolder, [vip('standbys', 'n1')]: '0x9', [vip('standbys', 'n2')]: '1x9' },
+    after: 6,
+    labels: { ip: '192.0.2.10' },
+    says: /could take 192\.0\.2\.10 over/,
+    quiet: { ...oneHolder, [vip('standbys', 'n1')]: '1x9', [vip('standbys', 'n2')]: '0x9' },
+  },
+  {
+    alert: 'FerruleVIPHolders',
+    fires: { ...oneHolder, [vip('held_bool', 'n1')]: '0x9' },
+    after: 3,
+    labels: { ip: '192.0.2.10' },
+    says: /^0 nodes hold 192\.0\.2\.10/,
+    quiet: oneHolder,
   },
 ]

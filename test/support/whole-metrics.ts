@@ -33,12 +33,13 @@ export async function wholeMetrics() {
   const [controller, speaker] = [controllerMetrics(), speakerMetrics()]
   const figures = {
     held: { '192.0.2.1': 1 },
+    standbys: { '192.0.2.1': 1 },
     checks: { passed: 1 },
     takeovers: 1,
     isHealthy: true,
     healthyOthers: 1,
   }
-  const vip = await openVipMetrics(() => figures, { layer2, members }).metrics()
+  const vip = await openVipMetrics(() => figures, { layer2, gossip: { members } }).metrics()
   return { controller: await controller.text(), speaker: await speaker.text(), vip }
 }
 

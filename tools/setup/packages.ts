@@ -169,6 +169,12 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'test',
   },
   {
+    package: 'keepalived',
+    files: ['/usr/sbin/keepalived'],
+    for: 'the comparison with ferrule vip',
+    purpose: 'drills',
+  },
+  {
     package: 'ipset',
     files: ['/usr/sbin/ipset', '/sbin/ipset'],
     for: 'kube-proxy in IPVS mode',

@@ -573,3 +573,12 @@ test('an NDP announcement is one frame, and none without a link-local address', 
     0,
   )
 })
+
+test('a node that is alone announces a new address, and then only probes', () => {
+  const { put, link, until, take, questions } = run({ refreshEveryMs: 3_000 })
+  link(eth0)
+  put({ ...entry('192.0.2.1'), isAlone: true })
+  until(11_000)
+  assert.deepEqual(take(), burst('192.0.2.1@eth0'))
+  assert.deepEqual(questions.slice(-2), ['7400 192.0.2.1@eth0', '10400 192.0.2.1@eth0'])
+})

@@ -222,8 +222,9 @@ export class LinkQueue {
     const { link } = this
     if (this.#options.mayAnnounce(entry, link)) {
       if (!this.#spend(frames, slice)) return false
-      slice.sends.push({ entry, link, frames })
-      if (PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
+      const isProbe = entry.isAlone && queued.roundsLeft === 0
+      if (!isProbe) slice.sends.push({ entry, link, frames })
+      if (isProbe || PROBING_ROUNDS.includes(ROUNDS - queued.roundsLeft + 1)) {
         this.addProbe({ kind: 'probe', entry, link, to: undefined })
       }
     }

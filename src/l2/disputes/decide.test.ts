@@ -65,6 +65,12 @@ const CASES: [string, Facts, Partial<Rival> | undefined, string][] = [
   ['a move may be under way', {}, { rank: rankOf(1), since: NOW }, 'answer challenged'],
   ['a deaf speaker', { misledMs: 5 }, { rank: rankOf(1), presence: 'absent' }, 'announce misled'],
   ['a worse speaker, just now', { misledMs: 499 }, { rank: rankOf(9) }, 'answer paced'],
+  [
+    'a worse member of ferrule vip',
+    { misledMs: 5, entry: { ...OWNER.entry, kernelMacs: [] } },
+    { rank: rankOf(9) },
+    'announce misled',
+  ],
   ['a worse speaker', { misledMs: 500 }, { rank: rankOf(9) }, 'announce misled'],
   [
     'a speaker of a smaller ring',

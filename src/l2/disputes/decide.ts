@@ -115,10 +115,12 @@ const PACES = {
 export const paceAgainst = ({ rank, presence }: Rival): typeof PACES.ofLoser =>
   rank || presence === 'absent' ? PACES.ofLoser : PACES.ofMachine
 
-function defenseAt({ misled, defendedAt }: Dispute, rival: Rival, own: OwnStanding): number {
+function defenseAt({ entry, misled, defendedAt }: Dispute, rival: Rival, own: OwnStanding): number {
   const { gapMs, defensesMax, restMs } = paceAgainst(rival)
   if (rival.defenses >= defensesMax) return rival.claimedAt + restMs
   const hearsFewerMembers = rival.rank && own.rank && rival.rank[0]! > own.rank[0]!
-  const mayBeMove = rival.presence !== 'absent' && !hearsFewerMembers
+  // Only `ferrule vip` has `kernelMacs`. Its address never moves to a worse rank while the holder claims it.
+  const isVipHolder = rival.rank && entry.kernelMacs
+  const mayBeMove = rival.presence !== 'absent' && !hearsFewerMembers && !isVipHolder
   return Math.max(misled!.at + (mayBeMove ? MOVE_MS : AT_ONCE_MS), defendedAt + gapMs)
 }

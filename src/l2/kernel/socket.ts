@@ -20,7 +20,7 @@ const AF_NETLINK = 16
 const AF_PACKET = 17
 const SOCK_DGRAM = 2
 const SOCK_RAW = 3
-const NETLINK = { route: 0, netfilter: 12 } as const
+const NETLINK = { route: 0, sockets: 4, netfilter: 12 } as const
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const LINKS_AND_ADDRESSES = 0x1 | 0x10 | 0x100
 /** RTMGRP_IPV4_ROUTE and RTMGRP_IPV6_ROUTE. */

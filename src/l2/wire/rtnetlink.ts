@@ -141,7 +141,7 @@ export function encodeHostAddress({ index, address, validSeconds }: HostAddressC
     : encodeRequest({ type: RTM_DELADDR, flags: REQUEST_ACK, sequence: 1 }, body)
 }
 
-function encodeRequest(
+export function encodeRequest(
   { type, flags, sequence }: Readonly<Record<'type' | 'flags' | 'sequence', number>>,
   body: Uint8Array,
 ): Uint8Array {

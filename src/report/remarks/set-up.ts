@@ -16,6 +16,7 @@ import { printWaitingCluster, waitingWarnings } from '../verdict/address-faults.
 import type { ServiceVerdict } from '../verdict/findings.ts'
 import type { VerdictWorld } from '../verdict/verdicts.ts'
 import { remarksOnAddresses } from './addresses.ts'
+import { remarksOnApiAddress } from './api-address.ts'
 import { remarksOnNetwork } from './network.ts'
 import { remarksOnRoutes } from './routes.ts'
 
@@ -34,6 +35,7 @@ export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] 
   ...remarksOnRoutes(world, facts.decisions),
   ...remarksOnAddresses(world, facts.decisions),
   ...[...world.services].flatMap(([key, service]) => remarksOnService(key, service, world)),
+  ...remarksOnApiAddress(world),
   ...falseDrains(world),
   ...onlyAvoided(facts),
   ...waitingClusters(facts),

@@ -52,6 +52,10 @@ export class Daemon {
     clearTimeout(killLater)
   }
 
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#running?.child.kill(signal)
+  }
+
   isRunning(): boolean {
     const child = this.#running?.child
     return child !== undefined && child.exitCode === null && child.signalCode === null

@@ -1,8 +1,15 @@
-// Stands in for the API server of one node. It answers with status 500 while the named file exists.
+// Stands in for the API server of one node. The named file has its mode: `fails` concerns all requests, the others only /readyz.
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 
+const path = process.argv[2]!
+const STATUS_OF_CHECK: Record<string, number> = { unready: 500, denies: 401 }
 const tls = { cert: readFileSync('server.crt'), key: readFileSync('server.key') }
-createServer(tls, (_request, response) => {
-  response.writeHead(existsSync(process.argv[2]!) ? 500 : 200).end()
+
+createServer(tls, ({ url }, response) => {
+  const mode = existsSync(path) ? readFileSync(path, 'utf8') : 'ready'
+  if (mode === 'fails') response.writeHead(500).end()
+  else if (url !== '/readyz') response.end()
+  else if (mode === 'slow') setTimeout(() => response.end(), 2_500)
+  else response.writeHead(STATUS_OF_CHECK[mode] ?? 200).end()
 }).listen(6443)

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { macOf, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import { until } from '../../../tools/lab/until.ts'
 import { Daemon } from '../../kube/support/daemon.ts'
 import { writeApiCertificates } from '../../support/api-certificates.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -14,6 +15,9 @@ export const vipOf = (family: number, host = 10) =>
 export const apiUrlOf = (address: string) =>
   `https://${address.includes(':') ? `[${address}]` : address}:6443`
 
+/** As in vip-client.ts. */
+export const REQUEST_EVERY_MS = 50
+
 export type VipSite = Awaited<ReturnType<typeof openVipSite>>
 export type VipNode = VipSite['nodes'][number]
 
@@ -23,7 +27,7 @@ export async function openVipSite(
   serverOf = (name: string, _own: string) => [
     process.execPath,
     join(import.meta.dirname, 'vip-server.ts'),
-    `${name}.fails`,
+    `${name}.mode`,
   ],
 ) {
   await using stack = new AsyncDisposableStack()
@@ -60,11 +64,13 @@ export async function openVipSite(
         name,
         netns,
         own,
+        host: at + 1,
         args,
         server,
         mac: macOf(name, 'eth0'),
         vip: new Component({ netns, dir, name, args }),
         startServer: () => server.start(async () => true),
+        setMode: (mode: string) => folder.write(`${name}.mode`, mode),
         status: async () => JSON.parse(await read('/status.json')),
         metrics: () => read('/metrics'),
       }
@@ -99,13 +105,10 @@ export async function openVipSite(
       // Three API servers start at once.
     }, 180_000)
 
-  const answers = () =>
-    [...readFileSync(join(dir, 'client.log'), 'utf8').matchAll(/^(\d+) (\d+)\n/gm)].map(
-      ([, at, status]) => ({
-        at: Number(at),
-        isGood: status === '200',
-      }),
-    )
+  const logs = new Map(
+    addresses.map((address) => [address, new ClientLog(join(dir, `client-${address}.log`))]),
+  )
+  const answers = (address = addresses[0]!) => logs.get(address)!.read()
 
   /** Waits until the client has this node as its neighbor, and gets ten more answers in a row. */
   async function served({ mac }: { mac: string }) {
@@ -136,16 +139,32 @@ export async function openVipSite(
     answers,
     served,
     without: (node: { name: string }) => nodes.filter(({ name }) => name !== node.name),
-    startClient(token = '') {
-      const url = `${apiUrlOf(addresses[0]!)}/api/v1/namespaces/default`
-      const argv = [
-        process.execPath,
-        join(import.meta.dirname, 'vip-client.ts'),
-        url,
-        'ca.crt',
-        token,
-      ]
-      return new Daemon({ name: 'client', dir, netns: client, argv }).start(async () => true)
+    async startClient(token = '') {
+      for (const address of addresses) {
+        const url = `${apiUrlOf(address)}/api/v1/namespaces/default`
+        const argv = [
+          process.execPath,
+          join(import.meta.dirname, 'vip-client.ts'),
+          url,
+          'ca.crt',
+          token,
+        ]
+        await new Daemon({ name: `client-${address}`, dir, netns: client, argv }).start(
+          async () => true,
+        )
+      }
+    },
+    /** Waits until the client has made the requests of so many seconds. */
+    async askFor(seconds: number) {
+      const wanted = answers().length + (1_000 * seconds) / REQUEST_EVERY_MS
+      await until('the client has asked', () => answers().length >= wanted, { timeoutMs: 180_000 })
+    },
+    /** The failed requests of the family with the most, as a time. */
+    lostSince(since: number) {
+      const failed = addresses.map((to) =>
+        answers(to).filter(({ at, isGood }) => !isGood && at > since),
+      )
+      return REQUEST_EVERY_MS * Math.max(...failed.map(({ length }) => length))
     },
     /** The longest time without a good answer. */
     gapSince(since: number) {
@@ -174,6 +193,27 @@ export async function openVipSite(
 }
 
 export async function heldBy(netns: Netns, addresses: readonly string[]) {
-  const shown = await netns.exec(['ip', '-brief', 'address', 'show', 'eth0'])
+  const shown = await netns.exec(['ip', '-brief', 'address'])
   return addresses.filter((address) => shown.includes(` ${address}/`))
+}
+
+/** Parses each line once, so that a long drill does not become the load of the machine. */
+class ClientLog {
+  readonly #path: string
+  readonly #answers: { at: number; isGood: boolean }[] = []
+  #bytesRead = 0
+
+  constructor(path: string) {
+    this.#path = path
+  }
+
+  read() {
+    const bytes = readFileSync(this.#path)
+    for (const [, at, status] of bytes
+      .toString('utf8', this.#bytesRead)
+      .matchAll(/^(\d+) (\d+)\n/gm))
+      this.#answers.push({ at: Number(at), isGood: status === '200' })
+    this.#bytesRead = bytes.lastIndexOf('\n') + 1
+    return this.#answers
+  }
 }

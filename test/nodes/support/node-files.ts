@@ -18,7 +18,7 @@ export function nodeFiles(place: Pick<NodePlace, 'name' | 'podSubnets'>, proxyMo
   } as const
 }
 
-const CONTAINERD = `version = 2
+export const CONTAINERD = `version = 2
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "docker.io/library/${PAUSE_IMAGE}"
   disable_hugetlb_controller = true
@@ -48,13 +48,9 @@ const cni = (podSubnets: readonly string[]) => ({
   ],
 })
 
-const KUBELET = {
+export const KUBELET_IN_CONTAINER = {
   apiVersion: 'kubelet.config.k8s.io/v1beta1',
   kind: 'KubeletConfiguration',
-  // The API server of the tests has no certificate for the kubelets. They listen on the test's LAN only.
-  authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
-  authorization: { mode: 'AlwaysAllow' },
-  staticPodPath: '/etc/kubernetes/manifests',
   cgroupDriver: 'cgroupfs',
   containerRuntimeEndpoint: 'unix:///run/containerd/containerd.sock',
   failSwapOn: false,
@@ -71,6 +67,14 @@ const KUBELET = {
     'imagefs.available': '0%',
     'memory.available': '0%',
   },
+}
+
+const KUBELET = {
+  ...KUBELET_IN_CONTAINER,
+  // The API server of the tests has no certificate for the kubelets. They listen on the test's LAN only.
+  authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
+  authorization: { mode: 'AlwaysAllow' },
+  staticPodPath: '/etc/kubernetes/manifests',
 }
 
 export const kubeProxyConfig = (

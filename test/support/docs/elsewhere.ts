@@ -127,7 +127,7 @@ export const ELSEWHERE: readonly Elsewhere[] = [
   {
     lines: /^/,
     page: 'docs/control-plane.md',
-    test: 'test/nodes/vip.test.ts',
+    test: 'test/nodes/vip-kubeadm.test.ts',
     says: "const PAGE = 'docs/control-plane.md'",
   },
   {

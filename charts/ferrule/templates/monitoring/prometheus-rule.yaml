@@ -242,7 +242,7 @@ spec:
         - alert: FerruleGossipIncomplete
           expr: >-
             sum without (state) (ferrule_gossip_members{state=~"alive|suspect"}) <
-            scalar(count(up{namespace="{{ .Release.Namespace }}", job="speaker"} == 1))
+            scalar(count(up{namespace="{{ .Release.Namespace }}", job="speaker"} == 1)) unless ferrule_vip_healthy_bool
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -271,4 +271,20 @@ spec:
               {{`{{ $labels.pod }}`}} reports HandoverReady False. Open connections break when traffic moves to or
               from its node.
             runbook_url: docs/alerts.md#ferrulehandovernotready
+        - alert: FerruleVIPNoStandby
+          expr: min by (ip) (ferrule_vip_standbys and ferrule_vip_held_bool == 1) == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The address of the API server has no healthy standby
+            description: No other node with a ready API server could take {{`{{ $labels.ip }}`}} over.
+            runbook_url: docs/alerts.md#ferrulevipnostandby
+        - alert: FerruleVIPHolders
+          expr: sum by (ip) (ferrule_vip_held_bool) != 1
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: The address of the API server has no holder, or several
+            description: "{{`{{ $value }}`}} nodes hold {{`{{ $labels.ip }}`}}."
+            runbook_url: docs/alerts.md#ferrulevipholders
 {{- end }}
