@@ -21,6 +21,7 @@ const EXPIRY_MS = 1_000 * (VALID_SECONDS + 2)
 const GONE = ['EADDRNOTAVAIL', 'ENODEV', 'ENXIO', 'EACCES', 'ENOTSUP']
 
 type NamedLink = Pick<L2Link, 'name' | 'index'>
+type AddressLists = Readonly<Record<'wanted' | 'taken', readonly Address[]>>
 
 export class KernelAddresses implements Disposable {
   /** The kernel has confirmed these. */
@@ -56,19 +57,20 @@ export class KernelAddresses implements Disposable {
   }
 
   /** Only addresses that are `taken` by another machine lose their connections. Any other may be back in a moment. */
-  set({ wanted, taken }: Record<'wanted' | 'taken', readonly Address[]>, machine: Machine): void {
+  set({ wanted, taken }: AddressLists, machine: Machine, own: Address | undefined): void {
     const ended = withoutAddresses(taken, [...wanted, ...this.#reset])
     for (const address of ended) this.#resetConnections(address)
     for (const address of withoutAddresses(this.held, wanted)) this.#change(address, 0)
     // A client on this node may have connected again at once.
     for (const address of ended) resetConnectionsAt(address)
     const present = addressesByInterface(machine).get(this.#link.name) ?? []
+    const beforeOwn = own?.family === 4 ? present.slice(0, present.indexOf(own.text)) : []
     const isDue = performance.now() >= this.#renewAt
     if (isDue) this.#renewAt = performance.now() + RENEW_MS
     this.held = wanted.filter((address) => {
       this.#reset.delete(address)
       // Other programs take the first IPv4 address for the node's own. A new one comes last; with IPv6, it comes first.
-      const isFirst = address.family === 4 && present[0] === address.text
+      const isFirst = beforeOwn.includes(address.text)
       if (isFirst) this.#change(address, 0)
       const isInPlace = !isFirst && !isDue && present.includes(address.text)
       return isInPlace || this.#change(address, VALID_SECONDS)

@@ -47,9 +47,8 @@ export function findVipPlace(
   const place = best.find((at) => at.interface === current) ?? best[0]!
   if (isBorderOf(place.subnet, first))
     return `--address: ${first.text} is the network or broadcast address of ${place.subnet.text}`
-  const served = addresses.filter((to) =>
-    fitting(to).some((at) => at.interface === place.interface),
-  )
+  const isThere = (at: OwnAddress): boolean => at.interface === place.interface
+  const served = addresses.filter((address) => fitting(address).some(isThere))
   const [missing] = withoutAddresses(addresses, served)
   if (!missing) return { ...place, served }
   return { ...place, served, why: `${place.interface} has no subnet with ${missing.text}` }

@@ -6,10 +6,11 @@ import { openVipMetrics, type VipFigures } from '../metrics/record-vip.ts'
 import type { Address } from '../net/address.ts'
 import type { Log } from '../program/log.ts'
 import { textTable } from '../program/table.ts'
-import { isHealthyMember, VIP_REASONS, type VipDecision, type VipMember } from './election.ts'
+import { isHealthyMember, VIP_REASONS, type VipDecision } from './election.ts'
 import type { VipFlags } from './flags.ts'
 import type { VipGossip, VipRing } from './gossip.ts'
 import type { ApiCheck, ApiHealth } from './health.ts'
+import type { KernelAddresses } from './kernel-addresses.ts'
 import type { VipPlace } from './place.ts'
 
 export interface VipState extends Pick<VipDecision, 'because' | 'self'>, VipRing {
@@ -19,10 +20,11 @@ export interface VipState extends Pick<VipDecision, 'because' | 'self'>, VipRing
   readonly link: L2Link | undefined
 }
 
-interface ReportedParts {
+export interface VipParts {
   readonly flags: VipFlags
   readonly gossip: VipGossip
   readonly layer2: Layer2
+  readonly kernel: KernelAddresses
   readonly log: Log
 }
 
@@ -30,7 +32,7 @@ interface ReportedParts {
 const STALE_MS = 3_000
 
 export class VipReport {
-  readonly #parts: ReportedParts
+  readonly #parts: VipParts
   readonly #checks = { passed: 0, failed: 0, refused: 0 }
   /** The last line about each subject. */
   readonly #logged = new Map<string, string>()
@@ -38,7 +40,7 @@ export class VipReport {
   #state: VipState | undefined
   #notedAt = 0
 
-  constructor(parts: ReportedParts) {
+  constructor(parts: VipParts) {
     this.#parts = parts
   }
 
@@ -56,12 +58,8 @@ export class VipReport {
     if (health.level === 'ready')
       this.#logChange('health', 'info', { event: 'apiHealthy', url }, 'the API server is healthy')
     else if (why && health.checks.length > 1) {
-      this.#logChange(
-        'health',
-        'warn',
-        { event: 'apiUnhealthy', url },
-        `the API server is not healthy: ${why}`,
-      )
+      const message = `the API server is not healthy: ${why}`
+      this.#logChange('health', 'warn', { event: 'apiUnhealthy', url }, message)
     }
     // The first checks are under way.
     if (!this.#logged.has('health')) return
@@ -70,12 +68,8 @@ export class VipReport {
     this.#logChange('address', isWell ? 'info' : 'warn', { event: reason, held, holders }, message)
     if (strangers.length === 0) return
     const fields = { event: 'otherAddress', members: strangers.map(({ name }) => name) }
-    this.#logChange(
-      'strangers',
-      'warn',
-      fields,
-      'members with another --address take no part in the election',
-    )
+    const warning = 'members with another --address take no part in the election'
+    this.#logChange('strangers', 'warn', fields, warning)
   }
 
   /** Undefined without a port. */
@@ -89,33 +83,26 @@ export class VipReport {
           ? answer(this.#state)
           : { status: 503, text: 'the election does not run\n' },
     })
-    const printStatus = (state: VipState): string =>
-      `${JSON.stringify(this.#statusOf(state), null, 2)}\n`
+    const metrics = async () => ({ type: registry.contentType, text: await registry.metrics() })
+    const json = (state: VipState): string => `${JSON.stringify(this.#statusOf(state), null, 2)}\n`
     const routes = new Map<string, HttpRoute>([
       ['/livez', { ...ifFresh(() => ({ text: 'ok\n' })), isOpen: true }],
+      ['/metrics', ifFresh(metrics)],
       ['/status', ifFresh((state) => ({ text: this.#print(state) }))],
-      [
-        '/metrics',
-        ifFresh(async () => ({ type: registry.contentType, text: await registry.metrics() })),
-      ],
-      [
-        '/status.json',
-        ifFresh((state) => ({ type: 'application/json', text: printStatus(state) })),
-      ],
+      ['/status.json', ifFresh((state) => ({ type: 'application/json', text: json(state) }))],
     ])
     const onError = (error: unknown): void => log.error({ error }, 'a page failed')
     return await openServer({ host: flags.metricsHost, port: flags.metricsPort, routes, onError })
   }
 
   #statusOf({ because, self, others, health, held, place, link }: VipState) {
-    const { layer2 } = this.#parts
     const all = [self, ...others]
+    const conflicts = this.#parts.layer2.conflicts().slice(0, 4)
     const details = [
-      self.lacks.length > 0 && link?.why ? `${link.name}: ${link.why}` : place.why,
-      ...layer2
-        .conflicts()
-        .slice(0, 4)
-        .map(({ address, mac }) => `${mac} answers for ${address}`),
+      self.lacks.length > 0 && link?.why && `${link.name}: ${link.why}`,
+      // An interface without a carrier shows no subnet either.
+      link?.arp !== false && place.why,
+      ...conflicts.map(({ address, mac }) => `${mac} answers for ${address}`),
     ]
     return {
       member: self.name,
@@ -170,12 +157,10 @@ export class VipReport {
 }
 
 function countStandbys({ self, others }: VipState, { text, family }: Address): number {
-  const serves = ({ addresses, lacks }: VipMember): boolean =>
-    addresses.some((address) => address.text === text) && !lacks.includes(family)
-  const standbys = [self, ...others].filter(
-    ({ isHolder, server }) => !isHolder && server === 'ready',
-  )
-  return standbys.filter(serves).length
+  return [self, ...others]
+    .filter(({ addresses }) => addresses.some((address) => address.text === text))
+    .filter(({ server, lacks }) => server === 'ready' && !lacks.includes(family))
+    .filter(({ isHolder }) => !isHolder).length
 }
 
 /** The lines of the gossip and of layer 2 name speakers and their Secret, which would send a reader to the wrong Pod. */

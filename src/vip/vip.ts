@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import type { L2Link, Layer2 } from '../l2/layer2.ts'
+import type { L2Link } from '../l2/layer2.ts'
 import { openL2 } from '../l2/responder.ts'
 import { withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
@@ -18,7 +18,7 @@ import { VipGossip } from './gossip.ts'
 import { ApiChecker, type ApiHealth, stepApiHealth, UNCHECKED } from './health.ts'
 import { KernelAddresses } from './kernel-addresses.ts'
 import { findVipPlace, type VipPlace } from './place.ts'
-import { logForMembers, VipReport, type VipState } from './report.ts'
+import { logForMembers, type VipParts, VipReport, type VipState } from './report.ts'
 
 const CHECK_EVERY_MS = 500
 /** Two holders without gossip between them notice each other at each refresh. */
@@ -55,8 +55,8 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
   layer2.on('error', (error) => stop.abort(error))
   await layer2.start()
   using kernel = new KernelAddresses(log)
-  const driver = new VipDriver({ flags, gossip, layer2, kernel })
-  const report = new VipReport({ flags, gossip, layer2, log })
+  const driver = new VipDriver({ flags, gossip, layer2, kernel, log })
+  const report = new VipReport({ flags, gossip, layer2, kernel, log })
   await using _server = await report.serve()
   layer2.on('change', onChange)
   for (const event of ['back', 'split'] as const) layer2.on(event, () => gossip.members?.hurry())
@@ -91,13 +91,6 @@ async function readKey(path: string): Promise<Uint8Array> {
   )
 }
 
-interface VipParts {
-  readonly flags: VipFlags
-  readonly gossip: VipGossip
-  readonly layer2: Layer2
-  readonly kernel: KernelAddresses
-}
-
 class VipDriver {
   readonly #parts: VipParts
   readonly #election = new VipElection()
@@ -115,21 +108,19 @@ class VipDriver {
     isStopping: boolean,
   ): Promise<VipState> {
     const { flags, gossip, layer2, kernel } = this.#parts
-    const machine = readMachine()
+    const [addresses, machine] = [flags.address, readMachine()]
     const { place, link } = await this.#followNetwork(machine)
-    const able = flags.address.filter(
-      (at) => link && answersFor(link, at.family, { isSteady: false }),
-    )
+    const able = addresses.filter((at) => link && answersFor(link, at.family, { isSteady: false }))
     const served = able.filter((at) => gossip.own && place.served.includes(at))
     const isHolder = answered.length > 0
     // A standby withdraws at its first failure, so that the holder does not hand over to a server with the same failure.
     const isInDoubt = !isHolder && health.level === 'ready' && health.checks[0].level !== 'ready'
     const facts = {
       name: gossip.own?.text ?? '',
-      addresses: flags.address,
+      addresses,
       mac: link?.mac ?? '',
       server: isInDoubt ? 'answering' : health.level,
-      lacks: withoutAddresses(flags.address, served).map(({ family }) => family),
+      lacks: withoutAddresses(addresses, served).map(({ family }) => family),
       isHolder,
       isLinkDown: link !== undefined && able.length === 0,
       isStopping,
@@ -139,14 +130,12 @@ class VipDriver {
     const { because, self, claim, awaitsSuccessor } = decision
     // On a named interface, IPv6 can work without an address of the node: the default route is link-local.
     const usable = able.filter((at) => served.includes(at) || (flags.interface && at.family === 6))
-    const taken = flags.address.filter(
-      ({ text }) =>
-        ring.others.some((other) => other.isHolder) ||
-        layer2.conflicts().some(({ address, isSilent }) => isSilent && address === text),
-    )
+    const yielded = layer2.conflicts().flatMap(({ address, isSilent }) => (isSilent ? address : []))
+    const hasOtherHolder = ring.others.some((other) => other.isHolder)
+    const taken = addresses.filter(({ text }) => hasOtherHolder || yielded.includes(text))
     const kept = awaitsSuccessor ? withoutAddresses(kernel.held, taken) : []
     const wanted = usable.filter((at) => kept.includes(at) || (claim && answered.includes(at.text)))
-    kernel.set({ wanted, taken }, machine)
+    kernel.set({ wanted, taken }, machine, place.own)
     const claimed = claim ? usable.map((address) => ({ address, interfaces: [], ...claim })) : []
     await layer2.apply(claimed, { allNodesAlive: ring.others.length > 0, hasOtherCandidates: true })
     if (decision.hasNewFollower) layer2.announceAgain()

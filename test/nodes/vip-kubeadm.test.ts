@@ -90,9 +90,11 @@ test('kubeadm builds a cluster behind the address', { skip }, async (t) => {
   })
 
   step('no kubelet, API server or etcd takes the address for its own', async () => {
-    const shown = await first.run('kubectl get nodes,pods,endpointslices -A -o yaml')
-    for (const { name } of nodes)
-      assert.ok(shown.includes(`--advertise-address=${addressesOf(name).v4}`))
+    const shown = await patiently(async () => {
+      const all = await first.run('kubectl get nodes,pods,endpointslices -A -o yaml')
+      assert.equal(all.match(/--advertise-(?:address|client-urls)=/g)?.length, 2 * nodes.length)
+      return all
+    })
     assert.doesNotMatch(shown, /192\.0\.2\.10\b|2001:db8:2::10\b/)
   })
 

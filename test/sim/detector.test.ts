@@ -11,7 +11,11 @@ const IS_LONG = process.env.SIM === 'all'
 const GIVE_UP_MS = 120_000
 
 /** The victim's machine dies. Returns when the first and the last of the others removed it. */
-function detectionMs(cluster: Cluster, victim: SimMember): { first: number; last: number } {
+function detectionMs(
+  cluster: Cluster,
+  victim: SimMember,
+  harm = () => cluster.powerOff(victim),
+): { first: number; last: number } {
   const from = cluster.clock.now
   const others = cluster.up.filter((member) => member !== victim)
   const sees = ({ ring }: SimMember) => {
@@ -20,7 +24,7 @@ function detectionMs(cluster: Cluster, victim: SimMember): { first: number; last
   }
   const unaware = () => others.filter(sees).length
   let first = Number.POSITIVE_INFINITY
-  cluster.powerOff(victim)
+  harm()
   while (unaware() > 0) {
     cluster.clock.runUntil(cluster.clock.now + 5)
     if (unaware() < others.length) first = Math.min(first, cluster.clock.now - from)
@@ -180,6 +184,18 @@ test('members that go on watching accuse none that rests, and tell it of a death
       assert.ok(last >= 550 && last <= 1_100, `seed ${seed}: ${last} ms`)
     })
     assert.equal(accusers.length, 1, `seed ${seed}`)
+  }
+})
+
+test('with a fixed patience, the pings of a deaf member do not keep it alive', () => {
+  for (let seed = 1; seed <= HARMED_SEEDS; seed++) {
+    const timing = { ...LAN_TIMING, hasFixedPatience: true } as const
+    const cluster = settledCluster({ seed, size: 3, lagMs: 5, timing })
+    const victim = cluster.random.oneOf(cluster.members)
+    const { last } = detectionMs(cluster, victim, () => {
+      cluster.network.deaf = victim.index
+    })
+    assert.ok(last <= 1_000, `seed ${seed}: ${last} ms`)
   }
 })
 

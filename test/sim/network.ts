@@ -24,6 +24,8 @@ export class Network {
   readonly #clock: Clock
   readonly #random: Random
   /** The indexes of the members on the other side of a cut. */
+  /** This member sends, but receives nothing. */
+  deaf: number | undefined
   #farSide: ReadonlySet<number> = new Set()
   /** By the index of a member: the part of all packets that its own link loses, in both directions. */
   readonly #lossAt = new Map<number, number>()
@@ -78,6 +80,7 @@ export class Network {
   }
 
   #isCut(from: number, to: number): boolean {
+    if (to === this.deaf) return true
     return this.#farSide.size > 0 && this.#farSide.has(from) !== this.#farSide.has(to)
   }
 

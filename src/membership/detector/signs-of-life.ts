@@ -90,6 +90,7 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
 export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number): boolean {
   const watched = watchedAt(ring, from)
   if (!watched) return false
+  if (ring.timing.hasFixedPatience) return true
   watched.calledAt = now
   const pingMs = fastPingMs(ring.timing)
   // After a longer silence this member has sent pings as well, and their acks tell more.

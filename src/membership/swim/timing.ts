@@ -4,7 +4,10 @@
 
 /** Named as in memberlist's Config. */
 export interface GossipTiming {
-  /** For a ring in which a false death moves nothing. Then earlier silences and refuted deaths do not slow the fast detector. */
+  /**
+   * For a ring in which a false death moves nothing. Then earlier silences and refuted deaths do not slow the fast detector,
+   * and a ping is no sign of life, because a deaf member sends them, too.
+   */
   readonly hasFixedPatience?: true
   readonly probeIntervalMs: number
   readonly probeTimeoutMs: number

@@ -7,9 +7,7 @@ const SETTINGS =
   "set the kubelet's --node-ip for each family, and let the network plugin use the InternalIP (docs/control-plane.md)"
 const OF_PLUGIN = /^projectcalico\.org\/IPv[46]Address$|\/public-ip(?:v6)?$/
 
-export function remarksOnApiAddress(
-  world: Pick<World, 'nodes' | 'namespace' | 'apiAddresses'>,
-): Problem[] {
+export function remarksOnApiAddress(world: Omit<World, 'slices'>): Problem[] {
   const { nodes, namespace, apiAddresses = [] } = world
   return apiAddresses.flatMap((text): Problem[] => {
     const taken = [...nodes.values()].flatMap((node) => {

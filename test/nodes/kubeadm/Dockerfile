@@ -9,5 +9,5 @@ RUN sh /build/install conntrack containerd curl etcd-server iproute2 iptables mo
 COPY test/nodes/kubeadm/kubelet.service /etc/systemd/system/
 # etcd runs in a Pod. The other units would change the machine that runs the tests.
 RUN systemctl mask etcd getty.target systemd-binfmt systemd-modules-load systemd-sysctl && systemctl enable kubelet
-COPY test/nodes/kubeadm/start /usr/local/bin/start
+COPY test/nodes/kubeadm/start test/nodes/kubeadm/etcd /usr/local/bin/
 ENTRYPOINT ["/usr/local/bin/start"]
