@@ -17,14 +17,14 @@ const ID = { at: 20, bytes: 48, localAt: 4 }
 /** The API server accepts IPv4 on an IPv6 socket, as `::ffff:192.0.2.10`. */
 const MAPPED = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]
 
-/** The peers get a reset only while the kernel still has the address. False without CONFIG_INET_DIAG_DESTROY. */
-export function resetConnectionsAt(address: Address): boolean {
+/** The peers get a reset only while the kernel still has the address. Throws if the kernel or SELinux does not allow it. */
+export function resetConnectionsAt(address: Address): void {
   const local = [...bytesOf(address)]
-  if (address.family === 6) return reset(AF_INET6, local)
-  return reset(AF_INET, local) && reset(AF_INET6, [...MAPPED, ...local])
+  if (address.family === 4) reset(AF_INET, local)
+  reset(AF_INET6, address.family === 4 ? [...MAPPED, ...local] : local)
 }
 
-function reset(family: number, local: readonly number[]): boolean {
+function reset(family: number, local: readonly number[]): void {
   const send = (header: typeof LIST, id: Uint8Array): Generator<Uint8Array> => {
     const body = Uint8Array.of(family, IPPROTO_TCP, 0, 0, ...OPEN_STATES, ...id)
     return readDump(encodeRequest(header, body), 'sockets')
@@ -33,8 +33,8 @@ function reset(family: number, local: readonly number[]): boolean {
     .flatMap(netlinkMessagesIn)
     .map((message) => Uint8Array.from(message.subarray(ID.at, ID.at + ID.bytes)))
     .filter((id) => local.every((byte, at) => id[ID.localAt + at] === byte))
+  const answers = [...ids].flatMap((id) => [...send(DESTROY, id).flatMap(decodeRoute)])
   // Other errors say that the connection has ended meanwhile.
-  return ![...ids]
-    .flatMap((id) => [...send(DESTROY, id).flatMap(decodeRoute)])
-    .some((answer) => answer.kind === 'error' && answer.errno === constants.errno.EOPNOTSUPP)
+  if (answers.some((answer) => 'errno' in answer && answer.errno === constants.errno.EOPNOTSUPP))
+    throw new Error('the kernel lacks CONFIG_INET_DIAG_DESTROY')
 }

@@ -155,8 +155,7 @@ export class VipElection {
   }
 }
 
-const hasLink = ({ lacks, addresses }: OwnVipFacts | VipMember): boolean =>
-  lacks.length < addresses.length
+const hasLink = (own: OwnVipFacts | VipMember): boolean => own.lacks.length < own.addresses.length
 const canServe = (member: VipMember): boolean => hasLink(member) && member.server !== 'dead'
 export const isHealthyMember = (member: VipMember): boolean =>
   hasLink(member) && member.server === 'ready'

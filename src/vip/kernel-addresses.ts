@@ -62,7 +62,7 @@ export class KernelAddresses implements Disposable {
     for (const address of ended) this.#resetConnections(address)
     for (const address of withoutAddresses(this.held, wanted)) this.#change(address, 0)
     // A client on this node may have connected again at once.
-    for (const address of ended) resetConnectionsAt(address)
+    for (const address of ended) this.#resetConnections(address)
     const present = addressesByInterface(machine).get(this.#link.name) ?? []
     const beforeOwn = own?.family === 4 ? present.slice(0, present.indexOf(own.text)) : []
     const isDue = performance.now() >= this.#renewAt
@@ -84,9 +84,11 @@ export class KernelAddresses implements Disposable {
 
   #resetConnections(address: Address): void {
     this.#reset.add(address)
-    if (resetConnectionsAt(address)) return
-    const message = `this node's own connections to ${address.text} hang: the kernel lacks CONFIG_INET_DIAG_DESTROY`
-    this.#log.warn({ event: 'connectionsHang' }, message)
+    try {
+      resetConnectionsAt(address)
+    } catch (error) {
+      this.#log.warn({ event: 'notReset', error }, `old connections to ${address.text} may hang`)
+    }
   }
 
   #change(address: Address, validSeconds: number): boolean {

@@ -13,7 +13,7 @@ export interface VipPlace extends Partial<OwnAddress> {
   /** The node has a network for these addresses on the interface. */
   readonly served: readonly Address[]
   /** The reason why an address is missing there. */
-  readonly why?: string
+  readonly why: string | undefined
 }
 
 /**
@@ -44,14 +44,13 @@ export function findVipPlace(
     const why = `--address: fits the subnets of ${names.join(' and ')}; name one in --interface`
     return { served: [], why }
   }
-  const place = best.find((at) => at.interface === current) ?? best[0]!
+  const name = names.includes(current) ? current : names[0]
+  const place = best.find((at) => at.interface === name)!
   if (isBorderOf(place.subnet, first))
     return `--address: ${first.text} is the network or broadcast address of ${place.subnet.text}`
-  const isThere = (at: OwnAddress): boolean => at.interface === place.interface
-  const served = addresses.filter((address) => fitting(address).some(isThere))
+  const served = addresses.filter((address) => fitting(address).some((at) => at.interface === name))
   const [missing] = withoutAddresses(addresses, served)
-  if (!missing) return { ...place, served }
-  return { ...place, served, why: `${place.interface} has no subnet with ${missing.text}` }
+  return { ...place, served, why: missing && `${name} has no subnet with ${missing.text}` }
 }
 
 const whyMissing = ({ text, family }: Address, named: string): string =>
