@@ -66,7 +66,7 @@ export interface VipDecision {
 }
 
 /** Two more checks. All members lose etcd or get a prefix together, but do not notice it at the same moment. */
-const PATIENCE_MS = 900
+const PATIENCE_MS = 750
 /** A successor needs a tenth of this. */
 const SUCCESSOR_MS = 2_000
 /** Covers the lifetime of the address in the kernel of a holder that has crashed. */
