@@ -83,15 +83,15 @@ async function costOf(fault: VipFault, site: VipSite) {
   await site.served(holder).catch(site.withLogs)
   const since = Date.now()
   const repair = await fault(site, holder)
-  await site.askFor(8)
+  await site.askFor(7)
   await repair()
-  await site.askFor(6)
+  await site.askFor(5)
   const cost = site.lostSince(since)
   // keepalived 2.2 takes a port that leaves its bridge for deleted, and the next faults would find no standby.
   if (fault === VIP_FAULTS['the addresses move to a bridge']) {
     await holder.vip.kill('SIGTERM')
     await holder.vip.start()
-    await site.askFor(6)
+    await site.askFor(3)
   }
   return cost
 }
@@ -102,7 +102,6 @@ test(`no kind of fault costs more than with keepalived (SEED=${SEED})`, { skip }
   const sites = [ferrule, keepalived]
   useKeepalived(keepalived)
   await Promise.all(sites.map(start))
-  await ferrule.settled()
   const random = seededRandom(SEED)
   const kinds = Object.entries(VIP_FAULTS)
   const drawn = [...kinds, ...kinds]
@@ -110,6 +109,7 @@ test(`no kind of fault costs more than with keepalived (SEED=${SEED})`, { skip }
   const results = []
   while (drawn.length > 0) {
     const [kind, fault] = drawn.splice(random.whole(0, drawn.length - 1), 1)[0]!
+    await ferrule.settled().catch(ferrule.withLogs)
     // Each fault comes at another moment between two checks.
     await ferrule.askFor(random.next())
     results.push({ kind, costs: await Promise.all(sites.map((site) => costOf(fault, site))) })

@@ -94,8 +94,8 @@ export const VIP_FAULTS = {
       'link add br1 up type bridge',
       'link set eth0 master br1',
       ...own.map((at) => `address del ${at} dev eth0`),
+      ...own.map((at) => `address add ${at} dev br1`),
     )
-    await netns.addAddresses('br1', own)
     return async () => {
       await netns.ip('link del br1')
       await netns.addAddresses('eth0', own)
