@@ -8,7 +8,7 @@ import { bytesOf } from '../l2/table.ts'
 import { decodeRoute, encodeHostAddress } from '../l2/wire/rtnetlink.ts'
 import { type Address, withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
-import { addressesByInterface, interfacesWith, type Machine } from '../net/machine.ts'
+import { addressesByInterface, interfacesWith } from '../net/machine.ts'
 import type { Log } from '../program/log.ts'
 import { resetConnectionsAt } from './connections.ts'
 
@@ -21,7 +21,6 @@ const EXPIRY_MS = 1_000 * (VALID_SECONDS + 2)
 const GONE = ['EADDRNOTAVAIL', 'ENODEV', 'ENXIO', 'EACCES', 'ENOTSUP']
 
 type NamedLink = Pick<L2Link, 'name' | 'index'>
-type AddressLists = Readonly<Record<'wanted' | 'taken', readonly Address[]>>
 
 export class KernelAddresses implements Disposable {
   /** The kernel has confirmed these. */
@@ -57,13 +56,13 @@ export class KernelAddresses implements Disposable {
   }
 
   /** Only addresses that are `taken` by another machine lose their connections. Any other may be back in a moment. */
-  set({ wanted, taken }: AddressLists, machine: Machine, own: Address | undefined): void {
+  set({ wanted, taken }: Record<'wanted' | 'taken', readonly Address[]>, own?: Address): void {
     const ended = withoutAddresses(taken, [...wanted, ...this.#reset])
     for (const address of ended) this.#resetConnections(address)
     for (const address of withoutAddresses(this.held, wanted)) this.#change(address, 0)
     // A client on this node may have connected again at once.
     for (const address of ended) this.#resetConnections(address)
-    const present = addressesByInterface(machine).get(this.#link.name) ?? []
+    const present = addressesByInterface(readMachine()).get(this.#link.name) ?? []
     const beforeOwn = own?.family === 4 ? present.slice(0, present.indexOf(own.text)) : []
     const isDue = performance.now() >= this.#renewAt
     if (isDue) this.#renewAt = performance.now() + RENEW_MS

@@ -3,11 +3,10 @@
 import { hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import type { L2Link } from '../l2/layer2.ts'
+import { setTimeout as delay } from 'node:timers/promises'
 import { openL2 } from '../l2/responder.ts'
 import { withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
-import type { Machine } from '../net/machine.ts'
 import type { Log } from '../program/log.ts'
 import { answersFor } from '../reconciler/speaker/election/unable-links.ts'
 import { Loop } from '../tasks/loop.ts'
@@ -17,22 +16,22 @@ import type { VipFlags } from './flags.ts'
 import { VipGossip } from './gossip.ts'
 import { ApiChecker, type ApiHealth, stepApiHealth, UNCHECKED } from './health.ts'
 import { KernelAddresses } from './kernel-addresses.ts'
-import { findVipPlace, type VipPlace } from './place.ts'
+import { findVipPlace } from './place.ts'
 import { logForMembers, type VipParts, VipReport, type VipState } from './report.ts'
 
 const CHECK_EVERY_MS = 500
 /** Two holders without gossip between them notice each other at each refresh. */
 const REFRESH_EVERY_MS = 3_000
+/** A new bridge or address takes several steps. Meanwhile the kernel serves, so a member waits for the last one. */
+const SETTLING = { ms: 100, waitsMax: 5 }
 const KEY_BYTES = { min: 16, max: 4096 }
 
 export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Promise<void> {
   const secret = await readKey(flags.keyFile)
   const stop = new AbortController()
-  let health = UNCHECKED
-  let answered: readonly string[] = []
   const loop = new Loop({
     async pass() {
-      report.note(await driver.pass(health, answered, signal.aborted))
+      report.note(await driver.pass(signal.aborted))
       if (signal.aborted && kernel.held.length === 0) stop.abort()
     },
     onFailure: ({ error }) => stop.abort(error),
@@ -48,15 +47,15 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
     skipsProbe: flags.l2SkipProbe,
     log: logForMembers(log),
     onAnswered: (addresses) => {
-      answered = addresses
+      driver.answered = addresses
       onChange()
     },
   })
   layer2.on('error', (error) => stop.abort(error))
-  await layer2.start()
   using kernel = new KernelAddresses(log)
   const driver = new VipDriver({ flags, gossip, layer2, kernel, log })
   const report = new VipReport({ flags, gossip, layer2, kernel, log })
+  await layer2.start()
   await using _server = await report.serve()
   layer2.on('change', onChange)
   for (const event of ['back', 'split'] as const) layer2.on(event, () => gossip.members?.hurry())
@@ -65,9 +64,9 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
   using _checks = repeatEvery(CHECK_EVERY_MS, async () => {
     onChange()
     const check = await checker.check()
-    health = stepApiHealth(health, check)
+    driver.health = stepApiHealth(driver.health, check)
     report.count(check)
-    if (health.checks.some(({ why }) => why)) onChange()
+    if (driver.health.checks.some(({ why }) => why)) onChange()
   })
   await loop.run()
   if (!signal.aborted) throw stop.signal.reason
@@ -92,24 +91,25 @@ async function readKey(path: string): Promise<Uint8Array> {
 }
 
 class VipDriver {
+  health: ApiHealth = UNCHECKED
+  /** Layer 2 has found these addresses free, and answers for them. */
+  answered: readonly string[] = []
   readonly #parts: VipParts
   readonly #election = new VipElection()
   /** Stays while the node has no network. */
   #interface = ''
+  #network = ''
 
   constructor(parts: VipParts) {
     this.#parts = parts
   }
 
-  /** Layer 2 has found the addresses in `answered` free, and answers for them. */
-  async pass(
-    health: ApiHealth,
-    answered: readonly string[],
-    isStopping: boolean,
-  ): Promise<VipState> {
+  async pass(isStopping: boolean): Promise<VipState> {
     const { flags, gossip, layer2, kernel } = this.#parts
-    const [addresses, machine] = [flags.address, readMachine()]
-    const { place, link } = await this.#followNetwork(machine)
+    const { place, link } = await this.#settledNetwork()
+    if (link) await kernel.moveTo(link, flags.address)
+    if (place.own) await gossip.bind(place.own)
+    const [{ health, answered }, addresses] = [this, flags.address]
     const able = addresses.filter((at) => link && answersFor(link, at.family, { isSteady: false }))
     const served = able.filter((at) => gossip.own && place.served.includes(at))
     const isHolder = answered.length > 0
@@ -135,7 +135,7 @@ class VipDriver {
     const taken = addresses.filter(({ text }) => hasOtherHolder || yielded.includes(text))
     const kept = awaitsSuccessor ? withoutAddresses(kernel.held, taken) : []
     const wanted = usable.filter((at) => kept.includes(at) || (claim && answered.includes(at.text)))
-    kernel.set({ wanted, taken }, machine, place.own)
+    kernel.set({ wanted, taken }, place.own)
     const claimed = claim ? usable.map((address) => ({ address, interfaces: [], ...claim })) : []
     await layer2.apply(claimed, { allNodesAlive: ring.others.length > 0, hasOtherCandidates: true })
     if (decision.hasNewFollower) layer2.announceAgain()
@@ -144,18 +144,18 @@ class VipDriver {
   }
 
   /** Chooses the interface and the node's own address as a fresh start would. */
-  async #followNetwork(machine: Machine): Promise<{ place: VipPlace; link: L2Link | undefined }> {
-    const { flags, gossip, layer2, kernel } = this.#parts
+  async #settledNetwork(waits = 0): Promise<Pick<VipState, 'place' | 'link'>> {
+    const { flags, layer2 } = this.#parts
     const current = layer2.links().find(({ lan }) => lan)?.name ?? ''
-    const place = findVipPlace(machine, flags.address, { named: flags.interface, current })
+    const place = findVipPlace(readMachine(), flags.address, { named: flags.interface, current })
     if (typeof place === 'string') throw new Error(place)
-    if (place.interface && place.interface !== this.#interface) {
-      this.#interface = place.interface
-      layer2.exclude(allBut(place.interface))
-    }
+    this.#interface = place.interface ?? this.#interface
     const link = layer2.links().find(({ name }) => name === this.#interface)
-    if (link) await kernel.moveTo(link, flags.address)
-    if (place.own) await gossip.bind(place.own)
-    return { place, link }
+    const network = [place.interface, place.own?.text, link?.why].join()
+    if (network === this.#network || waits === SETTLING.waitsMax) return { place, link }
+    this.#network = network
+    layer2.exclude(allBut(this.#interface))
+    await delay(SETTLING.ms)
+    return await this.#settledNetwork(waits + 1)
   }
 }

@@ -84,16 +84,16 @@ async function costOf(fault: VipFault, site: VipSite) {
   const since = Date.now()
   const repair = await fault(site, holder)
   await site.askFor(7)
+  const beforeRepair = site.lostSince(since)
   await repair()
-  await site.askFor(5)
-  const cost = site.lostSince(since)
-  // keepalived 2.2 takes a port that leaves its bridge for deleted, and the next faults would find no standby.
-  if (fault === VIP_FAULTS['the addresses move to a bridge']) {
+  // The way back from a bridge only cleans up. keepalived 2.2 then takes the port for deleted, and needs a restart.
+  const isCleanUp = fault === VIP_FAULTS['the addresses move to a bridge']
+  if (isCleanUp) {
     await holder.vip.kill('SIGTERM')
     await holder.vip.start()
-    await site.askFor(3)
   }
-  return cost
+  await site.askFor(5)
+  return isCleanUp ? beforeRepair : site.lostSince(since)
 }
 
 test(`no kind of fault costs more than with keepalived (SEED=${SEED})`, { skip }, async (t) => {
