@@ -24,7 +24,7 @@ import { CHECKOUTS } from './support/metallb-checkout.ts'
 import { none } from './support/offenders.ts'
 import { find, ROOT, read } from './support/source.ts'
 
-const LANGUAGES = ['yaml', 'console', 'frr', 'bird', 'cisco', 'vyos', 'text']
+const LANGUAGES = ['yaml', 'console', 'frr', 'bird', 'cisco', 'vyos', 'ini', 'text']
 const ALL = pages()
 /** The pages call the reader's own folder DIR. These tests run the commands with the folder of the demo. */
 const NAMES: Names = [[/\bDIR\b/g, 'manifests/samples/demo']]
