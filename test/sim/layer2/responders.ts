@@ -17,7 +17,8 @@ export interface NodeFacts extends Partial<WorkerSettings> {
 
 export class LanNode extends Host {
   rank: number | undefined
-  kernelMacs: readonly string[] = []
+  /** Only a member of `ferrule vip` has them. */
+  kernelMacs: readonly string[] | undefined
   /** The conflicts that users of this node see. */
   readonly news: string[] = []
   readonly conflicts: L2Conflict[] = []
@@ -41,7 +42,8 @@ export class LanNode extends Host {
   /** The node's election says that it owns these addresses. */
   own(texts: readonly string[], lastOwner: LastOwner = 'living'): void {
     const rank = this.rank === undefined ? undefined : new Uint8Array(RANK_BYTES).fill(this.rank, 6)
-    const fields = { interfaces: [], slot: 0, rank, lastOwner, kernelMacs: this.kernelMacs }
+    const { kernelMacs } = this
+    const fields = { interfaces: [], slot: 0, rank, lastOwner, ...(kernelMacs && { kernelMacs }) }
     const put = texts.map((text) => ({ address: address(text), ...fields }))
     this.#order({ kind: 'change', generation: 1, put, removed: [] })
   }
