@@ -15,8 +15,8 @@ export interface AddressEntry {
   readonly slot: number
   /** When this node began to answer for the address, on the clock of the caller. */
   readonly sinceMs: number
-  /** These three are as in `L2Address`. */
-  readonly rank: Uint8Array | undefined
+  /** These four are as in `L2Address`. */
+  readonly rank?: Uint8Array | undefined
   readonly lastOwner: LastOwner
   readonly kernelMacs?: readonly string[] | undefined
   readonly isAlone?: boolean | undefined
@@ -47,16 +47,11 @@ export interface LanRoute {
   readonly link: AnsweringLink
 }
 
-export interface AddressEntryFields {
-  readonly address: Address
+export interface AddressEntryFields
+  extends Omit<AddressEntry, 'bytes' | 'interfaces' | 'lastOwner'> {
   /** Empty: all interfaces. */
   readonly interfaces: readonly string[]
-  readonly slot: number
-  readonly sinceMs: number
-  readonly rank?: Uint8Array | undefined
   readonly lastOwner?: LastOwner | undefined
-  readonly kernelMacs?: readonly string[] | undefined
-  readonly isAlone?: boolean | undefined
 }
 
 export function addressEntryOf(fields: AddressEntryFields): AddressEntry {

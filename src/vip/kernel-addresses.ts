@@ -8,9 +8,10 @@ import { bytesOf } from '../l2/table.ts'
 import { decodeRoute, encodeHostAddress } from '../l2/wire/rtnetlink.ts'
 import { type Address, withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
-import { addressesByInterface, interfacesWith } from '../net/machine.ts'
+import { interfacesWith } from '../net/machine.ts'
 import type { Log } from '../program/log.ts'
 import { resetConnectionsAt } from './connections.ts'
+import type { VipPlace } from './place.ts'
 
 const VALID_SECONDS = 3
 /** Each second call of `set`, which comes twice a second. */
@@ -20,7 +21,7 @@ const EXPIRY_MS = 1_000 * (VALID_SECONDS + 2)
 /** The address or the interface has just gone, or IPv6 is turned off. The next pass sees that, too. */
 const GONE = ['EADDRNOTAVAIL', 'ENODEV', 'ENXIO', 'EACCES', 'ENOTSUP']
 
-type NamedLink = Pick<L2Link, 'name' | 'index'>
+type Wishes = Record<'wanted' | 'taken', readonly Address[]>
 
 export class KernelAddresses implements Disposable {
   /** The kernel has confirmed these. */
@@ -28,7 +29,7 @@ export class KernelAddresses implements Disposable {
   readonly #log: Log
   /** These have no connections left. At the start, a crashed predecessor may have left some. */
   readonly #reset = new Set<Address>()
-  #link: NamedLink = { name: '', index: 0 }
+  #link = { name: '', index: 0 }
   #renewAt = 0
 
   constructor(log: Log) {
@@ -36,7 +37,7 @@ export class KernelAddresses implements Disposable {
   }
 
   /** Waits until the addresses of a crashed predecessor have expired. Throws if this process could not hold them. */
-  async moveTo({ name, index }: NamedLink, addresses: readonly Address[]): Promise<void> {
+  async moveTo({ name, index }: L2Link, addresses: readonly Address[]): Promise<void> {
     if (index === this.#link.index && name === this.#link.name) return
     this[Symbol.dispose]()
     this.#link = { name, index }
@@ -56,13 +57,12 @@ export class KernelAddresses implements Disposable {
   }
 
   /** Only addresses that are `taken` by another machine lose their connections. Any other may be back in a moment. */
-  set({ wanted, taken }: Record<'wanted' | 'taken', readonly Address[]>, own?: Address): void {
+  set({ wanted, taken }: Wishes, { own, present = [] }: VipPlace): void {
     const ended = withoutAddresses(taken, [...wanted, ...this.#reset])
     for (const address of ended) this.#resetConnections(address)
     for (const address of withoutAddresses(this.held, wanted)) this.#change(address, 0)
     // A client on this node may have connected again at once.
     for (const address of ended) this.#resetConnections(address)
-    const present = addressesByInterface(readMachine()).get(this.#link.name) ?? []
     const beforeOwn = own?.family === 4 ? present.slice(0, present.indexOf(own.text)) : []
     const isDue = performance.now() >= this.#renewAt
     if (isDue) this.#renewAt = performance.now() + RENEW_MS
@@ -71,8 +71,8 @@ export class KernelAddresses implements Disposable {
       // Other programs take the first IPv4 address for the node's own. A new one comes last; with IPv6, it comes first.
       const isFirst = beforeOwn.includes(address.text)
       if (isFirst) this.#change(address, 0)
-      const isInPlace = !isFirst && !isDue && present.includes(address.text)
-      return isInPlace || this.#change(address, VALID_SECONDS)
+      const isInPlace = this.held.includes(address) && present.includes(address.text)
+      return (isInPlace && !isFirst && !isDue) || this.#change(address, VALID_SECONDS)
     })
   }
 

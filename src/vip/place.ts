@@ -14,6 +14,8 @@ export interface VipPlace extends Partial<OwnAddress> {
   readonly served: readonly Address[]
   /** The reason why an address is missing there. */
   readonly why: string | undefined
+  /** All addresses on the interface, the oldest first. */
+  readonly present?: readonly string[]
 }
 
 /**
@@ -50,7 +52,8 @@ export function findVipPlace(
     return `--address: ${first.text} is the network or broadcast address of ${place.subnet.text}`
   const served = addresses.filter((address) => fitting(address).some((at) => at.interface === name))
   const [missing] = withoutAddresses(addresses, served)
-  return { ...place, served, why: missing && `${name} has no subnet with ${missing.text}` }
+  const present = all.filter((at) => at.interface === name).map(({ own }) => own.text)
+  return { ...place, served, present, why: missing && `${name} has no subnet with ${missing.text}` }
 }
 
 const whyMissing = ({ text, family }: Address, named: string): string =>

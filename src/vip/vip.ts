@@ -135,7 +135,7 @@ class VipDriver {
     const taken = addresses.filter(({ text }) => hasOtherHolder || yielded.includes(text))
     const kept = awaitsSuccessor ? withoutAddresses(kernel.held, taken) : []
     const wanted = usable.filter((at) => kept.includes(at) || (claim && answered.includes(at.text)))
-    kernel.set({ wanted, taken }, place.own)
+    kernel.set({ wanted, taken }, place)
     const claimed = claim ? usable.map((address) => ({ address, interfaces: [], ...claim })) : []
     await layer2.apply(claimed, { allNodesAlive: ring.others.length > 0, hasOtherCandidates: true })
     if (decision.hasNewFollower) layer2.announceAgain()
