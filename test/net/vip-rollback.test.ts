@@ -70,6 +70,15 @@ test('members of 0.4.0 and of this version replace each other', { skip }, async 
       const holder = await site.settled().catch(site.withLogs)
       await holder.server.stop('SIGKILL')
       await site.served(await site.settled(site.without(holder)).catch(site.withLogs))
+      const hasLevels = (node: typeof holder) => node.status().then((at) => at.members[0].server)
+      const level = (await hasLevels(holder)) ? 'dead' : 'unhealthy'
+      for (const node of site.without(holder)) {
+        if (!(await hasLevels(node))) continue
+        await eventually(async () => {
+          const { members } = await node.status()
+          assert.equal(members.find(({ mac }: typeof holder) => mac === holder.mac).server, level)
+        })
+      }
       await holder.startServer()
       await site.settled()
     }
