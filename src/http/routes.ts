@@ -1,5 +1,9 @@
 // Pure. The types of an HTTP page: a path leads to a handler that returns an answer or streams events. The
 // server checks access and limits before it calls a handler.
+import type { Duplex } from 'node:stream'
+
+/** The value of the header `Upgrade` with which a client asks for `AnswerRoute.upgrade`. */
+export const UPGRADE_PROTOCOL = 'ferrule'
 
 export interface HttpAnswer {
   /** Default: 200. */
@@ -27,6 +31,8 @@ interface RouteAccess {
 
 export interface AnswerRoute extends RouteAccess {
   readonly answer: (query: URLSearchParams) => HttpAnswer | Promise<HttpAnswer>
+  /** Takes over the connection of a client that asks for it. Only for open routes. */
+  readonly upgrade?: (socket: Duplex) => void
 }
 
 export interface StreamRoute extends RouteAccess {

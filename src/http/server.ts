@@ -8,7 +8,14 @@ import type { AccessRequest, Gate } from './gate.ts'
 import { OpenConnections } from './open-connections.ts'
 import { EventStreams, rejectionOf, sendAnswer, TOO_MANY_REQUESTS } from './reply.ts'
 import { type AnswerSlot, RequestLimits } from './request-limits.ts'
-import type { HttpAnswer, HttpRoute, HttpRoutes, StreamRoute } from './routes.ts'
+import {
+  type AnswerRoute,
+  type HttpAnswer,
+  type HttpRoute,
+  type HttpRoutes,
+  type StreamRoute,
+  UPGRADE_PROTOCOL,
+} from './routes.ts'
 
 /** Both as PEM. */
 export interface Certificate {
@@ -62,13 +69,14 @@ export async function openServer(options: ServerOptions): Promise<StatusServer> 
   return opened
 }
 
-function createBounded({ tls, timeoutMs = TIMEOUT_MS }: ServerOptions): Server | TlsServer {
+function createBounded({ tls, routes, timeoutMs = TIMEOUT_MS }: ServerOptions): Server | TlsServer {
   const bounds = {
     maxHeaderSize: HEADER_BYTES_MAX,
     // Against clients that send nothing, or one byte at a time.
     headersTimeout: timeoutMs,
     requestTimeout: timeoutMs,
-    connectionsCheckingInterval: timeoutMs / 5,
+    connectionsCheckingInterval: timeoutMs / 2,
+    shouldUpgradeCallback: (request: IncomingMessage) => upgradeOf(request, routes) !== undefined,
   }
   const server = tls
     ? createTlsServer({ ...bounds, handshakeTimeout: timeoutMs, ...contextOf(tls) })
@@ -77,6 +85,13 @@ function createBounded({ tls, timeoutMs = TIMEOUT_MS }: ServerOptions): Server |
   // Against clients that do not read their answer.
   server.timeout = timeoutMs
   return server
+}
+
+/** Any other request for an upgrade, such as to HTTP/2, gets a usual answer. */
+function upgradeOf(request: IncomingMessage, routes: HttpRoutes): AnswerRoute['upgrade'] {
+  const route = routes.get(pathOf(request))
+  const isAsked = request.method === 'GET' && request.headers.upgrade === UPGRADE_PROTOCOL
+  return isAsked && route?.isOpen && 'answer' in route ? route.upgrade : undefined
 }
 
 const contextOf = ({ settings, certificate: { certificate: cert, key } }: ServerTls) => ({
@@ -90,6 +105,7 @@ export class StatusServer implements AsyncDisposable {
   readonly #options: ServerOptions
   readonly #streams = new EventStreams()
   readonly #connections: OpenConnections
+  readonly #upgraded = new Set<Socket>()
   readonly #limits = new RequestLimits()
 
   constructor(server: Server | TlsServer, options: ServerOptions) {
@@ -107,6 +123,8 @@ export class StatusServer implements AsyncDisposable {
     server.on('request', (request: IncomingMessage, response: ServerResponse) => {
       void this.#serve(request, response)
     })
+    // Before 24.9, Node.js would hand over every request for an upgrade.
+    if ('shouldUpgradeCallback' in server) server.on('upgrade', (request) => this.#upgrade(request))
   }
 
   get port(): number {
@@ -126,7 +144,23 @@ export class StatusServer implements AsyncDisposable {
     const closed = new Promise((resolve) => this.#server.close(resolve))
     // A scraper keeps its connection open and would delay the shutdown.
     this.#server.closeAllConnections()
+    for (const socket of this.#upgraded) socket.destroy()
     await closed
+  }
+
+  /** The limits on the number of connections and on their pauses still hold. */
+  #upgrade(request: IncomingMessage): void {
+    const { routes, timeoutMs = TIMEOUT_MS } = this.#options
+    const { socket } = request
+    const end = () => socket.destroy()
+    this.#upgraded.add(socket)
+    socket.setTimeout(timeoutMs, end).on('error', end).on('end', end)
+    socket.on('close', () => this.#upgraded.delete(socket))
+    socket.on('data', () => this.#connections.use(socket)())
+    socket.write(
+      `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${UPGRADE_PROTOCOL}\r\n\r\n`,
+    )
+    upgradeOf(request, routes)!(socket)
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {

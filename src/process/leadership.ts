@@ -35,7 +35,14 @@ const LEASE = 'controller'
 export class LeaseLeadership implements Leadership, AsyncDisposable {
   readonly lease: Lease
   readonly routes: readonly (readonly [string, AnswerRoute])[] = [
-    [LEADER_PATH, { isOpen: true, answer: (query) => this.#answerStandBy(query) }],
+    [
+      LEADER_PATH,
+      {
+        isOpen: true,
+        answer: (query) => this.#answerStandBy(query),
+        upgrade: (socket) => this.lease.serveStandBy(socket),
+      },
+    ],
   ]
   readonly #options: LeadershipOptions
   readonly #listeners = new Set<() => void>()

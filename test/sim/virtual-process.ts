@@ -112,3 +112,4 @@ replace(Date, 'now', ({ clock }) => EPOCH + Math.floor(clock.now))
 globalThis.Date = new Proxy(Date, {
   construct: (Real, args) => Reflect.construct(Real, args.length > 0 ? args : [Real.now()]),
 })
+Object.defineProperty(performance, 'timeOrigin', { value: EPOCH })

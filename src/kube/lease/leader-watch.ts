@@ -1,5 +1,6 @@
 // The direct connection between the leading controller and a stand-by, over HTTP on a port that the leader has open anyway.
-// The stand-by asks a few times a second, and proves with each question that it has received the answer before.
+// The stand-by proves with a signature that it has received each answer. It asks for a standing connection (leader-line.ts).
+// A leader before 0.5.0 has none, and gets a few questions a second, each with the proof for the answer before.
 // `election.ts` decides what follows from it. A Pod that can reach the port can neither forge a proof nor prevent one.
 import {
   createHmac,
@@ -11,9 +12,12 @@ import {
   verify,
 } from 'node:crypto'
 import { Agent, get } from 'node:http'
+import type { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { UPGRADE_PROTOCOL } from '../../http/routes.ts'
 import { type LeaderHeard, type LeaderSeen, SILENT_MS } from './election.ts'
+import { followLeaderLine } from './leader-line.ts'
 
 export const LEADER_PATH = '/leader'
 const ASK_MS = 250
@@ -34,8 +38,7 @@ export class LeaderAnswers {
     this.#standBy = key === undefined ? undefined : { key, publicKey: publicKeyOf(key) }
   }
 
-  answer(query: URLSearchParams): string {
-    this.#check(query.get('answer') ?? '', query.get('proof') ?? '')
+  next(): string {
     return this.#signed(performance.now())
   }
 
@@ -44,12 +47,14 @@ export class LeaderAnswers {
     return `${at}-${createHmac('sha256', this.#secret).update(`${at}`).digest('hex')}`
   }
 
-  #check(answer: string, proof: string): void {
+  /** True if the proof is good. */
+  check(answer: string, proof: string): boolean {
     const at = Number.parseFloat(answer)
     const { key, publicKey } = this.#standBy ?? {}
-    if (!key || !publicKey || answer !== this.#signed(at)) return
-    if (!verify(null, Buffer.from(answer), publicKey, Buffer.from(proof, 'base64url'))) return
+    if (!key || !publicKey || answer !== this.#signed(at)) return false
+    if (!verify(null, Buffer.from(answer), publicKey, Buffer.from(proof, 'base64url'))) return false
     if (!this.heard || this.heard.at < at) this.heard = { key, at }
+    return true
   }
 }
 
@@ -79,6 +84,8 @@ export class LeaderWatch implements Disposable {
   readonly #stop = new AbortController()
   #heardAt: number | undefined
   #isSilent = false
+  /** False once a proxy between the controllers has rejected an upgrade. */
+  #mayUpgrade = true
 
   constructor({ address, onLost }: LeaderWatchOptions) {
     this.address = address
@@ -105,9 +112,8 @@ export class LeaderWatch implements Disposable {
     while (!signal.aborted && !this.seen()?.isSilent) {
       try {
         const next = await this.#ask(answer)
-        if (this.seen()?.isSilent) break
-        this.#heardAt = performance.now()
-        answer = next
+        if (typeof next !== 'string') await this.#follow(next)
+        else if (this.#hear()) answer = next
       } catch {
         if (this.#heardAt !== undefined && !signal.aborted) this.#onLost()
       }
@@ -115,6 +121,27 @@ export class LeaderWatch implements Disposable {
     }
     if (!signal.aborted) this.#onLost()
     this.#agent.destroy()
+  }
+
+  /** False if the answer comes too late. */
+  #hear(): boolean {
+    if (this.seen()?.isSilent) return false
+    this.#heardAt = performance.now()
+    return true
+  }
+
+  #sign(answer: string): string {
+    const bytes = Buffer.from(answer.slice(0, ANSWER_MAX))
+    return sign(null, bytes, this.#keys.privateKey).toString('base64url')
+  }
+
+  async #follow(socket: Duplex): Promise<never> {
+    await followLeaderLine(socket, {
+      prove: (answer) => (this.#hear() ? this.#sign(answer) : undefined),
+      leftMs: () => this.#leftMs(),
+      signal: this.#stop.signal,
+    })
+    throw new Error('the connection to the leader has ended')
   }
 
   #pauseMs(): number {
@@ -129,16 +156,24 @@ export class LeaderWatch implements Disposable {
     )
   }
 
-  async #ask(answer: string): Promise<string> {
-    const proof = sign(null, Buffer.from(answer), this.#keys.privateKey).toString('base64url')
+  /** Resolves to the next answer, or to the standing connection. */
+  async #ask(answer: string): Promise<string | Duplex> {
     const url = new URL(`http://${this.address}${LEADER_PATH}`)
-    url.search = `${new URLSearchParams({ answer, proof })}`
+    url.search = `${new URLSearchParams({ answer, proof: this.#sign(answer) })}`
     const signal = AbortSignal.any([this.#stop.signal, AbortSignal.timeout(this.#leftMs())])
-    const { promise, resolve, reject } = Promise.withResolvers<string>()
-    get(url, { agent: this.#agent, signal }, (response) => {
-      if (response.statusCode === 200) text(response).then(resolve, reject)
-      else response.resume().once('end', () => reject(new Error(`${response.statusCode}`)))
-    }).once('error', reject)
-    return (await promise).slice(0, ANSWER_MAX)
+    const headers = this.#mayUpgrade ? { connection: 'Upgrade', upgrade: UPGRADE_PROTOCOL } : {}
+    const { promise, resolve, reject } = Promise.withResolvers<string | Duplex>()
+    const request = get(url, { agent: this.#agent, headers, signal }, (response) => {
+      const { statusCode } = response
+      if (statusCode !== 200 && statusCode !== 503) this.#mayUpgrade = false
+      if (statusCode === 200)
+        text(response).then((all) => resolve(all.slice(0, ANSWER_MAX)), reject)
+      else response.resume().once('end', () => reject(new Error(`${statusCode}`)))
+    })
+    request.once('error', reject).once('upgrade', (_response, socket, head) => {
+      socket.unshift(head)
+      resolve(socket)
+    })
+    return await promise
   }
 }

@@ -163,7 +163,7 @@ test('the leader releases the Lease also when somebody has changed it since the 
 })
 
 /** Opens a controller that others can ask, as the health port of a controller does. */
-async function watched(server: FakeApiServer, identity: string) {
+async function watched(server: FakeApiServer, identity: string, hasLine = true) {
   const port = await freePort()
   const one = candidate(server, identity, PATIENT, `127.0.0.1:${port}`)
   const afterNextAnswer: (() => void)[] = []
@@ -174,6 +174,14 @@ async function watched(server: FakeApiServer, identity: string) {
       for (const action of afterNextAnswer.splice(0)) action()
       return { text }
     },
+    ...(hasLine && {
+      upgrade(socket) {
+        one.lease.serveStandBy(socket)
+        socket.on('data', () => {
+          for (const action of afterNextAnswer.splice(0)) action()
+        })
+      },
+    }),
   }
   const pages = await openServer({
     host: '127.0.0.1',
@@ -205,28 +213,29 @@ async function acceptedStandBy(server: FakeApiServer, leader: Awaited<ReturnType
   return standBy
 }
 
-test('a stand-by that no longer hears the leader takes over long before the Lease expires', async (t) => {
-  const clock = electionClock(t)
-  await using server = await startFakeApiServer()
-  const first = await watched(server, 'a')
-  await eventually(() => assert.ok(first.lease.isLeading))
-  const second = await acceptedStandBy(server, first)
-  // The leader is cut off from the stand-by and from the API server, and goes on.
-  server.intercept = ({ headers }, response) => {
-    if (headers['x-from'] !== 'a') return false
-    response.destroy()
-    return true
-  }
-  await first.pages[Symbol.asyncDispose]()
-  assert.ok(first.lease.isLeading)
-  clock.nowMs += HEARD_MS
-  assert.equal(first.lease.leftMs(), 0)
-  clock.nowMs += SILENT_MS - HEARD_MS
-  await eventually(() => assert.ok(second.lease.isLeading))
-  assert.deepEqual(first.changes, [true, false])
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
-})
+for (const hasLine of [true, false])
+  test(`a stand-by that no longer hears the leader takes over long before the Lease expires, ${hasLine ? 'with' : 'without'} a standing connection`, async (t) => {
+    const clock = electionClock(t)
+    await using server = await startFakeApiServer()
+    const first = await watched(server, 'a', hasLine)
+    await eventually(() => assert.ok(first.lease.isLeading))
+    const second = await acceptedStandBy(server, first)
+    // The leader is cut off from the stand-by and from the API server, and goes on.
+    server.intercept = ({ headers }, response) => {
+      if (headers['x-from'] !== 'a') return false
+      response.destroy()
+      return true
+    }
+    await first.pages[Symbol.asyncDispose]()
+    assert.ok(first.lease.isLeading)
+    clock.nowMs += HEARD_MS
+    assert.equal(first.lease.leftMs(), 0)
+    clock.nowMs += SILENT_MS - HEARD_MS
+    await eventually(() => assert.ok(second.lease.isLeading))
+    assert.deepEqual(first.changes, [true, false])
+    await first[Symbol.asyncDispose]()
+    await second[Symbol.asyncDispose]()
+  })
 
 test('a leader that may not write until it has released its stand-by reports when it may again', async (t) => {
   const clock = electionClock(t)

@@ -1,5 +1,7 @@
 // Takes part in the election of the leading controller, by the steps in `election.ts`, and is the fence for
 // the leader's writes. Controllers that do not lead keep their copy of the cluster up to date.
+
+import type { Duplex } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LEADER_ADDRESS, LEADER_WATCH } from '../../api/annotations.ts'
 import { isStatus } from '../client/api-error.ts'
@@ -21,6 +23,7 @@ import {
   leftMs,
   stepElection,
 } from './election.ts'
+import { serveLeaderLine } from './leader-line.ts'
 import { LeaderAnswers, LeaderWatch } from './leader-watch.ts'
 
 export interface LeaseOptions {
@@ -49,7 +52,7 @@ interface LeaseObject {
 const RESOURCE = { apiVersion: 'coordination.k8s.io/v1', plural: 'leases' }
 /** Each renewal changes this field, so another program has it only after a later write. */
 const IS_RIVAL = hasWritten('f:renewTime')
-/** How often a leader checks whether its stand-by still hears it. */
+/** How often a leader checks a stand-by that is late. */
 const CHECK_MS = 250
 
 export function openLease(options: LeaseOptions): Lease {
@@ -63,6 +66,7 @@ export class Lease implements Fence, AsyncDisposable {
   readonly #answers = new LeaderAnswers()
   #watch: LeaderWatch | undefined
   #state: Election
+  #checking: NodeJS.Timeout | undefined
   #isReported = false
   /** The Lease as it was last read or written. A write keeps the labels and annotations of others. */
   #lease: LeaseObject | undefined
@@ -97,9 +101,20 @@ export class Lease implements Fence, AsyncDisposable {
   /** Answers a stand-by that watches this leader. Undefined: this process does not lead. */
   answerStandBy(query: URLSearchParams): string | undefined {
     if (this.#state.renewedAt === undefined) return undefined
-    const answer = this.#answers.answer(query)
-    this.#reportChange()
-    return answer
+    this.#noteProof(query.get('answer') ?? '', query.get('proof') ?? '')
+    return this.#answers.next()
+  }
+
+  /** The same on a standing connection. */
+  serveStandBy(socket: Duplex): void {
+    serveLeaderLine(socket, {
+      nextAnswer: () => (this.#state.renewedAt === undefined ? undefined : this.#answers.next()),
+      onProof: (answer, proof) => this.#noteProof(answer, proof),
+    })
+  }
+
+  #noteProof(answer: string, proof: string): void {
+    if (this.#answers.check(answer, proof)) this.#check()
   }
 
   /** Releases the Lease. Call this after the last write. */
@@ -111,10 +126,8 @@ export class Lease implements Fence, AsyncDisposable {
 
   async #run(): Promise<void> {
     const { signal } = this.#stop
-    const checking = setInterval(() => this.#check(), CHECK_MS)
     let effect = this.#dispatch({ kind: 'start' })
     while (!signal.aborted) effect = this.#dispatch(await this.#do(effect, signal))
-    clearInterval(checking)
     const last = this.#dispatch({ kind: 'stop' })
     if (last.kind === 'write') await this.#release(last)
   }
@@ -134,7 +147,7 @@ export class Lease implements Fence, AsyncDisposable {
     this.#state = state
     this.#answers.expect(state.boundTo ?? state.seen?.lease.watch?.key)
     if (this.#lease) this.#watchLeader(this.#lease, state.seen?.lease.watch)
-    this.#reportChange()
+    this.#check()
     return effect
   }
 
@@ -161,11 +174,15 @@ export class Lease implements Fence, AsyncDisposable {
 
   /** Ends the leader's writes in time, and its wait as soon as the stand-by is late. */
   #check(): void {
-    const { boundTo, renewedAt } = this.#state
-    if (boundTo === undefined || renewedAt === undefined) return
     this.#reportChange()
-    const lastAt = Math.max(this.#answers.heard?.at ?? 0, this.#sentAt)
-    if (performance.now() - lastAt >= LATE_MS) this.#wake()
+    clearTimeout(this.#checking)
+    const { boundTo, renewedAt } = this.#state
+    if (boundTo === undefined || renewedAt === undefined || this.#stop.signal.aborted) return
+    const [now, heardAt] = [performance.now(), this.#answers.heard?.at ?? 0]
+    if (now - Math.max(heardAt, this.#sentAt) >= LATE_MS) this.#wake()
+    // The next proof comes first, so this timer wakes no healthy leader.
+    const waitMs = Math.max(CHECK_MS, Math.ceil(heardAt + LATE_MS - now) + 1)
+    this.#checking = setTimeout(() => this.#check(), waitMs)
   }
 
   /** Watches the leader that the Lease names. A new connection gets a new key. */

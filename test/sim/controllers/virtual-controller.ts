@@ -2,7 +2,7 @@
 import crypto, { type KeyObject } from 'node:crypto'
 import { EventEmitter } from 'node:events'
 import http from 'node:http'
-import { Readable } from 'node:stream'
+import { type Duplex, Readable } from 'node:stream'
 import { Controller } from '../../../src/controller/controller.ts'
 import { ledBy } from '../../../src/controller/led-by.ts'
 import { Metrics } from '../../../src/metrics/record.ts'
@@ -92,6 +92,14 @@ replace(
     const leader = (process as VirtualController).surroundings.reach(url.hostname)
     leader?.after(1, async () => {
       const [, route] = leader.opened!.leadership.routes![0]!
+      // Some leaders answer as those before 0.5.0 do.
+      if (process.random.chance(0.8)) {
+        const passes = () =>
+          (process as VirtualController).surroundings.reach(url.hostname) === leader
+        const [near, far] = socketPair(process, leader, passes)
+        process.after(1, () => request.emit('upgrade', undefined, near))
+        return route.upgrade!(far)
+      }
       const { status = 200, text } = await route.answer(url.searchParams)
       process.after(1, () => {
         signal.removeEventListener('abort', fail)
@@ -101,6 +109,30 @@ replace(
     return request
   },
 )
+
+/** A connection that loses a message stays silent, and each end runs in its own process. */
+function socketPair(near: VirtualProcess, far: VirtualProcess, passes: () => boolean) {
+  const processes = [near, far]
+  const sockets = processes.map((own, side) => {
+    const send = (work: (peer: Duplex) => void) => {
+      if (passes()) processes[1 - side]!.after(2, () => work(sockets[1 - side]!))
+    }
+    const socket = Object.assign(new EventEmitter(), {
+      destroyed: false,
+      unshift() {},
+      write: (text: string) =>
+        send((peer) => peer.destroyed || peer.emit('data', Buffer.from(text))),
+      destroy() {
+        if (socket.destroyed) return
+        socket.destroyed = true
+        own.after(0, () => socket.emit('close'))
+        send((peer) => peer.destroy())
+      },
+    })
+    return socket as unknown as Duplex
+  }) as [Duplex, Duplex]
+  return sockets
+}
 
 // Real signatures would take most of the time of a run. These also depend on the key and on the text.
 const publicKeys = new WeakMap<KeyObject, string>()
