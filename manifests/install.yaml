@@ -5287,8 +5287,8 @@ spec:
             # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would only delay addresses.
             requests:
-              cpu: 20m
-              memory: 128Mi
+              cpu: 10m
+              memory: 96Mi
             limits:
               memory: 512Mi
           securityContext:
@@ -5524,8 +5524,8 @@ spec:
             # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would delay routes.
             requests:
-              cpu: 50m
-              memory: 144Mi
+              cpu: 25m
+              memory: 112Mi
             limits:
               memory: 512Mi
           securityContext:
@@ -5583,7 +5583,7 @@ spec:
             # route of the node would be lost.
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 64Mi
           securityContext:
             runAsUser: 0
             allowPrivilegeEscalation: false

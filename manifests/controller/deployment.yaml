@@ -141,8 +141,8 @@ spec:
             # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would only delay addresses.
             requests:
-              cpu: 20m
-              memory: 128Mi
+              cpu: 10m
+              memory: 96Mi
             limits:
               memory: 512Mi
           securityContext:

@@ -191,8 +191,8 @@ spec:
             # The requests fit 1,000 Services (docs/limits.md#sizing). There is no CPU limit, because
             # throttling would delay routes.
             requests:
-              cpu: 50m
-              memory: 144Mi
+              cpu: 25m
+              memory: 112Mi
             limits:
               memory: 512Mi
           securityContext:
@@ -249,7 +249,7 @@ spec:
             # route of the node would be lost.
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 64Mi
           securityContext:
             runAsUser: 0
             allowPrivilegeEscalation: false

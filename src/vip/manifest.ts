@@ -24,7 +24,7 @@ export function renderVipPod(
     imagePullPolicy: 'IfNotPresent',
     args: ['vip', ...argumentsOf(flags)],
     ...(metricsPort > 0 && { livenessProbe: { httpGet, timeoutSeconds: 10, failureThreshold: 6 } }),
-    resources: { requests: { cpu: '50m', memory: '112Mi' }, limits: { memory: '256Mi' } },
+    resources: { requests: { cpu: '25m', memory: '80Mi' }, limits: { memory: '256Mi' } },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: {
       runAsUser: 0,

@@ -237,8 +237,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
-              cpu: 20m
-              memory: 128Mi
+              cpu: 10m
+              memory: 96Mi
             limits:
               memory: 512Mi
             {{- end }}

@@ -331,8 +331,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- else }}
             requests:
-              cpu: 50m
-              memory: 144Mi
+              cpu: 25m
+              memory: 112Mi
             limits:
               memory: 512Mi
             {{- end }}
@@ -414,7 +414,7 @@ spec:
             {{- else }}
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 64Mi
             {{- end }}
           securityContext:
             runAsUser: 0
