@@ -8,6 +8,7 @@ export interface Measured {
   readonly median: number
   readonly max: number
   readonly baseline?: { readonly what: string; readonly median: number }
+  readonly also?: Measured['baseline']
 }
 
 export interface Part {
@@ -24,12 +25,13 @@ const shown =
 
 /** By name, in the order of the page. Each has a place there. */
 export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
+  ['light', { bench: ['light'] }],
   [
     'cluster',
     {
       bench: ['cluster'],
       say: shown(
-        /resident|idle speaker|speakers for 1000|^BGP alone: (?:FRR of|Service → UPDATE.*empty)/,
+        /resident|idle speaker|^BGP alone: idle contr|speakers for 1000|^BGP alone: (?:FRR of|Service → UPDATE.*empty)/,
         '$&',
       ),
     },
@@ -45,7 +47,6 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
       ),
     },
   ],
-  ['power-loss', { bench: ['power-loss'] }],
   [
     'layer2',
     {
@@ -53,11 +54,13 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
       say: shown(/^3 nodes, (.*): another node gets the traffic$/, '$1'),
     },
   ],
+  ['gossip-faults', { bench: ['gossip-faults'] }],
   ['bfd', { bench: ['bfd'] }],
   ['restarts', { bench: ['restarts'] }],
   ['leader', { bench: ['leader'], say: shown(/: a new Service has its address$/, '') }],
   ['large', { bench: ['large-cluster', '--no-quick'], say: shown(/^(?!of that: from).*/, '$&') }],
   ['webhook', { bench: ['webhook'] }],
+  ['vip', { bench: ['vip'] }],
 ])
 
 const LARGER: Readonly<Record<string, string>> = { µs: 'ms', ms: 's' }
@@ -71,6 +74,11 @@ function printed(value: number, unit: string): string {
   return `${value < 100 ? rounded : Math.round(value)} ${unit}`
 }
 
+const compared = (others: readonly Measured['baseline'][], unit: string): string =>
+  others
+    .flatMap((other) => (other ? `${other.what}: ${printed(other.median, unit)}` : []))
+    .join('; ')
+
 /** A table in Markdown, with the machine and the versions below it. */
 export function tableOf(
   { say = (what) => what }: Part,
@@ -83,12 +91,12 @@ export function tableOf(
   })
   if (figures.length === 0) throw new Error('the benchmark has none of the figures of the page')
   const hasBaseline = figures.some(({ baseline }) => baseline)
-  const lines = figures.map(({ what, unit, n, median, max, baseline }) => [
+  const lines = figures.map(({ what, unit, n, median, max, baseline, also }) => [
     what,
     printed(median, unit),
     n > 1 ? printed(max, unit) : '',
     String(n),
-    ...(hasBaseline ? [baseline ? `${baseline.what}: ${printed(baseline.median, unit)}` : ''] : []),
+    ...(hasBaseline ? [compared([baseline, also], unit)] : []),
   ])
   const heads = ['', 'median', 'highest', 'measured', ...(hasBaseline ? ['for comparison'] : [])]
   const rule = heads.map((_, at) => (at >= 1 && at <= 3 ? '--:' : '---'))

@@ -11,6 +11,9 @@ export type MemberRole = 'bgp' | 'standby' | 'owner'
 export interface MemberReport {
   readonly alive: readonly string[]
   readonly packets: number
+  readonly lines: number
+  /** How often the fast detector of this member has called another one dead. */
+  readonly accusations: number
   /** Each time that this member took another one for dead, in milliseconds since 1970. */
   readonly deaths: readonly { readonly node: string; readonly at: number }[]
 }
@@ -35,8 +38,14 @@ function become(role: MemberRole): void {
 
 process.on('message', (order: MemberRole | 'report') => {
   if (order !== 'report') become(order)
-  const { packetsIn, packetsOut } = gossip.counters()
-  const report: MemberReport = { alive: [...alive], packets: packetsIn + packetsOut, deaths }
+  const { packetsIn, packetsOut, lines, happened } = gossip.counters()
+  const report: MemberReport = {
+    alive: [...alive],
+    packets: packetsIn + packetsOut,
+    lines,
+    accusations: happened.accused ?? 0,
+    deaths,
+  }
   process.send!(report)
 })
 process.on('disconnect', () => process.exit())

@@ -7,10 +7,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { build } from 'esbuild'
 import { nodeAsShipped } from '../test/net/support/component-process.ts'
+import { buildGossipMember } from '../test/net/support/gossip-ring.ts'
 import { cpuMsOf } from '../test/net/support/process-usage.ts'
-import { BUNDLE_OPTIONS } from '../tools/images/build.ts'
 import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import { until } from '../tools/lab/until.ts'
 import type { MemberReport, MemberRole } from './gossip-member.ts'
@@ -119,9 +118,7 @@ async function startRing(stack: AsyncDisposableStack, size: number): Promise<Mem
   stack.defer(() => rm(dir, { recursive: true, force: true }))
   const netns = await stack.use(await openNet(uniquePrefix('bench'))).addNetns('ring')
   await writeFile(join(dir, 'secretkey'), randomBytes(32))
-  const outfile = join(dir, 'member.mjs')
-  const entryPoints = [join(import.meta.dirname, 'gossip-member.ts')]
-  await build({ ...BUNDLE_OPTIONS, entryPoints, outfile })
+  const outfile = await buildGossipMember(dir, 'today')
   const program = netns.command([...(await nodeAsShipped()), outfile])
   const addresses = Array.from({ length: size }, (_, at) => `127.0.1.${at + 1}`)
   const shared = ['--ml-join', addresses.join(), '--ml-secret-key-path', dir, '--ml-config-file=']

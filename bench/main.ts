@@ -18,7 +18,9 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['memory', async () => (await import('./memory.ts')).bench],
   ['folder', async () => (await import('./folder.ts')).bench],
   ['cluster', async () => (await import('./cluster/main.ts')).bench],
-  ['power-loss', async () => (await import('./cluster/power-loss.ts')).bench],
+  ['light', async () => (await import('./cluster/light.ts')).bench],
+  ['vip', async () => (await import('./vip.ts')).bench],
+  ['gossip-faults', async () => (await import('./gossip-faults.ts')).bench],
   ['long-run', async () => (await import('./cluster/long-run.ts')).bench],
   ['bfd', async () => (await import('./bfd.ts')).bench],
   ['restarts', async () => (await import('./restarts.ts')).bench],
@@ -32,7 +34,9 @@ const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
 /** These take minutes, and have no budget: they run only by name. */
 const BY_NAME = [
   'cluster',
-  'power-loss',
+  'light',
+  'vip',
+  'gossip-faults',
   'long-run',
   'bfd',
   'restarts',
@@ -100,7 +104,9 @@ function print(name: string, rows: readonly Row[], earlier?: readonly Measured[]
       const { what, unit, samples, budget, baseline } = row
       const value = (number: number) => `${round(number)} ${unit}`
       const over = budget !== undefined && median(samples) > budget ? ' (over)' : ''
-      const to = baseline && `${baseline.what} (${value(median(baseline.samples))})`
+      const to = [baseline, row.also].flatMap((other) =>
+        other ? `${other.what} (${value(median(other.samples))})` : [],
+      )
       const old = earlier?.find((other) => other.what === what)
       return [
         what,
@@ -110,7 +116,7 @@ function print(name: string, rows: readonly Row[], earlier?: readonly Measured[]
         samples.length > 1 ? value(Math.max(...samples)) : '',
         budget === undefined ? '' : `${value(budget)}${over}`,
         baseline ? round(ratio(row)!) : '',
-        to ?? '',
+        to.join(', '),
         ...(old ? [value(old.median), old.n > 1 ? value(old.max) : ''] : []),
       ]
     }),
@@ -119,6 +125,7 @@ function print(name: string, rows: readonly Row[], earlier?: readonly Measured[]
 
 /** Three significant digits: the fourth is noise. */
 function round(value: number): string {
+  if (Number.isNaN(value)) return ''
   if (value === 0) return '0'
   return String(Number(value.toPrecision(3)))
 }
@@ -136,6 +143,7 @@ function asJson() {
         max: Math.max(...row.samples),
         budget: row.budget,
         baseline: row.baseline && { what: row.baseline.what, median: median(row.baseline.samples) },
+        also: row.also && { what: row.also.what, median: median(row.also.samples) },
         ratio: ratio(row),
       })),
     ]),

@@ -20,7 +20,28 @@ export interface Row {
   /** The highest median that the design allows. */
   readonly budget?: number
   /** Another way to do the same, or fixed work of the same size, measured in the same run. */
-  readonly baseline?: { readonly what: string; readonly samples: readonly number[] }
+  readonly baseline?: Baseline | undefined
+  /** A second comparison, which gets no ratio. */
+  readonly also?: Baseline | undefined
+}
+
+export interface Baseline {
+  readonly what: string
+  readonly samples: readonly number[]
+}
+
+/** Compares the rows of the first table with those of up to two others, which have these names. */
+export function besideOthers(
+  [own = [], ...others]: readonly Row[][],
+  names: readonly string[],
+): Row[] {
+  return own.map((row) => {
+    const [baseline, also] = others.map((rows, at) => {
+      const samples = rows.find(({ what }) => what === row.what)?.samples
+      return samples && { what: names[at]!, samples }
+    })
+    return { ...row, baseline, also }
+  })
 }
 
 export interface BenchOptions {

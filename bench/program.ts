@@ -3,6 +3,8 @@
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { execa } from 'execa'
+import { RELEASES, unpackRelease } from '../test/support/release.ts'
 import { buildBundle } from '../tools/images/build.ts'
 
 export interface Program extends AsyncDisposable {
@@ -14,16 +16,23 @@ export interface Program extends AsyncDisposable {
 
 const ROOT = join(import.meta.dirname, '..')
 
-export async function buildProgram(): Promise<Program> {
+export const LAST_RELEASE = '0.4.0'
+
+/** A release is built by its own script. */
+export async function buildProgram(release?: typeof LAST_RELEASE): Promise<Program> {
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-program-'))
-  await buildBundle(join(dir, 'dist'))
+  const root = release ? join(dir, 'release') : ROOT
+  if (release) {
+    await unpackRelease(RELEASES[release], root)
+    await execa(process.execPath, [join(root, 'tools/images/build.ts'), join(dir, 'dist')])
+  } else await buildBundle(join(dir, 'dist'))
   // The bundle looks for its templates beside its folder, as in a package.
-  for (const name of ['templates', 'package.json']) await symlink(join(ROOT, name), join(dir, name))
+  for (const name of ['templates', 'package.json']) await symlink(join(root, name), join(dir, name))
   let commands = 0
   return {
     entry: join(dir, 'dist/main.js'),
     command: async (shebang) => {
-      const text = await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')
+      const text = await readFile(join(root, 'bin/ferrule.js'), 'utf8')
       // The command looks for the bundle one level up. Through a link it would find the sources.
       const bin = join(dir, `bin-${commands++}`)
       await mkdir(bin)

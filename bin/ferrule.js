@@ -1,4 +1,4 @@
-#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --expose-gc --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
+#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
 // Linux and macOS. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
 // save memory after a burst of Services (docs/design.md#memory). They stand only there.
@@ -10,7 +10,6 @@ import { fileURLToPath } from 'node:url'
 
 // The settings of the first line:
 //   MALLOC_…                 the C library returns freed memory to the kernel
-//   expose-gc                an idle process can collect its garbage (src/process/quiet-memory.ts)
 //   max-semi-space-size      new objects take a few MB
 //   initial-old-space-size   the first full collection comes early
 //   heap-growing-percent     so does each further one. A lower value costs much CPU time and saves little
@@ -26,7 +25,7 @@ const entry = existsSync(source) ? source : bundle
 
 if (Number(process.versions.node.split('.')[0]) >= 24) {
   // Loading the bundle would start the optimizing compiler already (src/process/late-optimizer.ts).
-  if (process.argv[2] === 'controller')
+  if (['controller', 'speaker', 'vip'].includes(process.argv[2]))
     (await import('node:v8')).setFlagsFromString('--no-turbofan')
   await import(entry)
 } else {

@@ -19,7 +19,7 @@ test('the README repeats only figures of the page', () => {
   const figures = read('README.md').match(/[\d.]+ (?:ms\b|s\b|MB|%)/g) ?? []
   assert.notEqual(figures.length, 0)
   assert.deepEqual(
-    figures.filter((figure) => !PAGE.includes(` ${figure} |`)),
+    figures.filter((figure) => ![' |', ';'].some((end) => PAGE.includes(` ${figure}${end}`))),
     [],
   )
 })

@@ -30,7 +30,7 @@ const FOLDERS = [
   // Values
   ...['tasks', 'net', 'api', 'config', 'program', 'ipam', 'render'],
   // Protocols
-  ...['http', 'membership', 'l2', 'handover', 'frr'],
+  ...['http', 'l2', 'membership', 'handover', 'frr'],
   // Plans
   'reconciler',
   // Objects

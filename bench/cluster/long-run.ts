@@ -36,7 +36,7 @@ export const bench: Bench = {
         hasBgp: true,
         args: [`--metrics-plain-port=${METRICS_PORT}`],
         env: {
-          NODE_OPTIONS: `--import=${import.meta.resolve('./heap-probe.js')}`,
+          NODE_OPTIONS: `--expose-gc --import=${import.meta.resolve('./heap-probe.js')}`,
           HEAP_PROBE_DIR: heaps,
         },
       }),
@@ -65,7 +65,7 @@ export const bench: Bench = {
 }
 
 async function measure(cluster: BenchCluster, heaps: string): Promise<Row[]> {
-  const { controller, speakers, nodes, plane } = cluster
+  const { controllers, speakers, nodes, plane } = cluster
   const heapOf = async (pid: number, threads: number) => {
     const file = join(heaps, String(pid))
     await rm(file, { force: true })
@@ -75,7 +75,7 @@ async function measure(cluster: BenchCluster, heaps: string): Promise<Row[]> {
     return sum(await lines()) / 1e6
   }
   const heap = {
-    controller: [await heapOf(controller.pid, 1)],
+    controller: [await heapOf(controllers[0]!.pid, 1)],
     speakers: await Promise.all(speakers.map(({ pid }) => heapOf(pid, 2))),
   }
   const own = await ofEach(cluster, (pid) => memoryMbOf(pid, 'RssAnon'))

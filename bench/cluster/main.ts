@@ -1,11 +1,11 @@
-// Measures Ferrule and MetalLB in two equal clusters, for three set-ups: the CPU time for new Services, and memory and CPU when all
+// Measures Ferrule and MetalLB in two equal clusters, for two set-ups: the CPU time for new Services, and memory and CPU when all
 // is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
 import { setTimeout as delay } from 'node:timers/promises'
 import { addMachine, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
 import { openVisitor } from '../../test/cluster/support/visitor.ts'
 import { memoryMbOf } from '../../test/net/support/process-usage.ts'
 import { serviceName } from '../../test/support/many-services.ts'
-import type { Bench, Row } from '../measure.ts'
+import { type Bench, besideOthers, type Row } from '../measure.ts'
 import { buildProgram } from '../program.ts'
 import { BenchServices, type ServiceTimes } from './services.ts'
 import {
@@ -24,7 +24,7 @@ const ROUNDS = 20
 /** Lets the statuses of the last round end, which would share the cores with the next one. */
 const BETWEEN_ROUNDS_MS = 300
 /** Both runtimes collect the garbage of a burst. That is no work of an idle process. */
-const SETTLE_MS = 20_000
+const SETTLE_MS = 30_000
 const IDLE_MS = 30_000
 
 /** Measures each cluster. Returns the rows of each. */
@@ -35,10 +35,10 @@ interface BenchUser {
   readonly services: BenchServices
 }
 
-const SET_UPS: Readonly<Record<string, { readonly hasBgp: boolean; readonly phases: Phases }>> = {
-  'BGP alone': { hasBgp: true, phases: measureBgp },
-  'both protocols': { hasBgp: true, phases: measureBoth },
-  'layer 2 alone': { hasBgp: false, phases: measureLayer2 },
+/** light.ts measures layer 2 alone. */
+const SET_UPS: Readonly<Record<string, Phases>> = {
+  'BGP alone': measureBgp,
+  'both protocols': measureBoth,
 }
 
 export const bench: Bench = {
@@ -48,20 +48,17 @@ export const bench: Bench = {
     await using program = await buildProgram()
     const balancers = [ferrule(await program.command()), ...(hasBaselines ? [metallb] : [])]
     const table: Row[] = []
-    for (const [name, { hasBgp, phases }] of Object.entries(SET_UPS)) {
+    for (const [name, phases] of Object.entries(SET_UPS)) {
       if (!wants(name)) continue
       await using stack = new AsyncDisposableStack()
       const users: BenchUser[] = []
       for (const balancer of balancers) {
-        const cluster = stack.use(await openBenchCluster(balancer, { hasBgp }))
+        const cluster = stack.use(await openBenchCluster(balancer, { hasBgp: true }))
         users.push({ cluster, services: stack.use(new BenchServices(cluster)) })
       }
-      const [rows = [], others = []] = await phases(users, (line) => say(`${name}: ${line}`))
-      for (const row of rows) {
-        const samples = others.find(({ what }) => what === row.what)?.samples
-        const baseline = samples && { baseline: { what: 'MetalLB', samples } }
-        table.push({ ...row, what: `${name}: ${row.what}`, ...baseline })
-      }
+      const rows = await phases(users, (line) => say(`${name}: ${line}`))
+      for (const row of besideOthers(rows, ['MetalLB']))
+        table.push({ ...row, what: `${name}: ${row.what}` })
     }
     return table
   },
@@ -88,11 +85,6 @@ async function measureBoth(...[users, say]: Parameters<Phases>): Promise<Row[][]
       what: `${row.what}, ${FEW} more on layer 2`,
     })),
   ])
-}
-
-async function measureLayer2(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
-  for (const { cluster } of users) await cluster.plane.apply(LAYER2_OBJECTS)
-  return await measureFew(users, say)
 }
 
 async function measureMany(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
@@ -181,7 +173,7 @@ async function measureBurst(
   return [
     cpuRow('three speakers', speakers),
     ...(frr.length > 0 ? [cpuRow('their FRR', frr)] : []),
-    cpuRow('the controller', controller),
+    cpuRow('the controllers', controller),
     { what: 'requests for each of them', unit: 'requests', samples: [requests / count] },
   ]
 }
@@ -208,7 +200,11 @@ async function measureIdle(cluster: BenchCluster): Promise<Row[]> {
       unit: '%',
       samples: shares(spent.speakers),
     },
-    { what: 'idle controller, share of a core', unit: '%', samples: shares(spent.controller) },
+    {
+      what: 'idle controllers together, share of a core',
+      unit: '%',
+      samples: shares([sum(spent.controller)]),
+    },
     ...(cluster.frrs.length > 0 ? frr : []),
   ]
 }

@@ -1,4 +1,4 @@
-// One cluster for either load balancer: an API server, a controller with its webhook, three speakers in one gossip ring, and two
+// One cluster for either load balancer: an API server, the controllers of its manifests, a webhook, three speakers in one gossip ring, and two
 // routers for BGP. Both get the same objects, flags, environment and credentials, as in their Pods.
 import { randomBytes } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -37,6 +37,7 @@ import { metallbManifest } from '../../test/support/metallb-manifest.ts'
 import { buildOf, METALLB } from '../../test/support/metallb-programs.ts'
 import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
+import { inCgroup, startProbes } from './kubelet.ts'
 
 export interface LoadBalancer {
   readonly name: 'Ferrule' | 'MetalLB'
@@ -78,7 +79,8 @@ export interface BenchCluster extends AsyncDisposable {
   readonly site: Site
   readonly nodes: readonly BenchNode[]
   readonly plane: ControlPlane
-  readonly controller: Component
+  /** The leader first. Ferrule also has a stand-by. */
+  readonly controllers: readonly Component[]
   readonly speakers: readonly Component[]
   /** Empty for MetalLB, and without BGP. */
   readonly frrs: readonly LabFrr[]
@@ -138,6 +140,8 @@ export async function openBenchCluster(
     args: ['--webhook-mode=enabled', `--cert-dir=${certDir}`],
   })
   await connectWebhook(plane, certDir)
+  const controllers =
+    balancer.name === 'Ferrule' ? [controller, await startStandBy(place)] : [controller]
   const hearings = options.hasBgp ? await startRouters(place) : []
   await writeFile(join(site.dir, 'secretkey'), randomBytes(16).toString('base64url'))
   const started = []
@@ -148,7 +152,7 @@ export async function openBenchCluster(
     site,
     nodes: started,
     plane,
-    controller,
+    controllers,
     hearings,
     speakers: started.map(({ speaker }) => speaker),
     frrs: started.flatMap(({ frr }) => frr ?? []),
@@ -160,6 +164,18 @@ interface Place extends ClusterSetUp {
   readonly site: Site
   readonly plane: ControlPlane
   readonly balancer: LoadBalancer
+}
+
+async function startStandBy(place: Place): Promise<Component> {
+  const [name, address] = ['stand-by', '192.0.2.4']
+  const { site, plane } = place
+  await plane.apply(JSON.stringify({ ...CONTROLLER_POD, metadata: { name, namespace: NAMESPACE } }))
+  return await startRole(place, {
+    role: 'controller',
+    netns: await addMachine(site, 'standby', [`${address}/24`]),
+    env: { METALLB_HOST: address, METALLB_POD_NAME: name },
+    args: ['--webhook-mode=enabled', `--cert-dir=${site.dir}/k8s-webhook-server/serving-certs`],
+  })
 }
 
 async function startRouters({ site, plane }: Place): Promise<Hearing[]> {
@@ -223,8 +239,16 @@ async function startRole(
   const program = ['env', ...variables.map((pair) => pair.join('=')), ...pod]
   const mode = balancer.name === 'Ferrule' && !hasBgp ? ['--layer2-only'] : []
   const all = [...first, ...FLAGS, ...mode, ...args, ...(more.args ?? [])]
-  const component = new Component({ netns, dir: site.dir, name, program, args: all })
+  const prefix = await inCgroup(site.stack)
+  const component = new Component({ netns, dir: site.dir, name, prefix, program, args: all })
   site.stack.defer(() => component.end())
   await component.start()
+  // As in the manifests of each.
+  const health = `http://${role === 'speaker' ? '127.0.0.1' : env.METALLB_HOST}:17472`
+  const periods = {
+    [`${health}/healthz`]: 10,
+    [`${health}/readyz`]: balancer.name === 'Ferrule' ? 5 : 10,
+  }
+  await startProbes(site.stack, { netns, logPath: join(site.dir, `${name}-probes.log`), periods })
   return component
 }

@@ -11,7 +11,7 @@ const QUIET = { requests: 3, lookMs: 2_000 }
 type Usage = Readonly<Record<'speakers' | 'controller' | 'frr', readonly number[]>>
 
 export async function ofEach(
-  { speakers, controller, frrs }: BenchCluster,
+  { speakers, controllers, frrs }: BenchCluster,
   read: (pid: number) => Promise<number>,
 ): Promise<Usage> {
   const ofDaemons = frrs.map(async (frr) =>
@@ -19,7 +19,7 @@ export async function ofEach(
   )
   return {
     speakers: await Promise.all(speakers.map(({ pid }) => read(pid))),
-    controller: [await read(controller.pid)],
+    controller: await Promise.all(controllers.map(({ pid }) => read(pid))),
     frr: await Promise.all(ofDaemons),
   }
 }

@@ -137,3 +137,6 @@ export function deprecatedAnnotations(annotations: Labels): string[] {
 /** The conditions of a Service, with `--service-conditions`. */
 export const ASSIGNED_CONDITION = `${OWN_PREFIX}AddressAssigned`
 export const ANNOUNCED_CONDITION = `${OWN_PREFIX}Announced`
+
+/** One cause of `--drain-on`. */
+export const DRAIN_ENTRY = /^(cordon|lifecycle|taint:[A-Za-z0-9][A-Za-z0-9_./-]*)$/

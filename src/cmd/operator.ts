@@ -12,7 +12,7 @@ import { kindsToRead, slimInstalled } from '../operator/kube-object.ts'
 import { Operator } from '../operator/operator.ts'
 import { tlsOf } from '../process/listening.ts'
 import { clusterAccess } from '../process/object-source.ts'
-import { collectAll, QuietMemory } from '../process/quiet-memory.ts'
+import { QuietMemory } from '../process/quiet-memory.ts'
 import { listeningFlags, sharedFlags } from '../program/component-flags.ts'
 import {
   booleanFlag,
@@ -115,7 +115,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     later: (ms) => void setTimeout(changes.tell, ms).unref(),
   })
   const failures = new FailureLog(log)
-  using memory = new QuietMemory({ collect: collectAll() })
+  using memory = new QuietMemory()
   const loop = new Loop({
     signal,
     pass: async () => {

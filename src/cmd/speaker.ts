@@ -3,6 +3,7 @@
 
 import { Metrics } from '../metrics/record.ts'
 import { AcceptedFile } from '../process/accepted-file.ts'
+import { optimizeWhenBusy } from '../process/late-optimizer.ts'
 import { tlsOf } from '../process/listening.ts'
 import { openSource } from '../process/object-source.ts'
 import { runComponents } from '../process/run.ts'
@@ -38,6 +39,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const node = flags.nodeName
   if (node === '') throw new UsageError('say which node this is: --node-name NAME')
   checkOwnership(flags)
+  using _optimizer = optimizeWhenBusy()
   const tls = tlsOf(flags)
   const log = openLog(flags.logLevel)
   await using opened = await openSource({ flags, log, component: 'speaker', host: node, signal })

@@ -4,8 +4,8 @@
 import { repeatEvery } from '../tasks/repeat.ts'
 import type { FrameCounters } from './counters.ts'
 
-/** The main thread writes a sign of life this often. */
-const BEAT_MS = 200
+/** The main thread writes a sign of life this often: with every third pulse of the gossip, when it is awake anyway. */
+const BEAT_MS = 240
 /** The other nodes take over in less time. */
 const LAPSE_MS = 1_000
 

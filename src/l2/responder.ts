@@ -17,7 +17,13 @@ import { lacksStrictArp, WITHOUT_STRICT_ARP } from './kernel/strict-arp.ts'
 import type { L2Address, L2ApplyOptions, L2Conflict, L2Counters, L2Link, Layer2 } from './layer2.ts'
 import { writeSignsOfLife } from './life-watch.ts'
 import { parseExclusion } from './links/exclusion.ts'
-import { WORKER_ENTRY, type WorkerReport, WorkerThread } from './thread.ts'
+import {
+  type RunningWorker,
+  WORKER_ENTRY,
+  type WorkerReport,
+  WorkerThread,
+  type WorkerThreadOptions,
+} from './thread.ts'
 import { type AddressChange, WantedAddresses } from './wanted-addresses.ts'
 
 export interface L2Options {
@@ -37,6 +43,8 @@ export interface L2Options {
    * addresses: the worker looks at all of them after each claim.
    */
   readonly onAnswered?: (addresses: readonly string[]) => void
+  /** Runs the worker in another way than in a thread (inline-worker.ts). */
+  readonly startWorker?: (options: WorkerThreadOptions) => RunningWorker
   /** Another file for the worker, in tests and benchmarks. The check of the machine is then its own job. */
   readonly entry?: URL
 }
@@ -65,7 +73,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   readonly #conflicts = new CurrentConflicts()
   #links: readonly L2Link[] = []
   #excluded: readonly string[]
-  #thread: WorkerThread | undefined
+  #thread: RunningWorker | undefined
   #loading: Promise<void> | undefined
   #isClosed = false
   #allNodesAlive = false
@@ -205,7 +213,8 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     const { entry = WORKER_ENTRY, promiscuous = 'none' } = this.#options
     const { refreshEveryMs, packetsPerSecond, skipsProbe } = this.#options
     const counters = this.#counters.shared
-    const thread = new WorkerThread({
+    const { startWorker = (options) => new WorkerThread(options) } = this.#options
+    const thread = startWorker({
       entry,
       settings: {
         counters,

@@ -12,7 +12,7 @@ const STOP_MS = 1000
 
 /** In a source tree the worker is beside this file. The bundle has all its files in one folder. */
 export const WORKER_ENTRY = new URL(
-  import.meta.url.endsWith('.ts') ? './worker.ts' : './layer2-worker.js',
+  import.meta.url.endsWith('.ts') ? './worker-entry.ts' : './layer2-worker.js',
   import.meta.url,
 )
 
@@ -75,6 +75,8 @@ export interface WorkerThreadOptions {
   /** The thread ended without an order to stop. */
   readonly onDeath: (why: Error) => void
 }
+
+export type RunningWorker = Pick<WorkerThread, 'order' | 'expectEnd' | 'stop'>
 
 /**
  * The worker always ends by itself. If Node.js terminates a thread while one of its sockets is readable, koffi

@@ -1,10 +1,8 @@
-// The worker thread that answers ARP and NDP, an entry of its own in the bundle. In a thread of its own an answer does
-// not wait for the main thread or for its garbage collector. Nothing here may block: a thread that waits inside a
+// The worker that answers ARP and NDP, mostly in a thread of its own (worker-entry.ts).
+// Nothing here may block: a thread that waits inside a
 // system call keeps the whole process from ending. So it does not wait in poll(2), which would answer a little sooner.
 // A lower priority for the main thread hardly helps, and slows BGP down.
-import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
-import { parentPort, workerData } from 'node:worker_threads'
 import { address } from '../net/address.ts'
 import { Announcer } from './announce/announcer.ts'
 import { Gratuitous } from './announce/gratuitous.ts'
@@ -30,8 +28,9 @@ import {
   bytesOf,
   canAnswerOn,
 } from './table.ts'
-import type { WorkerData, WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
+import type { WorkerOrder, WorkerReport, WorkerSettings } from './thread.ts'
 import type { SlottedAddress } from './wanted-addresses.ts'
+import { narrowFilter } from './wire/address-filter.ts'
 import { readArpSender } from './wire/arp.ts'
 import { type Mac, readMac } from './wire/bytes.ts'
 import { ETHERTYPE, type Frame } from './wire/frame.ts'
@@ -55,6 +54,8 @@ class Layer2Worker implements Disposable {
   readonly #links: AnsweringLinks
   readonly #routes: LinkRouteWatch
   #linkTimer: NodeJS.Timeout | undefined
+  readonly #sockets: Readonly<Record<4 | 6, PacketSocket>>
+  #filteredMacs: readonly Mac[] = []
   readonly #announcer: Announcer
   readonly #gratuitous: Gratuitous
   readonly #disputes: DisputeTable
@@ -85,6 +86,7 @@ class Layer2Worker implements Disposable {
     this.#linkTable = new LinkTable(parseExclusion(settings.excluded))
     this.#links = new AnsweringLinks(settings.refreshEveryMs)
     const { arp, ndp } = this.#openSockets(counters, stack)
+    this.#sockets = { 4: arp, 6: ndp }
     const { refreshEveryMs, packetsPerSecond } = settings
     const mayAnnounce = disputes.mayAnnounce.bind(disputes)
     this.#gratuitous = new Gratuitous({
@@ -182,9 +184,20 @@ class Layer2Worker implements Disposable {
       this.#disputes.put(entry, performance.now())
       this.#gratuitous.put(entry)
     }
+    this.#narrowFilters()
     this.#announcer.run()
     if (this.#reportedLinks === undefined) this.#waitingGeneration = generation
     else this.#report({ kind: 'applied', generation })
+  }
+
+  /** Call this before the first frame about a new address or from a new interface leaves. */
+  #narrowFilters(macs = this.#filteredMacs): void {
+    this.#filteredMacs = macs
+    const all = [...this.#table.entries()].map(({ address }) => address)
+    for (const family of [4, 6] as const) {
+      const addresses = all.filter((own) => own.family === family).map(({ bits }) => bits)
+      this.#sockets[family].setFilter(narrowFilter(family, { addresses, macs }))
+    }
   }
 
   #put(fresh: SlottedAddress): AddressEntry {
@@ -237,6 +250,8 @@ class Layer2Worker implements Disposable {
     const links = new Map(decision.links.map((link) => [link.index, link]))
     this.#state.ownMacs = overview.ownMacs
     this.#state.links = links
+    const macs = overview.answering.map(({ mac }) => mac)
+    if (macs.join() !== this.#filteredMacs.join()) this.#narrowFilters(macs)
     for (const index of before.keys()) {
       if (links.has(index)) continue
       this.#disputes.removeLink(index)
@@ -306,29 +321,10 @@ function addressLookup(): (link: AnsweringLink) => boolean {
   }
 }
 
-assert(parentPort, 'worker.ts runs in a thread of the speaker, not as a program')
-const port = parentPort
-const { closed, ...settings } = workerData as WorkerData
-const worker = open((report) => port.postMessage(report))
-// This runs after an exception, too. An open descriptor would outlive the thread and stay a deaf member of
-// its multicast groups.
-process.once('exit', () => {
-  worker?.[Symbol.dispose]()
-  Atomics.store(closed, 0, 1)
-  Atomics.notify(closed, 0)
-})
-if (!worker) port.close()
-port.on('message', (order: WorkerOrder) => {
-  if (order.kind !== 'stop') {
-    worker?.handle(order)
-    return
-  }
-  // Without open sockets and without the port the thread has nothing left to wait for, and ends by itself.
-  worker?.[Symbol.dispose]()
-  port.close()
-})
-
-function open(report: (report: WorkerReport) => void): Layer2Worker | undefined {
+export function openWorker(
+  settings: WorkerSettings,
+  report: (report: WorkerReport) => void,
+): Layer2Worker | undefined {
   try {
     return new Layer2Worker(settings, report)
   } catch (error) {

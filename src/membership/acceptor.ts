@@ -2,7 +2,13 @@
 // has a deadline, and all connections together have a limit in number and in memory.
 import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
-import type { DropReason, Ping, PushPull, StreamMessage } from './wire/message.ts'
+import {
+  type DropReason,
+  LINE_SEQ_NO,
+  type Ping,
+  type PushPull,
+  type StreamMessage,
+} from './wire/message.ts'
 import type { GossipCodec } from './wire/packet.ts'
 import { encodeStream, StreamReader } from './wire/stream.ts'
 
@@ -22,6 +28,8 @@ export interface AcceptorOptions extends GossipCodec {
   readonly onTable: (table: PushPull) => PushPull | undefined
   /** Returns the ack, or undefined when the ping is for another node. */
   readonly onPing: (ping: Ping) => StreamMessage | undefined
+  /** The ping asks for a line. The result takes over the connection after the ack. Undefined rejects the line. */
+  readonly onLine?: (ping: Ping, from: string) => ((socket: Socket) => void) | undefined
   readonly onDrop: (reason: DropReason) => void
   /** A connection was closed to make room for others. */
   readonly onEvicted: () => void
@@ -163,8 +171,24 @@ class Connection {
   #answer(message: StreamMessage, drops: readonly DropReason[]): void {
     for (const reason of drops) this.#options.onDrop(reason)
     const reply = this.#replyTo(message)
-    if (reply) this.#reply(reply)
-    else this.#socket.destroy()
+    if (!reply) this.#socket.destroy()
+    else if (message.kind === 'ping' && message.seqNo === LINE_SEQ_NO)
+      this.#offerLine(message, reply)
+    else this.#reply(reply)
+  }
+
+  #offerLine(ping: Ping, ack: StreamMessage): void {
+    const socket = this.#socket
+    const from = addressOfPeer(socket)
+    const keep = this.#options.onLine?.(ping, from)
+    if (!keep) {
+      socket.destroy()
+      return
+    }
+    socket.write(encodeStream(ack, this.#options.sending(from)), (error) => {
+      if (!error) keep(socket)
+      socket.destroy()
+    })
   }
 
   #replyTo(message: StreamMessage): StreamMessage | undefined {

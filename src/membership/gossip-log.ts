@@ -185,5 +185,7 @@ const WARNINGS: Readonly<Record<FactToWarn['what'], string>> = {
 const TROUBLE_TEXTS = {
   notSent: 'a gossip packet could not be sent',
   notExchanged: 'a speaker does not answer over TCP; this one will ask again',
+  noLine:
+    'cannot keep a standing connection to a neighbor; heartbeats replace it, and cost more CPU time',
   evicted: 'too many gossip connections are open; one was closed to make room',
 }

@@ -2,7 +2,7 @@
 // A running speaker reads the folder again and again: Kubernetes updates the mounts of all nodes within some two
 // minutes, and a member with only one of the two keys must not be left alone.
 
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../program/log.ts'
@@ -36,7 +36,8 @@ export async function readGossipSecrets(dir: string): Promise<GossipSecrets> {
 /** The files are in memory, and each step of an asynchronous reading would wake two threads. */
 function readIfThere(path: string): Uint8Array | undefined {
   try {
-    return new Uint8Array(readFileSync(path))
+    // The previous key is mostly absent, and an exception costs more than this look.
+    return statSync(path, { throwIfNoEntry: false }) && new Uint8Array(readFileSync(path))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error

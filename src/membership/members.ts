@@ -1,13 +1,13 @@
 // The running member: the contract that the speaker uses, and behind it sockets, a timer and randomness around
 // the protocol. Every event goes through `#dispatch`, one after the other, which also runs the effects. The
 // protocol alone (swim.ts) decides who is alive.
-import { randomBytes } from 'node:crypto'
 import { EventEmitter } from 'node:events'
 import type { Log } from '../program/log.ts'
 import { steadyNow as now } from '../tasks/repeat.ts'
 import { type Acceptor, openAcceptor } from './acceptor.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'
+import { LineKeeper } from './line-keeper.ts'
 import { OutgoingStreams } from './outgoing-streams.ts'
 import { type GossipSettings, openCodec } from './settings.ts'
 import type { SwimEffect, SwimEvent } from './swim/event.ts'
@@ -124,6 +124,8 @@ export interface Members extends AsyncDisposable {
 export interface GossipCounters {
   /** How badly this member's own probes go. 0 is healthy. */
   readonly health: number
+  /** The neighbors that this member watches over a line. */
+  readonly lines: number
   readonly packetsIn: number
   readonly packetsOut: number
   /** TCP connections that other members opened. */
@@ -143,7 +145,8 @@ export async function openMembers(options: MembersOptions): Promise<Members> {
 /** As long as MetalLB waits. */
 const LEAVE_MS = 1_000
 
-const random = (): number => randomBytes(6).readUIntBE(0, 6) / 2 ** 48
+/** Only spreads the work, so it need not be secret. */
+const random = (): number => Math.random()
 
 /** One letter for each byte. */
 const textOf = (meta: Uint8Array | null | undefined): string =>
@@ -159,6 +162,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
   readonly #keys: GossipKeys
   readonly #codec: GossipCodec
   readonly #streams: OutgoingStreams
+  readonly #lines: LineKeeper
   readonly #timer: TickTimer
   #gone = Promise.withResolvers<void>()
   #udp: GossipSocket | undefined
@@ -200,6 +204,12 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
       onJoinAtChange: () => this.#setTimer(),
       dispatch: (event) => this.#dispatch(event),
     })
+    this.#lines = new LineKeeper({
+      ring: this.#ring,
+      streams: this.#streams,
+      log: this.#log,
+      dispatch: (event) => this.#dispatch(event),
+    })
     this.#timer = new TickTimer({
       onDue: () => this.#onDue(),
       received: () => this.#udp?.received ?? 0,
@@ -234,6 +244,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
       onTable: (table) => this.#dispatch({ kind: 'asked', table }),
       onPing: (ping) =>
         isPresent(this.#ring) && isAddressedTo(this.#ring.name, ping) ? ackFor(ping) : undefined,
+      onLine: (ping, from) => this.#lines.accept(ping, from),
       onDrop: (reason) => this.#log.dropped(reason, now()),
       onEvicted: () => this.#log.trouble('evicted', now()),
     })
@@ -340,6 +351,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
   counters(): GossipCounters {
     return {
       health: this.#ring.health,
+      lines: this.#ring.detector?.watched.filter(({ hasLine }) => hasLine).length ?? 0,
       packetsIn: this.#udp?.received ?? 0,
       packetsOut: this.#udp?.sent ?? 0,
       streamsIn: this.#acceptor?.accepted ?? 0,
@@ -352,6 +364,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
     if (this.#isClosed) return
     this.#isClosed = true
     this.#timer[Symbol.dispose]()
+    this.#lines[Symbol.dispose]()
     await Promise.all([
       this.#udp?.close(),
       this.#acceptor?.close(),
@@ -418,6 +431,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
   }
 
   #onDue(): void {
+    this.#lines.review()
     this.#dispatch({ kind: 'tick' })
     if (now() >= this.#streams.joinAt) this.#streams.join(now())
   }

@@ -1,7 +1,7 @@
 // The TCP streams that this member opens: joins and push/pulls, which exchange tables, and pings for networks
 // that lose only datagrams. Each stream asks one question and ends with the answer, an error or a timeout.
 
-import { connect } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { steadyNow as now } from '../tasks/repeat.ts'
 import { abortWith } from '../tasks/time-limit.ts'
 import type { GossipLog } from './gossip-log.ts'
@@ -121,6 +121,17 @@ export class OutgoingStreams implements AsyncDisposable {
     )
   }
 
+  /** `keep` takes over the connection if the neighbor agrees. A line takes the same path as the datagrams. */
+  openLine(to: GossipEndpoint, ping: Ping, keep: (socket: Socket) => void): void {
+    const { log, ring } = this.#options
+    const localAddress = wireAddressText(ownEntry(ring).addr)
+    this.#track(
+      pingOnStream(ping, { ...this.#request(to), localAddress, onAck: keep }),
+      () => log.count('linesOpened'),
+      () => log.count('linesRejected'),
+    )
+  }
+
   #request(to: GossipEndpoint): StreamRequest {
     const { codec, timeoutMs, log } = this.#options
     const onDrop = (reason: DropReason) => log.dropped(reason, now())
@@ -155,6 +166,9 @@ export interface StreamRequest extends GossipCodec {
   readonly onDrop: (reason: DropReason) => void
   /** The connection is open. No process needs to run for that. */
   readonly onAccepted?: () => void
+  /** Gets the connection before it closes. */
+  readonly onAck?: (socket: Socket) => void
+  readonly localAddress?: string
   readonly signal: AbortSignal
 }
 
@@ -185,13 +199,13 @@ async function askFor<const Kind extends StreamMessage['kind']>(
 }
 
 async function ask(question: StreamMessage, request: StreamRequest): Promise<StreamMessage> {
-  const { to, timeoutMs, receiving, signal } = request
+  const { to, timeoutMs, receiving, localAddress, signal } = request
   const { promise, resolve, reject } = Promise.withResolvers<StreamMessage>()
   const host = wireAddressText(to.addr)
   // A socket never removes its listener from a signal, which would keep every socket for the life of this member.
   const own = new AbortController()
   using _following = abortWith(own, signal)
-  const socket = connect({ host, port: to.port, noDelay: true, signal: own.signal })
+  const socket = connect({ host, port: to.port, localAddress, noDelay: true, signal: own.signal })
   const rejectAfterTimeout = (missing: string) =>
     setTimeout(() => reject(new Error(`no ${missing} in ${timeoutMs / 1000} s`)), timeoutMs)
   let timer = rejectAfterTimeout('connection')
@@ -208,6 +222,7 @@ async function ask(question: StreamMessage, request: StreamRequest): Promise<Str
     if ('drop' in progress) reject(new Error(`the answer cannot be decoded (${progress.drop})`))
     if (!('message' in progress)) return
     for (const reason of progress.drops) request.onDrop(reason)
+    if (progress.message.kind === 'ack') request.onAck?.(socket)
     resolve(progress.message)
   })
   socket.on('close', () => reject(new Error('the connection closed without an answer')))

@@ -106,7 +106,7 @@ export const SPEAKER_METRICS = {
   ),
   decisions: gauge(
     'ferrule_speaker_services',
-    'Services by what this node does: "announced", or the reason why not.',
+    'Services by what this node does: "announced", or the reason why not. The kernel drops most packets about other addresses before.',
     ['protocol', 'decision'],
   ),
   weight: gauge(
@@ -166,6 +166,10 @@ export const GOSSIP_METRICS = {
   health: gauge(
     'ferrule_gossip_health_score',
     'Health of this speaker: 0 is healthy, a higher number means that its probes of others fail.',
+  ),
+  lines: gauge(
+    'ferrule_gossip_lines',
+    'Neighbors that this speaker watches over a standing TCP connection; the others cost more CPU time.',
   ),
   packets: counter('ferrule_gossip_packets_total', 'UDP packets of the gossip.', ['direction']),
   connections: counter(

@@ -41,6 +41,7 @@ test('gossip: each scrape reads the present members and counters', async () => {
   const states = ['alive', 'alive', 'suspect', 'dead']
   const counted = {
     health: 2,
+    lines: 1,
     packetsIn: 10,
     packetsOut: 11,
     streamsIn: 3,
@@ -58,6 +59,7 @@ test('gossip: each scrape reads the present members and counters', async () => {
     'ferrule_gossip_members{state="dead"} 1',
     'ferrule_gossip_members{state="left"} 0',
     'ferrule_gossip_health_score 2',
+    'ferrule_gossip_lines 1',
     'ferrule_gossip_packets_total{direction="received"} 10',
     'ferrule_gossip_packets_total{direction="sent"} 11',
     'ferrule_gossip_connections_total 3',

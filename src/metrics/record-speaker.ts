@@ -1,4 +1,4 @@
-// Metrics of a speaker: announcements, changes of FRR, layer 2, drain, hand-over and gossip. Those of BGP and BFD sessions
+// Metrics of a speaker: announcements, changes of FRR, drain and hand-over. Those of BGP and BFD sessions
 // are in record-sessions.ts.
 import type { Counter, Histogram } from 'prom-client'
 import type { PeerSession } from '../frr/sessions/sessions.ts'
@@ -7,14 +7,7 @@ import type { AnnounceProtocol, ServiceAnnouncement } from '../reconciler/speake
 import type { NodeCondition } from '../report/node-conditions.ts'
 import type { FrrReload, ReportedPlan } from '../report/process-status.ts'
 import { type OwnAddress, OwnNodeView } from '../report/verdict/own-node.ts'
-import {
-  FRR_METRICS,
-  GOSSIP_METRICS,
-  LAYER2_METRICS,
-  type Metric,
-  SPEAKER_METRICS,
-  TRAFFIC_METRICS,
-} from './catalogue.ts'
+import { FRR_METRICS, type Metric, SPEAKER_METRICS, TRAFFIC_METRICS } from './catalogue.ts'
 import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
 export interface FrrEvidence {
@@ -130,45 +123,6 @@ export class FrrMetrics {
   }
 }
 
-/** Counters of one address since this node first answered for it. */
-export interface AddressCounters {
-  readonly address: string
-  readonly requests: number
-  readonly responses: number
-  readonly gratuitous: number
-  readonly conflicts: number
-}
-
-export interface Layer2View {
-  counters(): readonly AddressCounters[]
-  /** Received packets by outcome. */
-  frames(): Readonly<Record<string, number>>
-  restarts(): number
-}
-
-const NO_LAYER2: Layer2View = { counters: () => [], frames: () => ({}), restarts: () => 0 }
-
-export class Layer2Metrics {
-  #view = NO_LAYER2
-
-  constructor(series: MetricSeries) {
-    const each = (metric: Metric, value: (of: AddressCounters) => number) =>
-      series.sampled(metric, () =>
-        this.#view.counters().map((of): MetricSample => [{ ip: of.address }, value(of)]),
-      )
-    each(LAYER2_METRICS.requests, ({ requests }) => requests)
-    each(LAYER2_METRICS.responses, ({ responses }) => responses)
-    each(LAYER2_METRICS.gratuitous, ({ gratuitous }) => gratuitous)
-    each(LAYER2_METRICS.conflicts, ({ conflicts }) => conflicts)
-    series.sampled(LAYER2_METRICS.frames, () => samplesBy('outcome', this.#view.frames()))
-    series.single(LAYER2_METRICS.restarts, () => this.#view.restarts())
-  }
-
-  observe(view: Layer2View): void {
-    this.#view = view
-  }
-}
-
 export interface HandoverView {
   counters(): Readonly<Record<string, number>>
 }
@@ -187,50 +141,4 @@ export class TrafficMetrics {
       samplesBy('outcome', this.handover?.counters() ?? {}),
     )
   }
-}
-
-export interface GossipView {
-  list(): readonly { readonly state: string }[]
-  counters(): {
-    readonly health: number
-    readonly packetsIn: number
-    readonly packetsOut: number
-    readonly streamsIn: number
-    readonly dropped: Readonly<Record<string, number>>
-    readonly happened: Readonly<Record<string, number>>
-  }
-}
-
-/** Each state has a series, also with 0 members. */
-const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left']
-
-export class GossipMetrics {
-  /** Undefined where speakers do not gossip. Then there are no series. */
-  #view: GossipView | undefined
-
-  constructor(series: MetricSeries, view = (): GossipView | undefined => this.#view) {
-    const each = (metric: Metric, samples: (gossip: GossipView) => MetricSample[]) =>
-      series.sampled(metric, () => (view() ? samples(view()!) : []))
-    each(GOSSIP_METRICS.members, membersByState)
-    each(GOSSIP_METRICS.health, (gossip) => [[{}, gossip.counters().health]])
-    each(GOSSIP_METRICS.packets, (gossip) => {
-      const { packetsIn, packetsOut } = gossip.counters()
-      return samplesBy('direction', { received: packetsIn, sent: packetsOut })
-    })
-    each(GOSSIP_METRICS.connections, (gossip) => [[{}, gossip.counters().streamsIn]])
-    each(GOSSIP_METRICS.dropped, (gossip) => samplesBy('reason', gossip.counters().dropped))
-    each(GOSSIP_METRICS.events, (gossip) => samplesBy('event', gossip.counters().happened))
-  }
-
-  observe(view: GossipView): void {
-    this.#view = view
-  }
-}
-
-function membersByState(gossip: GossipView): MetricSample[] {
-  const states = gossip.list().map(({ state }) => state)
-  return MEMBER_STATES.map((state) => [
-    { state },
-    states.filter((otherState) => otherState === state).length,
-  ])
 }

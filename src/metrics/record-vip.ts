@@ -1,7 +1,7 @@
 // The metrics of `ferrule vip`. Separate from record.ts, because that process reads no objects.
 import { Registry } from 'prom-client'
 import { VIP_METRICS } from './catalogue.ts'
-import { GossipMetrics, type GossipView, Layer2Metrics, type Layer2View } from './record-speaker.ts'
+import { GossipMetrics, type GossipView, Layer2Metrics, type Layer2View } from './record-layer2.ts'
 import { MetricSeries, samplesBy } from './series.ts'
 
 export interface VipFigures {

@@ -10,15 +10,12 @@ import type { FrrReload, ReportedPlan } from '../report/process-status.ts'
 import type { UnplannedPrefixes } from '../report/session-warnings.ts'
 import { API_METRICS, SHARED_METRICS } from './catalogue.ts'
 import { ControllerMetrics } from './record-controller.ts'
+import { GossipMetrics, type GossipView, Layer2Metrics, type Layer2View } from './record-layer2.ts'
 import { SessionMetrics, type SessionView } from './record-sessions.ts'
 import {
   type FrrEvidence,
   FrrMetrics,
-  GossipMetrics,
-  type GossipView,
   type HandoverView,
-  Layer2Metrics,
-  type Layer2View,
   SpeakerMetrics,
   TrafficMetrics,
 } from './record-speaker.ts'

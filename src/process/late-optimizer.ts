@@ -1,5 +1,5 @@
-// Turns on V8's optimizing compiler when the controller has much work; bin/ferrule.js has turned it off. Its first use makes 7 MB
-// of Node.js resident, and a usual cluster gains nothing from it. A speaker does: its gossip runs the same code all day.
+// Turns on V8's optimizing compiler when a process has much work; bin/ferrule.js has turned it off. Its first use makes 7 MB
+// of Node.js resident, and a usual cluster gains nothing from it.
 import { setFlagsFromString } from 'node:v8'
 import { processCpuMs, repeatEvery } from '../tasks/repeat.ts'
 

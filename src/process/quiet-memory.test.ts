@@ -5,10 +5,11 @@ import { QuietMemory } from './quiet-memory.ts'
 const MB = 1024 * 1024
 
 function memory(leftMb = 25) {
-  const heap = { usedMb: 60, collected: 0, workMs: 0 }
+  const heap = { usedMb: 60, collected: 0, workMs: 0, ended: 0 }
   const collect = () => {
     heap.collected++
     heap.usedMb = leftMb
+    return { [Symbol.dispose]: () => void heap.ended++ }
   }
   const quiet = new QuietMemory({
     collect,
@@ -40,8 +41,8 @@ test('nothing is collected while there is work', () => {
 
 test('nothing is collected again before another 8 MiB are in use', () => {
   const { heap, quiet } = memory()
-  quiet.look()
-  quiet.look()
+  for (let looks = 0; looks < 5; looks++) quiet.look()
+  assert.equal(heap.ended, 1)
   heap.usedMb = 30
   quiet.look()
   assert.equal(heap.collected, 1)
@@ -52,12 +53,12 @@ test('nothing is collected again before another 8 MiB are in use', () => {
 
 test('a large heap is collected again only when it has doubled', () => {
   const { heap, quiet } = memory(50)
-  const collected = [60, 60, 99, 100].map((usedMb) => {
+  const collected = [60, 60, 50, 50, 50, 99, 100].map((usedMb) => {
     heap.usedMb = usedMb
     quiet.look()
     return heap.collected
   })
-  assert.deepEqual(collected, [0, 1, 1, 2])
+  assert.deepEqual(collected, [0, 1, 1, 1, 1, 1, 2])
 })
 
 test('the collection waits for the end of work in the background', () => {
@@ -68,4 +69,13 @@ test('the collection waits for the end of work in the background', () => {
     quiet.look()
   }
   assert.equal(heap.collected, 1)
+})
+
+test('new work ends a collection at once, because it makes passes slow', () => {
+  const { heap, quiet } = memory()
+  quiet.look()
+  quiet.look()
+  assert.equal(heap.ended, 0)
+  quiet.busy()
+  assert.equal(heap.ended, 1)
 })

@@ -10,7 +10,7 @@ import { type ClusterListening, openListeners } from './listening.ts'
 import { aborted } from './object-source.ts'
 import { PassLoop } from './pass-loop.ts'
 import { Passes, type PassesOptions, type SideServer } from './passes.ts'
-import { collectAll, QuietMemory } from './quiet-memory.ts'
+import { QuietMemory } from './quiet-memory.ts'
 import type { WorldSnapshot } from './snapshot.ts'
 
 export interface ProcessOptions extends PassesOptions {
@@ -53,13 +53,16 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
     ...(running.pages ?? []),
   ])
   await using _listeners = await openListeners({ flags, routes, log, cluster: running.cluster })
-  using memory = new QuietMemory({ collect: collectAll() })
+  using memory = new QuietMemory()
   const onEnd = () => {
     memory.busy()
     feed.look()
   }
   const loop = new PassLoop({
-    pass: () => metrics.timePass(() => passes.run()),
+    pass() {
+      memory.busy()
+      return metrics.timePass(() => passes.run())
+    },
     log,
     metrics,
     onEnd,

@@ -1,7 +1,8 @@
 // The flags that long-running commands share. Flags of MetalLB keep their names. Flags of MetalLB that have no meaning
 // for Ferrule are accepted, so that a manifest needs no edit, and their help text says so.
 
-import { DRAIN_ENTRY, type LogLevel } from '../api/specs/metallb.ts'
+import { DRAIN_ENTRY } from '../api/annotations.ts'
+import type { LogLevel } from '../api/specs/metallb.ts'
 import {
   booleanFlag,
   choiceFlag,

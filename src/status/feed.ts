@@ -1,10 +1,12 @@
 // Serves the status report of a process and tells open pages when it changes. The event stream carries only
 // a short summary; a page fetches the report itself. So a slow connection gets fewer reports, not older
 // ones.
+
 import { isDeepStrictEqual } from 'node:util'
 import { hasSameItems } from '../config/incremental/sorted-lists.ts'
 import type { EventListener, HttpRoute } from '../http/routes.ts'
 import type { ControllerStatus, ProcessStatus, SpeakerStatus } from '../report/process-status.ts'
+import { repeatEvery } from '../tasks/repeat.ts'
 import { remember, type StatusMemory, startMemory } from './memory.ts'
 import { reportOf, summaryOf } from './report.ts'
 import { parseReportQuery } from './report-list.ts'
@@ -26,7 +28,7 @@ export class StatusFeed implements Disposable {
   readonly #options: FeedOptions
   readonly #startedAt: number
   readonly #listeners = new Set<EventListener>()
-  readonly #alive: NodeJS.Timeout
+  readonly #alive: Disposable
   #soon: NodeJS.Timeout | undefined
   #sentAt = Number.NEGATIVE_INFINITY
   #memory: StatusMemory
@@ -39,10 +41,10 @@ export class StatusFeed implements Disposable {
     this.look()
     // Some changes come without a pass. And browsers hide comments of a stream from the page, so a comment
     // could not show that the connection works.
-    this.#alive = setInterval(() => {
+    this.#alive = repeatEvery(options.aliveMs ?? ALIVE_MS, () => {
       this.look()
       this.#sendSummary()
-    }, options.aliveMs ?? ALIVE_MS).unref()
+    })
   }
 
   /** Call it when the status may have changed. */
@@ -64,7 +66,7 @@ export class StatusFeed implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#alive)
+    this.#alive[Symbol.dispose]()
     clearTimeout(this.#soon)
     this.#listeners.clear()
   }

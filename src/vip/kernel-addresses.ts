@@ -14,7 +14,7 @@ import { resetConnectionsAt } from './connections.ts'
 import type { VipPlace } from './place.ts'
 
 const VALID_SECONDS = 3
-/** Each second call of `set`, which comes twice a second. */
+/** Once a second, because `set` comes once or twice a second. */
 const RENEW_MS = 750
 /** The kernel looks for expired addresses only about once a second. */
 const EXPIRY_MS = 1_000 * (VALID_SECONDS + 2)

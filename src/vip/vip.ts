@@ -4,9 +4,11 @@ import { hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { startInlineWorker } from '../l2/inline-worker.ts'
 import { openL2 } from '../l2/responder.ts'
 import { withoutAddresses } from '../net/address.ts'
 import { readMachine } from '../net/interfaces.ts'
+import { optimizeWhenBusy } from '../process/late-optimizer.ts'
 import type { Log } from '../program/log.ts'
 import { answersFor } from '../reconciler/speaker/election/unable-links.ts'
 import { Loop } from '../tasks/loop.ts'
@@ -20,6 +22,8 @@ import { findVipPlace } from './place.ts'
 import { logForMembers, type VipParts, VipReport, type VipState } from './report.ts'
 
 const CHECK_EVERY_MS = 500
+/** All waits of the election end within so many checks after a change. Then one pass a second is enough. */
+const CALM_CHECKS = 20
 /** Two holders without gossip between them notice each other at each refresh. */
 const REFRESH_EVERY_MS = 3_000
 /** A new bridge or address takes several steps. Meanwhile the kernel serves, so a member waits for the last one. */
@@ -28,6 +32,7 @@ const KEY_BYTES = { min: 16, max: 4096 }
 
 export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Promise<void> {
   const secret = await readKey(flags.keyFile)
+  using _optimizer = optimizeWhenBusy()
   const stop = new AbortController()
   const loop = new Loop({
     async pass() {
@@ -37,13 +42,18 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
     onFailure: ({ error }) => stop.abort(error),
     signal: stop.signal,
   })
-  const onChange = loop.markDirty
+  let calmChecks = 0
+  const onChange = (): void => {
+    calmChecks = 0
+    loop.markDirty()
+  }
   signal.addEventListener('abort', onChange)
   // The others take over when this member leaves, so that comes after layer 2 and the kernel have let go.
   await using gossip = new VipGossip({ flags, secret, log: logForMembers(log), onChange })
   await using layer2 = await openL2({
     excluded: allBut(flags.interface),
     refreshEveryMs: REFRESH_EVERY_MS,
+    startWorker: startInlineWorker,
     skipsProbe: flags.l2SkipProbe,
     log: logForMembers(log),
     onAnswered: (addresses) => {
@@ -62,7 +72,7 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
   using checker = new ApiChecker(flags)
   // Checks overlap, so a server that hangs fails three of them in 3 s, not in 6.
   using _checks = repeatEvery(CHECK_EVERY_MS, async () => {
-    onChange()
+    if (++calmChecks < CALM_CHECKS || calmChecks % 2 === 0) loop.markDirty()
     const check = await checker.check()
     driver.health = stepApiHealth(driver.health, check)
     report.count(check)

@@ -1,6 +1,9 @@
 // Many members in one process. Runs their steps and effects in virtual time, and lets members crash, stop,
 // return and leave. scenario.ts decides what happens when, and invariants.ts checks the result.
 import assert from 'node:assert/strict'
+import { LineTable } from '../../src/membership/detector/line-table.ts'
+import { pulseMs } from '../../src/membership/detector/lines.ts'
+import { nextMultiple } from '../../src/membership/detector/signs-of-life.ts'
 import type { SwimEffect, SwimEvent, SwimFact } from '../../src/membership/swim/event.ts'
 import { isAddressedTo } from '../../src/membership/swim/relay.ts'
 import {
@@ -17,6 +20,7 @@ import type { PacketMessage, PushPull } from '../../src/membership/wire/message.
 import { decodePacket, encodePacket } from '../../src/membership/wire/packet.ts'
 import { SEAL_BYTES } from '../../src/membership/wire/seal.ts'
 import { Clock } from './clock.ts'
+import { SimLine } from './line.ts'
 import { GOOD_NETWORK, Network, type NetworkConditions } from './network.ts'
 import { type Random, seededRandom } from './random.ts'
 
@@ -27,6 +31,8 @@ export interface SimMember {
   at: GossipEndpoint
   readonly fastDetector: boolean
   ring: GossipRing | undefined
+  readonly protocol: GossipProtocol
+  lines: LineTable | undefined
   isStopped: boolean
   /** Its machine has no power: not even the kernel answers. */
   isOff: boolean
@@ -37,6 +43,9 @@ export interface SimMember {
   timerAt: number
   packets: number
 }
+
+const TODAY = { openRing, stepSwim, nextTickAt }
+export type GossipProtocol = typeof TODAY
 
 export type ClusterEvent =
   | { readonly kind: 'joined' | 'left' | 'changed'; readonly node: string }
@@ -53,6 +62,10 @@ export interface ClusterOptions {
   /** The longest delay of a timer, as on a busy machine. */
   readonly lagMs?: number
   readonly timing?: GossipTiming
+  /** The code of an earlier release for the member with this index. */
+  readonly releaseOf?: (index: number) => GossipProtocol | undefined
+  /** The clocks of the machines differ, so their pulses do not come together. */
+  readonly hasSkew?: boolean
   readonly onEvent?: (by: SimMember, event: ClusterEvent) => void
 }
 
@@ -78,24 +91,30 @@ export class Cluster {
   readonly #lagMs: number
   readonly #inBytes: boolean
   readonly #onEvent: (by: SimMember, event: ClusterEvent) => void
+  readonly #hasSkew: boolean
   #addresses = 0
 
   constructor({ size, seed, slow = 0, lagMs = 1, ...options }: ClusterOptions) {
     this.random = seededRandom(seed)
     this.network = new Network(this.clock, this.random, options.conditions ?? GOOD_NETWORK)
     this.#lagMs = lagMs
+    this.#hasSkew = options.hasSkew ?? false
     this.#timing = options.timing ?? LAN_TIMING
     this.#inBytes = options.inBytes ?? false
     this.#onEvent = options.onEvent ?? (() => {})
-    this.members = Array.from({ length: size }, (_, index) => this.#addMember(index, slow))
+    this.members = Array.from({ length: size }, (_, index) =>
+      this.#addMember(index, slow, options.releaseOf?.(index)),
+    )
   }
 
-  #addMember(index: number, slow: number): SimMember {
+  #addMember(index: number, slow: number, protocol = TODAY): SimMember {
     const member: SimMember = {
       index,
       name: `node-${index}`,
       at: this.#freshAddress(),
       ring: undefined,
+      protocol,
+      lines: undefined,
       fastDetector: !this.random.chance(slow),
       isStopped: false,
       isOff: false,
@@ -121,7 +140,7 @@ export class Cluster {
     this.#fallSilent(member)
     member.isOff = false
     const { name, at, fastDetector } = member
-    member.ring = openRing({
+    member.ring = member.protocol.openRing({
       name,
       ...at,
       timing: this.#timing,
@@ -131,9 +150,46 @@ export class Cluster {
       fastDetector,
     })
     if (!fastDetector) ownEntry(member.ring).vsn = METALLB_VSN
+    member.lines?.closeAll()
+    if (fastDetector && member.protocol === TODAY) this.#startLines(member, member.ring)
     member.silent.until = this.clock.now
     this.run(member, { kind: 'start' })
     this.#joinRegularly(member, member.ring)
+  }
+
+  #startLines(member: SimMember, ring: GossipRing): void {
+    const { clock, random } = this
+    const lines = new LineTable(ring, (event) => this.run(member, event))
+    const everyMs = pulseMs(this.#timing)
+    const skewMs = this.#hasSkew ? Math.floor(random.between(0, everyMs)) : 0
+    const pulse = () => {
+      if (member.lines !== lines) return
+      if (!member.isStopped) lines.pulse(clock.now)
+      const dueAt = nextMultiple(everyMs, clock.now + skewMs) - skewMs
+      clock.at(dueAt + random.between(0, this.#lagMs), pulse)
+    }
+    member.lines = lines
+    pulse()
+  }
+
+  #dial(member: SimMember, at: GossipEndpoint): void {
+    const { clock, network } = this
+    const { lines } = member
+    const wire = (from: SimMember, to: SimMember) => (arrive: () => void) => {
+      if (!from.isOff) network.datagram(from.index, to.index, () => to.isOff || arrive())
+    }
+    this.#arrive(member, at, 'stream', (to) => {
+      const caller = to.lines?.findWanted(member.name, clock.now)
+      if (!caller) return
+      const [near, far] = SimLine.pair(clock, wire(member, to), wire(to, member))
+      to.lines!.add(caller, far, clock.now)
+      const keep = () => {
+        const called = member.lines === lines && lines!.findWanted(to.name, clock.now)
+        if (called) lines!.add(called, near, clock.now)
+        else near.close()
+      }
+      network.stream(to.index, member.index, () => this.#whenRunning(member, keep))
+    })
   }
 
   #joinRegularly(member: SimMember, ring: GossipRing): void {
@@ -155,6 +211,8 @@ export class Cluster {
   crash(member: SimMember): void {
     this.#fallSilent(member)
     member.ring = undefined
+    member.lines?.closeAll()
+    member.lines = undefined
     member.inbox = []
     member.isStopped = false
     member.timerAt = Number.POSITIVE_INFINITY
@@ -162,8 +220,8 @@ export class Cluster {
 
   /** As `crash`, but the whole machine dies. */
   powerOff(member: SimMember): void {
-    this.crash(member)
     member.isOff = true
+    this.crash(member)
   }
 
   /** Gives a crashed member another address, as when a machine is replaced. */
@@ -197,6 +255,7 @@ export class Cluster {
     member.inbox = []
     if (this.random.chance(0.5)) this.#tick(member)
     for (const handle of waiting) handle()
+    member.lines?.pulse(this.clock.now)
     this.#tick(member)
   }
 
@@ -216,14 +275,14 @@ export class Cluster {
   run(member: SimMember, event: SwimEvent): readonly SwimEffect[] {
     const { ring } = member
     if (!ring) return []
-    const effects = stepSwim(ring, event, this.clock.now)
+    const effects = member.protocol.stepSwim(ring, event, this.clock.now)
     for (const effect of effects) this.#runEffect(member, ring, effect)
     this.#setTimer(member)
     return effects
   }
 
   #setTimer(member: SimMember): void {
-    const due = member.ring ? nextTickAt(member.ring) : Number.POSITIVE_INFINITY
+    const due = member.ring ? member.protocol.nextTickAt(member.ring) : Number.POSITIVE_INFINITY
     if (due >= member.timerAt) return
     member.timerAt = due
     this.clock.at(due + this.random.between(0, this.#lagMs), () => {
@@ -234,7 +293,10 @@ export class Cluster {
 
   #tick(member: SimMember): void {
     member.timerAt = Number.POSITIVE_INFINITY
-    if (member.ring && nextTickAt(member.ring) <= this.clock.now) this.run(member, { kind: 'tick' })
+    member.lines?.readEnded(this.clock.now)
+    for (const at of member.lines?.takeDials(this.clock.now) ?? []) this.#dial(member, at)
+    if (member.ring && member.protocol.nextTickAt(member.ring) <= this.clock.now)
+      this.run(member, { kind: 'tick' })
     else this.#setTimer(member)
   }
 

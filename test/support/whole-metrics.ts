@@ -21,6 +21,7 @@ const members = {
   list: () => [{ state: 'alive' }],
   counters: () => ({
     health: 1,
+    lines: 2,
     packetsIn: 1,
     packetsOut: 1,
     streamsIn: 1,

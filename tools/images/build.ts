@@ -25,6 +25,18 @@ const LAZY_BUILTINS: Plugin = {
   },
 }
 
+/** The index of prom-client also loads its default metrics, its push gateway and `node:cluster`. Ferrule uses three classes. */
+const SLIM_PROM_CLIENT: Plugin = {
+  name: 'slim-prom-client',
+  setup(build) {
+    build.onLoad({ filter: /node_modules\/prom-client\/index\.js$/ }, () => ({
+      contents: ['Registry', 'Counter', 'Histogram']
+        .map((name) => `export { default as ${name} } from './lib/${name.toLowerCase()}.js'`)
+        .join('\n'),
+    }))
+  },
+}
+
 const ROOT = join(import.meta.dirname, '../..')
 
 /** esbuild drops the unused parts of zod only if the sources import it as a namespace, not as `{ z }`. */
@@ -37,7 +49,7 @@ export const BUNDLE_OPTIONS: BuildOptions = {
   minifySyntax: true,
   // Node keeps the source text in memory. Names stay readable, because stack traces contain them.
   minifyWhitespace: true,
-  plugins: [LAZY_BUILTINS],
+  plugins: [LAZY_BUILTINS, SLIM_PROM_CLIENT],
   // Packages written for CommonJS load Node's modules by `require`.
   banner: {
     js: "import { createRequire } from 'node:module';const require = createRequire(import.meta.url);",
@@ -59,7 +71,7 @@ export async function buildBundle(
       entryPoints: {
         main: join(ROOT, 'src/main.ts'),
         // src/l2/thread.ts expects this name.
-        'layer2-worker': join(ROOT, 'src/l2/worker.ts'),
+        'layer2-worker': join(ROOT, 'src/l2/worker-entry.ts'),
       },
       outdir,
       splitting: true,

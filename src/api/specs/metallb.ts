@@ -1,6 +1,8 @@
 // Pure. MetalLB: the object from which the operator installs and upgrades Ferrule.
+
 import * as z from 'zod'
 import { parseCidr } from '../../net/prefix.ts'
+import { DRAIN_ENTRY } from '../annotations.ts'
 import { isPrefixInCel } from '../fields/address-in-cel.ts'
 import { Condition } from '../fields/condition.ts'
 import { duration } from '../fields/fields.ts'
@@ -134,9 +136,6 @@ const isNotNegative = (
   at: field,
   holds: (spec) => !spec[field]?.startsWith('-'),
 })
-
-/** One cause of `--drain-on`. */
-export const DRAIN_ENTRY = /^(cordon|lifecycle|taint:[A-Za-z0-9][A-Za-z0-9_./-]*)$/
 
 const Spec = z.strictObject({
   image: z.string().optional().meta({ description: 'Deprecated, without effect.' }),

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe } from '../../net/describe.ts'
+import { repeatEvery } from '../../tasks/repeat.ts'
 import { abortWith } from '../../tasks/time-limit.ts'
 import { ApiError } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
@@ -186,13 +187,13 @@ export class Watcher {
     const rareMs = silenceMs / 10
     // For a kind without changes, only a tick can report the end of a failure.
     const everyMs = failures > 0 ? Math.min(RECOVERY_MS, rareMs) : rareMs
-    let ticker: NodeJS.Timeout | undefined
+    let ticker: Disposable | undefined
     // Behind a firewall that drops packets, a watch takes seconds to fail, and must not count as open meanwhile.
     const onAccepted = () => {
-      ticker = setInterval(() => {
+      ticker = repeatEvery(everyMs, () => {
         instead = this.#dispatch({ kind: 'tick' })
         if (instead) stop.abort()
-      }, everyMs)
+      })
     }
     try {
       const query = {
@@ -217,7 +218,7 @@ export class Watcher {
       if (instead) return instead
       throw error
     } finally {
-      clearInterval(ticker)
+      ticker?.[Symbol.dispose]()
     }
   }
 }

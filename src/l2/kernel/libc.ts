@@ -1,4 +1,4 @@
-// The calls of the C library that layer 2 makes, and sockets watched by Node's own event loop. No other file
+// The calls of the C library that layer 2 and the gossip make, and sockets watched by Node's own event loop. No other file
 // knows koffi, so that it can be replaced when Node brings such calls itself.
 import { getSystemErrorName } from 'node:util'
 import koffi from 'koffi'
@@ -12,9 +12,15 @@ const send = libc.func('send', 'intptr_t', ['int', 'uintptr_t', 'size_t', 'int']
 const recv = libc.func('recv', 'intptr_t', ['int', 'uintptr_t', 'size_t', 'int'])
 const sendmmsg = libc.func('sendmmsg', 'int', ['int', 'uintptr_t', 'uint', 'int'])
 const recvmmsg = libc.func('recvmmsg', 'int', ['int', 'uintptr_t', 'uint', 'int', 'uintptr_t'])
+const getsockopt = libc.func('getsockopt', 'int', ['int', 'int', 'int', 'uintptr_t', 'uintptr_t'])
+const fcntl = libc.func('fcntl', 'int', ['int', 'int', 'int'])
+const shutdown = libc.func('shutdown', 'int', ['int', 'int'])
 const close = libc.func('close', 'int', ['int'])
 
 const MSG_DONTWAIT = 0x40
+const MSG_NOSIGNAL = 0x4000
+const F_DUPFD_CLOEXEC = 1030
+const SHUT_WR = 1
 /** SOCK_NONBLOCK and SOCK_CLOEXEC: a call never blocks, and child processes do not inherit the socket. */
 const NONBLOCK_CLOEXEC = 0o2004000
 const { EAGAIN, ENOBUFS } = koffi.os.errno as { EAGAIN: number; ENOBUFS: number }
@@ -81,6 +87,25 @@ export interface SocketOption {
 export function setOption(fd: number, { level, name, value }: SocketOption): void {
   checked('setsockopt', () => setsockopt(fd, level, name, value.address, value.bytes.length))
 }
+
+const optionLength = memoryOf(4)
+
+/** False if the kernel has not filled the whole value. */
+export function readOption(fd: number, { level, name, value }: SocketOption): boolean {
+  optionLength.view.setUint32(0, value.bytes.length, true)
+  const result = getsockopt(fd, level, name, value.address, optionLength.address)
+  return result === 0 && optionLength.view.getUint32(0, true) === value.bytes.length
+}
+
+export const duplicateSocket = (fd: number): number =>
+  checked('fcntl', () => fcntl(fd, F_DUPFD_CLOEXEC, 0))
+
+/** These three return -1 for an error. They are for a connection that the other side may end at any time. */
+export const trySend = (fd: number, { address, bytes }: NativeMemory): number =>
+  send(fd, address, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL)
+export const tryReceive = (fd: number, { address, bytes }: NativeMemory): number =>
+  recv(fd, address, bytes.length, MSG_DONTWAIT)
+export const endSocket = (fd: number): number => shutdown(fd, SHUT_WR)
 
 export function sendBytes(fd: number, { address, bytes }: NativeMemory): void {
   checked('send', () => send(fd, address, bytes.length, MSG_DONTWAIT))

@@ -3,15 +3,17 @@
 import type { FrameAnswer, ReplyPlace } from '../answer.ts'
 import type { FrameCounters } from '../counters.ts'
 import { dropTag, type Frame, frameOf, OUTCOME } from '../wire/frame.ts'
+import type { BpfInstruction } from '../wire/packet-filter.ts'
 import {
   closeSocket,
+  isSystemError,
   memoryOf,
   type NativeMemory,
   receiveMessages,
   sendMessages,
   watchSocket,
 } from './libc.ts'
-import { openPacketSocket, type PacketSocketOptions } from './socket.ts'
+import { attachFilter, openPacketSocket, type PacketSocketOptions } from './socket.ts'
 
 /**
  * During a flood the event loop gets a turn after this many batches, so that orders and announcements go on.
@@ -33,6 +35,7 @@ export class PacketSocket implements Disposable {
   readonly #work: PacketSocketWork
   readonly #protocol: number
   readonly #fd: number
+  readonly #wideFilter: readonly BpfInstruction[]
   readonly #watch: Disposable
   readonly #received = new FrameBatch(RECEIVED_FRAME_BYTES)
   readonly #frame: Frame
@@ -45,6 +48,7 @@ export class PacketSocket implements Disposable {
     this.#work = work
     this.#protocol = options.protocol
     this.#frame = frameOf(this.#received.bytes)
+    this.#wideFilter = options.filter
     this.#fd = openPacketSocket(options)
     this.#replies = new FrameSender(this.#fd, (slot) => counters.addResponse(slot))
     this.announcements = new FrameSender(this.#fd, (slot) => counters.addGratuitous(slot))
@@ -54,6 +58,16 @@ export class PacketSocket implements Disposable {
   [Symbol.dispose](): void {
     this.#watch[Symbol.dispose]()
     closeSocket(this.#fd)
+  }
+
+  /** Replaces the filter with a narrower one than that of the options, unless `net.core.optmem_max` has no room for it. */
+  setFilter(filter: readonly BpfInstruction[]): void {
+    try {
+      attachFilter(this.#fd, filter)
+    } catch (error) {
+      if (!isSystemError(error, 'ENOMEM')) throw error
+      attachFilter(this.#fd, this.#wideFilter)
+    }
   }
 
   #receive(): void {

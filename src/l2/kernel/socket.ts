@@ -100,7 +100,7 @@ export function setMark(fd: number, mark: number): void {
   setOption(fd, { level: SOL_SOCKET, name: SO_MARK, value })
 }
 
-function attachFilter(fd: number, filter: readonly BpfInstruction[]): void {
+export function attachFilter(fd: number, filter: readonly BpfInstruction[]): void {
   const program = memoryWith(encodeFilter(filter))
   // struct sock_fprog
   const value = memoryOf(16)

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { writeGratuitousArp } from './arp.ts'
+import fc from 'fast-check'
+import { narrowFilter } from './address-filter.ts'
+import { emptyArp, writeArp, writeGratuitousArp } from './arp.ts'
 import {
   dropTag,
   frameOf,
@@ -27,6 +29,8 @@ function run(program: readonly BpfInstruction[], { bytes, type }: Packet) {
     if (code === 0x06) return { accepted: value, steps: steps + 1 }
     if (code === 0x15) at += accumulator === value ? jumpTrue : jumpFalse
     else if (code === 0x25) at += accumulator > value ? jumpTrue : jumpFalse
+    else if (code === 0x35) at += accumulator >= value ? jumpTrue : jumpFalse
+    else if (code === 0x05) at += value
     else if (value === 0xffff_f004) accumulator = type
     else {
       const size = { 48: 1, 40: 2, 32: 4 }[code]
@@ -128,3 +132,42 @@ test('an instruction is encoded as the kernel reads it', () => {
   const bytes = encodeFilter([{ code: 0x15, jumpTrue: 1, jumpFalse: 2, value: 0xffff_f004 }])
   assert.deepEqual([...bytes], [0x15, 0, 1, 2, 0x04, 0xf0, 0xff, 0xff])
 })
+
+const [OWN_MAC, OTHER_MAC] = [0x0200_0000_0001, 0x0200_0000_0002]
+
+/** Of an IPv6 address, the numbers are the last 32 bits. */
+function passes(family: 4 | 6, own: number[], { from = 0, target = 0, mac = OTHER_MAC }) {
+  const bytes = new Uint8Array(86)
+  const long = (word: number) =>
+    Buffer.from(`20010db8${word.toString(16).padStart(24, '0')}`, 'hex')
+  if (family === 4) {
+    const addresses = { senderAddress: from, targetAddress: target }
+    writeArp(bytes, 0, { ...emptyArp(), operation: 1, senderMac: mac, ...addresses })
+  } else {
+    const addresses = { from: long(from), target: long(target) }
+    writeNdp(bytes, 0, { ...emptyNdp(), type: NEIGHBOR_SOLICITATION, source: mac, ...addresses })
+  }
+  const addresses = own.map((word) => BigInt(word) + (family === 6 ? 0x2001_0db8n << 96n : 0n))
+  const filter = narrowFilter(family, { addresses, macs: [OWN_MAC] })
+  return run(filter, { bytes, type: PACKET_HOST }).accepted > 0
+}
+
+for (const family of [4, 6] as const) {
+  test(`IPv${family}: a narrow filter passes every frame from or about an own address`, () => {
+    const words = fc.array(fc.integer({ min: 1, max: 2 ** 32 - 1 }), { maxLength: 50, size: 'max' })
+    const passesAll = (own: number[]) =>
+      own.every(
+        (word) => passes(family, own, { from: word }) && passes(family, own, { target: word }),
+      )
+    fc.assert(fc.property(words, passesAll), { numRuns: 40 })
+  })
+
+  test(`IPv${family}: a narrow filter drops frames about other addresses, unless this node sent them`, () => {
+    const passed = [9, 10, 11, 12, 13, 14].filter((target) =>
+      passes(family, [13, 10, 11], { target }),
+    )
+    assert.deepEqual(passed, [10, 11, 13])
+    assert.ok(!passes(family, [], { target: 9 }))
+    assert.ok(passes(family, [], { target: 9, mac: OWN_MAC }))
+  })
+}

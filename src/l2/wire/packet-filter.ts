@@ -11,11 +11,15 @@ export interface BpfInstruction {
   readonly value: number
 }
 
-// linux/bpf_common.h
-const LOAD = { 1: 0x30, 2: 0x28, 4: 0x20 } as const
-const JUMP_EQUAL = 0x15
-const JUMP_GREATER = 0x25
-const RETURN = 0x06
+/** linux/bpf_common.h */
+export const BPF = {
+  load: { 1: 0x30, 2: 0x28, 4: 0x20 },
+  jump: 0x05,
+  jumpEqual: 0x15,
+  jumpGreater: 0x25,
+  jumpAtLeast: 0x35,
+  return: 0x06,
+} as const
 /**
  * SKF_AD_OFF + SKF_AD_PKTTYPE: loads the packet type that the kernel gave the frame, not a byte of the frame.
  */
@@ -95,8 +99,8 @@ function assemble({ protocol, tests, acceptBytes }: PacketFilter): BpfInstructio
 /** Skips `otherwise` instructions if the EtherType at this position is another one. */
 function ifProtocol(protocol: number, at: number, otherwise: number): BpfInstruction[] {
   return [
-    { code: LOAD[2], jumpTrue: 0, jumpFalse: 0, value: at },
-    { code: JUMP_EQUAL, jumpTrue: 0, jumpFalse: otherwise, value: protocol },
+    { code: BPF.load[2], jumpTrue: 0, jumpFalse: 0, value: at },
+    { code: BPF.jumpEqual, jumpTrue: 0, jumpFalse: otherwise, value: protocol },
   ]
 }
 
@@ -116,17 +120,17 @@ export function assembleTests(tests: readonly FilterTest[], acceptBytes: number)
  * The last one is "reject".
  */
 function instructionsOf(test: FilterTest, left: number): BpfInstruction[] {
-  const load = { code: LOAD[test.bytes], jumpTrue: 0, jumpFalse: 0, value: test.at }
+  const load = { code: BPF.load[test.bytes], jumpTrue: 0, jumpFalse: 0, value: test.at }
   // A jump counts from the next instruction, so from the n-th one of this test "reject" is `left - n` away.
   const reject = (n: number) => left - n
   if ('atMost' in test) {
-    return [load, { code: JUMP_GREATER, jumpTrue: reject(1), jumpFalse: 0, value: test.atMost }]
+    return [load, { code: BPF.jumpGreater, jumpTrue: reject(1), jumpFalse: 0, value: test.atMost }]
   }
   const last = test.oneOf.length - 1
   return [
     load,
     ...test.oneOf.map((value, i) => ({
-      code: JUMP_EQUAL,
+      code: BPF.jumpEqual,
       jumpTrue: last - i,
       jumpFalse: i === last ? reject(i + 1) : 0,
       value,
@@ -134,8 +138,8 @@ function instructionsOf(test: FilterTest, left: number): BpfInstruction[] {
   ]
 }
 
-function returning(value: number): BpfInstruction {
-  return { code: RETURN, jumpTrue: 0, jumpFalse: 0, value }
+export function returning(value: number): BpfInstruction {
+  return { code: BPF.return, jumpTrue: 0, jumpFalse: 0, value }
 }
 
 /** Encodes the program for the kernel: eight bytes for each instruction, little endian. */

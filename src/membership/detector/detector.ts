@@ -1,8 +1,9 @@
 // Pure. Ferrule's fast failure detection, where memberlist takes about six seconds. It never decides on its own
 // who is a member. It only sends memberlist's dead message sooner, to all members. It rests where a death moves no traffic.
 //
-// Each member watches its neighbors (circle.ts). An idle one gets a ping each 200 ms; one that answers for addresses sends a
-// heartbeat each 40 ms (heartbeat.ts). The steps are the same for both, in units of this pace:
+// Each member watches its neighbors (circle.ts). While all of them have a line (lines.ts), the detector sleeps. Without a line,
+// an idle neighbor gets a ping each 200 ms, and one that answers for addresses sends a heartbeat each 40 ms (heartbeat.ts).
+// The steps are the same for both, in units of this pace:
 //
 //   3 without a sign of life   questions, three times: to the member, to it through others, and to its kernel,
 //                              which opens a TCP connection
@@ -77,15 +78,21 @@ export function setWatching(ring: GossipRing, isWatching: boolean, now: number):
 }
 
 export function nextDetectionAt({ detector }: GossipRing): number {
-  if (!detector) return Number.POSITIVE_INFINITY
+  if (!detector || isAsleep(detector)) return Number.POSITIVE_INFINITY
   let at = Math.min(detector.tickAt, detector.heartbeatAt)
   for (const { judgeAt } of detector.watched) at = Math.min(at, judgeAt)
   return at
 }
 
+export const isAsleep = ({ isStale, isCutOff, watched }: FastDetector): boolean =>
+  !isStale && !isCutOff && watched.every(needsNoPing)
+
+const needsNoPing = ({ isNeighbor, hasLine, isKnown, asked }: WatchedMember): boolean =>
+  isNeighbor ? hasLine : isKnown && asked.length === 0
+
 export function runDetector(ring: GossipRing, now: number): void {
   const { detector, timing } = ring
-  if (!detector) return
+  if (!detector || isAsleep(detector)) return
   for (const watched of detector.watched)
     if (now >= watched.judgeAt) judge(ring, detector, watched, now)
   if (now < detector.tickAt) return
@@ -94,9 +101,9 @@ export function runDetector(ring: GossipRing, now: number): void {
   const needsHelp = detector.watched.some((watched) => isMissed(ring, watched, now))
   for (const watched of detector.watched) {
     const isDue = watched.isNeighbor
-      ? !callsByItself(ring, watched, now)
-      : needsHelp || !watched.isKnown || watched.asked.length > 0
-    if (isDue) ping(ring, watched, now)
+      ? !watched.hasLine && !callsByItself(ring, watched, now)
+      : needsHelp || !needsNoPing(watched)
+    if (isDue) pingWatched(ring, watched, now)
   }
 }
 
@@ -118,7 +125,7 @@ function callsByItself({ name, timing }: GossipRing, watched: WatchedMember, now
   return isRecent && watched.name < name && watched.networkDelayMs < pingMs
 }
 
-function ping(
+export function pingWatched(
   ring: GossipRing,
   watched: WatchedMember,
   now: number,
@@ -190,7 +197,7 @@ function ask(
   now: number,
 ): void {
   const { seqNo } = watched.inquiry!
-  ping(ring, watched, now)
+  pingWatched(ring, watched, now)
   const indirect: IndirectPing = {
     kind: 'indirectPing',
     node,
@@ -200,7 +207,8 @@ function ask(
     nack: false,
     ...ownSource(ring),
   }
-  for (const helper of detector.watched) if (helper !== watched) ping(ring, helper, now, indirect)
+  for (const helper of detector.watched)
+    if (helper !== watched) pingWatched(ring, helper, now, indirect)
   askKernel(ring, { node, seqNo }, { addr, port })
 }
 
@@ -281,6 +289,9 @@ const startWatching = (name: string, paceMs: number): WatchedMember => ({
   networkDelayMs: 0,
   silenceMs: 0,
   hasAccepted: false,
+  hasLine: false,
+  noLineUntil: 0,
+  lineLostAt: undefined,
   triedKernelAt: Number.NEGATIVE_INFINITY,
   judgeAt: Number.POSITIVE_INFINITY,
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { alive, Member } from '../../../test/support/member.ts'
 import { decodeHeartbeat } from '../wire/heartbeat-payload.ts'
-import { networkDelayBetween } from './signs-of-life.ts'
+import { networkDelayBetween } from './heartbeat.ts'
 
 const METALLB_VSN = Uint8Array.of(1, 5, 2, 0, 0, 0)
 

@@ -1,19 +1,12 @@
-// Pure. The signs of life of watched members: acks, pings and heartbeats. Each one also shows how long the network lately
+// Pure. The signs of life of watched members: acks, pings, heartbeats and the bytes of lines. Each one also shows how long the network lately
 // kept signs back, and so how long a silence must be to mean death. detector.ts judges a member that is silent for longer.
 
-import {
-  type GossipRing,
-  nextSeqNo,
-  ownSource,
-  type ReceivedHeartbeat,
-  type WatchedMember,
-} from '../swim/ring.ts'
+import { type GossipRing, nextSeqNo, ownSource, type WatchedMember } from '../swim/ring.ts'
 import type { GossipTiming } from '../swim/timing.ts'
 import { type GossipEndpoint, sameEndpoint } from '../wire/endpoint.ts'
-import { decodeHeartbeat } from '../wire/heartbeat-payload.ts'
-import type { Ping, UserMessage } from '../wire/message.ts'
+import type { Ping } from '../wire/message.ts'
 
-const PACES_TO_ASK = 3
+export const PACES_TO_ASK = 3
 /** How many times longer than the longest silence of a network a silence must be to mean death. */
 export const NETWORK_MARGIN = 2.5
 /** A silence of more pings than this was an outage. It says nothing about how long a sound network takes. */
@@ -22,6 +15,8 @@ const PINGS_TO_OUTAGE = 10
 const FADES_MS = 120_000
 const TRY_KERNEL_MS = 10_000
 const ROUND_TRIPS_KEPT = 3
+/** Two neighbors get a line when the network has lost nothing between them for this time. */
+export const LINE_PAUSE_MS = 30_000
 
 /** 200 ms with LAN settings; in proportion where acks may take seconds. */
 export const fastPingMs = ({ probeTimeoutMs }: GossipTiming): number => 0.4 * probeTimeoutMs
@@ -53,7 +48,7 @@ export function askKernel(
  * Asks the kernel of a member that lives. If a firewall keeps its answer back, silence does
  * not tell a dead machine from a busy process, and the pace of the pings must do.
  */
-function tryKernel(ring: GossipRing, watched: WatchedMember, now: number): void {
+export function tryKernel(ring: GossipRing, watched: WatchedMember, now: number): void {
   const entry = ring.table.get(watched.name)
   if (!entry || watched.hasAccepted || now - watched.triedKernelAt < TRY_KERNEL_MS) return
   const { addr, port } = entry
@@ -98,7 +93,10 @@ export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number
   return true
 }
 
-function watchedAt({ detector, table }: GossipRing, from: GossipEndpoint) {
+export function watchedAt(
+  { detector, table }: GossipRing,
+  from: GossipEndpoint,
+): WatchedMember | undefined {
   return detector?.watched.find(({ name }) => {
     const entry = table.get(name)
     return entry !== undefined && sameEndpoint(entry, from)
@@ -119,35 +117,16 @@ function noteAnswer(watched: WatchedMember, { timing, lostMs, now }: Answer): vo
   // Answers, but has ceased to send heartbeats. The next one restores their pace.
   if (watched.inquiry) watched.paceMs = pingMs
   const lateMs = Math.max(0, now - watched.heardAt - pingMs)
-  const isPinged = watched.paceMs >= pingMs
+  const isPinged = watched.paceMs >= pingMs && !watched.hasLine
   // The first sign of life, and the first one after an outage, say nothing about a sound network.
   const isTelling = isPinged && watched.isKnown && !isOutage(Math.max(lostMs, lateMs), pingMs)
   noteSign(watched, { timing, lostMs: isTelling ? Math.min(lostMs, lateMs) : 0, now })
 }
 
-/** Notes the heartbeat in a message for applications, if there is one. */
-export function noteHeartbeat(
-  ring: GossipRing,
-  { payload }: UserMessage,
-  from: GossipEndpoint,
-  now: number,
-): void {
-  const heartbeat = decodeHeartbeat(payload)
-  const watched = heartbeat && watchedAt(ring, from)
-  if (!watched) return
-  const received = { ...heartbeat, at: now }
-  const before = watched.lastHeartbeat
-  watched.lastHeartbeat = received
-  // A new owner does not wait for the next try.
-  if (!before) watched.triedKernelAt = Number.NEGATIVE_INFINITY
-  tryKernel(ring, watched, now)
-  const isClose = watched.hasAccepted && heartbeat.intervalMs > 0
-  watched.paceMs = isClose ? heartbeat.intervalMs : fastPingMs(ring.timing)
-  const lostMs = before ? networkDelayBetween(before, received) : 0
-  noteSign(watched, { timing: ring.timing, lostMs, now })
-}
-
-function noteSign(watched: WatchedMember, { timing, lostMs, now }: Answer): void {
+export function noteSign(watched: WatchedMember, answer: Answer): void {
+  const { timing, now } = answer
+  const lostMs = Math.max(answer.lostMs, now - (watched.lineLostAt ?? now))
+  watched.lineLostAt = undefined
   const pingMs = fastPingMs(timing)
   const silenceMs = watched.isKnown ? now - watched.heardAt : 0
   const kept = Math.max(0, 1 - silenceMs / FADES_MS)
@@ -156,6 +135,7 @@ function noteSign(watched: WatchedMember, { timing, lostMs, now }: Answer): void
   const learned = (ms: number): number => (learns && !isOutage(ms, pingMs) ? ms : 0)
   watched.networkDelayMs = Math.max(learned(lostMs), watched.networkDelayMs * kept)
   watched.silenceMs = Math.max(learned(silenceMs), watched.silenceMs * kept)
+  if (learned(lostMs) >= heartbeatMs(timing)) watched.noLineUntil = now + LINE_PAUSE_MS
   watched.isKnown = true
   watched.isExcused = false
   watched.sparedUntil = 0
@@ -163,12 +143,12 @@ function noteSign(watched: WatchedMember, { timing, lostMs, now }: Answer): void
 }
 
 export function expectNextSign(watched: WatchedMember, now: number): void {
-  const { paceMs, networkDelayMs, isNeighbor } = watched
+  const { paceMs, networkDelayMs, isNeighbor, hasLine } = watched
   delete watched.inquiry
   watched.heardAt = now
   watched.isUrgent = false
   const patienceMs = PACES_TO_ASK * paceMs + NETWORK_MARGIN * networkDelayMs
-  watched.judgeAt = isNeighbor ? now + patienceMs : Number.POSITIVE_INFINITY
+  watched.judgeAt = isNeighbor && !hasLine ? now + patienceMs : Number.POSITIVE_INFINITY
 }
 
 /**
@@ -192,23 +172,14 @@ export function hurry(
   if (!hasAccepted || inquiry || networkDelayMs >= heartbeatMs(timing)) return
   const askAt = dueAt + (PACES_TO_ASK - 1) * heartbeatMs(timing) + NETWORK_MARGIN * networkDelayMs
   watched.isUrgent = true
-  watched.judgeAt = Math.min(watched.judgeAt, Math.max(now, askAt))
+  if (!watched.hasLine) watched.judgeAt = Math.min(watched.judgeAt, Math.max(now, askAt))
 }
 
 /** For a pause of this process, in which it could not receive any sign of life. */
 export function excuseWatched({ detector }: GossipRing, now: number): void {
   for (const watched of detector?.watched ?? []) {
     delete watched.lastHeartbeat
+    watched.lineLostAt = undefined
     expectNextSign(watched, now)
   }
-}
-
-/** How much longer than usual the network, and not the sender, kept the receiver waiting for `after`. */
-export function networkDelayBetween(before: ReceivedHeartbeat, after: ReceivedHeartbeat): number {
-  const sent = after.number - before.number
-  // Out of order, or from a new process.
-  if (sent <= 0) return 0
-  // The sender's clock has 32 bits.
-  const sentAfterMs = (after.sentAt - before.sentAt) | 0
-  return (sent - 1) * after.intervalMs + Math.max(0, after.at - before.at - sentAfterMs)
 }

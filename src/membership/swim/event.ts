@@ -30,6 +30,19 @@ export type SwimEvent =
   | { readonly kind: 'watch'; readonly isWatching: boolean }
   | { readonly kind: 'join'; readonly to: readonly GossipEndpoint[] }
   | { readonly kind: 'leave' }
+  | LineEnd
+
+/** The line to a neighbor has ended (lines.ts). */
+export interface LineEnd {
+  readonly kind: 'lineEnd'
+  readonly node: string
+  /** The neighbor answers for layer 2 addresses. */
+  readonly isOwner: boolean
+  /** When a packet was due that has not come. Undefined if the network is not to blame. */
+  readonly lostAt: number | undefined
+  /** This process did not run, so the neighbor may have ended the line long ago. */
+  readonly isAfterPause: boolean
+}
 
 export type SwimEffect =
   /** Send these messages in one datagram. They fit, and pending broadcasts are already among them. */

@@ -113,6 +113,11 @@ export interface WatchedMember {
   silenceMs: number
   /** Its kernel has accepted a connection of this member before, so no firewall answers for it. */
   hasAccepted: boolean
+  /** While it has a line (lines.ts), it gets no pings and no heartbeats, and is not judged. */
+  hasLine: boolean
+  noLineUntil: number
+  /** See `LineEnd`. The next sign of life shows how long the network has failed. */
+  lineLostAt: number | undefined
   triedKernelAt: number
   kernelSeqNo?: number
   /** When to judge it next, if it stays silent. */

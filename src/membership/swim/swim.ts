@@ -16,14 +16,9 @@ import {
 } from '../detector/detector.ts'
 import { isDoubtfulDeath, tellDeadCaller, tellMissedDeath } from '../detector/false-death.ts'
 import { ackQuestion, tellForgottenNode } from '../detector/forgotten.ts'
-import { runHeartbeats, setOwner } from '../detector/heartbeat.ts'
-import {
-  ackWatched,
-  excuseWatched,
-  nextMultiple,
-  noteFastPing,
-  noteHeartbeat,
-} from '../detector/signs-of-life.ts'
+import { noteHeartbeat, runHeartbeats, setOwner } from '../detector/heartbeat.ts'
+import { endLine } from '../detector/lines.ts'
+import { ackWatched, excuseWatched, nextMultiple, noteFastPing } from '../detector/signs-of-life.ts'
 import { type GossipEndpoint, sameBytes } from '../wire/endpoint.ts'
 import type { Dead, PacketMessage, PushPull } from '../wire/message.ts'
 import type { SwimEffect, SwimEvent } from './event.ts'
@@ -52,7 +47,7 @@ import {
 import { suspicionEndsAt } from './timing.ts'
 
 /** Longer than the delays of a busy machine, shorter than any wait for an ack. */
-const LATE_MS = 50
+export const PAUSE_MS = 50
 /** The next push/pull after a join checks whether the other member accepted this one. */
 const CHECK_JOIN_AFTER_MS = 3_000
 
@@ -112,6 +107,9 @@ function handleEvent(ring: GossipRing, event: SwimEvent, now: number): void {
     case 'streamAccepted':
     case 'streamRefused':
       hearKernel(ring, event, now)
+      break
+    case 'lineEnd':
+      endLine(ring, event, now)
       break
     case 'owner':
       setOwner(ring, event.isOwner, now)
@@ -273,7 +271,7 @@ function finishLeaving(ring: GossipRing): void {
  */
 function excusePause(ring: GossipRing, now: number): void {
   const ms = now - Math.max(nextTickAt(ring), ring.ranAt)
-  if (ms <= LATE_MS) return
+  if (ms <= PAUSE_MS) return
   const { current } = ring.prober
   if (current) current.deadline += ms
   if (current?.indirectAt !== undefined) current.indirectAt += ms

@@ -136,6 +136,12 @@ export const electsByHealth = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 3
 /** Whether a member prefers a node that is in the LAN of an address to one that only might be. Ferrule does since 0.5.0. */
 export const electsByEvidence = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
 
+/** Whether a member keeps lines to its neighbors (lines.ts). Ferrule does since 0.5.0. */
+export const keepsLines = (vsn: Uint8Array): boolean => (vsn[4] ?? 0) >= 4
+
+/** A ping with this number asks to keep its stream as a line. */
+export const LINE_SEQ_NO = 0xffff_ffff
+
 /**
  * Why received bytes are no message: the label of a metric and a word in the log. The list is closed, so
  * a hostile sender cannot invent more labels.

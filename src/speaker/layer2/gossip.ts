@@ -154,6 +154,7 @@ const NO_MEMBER: Gossip = {
 }
 const NO_COUNTERS: ReturnType<Members['counters']> = {
   health: 0,
+  lines: 0,
   packetsIn: 0,
   packetsOut: 0,
   streamsIn: 0,

@@ -1,5 +1,5 @@
 // Runs the real layer 2 worker, and lets a test make it throw, as a bug would.
-import '../../../src/l2/worker.ts'
+import '../../../src/l2/worker-entry.ts'
 
 const channel = new BroadcastChannel('crash')
 channel.onmessage = () => {

@@ -5,7 +5,8 @@ import type { Frame } from '../../../src/l2/wire/frame.ts'
 import type { AcceptorOptions } from '../../../src/membership/acceptor.ts'
 import type { GossipSocketOptions } from '../../../src/membership/udp.ts'
 import type { Clock } from '../clock.ts'
-import { EPOCH, replace, VirtualProcess } from '../virtual-process.ts'
+import type { SimLine } from '../line.ts'
+import { replace, VirtualProcess } from '../virtual-process.ts'
 import type { Lan } from './lan.ts'
 import type { WorkerClass } from './stand-ins.ts'
 
@@ -18,6 +19,7 @@ export class Host {
   Worker: WorkerClass | undefined
   /** By EtherType. */
   readonly sockets = new Map<number, (frame: Frame) => void>()
+  readonly lines: SimLine[] = []
   udp: GossipSocketOptions | undefined
   acceptor: AcceptorOptions | undefined
   /** The gossip passes only between hosts with the same number: a firewall or a key separates the others. */
@@ -50,6 +52,7 @@ export class Host {
     this.main = new Thread(this)
     this.worker = new Thread(this)
     this.sockets.clear()
+    for (const line of this.lines.splice(0)) line.close()
     this.udp = undefined
     this.acceptor = undefined
   }
@@ -106,4 +109,3 @@ replace(timers, 'setImmediate', delay)
 replace(globalThis, 'setImmediate', (_, work: () => void) => setTimeout(work, 0))
 replace(globalThis, 'clearImmediate', (_, timer?: NodeJS.Timeout) => clearTimeout(timer))
 replace(process.hrtime, 'bigint', ({ clock }) => BigInt(Math.round(1 + clock.now * 1e6)))
-Object.defineProperty(performance, 'timeOrigin', { value: EPOCH })

@@ -21,9 +21,17 @@ const REPLACED: Readonly<Record<string, RegExp>> = {
 
 const EDITS: Readonly<Record<string, readonly [RegExp, string]>> = {
   // The rest of the file connects the class to a real thread.
-  'l2/worker.ts': [/^assert\(parentPort.*/ms, 'export { Layer2Worker }'],
+  'l2/worker.ts': [
+    /^(?:assert\(parentPort|export function openWorker).*/ms,
+    'export { Layer2Worker }',
+  ],
   // Shared memory is freed late, and thousands of runs would need gigabytes for their counters.
   'l2/counters.ts': [/ADDRESSES_MAX = \w+/, 'ADDRESSES_MAX = 64'],
+  // A real import would end at another virtual time in each run.
+  'membership/line-keeper.ts': [
+    /^(.*)await import\('.\/line-socket.ts'\)/s,
+    `import * as standIns from '${STAND_INS}';$1standIns`,
+  ],
   // A member without the fast detector stands for MetalLB.
   'membership/swim/ring.ts': [/vsn: VSN/, 'vsn: fastDetector ? VSN : VSN.with(4, 0)'],
 }

@@ -1,5 +1,6 @@
 // The sockets, the thread and the kernel's tables of a simulated host, under the names that the product imports.
 import { EventEmitter } from 'node:events'
+import type { Socket } from 'node:net'
 import type { PacketSocketWork } from '../../../src/l2/kernel/packet-socket.ts'
 import type { LinkTable } from '../../../src/l2/links/links.ts'
 import type * as thread from '../../../src/l2/thread.ts'
@@ -7,7 +8,13 @@ import type { LinkMessage } from '../../../src/l2/wire/rtnetlink.ts'
 import type { AcceptorOptions } from '../../../src/membership/acceptor.ts'
 import type { GossipSocketOptions } from '../../../src/membership/udp.ts'
 import { type GossipEndpoint, wireAddress } from '../../../src/membership/wire/endpoint.ts'
-import type { PacketMessage, Ping, PushPull } from '../../../src/membership/wire/message.ts'
+import {
+  LINE_SEQ_NO,
+  type PacketMessage,
+  type Ping,
+  type PushPull,
+} from '../../../src/membership/wire/message.ts'
+import { SimLine } from '../line.ts'
 import { linkLocalOf } from './frames.ts'
 import { Host, notePromise } from './host.ts'
 import { LINK_INDEX } from './lan.ts'
@@ -52,6 +59,7 @@ class Idle {
   addAddress(): void {}
   removeAddress(): void {}
   setLinks(): void {}
+  setFilter(): void {}
   [Symbol.dispose](): void {}
 }
 
@@ -145,7 +153,28 @@ export function connect({ host: ip }: { host: string }) {
       const { acceptor } = Host.current()
       const answer =
         question.kind === 'ping' ? acceptor?.onPing(question) : acceptor?.onTable(question)
-      if (peer()) emit(answer ? 'data' : 'close', answer)
+      const isLine = question.kind === 'ping' && question.seqNo === LINE_SEQ_NO
+      const isAccepted = answer && (!isLine || offerLine(question, host, socket))
+      if (peer()) emit(isAccepted ? 'data' : 'close', answer)
     })
   return Object.assign(socket, { write, destroy: () => socket.removeAllListeners() })
+}
+
+export const takeLineSocket = ({ line }: { line: SimLine }) => line
+
+/** Runs on the host that is called. */
+function offerLine(ping: Ping, caller: Host, callersSocket: object): boolean {
+  const host = Host.current()
+  const keep = host.acceptor?.onLine?.(ping, caller.ip)
+  if (!keep) return false
+  const { clock } = host.lan
+  const wire = (from: Host, to: Host) => (arrive: () => void) => {
+    if (from.reach(to.ip)) clock.after(LATENCY_MS, arrive)
+  }
+  const [near, far] = SimLine.pair(clock, wire(caller, host), wire(host, caller))
+  caller.lines.push(near)
+  host.lines.push(far)
+  Object.assign(callersSocket, { line: near })
+  keep({ line: far } as unknown as Socket)
+  return true
 }
