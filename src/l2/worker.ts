@@ -1,7 +1,6 @@
-// The worker that answers ARP and NDP, mostly in a thread of its own (worker-entry.ts).
-// Nothing here may block: a thread that waits inside a
-// system call keeps the whole process from ending. So it does not wait in poll(2), which would answer a little sooner.
-// A lower priority for the main thread hardly helps, and slows BGP down.
+// The worker that answers ARP and NDP. In a speaker it has a thread of its own (worker-entry.ts). Nothing here may block: a
+// thread that waits inside a system call keeps the whole process from ending. So it does not wait in poll(2), which would
+// answer a little sooner. A lower priority for the main thread hardly helps, and slows BGP down.
 import { networkInterfaces } from 'node:os'
 import { address } from '../net/address.ts'
 import { Announcer } from './announce/announcer.ts'

@@ -106,7 +106,7 @@ export const SPEAKER_METRICS = {
   ),
   decisions: gauge(
     'ferrule_speaker_services',
-    'Services by what this node does: "announced", or the reason why not. The kernel drops most packets about other addresses before.',
+    'Services by what this node does: "announced", or the reason why not.',
     ['protocol', 'decision'],
   ),
   weight: gauge(
@@ -135,7 +135,7 @@ export const LAYER2_METRICS = {
   ),
   frames: counter(
     'ferrule_layer2_frames_total',
-    'ARP and NDP packets received, by outcome: answered, or the reason why not.',
+    'ARP and NDP packets received, by outcome: answered, or the reason why not. Most packets about other addresses are missing, because the kernel drops them.',
     ['outcome'],
   ),
   restarts: counter(

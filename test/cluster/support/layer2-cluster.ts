@@ -265,17 +265,18 @@ export class Layer2Cluster extends ControlPlane {
   }
 
   /**
-   * Waits until the speakers have heard each other's heartbeats. An owner answers earlier, but the fast detector does not
-   * accuse a member before its first sign of life.
+   * Waits until the speakers have lines to each other, or have heard each other's heartbeats. An owner answers earlier,
+   * but the fast detector does not accuse a member before its first sign of life.
    */
   async heardByAll(): Promise<void> {
     const hearsOthers = async ({ name, netns }: Layer2Node) => {
-      const received = async () => {
-        const series = /^ferrule_gossip_packets_total\{direction="received"\} (\d+)/m
-        return Number(series.exec(await fetchIn(netns, '/metrics'))?.[1])
-      }
+      const read = async (series: RegExp) =>
+        Number(series.exec(await fetchIn(netns, '/metrics'))?.[1])
+      const received = () => read(/^ferrule_gossip_packets_total\{direction="received"\} (\d+)/m)
       const wanted = (await received()) + HEARTBEATS
-      await until(`${name} gets heartbeats`, async () => (await received()) >= wanted, PATIENCE)
+      const hears = async () =>
+        (await read(/^ferrule_gossip_lines (\d+)/m)) === 2 || (await received()) >= wanted
+      await until(`${name} hears its two neighbors`, hears, PATIENCE)
     }
     await Promise.all(this.nodes.map(hearsOthers))
   }
