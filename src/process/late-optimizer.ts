@@ -14,9 +14,10 @@ export interface LateOptimizerOptions {
 
 export function optimizeWhenBusy(options: LateOptimizerOptions = {}): Disposable {
   const { setFlags = setFlagsFromString, cpuMs = processCpuMs } = options
-  let before = cpuMs()
+  // The rest of a usual start takes about as long as the loading so far, on a slow machine as on a fast one. It does not count.
+  let before = 2 * cpuMs()
   const looks = repeatEvery(LOOK_EVERY_MS, () => {
-    const spentMs = cpuMs() - before
+    const spentMs = Math.max(0, cpuMs() - before)
     before += spentMs
     if (spentMs < BUSY_MS) return
     setFlags('--turbofan')
