@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
 import { test } from 'node:test'
+import { eventually } from '../../test/support/eventually.ts'
 import { QuietMemory } from './quiet-memory.ts'
 
 const MB = 1024 * 1024
 
 function memory(leftMb = 25) {
-  const heap = { usedMb: 60, collected: 0, workMs: 0, ended: 0 }
+  const heap = { usedMb: 60, collected: 0, workMs: 0 }
   const collect = () => {
     heap.collected++
     heap.usedMb = leftMb
-    return { [Symbol.dispose]: () => void heap.ended++ }
   }
   const quiet = new QuietMemory({
     collect,
@@ -20,14 +21,17 @@ function memory(leftMb = 25) {
   return { heap, quiet }
 }
 
-test('garbage is collected once when there was no work between two looks', () => {
-  const { heap, quiet } = memory()
-  quiet.look()
-  assert.equal(heap.collected, 0)
-  quiet.look()
-  assert.equal(heap.collected, 1)
-  quiet.look()
-  assert.equal(heap.collected, 1)
+/** The number of collections after each look, with so many MB in use before it. */
+function collectedAfter({ heap, quiet }: ReturnType<typeof memory>, usedMbs: number[]) {
+  return usedMbs.map((usedMb) => {
+    heap.usedMb = usedMb
+    quiet.look()
+    return heap.collected
+  })
+}
+
+test('garbage is collected twice when there was no work between two looks', () => {
+  assert.deepEqual(collectedAfter(memory(), [60, 60, 25, 25, 25]), [0, 1, 2, 2, 2])
 })
 
 test('nothing is collected while there is work', () => {
@@ -40,25 +44,11 @@ test('nothing is collected while there is work', () => {
 })
 
 test('nothing is collected again before another 8 MiB are in use', () => {
-  const { heap, quiet } = memory()
-  for (let looks = 0; looks < 5; looks++) quiet.look()
-  assert.equal(heap.ended, 1)
-  heap.usedMb = 30
-  quiet.look()
-  assert.equal(heap.collected, 1)
-  heap.usedMb = 34
-  quiet.look()
-  assert.equal(heap.collected, 2)
+  assert.deepEqual(collectedAfter(memory(), [60, 60, 25, 25, 30, 34]), [0, 1, 2, 2, 2, 3])
 })
 
 test('a large heap is collected again only when it has doubled', () => {
-  const { heap, quiet } = memory(50)
-  const collected = [60, 60, 50, 50, 50, 99, 100].map((usedMb) => {
-    heap.usedMb = usedMb
-    quiet.look()
-    return heap.collected
-  })
-  assert.deepEqual(collected, [0, 1, 1, 1, 1, 1, 2])
+  assert.deepEqual(collectedAfter(memory(50), [60, 60, 50, 50, 99, 100]), [0, 1, 2, 2, 2, 3])
 })
 
 test('the collection waits for the end of work in the background', () => {
@@ -71,11 +61,20 @@ test('the collection waits for the end of work in the background', () => {
   assert.equal(heap.collected, 1)
 })
 
-test('new work ends a collection at once, because it makes passes slow', () => {
-  const { heap, quiet } = memory()
-  quiet.look()
-  quiet.look()
-  assert.equal(heap.ended, 0)
-  quiet.busy()
-  assert.equal(heap.ended, 1)
+// Only V8's trace shows the kind of a collection. This test fails if another version of Node.js needs another trigger.
+test('V8 marks in the background, and then returns pages', async (t) => {
+  const script = `import { collectInBackground } from '${import.meta.resolve('./quiet-memory.ts')}'
+    process.stdin.on('data', collectInBackground)
+    setInterval(() => {}, 10)`
+  // The collections of V8's own memory reducer would look the same.
+  const flags = ['--trace-gc', '--no-memory-reducer', '--input-type=module']
+  const child = spawn(process.execPath, [...flags, '--eval', script])
+  t.after(() => child.kill())
+  let trace = ''
+  child.stdout.on('data', (chunk) => {
+    trace += chunk
+  })
+  child.stdin.write('now')
+  const expected = /Mark-Compact \(reduce\).*finalize incremental marking/
+  await eventually(() => assert.match(trace, expected), 60_000)
 })

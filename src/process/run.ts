@@ -59,10 +59,7 @@ export async function runComponents(running: ProcessOptions): Promise<number> {
     feed.look()
   }
   const loop = new PassLoop({
-    pass() {
-      memory.busy()
-      return metrics.timePass(() => passes.run())
-    },
+    pass: () => metrics.timePass(() => passes.run()),
     log,
     metrics,
     onEnd,
