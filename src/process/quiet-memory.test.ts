@@ -64,8 +64,7 @@ test('the collection waits for the end of work in the background', () => {
 // Only V8's trace shows the kind of a collection. This test fails if another version of Node.js needs another trigger.
 test('V8 marks in the background, and then returns pages', async (t) => {
   const script = `import { collectInBackground } from '${import.meta.resolve('./quiet-memory.ts')}'
-    process.stdin.on('data', collectInBackground)
-    setInterval(() => {}, 10)`
+    process.stdin.on('data', collectInBackground)`
   // The collections of V8's own memory reducer would look the same.
   const flags = ['--trace-gc', '--no-memory-reducer', '--input-type=module']
   const child = spawn(process.execPath, [...flags, '--eval', script])
