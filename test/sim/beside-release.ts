@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { median } from '../../bench/measure.ts'
 import { isMember } from '../../src/membership/swim/ring.ts'
+import { LAN_TIMING } from '../../src/membership/swim/timing.ts'
 import { RELEASES, unpackRelease } from '../support/release.ts'
 import type { Cluster, GossipProtocol } from './cluster.ts'
 import { GOOD_NETWORK } from './network.ts'
@@ -12,11 +13,14 @@ import { type Random, seededRandom } from './random.ts'
 import { settledCluster } from './settled.ts'
 
 const FAULT_MS = 20_000
+const VIP_TIMING = { ...LAN_TIMING, hasFixedPatience: true } as const
 
 interface RingFault {
   readonly size?: number
   /** A third of the members is 0.4.0 in both runs, and about a quarter is MetalLB. */
   readonly isMixed?: true
+  /** The members are those of `ferrule vip`, and own no addresses. */
+  readonly isVip?: true
   readonly begin?: (cluster: Cluster, random: Random) => void
 }
 
@@ -63,6 +67,10 @@ export const BEARABLE_FAULTS: Readonly<Record<string, RingFault>> = {
   'processes starve up to 1.2 s': nowAndThen(1_200, starve),
   '30 members': { size: 30 },
   'a ring with 0.4.0 and MetalLB': { size: 9, isMixed: true },
+  'ferrule vip': { isVip: true },
+  'ferrule vip, 20 % loss': { ...losing(0.2), isVip: true },
+  'ferrule vip, bursts of loss up to 500 ms': { ...nowAndThen(500, cut), isVip: true },
+  'ferrule vip, processes starve up to 1.1 s': { ...nowAndThen(1_100, starve), isVip: true },
 }
 
 const HARSH_FAULTS = {
@@ -83,13 +91,14 @@ async function loadRelease(): Promise<GossipProtocol> {
 
 const RELEASE = await loadRelease()
 
-/** All members own addresses. After the fault, one machine dies. */
-function play({ size = 3, isMixed, begin }: RingFault, seed: number, isRelease: boolean) {
+/** After the fault, one machine dies. */
+function play({ size = 3, isMixed, isVip, begin }: RingFault, seed: number, isRelease: boolean) {
   const accused = new Set<string>()
   const cluster = settledCluster({
     size,
     seed,
     lagMs: 5,
+    ...(isVip && { timing: VIP_TIMING }),
     hasSkew: seed % 2 === 0,
     slow: isMixed ? 0.25 : 0,
     releaseOf: (index) => (isRelease || (isMixed && index % 3 === 0) ? RELEASE : undefined),
@@ -100,7 +109,7 @@ function play({ size = 3, isMixed, begin }: RingFault, seed: number, isRelease: 
   })
   const { clock, members } = cluster
   const random = seededRandom(seed)
-  for (const member of members) cluster.setOwner(member, true)
+  for (const member of members) cluster.setOwner(member, !isVip)
   clock.runUntil(2_000 * Math.ceil(clock.now / 2_000 + 1) + random.between(0, 1_000))
   begin?.(cluster, random)
   if (begin) clock.runUntil(clock.now + FAULT_MS)

@@ -5,7 +5,7 @@
 // an idle neighbor gets a ping each 200 ms, and one that answers for addresses sends a heartbeat each 40 ms (heartbeat.ts).
 // The steps are the same for both, in units of this pace:
 //
-//   3 without a sign of life   questions, three times: to the member, to it through others, and to its kernel,
+//   3 without a sign of life   questions, in rounds: to the member, to it through others, and to its kernel,
 //                              which opens a TCP connection
 //   4.75                       dead{incarnation, node} to all members, who act at once on one member's word
 //
@@ -38,6 +38,7 @@ import {
   type WatchedMember,
 } from '../swim/ring.ts'
 import { applyDead, suspicionOf } from '../swim/rules.ts'
+import type { GossipTiming } from '../swim/timing.ts'
 import type { Dead, IndirectPing, Ping } from '../wire/message.ts'
 import { nearMembersOf } from './circle.ts'
 import { noticeMs, seemsCutOff } from './cut-off.ts'
@@ -54,7 +55,8 @@ import {
 } from './signs-of-life.ts'
 
 const PACES_ASKING = 1.75
-const ROUNDS = 3
+/** A fixed patience learns nothing from a lossy network, so it needs more questions in the same time. */
+const roundsOf = ({ hasFixedPatience }: GossipTiming): number => (hasFixedPatience ? 6 : 3)
 /** A ping that got no ack for so long is lost, or the slow probes have found out more. */
 const PINGS_REMEMBERED = 32
 const STALL_MARGIN = 1.5
@@ -159,16 +161,17 @@ function judge(
   watched.inquiry ??= openInquiry(ring, now)
   const { inquiry } = watched
   if (!inquiry) return
+  const rounds = roundsOf(ring.timing)
   if (inquiry.isAccepted) {
     const patienceMs = Math.max(stallMs(ring.timing), STALL_MARGIN * watched.silenceMs)
     watched.judgeAt = watched.heardAt + patienceMs
     if (now < watched.judgeAt) return
-  } else if (inquiry.rounds < ROUNDS) {
+  } else if (inquiry.rounds < rounds) {
     inquiry.rounds++
     // On a long link the answers arrive after the last round, and those through others take two round trips.
-    const answersMs = inquiry.rounds === ROUNDS ? NETWORK_MARGIN * roundTripMs(watched) : 0
+    const answersMs = inquiry.rounds === rounds ? NETWORK_MARGIN * roundTripMs(watched) : 0
     const paceMs = watched.isUrgent ? heartbeatMs(ring.timing) : watched.paceMs
-    watched.judgeAt = now + Math.max((PACES_ASKING * paceMs) / ROUNDS, answersMs)
+    watched.judgeAt = now + Math.max((PACES_ASKING * paceMs) / rounds, answersMs)
     ask(ring, detector, watched, entry, now)
     return
   }

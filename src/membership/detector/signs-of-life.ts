@@ -85,8 +85,9 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
 export function noteFastPing(ring: GossipRing, from: GossipEndpoint, now: number): boolean {
   const watched = watchedAt(ring, from)
   if (!watched) return false
-  if (ring.timing.hasFixedPatience) return true
-  watched.calledAt = now
+  // A deaf member sends pings, too, but its kernel accepts no connection.
+  if (!ring.timing.hasFixedPatience) watched.calledAt = now
+  else if (!watched.inquiry?.isAccepted) return true
   const pingMs = fastPingMs(ring.timing)
   // After a longer silence this member has sent pings as well, and their acks tell more.
   noteAnswer(watched, { timing: ring.timing, lostMs: 2 * pingMs, now })

@@ -6,7 +6,7 @@
 export interface GossipTiming {
   /**
    * For a ring in which a false death moves nothing. Then earlier silences and refuted deaths do not slow the fast detector,
-   * and a ping is no sign of life, because a deaf member sends them, too.
+   * and a ping alone is no sign of life, because a deaf member sends them, too.
    */
   readonly hasFixedPatience?: true
   readonly probeIntervalMs: number
