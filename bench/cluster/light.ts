@@ -22,6 +22,7 @@ import { workingSetMbOf } from './kubelet.ts'
 import { ferrule, type LoadBalancer, metallb, openBenchCluster } from './site.ts'
 import { ofEach, startCpuClock, sum } from './usage.ts'
 
+const NAMES = ['Ferrule', 'MetalLB', LAST_RELEASE]
 const SERVICES = 20
 const ROUNDS = 20
 const BUSY = { processes: 100, ms: 30_000 }
@@ -32,6 +33,8 @@ const IDLE_MS = 60_000
 const REST_MS = 7_000
 /** After a shorter absence, the gossip takes the death for a mistake, and is slower the next time. */
 const AWAY_MS = 6_000
+/** A cluster that has not repaired itself by then gets new speakers, so that the run goes on. */
+const RETURN_MS = 20_000
 const FAULTS = ['the link is cut', 'the speaker is killed'] as const
 
 export const bench: Bench = {
@@ -50,10 +53,10 @@ export const bench: Bench = {
     if (wants('idle')) tables.push(await Promise.all(lans.map(measureIdle)))
     for (const fault of FAULTS.filter(wants)) {
       say(fault)
-      tables.push(await timeFailovers(lans, fault))
+      tables.push(await timeFailovers(lans, fault, say))
     }
     if (wants('busy')) tables.push(await countFalseDeaths(lans))
-    return tables.flatMap((rows) => besideOthers(rows, ['MetalLB', LAST_RELEASE]))
+    return tables.flatMap((rows) => besideOthers(rows, NAMES.slice(1)))
   },
 }
 
@@ -106,26 +109,28 @@ async function measureIdle({ cluster, netns }: Lan): Promise<Row[]> {
 async function timeFailovers(
   lans: readonly Lan[],
   fault: (typeof FAULTS)[number],
+  say: (line: string) => void,
 ): Promise<Row[][]> {
   await using stack = new AsyncDisposableStack()
   const trials = []
   for (const { cluster, netns, owners } of lans) {
     const client = stack.use(await openVisitor({ netns }))
     for (const { address } of owners) await client.reaches(address)
-    trials.push({ lan: cluster.site.lan, client, owners, samples: [] as number[] })
+    trials.push({ cluster, client, owners, samples: [] as number[] })
   }
   for (let round = 0; round < ROUNDS; round++) {
     await delay(REST_MS + 200 * Math.random())
-    const failing = trials.map(async ({ lan, client, owners, samples }, at) => {
+    const failing = trials.map(async ({ cluster, client, owners, samples }, at) => {
+      const { lan } = cluster.site
       const { netns, speaker, address } = owners[round % owners.length]!
-      const datagramTo = (to: 'its owner' | 'another node') =>
+      const datagramTo = (to: 'its owner' | 'another node', timeoutMs = 60_000) =>
         client.capture.waitFor(
           `a datagram for ${address} to ${to}`,
           (frame) =>
             frame.kind === 'datagram' &&
             frame.address === address &&
             (frame.to === macOf(netns.name, 'eth0')) === (to === 'its owner'),
-          { mark: client.capture.mark() },
+          { mark: client.capture.mark(), timeoutMs },
         )
       await delay(500 * at)
       await datagramTo('its owner')
@@ -138,7 +143,12 @@ async function timeFailovers(
       if (isCut) await delay(Math.max(0, started + AWAY_MS - wallNow()))
       return async () => {
         await (isCut ? lan.plug(netns) : speaker.start())
-        await datagramTo('its owner')
+        await datagramTo('its owner', RETURN_MS).catch(async (error: Error) => {
+          say(`${NAMES[at]}, round ${round + 1}: ${error.message}; its speakers restart`)
+          await Promise.all(cluster.speakers.map((speaker) => speaker.kill('SIGKILL')))
+          await Promise.all(cluster.speakers.map((speaker) => speaker.start()))
+          await datagramTo('its owner')
+        })
       }
     })
     await Promise.all((await Promise.all(failing)).map((repair) => repair()))
