@@ -2,8 +2,12 @@
 // speaker or for its garbage collector, which take a third of a second with 5,000 addresses.
 import assert from 'node:assert/strict'
 import { parentPort, workerData } from 'node:worker_threads'
+import { collectInBackground } from '../tasks/collect.ts'
 import type { WorkerData, WorkerOrder } from './thread.ts'
 import { openWorker } from './worker.ts'
+
+/** By then the first addresses are announced. The start leaves 4 MB of garbage, and an idle thread would keep it. */
+const COLLECT_AFTER_MS = 10_000
 
 assert(parentPort, 'worker-entry.ts runs in a thread of the speaker, not as a program')
 const port = parentPort
@@ -17,6 +21,7 @@ process.once('exit', () => {
   Atomics.notify(closed, 0)
 })
 if (!worker) port.close()
+setTimeout(collectInBackground, COLLECT_AFTER_MS).unref()
 port.on('message', (order: WorkerOrder) => {
   if (order.kind !== 'stop') {
     worker?.handle(order)

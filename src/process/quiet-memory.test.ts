@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
 import { test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
 import { QuietMemory } from './quiet-memory.ts'
 
 const MB = 1024 * 1024
@@ -59,21 +57,4 @@ test('the collection waits for the end of work in the background', () => {
     quiet.look()
   }
   assert.equal(heap.collected, 1)
-})
-
-// Only V8's trace shows the kind of a collection. This test fails if another version of Node.js needs another trigger.
-test('V8 marks in the background, and then returns pages', async (t) => {
-  const script = `import { collectInBackground } from '${import.meta.resolve('./quiet-memory.ts')}'
-    process.stdin.on('data', collectInBackground)`
-  // The collections of V8's own memory reducer would look the same.
-  const flags = ['--trace-gc', '--no-memory-reducer', '--input-type=module']
-  const child = spawn(process.execPath, [...flags, '--eval', script])
-  t.after(() => child.kill())
-  let trace = ''
-  child.stdout.on('data', (chunk) => {
-    trace += chunk
-  })
-  child.stdin.write('now')
-  const expected = /Mark-Compact \(reduce\).*finalize incremental marking/
-  await eventually(() => assert.match(trace, expected), 60_000)
 })

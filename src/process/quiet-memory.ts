@@ -1,7 +1,8 @@
 // Returns memory to the kernel after a burst of work. V8 collects garbage only when a process allocates, and an idle
 // component allocates nothing, so the garbage of a thousand Services would stay for hours.
 
-import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { getHeapStatistics } from 'node:v8'
+import { collectInBackground } from '../tasks/collect.ts'
 import { repeatEvery } from '../tasks/repeat.ts'
 
 /** The end of a collection stops the process for 20 to 40 ms. Less garbage than this is not worth it. */
@@ -14,8 +15,6 @@ const LARGE_BYTES = 32 * 1024 * 1024
 const LOOK_EVERY_MS = 5_000
 /** With more work between two looks, the burst goes on: statuses and events are written long after the last pass. */
 const QUIET_MS = 150
-/** V8 begins a collection when buffers have grown by more than 64 MiB. */
-const TRIGGER_BYTES = 65 * 1024 * 1024
 
 export interface QuietMemoryOptions {
   /** Begins a collection, which ends before the next look. */
@@ -71,19 +70,6 @@ export class QuietMemory implements Disposable {
   [Symbol.dispose](): void {
     this.#timer[Symbol.dispose]()
   }
-}
-
-/**
- * Lets V8 mark the heap in the background, and then return pages to the kernel. A forced collection would stop the process
- * several times as long: on a starved machine, long enough that the other speakers call this one dead.
- *
- * Node.js has no call for this. A buffer that nobody touches takes no memory, but begins a collection. That one returns
- * pages if the flag is set at its start. The flag must not stay, because it makes large passes slow.
- */
-export function collectInBackground(): void {
-  setFlagsFromString('--optimize-for-size')
-  Buffer.allocUnsafeSlow(TRIGGER_BYTES)
-  setFlagsFromString('--no-optimize-for-size')
 }
 
 const usedHeap = (): number => getHeapStatistics().used_heap_size
