@@ -3,7 +3,11 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import { addMachine, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
+import {
+  addMachine,
+  CONTROL_PLANE,
+  skipWithoutCluster,
+} from '../../test/cluster/support/control-plane.ts'
 import {
   ElectedAddresses,
   layer2ServiceText,
@@ -15,6 +19,7 @@ import { openVisitor } from '../../test/cluster/support/visitor.ts'
 import { memoryMbOf } from '../../test/net/support/process-usage.ts'
 import { macOf } from '../../tools/lab/netns.ts'
 import { kill } from '../../tools/lab/process.ts'
+import { until } from '../../tools/lab/until.ts'
 import { occupyCores } from '../busy-cores.ts'
 import { type Bench, besideOthers, type Row, wallNow } from '../measure.ts'
 import { buildProgram, LAST_RELEASE } from '../program.ts'
@@ -22,7 +27,6 @@ import { workingSetMbOf } from './kubelet.ts'
 import { ferrule, type LoadBalancer, metallb, openBenchCluster } from './site.ts'
 import { ofEach, startCpuClock, sum } from './usage.ts'
 
-const NAMES = ['Ferrule', 'MetalLB', LAST_RELEASE]
 const SERVICES = 20
 const ROUNDS = 20
 const BUSY = { processes: 100, ms: 30_000 }
@@ -31,10 +35,6 @@ const SETTLE_MS = 45_000
 const IDLE_MS = 60_000
 /** The gossip doubts a speaker for five seconds after its start, and a new owner repeats its announcements as long. */
 const REST_MS = 7_000
-/** After a shorter absence, the gossip takes the death for a mistake, and is slower the next time. */
-const AWAY_MS = 6_000
-/** A cluster that has not repaired itself by then gets new speakers, so that the run goes on. */
-const RETURN_MS = 20_000
 const FAULTS = ['the link is cut', 'the speaker is killed'] as const
 
 export const bench: Bench = {
@@ -52,11 +52,10 @@ export const bench: Bench = {
     await delay(SETTLE_MS)
     if (wants('idle')) tables.push(await Promise.all(lans.map(measureIdle)))
     for (const fault of FAULTS.filter(wants)) {
-      say(fault)
       tables.push(await timeFailovers(lans, fault, say))
     }
     if (wants('busy')) tables.push(await countFalseDeaths(lans))
-    return tables.flatMap((rows) => besideOthers(rows, NAMES.slice(1)))
+    return tables.flatMap((rows) => besideOthers(rows, ['MetalLB', LAST_RELEASE]))
   },
 }
 
@@ -116,21 +115,20 @@ async function timeFailovers(
   for (const { cluster, netns, owners } of lans) {
     const client = stack.use(await openVisitor({ netns }))
     for (const { address } of owners) await client.reaches(address)
-    trials.push({ cluster, client, owners, samples: [] as number[] })
+    trials.push({ lan: cluster.site.lan, client, owners, samples: [] as number[] })
   }
   for (let round = 0; round < ROUNDS; round++) {
     await delay(REST_MS + 200 * Math.random())
-    const failing = trials.map(async ({ cluster, client, owners, samples }, at) => {
-      const { lan } = cluster.site
+    const failing = trials.map(async ({ lan, client, owners, samples }, at) => {
       const { netns, speaker, address } = owners[round % owners.length]!
-      const datagramTo = (to: 'its owner' | 'another node', timeoutMs = 60_000) =>
+      const datagramTo = (to: 'its owner' | 'another node') =>
         client.capture.waitFor(
           `a datagram for ${address} to ${to}`,
           (frame) =>
             frame.kind === 'datagram' &&
             frame.address === address &&
             (frame.to === macOf(netns.name, 'eth0')) === (to === 'its owner'),
-          { mark: client.capture.mark(), timeoutMs },
+          { mark: client.capture.mark() },
         )
       await delay(500 * at)
       await datagramTo('its owner')
@@ -140,18 +138,20 @@ async function timeFailovers(
       if (isCut) await lan.unplug(netns)
       else kill(speaker.pid, 'SIGKILL')
       samples.push((await moving).at - started)
-      if (isCut) await delay(Math.max(0, started + AWAY_MS - wallNow()))
+      // A speaker that remembers two cuts would leave its addresses to the others for three minutes.
+      if (isCut) await speaker.kill('SIGKILL')
       return async () => {
-        await (isCut ? lan.plug(netns) : speaker.start())
-        await datagramTo('its owner', RETURN_MS).catch(async (error: Error) => {
-          say(`${NAMES[at]}, round ${round + 1}: ${error.message}; its speakers restart`)
-          await Promise.all(cluster.speakers.map((speaker) => speaker.kill('SIGKILL')))
-          await Promise.all(cluster.speakers.map((speaker) => speaker.start()))
-          await datagramTo('its owner')
-        })
+        await lan.plug(netns)
+        // MetalLB's speaker exits if the link does not work yet.
+        await until('the node reaches the API server', () =>
+          netns.exec(['ping', '-c1', '-W1', CONTROL_PLANE]),
+        )
+        await speaker.start()
+        await datagramTo('its owner')
       }
     })
     await Promise.all((await Promise.all(failing)).map((repair) => repair()))
+    say(`${fault}: ${trials.map(({ samples }) => Math.round(samples[round]!)).join(', ')} ms`)
   }
   return trials.map(({ samples }) => [{ what: fault, unit: 'ms', samples }])
 }
