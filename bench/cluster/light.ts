@@ -25,13 +25,11 @@ import { type Bench, besideOthers, type Row, wallNow } from '../measure.ts'
 import { buildProgram, LAST_RELEASE } from '../program.ts'
 import { workingSetMbOf } from './kubelet.ts'
 import { ferrule, type LoadBalancer, metallb, openBenchCluster } from './site.ts'
-import { ofEach, startCpuClock, sum } from './usage.ts'
+import { ofEach, SETTLE_MS, startCpuClock, sum } from './usage.ts'
 
 const SERVICES = 20
 const ROUNDS = 20
 const BUSY = { processes: 100, ms: 30_000 }
-/** The runtimes collect their garbage, and lines return after a pause. */
-const SETTLE_MS = 45_000
 const IDLE_MS = 60_000
 /** The gossip doubts a speaker for five seconds after its start, and a new owner repeats its announcements as long. */
 const REST_MS = 7_000

@@ -16,15 +16,13 @@ import {
   metallb,
   openBenchCluster,
 } from './site.ts'
-import { ofEach, startCpuClock, sum, untilQuiet } from './usage.ts'
+import { ofEach, SETTLE_MS, startCpuClock, sum, untilQuiet } from './usage.ts'
 
 const MANY = 1000
 const FEW = 20
 const ROUNDS = 20
 /** Lets the statuses of the last round end, which would share the cores with the next one. */
 const BETWEEN_ROUNDS_MS = 300
-/** Both runtimes collect the garbage of a burst. That is no work of an idle process. */
-const SETTLE_MS = 30_000
 const IDLE_MS = 30_000
 
 /** Measures each cluster. Returns the rows of each. */
