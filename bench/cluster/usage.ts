@@ -7,8 +7,8 @@ import type { BenchCluster } from './site.ts'
 /** A burst has ended when the roles send at most so many requests between two looks. The controller renews its Lease. */
 const QUIET = { requests: 3, lookMs: 2_000 }
 
-/** The runtimes collect the garbage of a burst, and V8 does so once more after 100 s. That is no work of an idle process. */
-export const SETTLE_MS = 130_000
+/** The runtimes collect the garbage of a burst, and V8 does so twice more, 105 s apart. That is no work of an idle process. */
+export const SETTLE_MS = 250_000
 
 /** One figure for each process; for FRR, the sum of the daemons of each node. */
 type Usage = Readonly<Record<'speakers' | 'controller' | 'frr', readonly number[]>>
