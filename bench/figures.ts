@@ -7,7 +7,7 @@ export interface Measured {
   readonly n: number
   readonly median: number
   readonly max: number
-  readonly baseline?: { readonly what: string; readonly median: number }
+  readonly baseline?: { readonly what: string; readonly median: number; readonly max: number }
   readonly also?: Measured['baseline']
 }
 
@@ -74,10 +74,17 @@ function printed(value: number, unit: string): string {
   return `${value < 100 ? rounded : Math.round(value)} ${unit}`
 }
 
-const compared = (others: readonly Measured['baseline'][], unit: string): string =>
-  others
-    .flatMap((other) => (other ? `${other.what}: ${printed(other.median, unit)}` : []))
-    .join('; ')
+/** With fewer samples, a comparison of the highest ones would be chance. */
+const SAMPLES_FOR_HIGHEST = 20
+
+function compared({ n, unit, baseline, also }: Measured): string {
+  const texts = [baseline, also].flatMap((other) => {
+    if (!other) return []
+    const highest = n >= SAMPLES_FOR_HIGHEST ? ` (highest ${printed(other.max, unit)})` : ''
+    return `${other.what}: ${printed(other.median, unit)}${highest}`
+  })
+  return texts.join('; ')
+}
 
 /** A table in Markdown, with the machine and the versions below it. */
 export function tableOf(
@@ -91,12 +98,12 @@ export function tableOf(
   })
   if (figures.length === 0) throw new Error('the benchmark has none of the figures of the page')
   const hasBaseline = figures.some(({ baseline }) => baseline)
-  const lines = figures.map(({ what, unit, n, median, max, baseline, also }) => [
-    what,
-    printed(median, unit),
-    n > 1 ? printed(max, unit) : '',
-    String(n),
-    ...(hasBaseline ? [compared([baseline, also], unit)] : []),
+  const lines = figures.map((row) => [
+    row.what,
+    printed(row.median, row.unit),
+    row.n > 1 ? printed(row.max, row.unit) : '',
+    String(row.n),
+    ...(hasBaseline ? [compared(row)] : []),
   ])
   const heads = ['', 'median', 'highest', 'measured', ...(hasBaseline ? ['for comparison'] : [])]
   const rule = heads.map((_, at) => (at >= 1 && at <= 3 ? '--:' : '---'))

@@ -22,6 +22,8 @@ interface RingFault {
   /** A rule of nftables on every member. */
   readonly rule?: string
   readonly busyProcesses?: number
+  /** More rings give more samples, where the times scatter widely. */
+  readonly rings?: number
 }
 
 const FAULTS: Readonly<Record<string, RingFault>> = {
@@ -29,7 +31,7 @@ const FAULTS: Readonly<Record<string, RingFault>> = {
   '5 % loss': { rule: 'numgen random mod 100 < 5 drop' },
   '20 % loss': { rule: 'numgen random mod 100 < 20 drop' },
   'bursts of 5 lost packets': { rule: 'numgen inc mod 150 < 5 drop' },
-  '40 busy processes': { busyProcesses: 40 },
+  '40 busy processes': { busyProcesses: 40, rings: 5 },
   '30 members': { size: 30 },
   [`with ${LAST_RELEASE} and memberlist`]: {
     others: [LAST_RELEASE, LAST_RELEASE, 'memberlist', 'memberlist'],
@@ -46,10 +48,9 @@ export const bench: Bench = {
     const table: Row[] = []
     for (const [name, fault] of Object.entries(FAULTS).filter(([name]) => wants(name))) {
       say(name)
-      // Two large rings would starve each other.
-      const both = fault.size
-        ? [await measure('today', fault), await measure(LAST_RELEASE, fault)]
-        : await Promise.all([measure('today', fault), measure(LAST_RELEASE, fault)])
+      const pairs: [RingRun, RingRun][] = []
+      while (pairs.length < (fault.rings ?? 1)) pairs.push(await runBoth(fault))
+      const both = [pairs.map(([today]) => today), pairs.map(([, release]) => release)].map(rowsOf)
       for (const row of besideOthers(both, [LAST_RELEASE]))
         table.push({ ...row, what: `${name}: ${row.what}` })
     }
@@ -57,7 +58,26 @@ export const bench: Bench = {
   },
 }
 
-async function measure(kind: MemberKind, fault: RingFault): Promise<Row[]> {
+interface RingRun {
+  readonly cutsMs: readonly number[]
+  readonly falseDeaths: number
+}
+
+function rowsOf(runs: readonly RingRun[]): Row[] {
+  const falseDeaths = runs.reduce((all, run) => all + run.falseDeaths, 0)
+  return [
+    { what: 'all know of a cut link', unit: 'ms', samples: runs.flatMap((run) => run.cutsMs) },
+    { what: 'called dead by mistake', unit: 'members', samples: [falseDeaths] },
+  ]
+}
+
+async function runBoth(fault: RingFault): Promise<[RingRun, RingRun]> {
+  // Two large rings would starve each other.
+  if (fault.size) return [await runRing('today', fault), await runRing(LAST_RELEASE, fault)]
+  return Promise.all([runRing('today', fault), runRing(LAST_RELEASE, fault)])
+}
+
+async function runRing(kind: MemberKind, fault: RingFault): Promise<RingRun> {
   const { size = CUTS + 2, others = [], rule, busyProcesses = 0 } = fault
   await using ring = await openProcessRing([...Array<MemberKind>(size).fill(kind), ...others])
   await delay(SETTLE_MS)
@@ -66,10 +86,7 @@ async function measure(kind: MemberKind, fault: RingFault): Promise<Row[]> {
   using _busy = occupyCores(busyProcesses / 2)
   await delay(FAULT_MS)
   const deaths = (await ring.reports()).flatMap((report) => report.deaths.map(({ node }) => node))
-  return [
-    { what: 'all know of a cut link', unit: 'ms', samples: await timeCuts(ring) },
-    { what: 'called dead by mistake', unit: 'members', samples: [new Set(deaths).size] },
-  ]
+  return { falseDeaths: new Set(deaths).size, cutsMs: await timeCuts(ring) }
 }
 
 /** One member after the other loses its link for good. The time includes the start of `ip`. */

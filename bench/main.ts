@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util'
 import { textTable } from '../src/program/table.ts'
 import { measureCommit } from './earlier-commit.ts'
 import type { Measured } from './figures.ts'
-import { type Bench, median, quantile, type Row, ratio } from './measure.ts'
+import { type Baseline, type Bench, median, quantile, type Row, ratio } from './measure.ts'
 
 const BENCHES: ReadonlyMap<string, () => Promise<Bench>> = new Map([
   ['pass', async () => (await import('./pass.ts')).bench],
@@ -130,6 +130,10 @@ function round(value: number): string {
   return String(Number(value.toPrecision(3)))
 }
 
+function summary({ what, samples }: Baseline): Measured['baseline'] {
+  return { what, median: median(samples), max: Math.max(...samples) }
+}
+
 function asJson() {
   return Object.fromEntries(
     Object.entries(results).map(([name, rows]) => [
@@ -142,8 +146,8 @@ function asJson() {
         p90: quantile(row.samples, 0.9),
         max: Math.max(...row.samples),
         budget: row.budget,
-        baseline: row.baseline && { what: row.baseline.what, median: median(row.baseline.samples) },
-        also: row.also && { what: row.also.what, median: median(row.also.samples) },
+        baseline: row.baseline && summary(row.baseline),
+        also: row.also && summary(row.also),
         ratio: ratio(row),
       })),
     ]),

@@ -19,7 +19,7 @@ test('the README repeats only figures of the page', () => {
   const figures = read('README.md').match(/[\d.]+ (?:ms\b|s\b|MB|%)/g) ?? []
   assert.notEqual(figures.length, 0)
   assert.deepEqual(
-    figures.filter((figure) => ![' |', ';'].some((end) => PAGE.includes(` ${figure}${end}`))),
+    figures.filter((figure) => ![' |', ';', ' ('].some((end) => PAGE.includes(` ${figure}${end}`))),
     [],
   )
 })
@@ -31,7 +31,7 @@ const ROWS: readonly Measured[] = [
     n: 5,
     median: 83.4,
     max: 1264,
-    baseline: { what: 'frr-reload.py', median: 1160 },
+    baseline: { what: 'frr-reload.py', median: 1160, max: 1410 },
   },
   { what: 'FRR 8.4: 1000 Services at once, 0 present', unit: 'ms', n: 1, median: 900, max: 900 },
 ]
@@ -46,6 +46,13 @@ test('a table shows the chosen figures, rounded, with machine and versions', () 
       '',
       'Ferrule 0.1.0; 2 cores.',
     ].join('\n'),
+  )
+})
+
+test('with 20 samples, a table also shows the highest figure of a comparison', () => {
+  assert.match(
+    tableOf(PARTS.get('frr')!, [{ ...ROWS[0]!, n: 20 }], ''),
+    /\| 20 \| frr-reload\.py: 1\.2 s \(highest 1\.4 s\) \|/,
   )
 })
 
