@@ -92,6 +92,10 @@ export class Drill implements AsyncDisposable {
       const began = performance.now()
       await run()
       const ended = performance.now()
+      const isLate =
+        replaces !== undefined && ended - began >= holdMsOf(replaces, GRACE_PERIOD_MS) - NOTICE_MS
+      // A deletion that counts also ends the last good version, which stood in for an object with a mistake.
+      if (isLate && mistake) await this.#users.repair()
       const routesMs = (await this.#settles()) - ended
       const settledMs = performance.now() - ended
       const after = this.#users.wanted()
@@ -103,8 +107,6 @@ export class Drill implements AsyncDisposable {
         const standing = old.intersection(now).difference(new Set(moves))
         return absencesOf(events, hearing.peer, standing).map((one) => ({ ...one, node }))
       })
-      const isLate =
-        replaces !== undefined && ended - began >= holdMsOf(replaces, GRACE_PERIOD_MS) - NOTICE_MS
       const wrong = absences.filter(({ node }) => !isLate && !cuts.includes(node))
       assert.deepEqual(wrong, [], 'routes that should stand were missing')
       return { kind, detail, routesMs, settledMs, absences }
