@@ -4,17 +4,14 @@ import type { Cluster } from './cluster.ts'
 import type { DrillUsers } from './drill-users.ts'
 import { COMMUNITY, NAMES, NAMESPACE, ROUTER, SHOP } from './objects.ts'
 
-export function checkRoutes({ nodes }: Cluster, users: DrillUsers): void {
+export function checkRoutes({ nodes }: Cluster, users: DrillUsers, tags = [COMMUNITY]): void {
   const wanted = users.wanted()
   for (const { name, hearing } of nodes) {
     const routes = [...hearing.table.values()].map(({ route }) => route)
     const announced = routes.map(({ prefix }) => prefix).sort()
     assert.deepEqual(announced, [...wanted.get(name)!].sort(), `routes of ${name}`)
     for (const { communities, nextHop } of routes) {
-      assert.deepEqual(
-        { communities, nextHop },
-        { communities: [COMMUNITY], nextHop: hearing.peer },
-      )
+      assert.deepEqual({ communities, nextHop }, { communities: tags, nextHop: hearing.peer })
     }
   }
 }

@@ -37,6 +37,10 @@ export const ORIGINALS: readonly Original[] = [
 
 export const originalsText = (): string => ORIGINALS.map(({ text }) => text).join('')
 
+/** A harmless edit that shows at the router. */
+export const MARK = '65000:999'
+export const MARKED_ADVERTISEMENT = advertisementText(ALIAS, MARK)
+
 export interface Mistake {
   readonly name: string
   readonly kind: Original['kind']

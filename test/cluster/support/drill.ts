@@ -12,9 +12,15 @@ import { eventually } from '../../support/eventually.ts'
 import { type BgpNode, type Cluster, openCluster } from './cluster.ts'
 import { checkRoutes, checkStatuses } from './drill-checks.ts'
 import { type Absence, absencesOf, strangersOf } from './drill-judge.ts'
-import { MISTAKES, originalsText } from './drill-objects.ts'
+import {
+  MARK,
+  MARKED_ADVERTISEMENT,
+  MISTAKES,
+  type Mistake,
+  originalsText,
+} from './drill-objects.ts'
 import { DrillUsers, PATIENCE_MS, prefixOf } from './drill-users.ts'
-import { endpointsText, NAMES, type NodeName } from './objects.ts'
+import { COMMUNITY, endpointsText, NAMES, type NodeName } from './objects.ts'
 import { restoredAfter, whileUnreachable } from './outage.ts'
 
 const GRACE_PERIOD_MS = sharedFlags.gracePeriodMs.fallback
@@ -94,8 +100,7 @@ export class Drill implements AsyncDisposable {
       const ended = performance.now()
       const isLate =
         replaces !== undefined && ended - began >= holdMsOf(replaces, GRACE_PERIOD_MS) - NOTICE_MS
-      // A deletion that counts also ends the last good version, which stood in for an object with a mistake.
-      if (isLate && mistake) await this.#users.repair()
+      if (isLate) await this.#outlastDeletion(mistake)
       const routesMs = (await this.#settles()) - ended
       const settledMs = performance.now() - ended
       const after = this.#users.wanted()
@@ -118,6 +123,21 @@ export class Drill implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#cluster[Symbol.asyncDispose]()
+  }
+
+  /**
+   * A speaker may learn of the new advertisement only after the deletion has counted, and so withdraw its routes in the next
+   * step. An edit that reaches the router shows that this time is over. The deletion also ends the last good version of an
+   * object with a mistake, so the roles get a good one. The mistake returns, because the later steps of a seed depend on it.
+   */
+  async #outlastDeletion(mistake: Mistake | undefined): Promise<void> {
+    const users = this.#users
+    await users.repair()
+    await users.apply(MARKED_ADVERTISEMENT)
+    await eventually(() => checkRoutes(this.#cluster, users, [COMMUNITY, MARK]), PATIENCE_MS)
+    await users.repair()
+    await this.#settles()
+    if (mistake) await users.makeMistake(mistake)
   }
 
   #steps(): Step[] {
