@@ -13,6 +13,7 @@ import {
   encodePacket,
   encodeParts,
 } from './packet.ts'
+import { labelHeader } from './seal.ts'
 
 const PLAIN = { keys: [] }
 const dropped = (...drops: DecodedPacket['drops']): DecodedPacket => ({ messages: [], drops })
@@ -163,7 +164,9 @@ test('a packet with a flipped bit throws no error, and yields no message if it w
       const bit = at % (bytes.length * 8)
       bytes[bit >> 3]! ^= 1 << (bit & 7)
       const packet = decodePacket(bytes, receiverOf(how))
-      if (how.seal) assert.deepEqual(packet.messages, [])
+      // memberlist's format does not seal the version. Version 0 takes the end of the text for padding, and cuts it off.
+      const isVersion0 = bit === 8 * labelHeader(how.label).length
+      if (how.seal && !isVersion0) assert.deepEqual(packet.messages, [])
     }),
     { numRuns: 1000 },
   )
