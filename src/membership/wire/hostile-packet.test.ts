@@ -145,8 +145,7 @@ test('a packet cut anywhere throws no error and yields no invented message', () 
       const bytes = encodePacket(sent, how)
       for (let length = 0; length < bytes.length; length++) {
         const packet = decodePacket(bytes.subarray(0, length), receiverOf(how))
-        const known = packet.messages.filter(({ kind }) => kind !== 'user')
-        for (const one of known) assert.ok(sent.some((own) => sameMessage(own, one)))
+        assertNoneInvented(packet, sent)
         if (how.seal || how.crc) assert.equal(packet.messages.length, 0)
       }
     }),
@@ -157,6 +156,12 @@ test('a packet cut anywhere throws no error and yields no invented message', () 
 const sameMessage = (a: PacketMessage, b: PacketMessage): boolean =>
   textOf(encodeMessage(a)) === textOf(encodeMessage(b))
 
+/** A user's message has no length of its own, so a cut only shortens it. */
+function assertNoneInvented(packet: DecodedPacket, sent: readonly PacketMessage[]) {
+  const known = packet.messages.filter(({ kind }) => kind !== 'user')
+  for (const one of known) assert.ok(sent.some((own) => sameMessage(own, one)))
+}
+
 test('a packet with a flipped bit throws no error, and yields no message if it was sealed', () => {
   fc.assert(
     fc.property(messages, sending, fc.nat(), (sent, how, at) => {
@@ -164,12 +169,21 @@ test('a packet with a flipped bit throws no error, and yields no message if it w
       const bit = at % (bytes.length * 8)
       bytes[bit >> 3]! ^= 1 << (bit & 7)
       const packet = decodePacket(bytes, receiverOf(how))
-      // memberlist's format does not seal the version. Version 0 takes the end of the text for padding, and cuts it off.
-      const isVersion0 = bit === 8 * labelHeader(how.label).length
-      if (how.seal && !isVersion0) assert.deepEqual(packet.messages, [])
+      if (!how.seal) return
+      if (bit === 8 * labelHeader(how.label).length) assertNoneInvented(packet, sent)
+      else assert.deepEqual(packet.messages, [])
     }),
     { numRuns: 1000 },
   )
+})
+
+test('the version of a seal is not sealed: version 0 cuts off what looks like padding, and no more', () => {
+  const seal = { key: new Uint8Array(32), nonce: new Uint8Array(12) }
+  // The last byte of this message is 1, which is a whole padding.
+  const last: PacketMessage = { kind: 'nack', seqNo: 1 }
+  const bytes = Buffer.from(encodePacket([ack, last], { seal }))
+  bytes[0] = 0
+  assert.deepEqual(decodePacket(bytes, { keys: [seal.key] }).messages, [ack])
 })
 
 test('random bytes throw no error', () => {
