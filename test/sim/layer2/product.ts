@@ -38,6 +38,8 @@ const EDITS: Readonly<Record<string, readonly [RegExp, string]>> = {
 
 const fileOf = (url = ''): string => url.split('/src/').at(-1)!
 
+const edited = new Set<string>()
+
 registerHooks({
   resolve: (specifier, context, next) =>
     next(REPLACED[fileOf(context.parentURL)]?.test(specifier) ? STAND_INS : specifier, context),
@@ -46,11 +48,13 @@ registerHooks({
     const edit = EDITS[fileOf(url)]
     if (!edit) return loaded
     assert.match(String(loaded.source), edit[0])
+    edited.add(fileOf(url))
     return { ...loaded, source: String(loaded.source).replace(...edit) }
   },
 })
 
 export type Product = typeof import('../../../src/l2/responder.ts') &
+  typeof import('../../../src/l2/counters.ts') &
   typeof import('../../../src/membership/members.ts') &
   typeof import('../../../src/speaker/layer2/gossip.ts') &
   typeof import('../../../src/speaker/layer2/layer2-loop.ts') &
@@ -61,7 +65,7 @@ export type Product = typeof import('../../../src/l2/responder.ts') &
 
 async function load(root: string): Promise<Product> {
   const speaker = ['gossip', 'layer2-loop', 'layer2-ownership', 'takeovers']
-  const files = ['l2/responder', 'l2/worker', 'membership/members']
+  const files = ['l2/counters', 'l2/responder', 'l2/worker', 'membership/members']
   const paths = [...files, ...speaker.map((name) => `speaker/layer2/${name}`)]
   const modules = await Promise.all(paths.map((path) => import(join(root, 'src', `${path}.ts`))))
   return Object.assign({}, ...modules)
@@ -77,4 +81,9 @@ async function loadRelease(commit: string): Promise<Product> {
   }
 }
 
-export const PRODUCTS = { today: await load(ROOT), '0.4.0': await loadRelease(RELEASES['0.4.0']) }
+const today = await load(ROOT)
+for (const file of Object.keys(EDITS)) {
+  assert.ok(edited.has(file), `${file} was imported before its edit. Take it from PRODUCTS.`)
+}
+
+export const PRODUCTS = { today, '0.4.0': await loadRelease(RELEASES['0.4.0']) }

@@ -1,5 +1,4 @@
 // For chosen cases: a responder whose election a test plays by hand, and a client that watches one address.
-import { FrameCounters } from '../../../src/l2/counters.ts'
 import { type L2Conflict, type LastOwner, RANK_BYTES } from '../../../src/l2/layer2.ts'
 import type { WorkerOrder, WorkerReport, WorkerSettings } from '../../../src/l2/thread.ts'
 import type { Mac } from '../../../src/l2/wire/bytes.ts'
@@ -22,7 +21,7 @@ export class LanNode extends Host {
   /** The conflicts that users of this node see. */
   readonly news: string[] = []
   readonly conflicts: L2Conflict[] = []
-  readonly counters = new FrameCounters()
+  readonly counters = new PRODUCTS.today.FrameCounters()
   silent: readonly string[] = []
   splits = 0
   readonly #order: (order: WorkerOrder) => void
