@@ -1,4 +1,4 @@
-// `node test/sim/beside-release.ts [SEEDS]` prints the failover and the false deaths of today's gossip beside those of 0.4.0,
+// `node test/sim/beside-release.ts [SEEDS] [PART OF A NAME]` prints the failover and the false deaths of today's gossip beside those of 0.4.0,
 // which has only heartbeats. Both get the same faults, which begin suddenly in a sound ring.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -57,7 +57,7 @@ function delay({ network }: Cluster) {
   return () => network.setConditions(GOOD_NETWORK)
 }
 
-/** 0.4.0 has no false death with these. */
+/** In hundreds of runs, 0.4.0 has no false death with these. */
 export const BEARABLE_FAULTS: Readonly<Record<string, RingFault>> = {
   'no loss': {},
   '5 % loss': losing(0.05),
@@ -134,6 +134,7 @@ export function compareWithRelease(fault: RingFault, seeds: number) {
 if (import.meta.main) {
   console.log('| today / 0.4.0 | median, ms | highest, ms | false deaths |\n|---|--:|--:|--:|')
   for (const [name, fault] of Object.entries({ ...BEARABLE_FAULTS, ...HARSH_FAULTS })) {
+    if (!name.includes(process.argv[3] ?? '')) continue
     const { today, release } = compareWithRelease(fault, Number(process.argv[2] ?? 200))
     const keys = ['medianMs', 'mostMs', 'falseDeaths'] as const
     console.log(`| ${name} | ${keys.map((key) => `${today[key]} / ${release[key]}`).join(' | ')} |`)
