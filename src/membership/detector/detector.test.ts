@@ -3,12 +3,13 @@ import { test } from 'node:test'
 import { alive, answering, dead, Member, suspect } from '../../../test/support/member.ts'
 import type { SwimEffect, SwimEvent } from '../swim/event.ts'
 import { openDetector } from '../swim/ring.ts'
+import { LAN_TIMING } from '../swim/timing.ts'
 import { encodeHeartbeat } from '../wire/heartbeat-payload.ts'
 import { chooseWatched, nextDetectionAt } from './detector.ts'
 
 /** A member of a ring in which all others answer. Its slow probes are off. n2 and n3 are its neighbors, n4 and n10 helpers. */
-function watching(size: number, answer = answering()): Member {
-  const member = new Member(size === 5 ? 4 : size, { fastDetector: true })
+function watching(size: number, answer = answering(), timing = LAN_TIMING): Member {
+  const member = new Member(size === 5 ? 4 : size, { fastDetector: true, timing })
   if (size === 5) member.hear(10, alive(10)).ring.broadcasts.clear()
   member.ring.prober.tickAt = Number.POSITIVE_INFINITY
   member.ring.pushPullAt = Number.POSITIVE_INFINITY
@@ -98,21 +99,46 @@ test('one ack in time ends the suspicion', () => {
   assert.equal(member.stateOf(2), 'alive')
 })
 
-test('a node that answers others is not accused', () => {
-  const member = watching(5)
-  const throughOthers = (effect: SwimEffect): SwimEvent | undefined => {
-    const messages = effect.kind === 'send' ? effect.messages : []
-    const question = messages.find(({ kind }) => kind === 'indirectPing')
-    if (effect.kind !== 'send' || question?.kind !== 'indirectPing') return answering(2)(effect)
-    const acks = messages.flatMap((one) =>
-      'seqNo' in one ? [{ kind: 'ack', seqNo: one.seqNo, payload: null } as const] : [],
-    )
-    return { kind: 'packet', from: effect.to, messages: acks }
+/** n2 answers only the questions that other members relay. */
+function throughOthers(effect: SwimEffect): SwimEvent | undefined {
+  const messages = effect.kind === 'send' ? effect.messages : []
+  const question = messages.find(({ kind }) => kind === 'indirectPing')
+  if (effect.kind !== 'send' || question?.kind !== 'indirectPing') return answering(2)(effect)
+  const acks = messages.flatMap((one) =>
+    'seqNo' in one ? [{ kind: 'ack', seqNo: one.seqNo, payload: null } as const] : [],
+  )
+  return { kind: 'packet', from: effect.to, messages: acks }
+}
+
+const FIXED_PATIENCE = { ...LAN_TIMING, hasFixedPatience: true } as const
+/** In a ring of five, each one goes to three members. */
+const inquiries = ({ sent }: Member) =>
+  sent.filter((one) => one.includes('indirectPing')).length / 3
+
+for (const [patience, timing, expected] of [
+  ['learned', LAN_TIMING, 1],
+  ['fixed', FIXED_PATIENCE, 2],
+] as const)
+  test(`with a ${patience} patience, a node that answers others is not accused`, () => {
+    const member = watching(5, answering(), timing)
+    member.until(member.now + 10_000, throughOthers)
+    assert.equal(member.stateOf(2), 'alive')
+    assert.equal(inquiries(member), expected)
+  })
+
+test('with a fixed patience, a node that dies right after one answer through others is accused', () => {
+  const member = watching(5, answering(), FIXED_PATIENCE)
+  const answerOnceThroughOthers = () => {
+    const end = member.now + 2_000
+    do member.until(member.now + 10, throughOthers)
+    while (inquiries(member) === 0 && member.now < end)
+    assert.equal(inquiries(member), 1)
   }
-  member.until(member.now + 10_000, throughOthers)
-  assert.equal(member.stateOf(2), 'alive')
-  const questions = member.sent.filter((one) => one.includes('indirectPing'))
-  assert.equal(questions.length, 3, 'one inquiry')
+  answerOnceThroughOthers()
+  // A direct answer between the two starts the count again.
+  member.until(member.now + 1_000, answering())
+  answerOnceThroughOthers()
+  assert.deepEqual(accused(silence(member, 1_500, 2)), ['n2'])
 })
 
 test('a member accuses no other when more than half are silent', () => {

@@ -282,6 +282,7 @@ const startWatching = (name: string, paceMs: number): WatchedMember => ({
   asked: [],
   isKnown: false,
   isExcused: false,
+  hasAnsweredIndirectly: false,
   sparedUntil: 0,
   heardAt: Number.NEGATIVE_INFINITY,
   calledAt: Number.NEGATIVE_INFINITY,

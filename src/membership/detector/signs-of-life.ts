@@ -62,8 +62,7 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
   const { detector, timing } = ring
   for (const watched of detector?.watched ?? []) {
     if (watched.inquiry?.seqNo === seqNo) {
-      delete watched.inquiry
-      watched.isExcused = true
+      noteIndirectAnswer(watched, timing, now)
       return
     }
     const index = watched.asked.findIndex((ping) => ping.seqNo === seqNo)
@@ -79,6 +78,17 @@ export function ackWatched(ring: GossipRing, seqNo: number, now: number): void {
     tryKernel(ring, watched, now)
     return
   }
+}
+
+/**
+ * With a fixed patience, a lossy network causes many inquiries, and chance decides which answer comes first. An excused member
+ * would often die unnoticed. So there only the second such answer in a row excuses it.
+ */
+function noteIndirectAnswer(watched: WatchedMember, timing: GossipTiming, now: number): void {
+  delete watched.inquiry
+  if (timing.hasFixedPatience && !watched.hasAnsweredIndirectly) expectNextSign(watched, now)
+  else watched.isExcused = true
+  watched.hasAnsweredIndirectly = true
 }
 
 /** The ping of another fast detector is a sign of life, too. Returns whether its sender is watched. */
@@ -139,6 +149,7 @@ export function noteSign(watched: WatchedMember, answer: Answer): void {
   if (learned(lostMs) >= heartbeatMs(timing)) watched.noLineUntil = now + LINE_PAUSE_MS
   watched.isKnown = true
   watched.isExcused = false
+  watched.hasAnsweredIndirectly = false
   watched.sparedUntil = 0
   expectNextSign(watched, now)
 }

@@ -92,6 +92,8 @@ export interface WatchedMember {
   isKnown: boolean
   /** Other members reach it and this one does not: only the slow probes judge it until it answers again. */
   isExcused: boolean
+  /** Since its last sign of life, it has answered an inquiry through another member or a stream. */
+  hasAnsweredIndirectly: boolean
   /** After this member's return from a death, its own link may still be to blame for a silence. A sign of life ends this. */
   sparedUntil: number
   /** The last sign of life, or the end of a pause of this process. */
