@@ -81,7 +81,10 @@ const talker =
         note(isAlive, sentAt)
         await delay(isAlive ? pauseMs * random.between(0.5, 1.5) : 20)
       }
+      const endedAt = Date.now()
       if (isAlive) await received(socket.end(), Infinity)
+      // A client whose close hangs sits out the next changes. Uncounted, that would favor the site that has broken it.
+      if (isAlive && !socket.destroyed) note(false, endedAt)
       socket.destroy()
     }
   }
