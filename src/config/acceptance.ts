@@ -184,7 +184,8 @@ export function admissionCandidates<Kind extends OwnKind>(
     const candidate = candidateOf(round, rules, { ref, now, last })
     // The replacement of a deleted object must not wait for it: advertisements may already name the new one.
     if (now && isInDeliberateChange(now, last)) return candidate
-    const isServed = candidate.history === 'unchanged' && last && !isPartly(last.draft)
+    const keepsText = candidate.history === 'unchanged' || candidate.history === 'newMeaning'
+    const isServed = keepsText && last && !isPartly(last.draft)
     const waits = !isServed && gracePeriod?.rejectedBefore.has(refKey(ref))
     return waits ? { ...candidate, late: 'rejectedBefore' } : candidate
   })

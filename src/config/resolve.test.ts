@@ -334,3 +334,20 @@ test('a peer whose profile turns echo mode on is not displaced by the edit of an
   assert.deepEqual(peers, ['old', 'young'])
   assert.deepEqual(problems, ['BGPPeer/old spec.myASN asn-conflict'])
 })
+
+test('a peer with a rejected edit stays in service when its profile turns echo mode on during a grace period', () => {
+  const gone = pool('gone', ['192.0.2.0/24'])
+  const rival = peer('rival', {}, { annotations: { 'ferrule.dev/change': '1' } })
+  const first = run([gone, bfdProfile('fast'), peer('tor', { bfdProfile: 'fast' })])
+  const echo = bfdProfile('fast', { echoMode: true })
+  const objects = configObjects([gone, echo, peer('tor', { bfdProfile: 'typo' }), rival])
+  const gracePeriod = {
+    deleted: new Set([`IPAddressPool/${NAMESPACE}/gone`]),
+    rejectedBefore: new Set([`BGPPeer/${NAMESPACE}/tor`, `BGPPeer/${NAMESPACE}/rival`]),
+  }
+  const { config } = resolveConfig({ ...objects, gracePeriod }, first.accepted)
+  assert.deepEqual(
+    config.peers.map(({ name, bfd }) => [name, bfd?.echoMode]),
+    [['tor', true]],
+  )
+})
