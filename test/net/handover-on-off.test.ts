@@ -73,14 +73,20 @@ test(`on against off, in ${ROUNDS} rounds from seed ${SEED}`, {
   const worse: string[] = []
   for (const kind of TRAFFIC_CLASSES) {
     const cells = Object.entries(GROUPS).map(([group, isInGroup]) => {
-      const figuresOf = (side: keyof typeof results) => {
+      const figuresOf = (side: keyof typeof results, ofKind = kind) => {
         const all = results[side].flatMap(({ failures }) => failures)
-        const own = all.filter((some) => some.kind === kind && isInGroup(some))
-        return { count: own.length, waitMs: longestWait(kind, own) }
+        const own = all.filter((some) => some.kind === ofKind && isInGroup(some))
+        return { count: own.length, waitMs: longestWait(ofKind, own) }
       }
       const [withIt, without] = [figuresOf('on'), figuresOf('off')]
       const cell = `${group} ${withIt.count} / ${without.count} (${withIt.waitMs} / ${without.waitMs} ms)`
-      const isLate = group in STORIES && withIt.waitMs > without.waitMs + LATER_MS
+      // A packet that leaves just after a death needs one more repetition, which doubles its wait. Only by chance does
+      // an idle client send in that moment, so the busy ones show what it costs without the hand-over.
+      const usualMs = Math.max(
+        without.waitMs,
+        kind === 'idle' ? figuresOf('off', 'busy').waitMs : 0,
+      )
+      const isLate = group in STORIES && withIt.waitMs > usualMs + LATER_MS
       if (withIt.count > without.count || isLate) worse.push(`${kind}: ${cell}`)
       return cell
     })
