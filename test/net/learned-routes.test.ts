@@ -131,6 +131,7 @@ for (const version of await frrVersions()) {
       const started = Date.now()
       await what()
       await eventually(async () => assert.ok(await node.hasHeardAll()))
+      await eventually(async () => assert.ok(await node.hasSentToZebra(ONLY_IPV4.length)))
       await learns(HARMLESS)
       for (const prefix of HARMLESS) {
         const gap = await node.longestGap(prefix, started)

@@ -131,6 +131,16 @@ export class LearningNode implements AsyncDisposable {
     return ended.ipv4Unicast === true && ended.ipv6Unicast === true
   }
 
+  /**
+   * True when the running bgpd has given zebra this many routes of each family. Until then the kernel may have
+   * those of an earlier bgpd. zebra never drops one that it got in the second of the restart.
+   */
+  async hasSentToZebra(count: number): Promise<boolean> {
+    const clients = await this.frr.vtysh('show zebra client')
+    const [, ipv4, ipv6] = /^Client: bgp$.*?^IPv4 +(\d+).*?^IPv6 +(\d+)/ms.exec(clients) ?? []
+    return Number(ipv4) >= count && Number(ipv6) >= count
+  }
+
   /** How often BIRD saw the session come up. */
   async sessions(): Promise<number> {
     const log = await readFile(join(this.#parts.bird.dir, 'bird.log'), 'utf8')
