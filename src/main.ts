@@ -1,12 +1,12 @@
 // The entry point: finds the command, and runs it. Owns everything that belongs to the process: signals, the exit code,
 // and the message when a command fails.
-import { COMMANDS, completeWords } from './cmd/commands.ts'
+import { COMMAND_GROUPS, COMMANDS, completeWords, FIRST_EXAMPLES } from './cmd/commands.ts'
 import { nearest } from './config/nearest.ts'
 import { describe } from './net/describe.ts'
 import { isKubectlCompletion, PROGRAM } from './program/called-as.ts'
 import { versionAndCommit } from './program/commit.ts'
 import { UsageError } from './program/flags.ts'
-import { printHelp } from './program/help.ts'
+import { exampleLines, printHelp } from './program/help.ts'
 import { warn } from './program/print.ts'
 
 const USAGE = 2
@@ -53,11 +53,17 @@ function asksForHelp(args: readonly string[]): boolean {
 
 function overview(): string {
   const width = Math.max(...[...COMMANDS.keys()].map((name) => name.length))
-  const lines = [...COMMANDS].map(([name, { about }]) => `  ${name.padEnd(width)}  ${about}`)
+  const groups = Object.entries(COMMAND_GROUPS).flatMap(([heading, group]) => [
+    `${heading}:`,
+    ...Object.entries(group).map(([name, { about }]) => `  ${name.padEnd(width)}  ${about}`),
+    '',
+  ])
   return [
     `Usage: ${PROGRAM} COMMAND [flags]`,
     '',
-    ...lines,
+    ...groups,
+    'Examples:',
+    ...exampleLines(FIRST_EXAMPLES, PROGRAM).map((line) => `  ${line}`),
     '',
     `"${PROGRAM} COMMAND --help" describes a command.`,
     '',

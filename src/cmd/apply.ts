@@ -11,11 +11,11 @@ import {
 import { APPLIED_LABEL, type AppliedObject, problemsOfGiven } from '../apply/steps.ts'
 import { printProblem } from '../config/problem.ts'
 import { readNamedFiles } from '../folder/named-files.ts'
-import { accessFlags, accessTo, filenameFlag } from '../inspect/objects-flags.ts'
+import { accessFlags, accessTo, filenameFlag, objectsFlags } from '../inspect/objects-flags.ts'
 import { printAs } from '../inspect/output.ts'
 import { openClient } from '../kube/client/client.ts'
 import { NO_FENCE } from '../kube/write/write.ts'
-import { sharedFlags } from '../program/component-flags.ts'
+import { planFlags } from '../program/component-flags.ts'
 import {
   booleanFlag,
   choiceFlag,
@@ -49,15 +49,19 @@ const flags = {
     'How long to try again while the API server or the webhook rejects a request.',
     180,
   ),
-  lbClass: sharedFlags.lbClass,
-  frrk8sNamespace: sharedFlags.frrk8sNamespace,
   ...accessFlags,
+  lbClass: planFlags.lbClass,
+  frrk8sNamespace: objectsFlags.frrk8sNamespace,
 }
 
 export const help: CommandHelp = {
   usage:
     'apply -f FILE [--dry-run [--strict] [-o json]] [--allow-service-loss] [--lb-class CLASS] [--kubeconfig FILE]',
   about: `Writes pools, advertisements, peers, BFD profiles and communities to the cluster, and gives them the label ${APPLIED_LABEL}=true. Deletes the objects with this label that the files lack. Changes nothing, and exits with 1, if the result has an error or a Service would stop working. A dry run has the same exit code. The Helm chart runs this command for the objects in its values.`,
+  examples: {
+    'apply -f network.yaml --dry-run': 'List what the change would do',
+    'apply -f network.yaml': 'Make the change',
+  },
   flags,
 }
 

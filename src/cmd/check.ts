@@ -39,8 +39,8 @@ import { mergeRemarks, remarksOnSetUp } from '../report/remarks/set-up.ts'
 import { readStates } from '../report/reported-states.ts'
 
 const FLAGS = {
-  ...objectsFlags,
   filename: filenameFlag,
+  ...objectsFlags,
   ...speakerFlagsOfView,
   strict: booleanFlag('Exit with 1 for warnings, too.'),
   notes: booleanFlag(
@@ -57,6 +57,10 @@ export const help: CommandHelp = {
   usage: 'check [-f FILE | --objects DIR | --kubeconfig FILE] [flags]',
   about:
     'Reads every object of files, a folder or a cluster, and prints what is wrong with it. With an error, which the output calls `problem`, an object is rejected or does not take effect as written: a wrong field, a missing Secret, objects that contradict each other, a kind that you may not read. A warning is allowed and probably not meant: a name or a selector that matches nothing, a Service that gets no address. A note is worth knowing and often right. If MetalLB runs, notes name each of its settings to carry over, warnings name those that Ferrule still lacks, and the check uses the class, the namespace and --ignore-exclude-lb of MetalLB unless you give others. Warnings and notes go to standard error. The exit code is 1 if there is an error, with --strict also if there is a warning, and 2 if the command line is wrong.',
+  examples: {
+    check: 'Check the objects in the cluster',
+    'check -f pools.yaml -f peers.yaml --strict': 'Check files, and fail for warnings, too',
+  },
   flags: FLAGS,
 }
 

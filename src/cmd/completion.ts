@@ -27,6 +27,7 @@ export const help: CommandHelp = {
   usage: 'completion bash|zsh|fish',
   about:
     'Prints a script that completes commands, flags and their values. Load it with "source <(ferrule completion bash)", the same for zsh, or "ferrule completion fish | source". The completion of kubectl covers "kubectl ferrule" without it.',
+  examples: { 'completion fish | source': 'Complete commands in this fish shell' },
   flags: {},
 }
 

@@ -35,6 +35,10 @@ const flags = {
 export const help: CommandHelp = {
   usage: `drain NODE [--timeout DURATION] [--strict] [--dry-run] ${OBJECTS_USAGE}`,
   about: `Moves the traffic of a node to other nodes. Gives the Node the label ${DRAIN_LABEL}, and waits until its speaker reports the condition TrafficDrained: other nodes announce its addresses, and no new connection arrives. If the speakers have --handover, it also waits that long for the open connections through the node. A Service that no other node serves stays. The command evicts no Pod. It needs the permissions to patch the Node and to get ConfigurationStates. In a folder it edits the file of the Node.`,
+  examples: {
+    'drain n1 --dry-run': 'List the Services that would move or stay',
+    'drain n1 --timeout 2m': 'Move them, and wait at most two minutes',
+  },
   flags,
 }
 

@@ -1,25 +1,26 @@
 // `ferrule explain`: follows one Service from its pool to every router, with the reason where the chain ends.
 // `explanation.ts` prints the result.
-import { nodeIn, readServiceReports, readWorld } from '../inspect/asked-world.ts'
-import { type ExplainedService, explainedService } from '../inspect/explained-service.ts'
+import { nodeIn, readWorld } from '../inspect/asked-world.ts'
+import type { ExplainedService } from '../inspect/explained-service.ts'
 import { printExplanation } from '../inspect/explanation.ts'
 import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
+import { observeService } from '../inspect/observe-service.ts'
 import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '../inspect/output.ts'
 import { type ProbeResult, printProbe, probeService } from '../inspect/probe.ts'
 import { findServices, parseServiceName, type ServiceQuestion } from '../inspect/service-choice.ts'
 import { isKubectlPlugin } from '../program/called-as.ts'
-import { namespaceFlag, planFlags } from '../program/component-flags.ts'
+import { planFlags } from '../program/component-flags.ts'
 import { booleanFlag, type FlagValues, parseFlags, textFlag, UsageError } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
-import { print, warn } from '../program/print.ts'
+import { print } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
 
 const flags = {
-  ...objectsFlags,
-  namespace: namespaceFlag,
   serviceNamespace: { ...textFlag('Namespace of the Service.', '', { value: 'NAME' }), short: 'n' },
-  filename: filenameFlag,
+  probe: booleanFlag(
+    'Open TCP connections from this machine to the addresses and node ports of the Service, and say where the path ends: before the node, in its proxy, or at the Pod. Exits with 1 unless every path works.',
+  ),
   // Not from the environment: in a speaker's Pod, too, the question is about all nodes.
   nodeName: textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' }),
   ...outputFlags({
@@ -27,9 +28,14 @@ const flags = {
     wide: 'each node has a paragraph of its own.',
   }),
   watch: watchFlag('Print the answer again whenever it changes, until Ctrl-C.'),
-  probe: booleanFlag(
-    'Open TCP connections from this machine to the addresses and node ports of the Service, and say where the path ends: before the node, in its proxy, or at the Pod. Exits with 1 unless every path works.',
-  ),
+  filename: filenameFlag,
+  ...objectsFlags,
+  namespace: {
+    ...objectsFlags.namespace,
+    about:
+      'Namespace of the configuration objects. If it has the Service, but neither a pool nor a speaker, this means the same as -n.',
+    short: '',
+  },
   ...planFlags,
 }
 type Given = FlagValues<typeof flags>
@@ -38,6 +44,11 @@ export const help: CommandHelp = {
   usage: `explain NAMESPACE/NAME | svc/NAME [-n NAMESPACE] | ADDRESS [--probe] [--node NAME] [-o FORMAT] ${OBJECTS_USAGE}`,
   about:
     'Follows a Service from its pool to every router. Prints for each address whether it is announced, as the speakers report it. Then prints the peers that each node announces it to or the reason why not, and the node that answers on layer 2. Without -n the Service is in the namespace default, or with "kubectl ferrule" in that of your context. In a cluster the command uses your permissions, and names the kinds that you may not read. It takes flags such as --lb-class from the running speakers.',
+  examples: {
+    'explain web -n shop': 'Follow the Service web of the namespace shop',
+    'explain shop/web --probe': 'Also connect to it, and find where the path ends',
+    'explain 198.51.100.10': 'Follow the Services that have this address',
+  },
   flags,
 }
 
@@ -45,11 +56,17 @@ const EVERY_MS = 2_000
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
+  return await explain(given, rest, signal)
+}
+
+async function explain(given: Given, rest: string[], signal: AbortSignal): Promise<number> {
   const format = formatOf(given)
   const question = parseServiceName(rest, given.serviceNamespace)
   if (given.probe && given.filename.length > 0)
     throw new UsageError('--probe needs running speakers, and cannot be used with -f')
   using reader = await openReader(given, signal)
+  const meant = await flagsAsMeant(reader, given, question)
+  if (meant) return await explain(meant, rest, signal)
   const ask = () => answer(reader, given, question, signal)
   let last: string | undefined
   let exitCode = 0
@@ -72,6 +89,32 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return exitCode
 }
 
+/** Users of kubectl name the namespace of the Service with `--namespace`. Undefined if the flags are right as they are. */
+async function flagsAsMeant(
+  reader: ObjectReader,
+  given: Given,
+  question: ServiceQuestion,
+): Promise<Given | undefined> {
+  const { namespace } = given
+  const usual = parseFlags(flags, []).flags.namespace
+  if (namespace === usual || (question.namespace ?? namespace) !== namespace) return undefined
+  const { changes, speakers = [] } = await reader.objects({ within: namespace })
+  const has = (kind: string, within: string, name?: string) =>
+    changes.some(
+      ({ ref }) => ref.kind === kind && ref.namespace === within && (name ?? ref.name) === ref.name,
+    )
+  const name = question.address ? undefined : question.name
+  if (!has('Service', namespace, name)) return undefined
+  if (speakers.length === 0 && !has('IPAddressPool', namespace))
+    return { ...given, namespace: usual, serviceNamespace: namespace }
+  // Ferrule and the Service share the namespace.
+  const isFound = has('Service', namespaceOf(question, reader), name)
+  return isFound ? undefined : { ...given, serviceNamespace: namespace }
+}
+
+const namespaceOf = (question: ServiceQuestion, reader: ObjectReader): string =>
+  question.namespace ?? ((isKubectlPlugin && reader.namespace) || 'default')
+
 interface ServiceAnswer extends ExplainedService {
   readonly probe?: ProbeResult
 }
@@ -86,24 +129,13 @@ async function answer(
   question: ServiceQuestion,
   signal: AbortSignal,
 ): Promise<ServiceAnswer[]> {
-  const within = question.namespace ?? ((isKubectlPlugin && reader.namespace) || 'default')
+  const within = namespaceOf(question, reader)
   const read = await readWorld(reader, given, { within })
   const services = findServices(question, within, read.world)
-  const { namespace, config } = read.world
-  if (
-    config.pools.length === 0 &&
-    namespace !== namespaceFlag.fallback &&
-    namespace === services[0]!.split('/')[0]
-  ) {
-    warn(
-      `--namespace names the namespace of Ferrule, and ${namespace} has no pool. For that of the Service use -n.`,
-    )
-  }
   const node = given.nodeName === '' ? undefined : nodeIn(read.world, given.nodeName)
   return await Promise.all(
     services.map(async (service) => {
-      const reports = await readServiceReports(reader, read, service)
-      const explained = explainedService({ service, node, flags: given }, read, reports)
+      const explained = await observeService(reader, read, { service, node, flags: given })
       if (!given.probe) return explained
       return {
         ...explained,
@@ -114,7 +146,7 @@ async function answer(
 }
 
 const printText = ({ explanation, context, probe }: ServiceAnswer, format: string): string =>
-  printExplanation(explanation, { ...context, isWide: format === 'wide' }) +
+  printExplanation(explanation, { ...context, isWide: format === 'wide', isProbed: !!probe }) +
   (probe ? `\n\n${printProbe(probe)}` : '')
 
 /** Leaves out empty lists. */

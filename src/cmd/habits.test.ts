@@ -4,10 +4,11 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { after, test } from 'node:test'
 import { execa } from 'execa'
 import { parse } from 'yaml'
+import { wrongFerrule } from '../../test/support/docs/ferrule-line.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { MAIN } from '../../test/support/program.ts'
-import { completeWords } from './commands.ts'
+import { COMMAND_GROUPS, COMMANDS, completeWords, FIRST_EXAMPLES } from './commands.ts'
 
 const POOL =
   'apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\nspec: {addresses: [192.0.2.0/24]}\n'
@@ -92,4 +93,44 @@ for (const [line, expected] of [
 ] as const) {
   test(`completes "${line}"`, async () =>
     assert.deepEqual(await completeWords(line.split(' ')), expected))
+}
+
+test('each command for users has examples, and each example has real flags', async () => {
+  const lines = Object.keys(FIRST_EXAMPLES)
+  const { Daemons, 'Build and test Ferrule': tools } = COMMAND_GROUPS
+  for (const [name, { load }] of COMMANDS) {
+    const { help } = await load()
+    const own = Object.keys((typeof help !== 'string' && help.examples) || {})
+    assert.ok(own.length > 0 || name in { ...Daemons, ...tools }, `${name} has no example`)
+    for (const line of own) assert.equal(line.split(' ')[0], name)
+    lines.push(...own)
+  }
+  for (const line of lines)
+    assert.equal(await wrongFerrule(line.split(' | ')[0]!.split(' ')), undefined, line)
+})
+
+test('the help begins with what users need, and ends with what they share', async () => {
+  const [all, explain] = await Promise.all([start(['--help']), start(['explain', '--help'])])
+  assert.match(all.stdout, /^ {2}status .*^Daemons:\n {2}controller .*^Examples:\n {2}# /ms)
+  assert.match(explain.stdout, /^Examples:\n.*^Flags:\n {2}-n, .*\n {2}--probe\n/ms)
+  assert.match(explain.stdout, /--watch\n.*^Connection flags:\n {2}--kubeconfig /ms)
+})
+
+const inNamespace = (namespace: string, object: string) =>
+  object.replace('{name: a}', `{name: a, namespace: ${namespace}}`)
+const webIn = (namespace: string) =>
+  `apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: ${namespace}}\nspec: {type: LoadBalancer, clusterIP: 10.96.0.1, ports: [{port: 80}]}\n`
+
+for (const [asked, poolIn, websIn, expected] of [
+  ['web', 'metallb-system', ['default', 'shop'], 'shop/web'],
+  ['shop/web', 'metallb-system', ['shop'], 'shop/web'],
+  ['web', 'shop', ['shop'], 'shop/web'],
+  ['web', 'shop', ['default', 'shop'], 'default/web'],
+  ['web', 'shop', ['default'], 'default/web'],
+] as const) {
+  test(`explain ${asked} --namespace shop, with the pool in ${poolIn} and a web in ${websIn.join(' and ')}`, async () => {
+    const objects = [inNamespace(poolIn, POOL), ...websIn.map(webIn)].join('---\n')
+    const { stdout } = await start(['explain', asked, '--namespace', 'shop', '-f-'], objects)
+    assert.match(stdout, new RegExp(`^Service ${expected}\n\nAddress: 192.0.2.\\d from pool a\n`))
+  })
 }

@@ -35,6 +35,7 @@ export const help: CommandHelp = {
   usage: `plan ${OBJECTS_USAGE} --node NAME [-o FORMAT]`,
   about:
     'Shows the addresses of Services, what this node announces or why not, its BGP sessions, and the node that answers on layer 2 if all speakers are alive. Services in a folder get the addresses that the controller would give. Standard error names each object that is left out.',
+  examples: { 'plan --node n1': 'Show what the node n1 would announce' },
   flags,
 }
 

@@ -24,6 +24,7 @@ export const help: CommandHelp = {
   usage: `render ${OBJECTS_USAGE} --node NAME`,
   about:
     'Prints the FRR configuration that this node would get. Services in a folder get the addresses that the controller would give. The output contains passwords, because FRR needs them. A password that you may not read is printed as <not-readable>. A running speaker may use other numbers for its route-maps. Standard error names each object that is left out.',
+  examples: { 'render --objects config/ --node n1': 'Print the frr.conf for a folder' },
   flags,
 }
 

@@ -31,6 +31,7 @@ export const help: CommandHelp = {
   usage: 'rotate-key [--previous-for DURATION] [--force] [--kubeconfig FILE]',
   about:
     'Gives the speakers a new random memberlist key. Nothing restarts, and no address moves: the Secret keeps the previous key for a while, and speakers accept both. Needs the permissions get and patch for this one Secret. Prints no key. Speakers of MetalLB read the key only when they start, and so do older speakers of Ferrule: replace them first.',
+  examples: { 'rotate-key': 'Give the speakers a new key' },
   flags,
 }
 

@@ -18,6 +18,7 @@ export const help: CommandHelp = {
   usage: 'standalone --objects DIR [--node-name NAME] [flags]',
   about:
     'Runs controller and speaker in one process. Gives addresses to the Services in a folder and announces them from this host. Without --node-name the node has the name of the machine.',
+  examples: { 'standalone --objects /etc/ferrule': 'Serve the Services of a folder' },
   flags: FLAGS,
 }
 

@@ -25,6 +25,10 @@ const width: Flag<number> = {
     /^\d{1,4}$/.test(text) ? { value: Number(text) } : { rejection: 'is not a number of columns' },
 }
 const flags = {
+  cluster: booleanFlag(
+    'Show all nodes, as they report to the API server: the BGP sessions that are down, Services that no node announces, invalid objects, and addresses that another machine has. With a kubeconfig, this is the default on a machine without a speaker.',
+  ),
+  all: booleanFlag('Like --cluster, with a row for each node, pool and Service.'),
   watch: watchFlag(
     'Update the output every second, until Ctrl-C. With --cluster, every five seconds.',
   ),
@@ -32,10 +36,6 @@ const flags = {
     json: 'With --watch, prints one line each time.',
     wide: 'cuts no column, and with --cluster the same as --all.',
   }),
-  cluster: booleanFlag(
-    'Show all nodes, as they report to the API server: the BGP sessions that are down, Services that no node announces, invalid objects, and addresses that another machine has. With a kubeconfig, this is the default on a machine without a speaker.',
-  ),
-  all: booleanFlag('Like --cluster, with a row for each node and each pool.'),
   strict: booleanFlag(
     'Exit with 1 also for a Service without a ready endpoint or without an advertisement.',
   ),
@@ -50,6 +50,10 @@ export const help: CommandHelp = {
   usage: 'status [--cluster [--all]] [-w] [-o FORMAT] [--frr-run-dir DIR]',
   about:
     'Shows the state of this node: BGP and BFD sessions as FRR reports them, each failure with its likely cause and a remedy, the node that answers on layer 2, Services that are not announced with the reason, and whether FRR runs what frr.conf says. DROPS counts how often a session went down; a new one with BFD often starts with 1. Also works while the speaker hangs, but then shows only what FRR reports. With --cluster, shows the sessions of all nodes that are down, since when and why, and the errors that controller and speakers report. The exit code is 1 when something is wrong or the speaker still listens for others, 2 for a wrong command line, and otherwise 0. A Service without a ready endpoint or without an advertisement is named, but changes the exit code only with --strict.',
+  examples: {
+    'status --cluster': 'Show what is wrong in the cluster',
+    'status --all -w': 'Watch all nodes, pools and Services',
+  },
   flags,
 }
 

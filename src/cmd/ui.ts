@@ -2,16 +2,21 @@
 // with the user's own permissions, so it needs no forwarded port, and works while no controller does.
 import { execa } from 'execa'
 import { onlyLocal } from '../http/gate.ts'
+import type { HttpAnswer } from '../http/routes.ts'
 import { openServer } from '../http/server.ts'
-import { openReader } from '../inspect/object-reader.ts'
+import { readWorld, type WorldRead } from '../inspect/asked-world.ts'
+import { printExplanation } from '../inspect/explanation.ts'
+import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { OBJECTS_USAGE, objectsFlags, speakerFlagsOfView } from '../inspect/objects-flags.ts'
 import { type ClusterView, observeCluster } from '../inspect/observe-cluster.ts'
+import { observeService } from '../inspect/observe-service.ts'
 import { repeatedly } from '../inspect/output.ts'
 import { describe } from '../net/describe.ts'
-import { onlyFlags, portFlag, textFlag } from '../program/flags.ts'
+import { planFlags } from '../program/component-flags.ts'
+import { type FlagValues, onlyFlags, portFlag, textFlag } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { version } from '../program/installed-file.ts'
-import { print, warn } from '../program/print.ts'
+import { print, warn, withoutControls } from '../program/print.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { StatusFeed } from '../status/feed.ts'
 import { pageRoutes } from '../status/page-files.ts'
@@ -29,7 +34,11 @@ const flags = {
 export const help: CommandHelp = {
   usage: `ui ${OBJECTS_USAGE} [--port PORT]`,
   about:
-    'Opens a page in your browser that shows all nodes, pools and Services, failures first. Reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
+    'Opens a page in your browser that shows all nodes, pools and Services, failures first. The name of a Service opens its explanation. Reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
+  examples: {
+    ui: 'Open the page',
+    'ui --port 8080 --browser none': 'Only serve it, on a fixed port',
+  },
   flags,
 }
 
@@ -40,19 +49,30 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const given = onlyFlags(flags, args)
   using reader = await openReader(given, signal)
   let status: ProcessStatus | undefined
-  // Only a failure of the first attempt ends the command.
-  const look = () =>
-    observeCluster(reader, given).then(statusOf, (error: unknown) => {
+  let read: WorldRead | undefined
+  const look = async (): Promise<ProcessStatus> => {
+    try {
+      const view = await observeCluster(reader, given)
+      read = view.read
+      return statusOf(view)
+    } catch (error) {
+      // Only a failure of the first attempt ends the command.
       if (!status) throw error
       return { ...status, outage: describe(error) }
-    })
+    }
+  }
+  const answer = (query: URLSearchParams) =>
+    explain(query.get('service') ?? '', { reader, read, given }).catch((error: unknown) => ({
+      status: 502,
+      text: describe(error),
+    }))
   await using stack = new AsyncDisposableStack()
   let feed: StatusFeed | undefined
   for await (status of repeatedly(look, { everyMs: EVERY_MS, signal })) {
     feed?.look()
     if (feed) continue
     feed = stack.use(new StatusFeed({ look: () => status! }))
-    const routes = new Map([...pageRoutes(), ...feed.routes()])
+    const routes = new Map([...pageRoutes(), ...feed.routes(), ['/explain', { answer }]])
     const onError = (error: unknown) => warn(`ferrule: ${describe(error)}`)
     const { port } = stack.use(
       await openServer({ host: LOOPBACK, port: given.port, routes, gate: onlyLocal, onError }),
@@ -64,9 +84,25 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   return 0
 }
 
+interface UiSource {
+  readonly reader: ObjectReader
+  /** The objects that the page shows. Undefined if the user may not read all kinds. */
+  readonly read: WorldRead | undefined
+  readonly given: FlagValues<typeof flags>
+}
+
+async function explain(service: string, { reader, given, ...last }: UiSource): Promise<HttpAnswer> {
+  const all = { ...onlyFlags(planFlags, []), ...given, nodeName: '' }
+  const read = last.read ?? (await readWorld(reader, all))
+  if (!read.world.services.has(service)) return { status: 404, text: 'There is no such Service.' }
+  const { explanation, context } = await observeService(reader, read, { service, flags: all })
+  return { text: withoutControls(printExplanation(explanation, context)) }
+}
+
 const statusOf = ({ findings: cluster, read }: ClusterView): ProcessStatus => ({
   version: version(),
   cluster,
+  canExplain: true,
   controller: read && { kind: 'controller', isLeading: true, plan: read.allocation },
 })
 

@@ -12,6 +12,7 @@ export const help: CommandHelp = {
   usage: 'version [-o FORMAT]',
   about:
     'Prints the version of this program. "ferrule status --cluster --all" shows those of the speakers.',
+  examples: { 'version -o json': 'Print the version for a script' },
   flags,
 }
 

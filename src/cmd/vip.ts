@@ -20,6 +20,7 @@ export const help: CommandHelp = {
   usage: 'vip [manifest] --address ADDRESSES --key-file FILE [flags]',
   about:
     'Runs on each control plane node, and keeps one address on the node with the best API server, with ARP and NDP. Needs no kubeconfig, no FRR and no speaker. With the word "manifest" it prints a static Pod with the same flags instead. "vip status" needs no flags, and shows the members, their health and the holder.',
+  examples: { 'vip status': 'Show which member holds the address' },
   flags: FLAGS,
 }
 

@@ -85,6 +85,8 @@ export function explainedService(
   )
   const remarks = remarksOnSetUp(world, { decisions, states, verdicts: all, conditions })
   const isAnnounced = verdicts.length > 0 && verdicts.every(({ cause }) => !cause)
+  const areSlicesUnread = unread.some(({ name }) => name === 'endpointslices')
+  const slices = areSlicesUnread ? [] : (world.slices.get(service) ?? [])
   const context = {
     problems: problemsWithNodes(world, nodes).filter((problem) => !unread.includes(problem)),
     warnings: remarks.filter(({ services, severity }) =>
@@ -107,7 +109,9 @@ export function explainedService(
     ),
     isLive,
     isRunning: evidence.nodes.size > 0 || speakers !== undefined,
-    hasSlices: world.slices.has(service) || unread.some(({ name }) => name === 'endpointslices'),
+    hasSlices: world.slices.has(service) || areSlicesUnread,
+    spec: explanation.allocation && asked.spec,
+    endpoints: slices.flatMap(({ endpoints }) => endpoints),
     whyNotServed: whyNotServed(service, world),
   }
   if (isCertain) return { explanation: { ...explanation, verdicts }, context, verdicts }

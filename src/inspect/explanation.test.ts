@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { serviceSchema } from '../api/core.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
 import type { Explanation, NodeExplanation, PeerWithRoute } from '../report/explain.ts'
 import { type ExplanationContext, printExplanation } from './explanation.ts'
@@ -64,6 +65,48 @@ test('prints the address, and for each node the peers with their routes', () => 
     '    PEER  NEIGHBOR  AS     LOCAL-PREF  COMMUNITIES  ADVERTISEMENT',
     '    r1    10.0.0.1  64512  200         64512:1      ad',
   ])
+})
+
+test('ports and endpoints stand below the address', () => {
+  const { spec } = serviceSchema.parse({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'web' },
+    spec: {
+      type: 'LoadBalancer',
+      externalTrafficPolicy: 'Local',
+      ports: [
+        { port: 80, nodePort: 30080 },
+        { port: 53, protocol: 'UDP' },
+      ],
+    },
+  })
+  const on = (nodeName: string | undefined, isReady: boolean, isTerminating = false) => ({
+    nodeName,
+    hasAddress: true,
+    isReady,
+    isServing: isReady,
+    isTerminating,
+  })
+  const endpoints = [
+    on('n3', false, true),
+    on('n2', false),
+    on('n2', true),
+    on('n1', true),
+    on('n1', true),
+    on(undefined, false),
+  ]
+  assert.deepEqual(print({}, { spec, endpoints }).slice(3, 5), [
+    'Ports: 80:30080/TCP, 53/UDP; externalTrafficPolicy Local',
+    'Endpoints: ready on n1, n2; not ready on <no node>, n2; terminating on n3',
+  ])
+})
+
+test('the advice to add --probe is absent after a probe', () => {
+  const nodes = [announcing('n1', peerWithRoute('r1'))]
+  const advises = (isProbed: boolean) =>
+    print({ nodes }, { isRunning: true, isProbed }).join().includes('--probe')
+  assert.deepEqual([advises(false), advises(true)], [true, false])
 })
 
 test('prints nodes with the same explanation together', () => {

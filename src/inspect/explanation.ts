@@ -1,5 +1,6 @@
 // Prints an explanation for a terminal with 100 columns. Nodes with the same answer share one paragraph, and rows that do
 // not fit into a table become lists.
+import { isLocalOnly, type Service, type ServiceEndpoint } from '../api/core.ts'
 import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
@@ -58,6 +59,12 @@ export interface ExplanationContext {
   readonly whyNotServed?: string | undefined
   /** Each node gets a paragraph of its own. */
   readonly isWide?: boolean
+  /** The result of `--probe` follows. */
+  readonly isProbed?: boolean
+  /** Absent if Ferrule does not serve the Service. */
+  readonly spec?: Service['spec'] | undefined
+  /** Empty if they may not be read. */
+  readonly endpoints?: readonly ServiceEndpoint[]
 }
 
 export function printExplanation(
@@ -79,6 +86,9 @@ export function printExplanation(
     isRunning = false,
     whyNotServed,
     isWide = false,
+    isProbed = false,
+    spec,
+    endpoints = [],
   }: ExplanationContext,
 ): string {
   const doubt = doubtOf(unread)
@@ -92,6 +102,7 @@ export function printExplanation(
         0,
       ),
     )
+  if (spec) lines.push(...portLines(spec), ...endpointLines(endpoints))
   const said = verdicts.filter((verdict) => isRunning || verdict.state !== 'unknown')
   if (said.length > 0) lines.push('', ...verdictLines(said, isRunning))
   if (warnings.length > 0)
@@ -151,7 +162,7 @@ export function printExplanation(
     .find(({ state }) => state === 'announced')
     ?.routes.find(({ state, peers }) => !state && peers.length > 0)
   if (isRunning && sent && sessionsDown.length + flawedSessions.length === 0)
-    lines.push('', ...hanging(mayBeFiltered(sent.prefix), 0))
+    lines.push('', ...hanging(mayBeFiltered(sent.prefix, isProbed), 0))
   for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
   if (frrRejections.length > 0) {
     lines.push(
@@ -196,8 +207,8 @@ function verdictLines(verdicts: readonly AddressVerdict[], isRunning: boolean): 
   })
 }
 
-const mayBeFiltered = (prefix: string): string =>
-  `Ferrule cannot see whether a router accepts a route. If clients get no answer, add --probe, look for ${prefix} on the router, and check its inbound filter. FRR: "show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix}". BIRD: "show route ${prefix}".`
+const mayBeFiltered = (prefix: string, isProbed: boolean): string =>
+  `Ferrule cannot see whether a router accepts a route. If clients get no answer, ${isProbed ? '' : 'add --probe, '}look for ${prefix} on the router, and check its inbound filter. FRR: "show bgp ${prefix.includes(':') ? 'ipv6' : 'ipv4'} unicast ${prefix}". BIRD: "show route ${prefix}".`
 
 /** Reasons that the deletion of a pool, an advertisement or a peer can cause. */
 const OF_DELETED: ReadonlySet<AnnounceReason | undefined> = new Set<AnnounceReason>([
@@ -293,6 +304,26 @@ function addressLines(decision: ServiceDecision, isLive: boolean, doubt: DoubtOf
     (pool) => `pool ${pool.pool}: ${CONTROLLER_REASONS[pool.because]}${doubt(pool.because)}`,
   )
   return [...lines, ...reasons.flatMap(item)]
+}
+
+function portLines(spec: Service['spec']): string[] {
+  const ports = spec.ports.map(
+    ({ port, nodePort, protocol }) => `${port}${nodePort ? `:${nodePort}` : ''}/${protocol}`,
+  )
+  const policy = isLocalOnly(spec) ? '; externalTrafficPolicy Local' : ''
+  return ports.length > 0 ? hanging(`Ports: ${someNames(ports, 10)}${policy}`, 0) : []
+}
+
+/** Ferrule keeps the nodes of the endpoints, not each Pod. */
+function endpointLines(endpoints: readonly ServiceEndpoint[]): string[] {
+  const byState = Map.groupBy(endpoints, ({ isReady, isTerminating }): string =>
+    isTerminating ? 'terminating' : isReady ? 'ready' : 'not ready',
+  )
+  const parts = ['ready', 'not ready', 'terminating'].flatMap((state) => {
+    const nodes = byState.get(state)?.map(({ nodeName }) => nodeName ?? '<no node>')
+    return nodes ? `${state} on ${someNames([...new Set(nodes)].sort())}` : []
+  })
+  return parts.length > 0 ? hanging(`Endpoints: ${parts.join('; ')}`, 0) : []
 }
 
 /** Equal for nodes with the same answer. */

@@ -4,19 +4,22 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Access } from '../kube/client/credentials.ts'
+import { namespaceFlag, planFlags, SPEAKER_GROUP, sharedFlags } from '../program/component-flags.ts'
 import {
-  frrk8sNamespaceFlag,
-  namespaceFlag,
-  planFlags,
-  sharedFlags,
-} from '../program/component-flags.ts'
-import { booleanFlag, type Flag, type FlagValues, textFlag, UsageError } from '../program/flags.ts'
+  booleanFlag,
+  type Flag,
+  type FlagValues,
+  inGroup,
+  textFlag,
+  UsageError,
+} from '../program/flags.ts'
 import { warn } from '../program/print.ts'
 
-const { kubernetesHost, kubernetesPort, ignoreFrrConfigurations, layer2Only } = sharedFlags
+const { kubernetesHost, kubernetesPort } = sharedFlags
+const { frrk8sNamespace, ignoreFrrConfigurations, layer2Only } = sharedFlags
 
 /** Of every command that reaches a cluster. */
-export const accessFlags = {
+export const accessFlags = inGroup('Connection flags', {
   kubeconfig: textFlag(
     'Kubeconfig file of a cluster. Without this flag, the same as for kubectl: ~/.kube/config, or the service account of the Pod.',
     '',
@@ -28,7 +31,7 @@ export const accessFlags = {
   kubernetesHost,
   kubernetesPort,
   namespace: { ...namespaceFlag, short: 'n' },
-}
+})
 
 export const objectsFlags = {
   objects: textFlag(
@@ -37,9 +40,7 @@ export const objectsFlags = {
     { value: 'DIR' },
   ),
   ...accessFlags,
-  frrk8sNamespace: frrk8sNamespaceFlag,
-  ignoreFrrConfigurations,
-  layer2Only,
+  ...inGroup(SPEAKER_GROUP, { frrk8sNamespace, ignoreFrrConfigurations, layer2Only }),
 }
 
 /** For commands that need no running speaker. */

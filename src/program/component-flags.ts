@@ -8,6 +8,7 @@ import {
   choiceFlag,
   type Flag,
   type FlagValues,
+  inGroup,
   millisecondsFlag,
   portFlag,
   prefixesFlag,
@@ -15,6 +16,9 @@ import {
 } from './flags.ts'
 
 const LEVELS: readonly LogLevel[] = ['all', 'debug', 'info', 'warn', 'error', 'none']
+
+/** The heading of the flags that tell a command how the speakers run. */
+export const SPEAKER_GROUP = 'Flags that the speakers have, too'
 
 export const objectsFlag = textFlag(
   'Folder with the objects as YAML or JSON files, to use instead of a cluster. Subfolders are read, too. Statuses are written to .status/ in the folder.',
@@ -142,11 +146,11 @@ export const nodeFlags = {
  * All flags that the plan of a node depends on. The speaker has them, and every command that shows what a speaker
  * would do.
  */
-export const planFlags = {
+export const planFlags = inGroup(SPEAKER_GROUP, {
   lbClass: sharedFlags.lbClass,
   logLevel: sharedFlags.logLevel,
   ...announceFlags,
-}
+})
 export type PlanFlags = FlagValues<typeof planFlags>
 
 /** Commands take these from the running speakers, so that no user has to repeat them. */

@@ -17,6 +17,8 @@ export interface Flag<T> {
   readonly short?: string
   /** The flag may be given several times. Its values are lists, which are joined. */
   readonly isRepeated?: true
+  /** Its heading in the help text. Absent: one of the command's own flags. */
+  readonly group?: string
   /** `rejection` completes the sentence `--flag: "value" …`. */
   readonly parse: (text: string) => { readonly value: T } | { readonly rejection: string }
 }
@@ -112,6 +114,11 @@ export function onlyFlags<Table extends FlagTable>(
   if (rest[0] !== undefined) throw new UsageError(`unexpected argument "${rest[0]}"`)
   return flags
 }
+
+export const inGroup = <Table extends FlagTable>(group: string, table: Table): Table =>
+  Object.fromEntries(
+    Object.entries(table).map(([name, flag]) => [name, { ...flag, group }]),
+  ) as Table
 
 export const flagName = (name: string): string =>
   name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)

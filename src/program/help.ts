@@ -7,17 +7,37 @@ export interface CommandHelp {
   readonly usage: string
   /** One paragraph about the purpose of the command. */
   readonly about: string
+  readonly examples?: HelpExamples
   readonly flags: FlagTable
 }
+
+/** The text after `ferrule`, and what it does. */
+export type HelpExamples = Readonly<Record<string, string>>
 
 const WIDTH = 96
 const INDENT = 6
 
-export function printHelp({ usage, about, flags }: CommandHelp, program = 'ferrule'): string {
+export function printHelp(help: CommandHelp, program = 'ferrule'): string {
+  const { usage, about, examples, flags } = help
   const lines = [`Usage: ${program} ${usage}`, '', ...wrapText(about, WIDTH)]
-  if (Object.keys(flags).length > 0) lines.push('', 'Flags:')
-  for (const [name, flag] of Object.entries(flags)) lines.push(...printFlag(name, flag))
+  if (examples)
+    lines.push('', 'Examples:', ...exampleLines(examples, program).map((line) => `  ${line}`))
+  for (const [heading, group] of flagGroups(flags))
+    lines.push('', `${heading}:`, ...group.flatMap(([name, flag]) => printFlag(name, flag)))
   return `${lines.join('\n')}\n`
+}
+
+export const exampleLines = (examples: HelpExamples, program = 'ferrule'): string[] =>
+  Object.entries(examples).flatMap(([line, about]) => [`# ${about}`, `${program} ${line}`])
+
+/** By their heading. The command's own flags come first. */
+export function flagGroups(flags: FlagTable) {
+  const all = Object.entries(flags)
+  const ownFirst = [
+    ...all.filter(([, { group }]) => !group),
+    ...all.filter(([, { group }]) => group),
+  ]
+  return Map.groupBy(ownFirst, ([, { group = 'Flags' }]) => group)
 }
 
 function printFlag(name: string, flag: Flag<unknown>): string[] {

@@ -76,6 +76,8 @@ export type ComponentStatus = SpeakerStatus | ControllerStatus
 export interface ProcessStatus {
   /** Ferrule's version. */
   readonly version?: string | undefined
+  /** The process serves `/explain`. */
+  readonly canExplain?: true
   readonly speaker?: SpeakerStatus | undefined
   readonly controller?: ControllerStatus | undefined
   /** Of the leader, or of `ferrule ui`. */

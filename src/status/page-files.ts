@@ -11,6 +11,7 @@ const FILES = {
   '/main.js': 'main.js',
   '/connection.js': 'connection.js',
   '/element.js': 'element.js',
+  '/explanation.js': 'explanation.js',
   '/section.js': 'section.js',
   '/sections.js': 'sections.js',
   '/rows.js': 'rows.js',

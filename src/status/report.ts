@@ -33,6 +33,7 @@ export function reportOf(
     headline: headlineOf(memory, moment.now, unreached),
     who: roleNames(status),
     ...(status.version === undefined ? {} : { version: status.version }),
+    ...(status.canExplain && { canExplain: true }),
     troubles,
     problems: listRows([...statusProblems(status).values()], query, {
       textOf: printProblem,

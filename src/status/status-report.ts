@@ -33,6 +33,8 @@ export interface StatusReport extends StatusSummary {
   readonly who: string
   /** Ferrule's version. */
   readonly version?: string
+  /** Only `ferrule ui`: `/explain?service=NAMESPACE/NAME` has the text of `ferrule explain`. */
+  readonly canExplain?: true
   /**
    * Causes that keep this process from its work, such as a daemon of FRR or an API server that does not answer.
    */

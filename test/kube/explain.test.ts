@@ -60,7 +60,7 @@ stringData: {username: bgp, password: ${PASSWORD}}
 apiVersion: v1
 kind: Service
 metadata: {name: web, namespace: shop}
-spec: {type: LoadBalancer, ports: [{port: 80}]}
+spec: {type: LoadBalancer, ports: [{port: 80, nodePort: 30080}]}
 ---
 apiVersion: v1
 kind: Service
@@ -163,6 +163,13 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
     }
   })
 
+  test('explain takes --namespace for that of the Service, also from a tenant', async () => {
+    for (const user of [undefined, TENANT]) {
+      const { stdout } = await ferrule(['explain', 'web', '--namespace', 'shop'], user)
+      assert.match(stdout, /^Service shop\/web\n\nAddress: 192\.0\.2\.1 from pool blue\n/)
+    }
+  })
+
   test('explain shows the address, that no speaker runs, the peers of each node, and why another Service is pending', async () => {
     const { stdout } = await ferrule(['explain', 'shop/web'])
     assert.equal(
@@ -171,6 +178,8 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
         'Service shop/web',
         '',
         'Address: 192.0.2.1 from pool blue',
+        'Ports: 80:30080/TCP',
+        'Endpoints: ready on n1',
         '',
         'Not announced: none of its nodes has a speaker that is ready (nodes n1, n2). To fix: check the',
         '  Pods of their speakers; on a node with a taint, the speaker needs a toleration',

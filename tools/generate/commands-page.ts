@@ -1,8 +1,8 @@
 // Renders docs/reference/commands.md from the tables that parse the flags, so that the page cannot differ from `--help`.
 
-import { COMMANDS } from '../../src/cmd/commands.ts'
+import { COMMAND_GROUPS, COMMANDS } from '../../src/cmd/commands.ts'
 import { type Flag, isBooleanFlag, spellingsOf } from '../../src/program/flags.ts'
-import type { CommandHelp } from '../../src/program/help.ts'
+import { type CommandHelp, exampleLines, flagGroups } from '../../src/program/help.ts'
 import { markdownTable, type TableRow } from './page-table.ts'
 
 export async function renderCommands(): Promise<string> {
@@ -11,24 +11,29 @@ export async function renderCommands(): Promise<string> {
       async ([name, { load }]) => `## ${name}\n\n${renderHelp((await load()).help)}`,
     ),
   )
+  const index = Object.entries(COMMAND_GROUPS).map(([heading, group]) => {
+    const links = Object.keys(group).map((name) => `[${name}](#${name})`)
+    return `- ${heading}: ${links.join(' · ')}`
+  })
   return `# Commands
 
 Each command prints its own flags with \`--help\`. As with MetalLB, a flag may have one dash or two, and its value may follow
 after \`=\` or a blank. A flag without a placeholder is a switch. An environment variable replaces the default.
 
-${[...COMMANDS.keys()].map((name) => `[${name}](#${name})`).join(' · ')}
+${index.join('\n')}
 
 ${sections.join('\n')}`
 }
 
 function renderHelp(help: string | CommandHelp): string {
   if (typeof help === 'string') return `\`\`\`text\n${help.trimEnd()}\n\`\`\`\n`
-  const about = `\`${help.usage}\`\n\n${help.about}\n`
-  const rows = Object.keys(help.flags)
-    .toSorted()
-    .map((key) => rowOf(key, help.flags[key]!))
-  if (rows.length === 0) return about
-  return `${about}\n${markdownTable(['flag', 'default', 'environment', 'meaning'], rows)}`
+  const parts = [`\`${help.usage}\`\n\n${help.about}\n`]
+  if (help.examples) parts.push(`\`\`\`text\n${exampleLines(help.examples).join('\n')}\n\`\`\`\n`)
+  for (const [heading, group] of flagGroups(help.flags)) {
+    const rows = group.toSorted(([a], [b]) => (a < b ? -1 : 1)).map((named) => rowOf(...named))
+    parts.push(markdownTable([heading.toLowerCase(), 'default', 'environment', 'meaning'], rows))
+  }
+  return parts.join('\n')
 }
 
 function rowOf(key: string, flag: Flag<unknown>): TableRow {

@@ -1,6 +1,7 @@
 // Starts the page: shows each new report, and sends the search to the server.
 import { connect } from './connection.js'
 import { h, icon, tick, time } from './element.js'
+import { isExplaining, offerExplanations, updateExplanation } from './explanation.js'
 import { belongsTo, makeSections } from './sections.js'
 import { place } from './table.js'
 import { clock, ZONE } from './words.js'
@@ -30,6 +31,7 @@ const line = connect(query, {
   onSummary: ({ headline, now }) => {
     showHeadline(headline)
     tick(document, now)
+    if (isExplaining()) void updateExplanation()
   },
   onReport: showReport,
   onLive: () => showLine('live', 'live'),
@@ -70,6 +72,7 @@ function showTitle() {
 
 /** @param {StatusReport} report */
 function showReport(report) {
+  if (report.canExplain) offerExplanations()
   who = report.who
   at('who').textContent = who
   // `ferrule ui` has neither.
@@ -151,6 +154,7 @@ document.addEventListener('click', ({ target }) => {
 
 document.addEventListener('keydown', (event) => {
   const { key, target, ctrlKey, metaKey, altKey } = event
+  if (isExplaining()) return
   if (key === '/' && target !== search && !ctrlKey && !metaKey && !altKey) {
     event.preventDefault()
     search.focus()

@@ -1,5 +1,6 @@
 // The columns of each table, and what their cells show.
 import { age, h, icon, joined, quiet, state, time } from './element.js'
+import { canExplain } from './explanation.js'
 import { amount, ZONE } from './words.js'
 
 /**
@@ -17,7 +18,9 @@ import { amount, ZONE } from './words.js'
 /** Of `default/web`, the name is bold: people look for it. @param {string} key */
 function serviceName(key) {
   const at = key.indexOf('/')
-  return [quiet(key.slice(0, at + 1)), h('b', {}, key.slice(at + 1))]
+  const name = [quiet(key.slice(0, at + 1)), h('b', {}, key.slice(at + 1))]
+  const link = { href: `#explain=${key}`, class: 'find', title: 'Explain this Service' }
+  return canExplain() ? [h('a', link, ...name)] : name
 }
 
 /** @param {readonly string[]} addresses */

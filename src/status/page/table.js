@@ -73,7 +73,8 @@ export function makeTable(labelledBy, columns, keyOf) {
     })
     const made = h('tr', { role: 'row', class: before ? 'changed' : undefined }, ...cells)
     if (before?.row.contains(document.activeElement)) {
-      queueMicrotask(() => made.querySelector('button')?.focus())
+      const tag = document.activeElement?.localName === 'a' ? 'a' : 'button'
+      queueMicrotask(() => made.querySelector(tag)?.focus())
     }
     return made
   }
