@@ -3,7 +3,8 @@
 import { isLocalOnly, type Service, type ServiceEndpoint } from '../api/core.ts'
 import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
-import { CONTROLLER_REASONS, type ControllerReason } from '../ipam/reasons.ts'
+import { poolSentence } from '../ipam/decision.ts'
+import type { ControllerReason } from '../ipam/reasons.ts'
 import { wrapText } from '../program/help.ts'
 import { oneLine } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
@@ -301,7 +302,7 @@ function addressLines(decision: ServiceDecision, isLive: boolean, doubt: DoubtOf
   }
   if (addresses.length > 0) return lines
   const reasons = considered.map(
-    (pool) => `pool ${pool.pool}: ${CONTROLLER_REASONS[pool.because]}${doubt(pool.because)}`,
+    (pool) => `pool ${pool.pool}: ${poolSentence(pool)}${doubt(pool.because)}`,
   )
   return [...lines, ...reasons.flatMap(item)]
 }

@@ -11,6 +11,7 @@ import {
   findConflict,
   findFree,
   findShared,
+  findSharingConflict,
   usersOf,
 } from './ledger.ts'
 import {
@@ -54,6 +55,8 @@ export type PoolReason =
 export interface ConsideredPool {
   readonly pool: string
   readonly because: PoolReason
+  /** The pool has no free address, and this keeps the Service from sharing one. */
+  readonly detail?: string
 }
 
 export interface AllocationRejection extends AddressCause {
@@ -234,11 +237,13 @@ function fromPool(
   what: string,
 ): Allocation | AllocationRejection {
   const misfit = whyPoolRejects(pool, request)
-  const named = (because: PoolReason) =>
-    reject(because, `${what} pool "${pool.name}"`, [{ pool: pool.name, because }])
-  if (misfit) return named(misfit)
+  const named = ({ because, detail }: Omit<ConsideredPool, 'pool'>) => {
+    const words = `${what} pool "${pool.name}"${detail ? `; ${detail}` : ''}`
+    return reject(because, words, [{ pool: pool.name, because }])
+  }
+  if (misfit) return named({ because: misfit })
   const best = bestOf(inventory, request, families, [pool])
-  return isAllocation(best) ? best : named(best.considered[0]?.because ?? 'exhausted')
+  return isAllocation(best) ? best : named(best.considered[0]!)
 }
 
 /** Tries the pools pinned to the Service, then the pools open to all; never a pool pinned to others. */
@@ -309,10 +314,14 @@ function bestOf(
   for (const pool of pools) {
     const addresses = families.flatMap((family) => fill(inventory, pool, family, request))
     if (addresses.length === families.length * request.count) return { pool: pool.name, addresses }
-    considered.push({
-      pool: pool.name,
-      because: whyMissing(inventory, pool, families, addresses, request),
-    })
+    const because = whyMissing(inventory, pool, families, addresses, request)
+    const isFull = because === 'exhausted' || because === 'onlySetAside'
+    const [conflict] = families
+      .filter((family) => isFull && ofFamily(addresses, family).length === 0)
+      .flatMap((family) => findSharingConflict(inventory.ledger, pool, family, request) ?? [])
+    const detail =
+      conflict && `it cannot share ${conflict.address.text} with ${conflict.with}: ${conflict.why}`
+    considered.push({ pool: pool.name, because, ...(detail && { detail }) })
     const only = addresses[0]
     if (!only) continue
     if (only.family === request.primary) primary ??= { pool: pool.name, addresses }

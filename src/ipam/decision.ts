@@ -56,6 +56,9 @@ export function decisionAt(
 export const lacksAddresses = ({ addresses, because, isUnmet }: ServiceDecision): boolean =>
   because !== undefined && (addresses.length === 0 || isUnmet === true)
 
+export const poolSentence = ({ because, detail }: ConsideredPool): string =>
+  controllerSentence(because) + (detail ? `, and ${detail}` : '')
+
 /** A sentence in a log, an event or a headline has no room for more pools. */
 const CONSIDERED_MAX = 4
 
@@ -67,7 +70,7 @@ export function wholeSentence({
 }: Pick<ServiceDecision, 'because' | 'sentence' | 'considered'>): string {
   if (because !== 'noPoolFits' || considered.length === 0) return sentence
   const some = considered.slice(0, CONSIDERED_MAX)
-  const list = some.map((pool) => `pool "${pool.pool}": ${controllerSentence(pool.because)}`)
+  const list = some.map((pool) => `pool "${pool.pool}": ${poolSentence(pool)}`)
   const more =
     considered.length > CONSIDERED_MAX ? `; and ${considered.length - CONSIDERED_MAX} more` : ''
   return `${sentence} (${list.join('; ')}${more})`

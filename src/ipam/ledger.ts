@@ -32,7 +32,7 @@ export interface AddressLedger {
   readonly 6: Map<bigint, UsedAddress>
   /** Number of addresses in use, by pool. */
   readonly usage: Map<string, Usage>
-  /** Addresses in the order in which they were claimed, by pool, family and sharing terms. */
+  /** Addresses in the order in which they were claimed, by pool, family and sharing key. */
   readonly shared: Map<string, UsedAddress[]>
   /** Where the next search for a free address starts. Every address before it is taken or set aside. */
   readonly cursors: Map<AddressBlock, bigint>
@@ -192,7 +192,7 @@ function enter(ledger: AddressLedger, pool: string, used: UsedAddress, terms: Sh
 }
 
 const sharingGroup = (pool: string, family: Family, terms: SharingTerms) =>
-  JSON.stringify([pool, family, terms.sharing, terms.backend])
+  JSON.stringify([pool, family, terms.sharing])
 
 /** An address of the pool that is in use under the same sharing terms and has these ports free. */
 export function findShared(
@@ -204,13 +204,26 @@ export function findShared(
   if (terms.sharing === '') return undefined
   const group = sharingGroup(pool.name, family, terms)
   const list = ledger.shared.get(group) ?? []
-  const search = `${group}${terms.ports.join()}`
+  const search = `${group}${terms.ports.join()} ${terms.backend}`
   let at = ledger.sharedCursors.get(search) ?? 0
   const isOpen = (used: UsedAddress) =>
-    fits(used, terms) && (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
+    used.users[0]!.terms.backend === terms.backend &&
+    fits(used, terms) &&
+    (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
   while (at < list.length && !isOpen(list[at]!)) at++
   ledger.sharedCursors.set(search, at)
   return list[at]?.address
+}
+
+/** Why the Service cannot join the first address of the pool that is in use under its sharing key. */
+export function findSharingConflict(
+  ledger: AddressLedger,
+  pool: Pool,
+  family: Family,
+  user: AddressUser,
+): AddressConflict | undefined {
+  const first = ledger.shared.get(sharingGroup(pool.name, family, user.terms))?.[0]
+  return first && findConflict(ledger, first.address, user)
 }
 
 /** The first `count` unused addresses, in the order of the pool's blocks. Fewer if the pool has no more. */

@@ -1,8 +1,7 @@
 // Pure. The controller's part of the report: pools, and the addresses of each Service or the reason for
 // having none.
 import { printProblem } from '../config/problem.ts'
-import type { ServiceDecision } from '../ipam/decision.ts'
-import { controllerSentence } from '../ipam/reasons.ts'
+import { poolSentence, type ServiceDecision } from '../ipam/decision.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import type { ClusterFindings } from '../report/cluster-status.ts'
 import type { ControllerStatus } from '../report/process-status.ts'
@@ -84,7 +83,7 @@ function addressRow(decision: ServiceDecision, verdict: ServiceVerdict | undefin
     }),
     considered: some.map((pool) => ({
       pool: pool.pool,
-      sentence: controllerSentence(pool.because),
+      sentence: poolSentence(pool),
     })),
   }
 }
