@@ -215,6 +215,11 @@ export const OBJECT_CAUSES = {
     'it has no endpoint',
     'start its Pods, or correct its selector',
   ),
+  noSelector: verdictCause(
+    'NoEndpoints',
+    'it has no endpoint, and no selector',
+    'check the program that writes its EndpointSlices, such as the controller of its Gateway, or write one yourself',
+  ),
   podsNotReady: verdictCause(
     'NoEndpoints',
     'none of its endpoints is ready',
@@ -224,6 +229,11 @@ export const OBJECT_CAUSES = {
     'NoNode',
     'externalTrafficPolicy is Local, and its Pods run only on nodes that may not announce it',
     'move a Pod, let its node announce, or use the policy Cluster',
+  ),
+  noPodOnOwner: verdictCause(
+    'NoNode',
+    'externalTrafficPolicy is Local, and its address is the own address of a node without its Pods',
+    'move a Pod to that node, or use the policy Cluster',
   ),
   sharedWithSelector: verdictCause(
     'NoNode',

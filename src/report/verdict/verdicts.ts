@@ -159,6 +159,10 @@ class Judge {
     const owner = isOffered ? this.#nodeAt.get(address) : undefined
     // The kernel of a node answers for its own address.
     if (owner !== undefined && evidence.nodes.size > 0) {
+      if (localNodesOf(offer.layer2)?.includes(owner) === false) {
+        const cause = OBJECT_CAUSES.noPodOnOwner
+        return { finding: FINDINGS.addressTaken, nodes: [owner], detail: `node ${owner}`, cause }
+      }
       const isDown = isLost(this.#world.nodes.get(owner))
       return { finding: isDown ? FINDINGS.speakerNotReady : FINDINGS.confirmed, nodes: [owner] }
     }
@@ -191,7 +195,9 @@ class Judge {
       return undefined
     if (bgp === 'noEndpoints' || layer2 === 'noEndpoints') {
       const hasPods = this.#world.slices.get(key)?.some(({ endpoints }) => endpoints.length > 0)
-      return hasPods ? OBJECT_CAUSES.podsNotReady : OBJECT_CAUSES.noPods
+      if (hasPods) return OBJECT_CAUSES.podsNotReady
+      const { selector } = this.#world.services.get(key)!.spec
+      return Object.keys(selector).length > 0 ? OBJECT_CAUSES.noPods : OBJECT_CAUSES.noSelector
     }
     const isShared = layer2 === 'sharedIPWithServiceSelector'
     return isShared ? OBJECT_CAUSES.sharedWithSelector : this.#withoutAds
