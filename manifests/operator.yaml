@@ -837,8 +837,6 @@ spec:
     - name: v1beta1
       served: true
       storage: true
-      deprecated: true
-      deprecationWarning: metallb.io v1beta1 AddressPool is deprecated, consider using IPAddressPool
       schema:
         openAPIV3Schema:
           description: Addresses and how to announce them, in one object. Use IPAddressPool instead.

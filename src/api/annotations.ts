@@ -9,8 +9,9 @@ export const ADDRESS_POOL = 'address-pool'
 export const LOAD_BALANCER_IPS = 'loadBalancerIPs'
 export const ALLOW_SHARED_IP = 'allow-shared-ip'
 
+const FROM_POOL = 'ip-allocated-from-pool'
 /** The controller writes the pool of a Service's addresses here. */
-export const ALLOCATED_FROM_POOL = `${PREFIX}ip-allocated-from-pool`
+export const ALLOCATED_FROM_POOL = PREFIX + FROM_POOL
 
 /** On a BGPPeer converted to v1beta1: the fields that this version lacks, as JSON. */
 export const CONVERTED_FIELDS = `${PREFIX}bgppeer-v1beta2-fields`
@@ -53,7 +54,7 @@ export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
 
-const NAMES = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP, 'ip-allocated-from-pool']
+const NAMES = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP, FROM_POOL]
 
 /** Ferrule reads no other annotation of an object that it keeps in memory. */
 const READ = [
@@ -128,9 +129,10 @@ export function userAnnotation(annotations: Labels, name: string): string | unde
   return annotations[PREFIX + name] ?? annotations[DEPRECATED_PREFIX + name]
 }
 
+/** Only those that users write. An older MetalLB wrote the name of the pool with this prefix. */
 export function deprecatedAnnotations(annotations: Labels): string[] {
   return Object.keys(annotations)
-    .filter((key) => key.startsWith(DEPRECATED_PREFIX))
+    .filter((key) => key.startsWith(DEPRECATED_PREFIX) && key !== DEPRECATED_PREFIX + FROM_POOL)
     .sort()
 }
 

@@ -10,6 +10,7 @@ import { peersByNode } from '../reconciler/prediction/offers.ts'
 import { printUnready, unreadySpeakers } from '../report/cluster-status.ts'
 import { type Explanation, explainService } from '../report/explain.ts'
 import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
+import { printOtherClass } from '../report/remarks/addresses.ts'
 import { remarksOnSetUp } from '../report/remarks/set-up.ts'
 import { printReported, readStates } from '../report/reported-states.ts'
 import { faultySessionsIn } from '../report/sessions-down.ts'
@@ -124,8 +125,5 @@ export function explainedService(
 function whyNotServed(key: string, { services, lbClass }: World): string | undefined {
   const { type, loadBalancerClass = '' } = services.get(key)!.spec
   if (type !== 'LoadBalancer') return `its type is ${type}`
-  if (loadBalancerClass === lbClass) return undefined
-  const named = (name: string) =>
-    name === '' ? 'no loadBalancerClass' : `the loadBalancerClass "${name}"`
-  return `it has ${named(loadBalancerClass)}, and Ferrule serves Services with ${named(lbClass)}`
+  return loadBalancerClass === lbClass ? undefined : printOtherClass(loadBalancerClass, { lbClass })
 }

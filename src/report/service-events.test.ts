@@ -71,6 +71,11 @@ for (const [title, given, expected] of [
     service('web', {}, { annotations: { 'metallb.universe.tf/address-pool': 'p' } }),
     ['Normal IPAllocated', 'Warning deprecatedAnnotation'],
   ],
+  [
+    'an older MetalLB has written the name of the pool',
+    service('web', {}, { annotations: { 'metallb.universe.tf/ip-allocated-from-pool': 'p' } }),
+    ['Normal IPAllocated'],
+  ],
 ] as const) {
   test(`events: ${title}`, () => {
     const first = plan([P, given])
@@ -140,3 +145,30 @@ test('events report that a deleted pool took the address, and that a new pool ga
     'Normal IPAllocated',
   ])
 })
+
+const sharing = (name: string, spec = {}, more = {}) =>
+  service(name, spec, { annotations: { 'metallb.io/allow-shared-ip': 'all', ...more } })
+const LOCAL_DNS = { ports: [53], externalTrafficPolicy: 'Local' }
+
+for (const [title, second, expected] of [
+  [
+    'another policy',
+    sharing('second', LOCAL_DNS),
+    /in use, and it cannot share 1.2.3.4 with default\/first: their externalTrafficPolicy/,
+  ],
+  ['the same port', sharing('second'), /with default\/first: both use port TCP\/80/],
+  [
+    'the name of the pool',
+    sharing('second', {}, { 'metallb.io/address-pool': 'one' }),
+    /in pool "one"; it cannot share 1.2.3.4 with default\/first/,
+  ],
+  ['no wish to share', service('second'), /all addresses of the pool are in use\)$/],
+] as const) {
+  test(`the event about a full pool, for a Service with ${title}`, () => {
+    const events = serviceEvents(
+      undefined,
+      plan([pool('one', ['1.2.3.4/32']), sharing('first'), second]),
+    )
+    assert.match(events.find(({ reason }) => reason === 'AllocationFailed')!.message, expected)
+  })
+}

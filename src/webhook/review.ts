@@ -269,7 +269,7 @@ function judgeDelete(
 function deprecations(request: Request, kind: OwnKind, object: OwnObject): string[] {
   const { group, version } = request.requestKind ?? request.kind
   const versions = versionsOf(DESCRIPTORS[kind])
-  // The CRD has the same text. The API server also warns with it, and drops the second of two equal warnings.
+  // The CRD has the same text for older versions. The API server also warns with it, and drops the second of two equal warnings.
   const old = versions.find(({ apiVersion }) => apiVersion === `${group}/${version}`)?.deprecation
   const usesOld = object.kind === 'BGPPeer' && (object as ObjectsByKind['BGPPeer']).spec.disableMP
   return [

@@ -74,7 +74,10 @@ export function buildCrd(definition: CrdDefinition): CustomResourceDefinition {
 
 function buildVersion(definition: CrdDefinition, version: CrdVersionDefinition) {
   const { kind, storage, columns } = definition
-  const { name, deprecation } = version
+  const { name } = version
+  // Ferrule and the garbage collector watch the stored version. With this mark, the API server would count that as a use of
+  // a deprecated API in every cluster. So only the webhook warns of that version.
+  const deprecation = name === storage ? undefined : version.deprecation
   return {
     name,
     served: true as const,

@@ -1,5 +1,6 @@
 // Pure. The warnings about addresses in use: a reservation that they contradict, a count that is not met,
-// and `externalIPs` that belong to a pool or to the API server. None of these moves an address.
+// `externalIPs` that belong to a pool or to the API server, and a request under another class. None of these moves an address.
+import { ADDRESS_POOL, LOAD_BALANCER_IPS, userAnnotation } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
 import { refOfKind } from '../../config/objects.ts'
@@ -7,7 +8,7 @@ import { type Problem, problemAt } from '../../config/problem.ts'
 import { serviceKey, type World } from '../../config/world.ts'
 import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../ipam/pool-index.ts'
-import { type AddressRequest, addressRequestOf } from '../../ipam/request.ts'
+import { type AddressRequest, addressRequestOf, heldAddresses } from '../../ipam/request.ts'
 import { reservationMismatches } from '../../ipam/reservation-mismatch.ts'
 import { isReservedFor, SetAside } from '../../ipam/set-aside.ts'
 import { parseAddress } from '../../net/address.ts'
@@ -15,10 +16,10 @@ import { parseAddress } from '../../net/address.ts'
 /** `others` are more Services that it concerns. */
 type Remark = readonly [path: string, code: string, message: string, others?: readonly string[]]
 
-type AddressWorld = Pick<World, 'config' | 'services' | 'namespace' | 'apiAddresses'>
+type AddressWorld = Pick<World, 'config' | 'services' | 'namespace' | 'apiAddresses' | 'lbClass'>
 
 export function remarksOnAddresses(
-  { config, services, namespace, apiAddresses = [] }: AddressWorld,
+  { config, services, namespace, apiAddresses = [], lbClass }: AddressWorld,
   decisions: readonly ServiceDecision[],
 ): Problem[] {
   const index = indexPools(config.pools)
@@ -39,7 +40,42 @@ export function remarksOnAddresses(
       return { ...problemAt(ref, path, code, message), severity: 'warning', services: concerned }
     })
   })
-  return [...ofServices, ...misspeltNames(aside, decisions, namespace)]
+  return [
+    ...ofServices,
+    ...[...services.values()].flatMap((service) => ignoredRequest(service, index, lbClass)),
+    ...misspeltNames(aside, decisions, namespace),
+    ...config.pools.flatMap(({ kind, name }): Problem[] => {
+      if (kind !== 'AddressPool') return []
+      const message = 'this kind is deprecated; write an IPAddressPool and an advertisement instead'
+      const problem = problemAt({ kind, namespace, name }, '', 'deprecated-kind', message)
+      return [{ ...problem, severity: 'note' }]
+    }),
+  ]
+}
+
+const printClass = (name: string): string =>
+  name === '' ? 'no loadBalancerClass' : `the loadBalancerClass "${name}"`
+
+export const printOtherClass = (own: string, { lbClass }: Pick<World, 'lbClass'>): string =>
+  `it has ${printClass(own)}, and Ferrule serves Services with ${printClass(lbClass)}`
+
+/** A second installation reads the same annotations, and its pools may have the same names. So only the address decides. */
+function ignoredRequest(service: Service, index: PoolIndex, lbClass: string): Problem[] {
+  const { type, loadBalancerClass = '' } = service.spec
+  if (type !== 'LoadBalancer' || loadBalancerClass === lbClass) return []
+  const has = (name: string) => userAnnotation(service.metadata.annotations, name)
+  if (!has(LOAD_BALANCER_IPS) && !has(ADDRESS_POOL)) return []
+  const { wanted } = addressRequestOf(service, index)
+  const held = heldAddresses(service)
+  const addresses = held.length > 0 || 'because' in wanted ? held : wanted
+  const address = addresses.find((some) => poolHolding(index, some))
+  if (!address) return []
+  const message = `Ferrule does not announce ${address.text} of pool "${poolHolding(index, address)!.name}" for this Service: ${printOtherClass(loadBalancerClass, { lbClass })}. Create it again with ${printClass(lbClass)}`
+  const ref = refOfKind(service, 'Service')
+  const problem = problemAt(ref, 'spec.loadBalancerClass', 'other-class', message)
+  // Only an address in the status misleads. Files without one are often checked without --lb-class.
+  const severity = held.length > 0 ? 'warning' : 'note'
+  return [{ ...problem, severity, services: [serviceKey(service)] }]
 }
 
 /** The search for the nearest name costs time. */

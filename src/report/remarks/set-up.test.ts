@@ -45,6 +45,13 @@ const reserving = (serviceName: string) =>
     reservations: [{ namespace: 'default', serviceName, addresses: ['10.9.0.7'] }],
   })
 
+const ofClass = (annotations: Record<string, string>, ...ips: string[]) => [
+  ...routed('10.9.0.0/24'),
+  service('web', { loadBalancerClass: 'example.com/other' }, { annotations, ips }),
+]
+const asking = (address: string) => ({ 'metallb.io/loadBalancerIPs': address })
+const OF_POOL = { 'metallb.io/address-pool': 'p' }
+
 function remarksOn(given: readonly Given[], status?: StateReport['status']) {
   const made = world(given)
   const states = readStates(status ? [{ metadata: { name: 'speaker-n1' }, status }] : [])
@@ -53,6 +60,29 @@ function remarksOn(given: readonly Given[], status?: StateReport['status']) {
 
 /** Each remark as `severity code: the Services that it concerns`. */
 const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
+  [
+    'a Service of another class shows the address that it asks for',
+    ofClass(asking('10.9.0.7'), '10.9.0.7'),
+    REPORTED,
+    ['warning other-class: default/web'],
+    /10.9.0.7 of pool "p".*"example.com\/other"/,
+  ],
+  [
+    'it names only the pool',
+    ofClass(OF_POOL, '10.9.0.7'),
+    REPORTED,
+    ['warning other-class: default/web'],
+  ],
+  ['it still waits', ofClass(asking('10.9.0.7')), REPORTED, ['note other-class: default/web']],
+  ['it asks a second installation', ofClass(asking('10.8.0.7'), '10.8.0.7'), REPORTED, []],
+  ['that one has a pool of the same name', ofClass(OF_POOL, '10.8.0.7'), REPORTED, []],
+  ['it has no annotation of Ferrule', ofClass({}, '10.9.0.7'), REPORTED, []],
+  [
+    'an AddressPool',
+    [build('AddressPool', 'old', { spec: { protocol: 'bgp', addresses: ['10.9.0.0/24'] } })],
+    REPORTED,
+    ['note deprecated-kind: '],
+  ],
   ['a pool in the LAN', lan(['192.0.2.64-192.0.2.99']), REPORTED, []],
   ['a routed pool', [...routed('10.9.0.0/24'), WEB], REPORTED, []],
   [
