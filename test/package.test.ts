@@ -1,7 +1,7 @@
 // The package that `npm pack` and an installation from git create. It must run outside the
 // repository, with only the dependencies in package.json.
 import assert from 'node:assert/strict'
-import { symlinkSync } from 'node:fs'
+import { copyFileSync, symlinkSync } from 'node:fs'
 import { test } from 'node:test'
 import { execa } from 'execa'
 import { temporaryFolder } from './support/folder.ts'
@@ -34,4 +34,12 @@ test('the package renders a configuration with the pinned Node and with the Node
     assert.match((await ferrule(tool, '--help')).stdout, new RegExp(`^Usage: ferrule ${tool}`))
   }
   assert.equal((await ferrule('images', '--no-such-flag')).exitCode, 2)
+})
+
+test('a build without dependencies, as in a global installation from git, names the way that works', async () => {
+  using folder = temporaryFolder()
+  copyFileSync(`${ROOT}/package.json`, folder.path('package.json'))
+  const run = await execa('npm', ['run', 'prepare'], { cwd: folder.dir, reject: false })
+  assert.equal(run.exitCode, 1)
+  assert.match(run.stderr, /npm pack GIT-URL, then npm install --global/)
 })
