@@ -2338,6 +2338,9 @@ spec:
                   type: array
                   items:
                     type: string
+                version:
+                  description: The speaker's version of Ferrule.
+                  type: string
                 lbClass:
                   description: The flag `--lb-class` of the speaker.
                   type: string

@@ -115,6 +115,7 @@ const stateFacts = {
         'Interfaces that share a LAN with another one, and answer for their own networks.',
     }),
   gateways: texts('Its default gateways. Only with an L2Advertisement.').optional(),
+  version: text("The speaker's version of Ferrule.").optional(),
   lbClass: text('The flag `--lb-class` of the speaker.').optional(),
   ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),
   omitsServiceBGPStatuses: flag('The speaker writes none, because of `--service-bgp-status-max`.'),

@@ -81,12 +81,11 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     const listed = flags.notes ? remarks : flags.strict ? warnings : []
     // Standard output has problems alone: scripts take each entry and each line there for one.
     if (remarks.length > 0) warn(`${printGroups(mergeRemarks(remarks))}\n`)
-    if (isText) print(printText(problems, count))
+    if (isText) print(printText(problems, count, remarks))
     else printAs(format, printJson([...problems, ...listed]))
     if (isText && problems.length > 0 && (reader.isLive || hasSpeakers(flags))) warn(IN_FORCE)
     const elsewhere = problems.find(({ code }) => code === 'wrong-namespace')
     if (isText && elsewhere) warn(otherNamespace(elsewhere))
-    // The last line, because a reader would believe "no problems" there.
     if (remarks.length > 0) warn(countRemarks(remarks))
     return problems.length > 0 || (flags.strict && warnings.length > 0) ? 1 : 0
   }
@@ -231,10 +230,21 @@ function printJson(findings: readonly MoveRemark[]): string {
 }
 
 /** Findings must be sorted by object already. */
-export function printText(problems: readonly Problem[], count: number): string {
+export function printText(
+  problems: readonly Problem[],
+  count: number,
+  remarks: readonly Problem[] = [],
+): string {
   const read = `${counted(count, 'object')} read`
-  if (problems.length === 0) return `no problems; ${read}`
+  if (problems.length === 0) return `${withoutErrors(remarks)}; ${read}`
   return `${printGroups(problems)}\n\n${countedIn(problems, 'problem')}; ${read}`
+}
+
+function withoutErrors(remarks: readonly Problem[]): string {
+  const { length } = remarks.filter(({ code }) => code === 'no-address')
+  if (length > 0)
+    return `no errors, but ${counted(length, 'Service')} ${length === 1 ? 'gets' : 'get'} no address`
+  return remarks.some(({ severity }) => severity === 'warning') ? 'no errors' : 'no problems'
 }
 
 function countRemarks(remarks: readonly Problem[]): string {

@@ -13,6 +13,8 @@ import { COMMAND_GROUPS, COMMANDS, completeWords, FIRST_EXAMPLES } from './comma
 const POOL =
   'apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\nspec: {addresses: [192.0.2.0/24]}\n'
 const WRONG = POOL.replace('/24', '/240')
+const ASKS_FOR_POOL =
+  'apiVersion: v1\nkind: Service\nmetadata: {name: web, annotations: {metallb.io/address-pool: a}}\nspec: {type: LoadBalancer, clusterIP: 10.96.0.1}\n'
 const NODE = 'apiVersion: v1\nkind: Node\nmetadata: {name: n1}\n'
 const files = temporaryFolder({
   'pool.yaml': POOL,
@@ -73,6 +75,32 @@ test('ui opens a page with the verdict of status', async () => {
   assert.deepEqual([headline.text, (await serving).exitCode], ['No node announces default/web', 0])
   const { stdout, exitCode } = await start(['status', '--objects', files.dir, '--strict'])
   assert.deepEqual([stdout.includes('UTC  no node announces default/web\n'), exitCode], [true, 1])
+})
+
+test('status --all lists the Services, also as JSON', async () => {
+  const args = ['status', '--all', '--objects', files.dir]
+  const [text, json] = await Promise.all([start(args), start([...args, '--json'])])
+  assert.match(text.stdout, /^Services: 1\n.*\ndefault\/web +192\.0\.2\.0 +a +none: /m)
+  assert.partialDeepStrictEqual(JSON.parse(json.stdout).allServices, [
+    {
+      service: 'default/web',
+      addresses: ['192.0.2.0'],
+      pool: 'a',
+      verdicts: [{ state: 'notAnnounced' }],
+    },
+  ])
+})
+
+test('check says neither "no problems" nor "ferrule check" below a Service without an address', async () => {
+  const [alone, invalid] = await Promise.all([
+    start(['check', '-f-'], serviceYaml('web')),
+    start(['check', '-f-'], `${WRONG}---\n${ASKS_FOR_POOL}`),
+  ])
+  assert.deepEqual(
+    [alone.exitCode, alone.stdout],
+    [0, 'no errors, but 1 Service gets no address; 1 object read'],
+  )
+  assert.match(invalid.stderr, /gets no address: the pool is invalid: "a"/)
 })
 
 test('under the names of a plugin, the help says "kubectl ferrule" and kubectl gets completions', async () => {

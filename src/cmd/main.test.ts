@@ -131,7 +131,7 @@ spec: {ipAddressPools: [pol]}
   using files = temporaryFolder({ 'a.yaml': `${POOL}${advertisement}${serviceYaml('web')}` })
   const check = (...more: string[]) => ferrule(['check', '--objects', files.dir, ...more])
   const { exitCode, stdout, stderr } = await check()
-  assert.deepEqual([exitCode, stdout], [0, 'no problems; 3 objects read'])
+  assert.deepEqual([exitCode, stdout], [0, 'no errors; 3 objects read'])
   assert.match(
     stderr,
     /^L2Advertisement metallb-system\/l2\n {2}warning: spec\.ipAddressPools\[0\]: /m,

@@ -116,7 +116,7 @@ async function observerOf(
   // Imported only here, because a node needs none of these modules.
   const { openReader } = await import('../inspect/object-reader.ts')
   const { observeCluster } = await import('../inspect/observe-cluster.ts')
-  const { layoutClusterStatus } = await import('../inspect/cluster-layout.ts')
+  const { layoutClusterStatus, serviceRows } = await import('../inspect/cluster-layout.ts')
   const { poolRows } = await import('../status/controller-report.ts')
   const reader = stack.use(await openReader(given, signal))
   const observe = async (): Promise<Shown> => {
@@ -124,7 +124,8 @@ async function observerOf(
     const { status } = findings
     const isAll = given.all || given.output === 'wide'
     const pools = read ? poolRows(read.allocation) : []
-    const report = isAll ? { ...status, pools } : status
+    const allServices = isAll && read ? serviceRows(read.allocation.decisions, findings) : undefined
+    const report = isAll ? { ...status, pools, allServices } : status
     return { report, layout: (columns) => layoutClusterStatus(report, columns, pools) }
   }
   return { everyMs: CLUSTER_EVERY_MS, observe }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
 import { type ClusterObservation, examineCluster } from '../report/cluster-status.ts'
-import { layoutClusterStatus } from './cluster-layout.ts'
+import { layoutClusterStatus, type ServiceRow } from './cluster-layout.ts'
 import { paint } from './terminal.ts'
 
 const NOW = Date.UTC(2026, 4, 17, 3, 24, 10)
@@ -88,3 +88,55 @@ for (const [what, speakers, expected] of [
   test(`Pods of speakers that ${what}`, () =>
     assert.deepEqual(clusterStatus({ ...HEALTHY, speakers }).wrong, expected))
 }
+
+test('the version is the one that a ready speaker reports, or else the tag of its image', () => {
+  const speakers = [...ready('n1', 'n2'), { node: 'n3', isReady: false }].map((pod) => ({
+    ...pod,
+    version: 'dev',
+  }))
+  const states = ['n1', 'n3'].map((node) => ({
+    metadata: { name: `speaker-${node}` },
+    status: { node, version: '0.5.0' },
+  }))
+  const { nodes } = clusterStatus({ ...HEALTHY, speakers, states })
+  assert.deepEqual(
+    nodes.map(({ version }) => version),
+    ['0.5.0', 'dev', 'dev'],
+  )
+})
+
+test('with --all, each Service has a row with the nodes that announce it, or the cause', () => {
+  const over = (address: string, bgp: string[], layer2: string[]) =>
+    ({ address, state: 'announced', isConfirmed: true, bgp, layer2 }) as const
+  const cause = { reason: 'NoEndpoints', text: 'no ready endpoint', remedy: '' } as const
+  const services: ServiceRow[] = [
+    { service: 'shop/new', addresses: [], sentence: 'the pool is full', verdicts: [] },
+    {
+      service: 'shop/db',
+      addresses: ['192.0.2.2'],
+      pool: 'a',
+      verdicts: [{ ...over('192.0.2.2', [], []), state: 'notAnnounced', cause }],
+    },
+    {
+      service: 'shop/web',
+      addresses: ['192.0.2.1', '2001:db8::1'],
+      pool: 'a',
+      verdicts: [over('192.0.2.1', ['n1', 'n2'], ['n1']), over('2001:db8::1', [], ['n3'])],
+    },
+  ]
+  const lines = layoutClusterStatus(
+    { ...clusterStatus(HEALTHY), pools: [], allServices: services },
+    100,
+  )
+  assert.deepEqual(
+    lines.slice(-6).map((line) => paint(line, false)),
+    [
+      'Services: 3',
+      'SERVICE   ADDRESS      POOL  ANNOUNCED BY',
+      'shop/new  <pending>          none: the pool is full',
+      'shop/db   192.0.2.2    a     none: no ready endpoint',
+      'shop/web  192.0.2.1    a     n1 on layer 2; n1, n2 over BGP',
+      'shop/web  2001:db8::1  a     n3 on layer 2',
+    ],
+  )
+})

@@ -1,20 +1,52 @@
 // Pure. Prints the output of `ferrule status --cluster` as lines for a terminal, faults first.
+
+import type { ServiceDecision } from '../ipam/decision.ts'
 import { someNames } from '../program/words.ts'
 import type { ClusterNode } from '../report/cluster-node.ts'
-import type { ClusterStatusReport } from '../report/cluster-status.ts'
+import type { ClusterFindings, ClusterStatusReport } from '../report/cluster-status.ts'
 import { conditionLines, isFaulty } from '../report/node-conditions.ts'
+import type { AddressVerdict } from '../report/verdict/findings.ts'
+import { servedDecisions } from '../status/controller-report.ts'
 import type { PoolRow } from '../status/status-report.ts'
 import { placeText } from './node-status.ts'
 import { noteLines, section, since, toned, verdictLines } from './status-layout.ts'
 import { fitLine, fitTable, type TableCell, type TerminalLine } from './terminal.ts'
 
+/** An entry of `allServices` in `ferrule status --all --json`. The status of one node has counts in `services`. */
+export interface ServiceRow {
+  /** `namespace/name` */
+  readonly service: string
+  readonly addresses: readonly string[]
+  readonly pool?: string | undefined
+  /** Why it lacks an address. */
+  readonly sentence?: string | undefined
+  readonly verdicts: readonly AddressVerdict[]
+}
+
+/** Services that are not announced come first, because the table shows only the first rows. */
+export function serviceRows(
+  decisions: readonly ServiceDecision[],
+  { verdicts: all, status }: ClusterFindings,
+): ServiceRow[] {
+  const unreached = new Set(status.unreached?.map(({ service }) => service))
+  const rows = servedDecisions(decisions).map(({ key: service, pool }) => {
+    const { addresses: verdicts = [], cause } = all.get(service) ?? {}
+    const addresses = verdicts.map(({ address }) => address)
+    return { service, addresses, pool, sentence: cause?.text, verdicts }
+  })
+  return rows.sort((a, b) => Number(unreached.has(b.service)) - Number(unreached.has(a.service)))
+}
+
 /** With `pools` in the status, prints each node and each pool, too. A disabled pool among `known` gets a note. */
 export function layoutClusterStatus(
-  status: ClusterStatusReport & { readonly pools?: readonly PoolRow[] },
+  status: ClusterStatusReport & {
+    readonly pools?: readonly PoolRow[]
+    readonly allServices?: readonly ServiceRow[] | undefined
+  },
   width: number,
   known: readonly PoolRow[] = [],
 ): TerminalLine[] {
-  const { conditions = [], unreached, nodes, pools } = status
+  const { conditions = [], unreached, nodes, pools, allServices } = status
   const notes = [
     ...(unreached
       ? []
@@ -30,6 +62,7 @@ export function layoutClusterStatus(
     [],
     ...sessionLines(status, width),
     ...(pools ? [[], ...nodeLines(nodes, width), [], ...poolLines(pools, width)] : []),
+    ...(allServices ? [[], ...serviceLines(allServices, width)] : []),
   ]
   return lines.map((line) => fitLine(line, width))
 }
@@ -111,4 +144,26 @@ function poolLines(pools: readonly PoolRow[], width: number): TerminalLine[] {
   ])
   const columns = titles.map((title) => ({ title, least: 10 }))
   return [toned('title', `Pools: ${pools.length}`), ...fitTable(columns, rows, width)]
+}
+
+function serviceLines(services: readonly ServiceRow[], width: number): TerminalLine[] {
+  const rows = services.flatMap(({ service, pool = '', sentence, verdicts }): TableCell[][] =>
+    verdicts.length === 0
+      ? [[service, '<pending>', pool, { text: `none: ${sentence}`, tone: 'bad' }]]
+      : verdicts.map((verdict) => [service, verdict.address, pool, announcersOf(verdict)]),
+  )
+  const columns = ['SERVICE', 'ADDRESS', 'POOL', 'ANNOUNCED BY'].map((title) => ({
+    title,
+    least: 15,
+  }))
+  return section(`Services: ${services.length}`, rows, (kept) => fitTable(columns, kept, width))
+}
+
+function announcersOf({ state, cause, layer2, bgp }: AddressVerdict): TableCell {
+  if (state === 'unknown') return `unknown: ${cause?.text}`
+  if (cause) return { text: `none: ${cause.text}`, tone: 'bad' }
+  return [
+    ...(layer2.length > 0 ? [`${someNames(layer2)} on layer 2`] : []),
+    ...(bgp.length > 0 ? [`${someNames(bgp, 3)} over BGP`] : []),
+  ].join('; ')
 }

@@ -547,7 +547,7 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     NO_REPORTS,
     'unknown NotConfirmed',
     'Unknown NotConfirmed',
-    /pool a Nodes n1, n2: would announce over BGP/,
+    /ready on n2 Nodes n1, n2: would announce over BGP/,
   ],
   [
     'files, on layer 2',

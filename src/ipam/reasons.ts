@@ -6,7 +6,7 @@ export const CONTROLLER_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
   noPools: 'there is no address pool; create an IPAddressPool',
   poolRefused: 'its pool is invalid at the moment; the Service keeps its address',
-  poolInvalid: 'the pool is invalid; "ferrule check" shows its error',
+  poolInvalid: 'the pool is invalid',
   poolDeleted: 'the pool is deleted, and gives no new address',
   poolDisabled: 'the pool is disabled, and gives no new address',
   gracePeriod: 'the Service keeps its address for the grace period',

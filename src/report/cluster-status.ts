@@ -166,7 +166,7 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
     ...(objects ? { unreached } : {}),
     ...(unconfirmed.length > 0 ? { unconfirmed } : {}),
     ...(telling.length > 0 ? { remarks: telling } : {}),
-    nodes: nodesOf(observation, { conditions, ignoreExcludeLb, evidence, verdicts }),
+    nodes: nodesOf(observation, { conditions, states, ignoreExcludeLb, evidence, verdicts }),
     wrong: faults.map(printFault),
   }
   return { status, faults, verdicts, remarks }
@@ -182,6 +182,7 @@ const UNREAD_PROBLEMS =
 
 interface NodeContext extends Pick<ClusterFindings, 'verdicts'> {
   readonly conditions: readonly ReportedCondition[]
+  readonly states: readonly ReportedState[]
   readonly ignoreExcludeLb: boolean
   readonly evidence: Evidence
 }
@@ -202,6 +203,7 @@ function nodesOf(
   const answersOf = Map.groupBy(answers, ({ node }) => node)
   const drains = context.conditions.filter(({ type }) => type === DRAIN_CONDITION)
   const drainOf = new Map(drains.map(({ node, message }) => [node, message]))
+  const versionOf = new Map(context.states.map(({ node, version }) => [node, version]))
   const names = new Set([...(nodes?.keys() ?? []), ...context.evidence.nodes.keys()])
   return [...names].sort(byName).map((node) => {
     const pods = podsOf.get(node) ?? []
@@ -213,7 +215,8 @@ function nodesOf(
     return {
       node,
       speaker: !speakers ? 'unknown' : isReady ? 'ready' : pod ? 'notReady' : 'none',
-      version: pod?.version,
+      // The report of a speaker that is not ready may be that of its predecessor.
+      version: (isReady ? versionOf.get(node) : undefined) ?? pod?.version,
       avoided:
         exclusionOf(context, nodes?.get(node)) ??
         (claims === 'old' ? RANKS_LAST : drainOf.get(node)),

@@ -19,6 +19,7 @@ const MACHINE = { address: '192.0.2.1', mac: '02:00:00:00:00:09' }
 const CONFLICT = { ...MACHINE, interface: 'eth0' }
 const FACTS = {
   node: 'n1',
+  version: '0.5.0',
   conflicts: [{ ...CONFLICT, cause: 'otherCluster' as const }],
   waitingClusters: [MACHINE],
   withoutApiServer: { nodes: ['n2'], since: '2027-01-01T00:00:00Z' },

@@ -159,7 +159,7 @@ for (const version of await frrVersions()) {
           await (good === undefined ? node.remove(file) : node.write(file, good))
           await solved.line()
         })
-        assert.match((await check(node)).stdout, /^no problems/)
+        assert.match((await check(node)).stdout, /^no (?:problems|errors);/)
       })
     }
 

@@ -12,7 +12,7 @@ export const ANNOUNCE_REASONS = {
   nodeNotInAdvertisement: 'the nodeSelectors of its advertisements leave this node out',
   conflictingAdvertisements: 'two advertisements give the same route different attributes',
   linkLocal: 'routers do not forward to an IPv6 link-local address, so BGP cannot announce it',
-  refusedByFrr: 'FRR refused its routes; "ferrule status" on this node shows why',
+  refusedByFrr: 'FRR refused its routes; the ConfigurationState of this node says why',
   waitingForFrr: 'FRR has not answered an earlier change yet, so its routes have to wait',
   nodeNetworkUnavailable: 'the condition NetworkUnavailable of this Node is true',
   nodeLabeledExcludeBalancers:

@@ -48,7 +48,6 @@ const no = (because: AnnounceReason | undefined, ...cause: Parameters<typeof ver
   ({ state: 'notAnnounced', because, cause: verdictCause(...cause) }) as const
 const maybe = (...words: Parameters<typeof no>) => ({ ...no(...words), state: 'unknown' }) as const
 
-const ASK_STATUS = '"ferrule status --cluster" names the cause of each session'
 const ENABLE_FAMILY =
   'enable its IP family on the router, and check the route-maps in bgpextras and rawConfig'
 
@@ -88,7 +87,7 @@ const WORST_FIRST = {
     'sessionsDown',
     'SessionsDown',
     'no BGP session that should carry its route is up',
-    ASK_STATUS,
+    'bring a session up; its BGPSessionState says why it is down',
   ),
   routesNotSent: no(
     'routesNotSent',

@@ -5,6 +5,7 @@ import { l2Ad, node, pool, service, slice, world } from '../../../test/support/b
 import { temporaryFolder } from '../../../test/support/folder.ts'
 import { startSpeaker } from '../../../test/support/start-speaker.ts'
 import { readReports } from '../../folder/status-folder.ts'
+import { version } from '../../program/installed-file.ts'
 import type { StateReport } from '../../report/reported-states.ts'
 import { OwnNodeView } from '../../report/verdict/own-node.ts'
 
@@ -60,7 +61,7 @@ test('the event nodeAssigned waits until the node answers', async () => {
   assert.match(newEvents().join(), /^nodeAssigned web/)
 })
 
-test('the state names the interface that answers because of a route', async () => {
+test('the state names the version, and the interface that answers because of a route', async () => {
   using files = temporaryFolder()
   const { component, l2 } = startSpeaker(files.dir)
   const routed = { insteadOf: 'eth0', subnets: ['192.0.2.0/24'] }
@@ -70,4 +71,5 @@ test('the state names the interface that answers because of a route', async () =
   await component.finish()
   const [state] = readReports<StateReport>(files.dir, 'ConfigurationState', '')
   assert.deepEqual(state!.status!.routedInterfaces, [{ name: 'eth1', ...routed }])
+  assert.equal(state!.status!.version, version())
 })

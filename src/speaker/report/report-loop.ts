@@ -12,6 +12,7 @@ import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import { isLinkLocal } from '../../net/prefix.ts'
+import { version } from '../../program/installed-file.ts'
 import type { Log } from '../../program/log.ts'
 import type { SpeakerWorld } from '../../reconciler/speaker/announce.ts'
 import type { Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
@@ -307,6 +308,7 @@ export class ReportLoop {
     const answering = layer2?.links && answeringLinks(layer2.links)
     return {
       node,
+      version: VERSION,
       ...(answering && { interfaces: answering.map(({ name }) => name).sort() }),
       ...(routedInterfaces?.length && { routedInterfaces }),
       ...(withoutApiServer && { withoutApiServer }),
@@ -320,6 +322,7 @@ export class ReportLoop {
 }
 
 const SUBNETS_MAX = 100
+const VERSION = version()
 
 const unansweredIn = (services: readonly Layer2Announcement[], node: string) => ({
   faults: services.flatMap((row) => unansweredOfService(row, node)),
