@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
+import { type Lan, macOf, type Net, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { Component } from '../../net/support/component-process.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -213,6 +213,11 @@ export class Layer2Cluster extends ControlPlane {
     }
     const found = await until('the controller makes the key', key, PATIENCE)
     await writeFile(join(this.#keyDir, 'secretkey'), found, { mode: 0o600 })
+  }
+
+  /** Makes more machines and links, which end with the cluster. */
+  get net(): Net {
+    return this.#site.net
   }
 
   /** The switch of the LAN in which layer 2 answers. */
