@@ -280,6 +280,9 @@ spec:
                 ignoreExcludeLB:
                   description: The speaker has the flag `--ignore-exclude-lb`.
                   type: boolean
+                withoutGossip:
+                  description: The speaker elects owners on layer 2 without gossip.
+                  type: boolean
                 omitsServiceBGPStatuses:
                   description: The speaker writes none, because of `--service-bgp-status-max`.
                   type: boolean

@@ -52,6 +52,7 @@ export const VIP_LABEL = `${OWN_PREFIX}vip`
 
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 export const EXCLUDE_FROM_LB = 'node.kubernetes.io/exclude-from-external-load-balancers'
+export const OUT_OF_SERVICE_TAINT = 'node.kubernetes.io/out-of-service'
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name'
 
 const NAMES = [ADDRESS_POOL, LOAD_BALANCER_IPS, ALLOW_SHARED_IP, FROM_POOL]

@@ -6,6 +6,7 @@ import { parseAddress } from '../net/address.ts'
 import {
   ANNOUNCED_CONDITION,
   ASSIGNED_CONDITION,
+  OUT_OF_SERVICE_TAINT,
   SERVICE_NAME_LABEL,
   serviceAnnotations,
   shortText,
@@ -285,6 +286,14 @@ export const nodeSchema = z.object({
   ),
 })
 export type Node = z.output<typeof nodeSchema>
+
+/** Its kubelet does not report any more, or reports a failure. */
+export const isLost = (node: Node | undefined): boolean =>
+  node?.status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True') ?? false
+
+/** An administrator says that the node is off, and its kubelet does not contradict. */
+export const isOutOfService = (node: Node | undefined): boolean =>
+  isLost(node) && (node?.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) ?? false)
 
 const words = z.array(z.string()).catch([])
 

@@ -118,6 +118,7 @@ const stateFacts = {
   version: text("The speaker's version of Ferrule.").optional(),
   lbClass: text('The flag `--lb-class` of the speaker.').optional(),
   ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),
+  withoutGossip: flag('The speaker elects owners on layer 2 without gossip.'),
   omitsServiceBGPStatuses: flag('The speaker writes none, because of `--service-bgp-status-max`.'),
 }
 

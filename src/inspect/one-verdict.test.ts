@@ -347,6 +347,26 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     /no endpoint, and no selector.*writes its EndpointSlices/,
   ],
   [
+    'its node is lost, and the speakers have no gossip',
+    [...LAYER2.slice(0, -1), node('n2', {}, LOST), web()],
+    {
+      owners: [claim('n2')],
+      speakers: pods(true, false),
+      states: [state('n1', { withoutGossip: true })],
+    },
+    'unknown NoNode',
+    'Unknown NoNode',
+    /no gossip.*\(node n2\).*out-of-service/,
+  ],
+  [
+    'a node has no speaker, and the others have no gossip',
+    [...LAYER2, web()],
+    { speakers: pods(true), states: [state('n1', { withoutGossip: true })] },
+    'notAnnounced NoNode',
+    'False NoNode',
+    /no gossip.*\(node n2\)/,
+  ],
+  [
     'no node reports an answer',
     [...LAYER2, web()],
     {},

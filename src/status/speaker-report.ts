@@ -179,6 +179,7 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   sharedIPWithServiceSelector: 'fault',
   speakerNotAlive: 'fault',
   ownersUnknown: 'fault',
+  nodeOutOfService: 'off',
   noSuchNode: 'fault',
   otherOwner: 'elsewhere',
   otherHolder: 'elsewhere',

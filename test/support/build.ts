@@ -107,6 +107,12 @@ export const extras = (text: string) =>
 export const node = (name: string, labels: Record<string, string> = {}, status: Fields = {}) =>
   build('Node', name, { status }, { labels: { 'kubernetes.io/hostname': name, ...labels } })
 
+export const outOfService = (name: string, ready = 'Unknown') =>
+  build('Node', name, {
+    spec: { taints: [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }] },
+    status: { conditions: [{ type: 'Ready', status: ready }] },
+  })
+
 export const namespace = (name: string, labels: Record<string, string> = {}) =>
   build('Namespace', name, {}, { labels })
 

@@ -25,6 +25,7 @@ export const ANNOUNCE_REASONS = {
     'it may share its address, and a layer 2 advertisement of its pool selects Services: two nodes could answer',
   speakerNotAlive: 'the speaker of this node is dead, or has not found the other speakers yet',
   ownersUnknown: 'the speaker has not read yet from the API server which nodes hold addresses',
+  nodeOutOfService: 'this node is not ready, and has the taint node.kubernetes.io/out-of-service',
   noSuchNode: 'there is no Node object of this name',
   otherOwner: 'another node is elected to answer for it',
   otherHolder: 'another node answers for it already, and keeps it',

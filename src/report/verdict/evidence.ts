@@ -1,7 +1,7 @@
 // Pure. The facts that a verdict rests on, as typed values: which speakers run, their sessions, and what they report about
 // each Service and address. This file builds them from the reports of a cluster or a folder; `own-node.ts` from a speaker's own.
 
-import type { Node } from '../../api/core.ts'
+import { isLost, type Node } from '../../api/core.ts'
 import type { BgpSessionStateStatus, SentRoutes } from '../../api/status-kinds.ts'
 import type { Peer } from '../../config/config.ts'
 import { STOPS_ROLLOUT } from '../../config/problem.ts'
@@ -30,6 +30,8 @@ export interface Evidence {
   /** By address. */
   readonly conflicts: ReadonlyMap<string, readonly NodeConflict[]>
   readonly unanswered: ReadonlyMap<string, readonly NodeUnanswered[]>
+  /** Speakers say that they elect the owners on layer 2 without gossip. */
+  readonly lacksGossip?: boolean
 }
 
 export interface NodeEvidence {
@@ -116,7 +118,8 @@ export function evidenceIn(reports: SpeakerReports, { config, nodes }: EvidenceW
   const speakerOn = (node: string): NodeEvidence['speaker'] => {
     const pods = podsOf.get(node)
     if (pods) return speakerWith(pods, nodes.get(node), stateOf.get(node))
-    return reporting.has(node) ? 'ready' : others.speaker
+    if (!reporting.has(node)) return others.speaker
+    return isLost(nodes.get(node)) ? 'doubtful' : 'ready'
   }
   const ofReady = states.filter(({ node }) => node && speakerOn(node) === 'ready')
   const outdated = new Set(nodesWithoutApiServer(ofReady.map((state) => state.withoutApiServer)))
@@ -140,6 +143,7 @@ export function evidenceIn(reports: SpeakerReports, { config, nodes }: EvidenceW
     families: new Map(config.peers.map((peer) => [peer.name, sessionFamilies(peer)])),
     routes: Map.groupBy(routes ?? [], ({ service }) => service),
     answers: Map.groupBy(owners ?? [], ({ service }) => service),
+    lacksGossip: ofReady.some((state) => state.withoutGossip),
     ...faultsByAddress(states.filter(({ node = '' }) => !outdated.has(node))),
   }
 }
@@ -170,10 +174,6 @@ function speakerWith(
   // Such a speaker is unready on purpose, and goes on reporting. If it hangs, its liveness probe ends it after a minute.
   return state?.errors.some(({ code }) => code === STOPS_ROLLOUT) ? 'ready' : 'doubtful'
 }
-
-/** Its kubelet does not report any more, or reports a failure. */
-export const isLost = (node: Node | undefined): boolean =>
-  node?.status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True') ?? false
 
 /** Released speakers name neither the families of a session nor every BGPPeer, so the peers at its place stand in. */
 function namedSessions(

@@ -1,6 +1,7 @@
 // Pure. Everything that one node can turn out to do for one address over one protocol, each with its words. The best finding
 // of all nodes is the verdict on the address, so the node that gets furthest explains a failure.
 
+import { OUT_OF_SERVICE_TAINT } from '../../api/annotations.ts'
 import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { REACH_API_SERVER } from '../without-api-server.ts'
 
@@ -233,6 +234,11 @@ export const OBJECT_CAUSES = {
     'NoNode',
     'externalTrafficPolicy is Local, and its address is the own address of a node without its Pods',
     'move a Pod to that node, or use the policy Cluster',
+  ),
+  noGossip: verdictCause(
+    'NoNode',
+    'the speakers have no gossip, so they also elect a node whose speaker is not ready',
+    `start that speaker, or turn on the gossip; if the node is off, give it the taint ${OUT_OF_SERVICE_TAINT}`,
   ),
   sharedWithSelector: verdictCause(
     'NoNode',

@@ -1,8 +1,10 @@
 // Pure. Gives a prediction the evidence of a verdict: a node without a speaker, or a session that is down, replaces no other.
+
+import { isLost } from '../../api/core.ts'
 import type { World } from '../../config/world.ts'
 import type { ClusterFacts } from '../../reconciler/prediction/effects.ts'
 import { flagsOfSpeakers, readStates } from '../reported-states.ts'
-import { evidenceIn, evidenceOn, isLost, type SpeakerReports } from './evidence.ts'
+import { evidenceIn, evidenceOn, type SpeakerReports } from './evidence.ts'
 
 export function nodeFactsIn(
   reports: SpeakerReports,

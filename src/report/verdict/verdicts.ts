@@ -1,6 +1,6 @@
 // Pure. Decides for each address of a Service whether it is announced, by which nodes, and why not. Commands, pages, conditions
 // and metrics print this result. The reports of the speakers count first. The objects only explain what is missing.
-import type { Service } from '../../api/core.ts'
+import { isLost, isOutOfService, type Service } from '../../api/core.ts'
 import { nodesByAddress, type World } from '../../config/world.ts'
 import { decisionAt, type ServiceDecision, wholeSentence } from '../../ipam/decision.ts'
 import { someNames } from '../../program/words.ts'
@@ -11,12 +11,13 @@ import {
   Offers,
   type OfferWorld,
   type OpenOffer,
+  offeringNodes,
   type ProtocolOffer,
 } from '../../reconciler/prediction/offers.ts'
 import { allocatedAddresses } from '../../reconciler/speaker/announce.ts'
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { type NodeConflict, printConflictFact } from './address-faults.ts'
-import { type Evidence, evidenceOn, isLost } from './evidence.ts'
+import { type Evidence, evidenceOn } from './evidence.ts'
 import {
   type AddressVerdict,
   betterFinding,
@@ -174,11 +175,27 @@ class Judge {
     const reported = [...new Set(reports.map(({ node }) => node))]
       .map((node) => this.#reportedLead({ node, service, address }, localNodesOf(offer.layer2)))
       .reduce(joinLeads, NO_LEAD)
+    const mayBeDead =
+      reported.finding === FINDINGS.speakerNotReady ||
+      reported.finding.rank <= FINDINGS.noAnswer.rank
+    const dead = evidence.lacksGossip && mayBeDead ? this.#deadCandidates(offer) : []
+    if (dead.length > 0) {
+      const finding = betterFinding(reported.finding, FINDINGS.noAnswer)
+      return { finding, nodes: dead, detail: printNodes(dead), cause: OBJECT_CAUSES.noGossip }
+    }
     // One node is elected, so its word leaves nothing open.
     if (reported.finding.rank > FINDINGS.noAnswer.rank) return reported
     // No other node has taken over, perhaps because none is in the LAN of the address.
     if (reported.finding === FINDINGS.noApiServer) return reported
     return this.#offeredLead(offer, 'layer2')
+  }
+
+  #deadCandidates({ layer2 }: AddressOffer): string[] {
+    return offeringNodes(layer2).filter(
+      (node) =>
+        findWithoutClaim(evidenceOn(this.#evidence, node)) === FINDINGS.noSpeaker &&
+        !isOutOfService(this.#world.nodes.get(node)),
+    )
   }
 
   #reportedLead(question: AnswerQuestion, localNodes: OpenOffer['localNodes']): Lead {

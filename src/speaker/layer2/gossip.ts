@@ -28,7 +28,7 @@ import { type Candidacy, RingView } from './ring-view.ts'
 /** MetalLB's flags have MetalLB's names and environment variables. */
 export const gossipFlags = {
   mlBindaddr: textFlag(
-    'Address of this node for gossip with the other speakers. Gossip tells a speaker which nodes are alive, so that it takes over from a dead one. Without this flag, or without both --ml-labels and --ml-join, there is no gossip. Layer 2 then assumes that every node is alive, so a speaker must run on every node.',
+    'Address of this node for gossip with the other speakers. Gossip tells a speaker which nodes are alive, so that it takes over from a dead one. Without this flag, or without both --ml-labels and --ml-join, there is no gossip. Layer 2 then assumes that every node is alive unless it is out of service, so a speaker must run on every node.',
     '',
     { env: 'METALLB_ML_BIND_ADDR', value: 'ADDRESS' },
   ),

@@ -57,7 +57,9 @@ function lastOwnersAfter(
     now += gapMs
   }
   owners.update(others, [], now)
-  return owners.of(planWith(own), (node) => node === 'n9', now).map(({ lastOwner }) => lastOwner)
+  return owners
+    .of(planWith(own), (node) => (node === 'n9' ? 'dead' : 'living'), now)
+    .map(({ lastOwner }) => lastOwner)
 }
 
 const RUNNING = { taken: [] }

@@ -50,10 +50,10 @@ export class LastOwners {
     return this.#taken.size > MARKS_MAX ? [ANY] : [...this.#taken.keys()].sort()
   }
 
-  /** Says of each address of the plan who answered for it until now. */
+  /** Says of each address of the plan who answered for it until now. `lifeOf` says `none` if only a probe can tell. */
   of(
     { l2, services }: Layer2Decisions,
-    isDead: (node: string) => boolean,
+    lifeOf: (node: string) => LastOwner,
     now: number,
   ): L2Address[] {
     const marks = new Set([
@@ -64,7 +64,7 @@ export class LastOwners {
     for (const { addresses, owner, because } of takeoversIn(this.#before ?? services, services)) {
       // With `noInterface`, the node itself was elected.
       if (because === 'noInterface' || now < this.#probedAt) continue
-      for (const { text } of addresses) owners.set(text, isDead(owner) ? 'dead' : 'living')
+      for (const { text } of addresses) owners.set(text, lifeOf(owner))
     }
     const usual = !this.#before && this.#hasRingProbed() ? 'living' : 'none'
     const lastOwnerOf = (text: string): LastOwner => {

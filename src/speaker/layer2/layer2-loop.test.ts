@@ -8,6 +8,7 @@ import {
   type Given,
   l2Ad,
   node,
+  outOfService,
   peer,
   pool,
   service,
@@ -101,6 +102,28 @@ test('when the last L2Advertisement is deleted, all answers and statuses end', a
   assert.deepEqual(l2.answered, [])
   assert.deepEqual(readdirSync(dir), [])
   assert.match(serviceLog().at(-1)!, /^serviceWithdrawn default\/ours layer2/)
+})
+
+test('without gossip, this node probes for the addresses of a node that is out of service', async (t) => {
+  using files = temporaryFolder()
+  t.mock.method(performance, 'now', () => 0)
+  const { component, l2 } = startSpeaker(files.dir)
+  const apply = t.mock.method(l2, 'apply')
+  await component.pass(given(ALL, ...ELECTED_N2))
+  t.mock.method(performance, 'now', () => 60_000)
+  await component.pass(world([BASE[0]!, node('n1'), outOfService('n2'), ALL, ...ELECTED_N2]))
+  assert.deepEqual(l2.answered, ['192.0.2.1'])
+  assert.equal(apply.mock.calls.at(-1)!.arguments[0]![0]!.lastOwner, 'none')
+  await component.finish()
+  assert.match(textsIn(files.path('.status/ConfigurationState/m')).join(), /withoutGossip: true/)
+})
+
+test('a speaker that runs keeps its addresses, although its node is said to be out of service', async () => {
+  using files = temporaryFolder()
+  const { component, l2 } = startSpeaker(files.dir)
+  await component.pass(world([BASE[0]!, outOfService('n1'), node('n2'), ALL, ...ELECTED_N1]))
+  assert.deepEqual(l2.answered, ['192.0.2.2'])
+  await component.finish()
 })
 
 test('this node takes over from a dead node, and gives back when that node returns', async () => {

@@ -2,10 +2,11 @@
 // publishes the result. Only this loop knows the gossip. The responder starts with the first Service on layer 2, because a
 // cluster without one needs neither its thread nor its sockets.
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
+import { isOutOfService } from '../../api/core.ts'
 import { hasSameFields, memoize } from '../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { World } from '../../config/world.ts'
-import type { L2ApplyOptions, L2Conflict, L2Link, Layer2 } from '../../l2/layer2.ts'
+import type { L2ApplyOptions, L2Conflict, L2Link, LastOwner, Layer2 } from '../../l2/layer2.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { RouteKernel } from '../../process/gateway-watch.ts'
 import { allocatedAddresses, type SpeakerWorld } from '../../reconciler/speaker/announce.ts'
@@ -200,6 +201,7 @@ export class Layer2Loop {
     const world = {
       ...given,
       knownCauses: undefined,
+      isRunning: true,
       ...apiStanding,
       ...interfaces,
       ...this.#electorate(),
@@ -314,9 +316,13 @@ export class Layer2Loop {
     const { l2, gossip } = this.#options
     const { node, members } = world
     const now = performance.now()
-    // A node with old objects must ask the LAN before it announces anything.
-    const isDead = (name: string) => world.isBehind || (gossip?.isDead(name) ?? false)
-    const elected = this.#lastOwners.of(plan, isDead, now)
+    const lifeOf = (name: string): LastOwner => {
+      // The taint may be wrong, and that node then keeps its addresses.
+      if (!members && isOutOfService(world.nodes.get(name))) return 'none'
+      // A node with old objects must ask the LAN before it announces anything.
+      return world.isBehind || gossip?.isDead(name) ? 'dead' : 'living'
+    }
+    const elected = this.#lastOwners.of(plan, lifeOf, now)
     const waiting = new Set(waitingAddresses(world))
     const addresses = elected.filter(({ address }) => !waiting.has(address.text))
     const applied = l2.apply(addresses, options)

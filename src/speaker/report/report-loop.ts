@@ -314,6 +314,7 @@ export class ReportLoop {
       ...(withoutApiServer && { withoutApiServer }),
       ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
       ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),
+      ...(layer2?.plan.l2 && !layer2.members && { withoutGossip: true }),
       ...(lbClass && { lbClass }),
       ...(ignoreExcludeLb && { ignoreExcludeLB: true }),
       ...(!reportsEachService && { omitsServiceBGPStatuses: true }),

@@ -5,6 +5,7 @@ import {
   l2Ad,
   legacyPool,
   node,
+  outOfService,
   PLAN_FLAGS,
   pool,
   type ServiceMeta,
@@ -242,6 +243,27 @@ for (const [name, situation, first, second] of [
   [
     'a member without a Node object',
     { nodes: [node('iris1')], options: { members: new Set(['iris1', 'iris2']) } },
+    'otherOwner iris2',
+    'yes',
+  ],
+  [
+    'the owner is out of service',
+    { nodes: [node('iris1'), outOfService('iris2')] },
+    'yes',
+    'nodeOutOfService iris1',
+  ],
+  [
+    'the owner has that taint, and is ready',
+    { nodes: [node('iris1'), outOfService('iris2', 'True')] },
+    'otherOwner iris2',
+    'yes',
+  ],
+  [
+    'the owner has that taint, and the gossip hears it',
+    {
+      nodes: [node('iris1'), outOfService('iris2')],
+      options: { members: new Set(['iris1', 'iris2']) },
+    },
     'otherOwner iris2',
     'yes',
   ],

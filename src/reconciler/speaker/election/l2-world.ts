@@ -5,8 +5,13 @@ import type { NodeLans } from './node-lans.ts'
 import type { UnableNodes } from './unable-links.ts'
 
 export interface L2World extends SpeakerWorld {
-  /** Nodes with a living speaker, including this one. Absent without gossip: then every node counts. */
+  /** Nodes with a living speaker, including this one. Absent without gossip: then every node counts that is not out of service. */
   readonly members?: ReadonlySet<string> | undefined
+  /**
+   * The speaker itself asks, so its node runs, whatever its taints say. It keeps its addresses, because the next node in the
+   * election may have a speaker that ignores taints.
+   */
+  readonly isRunning?: boolean
   /** The statuses that name the holders of addresses are not read yet, so `members` is empty. */
   readonly areOwnersUnknown?: boolean | undefined
   /** This node has lost most members, which replace it. */

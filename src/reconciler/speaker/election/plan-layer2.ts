@@ -1,5 +1,6 @@
 // Pure. Plans what this node answers for on layer 2: a decision for each Service, and from them the addresses for the
 // responder.
+import { isOutOfService } from '../../../api/core.ts'
 import { memoize, memoizeSteps } from '../../../config/incremental/memoize.ts'
 import { keepIdentity } from '../../../config/incremental/same.ts'
 import { byKey, SortedResults } from '../../../config/incremental/sorted-lists.ts'
@@ -50,6 +51,7 @@ export class Layer2Planner {
   readonly #elections = new Elections()
   readonly #indexOf = memoize(indexPools)
   readonly #eligibleOf = memoize(eligibleNodes)
+  readonly #inServiceOf = memoize(nodesInService)
   readonly #candidatesOf = memoize(Candidates.of)
   readonly #namesOf = memoize((nodes: L2World['nodes']) => [...nodes.keys()].sort())
   readonly #allowedNodesOf = memoize(eligibleNodes)
@@ -140,7 +142,8 @@ export class Layer2Planner {
 
   contextOf(world: L2World): L2Context {
     const { node, nodes, members, isCutOff, unable, lans } = world
-    const eligible = this.#eligibleOf(members, nodes, node, world.ignoreExcludeLb)
+    const living = members ?? this.#inServiceOf(nodes, world.isRunning ? node : undefined)
+    const eligible = this.#eligibleOf(living, nodes, node, world.ignoreExcludeLb)
     // With gossip each speaker decides for its own node, so that speakers with different flags agree.
     const ranks = members ? world : this.#ranksOf(nodes, world.drainOn, world.knownCauses)
     this.#avoided = keepIdentity(this.#avoided, ranks.avoided)
@@ -211,11 +214,20 @@ const NO_GATEWAYS: ReadonlySet<string> = new Set()
 const nodesInPools = (nodes: L2World['nodes'], pools: PoolIndex): L2Context['nodeAt'] =>
   new Map([...nodesByAddress(nodes)].filter(([text]) => poolHolding(pools, parseAddress(text)!)))
 
+/** Undefined without Node objects. */
+function nodesInService(nodes: L2World['nodes'], running: string | undefined): L2World['members'] {
+  if (nodes.size === 0) return undefined
+  return new Set(
+    nodes.keys().filter((name) => name === running || !isOutOfService(nodes.get(name))),
+  )
+}
+
 function whyNoCandidate(world: L2World): L2Context['whyNoCandidate'] {
   const { node, nodes, members } = world
   if (world.areOwnersUnknown) return 'ownersUnknown'
   if (members && !members.has(node)) return 'speakerNotAlive'
   if (!members && nodes.size > 0 && !nodes.has(node)) return 'noSuchNode'
+  if (!members && !world.isRunning && isOutOfService(nodes.get(node))) return 'nodeOutOfService'
   return whyNodeExcluded(world, nodes.get(node))
 }
 
