@@ -21,6 +21,7 @@ const session = (change: Partial<PeerSession> = {}): PeerSession => ({ ...base, 
 const up = (change: Partial<PeerSession> = {}) =>
   session({ state: 'Established', isUp: true, established: 1, ...change })
 const bfd = (status: string) => ({ bfd: { profile: 'fast', status } })
+const unknown = (lastSeen: PeerSession) => session({ state: 'Unknown', lastSeen })
 const beforeFirstLook = (...sessions: PeerSession[]): SessionsSeen => ({
   sessions,
   hasPolled: false,
@@ -54,6 +55,22 @@ for (const [name, before, now, expected] of [
     'a session that is down changes its state',
     afterLook(session()),
     afterLook(session({ state: 'Connect' })),
+    [],
+  ],
+  ['bgpd hangs', afterLook(up()), afterLook(unknown(up())), ['sessionUnknown']],
+  ['it goes on hanging', afterLook(unknown(up())), afterLook(unknown(up())), []],
+  ['it answers again', afterLook(unknown(up())), afterLook(up()), []],
+  [
+    'it has lost the session meanwhile',
+    afterLook(unknown(up())),
+    afterLook(up({ established: 2, dropped: 1 })),
+    ['sessionDown', 'sessionUp'],
+  ],
+  ['it is killed', afterLook(unknown(up())), afterLook(unknown(session())), ['sessionDown']],
+  [
+    'bfdd hangs',
+    afterLook(up(bfd('up'))),
+    afterLook(up({ ...bfd('unknown'), lastSeen: up(bfd('up')) })),
     [],
   ],
   ['nothing changes', afterLook(up()), afterLook(up()), []],

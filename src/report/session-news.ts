@@ -33,6 +33,7 @@ export type SessionChange = { readonly session: PeerSession } & (
         | 'peerAdded'
         | 'sessionUp'
         | 'sessionDown'
+        | 'sessionUnknown'
         | 'sessionFault'
         | 'bfdUp'
         | 'bfdDown'
@@ -63,7 +64,10 @@ export function sessionChanges(
     known.delete(identityOf(session))
     if (!last) changes.push({ kind: 'peerAdded', session })
     if (isFirst && session.isUp) changes.push({ kind: 'sessionStands', session })
-    else if (now.hasPolled && !isFirst) changes.push(...transitionsOf(last, session))
+    else if (now.hasPolled && !isFirst)
+      changes.push(...transitionsOf(last?.lastSeen ?? last, session.lastSeen ?? session))
+    if (last?.isUp && !session.isUp && session.lastSeen?.isUp)
+      changes.push({ kind: 'sessionUnknown', session })
     const isNewCause = session.cause && session.cause.text !== last?.cause?.text
     if (isNewCause) changes.push({ kind: 'sessionFault', session })
   }
@@ -173,6 +177,10 @@ export class SessionNews {
       case 'sessionDown':
         log.warn({ ...fields, state, reason }, 'BGP session went down')
         this.#record(change, `went down: ${reason}`, context)
+        return
+      case 'sessionUnknown':
+        log.warn({ ...fields, reason }, 'FRR does not report the BGP session')
+        this.#record(change, `may still be up, but FRR does not answer: ${reason}`, context)
         return
       case 'sessionFault': {
         const fails = session.isUp ? 'has a fault' : 'cannot start'

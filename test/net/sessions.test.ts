@@ -134,6 +134,20 @@ for (const version of await frrVersions()) {
       assert.equal(count(node.logged, 'sessionDown tor-1'), downs)
     })
 
+    test('the node’s own bgpd hangs: the speaker reports that, and no session that went down', async () => {
+      await allUp()
+      const from = node.events.length
+      const news = () => node.events.slice(from).filter((event) => /^session\w+ tor-0/.test(event))
+      await node.frr.kill('bgpd', 'SIGSTOP')
+      try {
+        await eventually(() => assert.deepEqual(news(), ['sessionUnknown tor-0']))
+      } finally {
+        await node.frr.kill('bgpd', 'SIGCONT')
+      }
+      await allUp()
+      assert.deepEqual(news(), ['sessionUnknown tor-0'])
+    })
+
     test('the node’s own bgpd ends: every session is down, and the speaker reports the silent daemon', async () => {
       const downs = NAMES.map((name) => effectsOf(name, 'sessionDown'))
       await node.frr.kill('bgpd', 'SIGKILL')

@@ -228,6 +228,10 @@ function assertSendable(line: string): void {
   if (why !== undefined) throw new Error(`cannot send "${line.slice(0, 60)}": ${why}`)
 }
 
+/** No daemon listens on the socket. After any other failure, the daemon may only be slow. */
+export const isDaemonGone = (error: unknown): boolean =>
+  ['ENOENT', 'ECONNREFUSED'].includes((error as { cause?: { code?: string } }).cause?.code ?? '')
+
 function unreachable(path: string, cause: Error): Error {
   const { code } = cause as NodeJS.ErrnoException
   const advice =
@@ -235,6 +239,8 @@ function unreachable(path: string, cause: Error): Error {
       ? 'this process needs the group frrvty, or root'
       : code === 'ENOENT'
         ? 'the daemon is not running, or its run directory is not the one shared with FRR'
-        : 'the socket is there, but no daemon listens: it was killed or is starting'
+        : code === 'EAGAIN'
+          ? 'the daemon accepts no connection: does it hang?'
+          : 'the socket is there, but no daemon listens: it was killed or is starting'
   return new Error(`cannot reach FRR at ${path} (${code}): ${advice}`, { cause })
 }

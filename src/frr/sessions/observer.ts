@@ -7,6 +7,7 @@ import type { Logger } from 'pino'
 import { describe } from '../../net/describe.ts'
 import { repeatEvery } from '../../tasks/repeat.ts'
 import { DaemonLink } from '../daemons/daemon-links.ts'
+import { isDaemonGone } from '../daemons/vty.ts'
 import { DAEMONS, type Daemon } from '../syntax/grammar.ts'
 import { isOlderThan } from '../syntax/old-versions.ts'
 import { bgpIn, SessionAgreements } from './agreements.ts'
@@ -42,6 +43,8 @@ export interface ObserverOptions {
 export interface Observed extends ObservedSessions {
   /** Why each daemon that does not answer is silent. */
   readonly silent: ReadonlyMap<Daemon, string>
+  /** Only while a daemon is silent: the same with its last answer. A daemon that has ended has lost its sessions. */
+  readonly lastSeen?: ObservedSessions
   /** Such as `10.3`; absent until bgpd has answered. */
   readonly version?: string
 }
@@ -78,6 +81,8 @@ interface Watched {
   readonly link: DaemonLink
   quick: string
   fullAt: number
+  /** Why the last poll failed. */
+  error?: unknown
 }
 
 export class Observer extends EventEmitter<{ change: [] }> implements AsyncDisposable {
@@ -226,7 +231,20 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
     const version = silent.has('bgpd') ? undefined : await this.#version()
     if (this.#disposed) return
     this.#logSilence(silent)
-    const next = { sessions: seen, bfd: seenBfd, silent, ...(version ? { version } : {}) }
+    const last = this.#observed.lastSeen ?? this.#observed
+    const hangs = (daemon: Daemon) =>
+      silent.has(daemon) && !isDaemonGone(this.#watched.get(daemon)!.error)
+    const lastSeen = silent.size > 0 && {
+      sessions: hangs('bgpd') ? last.sessions : seen,
+      bfd: hangs('bfdd') ? last.bfd : seenBfd,
+    }
+    const next = {
+      sessions: seen,
+      bfd: seenBfd,
+      silent,
+      ...(lastSeen && { lastSeen }),
+      ...(version ? { version } : {}),
+    }
     const isFirst = !this.#hasPolled
     this.#hasPolled = true
     const isSame = isDeepStrictEqual(next, this.#observed) && !isFirst
@@ -267,6 +285,7 @@ export class Observer extends EventEmitter<{ change: [] }> implements AsyncDispo
       return found
     } catch (error) {
       watched.quick = ''
+      watched.error = error
       silent.set(daemon, describe(error))
       return []
     }

@@ -159,6 +159,8 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly settings?: readonly unknown[]
   /** Undefined while the session works, and for the first seconds of a failure. */
   readonly cause?: SessionCause
+  /** Only while a daemon is silent, see `Observed`. A change of the session is a change of this one. */
+  readonly lastSeen?: PeerSession
   /** Undefined when the peer has no BFD profile. */
   readonly bfd?: { readonly profile: string; readonly status: string }
 }

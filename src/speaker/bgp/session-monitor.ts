@@ -94,7 +94,9 @@ export class SessionMonitor {
     this.#resets.follow(sessions)
     this.#causes?.follow(sessions)
     this.#known = inputs()
-    this.#sessions = sessions.map((session) => {
+    const lastSeen = observed.lastSeen && peerSessions(frr, observed.lastSeen)
+    this.#sessions = sessions.map((now, at) => {
+      const session = lastSeen ? { ...now, lastSeen: lastSeen[at]! } : now
       const cause = this.#causes?.found.get(placeKey(session))
       return cause ? { ...session, cause } : session
     })
@@ -158,10 +160,11 @@ export class SessionMonitor {
 }
 
 function digestOf(session: PeerSession) {
-  const { vrf, peer, state, established, dropped, sent, wanted, bfd, pending } = session
+  const { vrf, peer, state, established, dropped, sent, wanted, bfd, pending, lastSeen } = session
   // Beside the prefixes of raw text, only the exact number shows one that is too many.
   const surplus = [sent[4] - wanted[4], sent[6] - wanted[6]].map((more) => Math.max(more, -1))
-  return [vrf, peer, state, established, dropped, bfd?.status, surplus, pending]
+  const seen = [lastSeen?.state, lastSeen?.bfd?.status]
+  return [vrf, peer, state, established, dropped, bfd?.status, surplus, pending, seen]
 }
 
 /** Each attempt of a session to come up again may fail for another reason. */

@@ -118,7 +118,7 @@ test('an event names the BGPPeer with its uid, so that kubectl describe shows it
   assert.deepEqual(involved().at(-1), expected)
 })
 
-test('the log names a bgpd that does not answer as the reason why a session is down', async () => {
+test('the log names a bgpd that has ended as the reason why a session is down', async () => {
   using files = temporaryFolder()
   const { component, observer, sessionLog } = await startWithSession(files.dir)
   observer.see({ sessions: [], silent: new Map([['bgpd', 'cannot reach FRR']]) })
@@ -129,16 +129,17 @@ test('the log names a bgpd that does not answer as the reason why a session is d
   assert.equal(sessionLog().at(-1), 'sessionDown tor 10.0.0.1:179 cannot reach FRR')
 })
 
-test('while FRR hangs, a pass waits, but the log and the events report the lost session at once', async () => {
+test('while FRR hangs, a pass waits, but the log and the events report that at once', async () => {
   using files = temporaryFolder()
   const { component, observer, frr, sessionLog, newEvents } = await startWithSession(files.dir)
   const hanging = Promise.withResolvers<void>()
   frr.stuck = hanging.promise
   const pass = component.pass(given(tor()))
-  observer.see({ sessions: [], silent: new Map([['bgpd', 'does the daemon hang?']]) })
+  const lastSeen = { sessions: [up], bfd: [] }
+  observer.see({ sessions: [], lastSeen, silent: new Map([['bgpd', 'does the daemon hang?']]) })
   await eventually(() => {
-    assert.equal(sessionLog().at(-1), 'sessionDown tor 10.0.0.1:179 does the daemon hang?')
-    assert.match(newEvents().at(-1) ?? '', /^sessionDown tor/)
+    assert.equal(sessionLog().at(-1), 'sessionUnknown tor 10.0.0.1:179 does the daemon hang?')
+    assert.match(newEvents().at(-1) ?? '', /^sessionUnknown tor.* FRR does not answer/)
   })
   hanging.resolve()
   await pass
