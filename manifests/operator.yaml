@@ -2301,6 +2301,63 @@ spec:
                   required:
                     - nodes
                     - since
+                unheard:
+                  description: Other nodes whose speakers have left the gossip, at most 1,000. At most three speakers report
+                    them.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      node:
+                        description: Its name.
+                        type: string
+                      since:
+                        description: When this speaker ceased to hear it.
+                        type: string
+                    required:
+                      - node
+                      - since
+                delivery:
+                  description: What may keep this node from delivering the packets of Services.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      reason:
+                        description: "`NoForwarding`, `ReversePathFilter`, `NoWayBack`, `OtherWayBack`, `LanElsewhere`,
+                          `ProxyUnhealthy` or `ProxyStopped`."
+                        type: string
+                      isProven:
+                        description: It is a warning. Otherwise the setting may be meant, and only `explain --probe` names it when
+                          connections fail.
+                        type: boolean
+                      family:
+                        description: "The IP family: 4 or 6. Absent: both."
+                        type: integer
+                      pools:
+                        description: "The pools whose addresses it concerns. Absent: all."
+                        type: array
+                        items:
+                          type: string
+                      interface:
+                        description: The interface on which packets of clients arrive.
+                        type: string
+                      via:
+                        description: The interface through which the answers leave.
+                        type: string
+                      subnet:
+                        description: The LAN that the node routes elsewhere.
+                        type: string
+                    required:
+                      - reason
+                hasProxy:
+                  description: kube-proxy, or a replacement, has answered on port 10256 of the node.
+                  type: boolean
+                macs:
+                  description: The hardware addresses of `interfaces`.
+                  type: array
+                  items:
+                    type: string
                 subnets:
                   description: The subnets of the node's interfaces, at most 100.
                   type: array
@@ -4654,7 +4711,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, nodes]
     verbs: [list, watch]
-  # For the webhook's warnings and --service-conditions: which nodes have a ready endpoint of a Service.
+  # For the webhook's warnings, the history and --service-conditions: which nodes have a ready endpoint of a Service.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]
@@ -4858,11 +4915,16 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]
-  # Extra FRR configuration that users write themselves. The controller reads no other ConfigMap.
+  # Extra FRR configuration that users write themselves.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [bgpextras]
     verbs: [list, watch]
+  # The history for `ferrule events`. The controller applies it (`patch`), so the rule can name it.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [ferrule-history]
+    verbs: [get, create, patch]
   # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the
   # memberlist key exists.
   - apiGroups: [""]
@@ -4908,16 +4970,16 @@ rules:
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [watch]
-  # The same for layer 2.
+  # The same for layer 2, and for the history.
   - apiGroups: [metallb.io]
     resources: [servicel2statuses]
     verbs: [list, watch]
-  # For the webhook's warnings and --service-conditions: whether the sessions for a Service are down.
+  # For the webhook's warnings, the history and --service-conditions: whether the sessions for a Service are down.
   - apiGroups: [frrk8s.metallb.io]
     resources: [bgpsessionstates]
     verbs: [list, watch]
   # The Pods of `ferrule vip` name an address that no Service may get.
-  # For the webhook's warnings and --service-conditions: the reports of a speaker count only while its Pod is ready.
+  # For the webhook's warnings, the history and --service-conditions: the reports of a speaker count only while its Pod is ready.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]

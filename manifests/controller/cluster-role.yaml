@@ -23,7 +23,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, nodes]
     verbs: [list, watch]
-  # For the webhook's warnings and --service-conditions: which nodes have a ready endpoint of a Service.
+  # For the webhook's warnings, the history and --service-conditions: which nodes have a ready endpoint of a Service.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]

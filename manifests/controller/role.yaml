@@ -43,11 +43,16 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]
-  # Extra FRR configuration that users write themselves. The controller reads no other ConfigMap.
+  # Extra FRR configuration that users write themselves.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [bgpextras]
     verbs: [list, watch]
+  # The history for `ferrule events`. The controller applies it (`patch`), so the rule can name it.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [ferrule-history]
+    verbs: [get, create, patch]
   # Passwords of BGP peers (a missing one is reported as a problem), the webhook's keys, and whether the
   # memberlist key exists.
   - apiGroups: [""]
@@ -93,16 +98,16 @@ rules:
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [watch]
-  # The same for layer 2.
+  # The same for layer 2, and for the history.
   - apiGroups: [metallb.io]
     resources: [servicel2statuses]
     verbs: [list, watch]
-  # For the webhook's warnings and --service-conditions: whether the sessions for a Service are down.
+  # For the webhook's warnings, the history and --service-conditions: whether the sessions for a Service are down.
   - apiGroups: [frrk8s.metallb.io]
     resources: [bgpsessionstates]
     verbs: [list, watch]
   # The Pods of `ferrule vip` name an address that no Service may get.
-  # For the webhook's warnings and --service-conditions: the reports of a speaker count only while its Pod is ready.
+  # For the webhook's warnings, the history and --service-conditions: the reports of a speaker count only while its Pod is ready.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]

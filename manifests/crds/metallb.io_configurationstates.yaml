@@ -234,6 +234,63 @@ spec:
                   required:
                     - nodes
                     - since
+                unheard:
+                  description: Other nodes whose speakers have left the gossip, at most 1,000. At most three speakers
+                    report them.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      node:
+                        description: Its name.
+                        type: string
+                      since:
+                        description: When this speaker ceased to hear it.
+                        type: string
+                    required:
+                      - node
+                      - since
+                delivery:
+                  description: What may keep this node from delivering the packets of Services.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      reason:
+                        description: "`NoForwarding`, `ReversePathFilter`, `NoWayBack`, `OtherWayBack`, `LanElsewhere`,
+                          `ProxyUnhealthy` or `ProxyStopped`."
+                        type: string
+                      isProven:
+                        description: It is a warning. Otherwise the setting may be meant, and only `explain --probe` names
+                          it when connections fail.
+                        type: boolean
+                      family:
+                        description: "The IP family: 4 or 6. Absent: both."
+                        type: integer
+                      pools:
+                        description: "The pools whose addresses it concerns. Absent: all."
+                        type: array
+                        items:
+                          type: string
+                      interface:
+                        description: The interface on which packets of clients arrive.
+                        type: string
+                      via:
+                        description: The interface through which the answers leave.
+                        type: string
+                      subnet:
+                        description: The LAN that the node routes elsewhere.
+                        type: string
+                    required:
+                      - reason
+                hasProxy:
+                  description: kube-proxy, or a replacement, has answered on port 10256 of the node.
+                  type: boolean
+                macs:
+                  description: The hardware addresses of `interfaces`.
+                  type: array
+                  items:
+                    type: string
                 subnets:
                   description: The subnets of the node's interfaces, at most 100.
                   type: array

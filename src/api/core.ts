@@ -81,6 +81,12 @@ const serviceSpec = z.object({
     .transform((all) => all.slice(0, 16))
     .optional()
     .catch(undefined),
+  /** For `explain --probe`. */
+  loadBalancerSourceRanges: z
+    .array(z.string().transform(shortText))
+    .max(1_000)
+    .optional()
+    .catch(undefined),
   selector: z.record(z.string(), z.string()).default({}),
   ports: z
     .array(
@@ -89,9 +95,12 @@ const serviceSpec = z.object({
         port: z.int().min(1).max(65535),
         /** For `explain --probe`. */
         nodePort: z.int().optional().catch(undefined),
-        /** These two are for the warning about a name that no Pod has. */
+        /** These two are for `explain`, and for the warning about a name that no Pod has. */
         name: z.string().transform(shortText).optional().catch(undefined),
-        targetPort: z.string().regex(/\D/).transform(shortText).optional().catch(undefined),
+        targetPort: z
+          .union([z.int(), z.string().regex(/\D/).transform(shortText)])
+          .optional()
+          .catch(undefined),
       }),
     )
     .default([]),

@@ -43,6 +43,22 @@ export const ReportedConflict = z.strictObject({
 })
 export type ReportedConflict = z.output<typeof ReportedConflict>
 
+const DeliveryFault = z.strictObject({
+  // No enum, for the same reason.
+  reason: text(
+    '`NoForwarding`, `ReversePathFilter`, `NoWayBack`, `OtherWayBack`, `LanElsewhere`, `ProxyUnhealthy` or `ProxyStopped`.',
+  ),
+  isProven: flag(
+    'It is a warning. Otherwise the setting may be meant, and only `explain --probe` names it when connections fail.',
+  ),
+  family: z.int().optional().meta({ description: 'The IP family: 4 or 6. Absent: both.' }),
+  pools: texts('The pools whose addresses it concerns. Absent: all.').optional(),
+  interface: text('The interface on which packets of clients arrive.').optional(),
+  via: text('The interface through which the answers leave.').optional(),
+  subnet: text('The LAN that the node routes elsewhere.').optional(),
+})
+export type DeliveryFault = z.output<typeof DeliveryFault>
+
 /** MetalLB, and Ferrule before 0.4.0, write none of these fields. */
 const stateFacts = {
   errors: z
@@ -97,6 +113,23 @@ const stateFacts = {
       description:
         'Other nodes whose speakers have lost the API server, so that their statuses are old. At most three speakers report them.',
     }),
+  unheard: z
+    .array(
+      z.strictObject({
+        node: text('Its name.'),
+        since: text('When this speaker ceased to hear it.'),
+      }),
+    )
+    .optional()
+    .meta({
+      description:
+        'Other nodes whose speakers have left the gossip, at most 1,000. At most three speakers report them.',
+    }),
+  delivery: z.array(DeliveryFault).optional().meta({
+    description: 'What may keep this node from delivering the packets of Services.',
+  }),
+  hasProxy: flag('kube-proxy, or a replacement, has answered on port 10256 of the node.'),
+  macs: texts('The hardware addresses of `interfaces`.').optional(),
   subnets: texts("The subnets of the node's interfaces, at most 100.").optional(),
   interfaces: texts(
     'The interfaces that can answer on layer 2. Only with an L2Advertisement, and absent if there are more than 32.',

@@ -24,6 +24,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Record<string, CommandEntry
   'Find out what happens': {
     status: entry('show the state of this node, or of all', () => import('./status.ts')),
     explain: entry('follow one Service from its pool to the routers', () => import('./explain.ts')),
+    events: entry('show what has happened, and why', () => import('./events.ts')),
     ui: entry('open the page of the cluster in a browser', () => import('./ui.ts')),
     'must-gather': entry(
       'collect everything that helps to find a fault',
@@ -73,6 +74,7 @@ export const COMMANDS: ReadonlyMap<string, CommandEntry> = new Map(
 export const FIRST_EXAMPLES: HelpExamples = {
   'status --all': 'Show all nodes, pools and Services, failures first',
   'explain web -n shop': 'Find out who announces a Service, or why no node does',
+  'events --since 12h': 'Show what happened last night',
   'check -f pools.yaml': 'Find the mistakes in a file before you apply it',
 }
 

@@ -1,5 +1,6 @@
 // `ferrule controller`: gives addresses to Services, and reports problems of the configuration.
 
+import type { ClusterWatch } from '../controller/cluster-watch.ts'
 import { Controller } from '../controller/controller.ts'
 import { ledBy } from '../controller/led-by.ts'
 import { WebhookRunner } from '../controller/webhook-runner.ts'
@@ -27,6 +28,10 @@ const FLAGS = {
   ...gossipKeyFlags,
   serviceConditions: booleanFlag(
     'Write the conditions ferrule.dev/AddressAssigned and ferrule.dev/Announced to each Service, and show all nodes on the status page of the leader. Needs a cluster. Without this flag the controller removes both.',
+  ),
+  history: booleanFlag(
+    'Record addresses, moves, sessions and outages for "ferrule events", and send a Warning event to a Service that loses its last route or answer. Only in a cluster, and with the permission for the ConfigMap ferrule-history.',
+    true,
   ),
   objectsSecret: textFlag(
     'Secret in which the Helm chart stores the objects of its values. The leading controller applies each new content once, as "ferrule apply" does.',
@@ -67,6 +72,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   // With `--once` no later pass would move the address.
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
   await using watch = await openClusterWatch(flags, opened, log)
+  await using history = leads ? await openHistory(flags, { opened, watch, log }) : undefined
   const conditions = client && (flags.serviceConditions ? 'write' : 'remove')
   const controller = ledBy(
     leadership,
@@ -78,7 +84,8 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
       leadership,
       gracePeriodMs,
       conditions,
-      cluster: watch,
+      cluster: flags.serviceConditions ? watch : undefined,
+      history,
     }),
   )
   const components = leads ? [controller] : []
@@ -117,13 +124,23 @@ function delayed(signal: AbortSignal, ms: number): AbortSignal {
 }
 
 async function openClusterWatch(
-  { namespace, serviceConditions, once }: FlagValues<typeof FLAGS>,
+  { namespace, serviceConditions, history, once }: FlagValues<typeof FLAGS>,
   { client }: OpenedSource,
   log: Log,
 ) {
-  if (!client || !serviceConditions || once) return undefined
+  if (!client || !(serviceConditions || history) || once) return undefined
   const { ClusterWatch } = await import('../controller/cluster-watch.ts')
-  return new ClusterWatch({ client, namespace, log })
+  return new ClusterWatch({ client, namespace, log, isForConditions: serviceConditions })
+}
+
+async function openHistory(
+  { namespace, deployment, history }: FlagValues<typeof FLAGS>,
+  { opened, watch, log }: { opened: OpenedSource; watch: ClusterWatch | undefined; log: Log },
+) {
+  const { client, leadership, record } = opened
+  if (!client || !watch || !history) return undefined
+  const { HistoryRecorder } = await import('../controller/history-recorder.ts')
+  return new HistoryRecorder({ client, namespace, deployment, leadership, watch, record, log })
 }
 
 async function openValuesLoop(

@@ -7,20 +7,39 @@ import { type ObjectReader, openReader } from '../inspect/object-reader.ts'
 import { filenameFlag, OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { observeService } from '../inspect/observe-service.ts'
 import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '../inspect/output.ts'
-import { type ProbeResult, printProbe, probeService } from '../inspect/probe.ts'
+import { hasFailed, type ProbeResult, printProbe } from '../inspect/probe/printed-probe.ts'
+import { probeService } from '../inspect/probe/probe.ts'
 import { findServices, parseServiceName, type ServiceQuestion } from '../inspect/service-choice.ts'
 import { isKubectlPlugin } from '../program/called-as.ts'
 import { planFlags } from '../program/component-flags.ts'
-import { booleanFlag, type FlagValues, parseFlags, textFlag, UsageError } from '../program/flags.ts'
+import {
+  booleanFlag,
+  type Flag,
+  type FlagValues,
+  parseFlags,
+  textFlag,
+  UsageError,
+} from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { print } from '../program/print.ts'
 import { printPlan } from '../render/print.ts'
 
+const httpPath: Flag<string> = {
+  ...textFlag(
+    'Like --probe, and also send small and large HTTP requests for this path, with TLS on the ports 443 and 8443. Finds a wrong MTU, and a program that hangs.',
+    '',
+    { value: 'PATH' },
+  ),
+  parse: (value) =>
+    /^\/[!-~]{0,999}$/.test(value) ? { value } : { rejection: 'is not a path such as /index.html' },
+}
+
 const flags = {
   serviceNamespace: { ...textFlag('Namespace of the Service.', '', { value: 'NAME' }), short: 'n' },
   probe: booleanFlag(
-    'Open TCP connections from this machine to the addresses and node ports of the Service, and say where the path ends: before the node, in its proxy, or at the Pod. Exits with 1 unless every path works.',
+    'Open 4 to 20 empty TCP connections from this machine to each address and port of the Service. If some fail, compare with its node ports, say where the path ends, and exit with 1.',
   ),
+  probeHttp: httpPath,
   // Not from the environment: in a speaker's Pod, too, the question is about all nodes.
   nodeName: textFlag('Show this node only.', '', { alias: 'node', value: 'NAME' }),
   ...outputFlags({
@@ -53,10 +72,11 @@ export const help: CommandHelp = {
 }
 
 const EVERY_MS = 2_000
+const PROBE_EVERY_MS = 10_000
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
-  return await explain(given, rest, signal)
+  return await explain({ ...given, probe: given.probe || given.probeHttp !== '' }, rest, signal)
 }
 
 async function explain(given: Given, rest: string[], signal: AbortSignal): Promise<number> {
@@ -71,13 +91,13 @@ async function explain(given: Given, rest: string[], signal: AbortSignal): Promi
   let last: string | undefined
   let exitCode = 0
   for await (const answers of given.watch
-    ? repeatedly(ask, { everyMs: EVERY_MS, signal })
+    ? repeatedly(ask, { everyMs: given.probe ? PROBE_EVERY_MS : EVERY_MS, signal })
     : [await ask()]) {
     const texts = answers.map((some) =>
       isData(format) ? printJson(some) : printText(some, format),
     )
     const text = texts.join('\n\n')
-    exitCode = answers.some(({ probe }) => probe && !hasWorked(probe)) ? 1 : 0
+    exitCode = answers.some(({ probe, verdicts }) => probe && hasFailed(probe, verdicts)) ? 1 : 0
     if (text === last) continue
     if (isData(format)) for (const json of texts) printAs(format, json)
     else
@@ -119,9 +139,6 @@ interface ServiceAnswer extends ExplainedService {
   readonly probe?: ProbeResult
 }
 
-const hasWorked = ({ paths }: ProbeResult): boolean =>
-  paths.length > 0 && paths.every(({ end }) => end === 'nowhere')
-
 /** One for each Service. */
 async function answer(
   reader: ObjectReader,
@@ -137,10 +154,15 @@ async function answer(
     services.map(async (service) => {
       const explained = await observeService(reader, read, { service, node, flags: given })
       if (!given.probe) return explained
-      return {
-        ...explained,
-        probe: await probeService(service, explained.verdicts, read.world, signal),
-      }
+      const { verdicts } = explained
+      const probe = await probeService({
+        service,
+        verdicts,
+        read,
+        httpPath: given.probeHttp,
+        signal,
+      })
+      return { ...explained, probe }
     }),
   )
 }
@@ -167,6 +189,7 @@ function printJson({ explanation, context, probe }: ServiceAnswer): string {
   return printPlan({
     ...explanation,
     ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list?.length)),
+    history: context.history,
     probe,
   })
 }

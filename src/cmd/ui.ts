@@ -52,9 +52,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   let read: WorldRead | undefined
   const look = async (): Promise<ProcessStatus> => {
     try {
-      const view = await observeCluster(reader, given)
+      const [view, history] = await Promise.all([observeCluster(reader, given), reader.history?.()])
       read = view.read
-      return statusOf(view)
+      return { ...statusOf(view), history }
     } catch (error) {
       // Only a failure of the first attempt ends the command.
       if (!status) throw error

@@ -1,7 +1,8 @@
-// Follows what the speakers report, for the conditions of Services and the page of the leader. Runs beside the passes: a
-// missing permission or thousands of statuses must not delay an address.
+// Follows what the speakers report, for the history, the conditions of Services and the page of the leader. Runs beside the
+// passes: a missing permission or thousands of statuses must not delay an address.
 import { type EndpointSlice, endpointSliceSchema } from '../api/core.ts'
 import { DESCRIPTORS } from '../api/kinds.ts'
+import { hasSameItems } from '../config/incremental/sorted-lists.ts'
 import { serviceKeyOfSlice, type World } from '../config/world.ts'
 import type { Client } from '../kube/client/client.ts'
 import {
@@ -17,11 +18,8 @@ import { type SpeakerPod, speakerIn, speakerPodsIn } from '../kube/cluster/speak
 import { watchCollection } from '../kube/watch/collection.ts'
 import type { Log } from '../program/log.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
-import {
-  type ClusterFindings,
-  type ClusterObjects,
-  examineCluster,
-} from '../report/cluster-status.ts'
+import { type ClusterFindings, examineCluster } from '../report/cluster-status.ts'
+import type { ExaminedCluster } from '../report/history/observations.ts'
 import type { StateReport } from '../report/reported-states.ts'
 import type { ServiceVerdicts } from '../report/service-conditions.ts'
 import type { SessionReport } from '../report/session-states.ts'
@@ -30,6 +28,8 @@ export interface ClusterWatchOptions {
   readonly client: Client
   readonly namespace: string
   readonly log: Log
+  /** Conditions need every ServiceBGPStatus, and at once. For the history, the sessions are evidence enough. */
+  readonly isForConditions: boolean
 }
 
 interface Kept {
@@ -44,7 +44,7 @@ type Collections = { [Name in keyof Kept]?: ReadonlyMap<string, Kept[Name]> }
 
 /** Each examination looks at all Services, so the pause after it is so many times as long. */
 const PAUSE_FACTOR = 10
-const PAUSE_MIN_MS = 50
+const PAUSE_MIN_MS = { conditions: 50, history: 500 }
 
 export class ClusterWatch implements AsyncDisposable {
   readonly #options: ClusterWatchOptions
@@ -54,8 +54,11 @@ export class ClusterWatch implements AsyncDisposable {
   #objects: { readonly world: World; readonly plan: ControllerPlan } | undefined
   #timer: NodeJS.Timeout | undefined
   #nextAt = 0
-  #listener: () => void = () => {}
-  #status: ClusterFindings | undefined
+  readonly #listeners: (() => void)[] = []
+  #examined: ExaminedCluster | undefined
+  /** False while only EndpointSlices have changed. Most are of other Services. */
+  #hasNews = true
+  #ownSlices: readonly EndpointSlice[] = []
   #verdicts: ServiceVerdicts | undefined
 
   constructor(options: ClusterWatchOptions) {
@@ -64,7 +67,11 @@ export class ClusterWatch implements AsyncDisposable {
 
   /** Undefined until all reports are read, like `verdicts`. */
   get status(): ClusterFindings | undefined {
-    return this.#status
+    return this.#examined?.findings
+  }
+
+  get examined(): ExaminedCluster | undefined {
+    return this.#examined
   }
 
   get verdicts(): ServiceVerdicts | undefined {
@@ -72,11 +79,11 @@ export class ClusterWatch implements AsyncDisposable {
   }
 
   onChange(listener: () => void): void {
-    this.#listener = listener
+    this.#listeners.push(listener)
   }
 
   /** The first call starts the watches, so a controller that never leads has none. */
-  follow(world: World, plan: ControllerPlan): void {
+  follow(world: World, plan: ControllerPlan, { isNew = false } = {}): void {
     const before = this.#objects?.world
     this.#objects = { world, plan }
     if (!before) this.#start()
@@ -84,7 +91,9 @@ export class ClusterWatch implements AsyncDisposable {
       before?.services === world.services &&
       before.config === world.config &&
       before.nodes === world.nodes
-    if (!isSame) this.#examineSoon()
+    if (isSame && !isNew) return
+    this.#hasNews = true
+    this.#examineSoon()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -94,7 +103,7 @@ export class ClusterWatch implements AsyncDisposable {
   }
 
   #start(): void {
-    const { namespace } = this.#options
+    const { namespace, isForConditions } = this.#options
     const statuses = (kind: StatusKind) => ({ path: pathOf(RESOURCES[kind], { namespace }) })
     const statusOf = <Report>({
       metadata: { name },
@@ -105,7 +114,6 @@ export class ClusterWatch implements AsyncDisposable {
       this.#watch('sessions', statuses('BGPSessionState'), statusOf),
       this.#watch('states', statuses('ConfigurationState'), statusOf),
       this.#watch('owners', statuses('ServiceL2Status'), serviceClaimIn),
-      this.#watch('routes', statuses('ServiceBGPStatus'), serviceClaimIn),
       this.#watch('speakers', speakerPodsIn(namespace), speakerIn),
       this.#watch(
         'slices',
@@ -113,6 +121,8 @@ export class ClusterWatch implements AsyncDisposable {
         (slice) => endpointSliceSchema.safeParse({ ...slice, apiVersion, kind, ownNode: '' }).data,
       ),
     ]
+    if (isForConditions)
+      this.#watches.push(this.#watch('routes', statuses('ServiceBGPStatus'), serviceClaimIn))
   }
 
   #watch<Name extends keyof Kept>(
@@ -123,12 +133,13 @@ export class ClusterWatch implements AsyncDisposable {
     const { client, log } = this.#options
     const set = (kept: ReadonlyMap<string, Kept[Name]> | undefined) => {
       Object.assign(this.#collections, { [name]: kept })
+      this.#hasNews ||= name !== 'slices' || !kept || !this.#examined
       this.#examineSoon()
     }
     const onRejected = (error: Error) => {
       log.warn(
         { op: 'conditions', error },
-        'cannot read the reports; the condition Announced stays as it is',
+        'cannot read the reports; the history has a gap, and the condition Announced stays as it is',
       )
       set(undefined)
     }
@@ -148,35 +159,42 @@ export class ClusterWatch implements AsyncDisposable {
       () => {
         const before = performance.now()
         this.#timer = undefined
-        this.#examine()
+        if (this.#examine()) for (const listener of this.#listeners) listener()
+        const leastMs = PAUSE_MIN_MS[this.#options.isForConditions ? 'conditions' : 'history']
         this.#nextAt =
-          performance.now() + Math.max(PAUSE_MIN_MS, (performance.now() - before) * PAUSE_FACTOR)
-        this.#listener()
+          performance.now() + Math.max(leastMs, (performance.now() - before) * PAUSE_FACTOR)
       },
       Math.max(0, this.#nextAt - performance.now()),
     ).unref()
   }
 
-  #examine(): void {
+  /** Returns false if nothing has changed. */
+  #examine(): boolean {
     const { sessions, states, speakers, owners, routes, slices } = this.#collections
-    this.#status = undefined
-    this.#verdicts = undefined
-    if (!sessions || !states || !speakers || !owners || !routes || !slices) return
     const { world, plan } = this.#objects!
-    const objects: ClusterObjects = {
-      world: { ...world, slices: Map.groupBy(slices.values(), serviceKeyOfSlice) },
-      plan,
-    }
-    this.#status = examineCluster({
+    const isOwn = (slice: EndpointSlice) =>
+      world.services.get(serviceKeyOfSlice(slice))?.spec.type === 'LoadBalancer'
+    const ownSlices = slices?.values().filter(isOwn).toArray() ?? []
+    if (!this.#hasNews && hasSameItems(ownSlices, this.#ownSlices)) return false
+    this.#hasNews = false
+    this.#ownSlices = ownSlices
+    this.#examined = undefined
+    this.#verdicts = undefined
+    if (!sessions || !states || !speakers || !owners || !slices) return true
+    if (this.#options.isForConditions && !routes) return true
+    const observation = {
       at: Date.now(),
       isLive: true,
       sessions: [...sessions.values()],
       states: [...states.values()],
       speakers: [...speakers.values()],
       owners: [...owners.values()],
-      routes: routes.values(),
-      objects,
-    })
-    this.#verdicts = { services: world.services, byService: this.#status.verdicts }
+      routes: routes?.values(),
+      objects: { world: { ...world, slices: Map.groupBy(ownSlices, serviceKeyOfSlice) }, plan },
+    }
+    const findings = examineCluster(observation)
+    this.#examined = { observation, findings }
+    this.#verdicts = { services: world.services, byService: findings.verdicts }
+    return true
   }
 }

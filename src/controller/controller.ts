@@ -47,6 +47,7 @@ export interface ControllerEdges {
   /** `write` with `--service-conditions`. Undefined for a folder, whose Services have no conditions. */
   readonly conditions?: 'write' | 'remove' | undefined
   readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
+  readonly history?: Pick<ClusterWatch, 'follow'> | undefined
 }
 
 /** A timer cannot wait for more than 24 days, and does not follow the clock of the day. */
@@ -145,6 +146,7 @@ export class Controller implements ProcessComponent {
     this.#plan = plan
     this.#previous = plan
     metrics.recordController(plan)
+    this.#edges.history?.follow(world, plan)
     this.#recordEvents(world, previous, plan)
     this.#recordRejections(world)
     this.#warn(world)

@@ -125,7 +125,7 @@ export class MemberlistSecret implements AsyncDisposable {
     if (this.#corrections.waitMs(name, '', now) > 0) {
       throw new Error(`another program keeps deleting it; the API server's audit log names it`)
     }
-    const owner = deployment === '' ? undefined : await this.#owner()
+    const owner = deployment === '' ? undefined : await readDeploymentOwner(this.#options)
     const known = this.#known
     const keys = known ?? new Secret(JSON.stringify({ [KEY_FILES.current]: newGossipKey() }))
     const data = JSON.parse(keys.reveal())
@@ -142,18 +142,20 @@ export class MemberlistSecret implements AsyncDisposable {
       if (!isStatus(error, 409)) throw error
     }
   }
+}
 
-  /**
-   * Throws when the Deployment is missing: `--deployment` is wrong, or Ferrule is being removed. Nothing
-   * would delete a Secret that is created then.
-   */
-  async #owner(): Promise<object> {
-    const { client, namespace, deployment: name } = this.#options
-    const path = pathOf(DEPLOYMENTS, { namespace, name })
-    const { metadata } = await client.request<DeploymentObject>({ path })
-    if (metadata.deletionTimestamp) throw new Error(`Deployment ${name} is being deleted`)
-    return { apiVersion: DEPLOYMENTS.apiVersion, kind: 'Deployment', name, uid: metadata.uid }
-  }
+/**
+ * Throws when the Deployment is missing: `--deployment` is wrong, or Ferrule is being removed. Nothing
+ * would delete an object that is created then.
+ */
+export async function readDeploymentOwner(
+  place: Pick<MemberlistSecretOptions, 'client' | 'namespace' | 'deployment'>,
+): Promise<object> {
+  const { client, namespace, deployment: name } = place
+  const path = pathOf(DEPLOYMENTS, { namespace, name })
+  const { metadata } = await client.request<DeploymentObject>({ path })
+  if (metadata.deletionTimestamp) throw new Error(`Deployment ${name} is being deleted`)
+  return { apiVersion: DEPLOYMENTS.apiVersion, kind: 'Deployment', name, uid: metadata.uid }
 }
 
 const keysIn = (data: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>

@@ -1,7 +1,7 @@
 // Pure. Prints the output of `ferrule status --cluster` as lines for a terminal, faults first.
 
 import type { ServiceDecision } from '../ipam/decision.ts'
-import { someNames } from '../program/words.ts'
+import { printAge, someNames } from '../program/words.ts'
 import type { ClusterNode } from '../report/cluster-node.ts'
 import type { ClusterFindings, ClusterStatusReport } from '../report/cluster-status.ts'
 import { conditionLines, isFaulty } from '../report/node-conditions.ts'
@@ -9,7 +9,7 @@ import type { AddressVerdict } from '../report/verdict/findings.ts'
 import { servedDecisions } from '../status/controller-report.ts'
 import type { PoolRow } from '../status/status-report.ts'
 import { placeText } from './node-status.ts'
-import { noteLines, section, since, toned, verdictLines } from './status-layout.ts'
+import { noteLines, section, toned, verdictLines } from './status-layout.ts'
 import { fitLine, fitTable, type TableCell, type TerminalLine } from './terminal.ts'
 
 /** An entry of `allServices` in `ferrule status --all --json`. The status of one node has counts in `services`. */
@@ -87,7 +87,7 @@ function sessionLines({ at, sessions, down }: ClusterStatusReport, width: number
     node,
     placeText(place),
     { text: state, tone: 'bad' },
-    downSince === undefined ? '' : since(at - downSince),
+    downSince === undefined ? '' : printAge(at - downSince),
     cause.text,
   ])
   const title = `Sessions: ${sessions - down.length} of ${sessions} up`

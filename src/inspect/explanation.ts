@@ -20,6 +20,7 @@ import type {
   RouteExplanation,
   TakenAddress,
 } from '../report/explain.ts'
+import { historyLines, type ServiceHistory } from '../report/history/entries.ts'
 import { conditionLines, type ReportedCondition } from '../report/node-conditions.ts'
 import { printRemark } from '../report/remarks/set-up.ts'
 import { type SessionDown, sessionDownLines } from '../report/sessions-down.ts'
@@ -58,6 +59,7 @@ export interface ExplanationContext {
   readonly isRunning?: boolean
   /** Why Ferrule does not serve the Service. */
   readonly whyNotServed?: string | undefined
+  readonly history?: ServiceHistory | undefined
   /** Each node gets a paragraph of its own. */
   readonly isWide?: boolean
   /** The result of `--probe` follows. */
@@ -86,6 +88,7 @@ export function printExplanation(
     hasSlices = true,
     isRunning = false,
     whyNotServed,
+    history,
     isWide = false,
     isProbed = false,
     spec,
@@ -164,6 +167,8 @@ export function printExplanation(
     ?.routes.find(({ state, peers }) => !state && peers.length > 0)
   if (isRunning && sent && sessionsDown.length + flawedSessions.length === 0)
     lines.push('', ...hanging(mayBeFiltered(sent.prefix, isProbed), 0))
+  else if (isRunning && !isProbed && verdicts.some(({ layer2 }) => layer2.length > 0))
+    lines.push('', 'If clients get no answer, run this command on a client, and add --probe.')
   for (const doubt of doubts) lines.push('', ...hanging(`In doubt: ${doubt}`, 0))
   if (frrRejections.length > 0) {
     lines.push(
@@ -183,6 +188,8 @@ export function printExplanation(
   if (problems.length === 0 && mayFollowDeletion({ nodes, layer2 })) {
     lines.push('', ...hanging(AFTER_DELETION, 0))
   }
+  const [title, ...changes] = history ? historyLines(history) : []
+  if (title) lines.push('', title, ...changes.flatMap(item))
   return lines.join('\n')
 }
 

@@ -6,13 +6,14 @@ import { attempt } from '../../test/support/frr/attempt.ts'
 import { machine } from '../../test/support/machine.ts'
 import { worldOfFiles } from '../../test/support/world-of-files.ts'
 import { type BgpSession, placeKey } from '../frr/sessions/sessions.ts'
+import { printAge } from '../program/words.ts'
 import { planController, withAddressesGiven } from '../reconciler/controller/plan.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 import { printPlan } from '../render/print.ts'
 import { isNode, type NodeObservation, nodeStatus } from './node-status.ts'
 import { readServedPlan } from './served-plan.ts'
-import { layoutStatus, since } from './status-layout.ts'
+import { layoutStatus } from './status-layout.ts'
 import { paint } from './terminal.ts'
 
 const CASES = join(import.meta.dirname, '../../test/cases')
@@ -418,7 +419,7 @@ for (const [ms, expected] of [
   [3_600_000, '1h0m'],
   [90_061_000, '1d1h'],
 ] as const) {
-  test(`${ms} ms ago`, () => assert.equal(since(ms), expected))
+  test(`${ms} ms ago`, () => assert.equal(printAge(ms), expected))
 }
 
 test('a Service that no node announces is never well, and wrong unless it may be meant', () => {

@@ -25,6 +25,7 @@ import {
   explainReason,
 } from '../reconciler/speaker/announce-reasons.ts'
 import { bySlot } from '../reconciler/speaker/announcements.ts'
+import { CANNOT_DELIVER } from '../report/delivery-faults.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { mergeRemarks } from '../report/remarks/set-up.ts'
 import { isListening, isMissing } from '../report/speaker-contacts.ts'
@@ -192,7 +193,7 @@ export function nodeStatus(observation: NodeObservation): NodeStatusReport {
 }
 
 const isRemark = ({ code }: Problem): boolean =>
-  code === WAITING_CLUSTER_CODE || code === NO_API_SERVER_CODE
+  code === CANNOT_DELIVER || code === WAITING_CLUSTER_CODE || code === NO_API_SERVER_CODE
 
 /** Each cause once. A session that is down is one problem, however many Services need it. */
 function serviceProblems(

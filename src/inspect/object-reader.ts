@@ -2,6 +2,7 @@
 // open, so that `--watch` can ask again.
 
 import { existsSync } from 'node:fs'
+import type { History } from '../api/history.ts'
 import { GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
 import { isIgnored } from '../config/objects.ts'
@@ -60,6 +61,8 @@ export interface ObjectReader extends Disposable {
   reports<Report>(kind: ReportKind, filter?: ReportFilter): Promise<Report[] | undefined>
   /** Undefined without a cluster, and without the permission. */
   controllers(): Promise<SpeakerPod[] | undefined>
+  /** Absent without a cluster. Undefined without a record, and without the permission. */
+  history?(): Promise<History | undefined>
 }
 
 export async function openReader(
@@ -147,6 +150,7 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
   const { listOnce, readFailure } = await import('./list-once.ts')
   const { placeholdersFor, problemOf } = await import('./unread.ts')
   const { listReports } = await import('../kube/cluster/layer2-holders.ts')
+  const { readHistory } = await import('../kube/cluster/history-store.ts')
   const { listSpeakers } = await import('../kube/cluster/speaker-pods.ts')
   const { warnOfUnreadNamespaces } = await import('./unread-namespaces.ts')
   const { workloadsOfCluster } = await import('./move/find-workloads.ts')
@@ -190,6 +194,10 @@ async function clusterReader(flags: ObjectsFlags, signal: AbortSignal): Promise<
     reports: (kind, filter) =>
       listReports({ ...place, kind, ...(filter ? { labelSelector: selectorOf(filter) } : {}) }),
     controllers: () => listSpeakers({ ...place, component: 'controller' }),
+    async history() {
+      const stored = await readHistory(place)
+      return typeof stored === 'string' ? undefined : stored
+    },
     [Symbol.dispose]: () => client[Symbol.dispose](),
   }
 }

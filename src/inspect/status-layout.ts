@@ -1,7 +1,8 @@
 // Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
 // terminal cuts the end.
+
 import { wrapText } from '../program/help.ts'
-import { someNames } from '../program/words.ts'
+import { printAge, someNames } from '../program/words.ts'
 import type { ClusterStatusReport } from '../report/cluster-status.ts'
 import { isFaulty } from '../report/node-conditions.ts'
 import { countRemarks, printRemark } from '../report/remarks/set-up.ts'
@@ -130,7 +131,7 @@ function sessionRow(session: NodeSession, at: number): TableCell[] {
     name,
     placeText(session),
     { text: state, tone: isUp ? 'good' : 'bad' },
-    upAt === undefined ? '' : since(at - upAt),
+    upAt === undefined ? '' : printAge(at - upAt),
     isBehind ? { text: prefixes, tone: 'bad' } : prefixes,
     bfd ? { text: bfd.status, tone: bfd.status === 'up' ? 'good' : 'bad' } : '',
     holdText(session),
@@ -167,20 +168,6 @@ function pendingLines({ sessions }: NodeStatusReport, width: number): TerminalLi
 }
 
 const sum = (sent: NodeSession['sent']): number => sent[4] + sent[6]
-
-/** Prints an age like kubectl: the two largest units. */
-export function since(ms: number): string {
-  const seconds = Math.max(0, Math.floor(ms / 1000))
-  const parts = [
-    [Math.floor(seconds / 86_400), 'd'],
-    [Math.floor(seconds / 3600) % 24, 'h'],
-    [Math.floor(seconds / 60) % 60, 'm'],
-    [seconds % 60, 's'],
-  ] as const
-  const first = parts.findIndex(([count]) => count > 0)
-  const shown = first < 0 ? parts.slice(-1) : parts.slice(first, first + 2)
-  return shown.map(([count, unit]) => `${count}${unit}`).join('')
-}
 
 function bfdLines({ bfd }: NodeStatusReport, width: number): TerminalLine[] {
   if (bfd.length === 0) return []
@@ -261,7 +248,7 @@ function speakerLines({ speakers, at }: NodeStatusReport, width: number): Termin
   const columns = [{ title: 'NOT HEARD' }, { title: 'ADDRESS' }, { title: 'SINCE' }]
   return section(
     `Speakers: ${heard} of ${total} heard from here`,
-    missing.map(({ node = '', address, since: from }) => [node, address, since(at - from)]),
+    missing.map(({ node = '', address, since: from }) => [node, address, printAge(at - from)]),
     (kept) => fitTable(columns, kept, width),
   )
 }

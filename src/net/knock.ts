@@ -25,7 +25,7 @@ export interface KnockTarget {
 }
 
 /** Linux gives up on ARP after three seconds. */
-const SILENT_MS = 4_000
+export const SILENT_MS = 4_000
 /** A router that does not want the connection closes it at once. */
 const OPEN_MS = 500
 
@@ -37,6 +37,8 @@ const ANSWERS: Readonly<Record<string, KnockAnswer>> = {
   EACCES: 'rejected',
   EPERM: 'rejected',
 }
+
+export const answerOfError = (code: string): KnockAnswer => ANSWERS[code] ?? 'failed'
 
 export async function knock(target: KnockTarget): Promise<KnockAnswer> {
   const answer = await connectTo(target)
@@ -58,6 +60,6 @@ function connectTo({ localAddress, ...target }: KnockTarget): Promise<KnockAnswe
     socket.once('connect', () => socket.setTimeout(OPEN_MS))
     socket.once('data', () => resolve('open'))
     socket.once('end', () => resolve('closed'))
-    socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => resolve(ANSWERS[code] ?? 'failed'))
+    socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => resolve(answerOfError(code)))
   }).finally(() => socket.destroy())
 }

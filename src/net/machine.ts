@@ -1,6 +1,6 @@
 // Pure. The addresses and VRFs of a machine's interfaces. interfaces.ts reads them.
-import type { Address } from './address.ts'
-import { contains, parseCidr } from './prefix.ts'
+import { type Address, widthOf } from './address.ts'
+import { contains, type Prefix, parseCidr } from './prefix.ts'
 
 /** FRR's name for the main routing table. */
 export const DEFAULT_VRF = 'default'
@@ -50,3 +50,13 @@ export const isOnLink = (address: Address, { interfaces }: Machine): boolean =>
       return network !== undefined && contains(network, address)
     }),
   )
+
+/** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
+export function ownSubnets(interfaces: Machine['interfaces']): readonly Prefix[] {
+  const found = new Map<string, Prefix>()
+  for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
+    const subnet = internal || !cidr ? undefined : parseCidr(cidr)
+    if (subnet && subnet.length < widthOf(subnet.family)) found.set(subnet.text, subnet)
+  }
+  return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1))
+}

@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import type { AnswerRoute, HttpAnswer } from '../http/routes.ts'
 import type { Client } from '../kube/client/client.ts'
 import { LEADER_PATH } from '../kube/lease/leader-watch.ts'
-import { type Lease, openLease } from '../kube/lease/lease.ts'
+import { type Lease, openLease, type TermLeases } from '../kube/lease/lease.ts'
 import type { Fence } from '../kube/write/write.ts'
 import type { sharedFlags } from '../program/component-flags.ts'
 import type { FlagValues } from '../program/flags.ts'
@@ -15,6 +15,7 @@ export interface Leadership extends Fence {
   readonly isLeading: boolean
   /** The page at which a stand-by controller asks this one. */
   readonly routes?: readonly (readonly [string, AnswerRoute])[]
+  readonly leases?: TermLeases
   /** Calls back when `isLeading` changes. */
   onChange(listener: () => void): void
 }
@@ -72,6 +73,10 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
 
   get isLeading(): boolean {
     return this.lease.isLeading && !this.#term.aborted
+  }
+
+  get leases(): TermLeases {
+    return this.lease.leases
   }
 
   leftMs(): number {

@@ -22,3 +22,17 @@ const withCommas = (digits: string): string =>
 
 /** A time as Kubernetes writes it: RFC 3339 in whole seconds. */
 export const printTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
+
+/** Prints an age like kubectl: the two largest units. */
+export function printAge(ms: number): string {
+  const seconds = Math.max(0, Math.floor(ms / 1000))
+  const parts = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'm'],
+    [seconds % 60, 's'],
+  ] as const
+  const first = parts.findIndex(([count]) => count > 0)
+  const shown = first < 0 ? parts.slice(-1) : parts.slice(first, first + 2)
+  return shown.map(([count, unit]) => `${count}${unit}`).join('')
+}

@@ -12,6 +12,7 @@ import { countedNoun, printCause, someNames } from '../program/words.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
 import { whyNodeExcluded } from '../reconciler/speaker/announce.ts'
 import type { ClusterNode } from './cluster-node.ts'
+import { CANNOT_DELIVER } from './delivery-faults.ts'
 import {
   conditionLines,
   isFaulty,
@@ -145,7 +146,7 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
   // A warning that does not know its Services may be the cause of any that is not announced.
   const telling = remarks.filter(({ services, severity, code }) =>
     services
-      ? services.length > 0
+      ? services.length > 0 || code === CANNOT_DELIVER
       : unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED,
   )
   const outdated = withoutApiServerIn(evidence)

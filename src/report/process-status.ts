@@ -1,5 +1,6 @@
 // Pure. The state of a process at one moment, as its components know it. The status page and the list of last
 // changes are computed from it.
+import type { History } from '../api/history.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { World } from '../config/world.ts'
 import type { LateSetting } from '../frr/diff/resets.ts'
@@ -82,6 +83,8 @@ export interface ProcessStatus {
   readonly controller?: ControllerStatus | undefined
   /** Of the leader, or of `ferrule ui`. */
   readonly cluster?: ClusterFindings | undefined
+  /** Of `ferrule ui`. */
+  readonly history?: History | undefined
   /** Why the process is not ready yet. */
   readonly unready?: string | undefined
   /** Why the last pass failed, completely or in part. */

@@ -1,6 +1,9 @@
 // Pure. The speakers that this one hears, and those that it should hear. In a split ring each part takes the other one for
 // dead, and looks healthy to itself. Only the addresses of all speakers show the split.
 
+import { printTime } from '../program/words.ts'
+import { isReporter, NAMES_MAX } from './without-api-server.ts'
+
 export interface SpeakerContact {
   readonly address: string
   /** The node; absent if this speaker has never heard it. */
@@ -45,4 +48,17 @@ export function speakerContacts(
     const since = last?.isHeard === isHeard ? last.since : now
     return { address, ...(node === undefined ? {} : { node }), isHeard, since }
   })
+}
+
+/** For the history. Kubernetes needs 40 s or more to notice a dead node. */
+export function unheardReportOf(
+  speakers: readonly SpeakerContact[],
+  own: string,
+): { node: string; since: string }[] {
+  const unheard = speakers.flatMap(({ node, isHeard, since }) =>
+    node && !isHeard ? { node, since: printTime(since) } : [],
+  )
+  if (unheard.length === 0) return []
+  const heard = speakers.flatMap(({ node, isHeard }) => (node && isHeard ? node : []))
+  return isReporter(own, heard) ? unheard.slice(0, NAMES_MAX) : []
 }

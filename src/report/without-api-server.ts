@@ -9,7 +9,10 @@ type OutageReport = ConfigurationStateStatus['withoutApiServer']
 
 /** All speakers know the same. More than one reports, because a speaker may be of an earlier version. */
 const REPORTERS = 3
-const NAMES_MAX = 1_000
+export const NAMES_MAX = 1_000
+
+export const isReporter = (node: string, members: Iterable<string>): boolean =>
+  [...members].sort().slice(0, REPORTERS).includes(node)
 
 interface GossipFacts {
   readonly members?: ReadonlySet<string> | undefined
@@ -23,8 +26,7 @@ export function buildOutageReport(
   before?: OutageReport,
 ): OutageReport {
   if (withoutApiServer.length === 0) return undefined
-  const reporters = [...members.difference(new Set(withoutApiServer))].sort().slice(0, REPORTERS)
-  if (!reporters.includes(node)) return undefined
+  if (!isReporter(node, members.difference(new Set(withoutApiServer)))) return undefined
   const nodes = withoutApiServer.slice(0, NAMES_MAX)
   return sameValue(before?.nodes, nodes) ? before : { nodes, since: printTime(now) }
 }

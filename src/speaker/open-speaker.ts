@@ -26,6 +26,7 @@ import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
 import { loadRouteKernel } from './layer2/own-gateways.ts'
 import { LIVEZ_WITHOUT_FRR, livezRoute } from './livez.ts'
 import { bgpStatusFlags } from './report/bgp-status-limit.ts'
+import { openDeliveryEdge } from './report/delivery-watch.ts'
 import { openDrainEdge } from './report/drain-edge.ts'
 import { Speaker } from './speaker.ts'
 
@@ -98,6 +99,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const durationMs = once ? 0 : flags.handover.ms
   // On demand, because it needs the library that runs programs.
   const kernel = durationMs > 0 ? (await import('../handover/kernel.ts')).handoverKernel : undefined
+  const subnets = stack.use(new SubnetWatch(SUBNETS_EVERY_MS))
   const component = new Speaker(
     { ...flags, node },
     {
@@ -105,7 +107,8 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
       drain: openDrainEdge({ client, objects: flags.objects, namespace: flags.namespace, signal }),
       api: client && openApiEdge(client, source, log),
       loadRoutes: loadRouteKernel,
-      subnets: stack.use(new SubnetWatch(SUBNETS_EVERY_MS)),
+      subnets,
+      delivery: once ? undefined : await openDeliveryEdge(subnets.machine),
       handover: kernel && { durationMs, kernel, gossip, address, port },
       health: flags.healthGate && !once ? openHealthEdge() : undefined,
     },

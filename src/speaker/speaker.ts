@@ -41,7 +41,7 @@ export type SpeakerOptions = PlanFlags &
 export interface SpeakerEdges
   extends Omit<BgpLoopOptions, 'sessions'>,
     Layer2LoopOptions,
-    Pick<ReportLoopOptions, 'source' | 'record' | 'subnets' | 'drain'> {
+    Pick<ReportLoopOptions, 'source' | 'record' | 'subnets' | 'drain' | 'delivery'> {
   readonly causes?: CauseWatch | undefined
   /** Undefined without `--handover`. */
   readonly handover?: HandoverEdge | undefined
@@ -302,7 +302,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       layer2: this.#layer2.state,
       handover: this.#handover?.state,
     }
-    const now = { ...states, nodes: nodes.size, apiWarnings }
+    const now = { ...states, nodes: nodes.size, apiWarnings, speakers: this.#layer2.speakers }
     const isNew = !hasSameFields(this.#published, now)
     // Whether an avoided node is the last one for a Service also depends on the other nodes.
     if (!isNew && !states.bgp?.plan.avoided) return

@@ -1,7 +1,16 @@
 // Pure. Builds the report for `/status.json`. Its size has a limit, however large the cluster is.
+
+import type { HistoryEntry } from '../api/history.ts'
 import { IN_FORCE } from '../config/acceptance.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
+import {
+  entriesOf,
+  printEntry,
+  printSubject,
+  reasonRow,
+  subjectsOf,
+} from '../report/history/entries.ts'
 import { statusProblems } from '../report/process-status.ts'
 import { mayBeMeant, type UnreachedService } from '../report/verdict/unreached.ts'
 import { clusterReport } from './cluster-report.ts'
@@ -10,7 +19,7 @@ import { headlineOf, unreachedIn } from './headline.ts'
 import type { StatusMemory } from './memory.ts'
 import { listRows, matchesTerms, type ReportQuery } from './report-list.ts'
 import { speakerReport } from './speaker-report.ts'
-import type { ProblemRow, StatusReport, StatusSummary } from './status-report.ts'
+import type { ProblemRow, StatusChange, StatusReport, StatusSummary } from './status-report.ts'
 
 type ReportMoment = Pick<StatusSummary, 'now' | 'revision'>
 
@@ -39,12 +48,41 @@ export function reportOf(
       textOf: printProblem,
       rowOf: (problem) => problemRow(problem, memory, moment.now),
     }),
-    changes: changes.filter(({ subject, text }) => matchesTerms(`${subject} ${text}`, query.terms)),
+    changes: [
+      ...changes.filter(({ subject, text }) => matchesTerms(`${subject} ${text}`, query.terms)),
+      ...recordedChanges(status, query),
+    ].sort((a, b) => b.at - a.at),
     ...(unreached ? { unreached: unreachedList(unreached, query) } : {}),
     ...(status.cluster ? { cluster: clusterReport(status.cluster, query) } : {}),
     ...(speaker ? { speaker } : {}),
     ...(controller ? { controller } : {}),
   }
+}
+
+const RECORDED_MAX = 50
+
+/** The search covers the whole history, and all Services of an entry. */
+function recordedChanges(
+  { history }: StatusMemory['status'],
+  { terms }: ReportQuery,
+): StatusChange[] {
+  const entries = history ? entriesOf(history) : []
+  const textOf = (entry: HistoryEntry) => `${subjectsOf(entry).join(' ')} ${printEntry(entry)}`
+  return entries
+    .filter((entry) => terms.length === 0 || matchesTerms(textOf(entry), terms))
+    .slice(-RECORDED_MAX)
+    .reverse()
+    .map((entry) => ({
+      at: entry.at,
+      topic: entry.services ? 'service' : entry.peer ? 'session' : 'trouble',
+      tone: reasonRow(entry).isWarning
+        ? 'bad'
+        : entry.durationMs && entry.reason !== 'Gap'
+          ? 'good'
+          : 'plain',
+      subject: printSubject(entry),
+      text: printEntry(entry),
+    }))
 }
 
 /** Faults first. */

@@ -61,7 +61,7 @@ suite('the images on one kubelet', { skip: await skipWithoutNodes() }, () => {
     cluster.server.kubectl('patch', 'service', 'web', '--type=merge', '-p', JSON.stringify(patch))
 
   step('explain --probe says where the path ends, with a real kube-proxy', async () => {
-    await probeEnds(/Announced over BGP by n1 .*:80 works/, 0)
+    await probeEnds(/Announced over BGP by n1 .*:80 accepts connections/, 0)
     await patchWeb({ spec: { loadBalancerSourceRanges: ['10.9.9.0/24'] } })
     await probeEnds(/ends before the node.*loadBalancerSourceRanges/, 1)
     const to = (targetPort: number | string) => ({ ports: [{ port: 80, targetPort }] })

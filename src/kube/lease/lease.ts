@@ -41,6 +41,9 @@ export interface LeaseOptions {
   readonly onError: (error: Error) => void
 }
 
+/** The Lease of this term, and as the term found it. */
+export type TermLeases = Readonly<Record<'own' | 'former', LeaseSpec | undefined>>
+
 interface LeaseObject {
   readonly metadata: {
     readonly resourceVersion: string
@@ -70,6 +73,9 @@ export class Lease implements Fence, AsyncDisposable {
   #isReported = false
   /** The Lease as it was last read or written. A write keeps the labels and annotations of others. */
   #lease: LeaseObject | undefined
+  /** The version before `#lease`, and that version at the beginning of the term. */
+  #before: LeaseSpec | undefined
+  #former: LeaseSpec | undefined
   readonly #corrections = new Corrections(IS_RIVAL)
   /** Present while this process leads. Its end aborts the writes that are under way. */
   #term: AbortController | undefined
@@ -96,6 +102,10 @@ export class Lease implements Fence, AsyncDisposable {
 
   get signal(): AbortSignal {
     return this.#term?.signal ?? AbortSignal.abort()
+  }
+
+  get leases(): TermLeases {
+    return { own: this.#lease?.spec, former: this.#former }
   }
 
   /** Answers a stand-by that watches this leader. Undefined: this process does not lead. */
@@ -156,6 +166,7 @@ export class Lease implements Fence, AsyncDisposable {
     const ms = leftMs(this.#state, { now: performance.now(), heard: this.#answers.heard })
     const [ended, isLeading] = [this.#term, ms > 0]
     if (isLeading === (ended !== undefined)) return ms
+    if (isLeading) this.#former = this.#before
     this.#term = isLeading ? new AbortController() : undefined
     ended?.abort()
     this.#options.onChange(isLeading)
@@ -292,6 +303,7 @@ export class Lease implements Fence, AsyncDisposable {
   }
 
   #note(lease: LeaseObject): CurrentLease {
+    this.#before = this.#lease?.spec
     this.#lease = lease
     const { metadata, spec = {} } = lease
     const watch = parseWatch(metadata.annotations?.[LEADER_WATCH])

@@ -1,7 +1,14 @@
 // Reads the default routes of this machine from the kernel, and reports when they may have changed. For BGPPeers whose
 // address is the default gateway, and for layer 2, which must not answer for it.
+import type { Address } from '../../net/address.ts'
 import type { DefaultRoute } from '../../net/default-routes.ts'
-import { decodeDefaultRoutes, encodeGatewayDump, mayChangeDefault } from '../wire/gateway-dumps.ts'
+import {
+  decodeDefaultRoutes,
+  decodeRouteLookup,
+  encodeGatewayDump,
+  encodeRouteLookup,
+  mayChangeDefault,
+} from '../wire/gateway-dumps.ts'
 import { decodeRoute, encodeDump, type LinkMessage } from '../wire/rtnetlink.ts'
 import { closeSocket, isSystemError, memoryOf, receiveBytes, watchSocket } from './libc.ts'
 import { DUMP_BYTES, openRouteSocket, readDump } from './socket.ts'
@@ -18,6 +25,17 @@ export function readDefaultRoutes(): DefaultRoute[] {
   const links = readLinks()
   const datagrams = readDump(encodeGatewayDump('routes'))
   return datagrams.flatMap((datagram) => decodeDefaultRoutes(datagram, links)).toArray()
+}
+
+/** Returns a function that names the interface through which a packet would leave. */
+export function openRouteLookup(): (destination: Address) => string | undefined {
+  let names = new Map<number, string>()
+  return (destination) => {
+    const [index] = readDump(encodeRouteLookup(destination)).map(decodeRouteLookup)
+    if (index === undefined) return undefined
+    if (!names.has(index)) names = new Map(readLinks().map((link) => [link.index, link.name]))
+    return names.get(index)
+  }
 }
 
 /** `mayMatter` takes each datagram of notifications. */

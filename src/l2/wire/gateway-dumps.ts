@@ -1,6 +1,6 @@
 // Pure. Bytes ↔ the dumps of rtnetlink that show the gateways: routes and neighbors (linux/rtnetlink.h, neighbour.h).
 // Separate from rtnetlink.ts because a node may have a million routes, of which only the gateways are kept.
-import { type Address, addressOf } from '../../net/address.ts'
+import { type Address, addressOf, widthOf } from '../../net/address.ts'
 import type { DefaultRoute } from '../../net/default-routes.ts'
 import { type Prefix, prefixAround } from '../../net/prefix.ts'
 import { type Mac, readMac } from './bytes.ts'
@@ -41,6 +41,23 @@ export function encodeGatewayDump(what: GatewayDump): Uint8Array {
   bytes.set([HEAD_BYTES, 0, 0, 0, REQUESTS[what], 0, 0x1, 0x3])
   return bytes
 }
+
+/** Asks for the route that one packet would take, as `ip route get` does. */
+export function encodeRouteLookup({ family, bits }: Address): Uint8Array {
+  const width = widthOf(family)
+  const value = Buffer.from(bits.toString(16).padStart(width / 4, '0'), 'hex')
+  const bytes = new Uint8Array(HEAD_BYTES + 4 + value.length)
+  bytes.set([bytes.length, 0, 0, 0, REQUESTS.routes, 0, 0x1])
+  bytes.set([IP_FAMILIES[family === 4 ? 0 : 1]!, width], 16)
+  bytes.set([4 + value.length, 0, RTA_DST, 0, ...value], HEAD_BYTES)
+  return bytes
+}
+
+/** The index of the interface in the answer. Without a route, the answer is an error. */
+export const decodeRouteLookup = (datagram: Uint8Array): number | undefined =>
+  datagram[4] === RTM_NEWROUTE
+    ? numberOf(findValue(recordsIn(datagram.subarray(HEAD_BYTES)), RTA_OIF))
+    : undefined
 
 export class Gateways {
   readonly #addresses = new Set<string>()

@@ -7,9 +7,10 @@ import { refOfKind } from '../../config/objects.ts'
 import { type Problem, printProblem, problemAt } from '../../config/problem.ts'
 import { printUnknownAnnotation } from '../../config/unknown-annotation.ts'
 import type { World } from '../../config/world.ts'
-import type { ServiceDecision } from '../../ipam/decision.ts'
+import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
 import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
+import { concernsAddress, deliveryWarning } from '../delivery-faults.ts'
 import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
 import type { ReportedState } from '../reported-states.ts'
 import { printWaitingCluster, waitingWarnings } from '../verdict/address-faults.ts'
@@ -39,6 +40,8 @@ export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] 
   ...falseDrains(world),
   ...onlyAvoided(facts),
   ...waitingClusters(facts),
+  ...undelivered(facts),
+  ...withoutProxy(facts),
 ]
 
 function remarksOnService(key: string, service: Service, { slices }: SetUpWorld): Problem[] {
@@ -51,7 +54,7 @@ function remarksOnService(key: string, service: Service, { slices }: SetUpWorld)
     warning('metadata.annotations', 'unknown-annotation', printUnknownAnnotation(written)),
   )
   const ports = service.spec.ports.flatMap(({ name = '', targetPort }, at) => {
-    if (!targetPort) return []
+    if (typeof targetPort !== 'string') return []
     const own = (slices.get(key) ?? []).filter(({ endpoints }) => endpoints.length > 0)
     // A slice that was written by hand may leave its ports out.
     if (own.length === 0 || own.some(({ ports }) => ports?.includes(name) ?? true)) return []
@@ -83,6 +86,42 @@ function waitingClusters({ states, decisions }: SetUpFacts): Problem[] {
     return waitingWarnings(sentences).map((warning) => ({ ...warning, services: [service] }))
   })
 }
+
+/** A node that announces nothing at present gets the warning, too: it takes over in the next failure. */
+function undelivered({ states, decisions, verdicts = new Map() }: SetUpFacts): Problem[] {
+  return states.flatMap(({ node = '', delivery = [] }) =>
+    delivery
+      .filter(({ isProven }) => isProven)
+      .map((fault) => {
+        const hit = servicesOn(node, verdicts).filter(({ service, addresses }) => {
+          const pool = decisionAt(decisions, service)?.pool
+          return addresses.some((address) => concernsAddress(fault, { address, pool }))
+        })
+        return { ...deliveryWarning(node, fault), services: hit.map(({ service }) => service) }
+      }),
+  )
+}
+
+/** After a boot, a speaker cannot know that its node should have a proxy. Only speakers that report their version look for one. */
+function withoutProxy({ states, verdicts = new Map() }: SetUpFacts): Problem[] {
+  if (!states.some(({ hasProxy }) => hasProxy)) return []
+  const message =
+    'has no proxy on port 10256, as other nodes have. If its Services fail, start kube-proxy there'
+  return states
+    .filter(({ version, hasProxy }) => version && !hasProxy)
+    .map(({ node: name = '' }) => {
+      const ref = { kind: 'Node', namespace: '', name }
+      const services = servicesOn(name, verdicts).map(({ service }) => service)
+      return { ...problemAt(ref, '', 'no-proxy', message), severity: 'note', services }
+    })
+}
+
+/** Each with the addresses that the node announces. */
+const servicesOn = (node: string, verdicts: ReadonlyMap<string, ServiceVerdict>) =>
+  [...verdicts.values()].flatMap(({ service, addresses }) => {
+    const own = addresses.filter(({ bgp, layer2 }) => bgp.includes(node) || layer2.includes(node))
+    return own.length > 0 ? { service, addresses: own.map(({ address }) => address) } : []
+  })
 
 /** An avoided node cannot see whether the routers have another path. */
 function onlyAvoided({ verdicts, conditions = [] }: SetUpFacts): Problem[] {

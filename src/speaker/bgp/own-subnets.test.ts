@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { build, PLAN_FLAGS, world } from '../../../test/support/build.ts'
+import { ownSubnets } from '../../net/machine.ts'
 import { prefix } from '../../net/prefix.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'
-import { ownSubnets } from './own-subnets.ts'
 
 test('the subnets of a machine are those of its interfaces, without loopback and single addresses', () => {
   const at = (cidr: string, internal = false) => ({ cidr, internal }) as never

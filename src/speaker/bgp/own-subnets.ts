@@ -1,20 +1,9 @@
 // The subnets of this node's interfaces. A route that a neighbor announces must not take their traffic away. Those of all
 // VRFs count for each neighbor, because `imports` and raw text can take a route into another VRF.
 import { keepIdentity } from '../../config/incremental/same.ts'
-import { widthOf } from '../../net/address.ts'
 import { readMachine, watchInterfaces } from '../../net/interfaces.ts'
-import type { Machine } from '../../net/machine.ts'
-import { type Prefix, parseCidr } from '../../net/prefix.ts'
-
-/** Sorted. Single addresses are no subnets: the node itself answers for them, whatever it learns. */
-export function ownSubnets(interfaces: Machine['interfaces']): readonly Prefix[] {
-  const found = new Map<string, Prefix>()
-  for (const { cidr, internal } of Object.values(interfaces).flatMap((list) => list ?? [])) {
-    const subnet = internal || !cidr ? undefined : parseCidr(cidr)
-    if (subnet && subnet.length < widthOf(subnet.family)) found.set(subnet.text, subnet)
-  }
-  return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1))
-}
+import { type Machine, ownSubnets } from '../../net/machine.ts'
+import type { Prefix } from '../../net/prefix.ts'
 
 const NONE: readonly Prefix[] = []
 
@@ -24,6 +13,7 @@ export class SubnetWatch implements Disposable {
   #subnets = NONE
   #watch: Disposable | undefined
   #changed: (() => void) | undefined
+  #machine: Machine | undefined
 
   constructor(everyMs = 1000) {
     this.#everyMs = everyMs
@@ -32,6 +22,9 @@ export class SubnetWatch implements Disposable {
   onChange(changed: () => void): void {
     this.#changed = changed
   }
+
+  /** The last reading, because another one would cost as much again. */
+  readonly machine = (): Machine => this.#machine ?? readMachine()
 
   /** The same list as before while nothing changes. */
   of({ isNeeded }: { readonly isNeeded: boolean }): readonly Prefix[] {
@@ -57,9 +50,10 @@ export class SubnetWatch implements Disposable {
   }
 
   /** Returns whether the subnets have changed. */
-  #take({ interfaces }: Machine): boolean {
+  #take(machine: Machine): boolean {
+    this.#machine = machine
     const before = this.#subnets
-    this.#subnets = keepIdentity(before, ownSubnets(interfaces))
+    this.#subnets = keepIdentity(before, ownSubnets(machine.interfaces))
     return this.#subnets !== before
   }
 }

@@ -6,8 +6,8 @@ import { closeSocket, receiveMessages } from '../../l2/kernel/libc.ts'
 import { BATCH_FRAMES, FrameBatch } from '../../l2/kernel/packet-socket.ts'
 import { openPacketSocket } from '../../l2/kernel/socket.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
+import { ownSubnets } from '../../net/machine.ts'
 import { contains } from '../../net/prefix.ts'
-import { ownSubnets } from '../bgp/own-subnets.ts'
 import { ARRIVAL_BYTES, arrivalFilter, decodeArrival, type Transport } from './arrival-filter.ts'
 
 export interface TapQuestion {

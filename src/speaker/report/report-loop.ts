@@ -20,10 +20,12 @@ import { JoinedAnnouncements } from '../../reconciler/speaker/announcements.ts'
 import { NO_LAYER2_DECISIONS } from '../../reconciler/speaker/election/plan-layer2.ts'
 import { answeringLinks } from '../../reconciler/speaker/election/unable-links.ts'
 import { joinPlans } from '../../reconciler/speaker/plan.ts'
+import { deliveryWarning } from '../../report/delivery-faults.ts'
 import { type HandoverState, handoverCondition } from '../../report/handover-condition.ts'
 import type { NodeCondition } from '../../report/node-conditions.ts'
 import type { ReportedPlan } from '../../report/process-status.ts'
 import { sessionWarnings } from '../../report/session-warnings.ts'
+import { type SpeakerContact, unheardReportOf } from '../../report/speaker-contacts.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
 import {
   BgpStatuses,
@@ -57,6 +59,7 @@ import type { SessionMonitor } from '../bgp/session-monitor.ts'
 import type { Layer2State } from '../layer2/layer2-loop.ts'
 import { Takeovers } from '../layer2/takeovers.ts'
 import { BgpStatusLimit } from './bgp-status-limit.ts'
+import { type DeliveryEdge, DeliveryWatch } from './delivery-watch.ts'
 import { type DrainEdge, type DrainInput, DrainWatch, NO_DRAIN_EVIDENCE } from './drain-watch.ts'
 import { NodeStates } from './node-states.ts'
 import { SessionReports } from './session-reports.ts'
@@ -79,6 +82,8 @@ export interface ReportLoopOptions {
   readonly subnets?: Pick<SubnetWatch, 'of' | 'onChange'> | undefined
   /** Undefined in tests without a kernel. */
   readonly drain?: DrainEdge | undefined
+  /** Undefined in tests without a kernel. */
+  readonly delivery?: DeliveryEdge | undefined
 }
 
 /** A state is undefined until its loop has ended a pass. */
@@ -86,6 +91,7 @@ export interface LoopStates {
   readonly bgp?: BgpState | undefined
   readonly layer2?: Layer2State | undefined
   readonly handover?: HandoverState | undefined
+  readonly speakers?: readonly SpeakerContact[] | undefined
   readonly apiWarnings?: World['apiWarnings']
 }
 
@@ -99,6 +105,7 @@ export class ReportLoop {
   readonly #bgpStatusLimit: BgpStatusLimit
   readonly #l2Statuses: L2Statuses
   readonly #drain: DrainWatch
+  readonly #delivery: DeliveryWatch | undefined
   readonly #joined = new JoinedAnnouncements()
   readonly #unansweredRows = new SortedResults<Layer2Announcement, Layer2Announcement>(byKey)
   readonly #unansweredOf = memoize(unansweredIn)
@@ -124,6 +131,7 @@ export class ReportLoop {
     options.subnets?.onChange(wake)
     const isSending = () => options.sessions.isSending()
     this.#drain = new DrainWatch({ ...(options.drain ?? NO_DRAIN_EVIDENCE), isSending }, wake)
+    this.#delivery = options.delivery && new DeliveryWatch({ edge: options.delivery, log }, wake)
   }
 
   /** Undefined until the BGP loop has a state. */
@@ -152,7 +160,7 @@ export class ReportLoop {
     const { unplanned } = this.#sessions
     this.#reportSessions(world, bgp, reportsEachService)
     const facts = this.#facts
-    this.#facts = keepIdentity(facts, this.#factsOf(world, layer2, reportsEachService))
+    this.#facts = keepIdentity(facts, this.#factsOf(world, { ...states, bgp }, reportsEachService))
     const isSame = hasSameFields(before, states) && unplanned === this.#sessions.unplanned
     if (!isSame || facts !== this.#facts) this.#reportPlan(world, bgp, layer2)
     this.#reportConditions(world, { plan: this.#plan!, bgp, layer2, handover: states.handover })
@@ -162,6 +170,7 @@ export class ReportLoop {
   stopFollowingSessions(): void {
     this.#sessions.stop()
     this.#drain[Symbol.dispose]()
+    this.#delivery?.[Symbol.dispose]()
   }
 
   /** Resolves when everything is reported and written. */
@@ -229,12 +238,19 @@ export class ReportLoop {
     for (const warning of warnings.map(printProblem)) {
       if (!logged.has(warning)) log.warn({ op: 'session', event: 'sessionFault' }, warning)
     }
+    const undelivered = (this.#facts?.delivery ?? [])
+      .filter(({ isProven }) => isProven)
+      .map((fault) => deliveryWarning(node, fault))
+    for (const warning of undelivered.map(printProblem)) {
+      if (!logged.has(warning)) log.warn({ op: 'delivery', event: 'cannotDeliver' }, warning)
+    }
     const problems: Problem[] = [
       ...plan.problems,
       ...bgp.rejected,
       ...serviceProblems(conflictSentences(conflicts, decisions.services), CONFLICT_CODE),
       ...unanswered.problems,
       ...warnings,
+      ...undelivered,
       ...waitingWarnings(conflictSentences(rivals.filter(isOnlyWaiting), decisions.services)),
     ]
     this.#plan = {
@@ -293,10 +309,11 @@ export class ReportLoop {
 
   /** Commands and the controller need these for their verdicts and notes. */
   #factsOf(
-    { node, lbClass, ignoreExcludeLb }: SpeakerWorld,
-    layer2: Layer2State | undefined,
+    world: SpeakerWorld,
+    { bgp, layer2, speakers = [] }: LoopStates & { readonly bgp: BgpState },
     reportsEachService: boolean,
   ): SpeakerFacts {
+    const { node, lbClass, ignoreExcludeLb } = world
     const subnets = this.#options.subnets
       ?.of({ isNeeded: true })
       .filter((subnet) => !isLinkLocal(subnet))
@@ -306,9 +323,15 @@ export class ReportLoop {
       routed ? { name, ...routed } : [],
     )
     const answering = layer2?.links && answeringLinks(layer2.links)
+    const delivery = this.#delivery?.of({ world, plan: bgp.plan, links: layer2?.links ?? [] })
+    const unheard = unheardReportOf(speakers, node)
     return {
       node,
       version: VERSION,
+      ...(unheard.length > 0 && { unheard }),
+      ...(delivery?.faults.length && { delivery: [...delivery.faults] }),
+      ...(delivery?.hasProxy && { hasProxy: true }),
+      ...(answering && { macs: answering.map(({ mac }) => mac).sort() }),
       ...(answering && { interfaces: answering.map(({ name }) => name).sort() }),
       ...(routedInterfaces?.length && { routedInterfaces }),
       ...(withoutApiServer && { withoutApiServer }),

@@ -93,7 +93,7 @@ const IN_NODES: readonly FaultCase[] = [
     service: { addresses: [lanAddress()], pods: ['n1'], spec: LOCAL },
     cause: (scene, { n1 }) => scene.sysctl(n1.netns, 'ipv4/ip_forward', 0),
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['onNode'],
     says: /ip_forward/,
     status: /ip_forward/,
   },
@@ -104,7 +104,7 @@ const IN_NODES: readonly FaultCase[] = [
     service: { addresses: [lanAddress()], pods: ['n1'], spec: LOCAL },
     cause: (scene, { n1 }) => scene.rules(n1.netns, { hook: 'forward' }, REJECT),
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['behindNode'],
     says: /firewall/,
   },
   {
@@ -116,7 +116,7 @@ const IN_NODES: readonly FaultCase[] = [
       for (const { netns } of cluster.nodes) await scene.rules(netns, { hook: 'forward' }, REJECT)
     },
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['behindNode'],
     says: /firewall/,
   },
   {
@@ -126,7 +126,7 @@ const IN_NODES: readonly FaultCase[] = [
     service: { addresses: [lanAddress('n3')], pods: ['n2'] },
     cause: (scene, { n3 }) => scene.ip(n3.netns, `route del default via ${ROUTER.address}`),
     answered: 'none',
-    ends: ['inProxy', 'unknown'],
+    ends: ['onNode'],
     says: /default route|route (back )?to/,
     status: /default route/,
   },
@@ -142,7 +142,7 @@ const IN_NODES: readonly FaultCase[] = [
         'iifname eth0 ip daddr 10.244.0.0/16 drop',
       ),
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['behindNode'],
     says: /Pod network|network plugin|CNI/,
   },
   {
@@ -175,7 +175,7 @@ const IN_NODES: readonly FaultCase[] = [
     },
     cause: (scene, { n1 }) => scene.sysctl(n1.netns, 'ipv4/conf/eth1/rp_filter', 2),
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['onNode'],
     says: /rp_filter/,
     status: /rp_filter/,
   },
@@ -196,7 +196,7 @@ const IN_NODES: readonly FaultCase[] = [
       await scene.ip(netns, 'rule add priority 5270 lookup 52')
     },
     answered: 'none',
-    ends: ['inProxy', 'unknown'],
+    ends: ['onNode'],
     says: /vpn0/,
     status: /vpn0/,
   },
@@ -212,7 +212,8 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     cause: (scene, { router }) =>
       scene.rules(router, { hook: 'forward' }, `ip saddr ${scene.address} meta length > 1400 drop`),
     answered: 'none',
-    ends: ['beforeNode', 'unknown'],
+    flags: ['--probe-http', '/big'],
+    ends: ['unknown'],
     says: /MTU/,
   },
   {
@@ -223,7 +224,7 @@ const IN_THE_NETWORK: readonly FaultCase[] = [
     isContained: true,
     cause: (scene) => scene.editService({ spec: { loadBalancerSourceRanges: ['192.0.2.0/24'] } }),
     answered: 'none',
-    ends: ['inProxy'],
+    ends: ['beforeNode'],
     says: /203\.0\.113\.2\b.*loadBalancerSourceRanges|loadBalancerSourceRanges.*203\.0\.113\.2\b/s,
   },
   {

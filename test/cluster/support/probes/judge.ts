@@ -49,8 +49,11 @@ function isRightAbout({ ends, says }: FaultCase, output: CommandOutput): boolean
 
 function renderDistinct(outputs: readonly CommandOutput[]): string {
   const render = (output: CommandOutput) => {
-    const lines = pathsOf(output).map((path) => `${path.end}: ${wordsOf(path)}`)
-    const said = lines.length > 0 ? lines : output.stderr.split('\n')
+    const lines = pathsOf(output).map((path) =>
+      `${path.end}: ${wordsOf(path)}`.replaceAll(/\d+ of \d+/g, 'some'),
+    )
+    const notes: string[] = (output.stdout && JSON.parse(output.stdout).probe?.notes) || []
+    const said = output.stdout ? [...lines, ...notes] : output.stderr.split('\n')
     return [`exit code ${output.exitCode}`, ...said].join('\n  ')
   }
   return [...Map.groupBy(outputs, render)]

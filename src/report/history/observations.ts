@@ -1,0 +1,168 @@
+// Pure. Turns the findings about a cluster into the present state of each subject of the history. `timeline.ts` compares it
+// with the recorded one, so no change depends on an event having arrived.
+import { isLocalOnly, isLost } from '../../api/core.ts'
+import { readyNodes } from '../../reconciler/speaker/announce.ts'
+import type { ClusterFindings, ClusterObjects, ClusterObservation } from '../cluster-status.ts'
+import { deliveryCause } from '../delivery-faults.ts'
+import { type ReportedState, readStates } from '../reported-states.ts'
+import { peerFromState } from '../session-states.ts'
+
+import { FINDINGS, type ServiceVerdict } from '../verdict/findings.ts'
+import { isUnconfirmed, printOnly, unreachedOf, withDetail } from '../verdict/unreached.ts'
+import type { HistoryFact, HistoryReason } from './entries.ts'
+
+export interface HistoryObservation extends Omit<HistoryFact, 'reason' | 'services' | 'nodes'> {
+  readonly reason: HistoryReason
+  readonly service?: string
+  readonly node?: string
+  /** The reports say nothing at the moment, so the recorded state of the reason's topic stays. */
+  readonly isUnknown?: boolean
+  /** As the first state of its subject, it is no news. */
+  readonly isUsual?: boolean
+  /** It counts only after so long, because reports come one by one. Absent: `SETTLE_MS`. */
+  readonly waitMs?: number | undefined
+  /** When it began, if a speaker says so. */
+  readonly at?: number | undefined
+  /** The cause of a move. */
+  readonly whyNot?: (node: string) => string | undefined
+}
+
+export interface ExaminedCluster {
+  readonly observation: ClusterObservation & { readonly objects: ClusterObjects }
+  readonly findings: ClusterFindings
+}
+
+/** A missing status is no evidence: after a move, the new owner needs seconds to write a thousand. */
+const doubtMs = (services: number): number => 10_000 + 20 * services
+
+/** Causes come before their effects. */
+export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObservation> {
+  const { observation, findings } = cluster
+  const { world } = observation.objects
+  const states = readStates(observation.states ?? [])
+  const ready = findings.status.nodes.filter(({ speaker }) => speaker === 'ready')
+  const unheard = unheardNodes(states, new Set(ready.map(({ node }) => node)))
+  const stateOf = new Map(states.map((state) => [state.node, state]))
+  const away = new Map<string, string>()
+  const silent = new Set<string>()
+  for (const { node, speaker, avoided } of findings.status.nodes) {
+    const cause = isLost(world.nodes.get(node))
+      ? (unheard.has(node) || speaker !== 'ready') && 'its node is not Ready'
+      : (unheard.has(node) && 'it has left the gossip') || SPEAKER_CAUSES[speaker]
+    if (cause) silent.add(node)
+    if (cause) away.set(node, `the speaker of ${node} is lost`)
+    else if (avoided) away.set(node, `${node} is avoided`)
+    const at = unheard.get(node)
+    if (cause) yield { reason: 'SpeakerLost', node, cause, at, isUsual: !at }
+    else yield { reason: 'SpeakerReady', node, isUsual: true }
+    const isUnknown = Boolean(cause)
+    if (avoided) yield { reason: 'NodeAvoided', node, cause: avoided, isUnknown }
+    else yield { reason: 'NodeReturned', node, isUsual: true, isUnknown }
+    const fault = stateOf.get(node)?.delivery?.find(({ isProven }) => isProven)
+    if (fault)
+      yield { reason: 'CannotDeliver', node, cause: `it ${deliveryCause(fault).text}`, isUnknown }
+    else yield { reason: 'Delivers', node, isUsual: true, isUnknown }
+  }
+  for (const { status = {} } of observation.sessions) {
+    const { node, peer = '', vrf, bgpStatus, downSince = '' } = status
+    if (!node) continue
+    const place = {
+      node,
+      peer: peerFromState(peer) + (vrf ? ` in VRF ${vrf}` : ''),
+      isUnknown: silent.has(node),
+    }
+    const cause = status.cause ?? status.lastReset
+    if (bgpStatus === 'Established') yield { reason: 'SessionUp', ...place, waitMs: 0 }
+    else if (bgpStatus === 'Unknown')
+      yield { reason: 'SessionUnknown', ...place, cause: 'FRR does not answer' }
+    else yield { reason: 'SessionDown', ...place, cause, at: Date.parse(downSince) || undefined }
+  }
+  const waitMs = doubtMs(findings.verdicts.size)
+  for (const verdict of findings.verdicts.values()) {
+    const { service, addresses } = verdict
+    if (addresses.length > 0) {
+      const to = addresses.map(({ address }) => address)
+      yield { reason: 'AddressAssigned', service, to, waitMs: 0 }
+    }
+    yield announcementOf(verdict, silent, waitMs)
+    const whyNot = (node: string) => {
+      const needsPod = isLocalOnly(world.services.get(service)!.spec)
+      const lacksPod = needsPod && !readyNodes(world.slices.get(service) ?? []).has(node)
+      return away.get(node) ?? (lacksPod ? `${node} has no ready Pod of it` : undefined)
+    }
+    const to = [...new Set(addresses.flatMap(({ layer2 }) => layer2))].sort()
+    // During a move, both nodes have a status for a moment.
+    const isUnknown = to.length === 0 || addresses.some(({ layer2 }) => layer2.length > 1)
+    yield { reason: 'OwnerChanged', service, to, isUnknown, whyNot }
+  }
+}
+
+const SPEAKER_CAUSES = {
+  ready: undefined,
+  unknown: undefined,
+  notReady: 'its Pod is not ready',
+  none: 'it has no Pod',
+} as const
+
+function announcementOf(
+  verdict: ServiceVerdict,
+  silent: ReadonlySet<string>,
+  waitMs: number,
+): HistoryObservation {
+  const { service, addresses } = verdict
+  const unreached = unreachedOf(verdict)
+  if (unreached) {
+    const { text, detail, only, isUncertain } = unreached
+    const cause = withDetail(text, detail) + printOnly(only)
+    if (isUncertain) return { reason: 'ProbablyNotAnnounced', service, cause, waitMs }
+    const isMissing = text === FINDINGS.noAnswer.cause!.text
+    return { reason: 'NotAnnounced', service, cause, waitMs: isMissing ? waitMs : undefined }
+  }
+  if (addresses.some(isUnconfirmed)) return { reason: 'Announced', service, isUnknown: true }
+  const isOrphan = addresses.some(({ bgp, layer2 }) =>
+    [...bgp, ...layer2].every((node) => silent.has(node)),
+  )
+  if (!isOrphan) return { reason: 'Announced', service, waitMs: 0 }
+  const cause = 'only nodes whose speakers are lost may still announce it'
+  return { reason: 'ProbablyNotAnnounced', service, cause, waitMs }
+}
+
+/** Both ends of a broken link notice it within this time. */
+const MUTUAL_MS = 10_000
+
+/** Since when. A node that answers with a report of its own is alive, and only its gossip is blocked. */
+function unheardNodes(states: readonly ReportedState[], ready: ReadonlySet<string>) {
+  const reports = states.flatMap(({ node: reporter = '', unheard = [] }) =>
+    unheard.map(({ node, since }) => ({ reporter, node, at: Date.parse(since) })),
+  )
+  const byReporter = Map.groupBy(reports, ({ reporter }) => reporter)
+  const unanswered = reports.filter(
+    ({ reporter, node, at }) =>
+      ready.has(reporter) &&
+      !byReporter
+        .get(node)
+        ?.some((answer) => answer.node === reporter && answer.at > at - MUTUAL_MS),
+  )
+  // The report of a dead node is old.
+  const dead = new Set(unanswered.map(({ node }) => node))
+  return new Map(
+    unanswered.flatMap(({ reporter, node, at }) => (dead.has(reporter) ? [] : [[node, at]])),
+  )
+}
+
+/** Why a Service has no address any more, or why a session or a node is gone. */
+export function whyGone(
+  { observation: { objects }, findings }: ExaminedCluster,
+  { service, node, peer }: Pick<HistoryObservation, 'service' | 'node' | 'peer'>,
+): string | undefined {
+  if (peer) {
+    const { speaker } = findings.status.nodes.find((row) => row.node === node) ?? {}
+    return speaker === 'ready'
+      ? 'its speaker no longer reports it'
+      : 'the Pod of the speaker is gone'
+  }
+  if (!service) return 'the Node is deleted'
+  if (!objects.world.services.has(service)) return 'the Service is deleted'
+  const verdict = findings.verdicts.get(service)
+  return verdict ? verdict.cause?.text : 'Ferrule no longer serves the Service'
+}

@@ -1,0 +1,217 @@
+// Pure. Compares the present state of a cluster with the recorded one, and adds an entry for each change that has lasted.
+// A new leader goes on from the stored entries.
+import type { History, HistoryEntry } from '../../api/history.ts'
+import {
+  type HistoryFact,
+  type HistoryReason,
+  historyKey,
+  latestEntries,
+  reasonRow,
+  subjectsOf,
+} from './entries.ts'
+import type { HistoryObservation } from './observations.ts'
+
+/** The reports about one change arrive within this time. */
+export const SETTLE_MS = 2_000
+/** A cause often changes in the first seconds of a fault, and again as it ends. */
+const NEW_CAUSE_MS = 10_000
+/** A node that has come back so recently explains a move to it. */
+const RETURN_MS = 60_000
+/** A ConfigMap holds 1 MiB. */
+export const HISTORY_BYTES_MAX = 1_000_000
+
+type Subject = Pick<HistoryObservation, 'service' | 'node' | 'peer'>
+
+interface Recorded extends Subject, Pick<HistoryFact, 'reason' | 'to' | 'cause'> {
+  /** Undefined if the state is older than the record. */
+  readonly since?: number | undefined
+}
+
+type Change = HistoryFact & Subject & { readonly at: number }
+
+export interface TimelineStep {
+  readonly added: readonly HistoryEntry[]
+  /** The Services that were announced until these entries, or had lost that. */
+  readonly losses: ReadonlySet<string>
+  /** When a change will have lasted long enough. */
+  readonly dueAt: number | undefined
+}
+
+export class Timeline {
+  #history: Pick<History, 'beginsAt' | 'entries'>
+  readonly #recorded = new Map<string, Recorded>()
+  /** By key: since when the state differs from the recorded one. */
+  #waiting = new Map<string, number>()
+  /** The time of the first step after a gap. A fault that this step finds is older. */
+  #foundAt: number | undefined
+
+  constructor({ beginsAt, entries }: Pick<History, 'beginsAt' | 'entries'>) {
+    this.#history = { beginsAt, entries }
+    for (const [key, { entry, subject, since }] of latestEntries(entries)) {
+      const { reason, to, cause, peer, services } = entry
+      const whose = services ? { service: subject } : { node: subject }
+      this.#recorded.set(key, { reason, to, cause, peer, since, ...whose })
+    }
+  }
+
+  /** The same object until it changes. */
+  get history(): Pick<History, 'beginsAt' | 'entries'> {
+    return this.#history
+  }
+
+  get hasBegun(): boolean {
+    return this.#foundAt !== undefined
+  }
+
+  addGap({ from, to, cause }: { from: number; to: number; cause: string }): void {
+    this.#foundAt = undefined
+    this.#waiting.clear()
+    this.#add([{ reason: 'Gap', at: from, durationMs: Math.max(0, to - from), cause }])
+  }
+
+  /** `causeOf` says why a Service has lost its address, or why a session is gone. */
+  step(
+    observations: Iterable<HistoryObservation>,
+    { now, causeOf }: { now: number; causeOf: (subject: Subject) => string | undefined },
+  ): TimelineStep {
+    const isFirst = this.#foundAt === undefined
+    this.#foundAt ??= now
+    const [waiting, gone] = [this.#waiting, new Map(this.#recorded)]
+    this.#waiting = new Map()
+    const changes: Change[] = []
+    const losses = new Set<string>()
+    let dueAt = Number.POSITIVE_INFINITY
+    for (const seen of observations) {
+      const key = historyKey(seen, seen.service ?? seen.node!)
+      const last = this.#recorded.get(key)
+      gone.delete(key)
+      if (seen.isUnknown || (last && isSame(last, seen))) continue
+      const { isFault } = reasonRow(seen)
+      if (!last && (seen.isUsual || (isFirst && !isFault))) {
+        this.#recorded.set(key, recordedOf(seen, undefined))
+        continue
+      }
+      const goesOn = isFault && last && reasonRow(last).isFault
+      const since = waiting.get(key) ?? now
+      const endsAt = since + (goesOn ? NEW_CAUSE_MS : (seen.waitMs ?? SETTLE_MS))
+      if (now < endsAt) {
+        this.#waiting.set(key, since)
+        dueAt = Math.min(dueAt, endsAt)
+        continue
+      }
+      const at = goesOn ? since : Math.max(Math.min(seen.at ?? since, since), last?.since ?? 0)
+      const isOngoing = goesOn || (isFault && at === this.#foundAt)
+      changes.push({
+        ...this.#changeOf(seen, last, { at, causeOf }),
+        ...(isOngoing && { isOngoing }),
+      })
+      if (isFault && last?.reason === 'Announced') losses.add(seen.service!)
+      this.#recorded.set(key, recordedOf(seen, goesOn ? last.since : at))
+    }
+    for (const [key, last] of gone) {
+      this.#recorded.delete(key)
+      const { service, node, peer, to: from } = last
+      const reason = endOf(last)
+      if (reason) changes.push({ reason, at: now, service, node, peer, from, cause: causeOf(last) })
+    }
+    return { added: this.#add(changes), losses, dueAt: Number.isFinite(dueAt) ? dueAt : undefined }
+  }
+
+  #changeOf(
+    seen: HistoryObservation,
+    last: Recorded | undefined,
+    { at, causeOf }: { at: number; causeOf: (subject: Subject) => string | undefined },
+  ): Change {
+    const { reason, service, node, peer, to, cause, whyNot } = seen
+    const change = { reason, at, service, node, peer, to, cause }
+    if (last?.to && whyNot) {
+      const left = last.to
+        .filter((name) => !to!.includes(name))
+        .flatMap((name) => whyNot(name) ?? [])
+      const back = to!.find((name) => this.#hasReturned(name, at))
+      return { ...change, from: last.to, cause: left[0] ?? (back ? `${back} is back` : ELECTED) }
+    }
+    if (last?.to) return { ...change, from: last.to, cause: causeOf(seen) }
+    const isOver = last?.since && reasonRow(last).isFault && !reasonRow(seen).isFault
+    return isOver ? { ...change, durationMs: at - last.since } : change
+  }
+
+  #hasReturned(node: string, at: number): boolean {
+    return ['SpeakerReady', 'NodeReturned'].some((reason) => {
+      const last = this.#recorded.get(historyKey({ reason }, node))
+      return last && (last.reason !== reason || (last.since ?? 0) > at - RETURN_MS)
+    })
+  }
+
+  /** All subjects with the same change share an entry. */
+  #add(changes: readonly Change[]): HistoryEntry[] {
+    if (changes.length === 0) return []
+    const { beginsAt, entries } = this.#history
+    const firstId = entries.reduce((highest, { id }) => Math.max(highest, id), 0) + 1
+    const alike = Map.groupBy(changes, ({ service, node, ...fact }) => JSON.stringify(fact))
+    const added = [...alike].map(([fact, all], index): HistoryEntry => {
+      const [services, nodes] = (['service', 'node'] as const).map((field) => [
+        ...new Set(all.flatMap((change) => change[field] ?? [])),
+      ])
+      const subjects = services!.length > 0 ? { services } : nodes!.length > 0 && { nodes }
+      return { id: firstId + index, ...JSON.parse(fact), ...subjects }
+    })
+    this.#history = withinLimit({ beginsAt, entries: [...entries, ...added] })
+    return added
+  }
+}
+
+/** The entry for a subject that has vanished. */
+function endOf(last: Recorded): HistoryReason | undefined {
+  if (last.reason === 'AddressAssigned') return 'AddressLost'
+  if (last.peer) return last.reason === 'SessionRemoved' ? undefined : 'SessionRemoved'
+  return reasonRow(last).isFault && 'Removed'
+}
+
+const ELECTED = 'the election has changed, for example with an advertisement or an interface'
+
+const recordedOf = (seen: HistoryObservation, since: number | undefined): Recorded => {
+  const { reason, service, node, peer, to, cause } = seen
+  return { reason, service, node, peer, to, cause, since }
+}
+
+/** The words on an avoided node change with each step of its drain. */
+const isSame = (last: Recorded, seen: HistoryObservation): boolean =>
+  last.reason === seen.reason &&
+  last.to?.join() === seen.to?.join() &&
+  (!reasonRow(seen).isWarning || (seen.cause ?? last.cause) === last.cause)
+
+const SIZES = new WeakMap<HistoryEntry, number>()
+
+function bytesOf(entries: readonly HistoryEntry[]): number {
+  let bytes = 0
+  for (const entry of entries) {
+    if (!SIZES.has(entry)) SIZES.set(entry, Buffer.byteLength(JSON.stringify(entry)) + 1)
+    bytes += SIZES.get(entry)!
+  }
+  return bytes
+}
+
+/** A subject with more entries than this flaps. */
+const FLAPPING_MIN = 100
+
+/** A subject that flaps gives up its own older half first, so that it does not push out the rest of the night. */
+function withinLimit({ beginsAt, entries }: Pick<History, 'beginsAt' | 'entries'>) {
+  while (bytesOf(entries) > HISTORY_BYTES_MAX) {
+    const bySubject = Map.groupBy(entries, (entry) => historyKey(entry, subjectsOf(entry).join()))
+    const [noisiest = []] = [...bySubject.values()].sort((a, b) => b.length - a.length)
+    if (noisiest.length < FLAPPING_MIN || bytesOf(noisiest) < HISTORY_BYTES_MAX / 50) {
+      const dropped = entries.slice(0, Math.ceil(entries.length / 10))
+      beginsAt = dropped.reduce((latest, { at }) => Math.max(latest, at), beginsAt)
+      entries = entries.slice(dropped.length)
+      continue
+    }
+    const dropped = new Set(noisiest.slice(0, noisiest.length / 2))
+    const { id, at, services, nodes } = noisiest[0]!
+    const cause = `the record is full, and leaves out ${dropped.size} changes like "${noisiest[0]!.reason}"`
+    const durationMs = noisiest[dropped.size]!.at - at
+    const gap = { id, at, reason: 'Gap', services, nodes, durationMs, cause }
+    entries = entries.flatMap((entry) => (entry.id === id ? gap : dropped.has(entry) ? [] : entry))
+  }
+  return { beginsAt, entries }
+}
