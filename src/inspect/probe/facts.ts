@@ -57,7 +57,7 @@ export interface PathFacts extends Samples {
   readonly port: number
   readonly nodePorts: readonly NodePortSamples[]
   readonly isLocal: boolean
-  /** The ready Pods that a connection can reach. */
+  /** The ready Pods that a connection can reach. 0 for backends outside the cluster, whose number is unknown. */
   readonly pods: number
   /** One of them as `ADDRESS PORT`. */
   readonly pod: string

@@ -56,6 +56,9 @@ const isDead = (port: NodePortSamples): boolean => livingOf(port) === 0
 const namesOf = (ports: readonly { node: string }[]) => printNodes(ports.map(({ node }) => node))
 const announcers = ({ verdict }: PathFacts) => printNodes([...verdict.layer2, ...verdict.bgp])
 
+const oneOf = ({ pods }: PathFacts): string =>
+  pods === 0 ? 'one of its backends' : `one of the ${pods} Pods`
+
 const capture = ({ verdict, port }: PathFacts, where: string): string =>
   `run "tcpdump -ni any host ${verdict.address} and port ${port}" on ${where}`
 const askPod = ({ pod, pods }: PathFacts, where: string): string =>
@@ -73,7 +76,7 @@ function whenAllOpen(facts: PathFacts): PathEnd {
   const ofHttp = http && whenAsked(facts, http)
   if (ofHttp) return ofHttp
   if (!http && idle > 0) {
-    const who = idle < all && pods > 1 ? `one of the ${pods} Pods` : 'the program'
+    const who = idle < all && pods !== 1 ? `${oneOf(facts)}` : 'the program'
     const text = `all connections open, but ${idle} of ${all} are neither answered nor closed: ${who} hangs, or ignores an empty connection`
     return ends('untested', text, ASK_HTTP)
   }
@@ -109,7 +112,7 @@ function whenAsked(facts: PathFacts, { small, ...large }: RequestResults): PathE
   if (failed.length === 0) return undefined
   const how = failed[0] === 'broken' ? 'break off' : `have the status ${failed[0]}`
   const text = `the network delivers the requests, and ${failed.length} of ${large.largeAnswer.length} answers ${how}`
-  return ends('atPod', text, `read the log of the ${facts.pods > 1 ? 'Pods' : 'Pod'}`)
+  return ends('atPod', text, `read the log of the ${facts.pods !== 1 ? 'Pods' : 'Pod'}`)
 }
 
 function whenSomeFail(facts: PathFacts): PathEnd {
@@ -129,12 +132,12 @@ function whenSomeFail(facts: PathFacts): PathEnd {
   }
   const also = partly.length > 0 ? `, also through the node port of ${namesOf(partly)}` : ''
   const isCompared = onPath.length > dead.length
-  if (pods > 1 && partly.length > 0 && isRefused && !facts.mayBeIcmp) {
-    const text = `${share}${also}: at least one of the ${pods} Pods is ready, and refuses them`
+  if (pods !== 1 && partly.length > 0 && isRefused && !facts.mayBeIcmp) {
+    const text = `${share}${also}: at least ${oneOf(facts)} is ready, and refuses them`
     return ends('atPod', text, askPod(facts, 'a node'))
   }
-  if (pods > 1 && (partly.length > 0 || !isCompared)) {
-    const text = `${share}${also}: one of the ${pods} Pods is broken, or the Pod network or a firewall keeps them from it${isCompared ? '' : '; no node port rules out the way to the nodes'}`
+  if (pods !== 1 && (partly.length > 0 || !isCompared)) {
+    const text = `${share}${also}: ${oneOf(facts)} is broken, or the Pod network or a firewall keeps them from it${isCompared ? '' : '; no node port rules out the way to the nodes'}`
     const remedy = `${askPod(facts, partly[0] ? `node ${partly[0].node}` : 'a node')}; repeat a failure on that Pod's own node`
     return ends(isCompared ? 'behindNode' : 'unknown', text, remedy)
   }

@@ -83,9 +83,8 @@ async function observePath(
   const isLocal = isLocalOnly(spec)
   const onPath = [...new Set([...layer2, ...bgp])]
   const reached = isLocal ? onPath : [...readyNodes(slices)]
-  // A backend outside the cluster has no node, and is not counted.
   const pods = reached.reduce((sum, node) => sum + countReadyPods(slices, node), 0)
-  const count = samplesFor(Math.max(pods, bgp.length))
+  const count = samplesFor(Math.max(pods || 2, bgp.length))
   const icmpBefore = countIcmpErrors()
   const samples = await takeSamples({ host, port, signal }, count)
   const mayBeIcmp = icmpBefore === '' || countIcmpErrors() !== icmpBefore
@@ -93,7 +92,7 @@ async function observePath(
   const hasFailed = failingOf(samples) > 0
   // A router may send all connections of this machine to one node.
   const nodes = hasFailed ? nodesToCompare(question, onPath) : bgp.length > 1 ? bgp : []
-  const asked = { nodes, onPath, nodePort, host, count: hasFailed ? samplesFor(pods) : 1 }
+  const asked = { nodes, onPath, nodePort, host, count: hasFailed ? samplesFor(pods || 2) : 1 }
   const [nodePorts, source, http] = await Promise.all([
     sampleNodePorts(question, asked),
     sourceTowards(host),
