@@ -25,7 +25,7 @@ export interface KnockTarget {
 }
 
 /** Linux gives up on ARP after three seconds. */
-export const SILENT_MS = 4_000
+export const KNOCK_WAIT_MS = 4_000
 /** A router that does not want the connection closes it at once. */
 const OPEN_MS = 500
 
@@ -56,7 +56,7 @@ async function answersArp(host: string): Promise<boolean> {
 function connectTo({ localAddress, ...target }: KnockTarget): Promise<KnockAnswer> {
   const socket = connect({ ...target, ...(localAddress ? { localAddress } : {}) })
   return new Promise<KnockAnswer>((resolve) => {
-    socket.setTimeout(SILENT_MS, () => resolve(socket.connecting ? 'silent' : 'open'))
+    socket.setTimeout(KNOCK_WAIT_MS, () => resolve(socket.connecting ? 'silent' : 'open'))
     socket.once('connect', () => socket.setTimeout(OPEN_MS))
     socket.once('data', () => resolve('open'))
     socket.once('end', () => resolve('closed'))

@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { readIfThere } from '../../net/kernel-counters.ts'
-import { answerOfError, type KnockTarget, SILENT_MS } from '../../net/knock.ts'
+import { answerOfError, KNOCK_WAIT_MS, type KnockTarget } from '../../net/knock.ts'
 import type {
   NeighborEntry,
   RequestResult,
@@ -39,7 +39,7 @@ async function takeSample({ host, port, signal }: KnockTarget) {
   const socket = connect({ host, port, signal })
   let isLate = false
   const answer = await new Promise<SampleAnswer>((resolve) => {
-    socket.setTimeout(SILENT_MS, () => {
+    socket.setTimeout(KNOCK_WAIT_MS, () => {
       if (socket.connecting) resolve('silent')
       else resolve(waitsForAck(socket.localPort!, port) ? 'stalled' : 'idle')
     })
@@ -103,12 +103,12 @@ function askOnce({ host, port, signal }: KnockTarget, options: object): Promise<
   // A certificate rarely names the address, and the request has no secret.
   const sent = request({ ...options, host, port, signal, agent: false, rejectUnauthorized: false })
   return new Promise<RequestResult>((resolve) => {
-    sent.setTimeout(SILENT_MS, () => resolve('hangs'))
+    sent.setTimeout(KNOCK_WAIT_MS, () => resolve('hangs'))
     sent.on('error', () => resolve('broken'))
     sent.once('response', (response) => {
       const done = () => resolve(response.statusCode!)
       // A stream never ends.
-      const timer = setTimeout(done, 2 * SILENT_MS).unref()
+      const timer = setTimeout(done, 2 * KNOCK_WAIT_MS).unref()
       let bytes = 0
       response.on('data', ({ length }: Buffer) => {
         bytes += length
