@@ -106,6 +106,8 @@ export class DeliveryWatch implements Disposable {
         ),
       rising: this.#risingCounters(),
     })
+    // Drops that no setting explains must not prove a later one.
+    if (!faults.some(({ isProven }) => isProven)) this.#roseAt.clear()
     const before = this.#state
     this.#state = keepIdentity(before, { faults, hasProxy: this.#proxy !== 'absent' })
     if (this.#state !== before) this.#wake()

@@ -148,3 +148,12 @@ test('a warning ends a quarter of an hour after the last drop', async (t) => {
   clock.advance(2 * 60_000)
   assert.deepEqual(await speaker.look(), ['NoWayBack'])
 })
+
+test('drops from before a setting do not prove it', async () => {
+  using speaker = open({})
+  await speaker.look('IpExtInNoRoutes')
+  await speaker.look('IpExtInNoRoutes')
+  await speaker.look('IpExtInNoRoutes')
+  speaker.site.routes = LAN
+  assert.deepEqual(await speaker.look(), ['NoWayBack'])
+})

@@ -31,7 +31,7 @@ const pathsOf = ({ stdout }: CommandOutput): readonly PrintedPath[] =>
 const wordsOf = ({ text, remedy }: PrintedPath) => (remedy ? `${text} → ${remedy}` : text)
 
 export const sentencesOf = ({ wrong, remarks = [] }: ClusterStatusReport): string =>
-  [...wrong, ...remarks.map(({ message }) => message)].join('\n')
+  [...wrong, ...remarks.map(({ name, message }) => `${name} ${message}`)].join('\n')
 
 export const alarmsOf = ({ wrong, remarks = [] }: ClusterStatusReport): string[] => [
   ...wrong,
