@@ -56,6 +56,8 @@ export interface PathFacts extends Samples {
   readonly verdict: AddressVerdict
   readonly port: number
   readonly nodePorts: readonly NodePortSamples[]
+  /** Some connections failed, and none of a second round, which ran beside those to the node ports. */
+  readonly isOver?: boolean
   readonly isLocal: boolean
   /** The ready Pods that a connection can reach. 0 for backends outside the cluster, whose number is unknown. */
   readonly pods: number

@@ -77,6 +77,7 @@ const CASES: [what: string, PathFacts, end: string, words: RegExp][] = [
   ['some fail with one Pod', facts(HALF_SILENT, [HALF_SILENT]), 'unknown', /limits/],
   ['SYNs get lost', facts(HALF_SILENT, [HALF_SILENT], { pods: 2, late: 3 }), 'unknown', /loses packets/],
   ['one of two nodes fails', facts(HALF_SILENT, [WELL, SILENT], { verdict: overBgp }), 'behindNode', /not through node n2/],
+  ['the address moves meanwhile', facts(HALF_SILENT, [WELL], { isOver: true }), 'unknown', /rare, or over/],
   ['some miss all nodes', facts(HALF_SILENT, [WELL, WELL], { verdict: overBgp }), 'beforeNode', /router/],
   ['answers bypass the router', facts({ stalled: 4 }, [WELL], { isBesideNodes: true }), 'beforeNode', /bypass/],
   ['a distant connection stalls', facts({ stalled: 4 }, [WELL]), 'unknown', /stateful/],

@@ -45,6 +45,10 @@ export function decidePathEnd(facts: PathFacts): PathEnd {
     const text = `no node ${verdict.state === 'unknown' ? 'is known to announce' : 'announces'} the address`
     return ends(verdict.state === 'unknown' ? 'unknown' : 'beforeNode', text, 'see the cause above')
   }
+  if (facts.isOver && onPathOf(facts).every((port) => failingOf(port) === 0)) {
+    const text = `${failingOf(facts)} of ${totalOf(facts)} connections failed, and none in a second round: the fault is rare, or over`
+    return ends('unknown', text, 'probe again, and look for a move in "ferrule events"')
+  }
   if (livingOf(facts) > 0) return withReports(facts, whenSomeFail(facts))
   if (countOf(facts, 'stalled') > 0) return whenStalled(facts)
   return whenNotSent(facts) ?? withReports(facts, whenNoneOpens(facts))

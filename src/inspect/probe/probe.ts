@@ -93,8 +93,9 @@ async function observePath(
   // A router may send all connections of this machine to one node.
   const nodes = hasFailed ? nodesToCompare(question, onPath) : bgp.length > 1 ? bgp : []
   const asked = { nodes, onPath, nodePort, host, count: hasFailed ? samplesFor(pods || 2) : 1 }
-  const [nodePorts, source, http] = await Promise.all([
+  const [nodePorts, again, source, http] = await Promise.all([
     sampleNodePorts(question, asked),
+    hasFailed && takeSamples({ host, port, signal }, count),
     sourceTowards(host),
     path && !hasFailed
       ? askHttp({ host, port, signal }, { path, count: Math.min(count, REQUESTS_MAX) })
@@ -112,6 +113,7 @@ async function observePath(
     verdict,
     port,
     nodePorts,
+    isOver: again && failingOf(again) === 0,
     isLocal,
     pods,
     pod: `${pod?.address ?? 'POD'} ${typeof targetPort === 'number' ? targetPort : 'PORT'}`,

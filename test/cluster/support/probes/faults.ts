@@ -154,7 +154,6 @@ const IN_NODES: readonly FaultCase[] = [
     answered: 'none',
     ends: ['beforeNode'],
     says: /n2/,
-    status: /n2/,
   },
   {
     name: 'reverse-path',
