@@ -2404,6 +2404,21 @@ spec:
                 ignoreExcludeLB:
                   description: The speaker has the flag `--ignore-exclude-lb`.
                   type: boolean
+                displacedSessions:
+                  description: Another program on the node had these BGP sessions before FRR.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      peer:
+                        description: The router.
+                        type: string
+                      address:
+                        description: The address of the node.
+                        type: string
+                    required:
+                      - peer
+                      - address
                 withoutGossip:
                   description: The speaker elects owners on layer 2 without gossip.
                   type: boolean

@@ -151,6 +151,10 @@ const stateFacts = {
   version: text("The speaker's version of Ferrule.").optional(),
   lbClass: text('The flag `--lb-class` of the speaker.').optional(),
   ignoreExcludeLB: flag('The speaker has the flag `--ignore-exclude-lb`.'),
+  displacedSessions: z
+    .array(z.strictObject({ peer: text('The router.'), address: text('The address of the node.') }))
+    .optional()
+    .meta({ description: 'Another program on the node had these BGP sessions before FRR.' }),
   withoutGossip: flag('The speaker elects owners on layer 2 without gossip.'),
   omitsServiceBGPStatuses: flag('The speaker writes none, because of `--service-bgp-status-max`.'),
 }

@@ -27,6 +27,7 @@ import {
   readStates,
 } from './reported-states.ts'
 import { peerFromState, type SessionReport } from './session-states.ts'
+import { DISPLACED_CODE } from './session-warnings.ts'
 import { causeIn } from './sessions-down.ts'
 import { printMoreErrors } from './status-objects.ts'
 import { faultLines } from './verdict/address-faults.ts'
@@ -147,7 +148,8 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
   const telling = remarks.filter(({ services, severity, code }) =>
     services
       ? services.length > 0 || code === CANNOT_DELIVER
-      : unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED,
+      : code === DISPLACED_CODE ||
+        (unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED),
   )
   const outdated = withoutApiServerIn(evidence)
   const current = states.filter(({ node = '' }) => !outdated.includes(node))

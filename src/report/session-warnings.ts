@@ -1,8 +1,10 @@
 // Pure. Describes sessions that are up, but do not carry what the objects ask for. These are warnings: the objects are valid.
+import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
 import { isBgpPeer } from '../config/config.ts'
 import type { Session } from '../config/frr-configurations/joined-sessions.ts'
 import { type HomeNamespaces, homeNamespaceOf } from '../config/objects.ts'
 import { type Problem, problemAt } from '../config/problem.ts'
+import { OTHER_PROGRAM } from '../frr/sessions/causes.ts'
 import { placeOfPeer } from '../frr/sessions/sessions.ts'
 import { DEFAULT_VRF } from '../net/machine.ts'
 import { lacksIpv6 } from '../reconciler/speaker/ipv4-only.ts'
@@ -30,6 +32,18 @@ export function sessionWarnings(
     ]
   })
 }
+
+export const DISPLACED_CODE = 'displaced-session'
+
+export const displacedWarnings = ({
+  node: name = '',
+  displacedSessions = [],
+}: Pick<ConfigurationStateStatus, 'node' | 'displacedSessions'>): Problem[] =>
+  displacedSessions.map(({ peer, address }) => {
+    const message = `its session with ${peer} has probably displaced the session that another program had from ${address}, because a router accepts only one; ${OTHER_PROGRAM.remedy}`
+    const ref = { kind: 'Node', namespace: '', name }
+    return { ...problemAt(ref, '', DISPLACED_CODE, message), severity: 'warning' }
+  })
 
 const NO_IPV6 =
   'carries only IPv4, because its interface on this node has no IPv6 address; enable IPv6 there, or give the node a peer without dualStackAddressFamily'

@@ -1,5 +1,6 @@
 // Opens everything that a speaker needs, for `ferrule speaker` and `ferrule standalone`.
 import { openFrr } from '../frr/apply/apply.ts'
+import { type ReadConnections, readConnections } from '../frr/sessions/connections.ts'
 import { NextHops } from '../frr/sessions/next-hops.ts'
 import { Observer } from '../frr/sessions/observer.ts'
 import type { AnswerRoute } from '../http/routes.ts'
@@ -12,6 +13,7 @@ import { booleanFlag, durationFlag, type FlagValues } from '../program/flags.ts'
 import type { Log } from '../program/log.ts'
 import type { OwnershipMode } from '../reconciler/speaker/election/l2-world.ts'
 import { CauseWatch } from './bgp/cause-watch.ts'
+import { DisplacementWatch } from './bgp/displacement-watch.ts'
 import { SubnetWatch } from './bgp/own-subnets.ts'
 import { openHealthEdge } from './health/health-edge.ts'
 import { openApiEdge } from './layer2/api-standing.ts'
@@ -74,8 +76,15 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   const frr = stack.use(await openFrr({ runDir, configDir, stateDir, log }))
   // With `--once` the pass ends before a session can be up.
   const observer = flags.once ? undefined : stack.use(new Observer({ runDir, log }))
+  const connections: ReadConnections = (routers) =>
+    readConnections(runDir, routers).catch((error) => {
+      log.warn({ op: 'session', error }, 'cannot look for BGP sessions of other programs')
+      return []
+    })
   const causes =
-    observer && stack.use(new CauseWatch({ attempt: (place) => observer.attempt(place) }))
+    observer &&
+    stack.use(new CauseWatch({ attempt: (place) => observer.attempt(place), connections }))
+  const displacements = observer && stack.use(new DisplacementWatch(connections))
   if (!flags.once && !flags.layer2Only) stack.use(new NextHops({ runDir, log }))
   const l2 = stack.use(await openL2({ excluded, log, ...l2OptionsOf(flags) }))
   const { l2ExcludeFile: path } = flags
@@ -94,7 +103,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
   )
   const ownership = stack.use(openOwnership({ flags, client, gossip, log }))
   if (gossip) metrics.observeGossip(gossip)
-  const edges = { source, frr, observer, causes, l2, gossip, ownership, log, metrics, record }
+  const edges = { source, frr, observer, l2, gossip, ownership, log, metrics, record }
   const { mlBindaddr: address, mlBindport: port, once } = flags
   const durationMs = once ? 0 : flags.handover.ms
   // On demand, because it needs the library that runs programs.
@@ -104,6 +113,8 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     { ...flags, node },
     {
       ...edges,
+      causes,
+      displacements,
       drain: openDrainEdge({ client, objects: flags.objects, namespace: flags.namespace, signal }),
       api: client && openApiEdge(client, source, log),
       loadRoutes: loadRouteKernel,

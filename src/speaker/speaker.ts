@@ -25,6 +25,7 @@ import { decideVerdicts } from '../report/verdict/verdicts.ts'
 import { together } from '../tasks/at-once.ts'
 import { BgpLoop, type BgpLoopOptions } from './bgp/bgp-loop.ts'
 import type { CauseWatch } from './bgp/cause-watch.ts'
+import type { DisplacementWatch } from './bgp/displacement-watch.ts'
 import { SessionMonitor } from './bgp/session-monitor.ts'
 import { SessionStarter } from './bgp/session-starter.ts'
 import { type HandoverEdge, HandoverLoop } from './handover/handover-loop.ts'
@@ -43,6 +44,7 @@ export interface SpeakerEdges
     Layer2LoopOptions,
     Pick<ReportLoopOptions, 'source' | 'record' | 'subnets' | 'drain' | 'delivery'> {
   readonly causes?: CauseWatch | undefined
+  readonly displacements?: DisplacementWatch | undefined
   /** Undefined without `--handover`. */
   readonly handover?: HandoverEdge | undefined
   /** Undefined without `--health-gate`. */
@@ -95,7 +97,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
 
   constructor(options: SpeakerOptions, edges: SpeakerEdges) {
     const { frr, observer, l2, log, metrics } = edges
-    const sessions = new SessionMonitor(observer, edges.causes)
+    const sessions = new SessionMonitor(observer, edges.causes, edges.displacements)
     // No loop runs before `follow` has set the world.
     const loopOf = (
       name: string,

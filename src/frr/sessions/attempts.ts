@@ -16,6 +16,8 @@ export interface SessionAttempt extends SessionPlace {
   readonly isSingleHop: boolean
   /** The address or interface of `update-source`. */
   readonly source?: string | undefined
+  /** The node's address in the last connection, as long as FRR knows it. */
+  readonly localAddress?: string | undefined
   /** The latest attempt got a TCP connection. */
   readonly hasConnected: boolean
   /** FRR waits before its next attempt, because the last one was rejected. */
@@ -110,6 +112,7 @@ function parseAttempt(text: string, { vrf, peer }: SessionPlace): SessionAttempt
     hasPassword: row.authenticationEnabled > 0,
     isSingleHop: row.externalBgpNbrMaxHopsAway === 1,
     source: row.updateSource,
+    localAddress: row.hostLocal,
     hasConnected: hasWritten || isPausing || state.startsWith('Open'),
     isPausing,
     isEndedForIpv6: wasEndedForIpv6(peer, row),

@@ -81,6 +81,12 @@ export function decideCause(evidence: CauseEvidence): SessionCause | undefined {
   return evidence.wasRejected ? PAUSES : CLOSES
 }
 
+export const OTHER_PROGRAM = cause(
+  'OtherProgram',
+  'another program on this node has a session with the router from the same address, and a router accepts only one',
+  'give the peer another router or sourceAddress, or remove the session from that program, probably the network plugin',
+)
+
 const PAUSES = cause(
   'RouterPauses',
   'the router closes the connection: it probably pauses after the attempts before the correction',

@@ -74,7 +74,7 @@ const Agreed = z.object({
   portForeign: count,
 })
 /** bgpd accepts connections on this port, if at all. */
-const BGP_PORT = 179
+export const BGP_PORT = 179
 /** The largest `peerPort`. Neighbors open connections from higher ports. */
 const PEER_PORT_MAX = 16384
 

@@ -13,6 +13,7 @@ import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
 import { concernsAddress, deliveryWarning } from '../delivery-faults.ts'
 import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
 import type { ReportedState } from '../reported-states.ts'
+import { displacedWarnings } from '../session-warnings.ts'
 import { printWaitingCluster, waitingWarnings } from '../verdict/address-faults.ts'
 import type { ServiceVerdict } from '../verdict/findings.ts'
 import type { VerdictWorld } from '../verdict/verdicts.ts'
@@ -42,6 +43,7 @@ export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] 
   ...waitingClusters(facts),
   ...undelivered(facts),
   ...withoutProxy(facts),
+  ...facts.states.flatMap(displacedWarnings),
 ]
 
 function remarksOnService(key: string, service: Service, { slices }: SetUpWorld): Problem[] {

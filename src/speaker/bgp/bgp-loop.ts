@@ -4,6 +4,8 @@ import type { Accepted } from '../../config/acceptance.ts'
 import { hasSameFields } from '../../config/incremental/memoize.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
+import { NOTHING_OBSERVED } from '../../frr/sessions/observer.ts'
+import { peerSessions } from '../../frr/sessions/sessions.ts'
 import type { ObjectSource } from '../../kube/source.ts'
 import type { Metrics } from '../../metrics/record.ts'
 import type { Log } from '../../program/log.ts'
@@ -125,7 +127,9 @@ export class BgpLoop {
   async #apply(world: SpeakerWorld): Promise<void> {
     const { sessions } = this.#options
     const earlier = sessions.sessions()
-    const { plan, isTaken, error } = await this.#driver.apply(world, this.#planner.plan(world))
+    const wanted = this.#planner.plan(world)
+    await sessions.displacements?.lookBefore(peerSessions(wanted.frr, NOTHING_OBSERVED))
+    const { plan, isTaken, error } = await this.#driver.apply(world, wanted)
     const { accepted, applied, bytes, announcedBefore } = this.#driver
     if (applied?.late && applied !== this.#state?.applied) sessions.addLate(applied.late, earlier)
     sessions.follow(plan.frr)

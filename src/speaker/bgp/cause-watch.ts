@@ -2,7 +2,13 @@
 // knocks at a router that FRR cannot connect to. Separate from session-monitor.ts, because FRR's summary shows none of this.
 import { keepIdentity, sameValue } from '../../config/incremental/same.ts'
 import type { SessionAttempt } from '../../frr/sessions/attempts.ts'
-import { decideCause, decideCauseOnNode, decideFlaw } from '../../frr/sessions/causes.ts'
+import {
+  decideCause,
+  decideCauseOnNode,
+  decideFlaw,
+  OTHER_PROGRAM,
+} from '../../frr/sessions/causes.ts'
+import type { ReadConnections } from '../../frr/sessions/connections.ts'
 import {
   type PeerSession,
   placeKey,
@@ -18,6 +24,8 @@ import { DEFAULT_VRF, type Machine } from '../../net/machine.ts'
 export interface CauseEdges {
   /** Undefined when FRR does not answer, or does not have the neighbor. */
   readonly attempt: (place: SessionPlace) => Promise<SessionAttempt | undefined>
+  /** Absent in tests without a kernel. */
+  readonly connections?: ReadConnections
   readonly knock?: typeof knock
   readonly watchMachine?: typeof watchInterfaces
   /** Milliseconds of a monotonic clock. */
@@ -161,6 +169,10 @@ export class CauseWatch implements Disposable {
     if (!first || first.state === 'Established') return undefined
     const own = decideCauseOnNode(first, machine)
     if (own) return own
+    // No knock is open now, which would look like another program.
+    const open = first.hasConnected ? await this.#edges.connections?.([session]) : undefined
+    if (open?.some(({ owner, local }) => owner === 'other' && local === first.localAddress))
+      return OTHER_PROGRAM
     if (first.hasConnected) suspect.knock = undefined
     const answer = first.hasConnected ? undefined : await this.#answerOf(suspect, first, signal)
     // FRR may have connected during the seconds of silence.

@@ -19,6 +19,7 @@ import {
 } from '../../frr/sessions/sessions.ts'
 import type { FrrModel } from '../../render/model.ts'
 import type { CauseWatch } from './cause-watch.ts'
+import type { DisplacementWatch } from './displacement-watch.ts'
 
 /** The part of `Observer` that the speaker uses. */
 export interface ObserverEdge {
@@ -37,6 +38,7 @@ export interface ObserverEdge {
 }
 
 export class SessionMonitor {
+  readonly displacements: DisplacementWatch | undefined
   readonly #observer: ObserverEdge | undefined
   readonly #causes: CauseWatch | undefined
   readonly #resets: SessionResets
@@ -49,7 +51,12 @@ export class SessionMonitor {
   /** The digest at the last report, see `#digest`. */
   #reported = ''
 
-  constructor(observer: ObserverEdge | undefined, causes?: CauseWatch) {
+  constructor(
+    observer: ObserverEdge | undefined,
+    causes?: CauseWatch,
+    displacements?: DisplacementWatch,
+  ) {
+    this.displacements = displacements
     this.#observer = observer
     this.#causes = causes
     this.#resets = new SessionResets(() => this.counters())
@@ -59,6 +66,7 @@ export class SessionMonitor {
   onChange(listener: () => void): void {
     this.#resets.onChange(listener)
     this.#causes?.onChange(listener)
+    this.displacements?.onChange(listener)
     this.#observer?.on('change', () => {
       const digest = this.#digest()
       if (digest === this.#reported) return
@@ -93,6 +101,7 @@ export class SessionMonitor {
     })
     this.#resets.follow(sessions)
     this.#causes?.follow(sessions)
+    this.displacements?.follow(sessions)
     this.#known = inputs()
     const lastSeen = observed.lastSeen && peerSessions(frr, observed.lastSeen)
     this.#sessions = sessions.map((now, at) => {

@@ -24,7 +24,7 @@ import { deliveryWarning } from '../../report/delivery-faults.ts'
 import { type HandoverState, handoverCondition } from '../../report/handover-condition.ts'
 import type { NodeCondition } from '../../report/node-conditions.ts'
 import type { ReportedPlan } from '../../report/process-status.ts'
-import { sessionWarnings } from '../../report/session-warnings.ts'
+import { displacedWarnings, sessionWarnings } from '../../report/session-warnings.ts'
 import { type SpeakerContact, unheardReportOf } from '../../report/speaker-contacts.ts'
 import { SpeakerNews } from '../../report/speaker-news.ts'
 import {
@@ -233,7 +233,10 @@ export class ReportLoop {
     )
     const unanswered = this.#unansweredOf(faulty, node)
     const { unplanned } = this.#sessions
-    const warnings = sessionWarnings(plan.frr, unplanned, world)
+    const warnings = [
+      ...sessionWarnings(plan.frr, unplanned, world),
+      ...displacedWarnings(this.#facts!),
+    ]
     const logged = new Set(this.#plan?.problems.map(printProblem))
     for (const warning of warnings.map(printProblem)) {
       if (!logged.has(warning)) log.warn({ op: 'session', event: 'sessionFault' }, warning)
@@ -324,10 +327,12 @@ export class ReportLoop {
     )
     const answering = layer2?.links && answeringLinks(layer2.links)
     const delivery = this.#delivery?.of({ world, plan: bgp.plan, links: layer2?.links ?? [] })
+    const displacedSessions = [...(this.#options.sessions.displacements?.found.values() ?? [])]
     const unheard = unheardReportOf(speakers, node)
     return {
       node,
       version: VERSION,
+      ...(displacedSessions.length > 0 && { displacedSessions }),
       ...(unheard.length > 0 && { unheard }),
       ...(delivery?.faults.length && { delivery: [...delivery.faults] }),
       ...(delivery?.hasProxy && { hasProxy: true }),
