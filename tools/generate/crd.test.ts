@@ -96,7 +96,7 @@ for (const [kind, name, singular, versions] of [
 
 test('there are no other kinds', () => assert.equal(CRDS.length, 15))
 
-test('only deprecated versions have a warning', () => {
+test('only deprecated versions that are not stored have a warning', () => {
   const warnings = CRDS.flatMap(({ spec }) =>
     spec.versions
       .filter((version) => version.deprecated || version.deprecationWarning)
@@ -105,11 +105,6 @@ test('only deprecated versions have a warning', () => {
   assert.deepEqual(warnings, [
     ['BGPPeer', 'v1beta1', 'v1beta1 is deprecated, please use v1beta2'],
     ['AddressPool', 'v1alpha1', 'metallb.io v1alpha1 AddressPool is deprecated'],
-    [
-      'AddressPool',
-      'v1beta1',
-      'metallb.io v1beta1 AddressPool is deprecated, consider using IPAddressPool',
-    ],
   ])
 })
 
