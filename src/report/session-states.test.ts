@@ -92,6 +92,18 @@ test('up, down and BFD are reported at once, and attempts to connect once a minu
   assert.deepEqual(reportAt(up, 63_001), ['Established', 'N/A', undefined])
 })
 
+test('the time of an earlier fall is replaced as soon as FRR has answered', () => {
+  const stateOf = states()
+  const down = session({ dropped: 2 })
+  stateOf(up)
+  stateOf(down, 1, { because: 'Bad Peer AS', at: 1_000 })
+  const { status } = stateOf(down, 2, { because: 'Hold Timer Expired', at: 99_000 }).object
+  assert.deepEqual(
+    [status.downSince, status.lastReset],
+    ['1970-01-01T00:01:39Z', 'Hold Timer Expired'],
+  )
+})
+
 test('a session that went down is reported at once, and again with the reason', () => {
   const stateOf = states()
   const at = Date.UTC(2026, 4, 17, 3, 12, 5, 400)

@@ -155,7 +155,8 @@ function isHeld(
   status: BgpSessionStateStatus,
   now: number,
 ) {
-  const { bfdStatus, lastReset, cause, bgpStatus, bgpPeer, sentRoutes } = known.object.status
+  const { bfdStatus, lastReset, downSince, cause, bgpStatus, bgpPeer, sentRoutes } =
+    known.object.status
   const isBfdSame = bfdStatus === status.bfdStatus
   // FRR says a moment later why a session went down.
   const isReason = session.dropped > 0 && lastReset === undefined && status.lastReset !== undefined
@@ -166,6 +167,8 @@ function isHeld(
     status.bgpPeer,
     status.sentRoutes,
   ])
-  const isNews = isReason || cause !== status.cause || !isEvidenceSame
+  // Until FRR answers, a session that has fallen again has the time and the reason of its last fall.
+  const isNewFall = downSince !== undefined && downSince !== status.downSince
+  const isNews = isReason || isNewFall || cause !== status.cause || !isEvidenceSame
   return !known.isUp && !session.isUp && isBfdSame && !isNews && now < known.at + HOLD_MS
 }
