@@ -23,8 +23,10 @@ const historyEntry = z.object({
   cause: z.string().optional(),
   /** Of the fault that this entry ends, or of a gap. */
   durationMs: z.number().optional(),
-  /** The fault began before this entry: while nobody recorded, or with another cause. */
+  /** The fault began before this entry, with another cause. */
   isOngoing: z.boolean().optional(),
+  /** The fault began while nobody recorded, so it is older than its entry, and longer than `durationMs`. */
+  hasUnknownStart: z.boolean().optional(),
 })
 export type HistoryEntry = z.output<typeof historyEntry>
 

@@ -1,4 +1,6 @@
 // `ferrule events`: prints the history that the leading controller has recorded, for the cluster or for one Service.
+
+import type { Service } from '../api/core.ts'
 import { HISTORY_CONFIG_MAP, type History, type HistoryEntry } from '../api/history.ts'
 import { hanging } from '../inspect/explanation.ts'
 import { accessFlags, accessTo } from '../inspect/objects-flags.ts'
@@ -6,8 +8,9 @@ import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '.
 import { parseServiceName } from '../inspect/service-choice.ts'
 import { isStatus } from '../kube/client/api-error.ts'
 import { type Client, openClient } from '../kube/client/client.ts'
-import { pathOf } from '../kube/client/resources.ts'
+import { pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { readHistory } from '../kube/cluster/history-store.ts'
+import { pagesOf } from '../kube/cluster/layer2-holders.ts'
 import type { LeaseSpec } from '../kube/lease/election.ts'
 import { describe } from '../net/describe.ts'
 import { isKubectlPlugin } from '../program/called-as.ts'
@@ -17,7 +20,7 @@ import { oneLine, print, warn } from '../program/print.ts'
 import { printTime } from '../program/words.ts'
 import {
   entriesOf,
-  latestEntries,
+  lastingFaults,
   printEntry,
   printMoment,
   printSubject,
@@ -61,23 +64,24 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const { flags: given, rest } = parseFlags(flags, args)
   const { namespace, serviceNamespace, since, watch } = given
   const format = formatOf(given)
-  const question = rest.length > 0 ? parseServiceName(rest, serviceNamespace) : undefined
+  const question = rest.length > 0 ? parseServiceName(rest, serviceNamespace, 'show') : undefined
   const access = await accessTo(given)
   using client = openClient(access)
   const within = question?.namespace ?? ((isKubectlPlugin && access.namespace) || 'default')
+  const place = { client, namespace, signal }
+  const { address, name } = question ?? {}
+  const present = address ? await servicesWith(address.text, place) : []
   const select = (history: History): HistoryEntry[] => {
-    const { address, name } = question ?? {}
     const holders = history.entries.flatMap(({ services = [], from = [], to = [] }) =>
       address && [...from, ...to].includes(address.text) ? services : [],
     )
-    if (address) return entriesOf(history, (key) => holders.includes(key))
+    if (address) return entriesOf(history, (key) => holders.includes(key) || present.includes(key))
     if (name) return entriesOf(history, (key) => key === `${within}/${name}`)
     return entriesOf(
       history,
       serviceNamespace ? (key) => key.startsWith(`${serviceNamespace}/`) : undefined,
     )
   }
-  const place = { client, namespace, signal }
   const history = await read(place)
   const from = since.ms > 0 ? Date.now() - since.ms : 0
   const entries = recent(select(history), from)
@@ -99,8 +103,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
       else print(printRow(entry, format === 'wide'))
     }
   }
-  if (entries.length === 0 && !watch) warn('The record has no change for this question.')
-  else if (!isData(format)) print(rowOf('TIME (UTC)', 'TYPE', 'OBJECT', 'MESSAGE'))
+  if (entries.every(({ reason }) => reason === 'Gap') && !watch)
+    warn('The record has no change for this question.')
+  if ((entries.length > 0 || watch) && !isData(format))
+    print(rowOf('TIME (UTC)', 'TYPE', 'OBJECT', 'MESSAGE'))
   show(entries)
   if (!watch) return 0
   let last = history
@@ -137,6 +143,24 @@ async function read(place: Place): Promise<History> {
   throw new Error(`the ConfigMap ${place.namespace}/${HISTORY_CONFIG_MAP} ${NO_HISTORY[stored]}`)
 }
 
+/** The record lacks an address that is older than it. */
+async function servicesWith(address: string, { client, signal }: Place): Promise<string[]> {
+  const keys: string[] = []
+  try {
+    for await (const page of pagesOf(client, pathOf(RESOURCES.Service), { signal })) {
+      for (const { metadata, status } of page as readonly Partial<Service>[])
+        if (status?.loadBalancer.ingress?.some(({ ip }) => ip === address))
+          keys.push(`${metadata!.namespace}/${metadata!.name}`)
+    }
+  } catch (error) {
+    if (!isStatus(error, 403)) throw error
+    warn(
+      'Without the permission to list Services, only those that got the address within the record are found.',
+    )
+  }
+  return keys
+}
+
 /** The clock of this machine may differ by so much. */
 const LEASE_OLD_MS = 60_000
 
@@ -157,8 +181,7 @@ async function whyRecordEnds({ term }: History, { client, namespace, signal }: P
 }
 
 function recent(entries: readonly HistoryEntry[], from: number): HistoryEntry[] {
-  const latest = [...latestEntries(entries).values()]
-  const lasting = new Set(latest.flatMap(({ entry }) => (reasonRow(entry).isFault ? entry : [])))
+  const lasting = new Set(lastingFaults(entries).map(({ entry }) => entry))
   const endOf = ({ at, reason, durationMs = 0 }: HistoryEntry) =>
     at + (reason === 'Gap' ? durationMs : 0)
   return entries.filter((entry) => endOf(entry) >= from || lasting.has(entry))

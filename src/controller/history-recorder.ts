@@ -10,7 +10,7 @@ import { involvedOf, type ObjectEvent } from '../kube/write/event-book.ts'
 import type { Leadership } from '../process/leadership.ts'
 import type { Log } from '../program/log.ts'
 import type { ControllerPlan } from '../reconciler/controller/plan.ts'
-import { printEntry } from '../report/history/entries.ts'
+import { lastingFaults, printEntry } from '../report/history/entries.ts'
 import { observeHistory, whyGone } from '../report/history/observations.ts'
 import { Timeline, type TimelineStep } from '../report/history/timeline.ts'
 import { Loop } from '../tasks/loop.ts'
@@ -45,8 +45,8 @@ export class HistoryRecorder implements AsyncDisposable {
   #objects: { readonly world: World; readonly plan: ControllerPlan } | undefined
   /** By Service: why the controller has taken its address. A decision says so only until the status is written. */
   readonly #lostBecause = new Map<string, string>()
-  /** The Services that have got a Warning, and are to hear of its end. */
-  readonly #warned = new Set<string>()
+  /** The Services that have got a Warning, perhaps from an earlier leader, and are to hear of its end. */
+  #warned = new Set<string>()
   #timer: NodeJS.Timeout | undefined
   #isForbidden = false
 
@@ -71,9 +71,10 @@ export class HistoryRecorder implements AsyncDisposable {
   }
 
   follow(world: World, plan: ControllerPlan): void {
-    const { fresh } = listChange(this.#objects?.plan.decisions ?? [], plan.decisions)
+    const before = this.#objects?.plan.decisions ?? []
     this.#objects = { world, plan }
     if (!this.#timeline) return
+    const { fresh } = listChange(before, plan.decisions)
     for (const { key, lost } of fresh) if (lost) this.#lostBecause.set(key, lost.sentence)
     this.#options.watch.follow(world, plan, { isNew: !this.#timeline.hasBegun })
   }
@@ -113,6 +114,7 @@ export class HistoryRecorder implements AsyncDisposable {
     const old = typeof stored === 'string' ? undefined : stored
     this.#timeline = new Timeline(old ?? { beginsAt: Date.now(), entries: [] })
     this.#written = old && this.#timeline.history
+    this.#warned = new Set(lastingFaults(old?.entries ?? []).map(({ subject }) => subject))
     const { acquireTime, renewTime, holderIdentity } = leadership.leases?.former ?? {}
     const hasRecorded = old?.term === acquireTime
     // A leader that releases its Lease has written everything.

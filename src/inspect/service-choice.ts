@@ -16,10 +16,14 @@ export interface ServiceQuestion {
 
 const KIND = /^(?:svc|services?)$/i
 
-export function parseServiceName(words: readonly string[], flag: string): ServiceQuestion {
+export function parseServiceName(
+  words: readonly string[],
+  flag: string,
+  verb = 'explain',
+): ServiceQuestion {
   const [text, ...more] = words.length > 1 && KIND.test(words[0]!) ? words.slice(1) : words
   if (text === undefined || more.length > 0 || text === 'service') {
-    throw new UsageError('say what to explain: NAMESPACE/NAME, svc/NAME or an address')
+    throw new UsageError(`say what to ${verb}: NAMESPACE/NAME, svc/NAME or an address`)
   }
   const at = text.indexOf('/')
   const [first, name] = [text.slice(0, Math.max(at, 0)), text.slice(at + 1)]

@@ -20,6 +20,9 @@ export interface CauseEvidence {
   readonly wasRejected?: boolean
 }
 
+/** BFD comes up after BGP, and FRR needs seconds for thousands of prefixes. */
+export const UP_SETTLES_MS = 10_000
+
 const cause = (reason: string, text: string, remedy: string): SessionCause => ({
   reason,
   text,

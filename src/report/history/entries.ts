@@ -32,7 +32,7 @@ const REASONS = {
   OwnerChanged: {
     topic: 'owner',
     words: ({ from, to }) =>
-      from ? `moves from ${list(from)} to ${list(to)}` : `${list(to)} answers on layer 2`,
+      from ? `moves from ${list(from)} to ${list(to)}` : `answered on layer 2 by ${list(to)}`,
   },
   Announced: { topic: 'announcement', words: () => 'announced' },
   NotAnnounced: fault('announcement', () => 'not announced'),
@@ -43,7 +43,7 @@ const REASONS = {
   SessionRemoved: { topic: 'session', words: ({ peer }) => `session with ${peer} removed` },
   SpeakerReady: { topic: 'speaker', words: () => 'speaker ready' },
   SpeakerLost: fault('speaker', () => 'speaker lost'),
-  NodeAvoided: { topic: 'avoidance', isFault: true, words: () => 'avoided' },
+  NodeAvoided: { topic: 'avoidance', isFault: true, words: () => 'stops attracting traffic' },
   NodeReturned: { topic: 'avoidance', words: () => 'attracts traffic again' },
   CannotDeliver: fault('delivery', () => 'cannot deliver packets'),
   Delivers: { topic: 'delivery', words: () => 'no longer reports a fault of delivery' },
@@ -73,6 +73,7 @@ export interface LatestEntry {
   readonly subject: string
   /** When the state began. The cause of a fault may have changed since. */
   readonly since: number
+  readonly hasUnknownStart: boolean | undefined
 }
 
 /** By `historyKey`. */
@@ -85,11 +86,16 @@ export function latestEntries(entries: readonly HistoryEntry[]): Map<string, Lat
       const key = historyKey(entry, subject)
       const last = latest.get(key)
       const goesOn = entry.isOngoing && last && reasonRow(last.entry).isFault
-      latest.set(key, { entry, subject, since: goesOn ? last.since : entry.at })
+      const { at: since, hasUnknownStart } = entry
+      latest.set(key, goesOn ? { ...last, entry } : { entry, subject, since, hasUnknownStart })
     }
   }
   return latest
 }
+
+/** The entries of the faults that have not ended. */
+export const lastingFaults = (entries: readonly HistoryEntry[]): LatestEntry[] =>
+  [...latestEntries(entries).values()].filter(({ entry }) => reasonRow(entry).isFault)
 
 /** In the order of time. Keeps the gaps of the whole record. */
 export function entriesOf(
@@ -111,11 +117,16 @@ export function printSubject({ services, nodes }: HistoryFact): string {
 }
 
 export function printEntry(entry: HistoryFact): string {
-  const { reason, durationMs, cause, isOngoing, services = [] } = entry
-  const after = durationMs === undefined || reason === 'Gap' ? '' : ` after ${printAge(durationMs)}`
-  const words = `${isOngoing ? 'still: ' : ''}${reasonRow(entry).words(entry)}${after}`
-  const which = services.length > 2 ? ` (${someNames(services, 3)})` : ''
+  const { cause, isOngoing, services = [] } = entry
+  const words = `${isOngoing ? 'still: ' : ''}${reasonRow(entry).words(entry)}${printLength(entry)}`
+  const which = services.length > 2 ? `; affects ${someNames(services, 3)}` : ''
   return words + (cause ? `: ${cause}` : '') + which
+}
+
+function printLength({ reason, durationMs, hasUnknownStart }: HistoryFact): string {
+  if (reason === 'Gap') return ''
+  if (durationMs === undefined) return hasUnknownStart ? ', since an unknown time' : ''
+  return ` after ${hasUnknownStart ? 'at least ' : ''}${printAge(durationMs)}`
 }
 
 export const printMoment = (ms: number): string => printTime(ms).replace('T', ' ').slice(0, -1)
@@ -142,9 +153,9 @@ export function historyOfService(
   const isRecorded = last && isAnnounced === (last.entry.reason === 'Announced')
   const own = all.filter(({ services }) => services).slice(-LAST_CHANGES)
   // Each new leader leaves a gap, so only the last one is named.
-  const gap = all.findLast(({ services, at }) => !services && at >= (own[0]?.at ?? 0))
+  const gap = all.findLast(({ services, at }) => !services && own[0] && at >= own[0].at)
   return {
-    since: isRecorded ? last.since : undefined,
+    since: isRecorded && !(last.hasUnknownStart && !isAnnounced) ? last.since : undefined,
     isAnnounced,
     changes: all.filter((entry) => own.includes(entry) || entry === gap),
   }

@@ -1,13 +1,13 @@
 // Pure. Turns the findings about a cluster into the present state of each subject of the history. `timeline.ts` compares it
 // with the recorded one, so no change depends on an event having arrived.
 import { isLocalOnly, isLost } from '../../api/core.ts'
+import { UP_SETTLES_MS } from '../../frr/sessions/causes.ts'
 import { readyNodes } from '../../reconciler/speaker/announce.ts'
 import type { ClusterFindings, ClusterObjects, ClusterObservation } from '../cluster-status.ts'
 import { deliveryCause } from '../delivery-faults.ts'
 import { type ReportedState, readStates } from '../reported-states.ts'
 import { peerFromState } from '../session-states.ts'
-
-import { FINDINGS, type ServiceVerdict } from '../verdict/findings.ts'
+import { FINDINGS, OBJECT_CAUSES, type ServiceVerdict } from '../verdict/findings.ts'
 import { isUnconfirmed, printOnly, unreachedOf, withDetail } from '../verdict/unreached.ts'
 import type { HistoryFact, HistoryReason } from './entries.ts'
 
@@ -35,6 +35,9 @@ export interface ExaminedCluster {
 /** A missing status is no evidence: after a move, the new owner needs seconds to write a thousand. */
 const doubtMs = (services: number): number => 10_000 + 20 * services
 
+/** A speaker that restarts reports no fault of delivery until it has found it again. */
+const FIRST_LOOKS_MS = 60_000
+
 /** Causes come before their effects. */
 export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObservation> {
   const { observation, findings } = cluster
@@ -61,7 +64,7 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
     const fault = stateOf.get(node)?.delivery?.find(({ isProven }) => isProven)
     if (fault)
       yield { reason: 'CannotDeliver', node, cause: `it ${deliveryCause(fault).text}`, isUnknown }
-    else yield { reason: 'Delivers', node, isUsual: true, isUnknown }
+    else yield { reason: 'Delivers', node, isUsual: true, isUnknown, waitMs: FIRST_LOOKS_MS }
   }
   for (const { status = {} } of observation.sessions) {
     const { node, peer = '', vrf, bgpStatus, downSince = '' } = status
@@ -78,13 +81,17 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
     else yield { reason: 'SessionDown', ...place, cause, at: Date.parse(downSince) || undefined }
   }
   const waitMs = doubtMs(findings.verdicts.size)
+  const lacksPrefixes = observation.sessions.some(
+    ({ status }) => status?.reason === 'PrefixesMissing',
+  )
+  const unsentAt = lacksPrefixes ? observation.at - UP_SETTLES_MS : undefined
   for (const verdict of findings.verdicts.values()) {
     const { service, addresses } = verdict
     if (addresses.length > 0) {
       const to = addresses.map(({ address }) => address)
       yield { reason: 'AddressAssigned', service, to, waitMs: 0 }
     }
-    yield announcementOf(verdict, silent, waitMs)
+    yield announcementOf(verdict, { silent, waitMs, unsentAt })
     const whyNot = (node: string) => {
       const needsPod = isLocalOnly(world.services.get(service)!.spec)
       const lacksPod = needsPod && !readyNodes(world.slices.get(service) ?? []).has(node)
@@ -104,19 +111,29 @@ const SPEAKER_CAUSES = {
   none: 'it has no Pod',
 } as const
 
+interface AnnouncementContext {
+  /** The nodes whose speakers are lost. */
+  readonly silent: ReadonlySet<string>
+  readonly waitMs: number
+  /** A speaker names missing prefixes only after a delay. */
+  readonly unsentAt: number | undefined
+}
+
 function announcementOf(
   verdict: ServiceVerdict,
-  silent: ReadonlySet<string>,
-  waitMs: number,
+  { silent, waitMs, unsentAt }: AnnouncementContext,
 ): HistoryObservation {
   const { service, addresses } = verdict
+  if (verdict.cause === OBJECT_CAUSES.noAddressYet)
+    return { reason: 'Announced', service, isUnknown: true }
   const unreached = unreachedOf(verdict)
   if (unreached) {
-    const { text, detail, only, isUncertain } = unreached
+    const { reason, text, detail, only, isUncertain } = unreached
     const cause = withDetail(text, detail) + printOnly(only)
     if (isUncertain) return { reason: 'ProbablyNotAnnounced', service, cause, waitMs }
     const isMissing = text === FINDINGS.noAnswer.cause!.text
-    return { reason: 'NotAnnounced', service, cause, waitMs: isMissing ? waitMs : undefined }
+    const at = reason === 'RoutesNotSent' ? unsentAt : undefined
+    return { reason: 'NotAnnounced', service, cause, at, waitMs: isMissing ? waitMs : undefined }
   }
   if (addresses.some(isUnconfirmed)) return { reason: 'Announced', service, isUnknown: true }
   const isOrphan = addresses.some(({ bgp, layer2 }) =>

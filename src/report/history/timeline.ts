@@ -22,7 +22,9 @@ export const HISTORY_BYTES_MAX = 1_000_000
 
 type Subject = Pick<HistoryObservation, 'service' | 'node' | 'peer'>
 
-interface Recorded extends Subject, Pick<HistoryFact, 'reason' | 'to' | 'cause'> {
+interface Recorded
+  extends Subject,
+    Pick<HistoryFact, 'reason' | 'to' | 'cause' | 'hasUnknownStart'> {
   /** Undefined if the state is older than the record. */
   readonly since?: number | undefined
 }
@@ -40,17 +42,17 @@ export interface TimelineStep {
 export class Timeline {
   #history: Pick<History, 'beginsAt' | 'entries'>
   readonly #recorded = new Map<string, Recorded>()
-  /** By key: since when the state differs from the recorded one. */
+  /** By key and new state: since when it differs from the recorded one. */
   #waiting = new Map<string, number>()
   /** The time of the first step after a gap. A fault that this step finds is older. */
   #foundAt: number | undefined
 
   constructor({ beginsAt, entries }: Pick<History, 'beginsAt' | 'entries'>) {
     this.#history = { beginsAt, entries }
-    for (const [key, { entry, subject, since }] of latestEntries(entries)) {
+    for (const [key, { entry, subject, ...start }] of latestEntries(entries)) {
       const { reason, to, cause, peer, services } = entry
       const whose = services ? { service: subject } : { node: subject }
-      this.#recorded.set(key, { reason, to, cause, peer, since, ...whose })
+      this.#recorded.set(key, { reason, to, cause, peer, ...start, ...whose })
     }
   }
 
@@ -87,26 +89,27 @@ export class Timeline {
       gone.delete(key)
       if (seen.isUnknown || (last && isSame(last, seen))) continue
       const { isFault } = reasonRow(seen)
-      if (!last && (seen.isUsual || (isFirst && !isFault))) {
-        this.#recorded.set(key, recordedOf(seen, undefined))
+      const goesOn = isFault && last && reasonRow(last).isFault
+      const isUnrecorded = !last || (goesOn && last.since === undefined)
+      if (isUnrecorded && (seen.isUsual || (isFirst && !isFault))) {
+        this.#recorded.set(key, recordedOf(seen, {}))
         continue
       }
-      const goesOn = isFault && last && reasonRow(last).isFault
-      const since = waiting.get(key) ?? now
+      // All causes of a fault are one state.
+      const state = `${key} ${isFault ?? seen.to}`
+      const since = waiting.get(state) ?? now
       const endsAt = since + (goesOn ? NEW_CAUSE_MS : (seen.waitMs ?? SETTLE_MS))
       if (now < endsAt) {
-        this.#waiting.set(key, since)
+        this.#waiting.set(state, since)
         dueAt = Math.min(dueAt, endsAt)
         continue
       }
-      const at = goesOn ? since : Math.max(Math.min(seen.at ?? since, since), last?.since ?? 0)
-      const isOngoing = goesOn || (isFault && at === this.#foundAt)
-      changes.push({
-        ...this.#changeOf(seen, last, { at, causeOf }),
-        ...(isOngoing && { isOngoing }),
-      })
+      const at = goesOn ? since : this.#startOf(seen, last, since)
+      const hasUnknownStart = isFault && !goesOn && at === this.#foundAt ? true : undefined
+      const change = this.#changeOf(seen, last, { at, causeOf })
+      changes.push({ hasUnknownStart, ...change, ...(goesOn && { isOngoing: true }) })
       if (isFault && last?.reason === 'Announced') losses.add(seen.service!)
-      this.#recorded.set(key, recordedOf(seen, goesOn ? last.since : at))
+      this.#recorded.set(key, recordedOf(seen, goesOn ? last : { since: at, hasUnknownStart }))
     }
     for (const [key, last] of gone) {
       this.#recorded.delete(key)
@@ -115,6 +118,12 @@ export class Timeline {
       if (reason) changes.push({ reason, at: now, service, node, peer, from, cause: causeOf(last) })
     }
     return { added: this.#add(changes), losses, dueAt: Number.isFinite(dueAt) ? dueAt : undefined }
+  }
+
+  /** A speaker may still report the time of an earlier fault. */
+  #startOf({ at }: HistoryObservation, last: Recorded | undefined, seenSince: number): number {
+    const earliest = last ? (last.since ?? this.#foundAt!) : 0
+    return at !== undefined && at >= earliest ? Math.min(at, seenSince) : seenSince
   }
 
   #changeOf(
@@ -133,7 +142,8 @@ export class Timeline {
     }
     if (last?.to) return { ...change, from: last.to, cause: causeOf(seen) }
     const isOver = last?.since && reasonRow(last).isFault && !reasonRow(seen).isFault
-    return isOver ? { ...change, durationMs: at - last.since } : change
+    if (!isOver) return change
+    return { ...change, durationMs: at - last.since, hasUnknownStart: last.hasUnknownStart }
   }
 
   #hasReturned(node: string, at: number): boolean {
@@ -164,15 +174,19 @@ export class Timeline {
 /** The entry for a subject that has vanished. */
 function endOf(last: Recorded): HistoryReason | undefined {
   if (last.reason === 'AddressAssigned') return 'AddressLost'
-  if (last.peer) return last.reason === 'SessionRemoved' ? undefined : 'SessionRemoved'
-  return reasonRow(last).isFault && 'Removed'
+  const { topic, isFault } = reasonRow(last)
+  if (topic === 'session') return last.reason === 'SessionRemoved' ? undefined : 'SessionRemoved'
+  return isFault && 'Removed'
 }
 
 const ELECTED = 'the election has changed, for example with an advertisement or an interface'
 
-const recordedOf = (seen: HistoryObservation, since: number | undefined): Recorded => {
+const recordedOf = (
+  seen: HistoryObservation,
+  { since, hasUnknownStart }: Partial<Recorded>,
+): Recorded => {
   const { reason, service, node, peer, to, cause } = seen
-  return { reason, service, node, peer, to, cause, since }
+  return { reason, service, node, peer, to, cause, since, hasUnknownStart }
 }
 
 /** The words on an avoided node change with each step of its drain. */

@@ -2,16 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { attempt } from '../../../test/support/frr/attempt.ts'
 import { machine } from '../../../test/support/machine.ts'
+import { UP_SETTLES_MS } from '../../frr/sessions/causes.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { InterfaceWatchOptions } from '../../net/interfaces.ts'
 import type { KnockAnswer } from '../../net/knock.ts'
-import {
-  AGAIN_MS,
-  CauseWatch,
-  DOWN_SETTLES_MS,
-  KNOCK_PAUSE_MAX_MS,
-  UP_SETTLES_MS,
-} from './cause-watch.ts'
+import { AGAIN_MS, CauseWatch, DOWN_SETTLES_MS, KNOCK_PAUSE_MAX_MS } from './cause-watch.ts'
 
 const NONE = { 4: 0, 6: 0 }
 const DOWN: PeerSession = {

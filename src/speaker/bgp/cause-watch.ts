@@ -7,6 +7,7 @@ import {
   decideCauseOnNode,
   decideFlaw,
   OTHER_PROGRAM,
+  UP_SETTLES_MS,
 } from '../../frr/sessions/causes.ts'
 import type { ReadConnections } from '../../frr/sessions/connections.ts'
 import {
@@ -35,8 +36,6 @@ export interface CauseEdges {
 const EVERY_MS = 1_000
 /** Most sessions that go down or are new are up again by then, without a word to anybody. */
 export const DOWN_SETTLES_MS = 3_000
-/** BFD comes up after BGP, and FRR needs seconds for thousands of prefixes. */
-export const UP_SETTLES_MS = 10_000
 /** The time between two examinations. */
 export const AGAIN_MS = 5_000
 /**

@@ -1,0 +1,246 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { type HistoryEntry, historySchema } from '../../api/history.ts'
+import { printEntry, printSubject } from './entries.ts'
+import type { HistoryObservation as Seen } from './observations.ts'
+import { HISTORY_BYTES_MAX, Timeline } from './timeline.ts'
+
+const service = 'shop/web'
+const UP: Seen = { reason: 'Announced', service, waitMs: 0 }
+const down = (cause = 'no Pod'): Seen => ({ reason: 'NotAnnounced', service, cause })
+const DOUBT: Seen = { reason: 'ProbablyNotAnnounced', service, cause: 'unsure', waitMs: 10_000 }
+const UNKNOWN: Seen = { ...UP, isUnknown: true }
+const address = (...to: string[]): Seen => ({ reason: 'AddressAssigned', service, to, waitMs: 0 })
+const owner = (node: string, why?: string): Seen => ({
+  reason: 'OwnerChanged',
+  service,
+  to: [node],
+  whyNot: () => why,
+})
+const READY: Seen = { reason: 'SpeakerReady', node: 'n2', isUsual: true }
+const lost = (cause: string): Seen => ({ reason: 'SpeakerLost', node: 'n2', cause, isUsual: true })
+const SESSION: Seen = { reason: 'SessionUp', node: 'n1', peer: 'r1', waitMs: 0 }
+
+/** By second: the states from then on. */
+type Scene = Readonly<Record<number, readonly Seen[]>>
+
+const START = 1_000_000
+const begun = (entries: HistoryEntry[] = []) => new Timeline({ beginsAt: START, entries })
+const stepAt = (timeline: Timeline, second: number, seen: readonly Seen[]) =>
+  timeline.step(seen, { now: START + second * 1000, causeOf: () => 'deleted' })
+
+/** Takes a step in each second, until a minute after the last change. */
+function play(scene: Scene, timeline = begun()): Timeline {
+  const seconds = Object.keys(scene).map(Number)
+  let seen: readonly Seen[] = []
+  for (let second = seconds[0]!; second < seconds.at(-1)! + 60; second++) {
+    seen = scene[second] ?? seen
+    stepAt(timeline, second, seen)
+  }
+  return timeline
+}
+
+const linesOf = ({ history }: Timeline): string[] =>
+  history.entries.map((entry) => `${(entry.at - START) / 1000} ${printEntry(entry)}`)
+
+const stored = ({ history }: Timeline): HistoryEntry[] =>
+  historySchema.parse(JSON.parse(JSON.stringify({ ...history, writtenAt: 0, term: '' }))).entries
+
+const SCENES: [string, Scene, string[]][] = [
+  ['a healthy cluster is no news', { 0: [UP, address('a'), owner('n1'), READY, SESSION] }, []],
+  [
+    'a fault is dated back, and its end has its duration',
+    { 0: [UP], 5: [down()], 35: [UP] },
+    ['5 not announced: no Pod', '35 announced after 30s'],
+  ],
+  ['a fault of a second does not count', { 0: [UP], 5: [down()], 6: [UP] }, []],
+  ['an uncertain state waits longer', { 0: [UP], 5: [DOUBT], 14: [UP] }, []],
+  [
+    'a doubt that comes true dates the fault',
+    { 0: [UP], 5: [DOUBT], 9: [down()] },
+    ['5 not announced: no Pod'],
+  ],
+  [
+    'a new cause continues the fault',
+    { 0: [UP], 5: [down()], 20: [down('no peer')], 45: [UP] },
+    ['5 not announced: no Pod', '20 still: not announced: no peer', '45 announced after 40s'],
+  ],
+  [
+    'a cause of the last seconds is left out, and does not date the end',
+    { 0: [UP], 5: [down()], 20: [down('no peer')], 28: [UP] },
+    ['5 not announced: no Pod', '28 announced after 23s'],
+  ],
+  ['silence ends no fault', { 0: [UP], 5: [down()], 10: [UNKNOWN] }, ['5 not announced: no Pod']],
+  [
+    'a fault that the first step finds is older',
+    { 0: [down()], 9: [UP] },
+    ['0 not announced, since an unknown time: no Pod', '9 announced after at least 9s'],
+  ],
+  [
+    'the time of an earlier fault dates no new one',
+    { 0: [SESSION], 9: [{ reason: 'SessionDown', node: 'n1', peer: 'r1', at: START - 99_000 }] },
+    ['9 session with r1 down'],
+  ],
+  [
+    'the time of a speaker dates a fault',
+    { 0: [SESSION], 9: [{ reason: 'SessionDown', node: 'n1', peer: 'r1', at: START + 4_000 }] },
+    ['4 session with r1 down'],
+  ],
+  [
+    'a clock that is ahead does not',
+    { 0: [SESSION], 9: [{ reason: 'SessionDown', node: 'n1', peer: 'r1', at: START + 99_000 }] },
+    ['9 session with r1 down'],
+  ],
+  ['a session is removed', { 0: [SESSION], 5: [] }, ['5 session with r1 removed: deleted']],
+  ['a healthy Service is deleted', { 0: [address('a'), UP], 5: [] }, ['5 loses a: deleted']],
+  [
+    'a faulty Service is deleted, and its successor begins anew',
+    { 0: [UP], 5: [down()], 9: [], 20: [UP] },
+    ['5 not announced: no Pod', '9 is gone: deleted', '20 announced'],
+  ],
+  [
+    'the old owner explains a move',
+    { 0: [owner('n1')], 5: [owner('n2', 'n1 is avoided')] },
+    ['5 moves from n1 to n2: n1 is avoided'],
+  ],
+  [
+    'a move is dated by its last owner',
+    { 0: [owner('n1')], 5: [owner('n3', 'x')], 6: [owner('n2', 'x')] },
+    ['6 moves from n1 to n2: x'],
+  ],
+  [
+    'a node that is back explains a move',
+    { 0: [lost('off'), owner('n1')], 5: [READY, owner('n1')], 9: [READY, owner('n2')] },
+    ['5 speaker ready', '9 moves from n1 to n2: n2 is back'],
+  ],
+  [
+    'the speaker of a new node is not lost while it starts',
+    { 0: [lost('no Pod')], 5: [lost('not ready')], 40: [READY] },
+    ['40 speaker ready'],
+  ],
+  [
+    'a speaker that was ready is lost',
+    { 0: [READY], 5: [lost('no Pod')], 40: [READY] },
+    ['5 speaker lost: no Pod', '40 speaker ready after 35s'],
+  ],
+]
+
+for (const [title, scene, expected] of SCENES)
+  test(title, () => assert.deepEqual(linesOf(play(scene)), expected))
+
+test('a node that came back long ago explains no move', () => {
+  const scene = { 0: [lost('off'), owner('n1')], 5: [READY, owner('n1')], 99: [READY, owner('n2')] }
+  assert.match(linesOf(play(scene)).at(-1)!, /the election has changed/)
+})
+
+test('a step says when to look again, and only a Service that was announced has a loss', () => {
+  const [timeline, other] = [begun(), { ...down(), service: 'shop/new' }]
+  stepAt(timeline, 0, [UP])
+  assert.equal(stepAt(timeline, 5, [down(), other]).dueAt, START + 7_000)
+  const { added, losses, dueAt } = stepAt(timeline, 7, [down(), other])
+  assert.deepEqual(
+    [added.map(printSubject), [...losses], dueAt],
+    [['shop/web, shop/new'], [service], undefined],
+  )
+})
+
+test('a new leader goes on from the stored entries', () => {
+  const first = play({ 0: [UP, owner('n1')], 5: [down(), owner('n2', 'x')] })
+  const next = begun(stored(first))
+  next.addGap({ from: START + 70_000, to: START + 80_000, cause: 'away' })
+  play({ 80: [down(), owner('n3', 'y')], 95: [UP, owner('n3', 'y')] }, next)
+  assert.deepEqual(linesOf(next), [
+    ...linesOf(first),
+    '70 no record for 10s: away',
+    '80 moves from n2 to n3: y',
+    '95 announced after 1m30s',
+  ])
+})
+
+test('a new leader remembers that the start of a fault is unknown', () => {
+  const next = begun(stored(play({ 0: [down()], 20: [down('no peer')] })))
+  assert.equal(linesOf(play({ 99: [UP] }, next)).at(-1), '99 announced after at least 1m39s')
+})
+
+test('the reasons and fields of a later version stay, and end nothing', () => {
+  const later = [
+    { id: 1, at: START, reason: 'BfdDown', nodes: ['n1'], peer: 'r1', hops: 2 },
+    { id: 2, at: START, reason: 'constructor', services: [service], to: ['x'] },
+  ]
+  assert.deepEqual(stored(play({ 0: [UP] }, begun(later))), later)
+})
+
+const drawnScene = fc
+  .array(
+    fc.tuple(
+      fc.integer({ min: 1, max: 15 }),
+      fc.constantFrom([UP], [down()], [down('no peer')], [DOUBT], [UNKNOWN], []),
+    ),
+    { maxLength: 20 },
+  )
+  .map((phases): Scene => {
+    const scene: Record<number, readonly Seen[]> = { 0: [UP] }
+    let second = 0
+    for (const [after, seen] of phases) {
+      second += after
+      scene[second] = seen
+    }
+    return scene
+  })
+
+test('each drawn entry was true at its time, and each duration reaches back to its fault', () => {
+  fc.assert(
+    fc.property(drawnScene, (scene) => {
+      let faultAt: number | undefined
+      for (const { at, reason, durationMs } of play(scene).history.entries) {
+        const [seen] = scene[(at - START) / 1000]!
+        const isFault = reason.endsWith('NotAnnounced')
+        if (isFault) assert.match(seen!.reason, /NotAnnounced/)
+        else assert.equal(seen, reason === 'Removed' ? undefined : UP)
+        if (reason === 'Announced') assert.equal(durationMs, faultAt && at - faultAt)
+        faultAt = isFault ? (faultAt ?? at) : undefined
+      }
+    }),
+  )
+})
+
+test('after any drawn scene, a new leader adds nothing', () => {
+  fc.assert(
+    fc.property(drawnScene, (scene) => {
+      const entries = stored(play(scene))
+      assert.deepEqual(stored(play({ 999: Object.values(scene).at(-1)! }, begun(entries))), entries)
+    }),
+  )
+})
+
+const bytesOf = ({ history }: Timeline) => JSON.stringify(history.entries).length - 1
+const LONG = 'x'.repeat(2_000)
+
+test('a subject that flaps gives up its own entries, and a gap says so', () => {
+  const timeline = play({ 0: [UP, READY], 1: [UP, lost('off')] })
+  for (let second = 100; second < 6_000; second += 5) {
+    stepAt(timeline, second, [{ ...down(LONG), waitMs: 0 }, lost('off')])
+    stepAt(timeline, second + 3, [UP, lost('off')])
+  }
+  const { entries, beginsAt } = timeline.history
+  assert.ok(bytesOf(timeline) <= HISTORY_BYTES_MAX)
+  assert.deepEqual([entries[0]!.reason, beginsAt], ['SpeakerLost', START])
+  const gaps = entries.filter(({ reason }) => reason === 'Gap')
+  const kept = entries.find(({ reason }) => reason.endsWith('Announced'))!
+  assert.deepEqual(gaps[0]!.services, [service])
+  assert.equal(
+    gaps.reduce((end, { durationMs }) => end + durationMs!, START + 100_000),
+    kept.at,
+  )
+})
+
+test('without such a subject, the record begins later', () => {
+  const timeline = play({ 0: [] })
+  for (let second = 100; second < 700; second++)
+    stepAt(timeline, second, [{ ...address(LONG), service: `shop/web-${second}` }])
+  const { entries, beginsAt } = timeline.history
+  assert.ok(bytesOf(timeline) <= HISTORY_BYTES_MAX && bytesOf(timeline) > HISTORY_BYTES_MAX / 2)
+  assert.ok(beginsAt > START + 100_000 && beginsAt <= entries[0]!.at)
+  assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
+})
