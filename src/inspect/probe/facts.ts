@@ -61,8 +61,8 @@ export interface PathFacts extends Samples {
   readonly isLocal: boolean
   /** The ready Pods that a connection can reach. 0 for backends outside the cluster, whose number is unknown. */
   readonly pods: number
-  /** One of them as `ADDRESS PORT`. */
-  readonly pod: string
+  /** One of them, for the commands that a conclusion suggests. */
+  readonly pod: { readonly address: string; readonly port: number | string }
   /** This machine's address. Undefined without a route. */
   readonly source: string | undefined
   /** The Service's `loadBalancerSourceRanges`, if they leave the source out. */

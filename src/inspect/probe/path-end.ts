@@ -32,12 +32,7 @@ const ends = (end: PathEnd['end'], text: string, remedy: string): PathEnd => ({ 
 
 export function decidePathEnd(facts: PathFacts): PathEnd {
   const { neighbor, verdict } = facts
-  if (neighbor?.isForeign) {
-    const text = `another machine answers for the address: this machine's neighbor table has ${neighbor.mac}, which belongs to no speaker`
-    const remedy =
-      'look for that MAC address on the switch; if it is a former owner, delete the entry with "ip neighbor flush"'
-    return ends('beforeNode', text, remedy)
-  }
+  if (neighbor?.isForeign) return whenForeign(facts, neighbor.mac!)
   if (failingOf(facts) === 0) return whenAllOpen(facts)
   if (facts.source === undefined)
     return ends('beforeNode', 'this machine has no route to the address', 'add the route')
@@ -66,7 +61,20 @@ const oneOf = ({ pods }: PathFacts): string =>
 const capture = ({ verdict, port }: PathFacts, where: string): string =>
   `run "tcpdump -ni any host ${verdict.address} and port ${port}" on ${where}`
 const askPod = ({ pod, pods }: PathFacts, where: string): string =>
-  `run "nc -vz ${pod}" on ${where}${pods > 1 ? ', and the same for the other Pods' : ''}`
+  `run "nc -vz ${pod.address} ${pod.port}" on ${where}${pods > 1 ? ', and the same for the other Pods' : ''}`
+
+function whenForeign(facts: PathFacts, mac: string): PathEnd {
+  const seen = `this machine's neighbor table has ${mac} for the address, which belongs to no speaker`
+  if (livingOf(facts) + countOf(facts, 'refused') > 0)
+    return ends(
+      'beforeNode',
+      `another machine answers: ${seen}`,
+      'look for that MAC address on the switch',
+    )
+  const text = `${seen}: the entry is old or static, or another machine has the address`
+  const remedy = `run "ip neighbor delete ${facts.verdict.address} dev ${facts.neighbor!.interface}" here: if the entry returns, it is another machine`
+  return ends('beforeNode', text, remedy)
+}
 
 function whenAllOpen(facts: PathFacts): PathEnd {
   const { verdict, http, late, pods } = facts
@@ -89,11 +97,14 @@ function whenAllOpen(facts: PathFacts): PathEnd {
       'connections open, and are then reset: the program ends an empty connection like this, or a firewall or proxy resets all'
     return ends('untested', text, ASK_HTTP)
   }
+  if (late > Math.max(1, all / 4)) {
+    const text = `all connections open, but ${late} of ${all} only after a second: the way loses SYNs, or ${facts.neighbor ? 'the switch loses ARP or NDP requests' : 'is overloaded'}`
+    return ends('untested', text, `${capture(facts, announcers(facts))}: is each first SYN there?`)
+  }
   const others = onPathOf(facts).filter(isDead)
   const parts = [
     `${all} of ${all} connections open and close${http ? `, and requests get the status ${http.largeAnswer[0]}` : ''}`,
     isOthers && 'Ferrule does not announce the address, so another program or a route does',
-    late > 1 && `${late} opened only after a second, so the way may lose packets`,
     others.length > 0 &&
       `the node port of ${namesOf(others)} does not answer, because it is filtered or because other clients fail there`,
   ]
@@ -172,6 +183,14 @@ function whenNotSent(facts: PathFacts): PathEnd | undefined {
   const { neighbor, verdict, excludedBy, source } = facts
   if (neighbor && !neighbor.mac) {
     const seen = `this machine asks for the address on ${neighbor.interface}, and gets no answer to ARP or NDP`
+    if (!facts.isBesideNodes && facts.nodePorts.some((port) => !isDead(port))) {
+      const text = `${seen}, but reaches the nodes by another way: a network of this machine, such as a bridge or a VPN, covers the address, or no node answers in that LAN`
+      return ends(
+        'beforeNode',
+        text,
+        `run "ip route get ${verdict.address}" here: is ${neighbor.interface} the right interface?`,
+      )
+    }
     if (verdict.layer2.length === 0) {
       const remedy = 'add an L2Advertisement, or use a pool outside the subnet of the clients'
       return ends('beforeNode', `${seen}, because only BGP announces it`, remedy)
@@ -205,7 +224,7 @@ function whenNoneOpens(facts: PathFacts): PathEnd {
         askPod(facts, where),
       )
     const text = `the connections are refused: ${listens}, or a firewall or NetworkPolicy rejects them`
-    return ends('unknown', text, `${askPod(facts, where)}: success means the firewall`)
+    return ends('unknown', text, `${askPod(facts, where)}: success means that a rule rejects them`)
   }
   if (onPath.length > 0) return whenNodesFail(facts, dead)
   const text = `${seenOf(facts)}, and there is no node port to compare with: the packets do not reach a node, or get lost on it or behind it`
@@ -224,7 +243,7 @@ function seenOf(facts: PathFacts): string {
 function whenOnlyAddressFails(facts: PathFacts): PathEnd {
   const where = announcers(facts)
   const seen = `the Pod answers through the node port of ${where}, but ${seenOf(facts)}`
-  const remedy = `${capture(facts, where)}: if packets arrive, the node is the cause`
+  const remedy = `${capture(facts, where)}: if SYNs arrive and no answer leaves, the node is the cause`
   if (facts.neighbor?.node) {
     const text = `${seen}, although this machine sends to that node: a switch or hypervisor filters the address, or the node's firewall or proxy does not take it`
     return ends('unknown', text, remedy)
@@ -250,22 +269,22 @@ function whenNodesFail(facts: PathFacts, dead: readonly NodePortSamples[]): Path
       `check kube-proxy or its replacement there; then ${capture(facts, where)}`,
     )
   }
-  if (
-    dead.every(({ health }) => health === 'silent' || health === 'noMachine') &&
-    !dead.some((port) => isRejected(port) || isRefusing)
-  ) {
-    const text = `${seen}, and no other port answers there: this machine does not reach the node, its answers do not return, or a firewall hides it and the fault is behind it`
-    return ends('unknown', text, `${capture(facts, where)}: do packets arrive, and answers leave?`)
+  const isAnswered = isRefusing || isRejected(facts) || dead.some(isRejected)
+  if (!isAnswered && dead.every(({ health }) => health === 'silent')) {
+    const text = `${seen}, and no other port answers there: the node's route back to ${facts.source} is wrong or its rp_filter drops the packets, or a firewall hides the node${isPodWell ? '' : ' and the fault is elsewhere'}`
+    const remedy = `run "ip route get ${facts.source}" on ${where}: it must lead back the way that the packets come`
+    return ends('unknown', text, remedy)
   }
-  const pod = isPodWell ? '' : ', or the Pod'
-  let causes = `the node's firewall or proxy drops the packets, or the Pod network, a NetworkPolicy${pod || ' or a route'} does`
-  if (isRefusing) causes = `a firewall there rejects them${pod && `${pod} there does not listen`}`
-  else if (isRejected(facts) || dead.some(isRejected))
-    causes =
-      'an ICMP error comes back, so a firewall rejects the packets, or the node finds no way to the Pod'
-  const isReached = dead.some(({ health }) => health !== 'silent' && health !== 'noMachine')
-  const remedy = `${askPod(facts, where)}: success means the node's firewall or proxy`
-  return ends(isReached ? 'behindNode' : 'unknown', `${seen}: ${causes}`, remedy)
+  const rules = isAnswered
+    ? 'a firewall or NetworkPolicy on the node rejects the packets'
+    : `the node's firewall or proxy${isPodWell ? '' : ', or a NetworkPolicy,'} drops the packets`
+  const behind = isPodWell
+    ? 'the Pod network does not lead from there to the Pod'
+    : 'the Pod does not answer'
+  const remedy = `run "tcpdump -ni any host ${facts.pod.address}" on ${where}: no SYN to the Pod means a rule on the node`
+  const isReached = dead.some(({ health }) => ['open', 'closed', 'refused'].includes(health))
+  const text = `${seen}: ${rules}, or ${behind}${isReached ? '' : ', or this machine does not reach the node'}`
+  return ends(isReached ? 'behindNode' : 'unknown', text, remedy)
 }
 
 /** A speaker's proven report explains the loss. Any other is one more possible cause. */

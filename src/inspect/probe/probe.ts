@@ -116,7 +116,10 @@ async function observePath(
     isOver: again && failingOf(again) === 0,
     isLocal,
     pods,
-    pod: `${pod?.address ?? 'POD'} ${typeof targetPort === 'number' ? targetPort : 'PORT'}`,
+    pod: {
+      address: pod?.address ?? 'POD',
+      port: typeof targetPort === 'number' ? targetPort : 'PORT',
+    },
     source,
     excludedBy: ranges.length > 0 && !isIn(source, ranges) ? ranges : undefined,
     isBesideNodes: own.some(({ subnets }) => isIn(source, subnets)),
