@@ -64,3 +64,11 @@ test('a program that comes later gets the warning, and another sourceAddress end
   await see(DOWN, of('other'))
   assert.deepEqual(await see(UP, of('other'), of('frr', '192.0.2.12')), [])
 })
+
+test('new sessions do not wait for a kernel that is slow to list its connections', async (t) => {
+  const running = setInterval(() => {}, 1_000)
+  t.after(() => clearInterval(running))
+  using watch = new DisplacementWatch(() => new Promise(() => {}))
+  await watch.lookBefore([DOWN])
+  assert.equal(watch.found.size, 0)
+})

@@ -1,11 +1,15 @@
 // Finds sessions that have displaced the session of another program on the node. A router accepts one session from each
 // address, and with graceful restart the newer one wins. The other program's connection is open only before that.
+import { setTimeout as delay } from 'node:timers/promises'
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { BgpConnection, ReadConnections } from '../../frr/sessions/connections.ts'
 import { type PeerSession, placeKey } from '../../frr/sessions/sessions.ts'
 
 /** The warning lasts this long, and again while the other program leaves closed connections behind. */
 export const DISPLACED_MS = 900_000
+
+/** A node with many connections needs seconds to list them, and its routes must not wait for a warning. */
+const LOOK_MS_MAX = 250
 
 /** `address` is that of the node, which both programs use. */
 type DisplacedSession = Readonly<Record<'peer' | 'address', string>>
@@ -38,7 +42,9 @@ export class DisplacementWatch implements Disposable {
   async lookBefore(planned: readonly PeerSession[]): Promise<void> {
     const known = this.#planned
     this.#planned = new Set(planned.map(placeKey))
-    await this.#look(planned.filter((session) => !known.has(placeKey(session))))
+    const fresh = planned.filter((session) => !known.has(placeKey(session)))
+    if (fresh.length === 0) return
+    await Promise.race([this.#look(fresh), delay(LOOK_MS_MAX, undefined, { ref: false })])
   }
 
   /** A session that has just gone down may have lost to the other program. One that has come up shows FRR's address. */

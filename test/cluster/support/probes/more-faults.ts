@@ -68,7 +68,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
         { family: 'bridge', hook: 'forward' },
         `ip6 daddr ff02::1:ff00:${scene.address.split(':').at(-1)} drop`,
         // A repeated announcement would end the fault while the probes run.
-        `ip6 daddr ff02::1 icmpv6 type nd-neighbor-advert icmpv6 taddr ${scene.address} drop`,
+        'ip6 daddr ff02::1 icmpv6 type nd-neighbor-advert drop',
       ),
     answered: 'none',
     ends: ['beforeNode'],
