@@ -66,10 +66,11 @@ const seenIn = (cluster: ExaminedCluster, reason: RegExp) =>
 const GOSSIP: [string, Parameters<typeof gossip>[0], lost: string[]][] = [
   ['the others report a dead node', { n2: { n1: 100 }, n3: { n1: 100 } }, ['n1 100000']],
   [
-    'a node that reports the others, too, has only lost the gossip',
+    'of both sides of a firewall, the single node has left the gossip',
     { n1: { n2: 101, n3: 101 }, n2: { n1: 100 }, n3: { n1: 100 } },
-    [],
+    ['n1 100000'],
   ],
+  ['two nodes that report each other are both alive', { n1: { n2: 101 }, n2: { n1: 100 } }, []],
   [
     'an old report of a dead node is no sign of life, and accuses nobody',
     { n1: { n2: 10 }, n2: { n1: 100 }, n3: { n1: 100 } },
@@ -104,6 +105,18 @@ const DEAD = { states: gossip({ n2: { n1: 100 } }) }
 
 const ANNOUNCEMENTS: [string, ExaminedCluster, reason: string, waitMs: number | undefined][] = [
   ['a node answers', examined({}), 'Announced', 0],
+  [
+    'the node has only lost the gossip',
+    examined({ states: gossip({ n1: { n2: 105, n3: 105 }, n2: { n1: 100 }, n3: { n1: 100 } }) }),
+    'Announced',
+    0,
+  ],
+  [
+    'its Pod is ready long after it has left the gossip',
+    examined({ ...DEAD, at: 999_000 }),
+    'Announced',
+    0,
+  ],
   ['a status may be on its way', examined({ owners: [] }), 'NotAnnounced', 10_020],
   ['only a dead node has a status', examined(DEAD), 'ProbablyNotAnnounced', 10_020],
   [

@@ -44,21 +44,21 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
   const { world } = observation.objects
   const states = readStates(observation.states ?? [])
   const ready = findings.status.nodes.filter(({ speaker }) => speaker === 'ready')
-  const unheard = unheardNodes(states, new Set(ready.map(({ node }) => node)))
+  const unheard = unheardNodes(states, new Set(ready.map(({ node }) => node)), observation.at)
   const stateOf = new Map(states.map((state) => [state.node, state]))
   const away = new Map<string, string>()
   const silent = new Set<string>()
   for (const { node, speaker, avoided } of findings.status.nodes) {
     const cause = isLost(world.nodes.get(node))
       ? (unheard.has(node) || speaker !== 'ready') && 'its node is not Ready'
-      : (unheard.has(node) && 'it has left the gossip') || SPEAKER_CAUSES[speaker]
-    if (cause) silent.add(node)
+      : (unheard.has(node) && LEFT_GOSSIP) || SPEAKER_CAUSES[speaker]
+    const { at, isAlive } = unheard.get(node) ?? {}
+    if (cause && !(cause === LEFT_GOSSIP && isAlive && speaker === 'ready')) silent.add(node)
     if (cause) away.set(node, `the speaker of ${node} is lost`)
     else if (avoided) away.set(node, `${node} is avoided`)
-    const at = unheard.get(node)
     if (cause) yield { reason: 'SpeakerLost', node, cause, at, isUsual: !at }
     else yield { reason: 'SpeakerReady', node, isUsual: true }
-    const isUnknown = Boolean(cause)
+    const isUnknown = silent.has(node)
     if (avoided) yield { reason: 'NodeAvoided', node, cause: avoided, isUnknown }
     else yield { reason: 'NodeReturned', node, isUsual: true, isUnknown }
     const fault = stateOf.get(node)?.delivery?.find(({ isProven }) => isProven)
@@ -104,6 +104,8 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
   }
 }
 
+const LEFT_GOSSIP = 'it has left the gossip'
+
 const SPEAKER_CAUSES = {
   ready: undefined,
   unknown: undefined,
@@ -146,9 +148,11 @@ function announcementOf(
 
 /** Both ends of a broken link notice it within this time. */
 const MUTUAL_MS = 10_000
+/** Kubernetes notices a dead node or speaker within this time. */
+const NOTICED_MS = 120_000
 
 /** Since when. A node that answers with a report of its own is alive, and only its gossip is blocked. */
-function unheardNodes(states: readonly ReportedState[], ready: ReadonlySet<string>) {
+function unheardNodes(states: readonly ReportedState[], ready: ReadonlySet<string>, now: number) {
   const reports = states.flatMap(({ node: reporter = '', unheard = [] }) =>
     unheard.map(({ node, since }) => ({ reporter, node, at: Date.parse(since) })),
   )
@@ -162,9 +166,15 @@ function unheardNodes(states: readonly ReportedState[], ready: ReadonlySet<strin
   )
   // The report of a dead node is old.
   const dead = new Set(unanswered.map(({ node }) => node))
-  return new Map(
-    unanswered.flatMap(({ reporter, node, at }) => (dead.has(reporter) ? [] : [[node, at]])),
-  )
+  const current = reports.filter(({ reporter }) => ready.has(reporter) && !dead.has(reporter))
+  const unheard = new Map<string, { at: number; isAlive: boolean }>()
+  for (const [node, all] of Map.groupBy(current, (report) => report.node)) {
+    const at = Math.min(...all.map((report) => report.at))
+    const isAlive = !dead.has(node) || at < now - NOTICED_MS
+    // A node that is cut off reports all others, but alone.
+    if (dead.has(node) || all.length > 1) unheard.set(node, { at, isAlive })
+  }
+  return unheard
 }
 
 /** Why a Service has no address any more, or why a session or a node is gone. */

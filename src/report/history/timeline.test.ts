@@ -129,6 +129,12 @@ const SCENES: [string, Scene, string[]][] = [
 for (const [title, scene, expected] of SCENES)
   test(title, () => assert.deepEqual(linesOf(play(scene)), expected))
 
+test('a node that has answered all along explains no move', () => {
+  const both = { ...owner('n2'), to: ['n2', 'n3'] }
+  const scene = { 0: [lost('off'), owner('n2')], 5: [READY, owner('n2')], 9: [READY, both] }
+  assert.match(linesOf(play(scene)).at(-1)!, /the election has changed/)
+})
+
 test('a node that came back long ago explains no move', () => {
   const scene = { 0: [lost('off'), owner('n1')], 5: [READY, owner('n1')], 99: [READY, owner('n2')] }
   assert.match(linesOf(play(scene)).at(-1)!, /the election has changed/)
@@ -141,7 +147,7 @@ test('a step says when to look again, and only a Service that was announced has 
   const { added, losses, dueAt } = stepAt(timeline, 7, [down(), other])
   assert.deepEqual(
     [added.map(printSubject), [...losses], dueAt],
-    [['shop/web, shop/new'], [service], undefined],
+    [['shop/new, shop/web'], [service], undefined],
   )
 })
 

@@ -137,7 +137,7 @@ export class Timeline {
       const left = last.to
         .filter((name) => !to!.includes(name))
         .flatMap((name) => whyNot(name) ?? [])
-      const back = to!.find((name) => this.#hasReturned(name, at))
+      const back = to!.find((name) => !last.to!.includes(name) && this.#hasReturned(name, at))
       return { ...change, from: last.to, cause: left[0] ?? (back ? `${back} is back` : ELECTED) }
     }
     if (last?.to) return { ...change, from: last.to, cause: causeOf(seen) }
@@ -160,9 +160,9 @@ export class Timeline {
     const firstId = entries.reduce((highest, { id }) => Math.max(highest, id), 0) + 1
     const alike = Map.groupBy(changes, ({ service, node, ...fact }) => JSON.stringify(fact))
     const added = [...alike].map(([fact, all], index): HistoryEntry => {
-      const [services, nodes] = (['service', 'node'] as const).map((field) => [
-        ...new Set(all.flatMap((change) => change[field] ?? [])),
-      ])
+      const [services, nodes] = (['service', 'node'] as const).map((field) =>
+        [...new Set(all.flatMap((change) => change[field] ?? []))].sort(),
+      )
       const subjects = services!.length > 0 ? { services } : nodes!.length > 0 && { nodes }
       return { id: firstId + index, ...JSON.parse(fact), ...subjects }
     })
