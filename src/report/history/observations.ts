@@ -23,6 +23,8 @@ export interface HistoryObservation extends Omit<HistoryFact, 'reason' | 'servic
   readonly waitMs?: number | undefined
   /** When it began, if a speaker says so. */
   readonly at?: number | undefined
+  /** Of the Service, as Kubernetes writes it. */
+  readonly createdAt?: string | undefined
   /** The cause of a move. */
   readonly whyNot?: (node: string) => string | undefined
 }
@@ -87,20 +89,21 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
   const unsentAt = lacksPrefixes ? observation.at - UP_SETTLES_MS : undefined
   for (const verdict of findings.verdicts.values()) {
     const { service, addresses } = verdict
+    const { metadata, spec } = world.services.get(service)!
+    const createdAt = metadata.creationTimestamp
     if (addresses.length > 0) {
       const to = addresses.map(({ address }) => address)
-      yield { reason: 'AddressAssigned', service, to, waitMs: 0 }
+      yield { reason: 'AddressAssigned', service, createdAt, to, waitMs: 0 }
     }
-    yield announcementOf(verdict, { silent, waitMs, unsentAt })
+    yield { ...announcementOf(verdict, { silent, waitMs, unsentAt }), createdAt }
     const whyNot = (node: string) => {
-      const needsPod = isLocalOnly(world.services.get(service)!.spec)
-      const lacksPod = needsPod && !readyNodes(world.slices.get(service) ?? []).has(node)
+      const lacksPod = isLocalOnly(spec) && !readyNodes(world.slices.get(service) ?? []).has(node)
       return away.get(node) ?? (lacksPod ? `${node} has no ready Pod of it` : undefined)
     }
     const to = [...new Set(addresses.flatMap(({ layer2 }) => layer2))].sort()
     // During a move, both nodes have a status for a moment.
     const isUnknown = to.length === 0 || addresses.some(({ layer2 }) => layer2.length > 1)
-    yield { reason: 'OwnerChanged', service, to, isUnknown, whyNot }
+    yield { reason: 'OwnerChanged', service, createdAt, to, isUnknown, whyNot }
   }
 }
 

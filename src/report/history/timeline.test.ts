@@ -164,6 +164,20 @@ test('a new leader goes on from the stored entries', () => {
   ])
 })
 
+test('a Service that was created during a gap is news, and an older one is not', () => {
+  const created = (name: string, second: number): Seen => ({
+    ...address(name),
+    service: `shop/${name}`,
+    createdAt: new Date(START + second * 1000).toISOString(),
+  })
+  const timeline = begun()
+  timeline.addGap({ from: START + 70_500, to: START + 80_000, cause: 'away' })
+  assert.deepEqual(
+    linesOf(play({ 80: [created('old', 69), created('new', 70)] }, timeline)).slice(1),
+    ['80 gets new'],
+  )
+})
+
 test('a new leader remembers that the start of a fault is unknown', () => {
   const next = begun(stored(play({ 0: [down()], 20: [down('no peer')] })))
   assert.equal(linesOf(play({ 99: [UP] }, next)).at(-1), '99 announced after at least 1m39s')
