@@ -8,6 +8,7 @@ export interface Row {
     | 'ms'
     | 's'
     | '/s'
+    | 'kB'
     | 'MB'
     | 'Mbit/s'
     | '%'
@@ -16,6 +17,8 @@ export interface Row {
     | 'writes'
     | 'members'
     | 'series'
+    | 'entries'
+    | 'events'
   readonly samples: readonly number[]
   /** The highest median that the design allows. */
   readonly budget?: number
