@@ -90,18 +90,21 @@ const serviceSpec = z.object({
   selector: z.record(z.string(), z.string()).default({}),
   ports: z
     .array(
-      z.object({
-        protocol: z.string().default('TCP'),
-        port: z.int().min(1).max(65535),
-        /** For `explain --probe`. */
-        nodePort: z.int().optional().catch(undefined),
-        /** These two are for `explain`, and for the warning about a name that no Pod has. */
-        name: z.string().transform(shortText).optional().catch(undefined),
-        targetPort: z
-          .union([z.int(), z.string().regex(/\D/).transform(shortText)])
-          .optional()
-          .catch(undefined),
-      }),
+      z
+        .object({
+          protocol: z.string().default('TCP'),
+          port: z.int().min(1).max(65535),
+          /** For `explain --probe`. */
+          nodePort: z.int().optional().catch(undefined),
+          /** These two are for `explain`, and for the warning about a name that no Pod has. */
+          name: z.string().transform(shortText).optional().catch(undefined),
+          targetPort: z
+            .union([z.int(), z.string().regex(/\D/).transform(shortText)])
+            .optional()
+            .catch(undefined),
+        })
+        // The default of the API server, so that a file gives the same.
+        .transform((port) => ({ ...port, targetPort: port.targetPort || port.port })),
     )
     .default([]),
 })

@@ -74,7 +74,7 @@ const FROM_NODE =
 async function observePath(
   question: ProbeQuestion,
   verdict: AddressVerdict,
-  { port, nodePort, targetPort = port }: ServicePort,
+  { port, nodePort, targetPort }: ServicePort,
 ): Promise<PathFacts> {
   const { service, read, httpPath: path, signal } = question
   const { spec } = read.world.services.get(service)!

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { eventually } from '../../../test/support/eventually.ts'
 import type { BgpConnection } from '../../frr/sessions/connections.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import { DISPLACED_MS, DisplacementWatch } from './displacement-watch.ts'
@@ -65,10 +66,9 @@ test('a program that comes later gets the warning, and another sourceAddress end
   assert.deepEqual(await see(UP, of('other'), of('frr', '192.0.2.12')), [])
 })
 
-test('new sessions do not wait for a kernel that is slow to list its connections', async (t) => {
-  const running = setInterval(() => {}, 1_000)
-  t.after(() => clearInterval(running))
+test('new sessions do not wait for a kernel that is slow to list its connections', async () => {
   using watch = new DisplacementWatch(() => new Promise(() => {}))
-  await watch.lookBefore([DOWN])
-  assert.equal(watch.found.size, 0)
+  let hasReturned = false
+  void watch.lookBefore([DOWN]).then(() => (hasReturned = true))
+  await eventually(() => assert.ok(hasReturned))
 })

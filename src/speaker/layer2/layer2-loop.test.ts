@@ -106,11 +106,12 @@ test('when the last L2Advertisement is deleted, all answers and statuses end', a
 
 test('without gossip, this node probes for the addresses of a node that is out of service', async (t) => {
   using files = temporaryFolder()
-  t.mock.method(performance, 'now', () => 0)
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
   const { component, l2 } = startSpeaker(files.dir)
   const apply = t.mock.method(l2, 'apply')
   await component.pass(given(ALL, ...ELECTED_N2))
-  t.mock.method(performance, 'now', () => 60_000)
+  now = 60_000
   await component.pass(world([BASE[0]!, node('n1'), outOfService('n2'), ALL, ...ELECTED_N2]))
   assert.deepEqual(l2.answered, ['192.0.2.1'])
   assert.equal(apply.mock.calls.at(-1)!.arguments[0]![0]!.lastOwner, 'none')
