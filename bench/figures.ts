@@ -59,8 +59,8 @@ export const PARTS: ReadonlyMap<string, Part> = new Map<string, Part>([
   ['restarts', { bench: ['restarts'] }],
   ['leader', { bench: ['leader'], say: shown(/: a new Service has its address$/, '') }],
   ['large', { bench: ['large-cluster', '--no-quick'], say: shown(/^(?!of that: from).*/, '$&') }],
-  ['history', { bench: ['history'] }],
   ['webhook', { bench: ['webhook'] }],
+  ['history', { bench: ['history'] }],
   ['vip', { bench: ['vip'] }],
 ])
 

@@ -24,7 +24,7 @@ export interface HistoryObservation extends Omit<HistoryFact, 'reason' | 'servic
   /** When it began, if a speaker says so. */
   readonly at?: number | undefined
   /** Of the Service, as Kubernetes writes it. */
-  readonly createdAt?: string | undefined
+  readonly createdAt?: string | null | undefined
   /** The cause of a move. */
   readonly whyNot?: (node: string) => string | undefined
 }

@@ -164,7 +164,7 @@ test('a new leader goes on from the stored entries', () => {
   ])
 })
 
-test('a Service that was created during a gap is news, and an older one is not', () => {
+test('after a gap, a Service is news unless it is older than the record', () => {
   const created = (name: string, second: number): Seen => ({
     ...address(name),
     service: `shop/${name}`,
@@ -173,7 +173,7 @@ test('a Service that was created during a gap is news, and an older one is not',
   const timeline = begun()
   timeline.addGap({ from: START + 70_500, to: START + 80_000, cause: 'away' })
   assert.deepEqual(
-    linesOf(play({ 80: [created('old', 69), created('new', 70)] }, timeline)).slice(1),
+    linesOf(play({ 80: [created('old', -1), created('new', 69)] }, timeline)).slice(1),
     ['80 gets new'],
   )
 })

@@ -46,8 +46,6 @@ export class Timeline {
   #waiting = new Map<string, number>()
   /** The time of the first step after a gap. A fault that this step finds is older. */
   #foundAt: number | undefined
-  /** The start of the last gap, in whole seconds like the creation of an object. */
-  #gapFrom = Number.POSITIVE_INFINITY
 
   constructor({ beginsAt, entries }: Pick<History, 'beginsAt' | 'entries'>) {
     this.#history = { beginsAt, entries }
@@ -69,7 +67,6 @@ export class Timeline {
 
   addGap({ from, to, cause }: { from: number; to: number; cause: string }): void {
     this.#foundAt = undefined
-    this.#gapFrom = from - (from % 1000)
     this.#waiting.clear()
     this.#add([{ reason: 'Gap', at: from, durationMs: Math.max(0, to - from), cause }])
   }
@@ -94,7 +91,7 @@ export class Timeline {
       const { isFault } = reasonRow(seen)
       const goesOn = isFault && last && reasonRow(last).isFault
       const isUnrecorded = !last || (goesOn && last.since === undefined)
-      const isOld = isFirst && !(Date.parse(seen.createdAt ?? '') >= this.#gapFrom)
+      const isOld = isFirst && !(Date.parse(seen.createdAt ?? '') >= this.#history.beginsAt)
       if (isUnrecorded && (seen.isUsual || (isOld && !isFault))) {
         this.#recorded.set(key, recordedOf(seen, {}))
         continue
