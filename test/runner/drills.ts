@@ -80,6 +80,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
       about: 'drawn failures: no command, page, condition or metric contradicts the wire',
     },
     'probes-more': { about: 'what the probe says about 15 more faults' },
+    history: { about: 'drawn failures: ferrule events agrees with a client and the router' },
     probes: { about: 'what the probe and the status say about faults and about healthy set-ups' },
     predictions: {
       about: 'drawn edits and drains: each preview equals what routers and a client then show',

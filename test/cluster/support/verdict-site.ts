@@ -88,7 +88,10 @@ export interface VerdictSite extends AsyncDisposable {
   readWire(addresses: readonly string[]): Promise<ReadonlyMap<string, OnWire>>
 }
 
-export async function openVerdictSite(speakerFlags: readonly string[] = []): Promise<VerdictSite> {
+export async function openVerdictSite(
+  speakerFlags: readonly string[] = [],
+  controllerFlags: readonly string[] = ['--service-conditions'],
+): Promise<VerdictSite> {
   await using stack = new AsyncDisposableStack()
   const { dir } = stack.use(temporaryFolder())
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES, speakerFlags }))
@@ -120,7 +123,7 @@ export async function openVerdictSite(speakerFlags: readonly string[] = []): Pro
       .join(''),
   )
   await cluster.controller.kill('SIGTERM')
-  cluster.controller.setFlags('--service-conditions')
+  cluster.controller.setFlags(...controllerFlags)
   await cluster.controller.start()
   async function readWire(addresses: readonly string[]): Promise<Map<string, OnWire>> {
     const [routes, answers] = await Promise.all([routesIn(router), answersTo(client, addresses)])
