@@ -159,7 +159,12 @@ export class ClusterWatch implements AsyncDisposable {
       () => {
         const before = performance.now()
         this.#timer = undefined
-        if (this.#examine()) for (const listener of this.#listeners) listener()
+        try {
+          if (this.#examine()) for (const listener of this.#listeners) listener()
+        } catch (error) {
+          // Any account that may write a status could otherwise end the controller, again and again.
+          this.#options.log.error({ op: 'history', error }, 'cannot examine the reports')
+        }
         const leastMs = PAUSE_MIN_MS[this.#options.isForConditions ? 'conditions' : 'history']
         this.#nextAt =
           performance.now() + Math.max(leastMs, (performance.now() - before) * PAUSE_FACTOR)
@@ -185,6 +190,7 @@ export class ClusterWatch implements AsyncDisposable {
     const observation = {
       at: Date.now(),
       isLive: true,
+      skipsRemarks: !this.#options.isForConditions,
       sessions: [...sessions.values()],
       states: [...states.values()],
       speakers: [...speakers.values()],

@@ -59,6 +59,8 @@ export interface ClusterObservation extends SpeakerReports {
   readonly objects?: ClusterObjects | undefined
   /** The speakers have this flag, even if they do not show it. */
   readonly ignoreExcludeLb?: boolean
+  /** The history needs no warnings and notes. */
+  readonly skipsRemarks?: boolean
 }
 
 export interface ClusterObjects {
@@ -139,11 +141,12 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
   const unconfirmed = [...verdicts.values()].flatMap(({ service, addresses }) =>
     addresses.some(isUnconfirmed) ? service : [],
   )
-  const remarks = objects
-    ? mergeRemarks(
-        remarksOnSetUp(objects.world, { decisions: decisions(), states, verdicts, conditions }),
-      )
-    : []
+  const remarks =
+    objects && !observation.skipsRemarks
+      ? mergeRemarks(
+          remarksOnSetUp(objects.world, { decisions: decisions(), states, verdicts, conditions }),
+        )
+      : []
   // A warning that does not know its Services may be the cause of any that is not announced.
   const telling = remarks.filter(({ services, severity, code }) =>
     services

@@ -157,7 +157,7 @@ const NOTICED_MS = 120_000
 /** Since when. A node that answers with a report of its own is alive, and only its gossip is blocked. */
 function unheardNodes(states: readonly ReportedState[], ready: ReadonlySet<string>, now: number) {
   const reports = states.flatMap(({ node: reporter = '', unheard = [] }) =>
-    unheard.map(({ node, since }) => ({ reporter, node, at: Date.parse(since) })),
+    unheard.map(({ node, since }) => ({ reporter, node, at: Date.parse(since) || now })),
   )
   const byReporter = Map.groupBy(reports, ({ reporter }) => reporter)
   const unanswered = reports.filter(

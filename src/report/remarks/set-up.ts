@@ -7,10 +7,9 @@ import { refOfKind } from '../../config/objects.ts'
 import { type Problem, printProblem, problemAt } from '../../config/problem.ts'
 import { printUnknownAnnotation } from '../../config/unknown-annotation.ts'
 import type { World } from '../../config/world.ts'
-import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
+import type { ServiceDecision } from '../../ipam/decision.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
 import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
-import { concernsAddress, deliveryWarning } from '../delivery-faults.ts'
 import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
 import type { ReportedState } from '../reported-states.ts'
 import { displacedWarnings } from '../session-warnings.ts'
@@ -19,6 +18,7 @@ import type { ServiceVerdict } from '../verdict/findings.ts'
 import type { VerdictWorld } from '../verdict/verdicts.ts'
 import { remarksOnAddresses } from './addresses.ts'
 import { remarksOnApiAddress } from './api-address.ts'
+import { remarksOnDelivery } from './delivery.ts'
 import { remarksOnNetwork } from './network.ts'
 import { remarksOnRoutes } from './routes.ts'
 
@@ -41,8 +41,7 @@ export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] 
   ...falseDrains(world),
   ...onlyAvoided(facts),
   ...waitingClusters(facts),
-  ...undelivered(facts),
-  ...withoutProxy(facts),
+  ...remarksOnDelivery(facts),
   ...facts.states.flatMap(displacedWarnings),
 ]
 
@@ -88,42 +87,6 @@ function waitingClusters({ states, decisions }: SetUpFacts): Problem[] {
     return waitingWarnings(sentences).map((warning) => ({ ...warning, services: [service] }))
   })
 }
-
-/** A node that announces nothing at present gets the warning, too: it takes over in the next failure. */
-function undelivered({ states, decisions, verdicts = new Map() }: SetUpFacts): Problem[] {
-  return states.flatMap(({ node = '', delivery = [] }) =>
-    delivery
-      .filter(({ isProven }) => isProven)
-      .map((fault) => {
-        const hit = servicesOn(node, verdicts).filter(({ service, addresses }) => {
-          const pool = decisionAt(decisions, service)?.pool
-          return addresses.some((address) => concernsAddress(fault, { address, pool }))
-        })
-        return { ...deliveryWarning(node, fault), services: hit.map(({ service }) => service) }
-      }),
-  )
-}
-
-/** After a boot, a speaker cannot know that its node should have a proxy. Only speakers that report their version look for one. */
-function withoutProxy({ states, verdicts = new Map() }: SetUpFacts): Problem[] {
-  if (!states.some(({ hasProxy }) => hasProxy)) return []
-  const message =
-    'has no proxy on port 10256, as other nodes have. If its Services fail, start kube-proxy there'
-  return states
-    .filter(({ version, hasProxy }) => version && !hasProxy)
-    .map(({ node: name = '' }) => {
-      const ref = { kind: 'Node', namespace: '', name }
-      const services = servicesOn(name, verdicts).map(({ service }) => service)
-      return { ...problemAt(ref, '', 'no-proxy', message), severity: 'note', services }
-    })
-}
-
-/** Each with the addresses that the node announces. */
-const servicesOn = (node: string, verdicts: ReadonlyMap<string, ServiceVerdict>) =>
-  [...verdicts.values()].flatMap(({ service, addresses }) => {
-    const own = addresses.filter(({ bgp, layer2 }) => bgp.includes(node) || layer2.includes(node))
-    return own.length > 0 ? { service, addresses: own.map(({ address }) => address) } : []
-  })
 
 /** An avoided node cannot see whether the routers have another path. */
 function onlyAvoided({ verdicts, conditions = [] }: SetUpFacts): Problem[] {
