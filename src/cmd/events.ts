@@ -62,12 +62,15 @@ const EVERY_MS = 2_000
 
 export async function run(args: string[], signal: AbortSignal): Promise<number> {
   const { flags: given, rest } = parseFlags(flags, args)
-  const { namespace, serviceNamespace, since, watch } = given
+  const { since, watch } = given
   const format = formatOf(given)
-  const question = rest.length > 0 ? parseServiceName(rest, serviceNamespace, 'show') : undefined
+  const question =
+    rest.length > 0 ? parseServiceName(rest, given.serviceNamespace, 'show') : undefined
   const access = await accessTo(given)
   using client = openClient(access)
-  const within = question?.namespace ?? ((isKubectlPlugin && access.namespace) || 'default')
+  const { namespace, serviceNamespace } = await namespacesAsMeant(given, { client, signal })
+  const usual = serviceNamespace || (isKubectlPlugin && access.namespace) || 'default'
+  const within = question?.namespace ?? usual
   const place = { client, namespace, signal }
   const { address, name } = question ?? {}
   const present = address ? await servicesWith(address.text, place) : []
@@ -128,6 +131,19 @@ interface Place {
   readonly client: Client
   readonly namespace: string
   readonly signal: AbortSignal
+}
+
+/** Users of kubectl name the namespace of the Service with `--namespace`. */
+async function namespacesAsMeant(
+  given: Readonly<Record<'namespace' | 'serviceNamespace', string>>,
+  place: Omit<Place, 'namespace'>,
+): Promise<typeof given> {
+  const usual = parseFlags(flags, []).flags.namespace
+  if (given.namespace === usual || given.serviceNamespace !== '') return given
+  const hasRecord = async (namespace: string) =>
+    typeof (await readHistory({ ...place, namespace })) !== 'string'
+  const isOfService = !(await hasRecord(given.namespace)) && (await hasRecord(usual))
+  return isOfService ? { namespace: usual, serviceNamespace: given.namespace } : given
 }
 
 const NO_HISTORY = {

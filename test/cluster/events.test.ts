@@ -228,6 +228,7 @@ suite('the history', { skip: await skipWithoutCluster() }, () => {
       'shop/web',
     ])
     assert.deepEqual(await reasons('shop/old'), ofOld)
+    assert.deepEqual(await reasons('old', '--namespace', SHOP), ofOld)
     assert.deepEqual(await reasons(events.find(({ to }) => to)!.to![0]!), ofOld)
     // This Service got its address before the record began.
     assert.deepEqual(await reasons(await cluster.addressOf('web')), ofWeb)

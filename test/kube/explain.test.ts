@@ -304,7 +304,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   test('check reports valid objects, a missing Secret and a kind that the user may not read', async (t) => {
     const good = await ferrule(['check'])
     assert.equal(good.exitCode, 0, good.stdout)
-    assert.match(good.stdout, /^no problems; \d+ objects read$/)
+    assert.match(good.stdout, /^no errors, but 1 Service gets no address; \d+ objects read$/)
     const withoutSecrets = await ferrule(['check', '--json'], ENGINEER)
     assert.equal(withoutSecrets.exitCode, 1)
     const [problem, ...others] = JSON.parse(withoutSecrets.stdout)
