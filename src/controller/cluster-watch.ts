@@ -23,6 +23,7 @@ import type { ExaminedCluster } from '../report/history/observations.ts'
 import type { StateReport } from '../report/reported-states.ts'
 import type { ServiceVerdicts } from '../report/service-conditions.ts'
 import type { SessionReport } from '../report/session-states.ts'
+import { processCpuMs } from '../tasks/repeat.ts'
 
 export interface ClusterWatchOptions {
   readonly client: Client
@@ -42,9 +43,8 @@ interface Kept {
 }
 type Collections = { [Name in keyof Kept]?: ReadonlyMap<string, Kept[Name]> }
 
-/** Each examination looks at all Services, so the pause after it is so many times as long. */
-const PAUSE_FACTOR = 10
-const PAUSE_MIN_MS = { conditions: 50, history: 500 }
+/** Each examination looks at all Services, so the pause after it is `factor` times its CPU time. The history takes 3 % of a core at most. */
+const PAUSES = { conditions: { factor: 10, leastMs: 50 }, history: { factor: 33, leastMs: 500 } }
 
 export class ClusterWatch implements AsyncDisposable {
   readonly #options: ClusterWatchOptions
@@ -157,7 +157,7 @@ export class ClusterWatch implements AsyncDisposable {
     if (this.#stop.signal.aborted) return
     this.#timer ??= setTimeout(
       () => {
-        const before = performance.now()
+        const before = processCpuMs()
         this.#timer = undefined
         try {
           if (this.#examine()) for (const listener of this.#listeners) listener()
@@ -165,9 +165,8 @@ export class ClusterWatch implements AsyncDisposable {
           // Any account that may write a status could otherwise end the controller, again and again.
           this.#options.log.error({ op: 'history', error }, 'cannot examine the reports')
         }
-        const leastMs = PAUSE_MIN_MS[this.#options.isForConditions ? 'conditions' : 'history']
-        this.#nextAt =
-          performance.now() + Math.max(leastMs, (performance.now() - before) * PAUSE_FACTOR)
+        const { factor, leastMs } = PAUSES[this.#options.isForConditions ? 'conditions' : 'history']
+        this.#nextAt = performance.now() + Math.max(leastMs, (processCpuMs() - before) * factor)
       },
       Math.max(0, this.#nextAt - performance.now()),
     ).unref()
