@@ -1,4 +1,4 @@
-// What a speaker reports about its node, with a kernel and a proxy that the test controls.
+// Tests the report of a speaker about its node, with a kernel and a proxy that the test controls.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {

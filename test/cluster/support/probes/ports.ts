@@ -1,4 +1,4 @@
-// What the Pods of the drill `probes` offer. Pods, clients and cases share this file, so it loads nothing.
+// The ports that the Pods of the drill `probes` offer. Pods, clients and cases share this file, so it loads nothing.
 
 export const SERVED = 'served\n'
 

@@ -1,4 +1,4 @@
-// What a case of the drill `probes` is, and the changes that it can make to the site. Each change registers its undo.
+// Defines a case of the drill `probes`, and the changes that it can make to the site. Each change registers its undo.
 import type { Netns } from '../../../../tools/lab/netns.ts'
 import { type ProbedService, probedServiceText } from './services.ts'
 import type { ProbeNode, ProbeSite } from './site.ts'
