@@ -2,13 +2,12 @@
 
 import type { Service } from '../api/core.ts'
 import { HISTORY_CONFIG_MAP, type History, type HistoryEntry } from '../api/history.ts'
-import { hanging } from '../inspect/explanation.ts'
 import { accessFlags, accessTo } from '../inspect/objects-flags.ts'
 import { formatOf, isData, outputFlags, printAs, repeatedly, watchFlag } from '../inspect/output.ts'
 import { parseServiceName } from '../inspect/service-choice.ts'
 import { isStatus } from '../kube/client/api-error.ts'
 import { type Client, openClient } from '../kube/client/client.ts'
-import { pathOf, RESOURCES } from '../kube/client/resources.ts'
+import { CONTROLLER_LEASE, LEASES, pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { readHistory } from '../kube/cluster/history-store.ts'
 import { pagesOf } from '../kube/cluster/layer2-holders.ts'
 import type { LeaseSpec } from '../kube/lease/election.ts'
@@ -16,6 +15,7 @@ import { describe } from '../net/describe.ts'
 import { isKubectlPlugin } from '../program/called-as.ts'
 import { durationFlag, parseFlags, textFlag } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
+import { hanging } from '../program/paragraphs.ts'
 import { oneLine, print, warn } from '../program/print.ts'
 import { printTime } from '../program/words.ts'
 import {
@@ -182,8 +182,7 @@ const LEASE_OLD_MS = 60_000
 
 /** An idle controller writes nothing, so only its Lease shows that it still records. */
 async function whyRecordEnds({ term }: History, { client, namespace, signal }: Place) {
-  const leases = { apiVersion: 'coordination.k8s.io/v1', plural: 'leases' }
-  const path = pathOf(leases, { namespace, name: 'controller' })
+  const path = pathOf(LEASES, { namespace, name: CONTROLLER_LEASE })
   try {
     const { spec = {} } = await client.request<{ spec?: LeaseSpec }>({ path, signal })
     const isOld = Date.now() - Date.parse(spec.renewTime ?? '') > LEASE_OLD_MS

@@ -1,23 +1,16 @@
-// Prints an explanation for a terminal with 100 columns. Nodes with the same answer share one paragraph, and rows that do
-// not fit into a table become lists.
+// Prints an explanation for a terminal with 100 columns. Nodes with the same answer share one paragraph.
 import { isLocalOnly, type Service, type ServiceEndpoint } from '../api/core.ts'
-import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import { poolSentence } from '../ipam/decision.ts'
-import type { ControllerReason } from '../ipam/reasons.ts'
-import { wrapText } from '../program/help.ts'
-import { oneLine } from '../program/print.ts'
-import { textTable } from '../program/table.ts'
+import { hanging, listItem } from '../program/paragraphs.ts'
 import { printCause, someNames } from '../program/words.ts'
 import type { ServiceDecision } from '../reconciler/controller/plan.ts'
-import type { AnnounceReason, PeerReason } from '../reconciler/speaker/announce-reasons.ts'
+import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type {
   Explanation,
   Layer2Explanation,
   Layer2OnNode,
   NodeExplanation,
-  PeerWithRoute,
-  RouteExplanation,
   TakenAddress,
 } from '../report/explain.ts'
 import { historyLines, type ServiceHistory } from '../report/history/entries.ts'
@@ -26,8 +19,8 @@ import { printRemark } from '../report/remarks/set-up.ts'
 import { type SessionDown, sessionDownLines } from '../report/sessions-down.ts'
 import type { AddressVerdict } from '../report/verdict/findings.ts'
 import { withDetail } from '../report/verdict/unreached.ts'
-
-const WIDTH = 100
+import { type DoubtOf, doubtOf } from './reason-doubt.ts'
+import { routeLines } from './route-lines.ts'
 
 export interface ExplanationContext {
   /** Problems of objects that do not take effect as they are written. */
@@ -129,7 +122,7 @@ export function printExplanation(
     lines.push(
       '',
       'Drain and hand-over, as the speakers report them:',
-      ...conditionLines(conditions).flatMap(item),
+      ...conditionLines(conditions).flatMap(listItem),
     )
   }
   if (!hasSlices) lines.push('', ...hanging(isLive ? NO_PODS : NO_SLICES, 0))
@@ -139,27 +132,31 @@ export function printExplanation(
     lines.push(
       '',
       'Kinds that you may not read, and the effect on this answer:',
-      ...effects.flatMap(item),
+      ...effects.flatMap(listItem),
     )
   }
   if (rejections.length > 0) {
-    lines.push('', 'The controller cannot write to this Service:', ...rejections.flatMap(item))
+    lines.push('', 'The controller cannot write to this Service:', ...rejections.flatMap(listItem))
   }
   if (conflicts.length > 0) {
-    lines.push('', 'Conflicts about an address of this Service:', ...conflicts.flatMap(item))
+    lines.push('', 'Conflicts about an address of this Service:', ...conflicts.flatMap(listItem))
   }
   if (unanswered.length > 0) {
-    lines.push('', 'No node answers for an address of this Service:', ...unanswered.flatMap(item))
+    lines.push(
+      '',
+      'No node answers for an address of this Service:',
+      ...unanswered.flatMap(listItem),
+    )
   }
   if (sessionsDown.length > 0) {
     lines.push('', 'These BGP sessions are down, so the peer has no route of the node:')
-    lines.push(...sessionDownLines(sessionsDown).flatMap(item))
+    lines.push(...sessionDownLines(sessionsDown).flatMap(listItem))
   }
   if (flawedSessions.length > 0) {
     lines.push(
       '',
       'These BGP sessions are up, but have a fault:',
-      ...sessionDownLines(flawedSessions).flatMap(item),
+      ...sessionDownLines(flawedSessions).flatMap(listItem),
     )
   }
   const sent = nodes
@@ -175,11 +172,11 @@ export function printExplanation(
       '',
       'FRR refuses parts of the configuration, so these nodes announce less than above:',
     )
-    lines.push(...frrRejections.flatMap(item))
+    lines.push(...frrRejections.flatMap(listItem))
   }
   if (problems.length > 0) {
     lines.push('', 'Objects with a problem, which do not take effect as written:')
-    lines.push(...problems.map(printProblem).flatMap(item))
+    lines.push(...problems.map(printProblem).flatMap(listItem))
     if (isLive || nodes.some(({ stillAnnouncedTo }) => stillAnnouncedTo))
       lines.push(
         'Running controllers and speakers use its last valid version; speakers after a restart, too.',
@@ -189,7 +186,7 @@ export function printExplanation(
     lines.push('', ...hanging(AFTER_DELETION, 0))
   }
   const [title, ...changes] = history ? historyLines(history) : []
-  if (title) lines.push('', title, ...changes.flatMap(item))
+  if (title) lines.push('', title, ...changes.flatMap(listItem))
   return lines.join('\n')
 }
 
@@ -252,45 +249,6 @@ const NO_PODS =
 const NO_SLICES =
   'The Service has no EndpointSlice. Kubernetes writes them in a cluster. In a folder you write one, with the label kubernetes.io/service-name, and an endpoint for each node that serves.'
 
-type AnyReason = AnnounceReason | PeerReason | ControllerReason
-/** Returns a remark when a reason may be wrong, because some kinds could not be read. Empty otherwise. */
-type DoubtOf = (because: AnyReason | undefined) => string
-
-/** Stands for `bgpadvertisements` or `l2advertisements`, depending on the protocol. */
-const ADVERTISEMENTS = 'advertisements'
-
-/** The kinds that each reason depends on. Without them the reason may be wrong. */
-const NEEDED: { readonly [R in AnyReason]?: readonly string[] } = {
-  nodeNotSelected: ['nodes'],
-  nodeValueMissing: ['nodes'],
-  notOwner: ['nodes', ADVERTISEMENTS],
-  noMatchingAdvertisement: ['nodes', ADVERTISEMENTS],
-  nodeNotInAdvertisement: ['nodes', ADVERTISEMENTS],
-  notInAdvertisement: ['nodes', ADVERTISEMENTS],
-  otherOwner: ['nodes', 'endpointslices', ADVERTISEMENTS],
-  noSuchNode: ['nodes'],
-  noPeers: ['nodes', 'bgppeers'],
-  namespaceNotSelected: ['namespaces'],
-  noPoolFits: ['namespaces', 'ipaddresspools'],
-  noPools: ['ipaddresspools'],
-  unknownPool: ['ipaddresspools'],
-  addressNotInPool: ['ipaddresspools'],
-  ipNotAllowed: ['ipaddresspools'],
-}
-
-function doubtOf(
-  unread: readonly Problem[],
-  advertisements: 'bgpadvertisements' | 'l2advertisements' = 'bgpadvertisements',
-): DoubtOf {
-  const missing = new Set(unread.map(({ name }) => name))
-  const isMissing = (kind: string) => missing.has(kind === ADVERTISEMENTS ? advertisements : kind)
-  return (because) => {
-    const needed = (because && NEEDED[because])?.filter(isMissing) ?? []
-    const found = needed.map((kind) => (kind === ADVERTISEMENTS ? advertisements : kind))
-    return found.length > 0 ? ` (in doubt: ${found.join(' and ')} could not be read)` : ''
-  }
-}
-
 function addressLines(decision: ServiceDecision, isLive: boolean, doubt: DoubtOf): string[] {
   const { addresses, fresh, pool, because, sentence, considered, lost } = decision
   const due = isLive ? fresh : []
@@ -299,19 +257,19 @@ function addressLines(decision: ServiceDecision, isLive: boolean, doubt: DoubtOf
   const lines = [`Address: ${held.length > 0 ? `${held.join(', ')}${from}` : '<pending>'}`]
   if (due.length > 0) {
     lines.push(
-      ...item(`the controller will give it ${due.join(', ')}${from}, but has not done so yet`),
+      ...listItem(`the controller will give it ${due.join(', ')}${from}, but has not done so yet`),
     )
   }
-  if (sentence) lines.push(...item(sentence + doubt(because)))
+  if (sentence) lines.push(...listItem(sentence + doubt(because)))
   if (lost) {
     const why = lost.sentence + doubt(lost.because)
-    lines.push(...item(`the controller will revoke ${lost.addresses.join(', ')}; ${why}`))
+    lines.push(...listItem(`the controller will revoke ${lost.addresses.join(', ')}; ${why}`))
   }
   if (addresses.length > 0) return lines
   const reasons = considered.map(
     (pool) => `pool ${pool.pool}: ${poolSentence(pool)}${doubt(pool.because)}`,
   )
-  return [...lines, ...reasons.flatMap(item)]
+  return [...lines, ...reasons.flatMap(listItem)]
 }
 
 function portLines(spec: Service['spec']): string[] {
@@ -353,7 +311,7 @@ function titleOf(alike: readonly NodeExplanation[], not: string, doubt: DoubtOf)
   const who = alike.length > 1 ? 'their speakers report' : 'its speaker reports'
   return [
     ...hanging(`${namesOf(alike)}: announced over BGP to ${to}, as ${who} (ServiceBGPStatus)`, 0),
-    ...item(`${AS_WRITTEN} ${whyNot}`),
+    ...listItem(`${AS_WRITTEN} ${whyNot}`),
   ]
 }
 
@@ -373,10 +331,10 @@ function layer2Lines(explanation: Layer2Explanation, doubt: DoubtOf): string[] {
   const others = nodes.filter(({ answers }) => !answers)
   for (const alike of Map.groupBy(others, ({ sentence }) => sentence).values()) {
     const { because, sentence = '' } = alike[0]!
-    lines.push(...item(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
+    lines.push(...listItem(`${namesOf(alike)}: ${sentence}${doubt(because)}`))
   }
   const isElected = owner !== undefined && isAssumed
-  return isElected ? [...lines, ...item(ASSUMED)] : lines
+  return isElected ? [...lines, ...listItem(ASSUMED)] : lines
 }
 
 function ownerLines(title: string, explanation: Layer2Explanation): string[] {
@@ -384,7 +342,7 @@ function ownerLines(title: string, explanation: Layer2Explanation): string[] {
   if (taken) return taken.flatMap((address) => hanging(`${title}: ${whyTaken(address)}`, 0))
   const answering = nodes.filter(({ answers }) => answers)
   const unplanned = answering.flatMap(({ sentence }) =>
-    sentence ? item(`${AS_WRITTEN} ${sentence}`) : [],
+    sentence ? listItem(`${AS_WRITTEN} ${sentence}`) : [],
   )
   return [
     ...hanging(`${title}: ${whoAnswers(answering, explanation)}`, 0),
@@ -392,7 +350,7 @@ function ownerLines(title: string, explanation: Layer2Explanation): string[] {
     ...partlyTaken
       .filter((some) => answering.some(({ node }) => node === some.node))
       .flatMap(({ address, interface: link, by }) =>
-        item(`Not on ${link}, because ${by} has ${address}`),
+        listItem(`Not on ${link}, because ${by} has ${address}`),
       ),
   ]
 }
@@ -417,61 +375,3 @@ function whoAnswers(
 
 const whyTaken = ({ address, interface: link, by }: TakenAddress): string =>
   `no node answers on ${link}, because ${by} has ${address}`
-
-const routeLines = ({ routes }: Pick<NodeExplanation, 'routes'>, doubt: DoubtOf): string[] =>
-  routes.flatMap((route) => [
-    ...item(titleOfRoute(route)),
-    ...peerLines(route.peers),
-    ...route.notTo.flatMap(({ peer, sentence, because }) =>
-      hanging(`not to ${peer}: ${sentence}${doubt(because)}`, 4),
-    ),
-  ])
-
-function titleOfRoute({ prefix, state, sentence }: RouteExplanation): string {
-  if (state === 'notAnnounced') return `${prefix}: not announced, ${sentence}`
-  if (state === 'unknown') return `${prefix}: would announce${sentence ? `; ${sentence}` : ''}`
-  return prefix
-}
-
-/** `localPref` → `LOCAL-PREF` */
-const columnOf = (attribute: string) => attribute.replace(/(?=[A-Z])/g, '-').toUpperCase()
-const HEADER = [
-  ...['PEER', 'NEIGHBOR', 'AS', 'VRF'],
-  ...ROUTE_ATTRIBUTES.map(columnOf),
-  ...['WEIGHT', 'COMMUNITIES', 'ADVERTISEMENT'],
-]
-
-function peerLines(peers: readonly PeerWithRoute[]): string[] {
-  if (peers.length === 0) return ['    no peer of this node receives it']
-  const rows = peers.map(peerRow)
-  const lines = textTable(HEADER, rows).split('\n')
-  if (lines.every((line) => line.length + 4 <= WIDTH)) return lines.map((line) => `    ${line}`)
-  return rows.flatMap(peerList)
-}
-
-/** Prints a row as a paragraph: `PEER r1, NEIGHBOR 10.0.0.1, …` */
-function peerList(row: readonly string[]): string[] {
-  const named = HEADER.map((title, at) => [title, row[at] ?? ''] as const)
-  const fields = named.filter(([, cell]) => cell !== '').map(([title, cell]) => `${title} ${cell}`)
-  return hanging(fields.join(', '), 4)
-}
-
-const peerRow = (heard: PeerWithRoute): string[] => [
-  heard.peer,
-  heard.neighbor,
-  heard.remoteAs,
-  heard.vrf ?? '',
-  ...ROUTE_ATTRIBUTES.map((name) => String(heard[name] ?? '')),
-  String(heard.weight ?? ''),
-  [...heard.communities, ...heard.largeCommunities].join(' '),
-  heard.advertisements.join(' '),
-]
-
-const item = (text: string): string[] => hanging(text, 2)
-
-/** Breaks lines between words, and indents all but the first by two more columns. */
-export function hanging(text: string, indent: number): string[] {
-  const [first = '', ...more] = wrapText(oneLine(text), WIDTH - indent - 2)
-  const margin = ' '.repeat(indent)
-  return [margin + first, ...more.map((line) => `${margin}  ${line}`)]
-}

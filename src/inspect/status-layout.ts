@@ -1,7 +1,7 @@
 // Pure. Prints the output of `ferrule status` as lines for a terminal. Problems come first, because a small
 // terminal cuts the end.
 
-import { wrapText } from '../program/help.ts'
+import { wrapText } from '../program/paragraphs.ts'
 import { printAge, someNames } from '../program/words.ts'
 import type { ClusterStatusReport } from '../report/cluster-status.ts'
 import { isFaulty } from '../report/node-conditions.ts'

@@ -8,7 +8,7 @@ import { METALLB_NAME } from '../api/specs/metallb.ts'
 import { printProblem } from '../config/problem.ts'
 import { parseStoredObject } from '../config/unknown-fields.ts'
 import { ApiError, isStatus } from '../kube/client/api-error.ts'
-import { pathOf, RESOURCES } from '../kube/client/resources.ts'
+import { CONTROLLER_LEASE, LEASES, pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { LASTING_MS } from '../kube/watch/outages.ts'
 import type { RawCopies } from '../kube/watch/raw-copies.ts'
 import { Corrections } from '../kube/write/corrections.ts'
@@ -60,7 +60,6 @@ const WORKLOADS: readonly Workload[] = [
   { kind: 'Deployment', name: 'controller' },
   { kind: 'DaemonSet', name: 'speaker' },
 ]
-const LEASES = { apiVersion: 'coordination.k8s.io/v1', plural: 'leases' }
 /** A server that is away for a moment is no news. The status reports a failure after so many passes. */
 const FAILED_PASSES_MAX = 3
 /** Another client has changed an object at the same moment. The next pass reads it again. */
@@ -192,7 +191,7 @@ export class Operator {
   async #removeControllerLease(): Promise<void> {
     if (!this.#isInstalled || this.#podsOf('controller').length > 0) return
     const { given, writing } = this.#options
-    const place = { namespace: given.namespace, name: 'controller' }
+    const place = { namespace: given.namespace, name: CONTROLLER_LEASE }
     await removeObject(writing, pathOf(LEASES, place), undefined)
     this.#isInstalled = false
   }

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os'
 import type { AnswerRoute, HttpAnswer } from '../http/routes.ts'
 import type { Client } from '../kube/client/client.ts'
+import { CONTROLLER_LEASE } from '../kube/client/resources.ts'
 import { LEADER_PATH } from '../kube/lease/leader-watch.ts'
 import { type Lease, openLease, type TermLeases } from '../kube/lease/lease.ts'
 import type { Fence } from '../kube/write/write.ts'
@@ -30,9 +31,6 @@ export interface LeadershipOptions {
   readonly catchUp: () => Promise<void>
 }
 
-/** The controller's Role in manifests/ allows this Lease only. MetalLB has one replica and no Lease. */
-const LEASE = 'controller'
-
 export class LeaseLeadership implements Leadership, AsyncDisposable {
   readonly lease: Lease
   readonly routes: readonly (readonly [string, AnswerRoute])[] = [
@@ -58,7 +56,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
     this.lease = openLease({
       client,
       namespace,
-      name: LEASE,
+      name: CONTROLLER_LEASE,
       identity: podName || `${hostname()}-${process.pid}`,
       address: host && port && !once ? hostPort(host, port) : undefined,
       onChange: (hasLease) => (hasLease ? void this.#beginTerm() : this.#report(false)),
@@ -67,7 +65,7 @@ export class LeaseLeadership implements Leadership, AsyncDisposable {
     if (once)
       log.info(
         { op: 'lease' },
-        `waiting for the Lease ${namespace}/${LEASE}, because --once needs to write`,
+        `waiting for the Lease ${namespace}/${CONTROLLER_LEASE}, because --once needs to write`,
       )
   }
 

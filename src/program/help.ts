@@ -1,5 +1,7 @@
 // Prints `--help` from the same tables that parse the flags, so that the two always agree.
+
 import { type Flag, type FlagTable, isBooleanFlag, spellingsOf } from './flags.ts'
+import { wrapText } from './paragraphs.ts'
 
 /** A command's description of itself. */
 export interface CommandHelp {
@@ -54,16 +56,4 @@ function defaultText({ fallback, env }: Flag<unknown>): string {
     ...(env.length > 0 ? [`environment ${env.join(', ')}`] : []),
   ]
   return facts.length > 0 ? `(${facts.join('; ')})` : ''
-}
-
-/** Breaks lines between words. A word that is longer than a line gets a line of its own. */
-export function wrapText(paragraph: string, width: number): string[] {
-  const lines: string[] = []
-  for (const word of paragraph.split(/\s+/).filter(Boolean)) {
-    const last = lines.at(-1)
-    if (last !== undefined && last.length + 1 + word.length <= width) {
-      lines[lines.length - 1] = `${last} ${word}`
-    } else lines.push(word)
-  }
-  return lines
 }

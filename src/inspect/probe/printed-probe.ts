@@ -1,7 +1,7 @@
 // Pure. The result of the probe, as JSON and as text. The text has the conclusion first, and the observations below it.
 import type { KnockAnswer } from '../../net/knock.ts'
+import { hanging } from '../../program/paragraphs.ts'
 import type { AddressVerdict } from '../../report/verdict/findings.ts'
-import { hanging } from '../explanation.ts'
 import {
   type NodePortSamples,
   type PathFacts,

@@ -31,6 +31,10 @@ export const RESOURCES = Object.fromEntries(
   ]),
 ) as { readonly [Kind in ServedKind]: Resource }
 
+export const LEASES = { apiVersion: 'coordination.k8s.io/v1', plural: 'leases' }
+/** The controller's Role in manifests/ allows this Lease only. MetalLB has one replica and no Lease. */
+export const CONTROLLER_LEASE = 'controller'
+
 export interface ObjectPlace {
   /** Absent: every namespace, or a kind without namespaces. */
   readonly namespace?: string | undefined

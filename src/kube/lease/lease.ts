@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { LEADER_ADDRESS, LEADER_WATCH } from '../../api/annotations.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
-import { pathOf } from '../client/resources.ts'
+import { LEASES, pathOf } from '../client/resources.ts'
 import { Corrections, hasWritten, rivalIn } from '../write/corrections.ts'
 import type { Fence } from '../write/write.ts'
 import {
@@ -52,7 +52,6 @@ interface LeaseObject {
   readonly spec?: LeaseSpec
 }
 
-const RESOURCE = { apiVersion: 'coordination.k8s.io/v1', plural: 'leases' }
 /** Each renewal changes this field, so another program has it only after a later write. */
 const IS_RIVAL = hasWritten('f:renewTime')
 /** How often a leader checks a stand-by that is late. */
@@ -238,7 +237,7 @@ export class Lease implements Fence, AsyncDisposable {
 
   async #read(signal?: AbortSignal): Promise<ElectionEvent> {
     const { client, name, namespace } = this.#options
-    const path = pathOf(RESOURCE, { namespace, name })
+    const path = pathOf(LEASES, { namespace, name })
     try {
       const lease = await client.request<LeaseObject>({
         path,
@@ -270,7 +269,7 @@ export class Lease implements Fence, AsyncDisposable {
 
   async #write(effect: ElectionEffect & { kind: 'write' }): Promise<ElectionEvent> {
     const { client, namespace, name } = this.#options
-    const { apiVersion } = RESOURCE
+    const { apiVersion } = LEASES
     const { resourceVersion, spec } = effect
     const before = resourceVersion ? this.#lease?.metadata : undefined
     const annotations = this.#annotationsOf(effect, before?.annotations)
@@ -279,7 +278,7 @@ export class Lease implements Fence, AsyncDisposable {
     const sentAt = this.#sentAt
     const lease = await client.request<LeaseObject>({
       method: resourceVersion ? 'PUT' : 'POST',
-      path: pathOf(RESOURCE, { namespace, ...(resourceVersion ? { name } : {}) }),
+      path: pathOf(LEASES, { namespace, ...(resourceVersion ? { name } : {}) }),
       body: { apiVersion, kind: 'Lease', metadata, spec },
       timeoutMs: this.#timeoutMs,
       // Another leader would begin with a pass over everything.
