@@ -44,6 +44,8 @@ export class VrfSite implements AsyncDisposable {
     assertThere(version)
     const site = await Site.open('n1')
     const netns = site.net.netns('n1')
+    // As on a node of Kubernetes. Otherwise the speaker rightly warns after the first packet for a former address.
+    await netns.sysctl({ 'ipv4/ip_forward': 1, 'ipv6/conf/all/forwarding': 1 })
     for (const [vrf, { ipv4, ipv6 }] of Object.entries(LINKS)) {
       const far = await site.net.addNetns(vrf)
       await far.ip(
