@@ -19,7 +19,7 @@ const printErrors = (all: readonly number[]): string =>
     ? 'none'
     : `median ${(median(all) / 1000).toFixed(1)} s, highest ${(Math.max(...all) / 1000).toFixed(1)} s`
 
-test(`seed ${SEED}: the history agrees with a client and the router`, { skip }, async () => {
+test(`seed ${SEED}: the history agrees with a client and the router`, { skip }, async (t) => {
   const play = async (_: unknown, at: number) => {
     const played = await playHistory(SEED + at, ROUNDS / CLUSTERS)
     for (const { from, what } of played.rounds) console.log(new Date(from).toISOString(), what)
@@ -36,13 +36,13 @@ test(`seed ${SEED}: the history agrees with a client and the router`, { skip }, 
   for (const [topic, some] of Map.groupBy(matches, ({ topic }) => topic)) {
     const starts = printErrors(some.map(({ startErrorMs }) => startErrorMs))
     const durations = printErrors(some.flatMap(({ durationErrorMs }) => durationErrorMs ?? []))
-    console.log(
+    t.diagnostic(
       `${topic}: ${some.length} changes; error of the time: ${starts}; of the duration: ${durations}`,
     )
   }
   const sumOf = (field: 'inGaps' | 'confirmed') =>
     judged.reduce((sum, some) => sum + some[field], 0)
-  console.log(
+  t.diagnostic(
     `${sumOf('inGaps')} changes in gaps; ${sumOf('confirmed')} certain entries on the wire`,
   )
   assert.deepEqual(
