@@ -10,12 +10,16 @@ const { addresses, open, perSecond, flows = 0, pauseMs = 1_000, fullSizeShare = 
 const PATIENCE_MS = { short: 5_000, open: 15_000 }
 /** A flow is broken after so many datagrams in a row without an answer. */
 const UNANSWERED_MAX = 5
+/** Conntrack calls a flow a stream with its first datagram after 2 s. Only then can the hand-over keep it. */
+const STREAM_MS = 2_100
 /** Linux adds timestamps to each TCP header. */
 const HEADER_BYTES = { ipv4: 20, ipv6: 40, tcp: 32, udp: 8 }
 
 interface Talk extends Connection {
   /** When the last answered question was asked. */
   answeredFrom: number
+  /** Only for a flow: a datagram after this time makes it a stream. */
+  streamAt?: number
 }
 
 const talks = new Set<Talk>()
@@ -121,7 +125,8 @@ function keepFlow(address: string): void {
   }
   socket.on('message', (data) => {
     const node = `${data}`.trimEnd()
-    if (talk.answeredFrom === 0) Object.assign(talk, { port: socket.address().port, node })
+    if (talk.answeredFrom === 0)
+      Object.assign(talk, { port: socket.address().port, node, streamAt: Date.now() + STREAM_MS })
     if (node !== talk.node) return end(`answered by ${node}`)
     unanswered = 0
     talk.answeredFrom = askedAt
@@ -186,6 +191,7 @@ const ORDERS = {
       }
       await until(() => talks.values().every(({ answeredFrom }) => answeredFrom > 0))
     } while (!isComplete())
+    await until(() => talks.values().every((talk) => talk.answeredFrom >= (talk.streamAt ?? 0)))
     await settle()
     if (!isComplete()) return await ORDERS.begin()
     result = empty()
