@@ -43,7 +43,7 @@ interface Kept {
 }
 type Collections = { [Name in keyof Kept]?: ReadonlyMap<string, Kept[Name]> }
 
-/** Each examination looks at all Services, so the pause after it is `factor` times its CPU time. The history takes 3 % of a core at most. */
+/** An examination looks at all Services, so the pause after it is `factor` times its CPU time. The watches cost extra. */
 const PAUSES = { conditions: { factor: 10, leastMs: 50 }, history: { factor: 33, leastMs: 500 } }
 
 export class ClusterWatch implements AsyncDisposable {
