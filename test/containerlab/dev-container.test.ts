@@ -25,5 +25,6 @@ test('make demo runs in the development container', {
     ...[`--volume=${folder.path('clone')}:/clone`, '--workdir=/clone', IMAGE, 'make', 'demo'],
   ])
   assert.match(output, /198\.51\.100\.1\/32/)
+  assert.match(output, /^Announced over BGP by n1, n2, n3$/m)
   assert.match(output, /192\.0\.2\.64/)
 })

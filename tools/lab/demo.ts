@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { execa } from 'execa'
 import { installedFile } from '../../src/program/installed-file.ts'
 import { textTable } from '../../src/program/table.ts'
+import { someNames } from '../../src/program/words.ts'
 import { LAYER2_SAMPLES, showFailover } from './failover.ts'
 import type { Lab, LabRouter } from './lab.ts'
 import type { Netns } from './netns.ts'
@@ -175,18 +176,31 @@ async function announceService(
   return learned
 }
 
+/** What `ferrule explain` prints once all speakers have reported. The routers have the routes before that. */
+async function explainService(options: DemoOptions): Promise<string> {
+  const { lab, program, progress } = options
+  const [file = '', ...args] = [...program, 'explain', '--objects', lab.objectsDir]
+  const verdict = `Announced over BGP by ${someNames(lab.topology.nodes.map(({ name }) => name))}\n`
+  const what = 'Every speaker reports that it has sent the routes'
+  return await progress.step(what, () =>
+    waitFor(options, what, async () => {
+      const { stdout } = await execa(file, [...args, 'service', 'default/web'])
+      return stdout.includes(verdict) && stdout
+    }),
+  )
+}
+
 export async function runDemo(options: DemoOptions): Promise<void> {
-  const { lab, program, print } = options
+  const { lab, print } = options
   const samples = await readSamples(lab.topology.samples)
   await bringUp(options)
   await applyConfiguration(options, samples)
   const learned = await announceService(options, serviceIn(samples))
+  const explanation = await explainService(options)
 
   for (const { router } of learned) print(`\n${await describeRouter(lab.topology, router)}`)
   print(`\n${title('Ferrule explains the Service')} (ferrule explain service default/web)`)
-  const argv = [...program, 'explain', '--objects', lab.objectsDir, 'service', 'default/web']
-  const [file = '', ...args] = argv
-  print((await execa(file, args)).stdout)
+  print(explanation)
   print(`\n${title('From writing the Service to the route in a router’s kernel, both families')}`)
   print(
     textTable(
