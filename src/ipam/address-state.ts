@@ -3,9 +3,10 @@
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import { hasServedClass } from '../config/world.ts'
-import { type Address, sameAddresses } from '../net/address.ts'
+import { type Address, sameAddresses, withoutAddresses } from '../net/address.ts'
 import {
   type PoolIndex,
+  partInPool,
   poolHolding,
   poolHoldingAll,
   whyNotHeld,
@@ -19,6 +20,7 @@ import {
   heldAddresses,
   ofFamily,
   statusAddresses,
+  wantedBy,
 } from './request.ts'
 import type { SetAside } from './set-aside.ts'
 
@@ -40,7 +42,9 @@ export type AddressState =
       /** A problem that does not cost the Service its addresses. */
       readonly cause?: AddressCause
       /** With `more` it keeps its addresses until it gets all that it asks for. */
-      readonly wants: 'nothing' | 'more' | 'both-families'
+      readonly wants: 'nothing' | 'more'
+      /** Its other addresses. */
+      readonly loss?: AddressLoss
     }
   | { readonly kind: 'seeker'; readonly loss?: AddressLoss }
 
@@ -157,25 +161,33 @@ function holding(
       (!isCounted || ofFamily(held, at.family).indexOf(at) < count),
   )
   if (addresses.length === 0) return lose('otherFamily')
-  const pool = poolHoldingAll(index, addresses)
   // The wishes of the Service come first, because they need no grace period.
-  const isUnmet = !('because' in wanted) && wanted.length > 0 && !sameAddresses(wanted, addresses)
-  if (isUnmet && count === 1 && !hasSeveral(addresses)) {
-    return lose('otherAddressWanted', wanted.map((at) => at.text).join(', '))
-  }
-  const namesOtherPool = request.pool !== '' && request.pool !== pool?.name
+  const named = wantedBy(request)
+  const movesAtOnce = named.length > 0 && count === 1 && !hasSeveral(addresses)
+  const unwanted = movesAtOnce ? withoutAddresses(addresses, named) : []
+  const wished = withoutAddresses(addresses, unwanted)
+  const part = partInPool(index, wished, allocatedFrom)
+  const cause =
+    unwanted.length > 0
+      ? because('otherAddressWanted', named.map((at) => at.text).join(', '))
+      : undefined
+  if (cause && !part) return seeker(texts, cause)
+  const namesOtherPool = request.pool !== '' && request.pool !== part?.pool.name
   if (namesOtherPool && request.pool !== allocatedFrom && index.byName.has(request.pool)) {
     return lose('otherPoolWanted', `"${request.pool}"`)
   }
-  if (!pool) return seeker(texts, whyNotHeld(index, addresses))
+  if (!part) return seeker(texts, whyNotHeld(index, addresses))
+  const { pool, addresses: kept } = part
   const misfit = whyPoolRejects(pool, request)
   if (misfit) return lose(misfit, `pool "${pool.name}", ${texts.join(', ')}`)
   if (namesOtherPool) return lose('otherPool', `"${request.pool}" instead of "${pool.name}"`)
-  const holder = { kind: 'holder', addresses, pool: pool.name, wants: 'nothing' } as const
+  const holder = { kind: 'holder', addresses: kept, pool: pool.name, wants: 'nothing' } as const
+  if (kept.length < addresses.length) {
+    const lost = withoutAddresses(addresses, kept).map((at) => at.text)
+    const loss = { ...(cause ?? whyNotHeld(index, addresses)), addresses: lost }
+    return { ...holder, wants: 'more', loss }
+  }
   if ('because' in wanted) return { ...holder, cause: wanted }
-  if (!isCounted) return isUnmet ? { ...holder, wants: 'more' } : holder
-  if (addresses.length === families.length * count) return holder
-  const lacksFamily = families.some((family) => ofFamily(addresses, family).length === 0)
-  const needsBoth = lacksFamily && request.policy !== 'PreferDualStack'
-  return { ...holder, wants: needsBoth ? 'both-families' : 'more' }
+  const isMet = isCounted ? kept.length === families.length * count : sameAddresses(wanted, kept)
+  return isMet ? holder : { ...holder, wants: 'more' }
 }

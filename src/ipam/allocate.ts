@@ -175,8 +175,10 @@ export function allocateAgain(
   inventory: AddressInventory,
   request: AddressRequest,
   addresses: readonly Address[],
+  held: readonly Address[],
 ): Allocation | undefined {
   const { families, wanted } = request
+  if (withoutAddresses(held, addresses).length > 0) return undefined
   const given = familiesOfAddresses(addresses)
   if (!families || !given || !sameFamilies(given, families)) return undefined
   if ('because' in wanted || wanted.length > 0) return undefined
@@ -184,10 +186,12 @@ export function allocateAgain(
     return undefined
   const pool = poolHoldingAll(inventory.index, addresses)
   const own = inventory.aside.ownOf(request)
-  const isOfMeantPool = request.pool === '' ? pool?.autoAssign : request.pool === pool?.name
+  const isOfMeantPool =
+    held.length > 0 || (request.pool === '' ? pool?.autoAssign : request.pool === pool?.name)
   const isMeant = own ? pool === own.pool && !passesOver(own, addresses) : isOfMeantPool
   const isTaken = addresses.some((at) => inventory.aside.waitsForOthers(at, request.key))
-  const answer = isMeant && !isTaken ? allocateExactly(inventory, request, addresses) : undefined
+  const answer =
+    isMeant && !isTaken ? allocateExactly(inventory, request, addresses, held) : undefined
   return answer && isAllocation(answer) ? answer : undefined
 }
 

@@ -2,14 +2,15 @@
 // after the other, and the state between two of these writes must move no address.
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { World } from '../config/world.ts'
-import { parseAddress } from '../net/address.ts'
-import type { AddressLoss } from './address-state.ts'
+import { parseAddress, withoutAddresses } from '../net/address.ts'
 import type { AddressInventory } from './allocate.ts'
 import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
+import type { WaitingService } from './holders.ts'
 import { claim, findConflict } from './ledger.ts'
 import { poolHolding } from './pool-index.ts'
 import { ASKED_FOR, controllerSentence } from './reasons.ts'
-import { type ServiceCase, type ServiceOutcome, settleService } from './service-case.ts'
+import { heldAddresses } from './request.ts'
+import { type ServiceOutcome, settleService, textsOfAddresses } from './service-case.ts'
 
 /** Times in milliseconds since the epoch. */
 type Times = Map<string, number>
@@ -57,10 +58,9 @@ export class GracePeriods {
   /** Claims the addresses that the Service would lose. Undefined when it has to lose them now. */
   keep(
     { index, ledger }: AddressInventory,
-    serviceCase: ServiceCase,
-    loss: AddressLoss,
+    { serviceCase, kept, loss }: WaitingService,
   ): ServiceOutcome | undefined {
-    if (ASKED_FOR.has(loss.because) || loss.because === 'invalidStatus') return undefined
+    if (!loss || ASKED_FOR.has(loss.because) || loss.because === 'invalidStatus') return undefined
     const { service, request } = serviceCase
     const identity = identityOf(service)
     const pool = service.metadata.annotations[ALLOCATED_FROM_POOL]
@@ -68,11 +68,12 @@ export class GracePeriods {
     const begun = this.#sinceBefore.get(identity) ?? this.#deletedAtBefore.get(pool ?? '')
     const since = Math.min(begun ?? this.#now, this.#now)
     if (this.#now >= since + this.periodMs) return undefined
-    const addresses = loss.addresses.flatMap((text) => parseAddress(text) ?? [])
+    const lost = loss.addresses.flatMap((text) => parseAddress(text) ?? [])
+    const addresses = withoutAddresses(lost, kept)
     const last = decisionAt(this.#previous, request.key)
     const before = last?.identity === identity ? last : undefined
     // An earlier plan took them, and its write is under way.
-    if (before && !addresses.every(({ text }) => before.addresses.includes(text))) return undefined
+    if (before && !lost.every(({ text }) => before.addresses.includes(text))) return undefined
     // Two Services that never shared an address must not have it together. A new leader can only guess by the key.
     const hasShared = (other: string, text: string) =>
       before
@@ -86,6 +87,9 @@ export class GracePeriods {
     const until = new Date(since + this.periodMs).toISOString()
     const detail = `until ${until}, although ${controllerSentence(loss.because, loss.detail)}`
     const cause = { because: 'gracePeriod', detail, subject: until } as const
-    return settleService(serviceCase, { addresses: loss.addresses, pool, cause })
+    const all = textsOfAddresses([...kept, ...lost])
+    // The status keeps its order, because its first address decides the election on layer 2.
+    const shown = textsOfAddresses(heldAddresses(service)).filter((text) => all.includes(text))
+    return settleService(serviceCase, { addresses: [...new Set([...shown, ...all])], pool, cause })
   }
 }

@@ -1,7 +1,7 @@
 // Pure. Decides which Services keep the addresses they hold. When two Services hold one address and may not
 // share it, the one with the later claim loses it.
 import { compareText } from '../config/problem.ts'
-import type { Address } from '../net/address.ts'
+import { type Address, withoutAddresses } from '../net/address.ts'
 import type { AddressLoss, AddressState } from './address-state.ts'
 import { addressInUse } from './allocate.ts'
 import { decisionAt, identityOf, type ServiceDecision } from './decision.ts'
@@ -51,7 +51,7 @@ export function settleHolders(
     const { state } = serviceCase
     if (state.kind === 'seeker') waiting.push({ serviceCase, kept: [], loss: state.loss })
     else if (table.contested(serviceCase).length > 0) disputes.push(serviceCase)
-    else waiting.push({ serviceCase, kept: keptBy(state as HolderState) })
+    else if (state.kind === 'holder') waiting.push(keeping(serviceCase, state))
   }
   for (const dispute of inClaimOrder(disputes, table, history)) {
     const lost = settleDispute(ledger, dispute, outcomes)
@@ -60,9 +60,11 @@ export function settleHolders(
   return waiting.sort((a, b) => bySeniority(a.serviceCase, b.serviceCase))
 }
 
-/** A Service that needs addresses of both families may get two others. */
-const keptBy = ({ wants, addresses }: HolderState): readonly Address[] =>
-  wants === 'both-families' ? [] : addresses
+const keeping = (serviceCase: ServiceCase, { addresses, loss }: HolderState): WaitingService => ({
+  serviceCase,
+  kept: addresses,
+  loss,
+})
 
 /** Must be called in claim order: a Service loses an address that an earlier claim does not share. */
 function settleDispute(
@@ -71,19 +73,18 @@ function settleDispute(
   outcomes: ServiceOutcomes,
 ): WaitingService | undefined {
   const state = serviceCase.state as HolderState
-  const found = state.addresses.map((address) => findConflict(ledger, address, serviceCase.request))
-  const conflict = found.find((each) => each !== undefined)
-  if (conflict) {
-    const addresses = textsOfAddresses(state.addresses)
-    return {
-      serviceCase,
-      kept: [],
-      loss: { ...addressInUse(conflict), subject: addresses.join(), addresses },
-    }
-  }
-  const kept = keptBy(state)
+  const conflicts = state.addresses.flatMap(
+    (address) => findConflict(ledger, address, serviceCase.request) ?? [],
+  )
+  const taken = conflicts.map(({ address }) => address)
+  const kept = withoutAddresses(state.addresses, taken)
   claim(ledger, state.pool, kept, serviceCase.request)
-  if (state.wants !== 'nothing') return { serviceCase, kept }
+  if (conflicts[0]) {
+    const addresses = [...textsOfAddresses(taken), ...(state.loss?.addresses ?? [])]
+    const loss = { ...addressInUse(conflicts[0]), subject: addresses.join(), addresses }
+    return { serviceCase, kept, loss }
+  }
+  if (state.wants !== 'nothing') return keeping(serviceCase, state)
   outcomes.set(serviceCase, undisputed(serviceCase))
   return undefined
 }

@@ -23,14 +23,15 @@ export interface GivenAddresses {
 
 export class LastAddresses {
   #decisions: Decisions = []
-  /** Services that have no address now, by key. The one that lost its addresses last comes last. */
+  /** Services that have fewer addresses now, or none, by key. The one that lost its addresses last comes last. */
   readonly #gone = new Map<string, readonly string[]>()
   /** The addresses that the plans gave lately, by key. The latest come last. */
   readonly #given = new Map<string, GivenAddresses>()
 
   of(key: string): readonly string[] {
     const addresses = decisionAt(this.#decisions, key)?.addresses ?? []
-    return addresses.length > 0 ? addresses : (this.#gone.get(key) ?? [])
+    const before = this.#gone.get(key) ?? []
+    return addresses.every((address) => before.includes(address)) ? before : addresses
   }
 
   /** When the controller gave the Service one of these addresses. Undefined if that is long ago. */
@@ -63,11 +64,9 @@ export class LastAddresses {
   /** Takes the decisions of a new plan, which are sorted by key. */
   note(decisions: Decisions, now: number, pools: readonly Pool[]): void {
     const { gone, fresh } = listChange(this.#decisions, decisions)
-    const served = new Set(
-      fresh.flatMap((decision) => (decision.addresses.length > 0 ? decision.key : [])),
-    )
+    const counts = new Map(fresh.map(({ key, addresses }) => [key, addresses.length]))
     for (const before of gone) {
-      if (before.addresses.length > 0 && !served.has(before.key)) this.#remember(before)
+      if (before.addresses.length > (counts.get(before.key) ?? 0)) this.#remember(before)
     }
     for (const { key, fresh: given } of fresh.filter((decision) => decision.fresh.length > 0)) {
       this.#given.delete(key)

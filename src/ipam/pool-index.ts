@@ -61,8 +61,9 @@ export function poolHolding(index: PoolIndex, at: Address): Pool | undefined {
 
 /** Why no single pool holds all these addresses. */
 export function whyNotHeld(index: PoolIndex, addresses: readonly Address[]): AddressCause {
-  const detail = addresses.map((at) => at.text).join(', ')
-  const outside = addresses.find((at) => !poolHolding(index, at))
+  const lacking = addresses.filter((at) => !poolHolding(index, at))
+  const [outside] = lacking
+  const detail = (outside ? lacking : addresses).map((at) => at.text).join(', ')
   if (!outside) return { because: 'addressesOfTwoPools', detail }
   const pool = poolAround(index, outside)
   if (!pool) return { because: 'addressNotInPool', detail }
@@ -91,6 +92,24 @@ export function poolHoldingAll(index: PoolIndex, addresses: readonly Address[]):
   const [first, ...rest] = addresses
   const pool = first && poolHolding(index, first)
   return pool && rest.every((at) => poolHolding(index, at) === pool) ? pool : undefined
+}
+
+export interface PoolAndAddresses {
+  readonly pool: Pool
+  readonly addresses: readonly Address[]
+}
+
+/** The pool of a Service, with those of its addresses that the pool still has. The loss of one address leaves the others alone. */
+export function partInPool(
+  index: PoolIndex,
+  addresses: readonly Address[],
+  allocatedFrom: string | undefined,
+): PoolAndAddresses | undefined {
+  const pools = addresses.map((at) => poolHolding(index, at))
+  const pool = pools.find((some) => some && some.name === allocatedFrom) ?? pools.find(Boolean)
+  if (!pool) return undefined
+  const isWhole = pools.every((some) => some === pool)
+  return { pool, addresses: isWhole ? addresses : addresses.filter((_, at) => pools[at] === pool) }
 }
 
 export type PoolMisfit = 'namespaceNotSelected' | 'serviceNotSelected'

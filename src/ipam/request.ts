@@ -156,11 +156,13 @@ function countAndWanted(
 }
 
 /** Whether these are the addresses that the Service names, or as many of each of their families as it asks for. */
-export function isMetBy({ wanted, count }: AddressRequest, texts: readonly string[]): boolean {
+export function isMetBy(request: AddressRequest, texts: readonly string[]): boolean {
+  const { wanted, count, policy } = request
   // Such a Service has named its address in one place before, and kept it.
   if ('because' in wanted) return wanted.because === 'requestedTwice'
   if (wanted.length > 0) return wanted.every(({ text }) => texts.includes(text))
   const addresses = texts.flatMap((text) => parseAddress(text) ?? [])
+  if (policy === 'RequireDualStack' && familiesOfAddresses(addresses)?.length !== 2) return false
   return addresses.every(({ family }) => ofFamily(addresses, family).length >= count)
 }
 

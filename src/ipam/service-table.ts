@@ -215,7 +215,7 @@ export class ServiceTable {
     for (const serviceCase of touched) {
       const { state, request } = serviceCase
       const isContested = this.contested(serviceCase).length > 0
-      const keeps = state.kind === 'holder' && !isContested && state.wants !== 'both-families'
+      const keeps = state.kind === 'holder' && !isContested
       if (keeps && !this.#claimed.has(serviceCase)) claiming.push(serviceCase)
       // Another Service has the address now, too.
       if (!keeps && this.#claimed.delete(serviceCase) && state.kind === 'holder') {

@@ -82,9 +82,9 @@ function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {
   return [event('ClearAssignment', message, `${lost.addresses} ${causeOf(lost)}`)]
 }
 
-function addressEvents({ addresses, fresh, pool }: ServiceDecision): EventWithCause[] {
+function addressEvents({ addresses, fresh, pool, lost }: ServiceDecision): EventWithCause[] {
   if (fresh.length === 0) return []
-  const what = fresh.length < addresses.length ? 'additional address' : 'address'
+  const what = fresh.length < addresses.length && !lost ? 'additional address' : 'address'
   return [
     normal('IPAllocated', `the Service gets the ${what} ${fresh.join(', ')} from pool "${pool}"`),
   ]

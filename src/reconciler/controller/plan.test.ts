@@ -388,13 +388,13 @@ test('an address that another valid pool contains belongs to that pool', () => {
   assert.equal(writes[0]?.annotation, 'pool1')
 })
 
-test('a RequireDualStack Service loses its only address when it cannot get a second one', () => {
+test('a RequireDualStack Service leaves a pool of one family only for a pool that gives it both', () => {
   const web = service('web', dual('RequireDualStack'), { ips: ['1.2.3.1'] })
-  const result = plan([...POOLS, web])
-  assert.deepEqual(outcome(result), { web: 'noPoolFits' })
-  assert.deepEqual(decisionIn(result)?.lost?.addresses, ['1.2.3.1'])
-  const later = service('later', {}, { created: 5 })
-  assert.equal(outcome(plan([pool('p', ['1.2.3.1/32']), web, later])).later, '1.2.3.1')
+  const { addresses, because, isUnmet } = decisionIn(plan([...POOLS, web]))!
+  assert.deepEqual([addresses, because, isUnmet], [['1.2.3.1'], 'noSuchFamily', true])
+  const result = plan([...POOLS, BOTH, web])
+  assert.deepEqual(outcome(result), { web: '192.168.0.0 3000::' })
+  assert.equal(decisionIn(result)?.lost?.because, 'needsBothFamilies')
 })
 
 test('a Service keeps its address, even when an older Service waits for one', () => {

@@ -12,7 +12,6 @@ import {
   type AddressInventory,
   type Allocation,
   addMissing,
-  addressInUse,
   allocate,
   allocateAgain,
   isAllocation,
@@ -27,11 +26,11 @@ import {
   type WaitingService,
 } from '../../ipam/holders.ts'
 import type { LastAddresses } from '../../ipam/last-addresses.ts'
-import { claim, findConflict, skipInSearches } from '../../ipam/ledger.ts'
+import { claim, skipInSearches } from '../../ipam/ledger.ts'
 import { checkNewAddresses } from '../../ipam/new-addresses.ts'
-import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
+import { hasFamily, indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
 import { type PoolStatus, poolStatuses } from '../../ipam/pool-status.ts'
-import { wantedBy } from '../../ipam/request.ts'
+import { statusAddresses, wantedBy } from '../../ipam/request.ts'
 import { Retention, type RetentionWorld } from '../../ipam/retention.ts'
 import {
   type ServiceCase,
@@ -43,7 +42,7 @@ import {
 import { ServiceTable } from '../../ipam/service-table.ts'
 import { serveInBestOrder } from '../../ipam/serving-order.ts'
 import { type ForeignAddress, type RetainedEntry, SetAside } from '../../ipam/set-aside.ts'
-import { type Address, parseAddress, withoutAddresses } from '../../net/address.ts'
+import { parseAddress, withoutAddresses } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
 export { identityOf } from '../../ipam/decision.ts'
@@ -170,23 +169,17 @@ function serveWaiting(
     decisionAt(previous, serviceCase.request.key)?.fresh.length
   const namesOneOf = ({ serviceCase }: WaitingService, addresses: readonly string[]) =>
     wantedBy(serviceCase.request).some(({ text }) => addresses.includes(text))
-  // The address of a Service that needs a second one is not claimed yet, so that others can get it when there is none.
-  const unclaimed = waiting
-    .filter(needsBoth)
-    .flatMap(({ serviceCase }) => textsOfAddresses(heldBy(serviceCase)))
   const namesAny = ({ serviceCase }: WaitingService) => wantedBy(serviceCase.request).length > 0
   const named = (service: WaitingService) => namesAny(service) && serveIfAble(inventory, service)
   const hasOwn = ({ serviceCase }: WaitingService) => inventory.aside.ownOf(serviceCase.request)
-  const namedEarly = (service: WaitingService) => !namesOneOf(service, unclaimed) && named(service)
 
-  step(({ serviceCase, loss }) => loss && grace?.keep(inventory, serviceCase, loss))
+  step((service) => grace?.keep(inventory, service))
   // The write of the last plan may have arrived already.
   step((service) => Boolean(isWriting(service)) && again(service))
   // Of two Services that name one address, the one that had it last gets it.
-  step((service) => namesOneOf(service, lastOf(service)) && namedEarly(service))
-  step(namedEarly)
-  step((service) => needsBoth(service) && serveBoth(inventory, service.serviceCase, grace))
+  step((service) => namesOneOf(service, lastOf(service)) && named(service))
   step(named)
+  step((service) => !namesAny(service) && moveForBoth(inventory, service, grace))
   // Return previous addresses first, or a new Service could take them.
   step(again)
   // Another Service may share such an address only after its owner has it.
@@ -197,11 +190,6 @@ function serveWaiting(
   step((service) => served.get(service) ?? serve(inventory, service))
 }
 
-const needsBoth = ({ serviceCase, loss }: WaitingService): boolean =>
-  !loss && serviceCase.state.kind === 'holder' && serviceCase.state.wants === 'both-families'
-
-const heldBy = ({ state }: ServiceCase): readonly Address[] => (state as HolderState).addresses
-
 /** Gives a Service the addresses that it had last. Undefined when it cannot have them. */
 function serveAgain(
   inventory: AddressInventory,
@@ -209,9 +197,8 @@ function serveAgain(
   before: readonly string[],
 ): ServiceOutcome | undefined {
   const { serviceCase, kept } = waiting
-  if (kept.length > 0 || needsBoth(waiting)) return undefined
   const addresses = before.flatMap((text) => parseAddress(text) ?? [])
-  const answer = allocateAgain(inventory, serviceCase.request, addresses)
+  const answer = allocateAgain(inventory, serviceCase.request, addresses, kept)
   return answer && give(inventory, waiting, answer)
 }
 
@@ -260,24 +247,23 @@ function whyOnlyOne(
   return isAllocation(second) ? undefined : second
 }
 
-/** Finds addresses of both IP families. Keeps the present ones if their pool has those of the other family. */
-function serveBoth(
+/** A Service that requires both IP families leaves a pool of one family, but only for a pool that gives it both. */
+function moveForBoth(
   inventory: AddressInventory,
-  serviceCase: ServiceCase,
+  { serviceCase, kept }: WaitingService,
   grace: GracePeriods | undefined,
-): ServiceOutcome {
-  const { request } = serviceCase
-  const held = heldBy(serviceCase)
-  const [conflict] = held.flatMap((at) => findConflict(inventory.ledger, at, request) ?? [])
-  const both = conflict ? undefined : addMissing(inventory, request, held)
-  if (both && isAllocation(both)) return give(inventory, { serviceCase, kept: [] }, both)
-  const addresses = textsOfAddresses(held)
-  const cause = conflict
-    ? addressInUse(conflict)
-    : ({ because: 'needsBothFamilies', detail: addresses.join(', ') } as const)
-  const loss = { ...cause, addresses }
+): ServiceOutcome | undefined {
+  const { service, request, state } = serviceCase
+  const pool = kept[0] && inventory.index.byName.get((state as HolderState).pool ?? '')
+  if (!pool || request.policy === 'PreferDualStack') return undefined
+  if (request.families?.every((family) => hasFamily(pool, family))) return undefined
+  const answer = allocate(inventory, request)
+  if (!isAllocation(answer)) return undefined
+  const addresses = statusAddresses(service)
+  const loss = { because: 'needsBothFamilies', detail: addresses.join(', '), addresses } as const
   return (
-    grace?.keep(inventory, serviceCase, loss) ?? serve(inventory, { serviceCase, kept: [], loss })
+    grace?.keep(inventory, { serviceCase, kept, loss }) ??
+    give(inventory, { serviceCase, kept: [], loss }, answer)
   )
 }
 

@@ -17,6 +17,7 @@ import type { Address, Family } from '../../net/address.ts'
 import { sessionFamilies } from '../../render/neighbor.ts'
 import {
   adsOfNode,
+  allocatedAddresses,
   haveConflict,
   poolAndAddressesOf,
   routesOf,
@@ -125,7 +126,11 @@ export class Offers {
       if (address.family === 6 && routesOf([address], ads).length === 0) return 'linkLocal'
       return { nodes: this.#routes(pool, ads, address.family), localNodes }
     }
-    return addresses.map((address) => ({ address, bgp: overBgp(address), layer2 }))
+    return allocatedAddresses(service)!.map((address) =>
+      addresses.some(({ text }) => text === address.text)
+        ? { address, bgp: overBgp(address), layer2 }
+        : { address, bgp: 'ipNotAllowed', layer2: 'ipNotAllowed' },
+    )
   }
 
   #routes(pool: Pool, selecting: readonly BgpAd[], family: Family): NodeOffers {

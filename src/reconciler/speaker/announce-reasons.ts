@@ -6,7 +6,7 @@ export const ANNOUNCE_REASONS = {
   otherClass: 'the Service belongs to another load balancer class',
   noIPAllocated: 'no address is allocated yet',
   invalidIP: 'its status has an address that is not valid',
-  ipNotAllowed: 'no pool contains all of its addresses',
+  ipNotAllowed: 'no pool contains its address',
   notOwner: 'its pool has no BGPAdvertisement or, for layer 2, no L2Advertisement',
   noMatchingAdvertisement: 'no advertisement of its pool selects this Service',
   nodeNotInAdvertisement: 'the nodeSelectors of its advertisements leave this node out',

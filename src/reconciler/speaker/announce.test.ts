@@ -83,7 +83,12 @@ for (const [name, situation, expected] of [
       objects: [...NETWORK, pool('six', ['fd00::/64'])],
       meta: { ips: ['10.20.30.1', 'fd00::1'] },
     },
-    'ipNotAllowed',
+    ['10.20.30.1/32 ad'],
+  ],
+  [
+    'one of two addresses outside',
+    { meta: { ips: ['fd00::1', '10.20.30.1'] } },
+    ['10.20.30.1/32 ad'],
   ],
   ['no advertisement at all', { objects: without('ad') }, 'notOwner'],
   ['layer 2 only', { objects: [...without('ad'), l2Ad('l2')] }, 'notOwner'],

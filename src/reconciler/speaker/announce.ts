@@ -1,7 +1,7 @@
 // Pure. Decides whether this node announces a Service over BGP, with which routes, or for which reason not. Each node
 // decides alone. Layer 2 shares the checks that are the same for both protocols.
 
-import { EXCLUDE_FROM_LB } from '../../api/annotations.ts'
+import { ALLOCATED_FROM_POOL, EXCLUDE_FROM_LB } from '../../api/annotations.ts'
 import {
   countReadyPods,
   type EndpointSlice,
@@ -15,7 +15,7 @@ import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
 import { hasServedClass, type World } from '../../config/world.ts'
-import { type PoolIndex, poolHoldingAll } from '../../ipam/pool-index.ts'
+import { type PoolAndAddresses, type PoolIndex, partInPool } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
@@ -188,11 +188,6 @@ const LINK_LOCAL = prefix('fe80::/10')
 const isLinkLocal = (route: Prefix): boolean =>
   contains(LINK_LOCAL, route) && route.length >= LINK_LOCAL.length
 
-export interface PoolAndAddresses {
-  readonly pool: Pool
-  readonly addresses: readonly Address[]
-}
-
 /** The addresses to announce, for both protocols, or the reason why there are none. */
 export function poolAndAddressesOf(
   context: AddressContext,
@@ -203,8 +198,8 @@ export function poolAndAddressesOf(
   const addresses = allocatedAddresses(service)
   if (addresses === undefined) return 'invalidIP'
   if (addresses.length === 0) return 'noIPAllocated'
-  const pool = poolHoldingAll(context.pools, addresses)
-  return pool ? { pool, addresses } : 'ipNotAllowed'
+  const allocatedFrom = service.metadata.annotations[ALLOCATED_FROM_POOL]
+  return partInPool(context.pools, addresses, allocatedFrom) ?? 'ipNotAllowed'
 }
 
 /** The reason why a node may announce nothing at all. A node without a Node object may announce. */

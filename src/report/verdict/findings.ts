@@ -196,6 +196,11 @@ export const OBJECT_CAUSES = {
     'the controller has not given it an address yet',
     'if this lasts, check that a controller runs',
   ),
+  leftPool: verdictCause(
+    'NoAddress',
+    'its pool no longer has this address',
+    'the controller replaces it after the grace period; if this lasts, check that a controller runs',
+  ),
   /**
    * Only running processes know the last valid version of an object, so they may name another cause. That version may have
    * selected any pool, so this cause stands for every pool without an advertisement.

@@ -97,7 +97,9 @@ class Judge {
     if (offers === 'notLoadBalancer' || offers === 'otherClass') return undefined
     if (typeof offers !== 'string') {
       const decide = (offer: AddressOffer) =>
-        this.#decideAddress(key, offer, this.#causeIn(key, offer))
+        offer.bgp === 'ipNotAllowed'
+          ? unannounced(offer, OBJECT_CAUSES.leftPool)
+          : this.#decideAddress(key, offer, this.#causeIn(key, offer))
       return { service: key, addresses: offers.map(decide) }
     }
     const cause = this.#whyNoAddress(key)
@@ -251,6 +253,16 @@ class Judge {
     return findings
   }
 }
+
+/** The claims of the Service are about its other addresses. */
+const unannounced = ({ address }: AddressOffer, cause: VerdictCause): AddressVerdict => ({
+  address: address.text,
+  state: 'notAnnounced',
+  isConfirmed: false,
+  bgp: [],
+  layer2: [],
+  cause,
+})
 
 type Protocol = 'bgp' | 'layer2'
 

@@ -6,12 +6,12 @@ import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
 import type { World } from '../../../config/world.ts'
+import type { PoolAndAddresses } from '../../../ipam/pool-index.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
 import type { Address } from '../../../net/address.ts'
 import type { AddressContext } from '../announce.ts'
 import {
   hasUsableEndpoint,
-  type PoolAndAddresses,
   poolAndAddressesOf,
   readyNodes,
   servingNodes,
