@@ -296,6 +296,22 @@ spec:
                   type: array
                   items:
                     type: string
+                networks:
+                  description: The networks in which the node has an address that is not deprecated, at most 100. Only
+                    while a pool has `nodeNetwork`.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      network:
+                        description: The subnet, or the IPv6 prefix.
+                        type: string
+                      interface:
+                        description: The interface.
+                        type: string
+                    required:
+                      - network
+                      - interface
                 interfaces:
                   description: The interfaces that can answer on layer 2. Only with an L2Advertisement, and absent if
                     there are more than 32.

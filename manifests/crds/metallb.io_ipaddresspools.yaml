@@ -38,6 +38,7 @@ spec:
               properties:
                 addresses:
                   description: CIDR prefixes or `first-last` ranges, IPv4 and IPv6. Addresses are given in this order.
+                    Required without `nodeNetwork`.
                   type: array
                   maxItems: 10000
                   items:
@@ -97,9 +98,68 @@ spec:
                         messageExpression: "'invalid IP range \"' + self + '\": the ends belong to different IP families'"
                         rule: "!self.contains('-') || (!self.matches(r'^[\\d.]+[- ].*:|:.*[- ][\\d.]+$') ||
                           self.matches(r'(?i)[0:]:ffff:'))"
-                  x-kubernetes-validations:
-                    - message: a pool needs at least one address range
-                      rule: size(self) > 0
+                nodeNetwork:
+                  description: More addresses, relative to the nodes' network. They follow a new prefix.
+                  type: object
+                  properties:
+                    hosts:
+                      description: Host parts, such as `0.0.0.200-0.0.0.220` or `::1000-::10ff`. The pool adds them to the
+                        network of their IP family.
+                      type: array
+                      minItems: 1
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 128
+                    within:
+                      description: Only a network in one of these prefixes counts, such as `2000::/3` or `fd00::/8`. An IP
+                        family without an entry has no limit.
+                      type: array
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 128
+                    interface:
+                      description: Only the networks of this interface count.
+                      type: string
+                      minLength: 1
+                      maxLength: 15
+                    nodeSelectors:
+                      description: "The nodes that count. More than half of them must agree. Default: all nodes."
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          matchLabels:
+                            description: Labels with exactly these values.
+                            type: object
+                            additionalProperties:
+                              type: string
+                          matchExpressions:
+                            description: Conditions on labels; all must hold.
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  description: Label key.
+                                  type: string
+                                operator:
+                                  description: In, NotIn, Exists or DoesNotExist.
+                                  type: string
+                                values:
+                                  description: Label values, for In and NotIn.
+                                  type: array
+                                  items:
+                                    type: string
+                                  x-kubernetes-list-type: atomic
+                              required:
+                                - key
+                                - operator
+                            x-kubernetes-list-type: atomic
+                        x-kubernetes-map-type: atomic
+                  required:
+                    - hosts
                 autoAssign:
                   description: Whether the pool is used for Services that name neither a pool nor an address.
                   type: boolean
@@ -287,8 +347,29 @@ spec:
                   description: Speakers with `--handover` also keep the UDP flows of this pool when their traffic
                     moves. Every node then stores every flow.
                   type: boolean
-              required:
-                - addresses
+                localSharing:
+                  description: Services may share an address although their selectors or their `externalTrafficPolicy`
+                    differ. Only nodes that serve all of them announce it.
+                  type: boolean
+                acceptExternalIPs:
+                  description: A LoadBalancer Service requests the addresses of this pool that it has in
+                    `spec.externalIPs`, unless it names others.
+                  type: boolean
+                extraClasses:
+                  description: The pool also serves Services with these values of `loadBalancerClass`, besides that of
+                    `--lb-class`. An empty text stands for no class.
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 317
+              x-kubernetes-validations:
+                - message: "is required: a list"
+                  rule: has(self.addresses) || has(self.nodeNetwork)
+                  fieldPath: .addresses
+                - message: a pool needs at least one address range
+                  rule: "!has(self.addresses) || size(self.addresses) > 0 || has(self.nodeNetwork)"
+                  fieldPath: .addresses
             status:
               description: What was observed.
               type: object
@@ -334,6 +415,36 @@ spec:
                       - namespace
                       - serviceName
                       - since
+                nodeNetworks:
+                  description: The result of `nodeNetwork`, for each of its IP families.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      family:
+                        description: "The IP family: 4 or 6."
+                        type: integer
+                      network:
+                        description: The network of the nodes. Absent until they agree on one.
+                        type: string
+                      addresses:
+                        description: The ranges of the pool in that network.
+                        type: array
+                        items:
+                          type: string
+                      interfaces:
+                        description: The interfaces on which the nodes have that network.
+                        type: array
+                        items:
+                          type: string
+                      previous:
+                        description: The network before. Addresses in it keep their host part.
+                        type: string
+                      message:
+                        description: Why the pool has no network, or may have the wrong one.
+                        type: string
+                    required:
+                      - family
               required:
                 - assignedIPv4
                 - assignedIPv6

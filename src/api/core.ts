@@ -4,6 +4,7 @@
 import * as z from 'zod'
 import { parseAddress } from '../net/address.ts'
 import {
+  ADDRESSES_PER_SERVICE_MAX,
   ANNOUNCED_CONDITION,
   ASSIGNED_CONDITION,
   OUT_OF_SERVICE_TAINT,
@@ -11,6 +12,7 @@ import {
   serviceAnnotations,
   shortText,
 } from './annotations.ts'
+import { hasWritten, rivalIn } from './field-managers.ts'
 import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
 import { Secret } from './fields/secret.ts'
 import type { Labels } from './fields/selector.ts'
@@ -75,10 +77,10 @@ const serviceSpec = z.object({
   healthCheckNodePort: z.int().min(0).max(65535).optional(),
   loadBalancerIP: z.string().default('').transform(shortText),
   loadBalancerClass: z.string().optional(),
-  /** Only for a warning of `ferrule check`, which the first few are enough for. */
+  /** No Service gets more addresses than these first ones. */
   externalIPs: z
     .array(z.string().transform(shortText))
-    .transform((all) => all.slice(0, 16))
+    .transform((all) => all.slice(0, 2 * ADDRESSES_PER_SERVICE_MAX))
     .optional()
     .catch(undefined),
   /** For `explain --probe`. */
@@ -110,10 +112,20 @@ const serviceSpec = z.object({
 })
 const NO_SPEC = serviceSpec.parse({})
 
-const serviceMetadata = metadata.extend({
+const writtenMetadata = metadata.extend({
   annotations: z.record(z.string(), z.string()).default({}).transform(serviceAnnotations),
   /** Set while finalizers delay its deletion. It keeps its address until they are done. */
   deletionTimestamp: z.string().nullish().catch(undefined),
+  managedFields: z
+    .array(z.object({ manager: text, fieldsV1: z.looseObject({}).catch({}) }))
+    .optional()
+    .catch(undefined),
+})
+
+const serviceMetadata = writtenMetadata.transform(({ managedFields, ...kept }) => {
+  /** The other program that has written the addresses in the status. */
+  const statusWriter = rivalIn({ managedFields }, hasWritten('f:ingress'))
+  return statusWriter ? { ...kept, statusWriter } : (kept as typeof kept & { statusWriter?: never })
 })
 
 export const serviceSchema = z

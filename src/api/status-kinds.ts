@@ -59,6 +59,12 @@ const DeliveryFault = z.strictObject({
 })
 export type DeliveryFault = z.output<typeof DeliveryFault>
 
+const ReportedNetwork = z.strictObject({
+  network: text('The subnet, or the IPv6 prefix.'),
+  interface: text('The interface.'),
+})
+export type ReportedNetwork = z.output<typeof ReportedNetwork>
+
 /** MetalLB, and Ferrule before 0.4.0, write none of these fields. */
 const stateFacts = {
   errors: z
@@ -131,6 +137,10 @@ const stateFacts = {
   hasProxy: flag('kube-proxy, or a replacement, has answered on port 10256 of the node.'),
   macs: texts('The hardware addresses of `interfaces`.').optional(),
   subnets: texts("The subnets of the node's interfaces, at most 100.").optional(),
+  networks: z.array(ReportedNetwork).optional().meta({
+    description:
+      'The networks in which the node has an address that is not deprecated, at most 100. Only while a pool has `nodeNetwork`.',
+  }),
   interfaces: texts(
     'The interfaces that can answer on layer 2. Only with an L2Advertisement, and absent if there are more than 32.',
   ).optional(),

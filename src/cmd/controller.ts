@@ -3,6 +3,7 @@
 import type { ClusterWatch } from '../controller/cluster-watch.ts'
 import { Controller } from '../controller/controller.ts'
 import { ledBy } from '../controller/led-by.ts'
+import { NetworkWatch } from '../controller/network-reports.ts'
 import { WebhookRunner } from '../controller/webhook-runner.ts'
 import { Metrics } from '../metrics/record.ts'
 import { optimizeWhenBusy } from '../process/late-optimizer.ts'
@@ -73,6 +74,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
   await using watch = await openClusterWatch(flags, opened, log)
   await using history = leads ? await openHistory(flags, { opened, watch, log }) : undefined
+  using networks = new NetworkWatch({ ...flags, client, log })
   const conditions = client && (flags.serviceConditions ? 'write' : 'remove')
   const controller = ledBy(
     leadership,
@@ -86,6 +88,7 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
       conditions,
       cluster: flags.serviceConditions ? watch : undefined,
       history,
+      networks,
     }),
   )
   const components = leads ? [controller] : []

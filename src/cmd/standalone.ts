@@ -2,6 +2,7 @@
 // addresses without Kubernetes.
 import { hostname } from 'node:os'
 import { Controller } from '../controller/controller.ts'
+import { NetworkWatch } from '../controller/network-reports.ts'
 import { Metrics } from '../metrics/record.ts'
 import { AcceptedFile } from '../process/accepted-file.ts'
 import { openSource } from '../process/object-source.ts'
@@ -35,7 +36,9 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   await using speaker = await openSpeaker({ flags, node, opened, log, metrics, signal })
   // With `--once` no later pass would move the address.
   const gracePeriodMs = flags.once ? 0 : flags.gracePeriodMs
-  const controller = new Controller({ source, log, metrics, hasSpeaker: true, gracePeriodMs })
+  using networks = new NetworkWatch({ ...flags, log })
+  const edges = { source, log, metrics, networks }
+  const controller = new Controller({ ...edges, hasSpeaker: true, gracePeriodMs })
   const components = [controller, speaker.component]
   const { livez } = speaker
   return await runComponents({

@@ -3,6 +3,7 @@
 
 import { type Labels, matches, matchesAny, type Selector } from '../api/fields/selector.ts'
 import type { FrrConfiguration, ObjectsByKind } from '../api/kinds.ts'
+import { nodeNetworksOf } from '../api/specs/node-network.ts'
 import { type Address, parseAddress } from '../net/address.ts'
 import { prefix as cidr, contains, isLinkLocal, overlaps, type Prefix } from '../net/prefix.ts'
 import { remarksOnNeighbors } from './frr-configurations/remarks.ts'
@@ -137,7 +138,15 @@ const REMARKS: {
       ),
     ),
   ],
-  IPAddressPool: ({ metadata, spec }, known) => [
+  IPAddressPool: ({ metadata, spec, ...status }, known) => [
+    ...(spec.nodeNetwork ? nodeNetworksOf(status) : []).flatMap(({ message }) =>
+      message ? remark('node-network', 'spec.nodeNetwork', message) : [],
+    ),
+    ...unmatched(
+      known.nodes,
+      'spec.nodeNetwork.nodeSelectors',
+      spec.nodeNetwork?.nodeSelectors ?? [],
+    ),
     ...notAnnounced({ name: metadata.name, labels: metadata.labels }, known),
     // A namespace often comes later than its pool, and a folder rarely has all of them.
     ...asNotes([
@@ -214,7 +223,7 @@ function knownObjects(objects: ConfigObjects): KnownObjects {
   return {
     pools: of('pool', 'IPAddressPool', ownObjects(objects, 'IPAddressPool').map(plain)),
     addresses: ownObjects(objects, 'IPAddressPool').flatMap(({ metadata, spec }) =>
-      spec.addresses.flatMap(({ prefixes }) =>
+      (spec.addresses ?? []).flatMap(({ prefixes }) =>
         prefixes.map((prefix) => ({ pool: metadata.name, prefix })),
       ),
     ),

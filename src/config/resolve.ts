@@ -1,5 +1,7 @@
 // Pure. Turns all configuration objects into one Config, and returns every problem found in them. Each object is
 // accepted or rejected by itself: one wrong object never stops the others, and keeps its last accepted version.
+import type { IpAddressPool } from '../api/kinds.ts'
+import { nodeNetworksOf } from '../api/specs/node-network.ts'
 import {
   type Accepted,
   type AcceptedObjects,
@@ -16,12 +18,13 @@ import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
 import { resolveFrrConfiguration, withoutObjectsOfMetalLB } from './frr-configurations/resolve.ts'
-import { keepIdentity } from './incremental/same.ts'
+import { keepIdentity, sameValue } from './incremental/same.ts'
 import { withoutFrrObjects } from './layer2-only.ts'
 import { withNodeValues } from './node-values.ts'
 import {
   type ConfigObjects,
   extrasOf,
+  isInNamespace,
   type Labelled,
   labelled,
   secretsFor,
@@ -179,9 +182,10 @@ function runRound(
   const served = noServedObjects(nodes, round)
   const mainAdmission = admitInOrder([
     ...candidatesOf(round, 'IPAddressPool', {
-      resolve: (object) => resolvePool(object, namespaces),
+      resolve: (object) => resolvePool(object, namespaces, networksKnownFor(object, round)),
       conflicts: (pool, ref) => poolConflicts(served, pool, ref),
       serve: (pool) => addPool(served, pool),
+      hasNewMeaning: (now, last) => !sameValue(now.networks, last.networks),
     }),
     ...candidatesOf(round, 'AddressPool', {
       resolve: (object, last) => resolveLegacyPool(object, names, last),
@@ -220,6 +224,17 @@ function runRound(
     problems: admissions.flatMap((admission) => admission.problems),
     toSetAside: editsToSetAside(round, admissions, served, profiles),
   }
+}
+
+/** The present status also counts for an earlier version. A file that is about to replace the pool has no status. */
+function networksKnownFor(pool: IpAddressPool, { objects, previous }: Round) {
+  if (!pool.spec.nodeNetwork) return []
+  const { name } = pool.metadata
+  const present = objects.IPAddressPool?.find(
+    (some) => some.metadata.name === name && isInNamespace(some, objects.namespace),
+  )
+  const last = previous.IPAddressPool.get(name)?.draft.networks ?? []
+  return [...nodeNetworksOf(present), ...last]
 }
 
 function editsToSetAside(

@@ -25,6 +25,7 @@ import {
   emptyPartsByNode,
   type PartsByNode,
 } from './frr-configurations/conflicts.ts'
+import { blocksToCome, hasFamily } from './node-network.ts'
 import { type Labelled, namesMatching } from './objects.ts'
 import {
   addToNodes,
@@ -142,9 +143,13 @@ export function poolConflicts(served: ServedObjects, pool: PoolDraft, ref: Objec
   const problems = poolOverlaps(served.pools, served.blocks, pool, ref)
   const ads = adsOfPool(served.bgp, pool)
   for (const ad of ads) {
-    for (const { message, block } of aggregationErrors(ad, pool.blocks)) {
+    for (const { message, block } of aggregationErrors(ad, blocksToCome(pool))) {
+      const path =
+        block < pool.blocks.length && !pool.blocks[block]!.path
+          ? `spec.addresses[${block}]`
+          : 'spec.nodeNetwork.hosts'
       const sentence = `${message} (BGPAdvertisement "${ad.name}")`
-      problems.push(problemAt(ref, `spec.addresses[${block}]`, 'invalid-aggregation', sentence))
+      problems.push(problemAt(ref, path, 'invalid-aggregation', sentence))
     }
   }
   for (const [at, a] of ads.entries()) {
@@ -175,7 +180,7 @@ export function bgpAdConflicts(
   const { ad } = draft
   const problems: Problem[] = []
   for (const pool of poolsOfAd(served, draft)) {
-    for (const { message, field } of aggregationErrors(ad, pool.blocks)) {
+    for (const { message, field } of aggregationErrors(ad, blocksToCome(pool))) {
       const sentence = `${message} (pool "${pool.name}")`
       problems.push(problemAt(ref, `spec.${field}`, 'invalid-aggregation', sentence))
     }
@@ -333,6 +338,6 @@ function echoConflicts(
 function echoConflict(pool: Pool, ad: BgpAd, peer: Peer): string | undefined {
   if (!peer.bfd?.echoMode) return undefined
   if (ad.peers.length > 0 && !ad.peers.includes(peer.name)) return undefined
-  if (!pool.blocks.some((block) => block.prefixes[0]?.family === 6)) return undefined
+  if (!hasFamily(pool, 6)) return undefined
   return `BFD profile "${peer.bfd.name}" of BGPPeer "${peer.name}" uses echo mode, which cannot serve pool "${pool.name}" with IPv6 addresses, announced by "${ad.name}"; turn echoMode off or choose other peers for the pool`
 }

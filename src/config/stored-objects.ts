@@ -84,6 +84,9 @@ export function storedObjectsOf({ objects, config }: Accepted, namespace: string
     // The spec has the values of this node, so they outlast a route that is gone and a label with a mistake.
     if (filledFor) store({ ...rawOf(object), ...{ filledFor } })
   }
+  for (const { object, draft } of objects.IPAddressPool.values()) {
+    if (draft.networks) store({ ...rawOf(object), ...{ status: { nodeNetworks: draft.networks } } })
+  }
   for (const kind of OWN_KINDS) {
     for (const { object } of objects[kind].values()) store(rawOf(object))
   }

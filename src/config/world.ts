@@ -102,7 +102,25 @@ export const serviceKeyOfSlice = ({ metadata }: AnyObject): string =>
     name: metadata.labels[SERVICE_NAME_LABEL] ?? '',
   })
 
+/** Undefined if the Service has the class of `--lb-class`. Otherwise only a pool that names its class serves it. */
+export function extraClassOf(lbClass: string, { spec }: Service): string | undefined {
+  const { loadBalancerClass = '' } = spec
+  return loadBalancerClass === lbClass ? undefined : loadBalancerClass
+}
+
+export interface ServedClasses extends Pick<World, 'lbClass'> {
+  readonly config: Pick<Config, 'pools'>
+}
+
 /** Ferrule ignores Services of other load balancer classes. */
-export function hasServedClass(world: Pick<World, 'lbClass'>, service: Service): boolean {
-  return (service.spec.loadBalancerClass ?? '') === world.lbClass
+export function hasServedClass({ lbClass, config }: ServedClasses, service: Service): boolean {
+  const extra = extraClassOf(lbClass, service)
+  return extra === undefined || config.pools.some((pool) => pool.extraClasses?.includes(extra))
+}
+
+/** The other program whose addresses are in the status of a Service with an extra class. Ferrule never replaces them. */
+export function otherStatusWriter(lbClass: string, service: Service): string | undefined {
+  const hasAddress = service.status.loadBalancer.ingress.length > 0
+  const isExtra = extraClassOf(lbClass, service) !== undefined
+  return hasAddress && isExtra ? service.metadata.statusWriter : undefined
 }

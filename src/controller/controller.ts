@@ -32,6 +32,7 @@ import {
   reporterLabels,
 } from '../report/status-objects.ts'
 import type { ClusterWatch } from './cluster-watch.ts'
+import type { NetworkWatch } from './network-reports.ts'
 
 export interface ControllerEdges {
   readonly source: ObjectSource
@@ -48,6 +49,7 @@ export interface ControllerEdges {
   readonly conditions?: 'write' | 'remove' | undefined
   readonly cluster?: Pick<ClusterWatch, 'follow' | 'onChange' | 'status' | 'verdicts'> | undefined
   readonly history?: Pick<ClusterWatch, 'follow'> | undefined
+  readonly networks?: Pick<NetworkWatch, 'follow' | typeof Symbol.dispose>
 }
 
 /** A timer cannot wait for more than 24 days, and does not follow the clock of the day. */
@@ -135,6 +137,7 @@ export class Controller implements ProcessComponent {
       last: this.#last,
       grace: this.#grace,
       retention: this.#retention,
+      reports: this.#networkReportsFor(world),
     })
     const { writes, dueAt } = this.#writesOf(world, plan)
     const waits = [dueAt, this.#grace.dueAt, this.#retention.dueAt].flatMap((at) =>
@@ -157,6 +160,13 @@ export class Controller implements ProcessComponent {
     // The queue repeats the write. The failed pass puts it into the log, the metrics and the status page.
     const failure = source.writeFailure()
     if (failure) throw failure
+  }
+
+  #networkReportsFor({ config }: World): PreviousPass['reports'] {
+    const { networks } = this.#edges
+    if (config.pools.some(({ nodeNetwork }) => nodeNetwork)) return networks?.follow(this.#dirty)
+    networks?.[Symbol.dispose]()
+    return undefined
   }
 
   #writesOf(world: World, plan: ControllerPlan): ConditionWrites {

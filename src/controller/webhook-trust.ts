@@ -1,12 +1,13 @@
 // Writes the authority of the webhook's certificate into every object that makes the API server call the webhook (its
 // `caBundle`). Watches these objects, so that a caBundle that somebody empties is restored at once.
 
+import { hasWritten } from '../api/field-managers.ts'
 import { parseApiVersion } from '../api/kind-descriptor.ts'
 import { CUSTOM_KINDS } from '../api/kinds.ts'
 import type { Client } from '../kube/client/client.ts'
 import { pathOf, type VersionedObject } from '../kube/client/resources.ts'
 import { type OneObject, watchOne } from '../kube/watch/collection.ts'
-import { Corrections, hasWritten } from '../kube/write/corrections.ts'
+import { Corrections } from '../kube/write/corrections.ts'
 import { forEachAtOnce } from '../tasks/at-once.ts'
 import {
   type CaBundleAccess,

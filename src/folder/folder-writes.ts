@@ -3,6 +3,8 @@ import { basename } from 'node:path'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress, Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
+import { nodeNetworksOf } from '../api/specs/node-network.ts'
+import { sameValue } from '../config/incremental/same.ts'
 import type { ObjectRef } from '../config/problem.ts'
 import {
   isRival,
@@ -181,10 +183,18 @@ export class FolderWrites {
   async #writePool(key: string, counters: PoolCounters | undefined): Promise<boolean> {
     if (!counters) return await this.#removeOrphan(key)
     this.#assertPresent()
-    const entry = this.#options.user.files.entry(key)
+    const { user, status, dirtyStatus, onChange } = this.#options
+    const entry = user.files.entry(key)
     if (!entry) return false
-    const status = writtenPoolStatus(counters)
-    return await this.#options.status.write(key, { ...entry.raw, status })
+    const pool = { ...entry.raw, status: writtenPoolStatus(counters) }
+    const before = nodeNetworksOf(status.complete(key, entry.raw))
+    const hasWritten = await status.write(key, pool)
+    // The passes of this process resolve the pool from its status, too.
+    if (!sameValue(before, nodeNetworksOf(pool))) {
+      dirtyStatus.add(key)
+      onChange()
+    }
+    return hasWritten
   }
 
   /** Resolves with true when the object has come back meanwhile, and a pass may have seen its old status. */

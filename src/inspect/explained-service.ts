@@ -2,7 +2,7 @@
 
 import { problemsWithNodes } from '../config/node-world.ts'
 import { type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
-import type { World } from '../config/world.ts'
+import { hasServedClass, type World } from '../config/world.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import type { PlanFlags } from '../program/component-flags.ts'
 import { printCause } from '../program/words.ts'
@@ -122,8 +122,9 @@ export function explainedService(
   return { explanation, context, verdicts: open }
 }
 
-function whyNotServed(key: string, { services, lbClass }: World): string | undefined {
-  const { type, loadBalancerClass = '' } = services.get(key)!.spec
+function whyNotServed(key: string, world: World): string | undefined {
+  const service = world.services.get(key)!
+  const { type, loadBalancerClass = '' } = service.spec
   if (type !== 'LoadBalancer') return `its type is ${type}`
-  return loadBalancerClass === lbClass ? undefined : printOtherClass(loadBalancerClass, { lbClass })
+  return hasServedClass(world, service) ? undefined : printOtherClass(loadBalancerClass, world)
 }

@@ -40,8 +40,11 @@ function remarkOnWaiting(decision: ServiceDecision): Problem[] {
   if (because === undefined || because === 'notLoadBalancer' || because === 'noClusterIP') return []
   const [namespace = '', name = ''] = key.split('/')
   const message = `gets no address: ${wholeSentence(decision)}`
-  // A folder of applications has no pools.
-  const severity = because === 'noPools' ? 'note' : 'warning'
+  const lacksNetwork = [decision, ...decision.considered].some(
+    (some) => some.because === 'networkUnknown',
+  )
+  // A folder of applications has no pools, and files do not show the nodes' network. In a cluster the pool has the warning.
+  const severity = because === 'noPools' || lacksNetwork ? 'note' : 'warning'
   return [{ kind: 'Service', namespace, name, path: '', code: 'no-address', message, severity }]
 }
 

@@ -75,15 +75,15 @@ export function addressStateOf(
   context: AllocationContext,
 ): AddressState {
   const { annotations } = service.metadata
+  const isServed = hasServedClass({ lbClass: context.lbClass, config: context.index }, service)
   if (service.spec.type !== 'LoadBalancer') {
     // The API server clears the load balancer class with the type. The annotation still shows that Ferrule
     // served the Service.
-    const hasStatus =
-      hasServedClass(context, service) && service.status.loadBalancer.ingress.length > 0
+    const hasStatus = isServed && service.status.loadBalancer.ingress.length > 0
     const wasServed = hasStatus || ALLOCATED_FROM_POOL in annotations
     return wasServed ? release('notLoadBalancer') : { kind: 'ignored' }
   }
-  if (!hasServedClass(context, service)) return { kind: 'ignored' }
+  if (!isServed) return { kind: 'ignored' }
   const texts = statusAddresses(service)
   const held = heldAddresses(service)
   // Several addresses of a family come from Ferrule if it has served the Service, or the Service asks for them.

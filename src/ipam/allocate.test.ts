@@ -41,7 +41,7 @@ function request(given: Given = {}): AddressRequest {
   }
   const ipFamilies = given.families ?? []
   const spec = { clusterIPs, ports, ipFamilies, ...(policy ? { ipFamilyPolicy: policy } : {}) }
-  return addressRequestOf(service(name, spec, { annotations, labels, namespace }), NO_POOLS)
+  return addressRequestOf(service(name, spec, { annotations, labels, namespace }), NO_POOLS, '')
 }
 const BOTH = ['10.96.0.1', 'fd99::1']
 

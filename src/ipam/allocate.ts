@@ -2,6 +2,7 @@
 // `claim` the answer in the ledger before the next Service asks.
 import type { Pool } from '../config/config.ts'
 import { didYouMean } from '../config/nearest.ts'
+import { awaitsNetwork, hasFamily } from '../config/node-network.ts'
 import { type Address, type Family, withoutAddresses } from '../net/address.ts'
 import { someNames } from '../program/words.ts'
 import { whyNoPools } from './address-state.ts'
@@ -15,7 +16,6 @@ import {
   usersOf,
 } from './ledger.ts'
 import {
-  hasFamily,
   type PoolIndex,
   type PoolMisfit,
   poolHolding,
@@ -45,6 +45,7 @@ export type PoolReason =
   | 'poolInvalid'
   | PoolClosure
   | 'noSuchFamily'
+  | 'networkUnknown'
   | 'exhausted'
   | 'tooFewAddresses'
   | 'onlySetAside'
@@ -390,6 +391,7 @@ function whyMissing(
   // One family is enough with PreferDualStack, so a pool of one family could have served it.
   if (!(request.policy === 'PreferDualStack' ? missing.some(has) : missing.every(has)))
     return families.length === 2 && families.some(has) ? 'onlyOneFamily' : 'noSuchFamily'
+  if (missing.some((family) => awaitsNetwork(pool, family))) return 'networkUnknown'
   if (missing.some((family) => ownIn(inventory, pool, family, request).isReserved))
     return 'reservationInUse'
   const { index, ledger, aside } = inventory
@@ -412,8 +414,9 @@ export function addMissing(
   request: AddressRequest,
   held: readonly Address[],
 ): Allocation | AllocationRejection {
-  const pool = poolHolding(inventory.index, held[0]!)
-  if (!pool) return reject('addressNotInPool', held[0]!.text)
+  const pool = held.map((at) => poolHolding(inventory.index, at)).find(Boolean)
+  // The Service keeps an address that no pool has only while its pool waits for a network.
+  if (!pool) return reject('networkUnknown')
   const { families = [], count, policy } = request
   const addresses = families.flatMap((family) => fill(inventory, pool, family, request, held))
   const hasGrown = addresses.length > held.length && withoutAddresses(held, addresses).length === 0

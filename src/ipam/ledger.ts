@@ -18,6 +18,8 @@ export interface AddressUser {
 interface UsedAddress {
   readonly address: Address
   readonly users: AddressUser[]
+  /** Its pool has `localSharing`. */
+  readonly takesAnyBackend: boolean
   /** Ports of all users. Built for the second user only, because most addresses have one. */
   ports?: Set<string>
 }
@@ -28,6 +30,7 @@ interface Usage {
 }
 
 export interface AddressLedger {
+  readonly pools: ReadonlyMap<string, Pool>
   readonly 4: Map<bigint, UsedAddress>
   readonly 6: Map<bigint, UsedAddress>
   /** Number of addresses in use, by pool. */
@@ -50,7 +53,8 @@ interface Claim {
   readonly user: AddressUser
 }
 
-export const emptyLedger = (): AddressLedger => ({
+export const emptyLedger = (pools: AddressLedger['pools'] = new Map()): AddressLedger => ({
+  pools,
   4: new Map(),
   6: new Map(),
   usage: new Map(),
@@ -94,7 +98,7 @@ export function findConflict(
   const used = ledger[address.family].get(address.bits)
   if (!used || fits(used, user.terms)) return undefined
   const conflicts = used.users.flatMap(({ key, terms, isDeleted }) => {
-    const obstacle = whyNotShared(terms, user.terms)
+    const obstacle = whyNotShared(terms, user.terms, used)
     if (!obstacle) return []
     return [{ address, with: key, ...obstacle, ...(isDeleted && { why: BEING_DELETED }) }]
   })
@@ -105,9 +109,9 @@ export function findConflict(
 /** All users of an address have equal terms except for their ports. Only the last ones may differ, in a grace period. */
 function fits(used: UsedAddress, terms: SharingTerms): boolean {
   const [first, second] = used.users
-  if (first && whyNotShared(first.terms, terms) !== undefined) return false
+  if (first && whyNotShared(first.terms, terms, used) !== undefined) return false
   if (!second) return true
-  if (whyNotShared(used.users.at(-1)!.terms, terms) !== undefined) return false
+  if (whyNotShared(used.users.at(-1)!.terms, terms, used) !== undefined) return false
   used.ports ??= portsOf(used.users)
   return !terms.ports.some((port) => used.ports?.has(port))
 }
@@ -129,7 +133,8 @@ export function claim(
       used.users.push(user)
       for (const port of user.terms.ports) used.ports?.add(port)
     } else {
-      const fresh = { address, users: [user] }
+      const takesAnyBackend = ledger.pools.get(pool ?? '')?.localSharing ?? false
+      const fresh = { address, users: [user], takesAnyBackend }
       ledger[address.family].set(address.bits, fresh)
       if (pool !== undefined) enter(ledger, pool, fresh, user.terms)
     }
@@ -207,9 +212,7 @@ export function findShared(
   const search = `${group}${terms.ports.join()} ${terms.backend}`
   let at = ledger.sharedCursors.get(search) ?? 0
   const isOpen = (used: UsedAddress) =>
-    used.users[0]!.terms.backend === terms.backend &&
-    fits(used, terms) &&
-    (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
+    fits(used, terms) && (ledger.aside?.isOpenToSharers(used.address, used.users) ?? true)
   while (at < list.length && !isOpen(list[at]!)) at++
   ledger.sharedCursors.set(search, at)
   return list[at]?.address

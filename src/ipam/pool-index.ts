@@ -1,7 +1,8 @@
 // Pure. Finds pools by name, by address and by priority, and counts their addresses. Built once for a list
 // of pools, because every Service of a pass asks.
 import { type Labels, matchesAny } from '../api/fields/selector.ts'
-import type { Pool, PoolPinning } from '../config/config.ts'
+import type { Pool } from '../config/config.ts'
+import { afterRenumbering, awaitsNetwork } from '../config/node-network.ts'
 import { type Address, type Family, isBuggy, widthOf } from '../net/address.ts'
 import { lastBits, type Prefix } from '../net/prefix.ts'
 import type { AddressCause } from './reasons.ts'
@@ -13,6 +14,7 @@ interface Span {
 }
 
 export interface PoolIndex {
+  readonly pools: readonly Pool[]
   readonly byName: ReadonlyMap<string, Pool>
   /** By family; sorted, without overlaps. */
   readonly spans: { readonly 4: readonly Span[]; readonly 6: readonly Span[] }
@@ -33,6 +35,7 @@ export function indexPools(pools: readonly Pool[]): PoolIndex {
   }
   for (const list of [spans[4], spans[6]]) list.sort((a, b) => (a.first < b.first ? -1 : 1))
   return {
+    pools,
     byName: new Map(pools.map((pool) => [pool.name, pool])),
     spans,
     capacity: new Map(pools.map((pool) => [pool.name, capacityOf(pool)])),
@@ -71,9 +74,6 @@ export function whyNotHeld(index: PoolIndex, addresses: readonly Address[]): Add
   return { because: 'addressExcluded', detail: `${detail}; ${why}` }
 }
 
-export const hasFamily = ({ blocks }: Pool, family: Family): boolean =>
-  blocks.some((block) => block.prefixes[0]?.family === family)
-
 function poolAround(index: PoolIndex, at: Address): Pool | undefined {
   const spans = index.spans[at.family]
   let low = 0
@@ -105,21 +105,33 @@ export function partInPool(
   addresses: readonly Address[],
   allocatedFrom: string | undefined,
 ): PoolAndAddresses | undefined {
-  const pools = addresses.map((at) => poolHolding(index, at))
-  const pool = pools.find((some) => some && some.name === allocatedFrom) ?? pools.find(Boolean)
+  const last = index.byName.get(allocatedFrom ?? '')
+  // After a restore, or an edit that adds `nodeNetwork`, the addresses stay until the pool has its network.
+  const unchecked = ({ family }: Address) =>
+    last && awaitsNetwork(last, family) ? last : undefined
+  const pools = addresses.map((at) => poolHolding(index, at) ?? unchecked(at))
+  const pool = last && pools.includes(last) ? last : pools.find(Boolean)
   if (!pool) return undefined
   const isWhole = pools.every((some) => some === pool)
   return { pool, addresses: isWhole ? addresses : addresses.filter((_, at) => pools[at] === pool) }
 }
 
-export type PoolMisfit = 'namespaceNotSelected' | 'serviceNotSelected'
+/** The place of an address in the present network of its pool. Any other address stays as it is. */
+export function renumbered(index: PoolIndex, pool: string | undefined, at: Address): Address {
+  const own = index.byName.get(pool ?? '')
+  const moved = own?.networks && poolHolding(index, at) !== own && afterRenumbering(own, at)
+  return moved && poolHolding(index, moved) === own ? moved : at
+}
 
-/** Why a pinned pool is not for this Service. The rule also holds when the Service names the pool. */
+export type PoolMisfit = 'classNotSelected' | 'namespaceNotSelected' | 'serviceNotSelected'
+
+/** Why a pool is not for this Service. The rule also holds when the Service names the pool. */
 export function whyPoolRejects(
-  pool: { readonly pinned?: PoolPinning },
-  request: { readonly namespace: string; readonly labels: Labels },
+  { pinned, extraClasses }: Pick<Pool, 'pinned' | 'extraClasses'>,
+  request: { readonly namespace: string; readonly labels: Labels; readonly extraClass?: string },
 ): PoolMisfit | undefined {
-  const { pinned } = pool
+  const { extraClass } = request
+  if (extraClass !== undefined && !extraClasses?.includes(extraClass)) return 'classNotSelected'
   if (pinned?.namespaces && !pinned.namespaces.has(request.namespace)) return 'namespaceNotSelected'
   if (pinned && !matchesAny(pinned.serviceSelectors, request.labels)) return 'serviceNotSelected'
   return undefined

@@ -1,5 +1,6 @@
 // Pure. Counts the used, reserved, retained and available addresses of every pool, for the pools' status and for metrics.
 import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
+import type { NodeNetworkStatus } from '../api/specs/node-network.ts'
 import type { Address, Family } from '../net/address.ts'
 import type { AddressInventory } from './allocate.ts'
 import { isInUse } from './ledger.ts'
@@ -23,12 +24,15 @@ export interface PoolStatus {
   /** The addresses among them that are neither in use nor reserved, each counted once. */
   readonly unusedRetained?: number
   readonly isDisabled?: true
+  /** Only for a pool with `nodeNetwork`. */
+  readonly nodeNetworks?: readonly NodeNetworkStatus[]
 }
 
 /** `served` is the number of Services with an address, by pool. */
 export function poolStatuses(
   { index, ledger, aside }: AddressInventory,
   served: ReadonlyMap<string, number>,
+  networks: ReadonlyMap<string, readonly NodeNetworkStatus[]>,
 ): Map<string, PoolStatus> {
   const statuses = new Map<string, PoolStatus>()
   for (const [name, pool] of index.byName) {
@@ -56,6 +60,7 @@ export function poolStatuses(
       ...(pool.retainFor
         ? { retained: retained.map(printRetained), unusedRetained: unused.length }
         : {}),
+      ...(pool.nodeNetwork && { nodeNetworks: networks.get(name)! }),
       ...(pool.disabled && { isDisabled: true }),
     })
   }

@@ -39,6 +39,11 @@ export const CONTROLLER_REASONS = {
   unknownPool: 'the pool that the annotation names does not exist',
   otherPool: 'the address does not belong to the pool that the annotation names',
   noPoolFits: 'no pool has an address for the Service',
+  networkUnknown: "the pool does not know the nodes' network yet; its status says why",
+  networkChanged: "the nodes' network has changed, and the Service keeps its host part",
+  statusOfOtherProgram:
+    'another program has written its status, which Ferrule never replaces, and no pool has these addresses',
+  classNotSelected: 'extraClasses of the pool lacks the loadBalancerClass of the Service',
   namespaceNotSelected: 'the pool is for other namespaces',
   serviceNotSelected: 'the pool is for other Services; its selectors do not match the labels',
   notAutomatic: 'autoAssign is off, so only Services that name the pool can use it',
@@ -52,11 +57,12 @@ export const CONTROLLER_REASONS = {
 
 export type ControllerReason = keyof typeof CONTROLLER_REASONS
 
-/** With these reasons a Service loses its address because it asks for another one. */
+/** With these reasons a Service loses its address because it asks for another one, or has that one already. */
 export const ASKED_FOR: ReadonlySet<ControllerReason> = new Set([
   'otherAddressWanted',
   'otherPoolWanted',
   'otherFamily',
+  'networkChanged',
 ])
 
 /** A reason as it applies to one Service. */

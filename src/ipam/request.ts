@@ -9,8 +9,10 @@ import {
 } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import type { Labels } from '../api/fields/selector.ts'
+import { extraClassOf, otherStatusWriter } from '../config/world.ts'
 import { type Address, type Family, parseAddress } from '../net/address.ts'
-import type { PoolIndex } from './pool-index.ts'
+import { placeHostParts } from './host-parts.ts'
+import { type PoolIndex, poolHolding } from './pool-index.ts'
 import type { AddressCause } from './reasons.ts'
 import { type SharingTerms, sharingTermsOf } from './sharing.ts'
 
@@ -38,28 +40,48 @@ export interface AddressRequest {
   readonly wanted: readonly Address[] | AddressCause
   /** The requested pool; empty: any pool. */
   readonly pool: string
+  /** Its `loadBalancerClass`, unless that is the class of `--lb-class`. */
+  readonly extraClass?: string
+  /** This other program has written its status. The addresses there are its request, and stay in any case. */
+  readonly statusWriter?: string
   /** The Service is deleted, and waits for its finalizers. */
   readonly isDeleted?: true
 }
 
-export function addressRequestOf(service: Service, { allowsSeveral }: PoolIndex): AddressRequest {
+export function addressRequestOf(
+  service: Service,
+  index: PoolIndex,
+  lbClass: string,
+): AddressRequest {
   const { metadata, spec } = service
   const terms = sharingTermsOf(service)
   const clusterIPs = spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP].filter(Boolean)
   // Services from a folder have no cluster addresses, because no API server gave them any.
   const hasClusterIPs = clusterIPs.length > 0
+  const families = hasClusterIPs ? familiesOfTexts(clusterIPs) : parseFamilies(spec.ipFamilies)
+  const extraClass = extraClassOf(lbClass, service)
+  const statusWriter = otherStatusWriter(lbClass, service)
+  const { wanted, isOfGateway } = statusWriter
+    ? wantedByStatus(service, index)
+    : wantedBySpec(service, index)
+  const given = isOfGateway && !('because' in wanted) && familiesOfAddresses(wanted)
+  // The controller of a Gateway asks for both families where it can, whatever addresses the Gateway has.
+  const takesOne =
+    given && families?.length === 2 && (statusWriter || spec.ipFamilyPolicy === 'PreferDualStack')
   return {
     key: `${metadata.namespace}/${metadata.name}`,
     namespace: metadata.namespace ?? '',
     labels: metadata.labels,
-    families: hasClusterIPs ? familiesOfTexts(clusterIPs) : parseFamilies(spec.ipFamilies),
+    families: takesOne ? given : families,
     clusterIPs: hasClusterIPs ? clusterIPs.length : spec.ipFamilies.length,
     policy: spec.ipFamilyPolicy ?? 'SingleStack',
     primary: spec.ipFamilies[0] === 'IPv6' ? 6 : 4,
     // Each Service elects the nodes for its several addresses alone, so none of them can be shared.
     terms: terms.sharing && hasSeveral(heldAddresses(service)) ? { ...terms, sharing: '' } : terms,
-    ...countAndWanted(service, wantedAddresses(service, allowsSeveral), terms),
+    ...countAndWanted(service, wanted, terms),
     pool: userAnnotation(metadata.annotations, ADDRESS_POOL) ?? '',
+    ...(extraClass !== undefined && { extraClass }),
+    ...(statusWriter && { statusWriter }),
     ...(metadata.deletionTimestamp && { isDeleted: true }),
   }
 }
@@ -106,22 +128,45 @@ export const printFamilies = (families: readonly Family[]): string =>
 
 const invalid = (detail: string): AddressCause => ({ because: 'invalidRequest', detail })
 
-function wantedAddresses(
-  { metadata, spec }: Service,
-  allowsSeveral: boolean,
-): AddressRequest['wanted'] {
+interface WantedAddresses extends Pick<AddressRequest, 'wanted'> {
+  /** They are in a field that only the controller of a Gateway uses for a request. */
+  readonly isOfGateway?: true
+}
+
+function wantedByStatus(service: Service, index: PoolIndex): WantedAddresses {
+  const inPools = heldAddresses(service).filter((at) => poolHolding(index, at))
+  if (inPools.length > 0) return { wanted: checkList(inPools, index), isOfGateway: true }
+  const shown = service.status.loadBalancer.ingress.map(({ ip, hostname }) => ip || hostname)
+  return { wanted: { because: 'statusOfOtherProgram', detail: shown.join(', ') } }
+}
+
+function wantedBySpec(service: Service, index: PoolIndex): WantedAddresses {
+  const { metadata, spec } = service
   const annotated = userAnnotation(metadata.annotations, LOAD_BALANCER_IPS) ?? ''
   if (annotated !== '' && spec.loadBalancerIP !== '') {
     const detail =
       'spec.loadBalancerIP and the annotation loadBalancerIPs are both set; keep one of them'
-    return { because: 'requestedTwice', detail }
+    return { wanted: { because: 'requestedTwice', detail } }
   }
   const written = annotated === '' ? spec.loadBalancerIP : annotated
-  if (written === '') return []
+  if (written === '') {
+    const external = spec.externalIPs?.flatMap((text) => parseAddress(text) ?? []) ?? []
+    const accepted = external.filter((at) => poolHolding(index, at)?.acceptExternalIPs)
+    return { wanted: checkList(accepted, index), isOfGateway: true }
+  }
   const texts = written.split(',').map((text) => text.trim())
   const addresses = texts.flatMap((text) => parseAddress(text) ?? [])
   const bad = texts.find((text) => !parseAddress(text))
-  if (bad !== undefined) return invalid(`"${bad}" is not an IP address`)
+  if (bad !== undefined) return { wanted: invalid(`"${bad}" is not an IP address`) }
+  const placed = placeHostParts(index, service, addresses)
+  return { wanted: 'because' in placed ? placed : checkList(placed, index, written) }
+}
+
+function checkList(
+  addresses: readonly Address[],
+  { allowsSeveral }: PoolIndex,
+  written = addresses.map(({ text }) => text).join(),
+): AddressRequest['wanted'] {
   if (hasSeveral(addresses) && !allowsSeveral)
     return invalid(`"${written}" is not one address, or one of each family`)
   if (!areDistinct(addresses)) return invalid(`"${written}" has an address twice`)

@@ -12,7 +12,7 @@ import { type Address, parseAddress } from '../net/address.ts'
 import { printTime } from '../program/words.ts'
 import type { ServiceDecision } from './decision.ts'
 import { type AddressLedger, usersOf } from './ledger.ts'
-import { type PoolIndex, poolHolding } from './pool-index.ts'
+import { type PoolIndex, poolHolding, renumbered } from './pool-index.ts'
 import type { ServiceCase } from './service-case.ts'
 import { keyOfOwner, NOT_YET_LOST, type RetainedEntry, retainedUntil } from './set-aside.ts'
 import { ifServed, StatusChanges, type StatusWorld } from './status-changes.ts'
@@ -56,7 +56,12 @@ export class Retention {
     previous: readonly ServiceDecision[] | undefined,
   ): void {
     this.#notePools(index, world.now)
-    for (const [id, entry] of this.#entries) {
+    for (const [id, entry] of [...this.#entries]) {
+      if (renumbered(index, entry.pool.name, entry.address) !== entry.address) {
+        this.#entries.delete(id)
+        this.#add(index, printRetained(entry), entry.pool.name)
+        continue
+      }
       const named = index.byName.get(entry.pool.name)
       const pool = poolHolding(index, entry.address) ?? named ?? entry.pool
       if (pool !== entry.pool) this.#entries.set(id, { ...entry, pool })
@@ -130,7 +135,8 @@ export class Retention {
     lastPool: string,
     { isLatest = false } = {},
   ): void {
-    const address = parseAddress(written.address)
+    const parsed = parseAddress(written.address)
+    const address = parsed && renumbered(index, lastPool, parsed)
     const pool = address && (poolHolding(index, address) ?? this.#pools.get(lastPool)?.pool)
     if (!pool) return
     const id = `${address.text} ${keyOfOwner(written)}`

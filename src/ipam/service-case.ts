@@ -11,7 +11,14 @@ import {
   addressStateOf,
 } from './address-state.ts'
 import { type AddressOutcome, decisionOf, type ServiceDecision } from './decision.ts'
-import { type AddressRequest, addressRequestOf, heldAddresses, statusAddresses } from './request.ts'
+import { poolHolding, renumbered } from './pool-index.ts'
+import {
+  type AddressRequest,
+  addressRequestOf,
+  heldAddresses,
+  statusAddresses,
+  wantedBy,
+} from './request.ts'
 import { reservationMismatches } from './reservation-mismatch.ts'
 
 export interface ServiceCase {
@@ -41,11 +48,10 @@ export interface StatusWrite {
 }
 
 export function serviceCaseOf(service: Service, context: AllocationContext): ServiceCase {
-  const request = addressRequestOf(service, context.index)
-  const state = addressStateOf(service, request, context)
-  const serviceCase = { service, request, state, reserved: context.reserved }
+  const request = addressRequestOf(service, context.index, context.lbClass)
+  const serviceCase = afterYielding({ service, request }, undefined, context)
   const { apiAddresses } = context
-  if (!apiAddresses?.size || state.kind === 'ignored') return serviceCase
+  if (!apiAddresses?.size || serviceCase.state.kind === 'ignored') return serviceCase
   // Without a grace period: the routes of the Service and the rules of kube-proxy may cut the nodes off from the API server.
   const addresses = textsOfAddresses(heldAddresses(service)).filter((text) =>
     apiAddresses.has(text),
@@ -54,16 +60,35 @@ export function serviceCaseOf(service: Service, context: AllocationContext): Ser
   return addresses.length > 0 ? afterYielding(serviceCase, loss, context) : serviceCase
 }
 
+/** The case of a Service whose status lacks the `yielded` addresses, and has the others in the present network of their pool. */
 export function afterYielding(
-  { service, request, reserved }: ServiceCase,
-  yielded: AddressLoss,
+  { service, request }: Pick<ServiceCase, 'service' | 'request'>,
+  yielded: AddressLoss | undefined,
   context: AllocationContext,
 ): ServiceCase {
-  const ingress = service.status.loadBalancer.ingress.filter(
-    ({ ip = '' }) => !yielded.addresses.includes(parseAddress(ip)?.text ?? ip),
+  const { index, reserved } = context
+  const pool = service.metadata.annotations[ALLOCATED_FROM_POOL]
+  if (!yielded && !request.statusWriter && !index.byName.get(pool ?? '')?.networks)
+    return { service, request, state: addressStateOf(service, request, context), reserved }
+  const former: string[] = []
+  const ingress = service.status.loadBalancer.ingress.flatMap((entry): Ingress[] => {
+    const at = parseAddress(entry.ip ?? '')
+    if (yielded?.addresses.includes(at?.text ?? entry.ip ?? '')) return []
+    // Another program's address is only a request until the controller has written the annotation.
+    if (request.statusWriter) return pool && at && poolHolding(index, at) ? [entry] : []
+    const now = at && renumbered(index, pool, at)
+    if (!now || now === at) return [entry]
+    former.push(at.text)
+    return [{ ip: now.text }]
+  })
+  const state = addressStateOf(
+    { ...service, status: { loadBalancer: { ingress } } },
+    request,
+    context,
   )
-  const rest = { ...service, status: { loadBalancer: { ingress } } }
-  return { service, request, state: addressStateOf(rest, request, context), reserved, yielded }
+  const moved = { because: 'networkChanged', detail: '', addresses: former } as const
+  const loss = yielded ?? (former.length > 0 && state.kind === 'holder' ? moved : undefined)
+  return { service, request, state, reserved, ...(loss && { yielded: loss }) }
 }
 
 /** The outcome when no other Service contests the addresses that this one holds. */
@@ -90,7 +115,7 @@ export function settleService(serviceCase: ServiceCase, outcome: AddressOutcome)
     loss,
     mismatch,
   })
-  return { decision, write: statusWriteFor(service, decision) }
+  return { decision, write: statusWriteFor(serviceCase, decision) }
 }
 
 export const textsOfAddresses = (addresses: readonly Address[]): string[] =>
@@ -98,13 +123,15 @@ export const textsOfAddresses = (addresses: readonly Address[]): string[] =>
 
 /** Nothing when the status already says it, so an idle cluster causes no writes. */
 function statusWriteFor(
-  service: Service,
+  { service, request }: ServiceCase,
   { key, identity, addresses, pool }: ServiceDecision,
 ): StatusWrite | undefined {
   const before = service.status.loadBalancer.ingress
-  const ingress = addresses.map((ip) => ingressOf(before, ip))
+  const ingress = request.statusWriter ? before : addresses.map((ip) => ingressOf(before, ip))
   const present = service.metadata.annotations[ALLOCATED_FROM_POOL] ?? null
-  const annotation = addresses.length === 0 ? null : (pool ?? present)
+  // With the annotation, speakers announce every address of the pool that another program has written.
+  const isWhole = !request.statusWriter || addresses.length === wantedBy(request).length
+  const annotation = addresses.length > 0 && isWhole ? (pool ?? present) : null
   const same =
     ingress.length === before.length && ingress.every((address, i) => address === before[i])
   return same && annotation === present ? undefined : { key, identity, ingress, annotation }

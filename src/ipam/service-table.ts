@@ -99,7 +99,7 @@ export class ServiceTable {
 
   update(services: Services, context: AllocationContext): void {
     undoClaims(this.#ledger)
-    if (!hasSameFields(this.#context, context)) this.#forget()
+    if (!hasSameFields(this.#context, context)) this.#forget(context)
     this.#context = context
     const keys = changedKeys(this.#services, services)
     for (const key of this.#yielding) keys.add(key)
@@ -153,7 +153,7 @@ export class ServiceTable {
     if (pool !== undefined) this.#served.set(pool, (this.#served.get(pool) ?? 0) + difference)
   }
 
-  #forget(): void {
+  #forget({ index }: AllocationContext): void {
     for (const key of this.#cases.keys()) this.#changed.add(key)
     this.#services = new Map()
     this.#cases = new Map()
@@ -163,7 +163,7 @@ export class ServiceTable {
     this.#unwritten = new Set()
     this.#foreign = new Map()
     this.#foreignList = undefined
-    this.#ledger = emptyLedger()
+    this.#ledger = emptyLedger(index.byName)
   }
 
   /** `touched` gets the Services whose addresses may now be contested, or no longer be. */

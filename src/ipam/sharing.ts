@@ -1,5 +1,5 @@
 // Pure. Decides whether two Services may share an address: both have the same sharing key, no port in
-// common, and the same way of choosing nodes for their traffic.
+// common, and, unless their pool has `localSharing`, the same way of choosing nodes for their traffic.
 import { ALLOW_SHARED_IP, userAnnotation } from '../api/annotations.ts'
 import { isLocalOnly, type Service } from '../api/core.ts'
 import { selectorOfLabels } from '../api/fields/selector.ts'
@@ -33,14 +33,16 @@ export type SharingObstacle = 'addressInUse' | 'sharedPolicyDiffers' | 'sharedPo
 export function whyNotShared(
   a: SharingTerms,
   b: SharingTerms,
+  { takesAnyBackend = false } = {},
 ): { readonly because: SharingObstacle; readonly why: string } | undefined {
   const port = a.ports.find((port) => b.ports.includes(port))
   const whyNoKey = whyKeysDiffer(a.sharing, b.sharing)
-  const isBackendSame = a.backend === b.backend
+  const isBackendSame = takesAnyBackend || a.backend === b.backend
   if (!whyNoKey && isBackendSame && port === undefined) return undefined
   const why = [
     port && `both use port ${port}`,
-    !isBackendSame && 'their externalTrafficPolicy or pod selectors differ',
+    !isBackendSame &&
+      'their externalTrafficPolicy or pod selectors differ while the pool lacks localSharing',
     whyNoKey,
   ]
   const because = whyNoKey ? 'addressInUse' : port ? 'sharedPortInUse' : 'sharedPolicyDiffers'

@@ -10,7 +10,7 @@ import { heldAddresses } from './request.ts'
 /** A stand-by knows no plan. The leader has removed an address by then, if the Service may not have it. */
 const STAND_BY_DOUBTS_MS = 10_000
 
-export type StatusWorld = Pick<World, 'now' | 'lbClass' | 'services'>
+export type StatusWorld = Pick<World, 'now' | 'lbClass' | 'config' | 'services'>
 
 /** Addresses in the status of a Service that the controller has not accepted. */
 interface DoubtedAddresses {

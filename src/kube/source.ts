@@ -6,6 +6,7 @@ import type { Labels } from '../api/fields/selector.ts'
 import { type AnyObject, GROUP } from '../api/kinds.ts'
 import { shortLabel } from '../api/short-name.ts'
 import type { RetainedAddress } from '../api/specs/ip-address-pool.ts'
+import type { NodeNetworkStatus } from '../api/specs/node-network.ts'
 import { type ObjectRef, type Problem, problemAt } from '../config/problem.ts'
 import type { StatusWrite } from '../ipam/service-case.ts'
 
@@ -73,12 +74,14 @@ export const POOL_COUNTERS = [
 /** The status of an IPAddressPool. An IPv6 pool can have more addresses than a JavaScript number can count. */
 export type PoolCounters = Readonly<Record<(typeof POOL_COUNTERS)[number], bigint>> & {
   readonly retained?: readonly RetainedAddress[]
+  readonly nodeNetworks?: readonly NodeNetworkStatus[]
 }
 
 /** The fields that Ferrule writes. */
 export const writtenPoolStatus = (pool: PoolCounters): object => ({
   ...Object.fromEntries(POOL_COUNTERS.map((name) => [name, pool[name]])),
   ...(pool.retained?.length ? { retained: pool.retained } : {}),
+  ...(pool.nodeNetworks && { nodeNetworks: pool.nodeNetworks }),
 })
 
 export interface ObjectSource extends AsyncDisposable {

@@ -121,7 +121,7 @@ export class SpeakerNews {
         return
       case 'failed':
         log.warn({ event: 'announceFailed', ...fields }, ANNOUNCE_REASONS[change.because])
-        // Every node finds `sharedIPWithServiceSelector`, so each would send the same event.
+        // Every node finds the other reasons, so each would send the same event.
         if (change.because === 'noInterface') this.#warnOfInterfaces(change, world)
     }
   }
@@ -174,7 +174,7 @@ function announcedIn(
 }
 
 /** Reasons that need a user to act. The others are an ordinary state of a node, and are not reported. */
-const FAILURES = ['noInterface', 'sharedIPWithServiceSelector'] as const
+const FAILURES = ['noInterface', 'sharedIPWithServiceSelector', 'sharersElsewhere'] as const
 type AnnounceFailure = (typeof FAILURES)[number]
 
 export type AnnouncementChange = {

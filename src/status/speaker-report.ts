@@ -173,6 +173,8 @@ export const STATE_OF_REASON: Readonly<Record<AnnounceReason, AnnouncedState>> =
   nodeNetworkUnavailable: 'fault',
   nodeLabeledExcludeBalancers: 'off',
   noLocalEndpoints: 'off',
+  noPodOfSharer: 'off',
+  sharersElsewhere: 'fault',
   waitingForProxy: 'waiting',
   nodeAvoided: 'elsewhere',
   noEndpoints: 'waiting',

@@ -127,7 +127,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
   test('the families of a Service that asks for two, and names one', async () => {
     const familiesOf = (raw: RawObject) => {
       const { object } = parseObject(raw, NAMESPACE) as { object: Service }
-      const { families, primary, clusterIPs } = addressRequestOf(object, indexPools([]))
+      const { families, primary, clusterIPs } = addressRequestOf(object, indexPools([]), '')
       return { families, primary, clusterIPs }
     }
     for (const ipFamilyPolicy of ['SingleStack', 'PreferDualStack', 'RequireDualStack']) {

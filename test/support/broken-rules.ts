@@ -63,6 +63,7 @@ const SET_ASIDE: readonly Row[] = [
 
 const ADDRESSES: readonly Row[] = [
   ['addresses', 'a pool needs at least one address range', { addresses: [] }],
+  ['addresses', 'is required: a list', { autoAssign: true }],
   ['addresses[0]', `invalid CIDR "10.0.0.0/33": ${WRITE}`, only('10.0.0.0/33')],
   ['addresses[1]', `invalid CIDR "all": ${WRITE}`, only('192.0.2.0/24', 'all')],
   [

@@ -213,7 +213,7 @@ Age:date:.metadata.creationTimestamp`,
 
 for (const [kind, version, path, required] of [
   ['IPAddressPool', 'v1beta1', '', ['spec']],
-  ['IPAddressPool', 'v1beta1', 'spec', ['addresses']],
+  ['IPAddressPool', 'v1beta1', 'spec', undefined],
   ['IPAddressPool', 'v1beta1', 'spec.serviceAllocation', undefined],
   [
     'IPAddressPool',

@@ -15,6 +15,8 @@ export interface AddressBlock {
   readonly text: string
   /** In ascending order, without gaps. */
   readonly prefixes: readonly Prefix[]
+  /** Its field, unless that is `spec.addresses`. */
+  readonly path?: string
 }
 
 /** More would take gigabytes: a range of IPv6 addresses can have 250 prefixes, and a pool 10,000 ranges. */
@@ -63,7 +65,8 @@ const SERVER_RULES: readonly ServerRule<string>[] = [
   MIXED,
 ]
 
-const addressBlock = z
+/** Without CEL rules: only Ferrule's parser checks it. */
+export const parsedBlock = z
   .string()
   .max(128)
   .transform((written, ctx): AddressBlock => {
@@ -72,13 +75,15 @@ const addressBlock = z
     addIssue(ctx, { code: 'invalid-range', message: block, input: written })
     return z.NEVER
   })
-  .meta({
-    title: 'CIDR or range',
-    'x-kubernetes-validations': SERVER_RULES.map(celRuleOf),
-  })
+  .meta({ title: 'CIDR or range' })
+
+const addressBlock = parsedBlock.meta({
+  title: 'CIDR or range',
+  'x-kubernetes-validations': SERVER_RULES.map(celRuleOf),
+})
 
 /** No pool comes near this limit. The API server needs one to estimate the cost of the CEL rules. */
-const listedBlocks = z
+export const listedBlocks = z
   .array(addressBlock)
   .max(10_000)
   .superRefine((blocks, ctx) => {
@@ -89,13 +94,10 @@ const listedBlocks = z
     addIssue(ctx, { code: 'too-many-prefixes', message })
   })
 
+export const NO_RANGE = { code: 'too-small', message: 'a pool needs at least one address range' }
+
 export const addressBlocks = withRules(listedBlocks, [
-  {
-    code: 'too-small',
-    message: 'a pool needs at least one address range',
-    cel: 'size(self) > 0',
-    holds: (blocks) => blocks.length > 0,
-  },
+  { ...NO_RANGE, cel: 'size(self) > 0', holds: (blocks) => blocks.length > 0 },
 ])
 
 function countIpv6Prefixes(written: string): number {

@@ -2,10 +2,11 @@
 import * as z from 'zod'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { ADDRESS_COUNT, ADDRESSES_PER_SERVICE_MAX } from '../annotations.ts'
-import { addressBlocks } from '../fields/address-block.ts'
+import { listedBlocks, NO_RANGE } from '../fields/address-block.ts'
 import { parseDuration } from '../fields/duration.ts'
 import { durationLike, nameList, selector, selectors } from '../fields/fields.ts'
 import { addIssue, withRules } from '../fields/rules.ts'
+import { NodeNetworkSpec, NodeNetworkStatus } from './node-network.ts'
 
 const ServiceAllocation = z.strictObject({
   priority: z.int().default(0).meta({
@@ -78,10 +79,13 @@ const retainFor = withRules(durationLike('30m, 24h, or 168h for 7 days'), [
   },
 ])
 
-export const IpAddressPoolSpec = z.strictObject({
-  addresses: addressBlocks.meta({
+const PoolFields = z.strictObject({
+  addresses: listedBlocks.optional().meta({
     description:
-      'CIDR prefixes or `first-last` ranges, IPv4 and IPv6. Addresses are given in this order.',
+      'CIDR prefixes or `first-last` ranges, IPv4 and IPv6. Addresses are given in this order. Required without `nodeNetwork`.',
+  }),
+  nodeNetwork: NodeNetworkSpec.optional().meta({
+    description: "More addresses, relative to the nodes' network. They follow a new prefix.",
   }),
   autoAssign: z.boolean().default(true).meta({
     description: 'Whether the pool is used for Services that name neither a pool nor an address.',
@@ -124,7 +128,35 @@ export const IpAddressPoolSpec = z.strictObject({
     description:
       'Speakers with `--handover` also keep the UDP flows of this pool when their traffic moves. Every node then stores every flow.',
   }),
+  localSharing: z.boolean().optional().meta({
+    description:
+      'Services may share an address although their selectors or their `externalTrafficPolicy` differ. Only nodes that serve all of them announce it.',
+  }),
+  acceptExternalIPs: z.boolean().optional().meta({
+    description:
+      'A LoadBalancer Service requests the addresses of this pool that it has in `spec.externalIPs`, unless it names others.',
+  }),
+  extraClasses: z.array(z.string().max(317)).max(16).optional().meta({
+    description:
+      'The pool also serves Services with these values of `loadBalancerClass`, besides that of `--lb-class`. An empty text stands for no class.',
+  }),
 })
+
+export const IpAddressPoolSpec = withRules(PoolFields, [
+  {
+    code: 'required',
+    message: 'is required: a list',
+    at: 'addresses',
+    cel: 'has(self.addresses) || has(self.nodeNetwork)',
+    holds: ({ addresses, nodeNetwork }) => (addresses ?? nodeNetwork) !== undefined,
+  },
+  {
+    ...NO_RANGE,
+    at: 'addresses',
+    cel: '!has(self.addresses) || size(self.addresses) > 0 || has(self.nodeNetwork)',
+    holds: ({ addresses, nodeNetwork }) => addresses?.length !== 0 || nodeNetwork !== undefined,
+  },
+])
 export type IpAddressPoolSpec = z.output<typeof IpAddressPoolSpec>
 
 // An IPv6 pool may have more addresses than an int64 can count: 2^63-1 means "at least that many".
@@ -166,6 +198,9 @@ export const IpAddressPoolStatus = z.strictObject({
   retained: z.array(RetainedAddress).optional().meta({
     description:
       'The addresses that wait for their Services because of `retainFor`, newest first. A shared address has an entry for each Service.',
+  }),
+  nodeNetworks: z.array(NodeNetworkStatus).optional().meta({
+    description: 'The result of `nodeNetwork`, for each of its IP families.',
   }),
 })
 export type IpAddressPoolStatus = z.output<typeof IpAddressPoolStatus>

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import type { EndpointSlice, Node } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
-import type { BgpAdvertisement } from '../../api/kinds.ts'
+import type { BgpAdvertisement, IpAddressPool } from '../../api/kinds.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { ObjectRef, Problem } from '../../config/problem.ts'
 import type { Client } from '../client/client.ts'
@@ -351,7 +351,9 @@ export class Cluster implements ObjectSource {
       pools.see(object.metadata.name, object.metadata)
       pools.mark(object.metadata.name)
     }
-    if (kind === 'L2Advertisement' || kind === 'AddressPool') {
+    const sharesLocal =
+      kind === 'IPAddressPool' && (change?.object as IpAddressPool | undefined)?.spec.localSharing
+    if (kind === 'L2Advertisement' || kind === 'AddressPool' || sharesLocal) {
       this.#reportSlices(this.#slices.followAllNodes())
     }
     // The first weight does not wait, so the pass that gets the advertisement needs the latest slices.

@@ -11,6 +11,7 @@ import {
 } from '../../api/fields/selector.ts'
 import type { AnyObject, RawObject } from '../../api/kinds.ts'
 import { retainedIn, retainedInFile } from '../../api/specs/ip-address-pool.ts'
+import { nodeNetworksOf } from '../../api/specs/node-network.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { refOf } from '../../config/parse.ts'
 import { keyInKind, type ObjectRef } from '../../config/problem.ts'
@@ -186,9 +187,11 @@ function readByPasses({ object, problems, warnings }: ObjectChange): unknown {
   if (!object) return problems
   const { metadata, ...fields } = object
   const written = 'status' in object ? object.status : undefined
-  // Ferrule itself writes the status of its own kinds, and passes read only the retained addresses from it.
+  // Ferrule itself writes the status of its own kinds, and passes read only a pool's retained addresses and networks from it.
   const status =
-    object.kind === 'Node' ? written : object.kind === 'IPAddressPool' && retainedIn(written)
+    object.kind === 'Node'
+      ? written
+      : object.kind === 'IPAddressPool' && [retainedIn(written), nodeNetworksOf(object)]
   return {
     ...fields,
     status,

@@ -4,10 +4,11 @@
 import type { Duplex } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LEADER_ADDRESS, LEADER_WATCH } from '../../api/annotations.ts'
+import { hasWritten, rivalIn } from '../../api/field-managers.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { Client } from '../client/client.ts'
 import { LEASES, pathOf } from '../client/resources.ts'
-import { Corrections, hasWritten, rivalIn } from '../write/corrections.ts'
+import { Corrections } from '../write/corrections.ts'
 import type { Fence } from '../write/write.ts'
 import {
   type CurrentLease,

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Ingress, Service } from '../../api/core.ts'
+import { hasWritten } from '../../api/field-managers.ts'
 import { type ObjectRef, type Problem, problemAt } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
 import { apiErrorIn } from '../client/api-error.ts'
@@ -16,7 +17,6 @@ import {
   STATUS_REFUSED,
   WRITE_EVERY_MS,
 } from '../source.ts'
-import { hasWritten } from './corrections.ts'
 import { type IngressOf, safeWrites, without } from './freed-addresses.ts'
 import { type WriteProblem, WriteQueue } from './write-queue.ts'
 
@@ -87,7 +87,8 @@ export class ControllerWrites {
       atOnce: POOLS_AT_ONCE,
       everyMs: WRITE_EVERY_MS.IPAddressPool,
       contentOf: ([, counters]) =>
-        POOL_COUNTERS.map((name) => counters[name]).join() + JSON.stringify(counters.retained),
+        POOL_COUNTERS.map((name) => counters[name]).join() +
+        JSON.stringify([counters.retained, counters.nodeNetworks]),
       isRival: hasWritten('f:status'),
       onDrained: (hasNews) => {
         if (hasNews) onChange()

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Corrections, hasWritten } from './corrections.ts'
+import { hasWritten } from '../../api/field-managers.ts'
+import { Corrections } from './corrections.ts'
 
 /** Another program undoes every write at once. Returns the seconds at which Ferrule writes. */
 function fight(corrections: Corrections, seconds: number): number[] {

@@ -1,7 +1,7 @@
 // Pure. Paces the corrections of objects that another program keeps changing: a second load balancer, or a tool that
 // applies an old manifest again and again. The first ones go out at once, later ones wait longer and longer, and users
 // learn the program's name.
-import { CONDITION_MANAGERS } from '../../api/status-kinds.ts'
+import { type FieldsOfWriter, rivalIn } from '../../api/field-managers.ts'
 import { backoffMs } from '../../tasks/backoff.ts'
 
 interface LastWrite {
@@ -16,26 +16,10 @@ interface LastWrite {
   readonly isNamed: boolean
 }
 
-/** An entry of `managedFields`: the fields that one program has written. */
-export interface FieldsOfWriter {
-  readonly manager?: string
-  readonly subresource?: string
-  readonly time?: string
-  readonly fieldsV1?: object
-}
-
 const AT_ONCE = 5
 const BACKOFF = { firstMs: 1_000, maxMs: 120_000, factor: 4 }
 /** Longer than the longest pause, and shorter than the time between two runs of a tool that applies manifests. */
 const CALM_MS = 150_000
-
-/** Ferrule writes under these names. The API server takes the first one from the `User-Agent`. */
-const OWN_MANAGERS: ReadonlySet<string> = new Set([
-  'ferrule',
-  'metallb-controller',
-  'metallb-operator',
-  ...CONDITION_MANAGERS.values(),
-])
 
 export class Corrections {
   /** By key, the latest write last. */
@@ -115,28 +99,9 @@ export class Corrections {
   }
 }
 
-/** The other program that has written to an object last, of those that `isRival` counts. */
-export function rivalIn(
-  metadata: object,
-  isRival: (fields: FieldsOfWriter) => boolean,
-): string | undefined {
-  const { managedFields = [] } = metadata as { managedFields?: readonly FieldsOfWriter[] }
-  return managedFields
-    .filter((field) => !OWN_MANAGERS.has(field.manager ?? '') && isRival(field))
-    .toSorted((a, b) => ((a.time ?? '') < (b.time ?? '') ? -1 : 1))
-    .at(-1)?.manager
-}
-
 const isRecent = ({ at }: LastWrite, now: number): boolean => now - at <= CALM_MS
 
 const isContested = (write: LastWrite, now: number): boolean =>
   write.corrections >= AT_ONCE && isRecent(write, now)
 
 const rivalOf = ({ writer }: LastWrite): string => (writer ? `"${writer}"` : 'another program')
-
-/** For `Corrections`: the program has written the field of this name, at any depth. */
-export const hasWritten =
-  (field: string) =>
-  ({ fieldsV1 = {} }: FieldsOfWriter): boolean =>
-    field in fieldsV1 ||
-    Object.values(fieldsV1).some((child) => hasWritten(field)({ fieldsV1: child }))

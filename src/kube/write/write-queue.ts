@@ -1,6 +1,8 @@
 // Makes the objects of one kind as desired, in the background, like the workqueue of client-go. A new value or a watch
 // event marks a key, and a worker compares and writes. A failure, or a write that another program undid, delays that
 // key alone. docs/design.md#one-write-queue has the reasons.
+
+import type { FieldsOfWriter } from '../../api/field-managers.ts'
 import { listChange } from '../../config/incremental/sorted-lists.ts'
 import { type Backoff, backoffMs } from '../../tasks/backoff.ts'
 import {
@@ -9,7 +11,7 @@ import {
   isRejection,
   isWebhookOutage,
 } from '../client/api-error.ts'
-import { Corrections, type FieldsOfWriter } from './corrections.ts'
+import { Corrections } from './corrections.ts'
 
 export interface WriteQueueOptions<Value> {
   /** Compares, and writes only a difference. Resolves with whether it wrote. `desired` is undefined for a withdrawn key. */

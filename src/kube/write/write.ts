@@ -5,6 +5,7 @@ import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Ingress, ServiceCondition } from '../../api/core.ts'
 import type { RawObject } from '../../api/kinds.ts'
 import { retainedIn } from '../../api/specs/ip-address-pool.ts'
+import { nodeNetworksOf } from '../../api/specs/node-network.ts'
 import { abortWith } from '../../tasks/time-limit.ts'
 import { isStatus } from '../client/api-error.ts'
 import type { ApiRequest, Client } from '../client/client.ts'
@@ -149,11 +150,13 @@ export async function writePool(
   const current = (pool.status ?? {}) as Readonly<Record<string, number | bigint>>
   const isSame =
     POOL_COUNTERS.every((counter) => isCount(current[counter], counters[counter])) &&
-    isDeepStrictEqual(retainedIn(current), counters.retained ?? [])
+    isDeepStrictEqual(retainedIn(current), counters.retained ?? []) &&
+    isDeepStrictEqual(nodeNetworksOf(pool), counters.nodeNetworks ?? [])
   if (isSame) return undefined
   // A merge patch removes a field with null.
   const status = {
     ...('retained' in current && { retained: null }),
+    ...('nodeNetworks' in current && { nodeNetworks: null }),
     ...writtenPoolStatus(counters),
   }
   const { namespace, name } = pool

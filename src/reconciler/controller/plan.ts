@@ -5,6 +5,7 @@
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
+import { hasFamily } from '../../config/node-network.ts'
 import type { Problem } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { AllocationContext } from '../../ipam/address-state.ts'
@@ -27,8 +28,9 @@ import {
 } from '../../ipam/holders.ts'
 import type { LastAddresses } from '../../ipam/last-addresses.ts'
 import { claim, skipInSearches } from '../../ipam/ledger.ts'
+import { chooseNetworks, type NetworkReports } from '../../ipam/network-choice.ts'
 import { checkNewAddresses } from '../../ipam/new-addresses.ts'
-import { hasFamily, indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
+import { indexPools, type PoolIndex } from '../../ipam/pool-index.ts'
 import { type PoolStatus, poolStatuses } from '../../ipam/pool-status.ts'
 import { statusAddresses, wantedBy } from '../../ipam/request.ts'
 import { Retention, type RetentionWorld } from '../../ipam/retention.ts'
@@ -70,10 +72,12 @@ export interface PreviousPass {
   readonly grace?: GracePeriods
   /** Without it, only the addresses in the statuses of the pools are retained. */
   readonly retention?: Retention
+  /** Without them, every pool stays in its network. */
+  readonly reports?: NetworkReports | undefined
 }
 
 export type ControllerWorld = RetentionWorld &
-  Pick<World, 'config' | 'problems' | 'deletedPools' | 'apiAddresses'>
+  Pick<World, 'config' | 'nodes' | 'problems' | 'deletedPools' | 'apiAddresses'>
 
 /** Keeps results from pass to pass. */
 export class ControllerMemo {
@@ -96,6 +100,7 @@ export function planController(
     last,
     grace,
     retention = new Retention(),
+    reports,
   }: PreviousPass = {},
 ): ControllerPlan {
   const { table } = memo
@@ -124,7 +129,8 @@ export function planController(
   serveWaiting(inventory, waiting, { ...history, grace }, outcomes)
   const { decisions, writes, served } = table.resultOf(outcomes)
   last?.note(decisions, world.now, world.config.pools)
-  return { decisions, writes, pools: poolStatuses(inventory, served), problems: world.problems }
+  const pools = poolStatuses(inventory, served, chooseNetworks(world, reports))
+  return { decisions, writes, pools, problems: world.problems }
 }
 
 /** `ServiceTable` starts again when a field is another object, so each must stay the same while its content does. */

@@ -82,7 +82,7 @@ export function* effectsInSteps(change: WorldChange, facts: ClusterFacts): Steps
     const ofProtocols = PROTOCOLS.flatMap((protocol) =>
       has.flatMap((address) => {
         const sides = { before: had.includes(address) ? before : undefined, after }
-        const effect = effectOn(address, protocol, sides)
+        const effect = effectOn({ service, address }, protocol, sides)
         return effect ? { service, addresses: [address], ...effect } : []
       }),
     )
@@ -104,8 +104,13 @@ function addressEffects(
   return [{ ...loss, effect: 'changesAddress', newAddresses: gained }]
 }
 
+interface ServiceAddress {
+  readonly service: string
+  readonly address: string
+}
+
 function effectOn(
-  address: string,
+  address: ServiceAddress,
   { name, other, noun }: Protocol,
   { before, after }: { readonly before: Outcome | undefined; readonly after: Outcome },
 ): Omit<ServiceEffect, 'service' | 'addresses'> | undefined {
@@ -158,12 +163,14 @@ const FURTHEST_FIRST: readonly AnnounceReason[] = [
   'conflictingAdvertisements',
 ]
 
+type KeyedOffer = AddressOffer & { readonly key: string }
+
 /** The state in which one side of the change ends. */
 class Outcome {
   readonly hasPeers: boolean
   readonly #services: World['services']
   /** By address. Services that share one also share its route and its answer. */
-  readonly #offers: Readonly<Record<View, (address: string) => readonly AddressOffer[]>>
+  readonly #offers: Readonly<Record<View, (address: string) => readonly KeyedOffer[]>>
   readonly #reasons = new Map<NodeOffers, AnnounceReason>()
 
   constructor(given: WorldChange['before'], facts: ClusterFacts) {
@@ -176,13 +183,13 @@ class Outcome {
     )
     const holders = Map.groupBy(held, ({ address }) => address)
     const offersWith = (known: ClusterFacts) => {
-      const offers = new Offers(world, nodes, known)
+      const offers = new Offers({ ...world, slices: { get: known.slicesOf } }, nodes, known)
       return memoize((text: string) =>
         holders.get(text)!.flatMap(({ key, service }) => {
           const found = offers.of(service, known.slicesOf(key))
           return typeof found === 'string'
             ? []
-            : found.filter(({ address }) => address.text === text)
+            : found.flatMap((offer) => (offer.address.text === text ? { ...offer, key } : []))
         }),
       )
     }
@@ -200,13 +207,20 @@ class Outcome {
     return ingressOf(this.#services.get(service)!)
   }
 
-  announces(view: View, address: string, protocol: Protocol['name']): boolean {
+  announces(view: View, { service, address }: ServiceAddress, protocol: Protocol['name']): boolean {
     const offers = this.#offers[view](address)
+    if (offers.some((offer) => offer.key === service && offer[protocol] === 'sharersElsewhere'))
+      return false
     return offers.some((offer) => offeringNodes(offer[protocol]).length > 0)
   }
 
-  whyNot(view: View, address: string, protocol: Protocol['name']): AnnounceReason {
-    const offer: ProtocolOffer = this.#offers[view](address)[0]?.[protocol] ?? 'ipNotAllowed'
+  whyNot(
+    view: View,
+    { service, address }: ServiceAddress,
+    protocol: Protocol['name'],
+  ): AnnounceReason {
+    const own = this.#offers[view](address).find(({ key }) => key === service)
+    const offer: ProtocolOffer = own?.[protocol] ?? 'ipNotAllowed'
     if (typeof offer === 'string') return offer
     const { nodes } = offer
     if (nodes.able.length > 0) return 'noLocalEndpoints'

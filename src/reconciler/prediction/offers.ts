@@ -11,7 +11,7 @@ import {
 } from '../../config/config.ts'
 import { mayHaveSession } from '../../config/node-values.ts'
 import { hasNodeValues, worldOfNode } from '../../config/node-world.ts'
-import { labelsOfNode, type World } from '../../config/world.ts'
+import { labelsOfNode, serviceKey, type World } from '../../config/world.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import type { Address, Family } from '../../net/address.ts'
 import { sessionFamilies } from '../../render/neighbor.ts'
@@ -21,6 +21,8 @@ import {
   haveConflict,
   poolAndAddressesOf,
   routesOf,
+  type SharedPlace,
+  type SharedPlaces,
   type SpeakerWorld,
   selectingAds,
   servingNodes,
@@ -33,9 +35,17 @@ import { areAllMissing } from '../speaker/election/announce-l2.ts'
 import { type ServiceContext, serviceInPool } from '../speaker/election/candidates.ts'
 import { interfacesOf } from '../speaker/election/unable-links.ts'
 import { decidePeer } from '../speaker/plan-bgp.ts'
+import {
+  placeRoutes,
+  placeSharers,
+  type RouteWorld,
+  type Sharer,
+  sharingGroupsOf,
+} from '../speaker/shared-nodes.ts'
 
 export interface OfferWorld
-  extends Pick<SpeakerWorld, 'config' | 'nodes' | 'lbClass' | 'ignoreExcludeLb'> {
+  extends Pick<SpeakerWorld, 'config' | 'nodes' | 'lbClass' | 'ignoreExcludeLb' | 'services'>,
+    Pick<RouteWorld, 'slices'> {
   /** The BGPPeers with the values of a node, where a command has them. Otherwise only its labels tell. */
   readonly peersOf?: ((node: string) => readonly Peer[]) | undefined
 }
@@ -96,6 +106,8 @@ export class Offers {
   readonly #nodes: readonly string[]
   readonly #facts: NodeFacts
   readonly #context: ServiceContext
+  /** Those of BGP. The context has those of layer 2. */
+  readonly #shared: SharedPlaces
   readonly #tables = new Map<string, NodeOffers>()
   readonly #conflicts = new Map<string, boolean>()
   readonly #sessions = new Map<string, readonly Peer[]>()
@@ -105,7 +117,16 @@ export class Offers {
     this.#nodes = [...nodes]
     this.#facts = facts
     const pools = indexPools(world.config.pools)
-    this.#context = { pools, lbClass: world.lbClass, isFerruleOnly: true, spreadsSlots: false }
+    const alone = { pools, lbClass: world.lbClass, isFerruleOnly: true, spreadsSlots: false }
+    const groups = sharingGroupsOf(pools, world.lbClass, world.services)
+    this.#shared = placeRoutes(world, groups)
+    const shared = placeSharers(groups, (sharer) => this.#answeringAlone(alone, sharer))
+    this.#context = { ...alone, shared }
+  }
+
+  /** Undefined unless the Service shares its address with Services that have other Pods. */
+  sharedPlaceOf(key: string): SharedPlace | undefined {
+    return this.#shared.get(key) ?? this.#context.shared?.get(key)
   }
 
   /** Returns a reason if the Service has no address of a pool. Without `slices`, it counts as having a Pod on every node. */
@@ -119,10 +140,10 @@ export class Offers {
         ? onL2.because
         : { nodes: this.#answers(onL2.ads), localNodes: onL2.localNodes && [...onL2.localNodes] }
     const ads = selectingAds(pool, service)
-    const localNodes = ads.length > 0 && slices ? nodesWithPods(service, slices) : undefined
+    const localNodes = ads.length > 0 && slices ? this.#routingNodes(service, slices) : undefined
     const overBgp = (address: Address): ProtocolOffer => {
       if (ads.length === 0) return whyUnselected(pool)
-      if (localNodes === 'noEndpoints') return localNodes
+      if (typeof localNodes === 'string') return localNodes
       if (address.family === 6 && routesOf([address], ads).length === 0) return 'linkLocal'
       return { nodes: this.#routes(pool, ads, address.family), localNodes }
     }
@@ -131,6 +152,22 @@ export class Offers {
         ? { address, bgp: overBgp(address), layer2 }
         : { address, bgp: 'ipNotAllowed', layer2: 'ipNotAllowed' },
     )
+  }
+
+  #routingNodes(service: Service, slices: readonly EndpointSlice[]) {
+    const own = nodesWithPods(service, slices)
+    const place = this.#shared.get(serviceKey(service))
+    if (!place || own === 'noEndpoints') return own
+    return place.served.includes(serviceKey(service)) ? [...place.nodes] : 'sharersElsewhere'
+  }
+
+  /** Among all nodes, because the speakers do not know which of them a caller asks about. */
+  #answeringAlone(context: ServiceContext, sharer: Sharer): Iterable<string> {
+    const slices = this.#world.slices.get(sharer.key) ?? []
+    const found = serviceInPool(context, sharer, { service: sharer.service, slices })
+    if ('because' in found) return []
+    const nodes = found.localNodes ?? new Set([...this.#world.nodes.keys(), ...this.#nodes])
+    return nodes.values().filter((node) => Array.isArray(this.#answerOf(found.ads, node)))
   }
 
   #routes(pool: Pool, selecting: readonly BgpAd[], family: Family): NodeOffers {
@@ -153,14 +190,17 @@ export class Offers {
   }
 
   #answers(ads: readonly L2Ad[]): NodeOffers {
-    return this.#table(`layer2 ${ads.map(({ name }) => name).join()}`, (node) => {
-      if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
-      const whyExcluded = this.#whyExcluded(node)
-      if (whyExcluded) return whyExcluded
-      if (this.#facts.lacksSpeaker(node)) return 'noSpeaker'
-      const own = this.#facts.interfacesOn(node)
-      return own?.size === 0 || areAllMissing(interfacesOf(ads, node), own) ? 'noInterface' : []
-    })
+    const key = `layer2 ${ads.map(({ name }) => name).join()}`
+    return this.#table(key, (node) => this.#answerOf(ads, node))
+  }
+
+  #answerOf(ads: readonly L2Ad[], node: string): NodeOffer {
+    if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
+    const whyExcluded = this.#whyExcluded(node)
+    if (whyExcluded) return whyExcluded
+    if (this.#facts.lacksSpeaker(node)) return 'noSpeaker'
+    const own = this.#facts.interfacesOn(node)
+    return own?.size === 0 || areAllMissing(interfacesOf(ads, node), own) ? 'noInterface' : []
   }
 
   #table(key: string, decide: (node: string) => NodeOffer): NodeOffers {

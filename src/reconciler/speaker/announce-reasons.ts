@@ -18,6 +18,9 @@ export const ANNOUNCE_REASONS = {
   nodeLabeledExcludeBalancers:
     'this node is labelled node.kubernetes.io/exclude-from-external-load-balancers',
   noLocalEndpoints: 'externalTrafficPolicy is Local and no usable endpoint is on this node',
+  noPodOfSharer: 'this node cannot serve another Service that shares its address',
+  sharersElsewhere:
+    'no node serves all Services that share its address, and the nodes of the others announce it',
   waitingForProxy: 'kube-proxy has not confirmed its first Pod on this node yet',
   nodeAvoided: 'this node is avoided, and another node can answer for it',
   noEndpoints: 'no usable endpoint anywhere',

@@ -14,7 +14,7 @@ import { type Labels, matchesAny } from '../../api/fields/selector.ts'
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
-import { hasServedClass, type World } from '../../config/world.ts'
+import { hasServedClass, otherStatusWriter, type World } from '../../config/world.ts'
 import { type PoolAndAddresses, type PoolIndex, partInPool } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
@@ -78,7 +78,18 @@ const no = (because: AnnounceReason, pool?: Pool): BgpDecision =>
 export interface AddressContext {
   readonly pools: PoolIndex
   readonly lbClass: string
+  /** Those of the protocol. See `shared-nodes.ts`. */
+  readonly shared?: SharedPlaces | undefined
 }
+
+/** The nodes that may announce a shared address, and the keys of the Services that they serve. */
+export interface SharedPlace {
+  readonly nodes: ReadonlySet<string>
+  readonly served: readonly string[]
+}
+
+/** By the key of each Service of such an address. */
+export type SharedPlaces = ReadonlyMap<string, SharedPlace>
 
 export interface BgpContext extends AddressContext {
   readonly node: string
@@ -102,7 +113,11 @@ export function decideBgp(context: BgpContext, input: ServiceInput<BgpWait>): Bg
     return { announce: false, because: ads, pool: pool.name, isUnadvertised: true }
   }
   const lack = whyNoEndpoint(input, node)
+  const place = context.shared?.get(input.key)
+  if (lack !== 'noEndpoints' && place?.served.includes(input.key) === false)
+    return no('sharersElsewhere', pool)
   if (lack) return no(lack, pool)
+  if (place?.nodes.has(node) === false) return no('noPodOfSharer', pool)
   if (typeof wait === 'string') return no('waitingForProxy', pool)
   const ranked = rank === 'usual' ? ads : ads.map((ad) => asAvoided(ad, selecting, rank))
   const isWeighted = isLocalOnly(service.spec) && ads.some((ad) => ad.weightByEndpoints)
@@ -194,12 +209,15 @@ export function poolAndAddressesOf(
   service: Service,
 ): PoolAndAddresses | AnnounceReason {
   if (service.spec.type !== 'LoadBalancer') return 'notLoadBalancer'
-  if (!hasServedClass(context, service)) return 'otherClass'
+  const { lbClass, pools } = context
+  if (!hasServedClass({ lbClass, config: pools }, service)) return 'otherClass'
+  const allocatedFrom = service.metadata.annotations[ALLOCATED_FROM_POOL]
+  // The controller has not accepted the addresses that another program has written.
+  if (!allocatedFrom && otherStatusWriter(lbClass, service)) return 'noIPAllocated'
   const addresses = allocatedAddresses(service)
   if (addresses === undefined) return 'invalidIP'
   if (addresses.length === 0) return 'noIPAllocated'
-  const allocatedFrom = service.metadata.annotations[ALLOCATED_FROM_POOL]
-  return partInPool(context.pools, addresses, allocatedFrom) ?? 'ipNotAllowed'
+  return partInPool(pools, addresses, allocatedFrom) ?? 'ipNotAllowed'
 }
 
 /** The reason why a node may announce nothing at all. A node without a Node object may announce. */

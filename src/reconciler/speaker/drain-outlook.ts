@@ -17,7 +17,7 @@ import { avoidedNodes, unhealthyNodes } from './avoidance.ts'
 import type { Holders } from './election/l2-world.ts'
 import { planSpeaker, type SpeakerPlan } from './plan.ts'
 
-export interface OutlookWorld extends OfferWorld, Pick<SpeakerWorld, 'services' | 'slices'> {
+export interface OutlookWorld extends OfferWorld {
   /** The nodes that are alive and not avoided. */
   readonly heirs: readonly string[]
 }

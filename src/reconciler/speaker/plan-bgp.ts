@@ -33,6 +33,7 @@ import { type AvoidCause, nodeRankOf, whyAvoided } from './avoidance.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
 import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
+import { placeRoutes, sharingGroupsOf } from './shared-nodes.ts'
 
 export interface PeerDecision {
   readonly name: string
@@ -78,6 +79,7 @@ export interface BgpInput
 /** Keeps decisions, routes and the model of FRR from pass to pass. A new planner gives the same plan. */
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
+  readonly #groupsOf = memoize(sharingGroupsOf)
   readonly #decisions = new DecisionTable(announce)
   readonly #waitsOf = memoize(joinWaits)
   readonly #timedOf = memoize(withDefaultTimers)
@@ -88,6 +90,7 @@ export class BgpPlanner {
   readonly #routes = new RouteTable()
   readonly #networks = new NetworkMemo()
   #input: BgpInput | undefined
+  #shared: BgpContext['shared']
 
   /** The same object after most changes of a large cluster: Pods that come and go, and Nodes that report their status. */
   inputOf(world: SpeakerWorld): BgpInput {
@@ -95,7 +98,10 @@ export class BgpPlanner {
     const whyExcluded = whyNodeExcluded(world, nodes.get(node))
     const avoided = keepIdentity(this.#input?.avoided, whyAvoided(world, node))
     const rank = nodeRankOf(avoided)
-    const context = { pools: this.#indexOf(config.pools), lbClass, node, whyExcluded, rank }
+    const pools = this.#indexOf(config.pools)
+    const groups = this.#groupsOf(pools, lbClass, world.services)
+    this.#shared = keepIdentity(this.#shared, placeRoutes(world, groups))
+    const context = { pools, lbClass, shared: this.#shared, node, whyExcluded, rank }
     const ownNode = {
       labels: labelsOfNode(nodes, node),
       addresses: addressesOfNode(nodes.get(node)),

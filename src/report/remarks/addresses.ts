@@ -5,7 +5,7 @@ import type { Service } from '../../api/core.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
 import { refOfKind } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
-import { serviceKey, type World } from '../../config/world.ts'
+import { hasServedClass, serviceKey, type World } from '../../config/world.ts'
 import { decisionAt, type ServiceDecision } from '../../ipam/decision.ts'
 import { indexPools, type PoolIndex, poolHolding } from '../../ipam/pool-index.ts'
 import { type AddressRequest, addressRequestOf, heldAddresses } from '../../ipam/request.ts'
@@ -26,13 +26,15 @@ export function remarksOnAddresses(
   const aside = new SetAside(index)
   const waiting = decisions.flatMap(({ key, addresses }) => {
     const service = addresses.length === 0 && services.get(key)
-    return service ? addressRequestOf(service, index) : []
+    return service ? addressRequestOf(service, index, lbClass) : []
   })
   const ofServices = [...services.values()].flatMap((service) => {
     const decision = decisionAt(decisions, serviceKey(service))
     const remarks = [
       ...externalAddresses(service, index, { own: decision?.addresses ?? [], apiAddresses }),
-      ...(decision?.addresses.length ? unmet(service, decision, { index, aside, waiting }) : []),
+      ...(decision?.addresses.length
+        ? unmet(service, decision, { index, aside, waiting, lbClass })
+        : []),
     ]
     const ref = refOfKind(service, 'Service')
     return remarks.map(([path, code, message, others = []]): Problem => {
@@ -59,18 +61,21 @@ const printClass = (name: string): string =>
 export const printOtherClass = (own: string, { lbClass }: Pick<World, 'lbClass'>): string =>
   `it has ${printClass(own)}, and Ferrule serves Services with ${printClass(lbClass)}`
 
+const isOfGateway = ({ metadata }: Service): boolean =>
+  'gateway.networking.k8s.io/gateway-name' in metadata.labels
+
 /** A second installation reads the same annotations, and its pools may have the same names. So only the address decides. */
 function ignoredRequest(service: Service, index: PoolIndex, lbClass: string): Problem[] {
   const { type, loadBalancerClass = '' } = service.spec
-  if (type !== 'LoadBalancer' || loadBalancerClass === lbClass) return []
+  if (type !== 'LoadBalancer' || hasServedClass({ lbClass, config: index }, service)) return []
   const has = (name: string) => userAnnotation(service.metadata.annotations, name)
-  if (!has(LOAD_BALANCER_IPS) && !has(ADDRESS_POOL)) return []
-  const { wanted } = addressRequestOf(service, index)
+  if (!has(LOAD_BALANCER_IPS) && !has(ADDRESS_POOL) && !isOfGateway(service)) return []
+  const { wanted } = addressRequestOf(service, index, loadBalancerClass)
   const held = heldAddresses(service)
   const addresses = held.length > 0 || 'because' in wanted ? held : wanted
   const address = addresses.find((some) => poolHolding(index, some))
   if (!address) return []
-  const message = `Ferrule does not announce ${address.text} of pool "${poolHolding(index, address)!.name}" for this Service: ${printOtherClass(loadBalancerClass, { lbClass })}. Create it again with ${printClass(lbClass)}`
+  const message = `Ferrule does not announce ${address.text} of pool "${poolHolding(index, address)!.name}" for this Service: ${printOtherClass(loadBalancerClass, { lbClass })}. Add "${loadBalancerClass}" to extraClasses of the pool, or create the Service again with ${printClass(lbClass)}`
   const ref = refOfKind(service, 'Service')
   const problem = problemAt(ref, 'spec.loadBalancerClass', 'other-class', message)
   // Only an address in the status misleads. Files without one are often checked without --lb-class.
@@ -120,13 +125,21 @@ const externalAddresses = (
     }
     const pool = address && !own.includes(address.text) && poolHolding(index, address)
     if (!pool) return []
-    const message = `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; use the annotation metallb.io/loadBalancerIPs instead`
+    const remedy =
+      spec.type !== 'LoadBalancer' || pool.acceptExternalIPs
+        ? 'use the annotation metallb.io/loadBalancerIPs instead'
+        : 'set acceptExternalIPs in the pool, or use the annotation metallb.io/loadBalancerIPs instead'
+    const message =
+      pool.acceptExternalIPs && spec.type === 'LoadBalancer'
+        ? `${text} is in pool "${pool.name}", but the Service does not get it. kube-proxy still takes this Service's ports of that address; remove it from externalIPs`
+        : `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; ${remedy}`
     return [[path, 'external-ip-in-pool', message]]
   })
 
 interface Inventory {
   readonly index: PoolIndex
   readonly aside: SetAside
+  readonly lbClass: string
   /** The Services without an address. */
   readonly waiting: readonly AddressRequest[]
 }
@@ -134,11 +147,11 @@ interface Inventory {
 function unmet(
   service: Service,
   { addresses, because, sentence }: ServiceDecision,
-  { index, aside, waiting }: Inventory,
+  { index, aside, waiting, lbClass }: Inventory,
 ): Remark[] {
   // Most Services end here, which saves reading their requests again.
   if (!because && aside.reservations.length === 0) return []
-  const request = addressRequestOf(service, index)
+  const request = addressRequestOf(service, index, lbClass)
   const remarks: Remark[] = []
   if (because && (request.count > 1 || because === 'invalidCount'))
     remarks.push(['metadata.annotations', 'too-few-addresses', `keeps what it has: ${sentence}`])

@@ -245,6 +245,11 @@ export const OBJECT_CAUSES = {
     'the speakers have no gossip, so they also elect a node whose speaker is not ready',
     `start that speaker, or turn on the gossip; if the node is off, give it the taint ${OUT_OF_SERVICE_TAINT}`,
   ),
+  sharersElsewhere: verdictCause(
+    'NoNode',
+    ANNOUNCE_REASONS.sharersElsewhere,
+    'run their Pods on a common node, with a podAffinity for kubernetes.io/hostname or as DaemonSets',
+  ),
   sharedWithSelector: verdictCause(
     'NoNode',
     ANNOUNCE_REASONS.sharedIPWithServiceSelector,

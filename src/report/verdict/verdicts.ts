@@ -31,8 +31,7 @@ import {
 } from './findings.ts'
 import { type AnswerQuestion, findAnswer, findRoute, findWithoutClaim } from './on-node.ts'
 
-export interface VerdictWorld extends OfferWorld, Pick<World, 'services'> {
-  readonly slices: Pick<World['slices'], 'get'>
+export interface VerdictWorld extends OfferWorld {
   readonly problems?: World['problems']
   /** Those of the controller. Called only if a Service has no address. */
   readonly decisions: () => readonly ServiceDecision[]
@@ -128,6 +127,14 @@ class Judge {
       layer2: announcing(layer2),
     }
     if (!finding.cause) return verdict
+    if (cause === OBJECT_CAUSES.sharersElsewhere) {
+      const { served, nodes } = this.#offers.sharedPlaceOf(key)!
+      return {
+        ...verdict,
+        cause,
+        detail: `served: ${someNames(served)} on ${printNodes([...nodes].sort())}`,
+      }
+    }
     if (cause) return { ...verdict, cause }
     const isLocal = localNodesOf(offer.bgp) ?? localNodesOf(offer.layer2)
     if (isLocal && finding.rank <= FINDINGS.noPeer.rank) {
@@ -218,6 +225,7 @@ class Judge {
       const { selector } = this.#world.services.get(key)!.spec
       return Object.keys(selector).length > 0 ? OBJECT_CAUSES.noPods : OBJECT_CAUSES.noSelector
     }
+    if ([bgp, layer2].includes('sharersElsewhere')) return OBJECT_CAUSES.sharersElsewhere
     const isShared = layer2 === 'sharedIPWithServiceSelector'
     return isShared ? OBJECT_CAUSES.sharedWithSelector : this.#withoutAds
   }

@@ -25,7 +25,7 @@ export const PROXY_WAIT_MS = { both: 1_000, bgp: 5_000 } as const
 const ASK_EVERY_MS = 100
 const AT_ONCE = 32
 
-type CheckContext = Pick<SpeakerWorld, 'node' | 'lbClass'>
+type CheckContext = Pick<SpeakerWorld, 'node' | 'lbClass' | 'config'>
 
 /** `port` is 0 unless the Service has a Pod on this node that needs the check. */
 const rowOf = (context: CheckContext, { key, service, slices }: ServiceInput) => {
@@ -62,8 +62,8 @@ export class ProxyChecks implements Disposable {
 
   /** `routes` are those that FRR has from an earlier speaker. They stay. */
   follow(world: SpeakerWorld, routes: readonly Prefix[] = []): void {
-    const { node, lbClass, nodes, services } = world
-    const rows = this.#table.of({ node, lbClass }, world)
+    const { node, lbClass, config, nodes, services } = world
+    const rows = this.#table.of({ node, lbClass, config }, world)
     const { gone, fresh } = listChange(this.#rows, rows)
     this.#rows = rows
     const [were, are] = [gone, fresh].map(

@@ -278,7 +278,13 @@ export class Layer2Loop {
   /** The nodes that may answer, and the rule by which one of them is chosen. */
   #electorate(): Pick<
     L2World,
-    'members' | 'avoided' | 'unhealthy' | 'areOwnersUnknown' | 'isCutOff' | 'ownership'
+    | 'members'
+    | 'avoided'
+    | 'unhealthy'
+    | 'areOwnersUnknown'
+    | 'isCutOff'
+    | 'ignoresSharers'
+    | 'ownership'
   > {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
@@ -289,6 +295,10 @@ export class Layer2Loop {
       avoided: gossip?.avoided(),
       unhealthy: gossip?.unhealthy(),
       isCutOff: gossip?.isCutOff(),
+      ignoresSharers: gossip
+        ?.knowledge()
+        .values()
+        .some(({ isEarlierVersion }) => isEarlierVersion),
     }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }

@@ -62,6 +62,7 @@ import { BgpStatusLimit } from './bgp-status-limit.ts'
 import { type DeliveryEdge, DeliveryWatch } from './delivery-watch.ts'
 import { type DrainEdge, type DrainInput, DrainWatch, NO_DRAIN_EVIDENCE } from './drain-watch.ts'
 import { NodeStates } from './node-states.ts'
+import { OwnNetworks } from './own-networks.ts'
 import { SessionReports } from './session-reports.ts'
 
 export interface ReportLoopOptions {
@@ -105,6 +106,7 @@ export class ReportLoop {
   readonly #bgpStatusLimit: BgpStatusLimit
   readonly #l2Statuses: L2Statuses
   readonly #drain: DrainWatch
+  readonly #networks: OwnNetworks
   readonly #delivery: DeliveryWatch | undefined
   readonly #joined = new JoinedAnnouncements()
   readonly #unansweredRows = new SortedResults<Layer2Announcement, Layer2Announcement>(byKey)
@@ -129,6 +131,7 @@ export class ReportLoop {
     this.#bgpStatusLimit = new BgpStatusLimit(options.serviceBgpStatusMax, log)
     this.#l2Statuses = new L2Statuses(namespace)
     options.subnets?.onChange(wake)
+    this.#networks = new OwnNetworks(wake)
     const isSending = () => options.sessions.isSending()
     this.#drain = new DrainWatch({ ...(options.drain ?? NO_DRAIN_EVIDENCE), isSending }, wake)
     this.#delivery = options.delivery && new DeliveryWatch({ edge: options.delivery, log }, wake)
@@ -170,6 +173,7 @@ export class ReportLoop {
   stopFollowingSessions(): void {
     this.#sessions.stop()
     this.#drain[Symbol.dispose]()
+    this.#networks[Symbol.dispose]()
     this.#delivery?.[Symbol.dispose]()
   }
 
@@ -328,6 +332,9 @@ export class ReportLoop {
     const answering = layer2?.links && answeringLinks(layer2.links)
     const delivery = this.#delivery?.of({ world, plan: bgp.plan, links: layer2?.links ?? [] })
     const displacedSessions = [...(this.#options.sessions.displacements?.found.values() ?? [])]
+    const networks = this.#networks.of({
+      isNeeded: world.config.pools.some(({ nodeNetwork }) => nodeNetwork),
+    })
     const unheard = unheardReportOf(speakers, node)
     return {
       node,
@@ -341,6 +348,7 @@ export class ReportLoop {
       ...(routedInterfaces?.length && { routedInterfaces }),
       ...(withoutApiServer && { withoutApiServer }),
       ...(subnets && { subnets: subnets.slice(0, SUBNETS_MAX).map(({ text }) => text) }),
+      ...(networks && { networks }),
       ...(layer2?.gateways?.size && { gateways: [...layer2.gateways].sort() }),
       ...(layer2?.plan.l2 && !layer2.members && { withoutGossip: true }),
       ...(lbClass && { lbClass }),

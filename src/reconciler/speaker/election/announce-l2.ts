@@ -240,12 +240,13 @@ const questionOf = (
 /** The reason why this node was no candidate, or that another node won. */
 function whyNotThisNode(
   { node, whyNoCandidate, candidates }: L2Context,
-  { ads, localNodes, addresses }: ServiceOnL2,
+  { ads, localNodes, ownNodes, addresses }: ServiceOnL2,
   { owner, isHeld }: { readonly owner: string | undefined; readonly isHeld: boolean },
 ): AnnounceReason {
   if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
   if (whyNoCandidate) return whyNoCandidate
-  if (localNodes && !localNodes.has(node)) return 'noLocalEndpoints'
+  if (localNodes && !localNodes.has(node))
+    return ownNodes === 'all' || ownNodes?.has(node) ? 'noPodOfSharer' : 'noLocalEndpoints'
   if (owner === undefined) return 'otherOwner'
   if (candidates.ranksBehind({ node, owner })) return 'nodeAvoided'
   const { able, returned } = candidates.listFor(ads, addresses[0]!)

@@ -5,7 +5,7 @@ import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
 import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
-import type { World } from '../../../config/world.ts'
+import { serviceKey, type World } from '../../../config/world.ts'
 import type { PoolAndAddresses } from '../../../ipam/pool-index.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
 import type { Address } from '../../../net/address.ts'
@@ -42,6 +42,8 @@ export interface ServiceOnL2 extends PoolAndAddresses {
   readonly ads: readonly L2Ad[]
   /** With externalTrafficPolicy Local only nodes with a serving endpoint can win. Undefined: any node can. */
   readonly localNodes: ReadonlySet<string> | undefined
+  /** Only if the other Services of its address have narrowed `localNodes`: those of this Service alone. */
+  readonly ownNodes?: ReadonlySet<string> | 'all'
 }
 
 /** No node can announce the Service on layer 2. */
@@ -79,13 +81,18 @@ export function serviceInPool(
     return { because: 'sharedIPWithServiceSelector', pool }
   }
   if (slices && !hasUsableEndpoint(slices)) return { because: 'noEndpoints', pool }
+  const key = context.shared?.size ? serviceKey(service) : ''
+  const place = slices && context.shared?.get(key)
+  if (place?.served.includes(key) === false) return { because: 'sharersElsewhere', pool }
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
+  const ownNodes = slices && isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined
   return {
     pool,
     addresses,
     slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
     ads,
-    localNodes: slices && isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined,
+    localNodes: place?.nodes ?? ownNodes,
+    ...(place && { ownNodes: ownNodes ?? 'all' }),
   }
 }
 

@@ -13,6 +13,7 @@ import { allocatedAddresses, whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
+import { placeSharers, sharingGroupsOf } from '../shared-nodes.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
 import {
   advertisedRowOf,
@@ -58,6 +59,7 @@ export class Layer2Planner {
   readonly #homesOf = memoize(slotHomesOf)
   readonly #advertised = new DecisionTable(advertisedRowOf)
   readonly #nodesInPools = memoize(nodesInPools)
+  readonly #groupsOf = memoize(sharingGroupsOf)
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -78,6 +80,7 @@ export class Layer2Planner {
   #avoided: ReadonlySet<string> | undefined
   #unhealthy: ReadonlySet<string> | undefined
   #nodeAt: L2Context['nodeAt'] | undefined
+  #shared: L2Context['shared']
   #draft = new ElectionDraft(this.#elections)
 
   /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
@@ -124,7 +127,10 @@ export class Layer2Planner {
     const priorities =
       ownership &&
       (yield* this.#prioritiesOf(
-        yield* this.#servicesOnL2.inSteps(this.#serviceContextOf(world), world),
+        yield* this.#servicesOnL2.inSteps(
+          { ...this.#serviceContextOf(world), shared: context.shared },
+          world,
+        ),
         context.candidates,
         ownership.mode,
         ownership.holders,
@@ -151,17 +157,20 @@ export class Layer2Planner {
     const inPools = this.#nodesInPools(nodes, this.#indexOf(world.config.pools))
     this.#nodeAt = keepIdentity(this.#nodeAt, inPools)
     const hasSlots = runAtOnce(this.#advertisedIn(world)).some((row) => row.hasSlots)
+    const candidates = this.#candidatesOf(
+      world.config.pools,
+      eligible,
+      unable ?? ALL_ABLE,
+      lans ?? NO_LANS,
+      this.#elections,
+      this.#avoided,
+      this.#unhealthy,
+    )
+    this.#shared = keepIdentity(this.#shared, this.#placeAnswers(world, candidates))
     return {
       ...this.#serviceContextOf(world),
-      candidates: this.#candidatesOf(
-        world.config.pools,
-        eligible,
-        unable ?? ALL_ABLE,
-        lans ?? NO_LANS,
-        this.#elections,
-        this.#avoided,
-        this.#unhealthy,
-      ),
+      shared: this.#shared,
+      candidates,
       draft: this.#draft,
       // They change with the Nodes, and would have every Service decided again.
       homes: hasSlots ? this.#homesIn(world, eligible) : undefined,
@@ -175,6 +184,19 @@ export class Layer2Planner {
       nodeAt: this.#nodeAt,
       gateways: world.gateways ?? NO_GATEWAYS,
     }
+  }
+
+  /** A node counts for a Service while it lives, and its interfaces can answer. */
+  #placeAnswers(world: L2World, candidates: Candidates): L2Context['shared'] {
+    if (world.ignoresSharers) return undefined
+    const context = this.#serviceContextOf(world)
+    const groups = this.#groupsOf(context.pools, context.lbClass, world.services)
+    return placeSharers(groups, ({ key, service }) => {
+      const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
+      if ('because' in found) return []
+      const { returned } = candidates.listFor(found.ads, found.addresses[0]!)
+      return returned.filter((node) => found.localNodes?.has(node) ?? true)
+    })
   }
 
   #homesIn(

@@ -1,0 +1,102 @@
+// Pure. Chooses the nodes for an address whose Services have different Pods, in a pool with `localSharing`. A node attracts the traffic
+// of all ports of an address, so only the nodes that serve most of its Services may announce it. Every speaker computes the same.
+import { ALLOW_SHARED_IP, userAnnotation } from '../../api/annotations.ts'
+import type { EndpointSlice, Service } from '../../api/core.ts'
+import { includesPeer } from '../../config/config.ts'
+import { mayHaveSession } from '../../config/node-values.ts'
+import { compareText } from '../../config/problem.ts'
+import { labelsOfNode, type World } from '../../config/world.ts'
+import type { PoolAndAddresses, PoolIndex } from '../../ipam/pool-index.ts'
+import { sharingTermsOf } from '../../ipam/sharing.ts'
+import {
+  adsOfNode,
+  poolAndAddressesOf,
+  type SharedPlace,
+  type SharedPlaces,
+  type SpeakerWorld,
+  selectingAds,
+  servingNodes,
+  whyNodeExcluded,
+  whyNoEndpoint,
+} from './announce.ts'
+
+export interface Sharer extends PoolAndAddresses {
+  /** `namespace/name` */
+  readonly key: string
+  readonly service: Service
+}
+
+/** The Services of one address, or of one address of each IP family, the oldest first. */
+export type SharingGroup = readonly Sharer[]
+
+/** Leaves out Services with the same Pods, which choose the same nodes by themselves. */
+export function sharingGroupsOf(
+  pools: PoolIndex,
+  lbClass: string,
+  services: World['services'],
+): SharingGroup[] {
+  if (!pools.pools.some(({ localSharing }) => localSharing)) return []
+  const sharers = [...services].flatMap(([key, service]): Sharer[] => {
+    if (!userAnnotation(service.metadata.annotations, ALLOW_SHARED_IP)) return []
+    const found = poolAndAddressesOf({ pools, lbClass }, service)
+    return typeof found !== 'string' && found.pool.localSharing ? [{ ...found, key, service }] : []
+  })
+  // A dual-stack Service ties its IPv6 address to its IPv4 address.
+  const firstOf = new Map(
+    sharers.flatMap(({ addresses: [first, second] }) =>
+      second ? [[second.text, first!.text]] : [],
+    ),
+  )
+  const createdAt = ({ service }: Sharer) => service.metadata.creationTimestamp ?? '~'
+  const groups = Map.groupBy(
+    sharers.sort((a, b) => compareText(createdAt(a), createdAt(b)) || compareText(a.key, b.key)),
+    ({ addresses: [first] }) => firstOf.get(first!.text) ?? first!.text,
+  )
+  return [...groups.values()].filter(
+    (group) => new Set(group.map(({ service }) => sharingTermsOf(service).backend)).size > 1,
+  )
+}
+
+/** `nodesOf` names the nodes that could announce a Service if it had the address alone. */
+export function placeSharers(
+  groups: readonly SharingGroup[],
+  nodesOf: (sharer: Sharer) => Iterable<string>,
+): SharedPlaces {
+  const places = new Map<string, SharedPlace>()
+  for (const group of groups) {
+    const own = group.map((sharer) => new Set(nodesOf(sharer)))
+    const all = own.reduce((a, b) => a.union(b))
+    // `101`: the node serves the first and the third Service. Among equally many, the higher text has the older ones.
+    const byServed = Map.groupBy(all, (node) => own.map((some) => Number(some.has(node))).join(''))
+    const countOf = (text: string) => text.replaceAll('0', '').length
+    const [best] = [...byServed.keys()].sort((a, b) => countOf(b) - countOf(a) || compareText(b, a))
+    if (best === undefined) continue
+    const nodes = new Set(byServed.get(best))
+    const served = group.filter((_, at) => best[at] === '1').map(({ key }) => key)
+    for (const { key } of group) places.set(key, { nodes, served })
+  }
+  return places
+}
+
+export interface RouteWorld extends Pick<SpeakerWorld, 'config' | 'nodes' | 'ignoreExcludeLb'> {
+  readonly slices: { get(service: string): readonly EndpointSlice[] | undefined }
+}
+
+/** Over BGP each node decides alone, so only the objects count, and no session. */
+export function placeRoutes(world: RouteWorld, groups: readonly SharingGroup[]): SharedPlaces {
+  const { config, nodes } = world
+  return placeSharers(groups, ({ key, service, pool }) => {
+    const slices = world.slices.get(key) ?? []
+    const selecting = selectingAds(pool, service)
+    // A folder may have no Node objects.
+    return (nodes.size > 0 ? nodes : servingNodes(slices)).keys().filter((node) => {
+      if (whyNoEndpoint({ service, slices }, node)) return false
+      const whyExcluded = whyNodeExcluded(world, nodes.get(node))
+      const ads = adsOfNode({ node, whyExcluded }, pool, selecting)
+      const peers = config.peers.filter((peer) => mayHaveSession(peer, labelsOfNode(nodes, node)))
+      return (
+        typeof ads !== 'string' && peers.some((peer) => ads.some((ad) => includesPeer(ad, peer)))
+      )
+    })
+  })
+}
