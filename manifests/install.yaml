@@ -2119,7 +2119,8 @@ spec:
                   type: string
                 conditions:
                   description: "`poolReconcilerValid` of the controller, `configReconcilerValid` of a speaker. A speaker also
-                    has `TrafficDrained` while its node is avoided, and `HandoverReady` with the hand-over."
+                    has `TrafficDrained` while its node is avoided, `HandoverReady` with the hand-over, and
+                    `PingReady` while it cannot load the rules that answer ping."
                   type: array
                   items:
                     description: One aspect of the state of the object.

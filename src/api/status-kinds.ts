@@ -12,6 +12,8 @@ export const SPEAKER_CONDITION = 'configReconcilerValid'
 export const DRAIN_CONDITION = 'TrafficDrained'
 /** A speaker has this condition with `--handover`. */
 export const HANDOVER_CONDITION = 'HandoverReady'
+/** A speaker has this condition while the rules of `--answer-ping` fail. */
+export const PING_CONDITION = 'PingReady'
 
 /** By type of the condition: the field manager that applies it. MetalLB's names, so that each can take over from the other. */
 export const CONDITION_MANAGERS: ReadonlyMap<string, string> = new Map([
@@ -182,7 +184,7 @@ export const ConfigurationStateStatus = z.strictObject({
     .array(Condition)
     .optional()
     .meta({
-      description: `\`${CONTROLLER_CONDITION}\` of the controller, \`${SPEAKER_CONDITION}\` of a speaker. A speaker also has \`${DRAIN_CONDITION}\` while its node is avoided, and \`${HANDOVER_CONDITION}\` with the hand-over.`,
+      description: `\`${CONTROLLER_CONDITION}\` of the controller, \`${SPEAKER_CONDITION}\` of a speaker. A speaker also has \`${DRAIN_CONDITION}\` while its node is avoided, \`${HANDOVER_CONDITION}\` with the hand-over, and \`${PING_CONDITION}\` while it cannot load the rules that answer ping.`,
       'x-kubernetes-list-type': 'map',
       'x-kubernetes-list-map-keys': ['type'],
     }),

@@ -5,6 +5,7 @@ import { execa } from 'execa'
 import { type Address, parseAddress } from '../net/address.ts'
 import type { ConntrackTimeouts } from './paths.ts'
 import { programFailure } from './programs.ts'
+import { PING_TABLE } from './rules/ruleset.ts'
 
 type AddressTest = (address: Address) => boolean
 
@@ -77,7 +78,7 @@ export async function whyUntracked(): Promise<string | undefined> {
   const hasCilium = hasInterface('cilium_host')
   for (const { table, name, translatesArrivals } of readChains()) {
     if (table === 'kube-proxy' || name === 'KUBE-SERVICES') return undefined
-    if (translatesArrivals && !hasCilium) return undefined
+    if (translatesArrivals && !hasCilium && table !== PING_TABLE) return undefined
   }
   if (hasCilium) return 'Cilium runs here, and nftables has no rules of kube-proxy'
   return hasLegacyNat() ? undefined : 'the node has no NAT rules of kube-proxy'

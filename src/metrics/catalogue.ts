@@ -147,7 +147,7 @@ export const LAYER2_METRICS = {
 export const TRAFFIC_METRICS = {
   conditions: gauge(
     'ferrule_speaker_condition',
-    'The conditions TrafficDrained and HandoverReady of this speaker, each with the value 1. The first exists while the node is avoided, the second with the hand-over.',
+    'The conditions TrafficDrained, HandoverReady and PingReady of this speaker, each with the value 1. The first exists while the node is avoided, the second with the hand-over, the third while the rules that answer ping fail.',
     ['type', 'status', 'reason'],
   ),
   packets: counter(

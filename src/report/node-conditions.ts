@@ -1,7 +1,7 @@
 // Pure. The conditions of a speaker's ConfigurationState; `drain-condition.ts` has the words of TrafficDrained. Commands and the status page show
 // the same sentences.
 
-import { DRAIN_CONDITION, HANDOVER_CONDITION } from '../api/status-kinds.ts'
+import { DRAIN_CONDITION, HANDOVER_CONDITION, PING_CONDITION } from '../api/status-kinds.ts'
 import { compareText } from '../config/problem.ts'
 import { someNames } from '../program/words.ts'
 import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
@@ -28,7 +28,7 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
   states
     .flatMap(({ metadata, status }) =>
       (status?.conditions ?? [])
-        .filter(({ type }) => type === DRAIN_CONDITION || type === HANDOVER_CONDITION)
+        .filter(({ type }) => [DRAIN_CONDITION, HANDOVER_CONDITION, PING_CONDITION].includes(type))
         .map(({ type, status, reason, message }) => {
           return { node: metadata.name.replace(/^speaker-/, ''), type, status, reason, message }
         }),
@@ -56,4 +56,5 @@ export const conditionLines = (conditions: readonly ReportedCondition[]): string
 
 /** An administrator has to act. A drain that is under way, or a node without neighbors, is no fault. */
 export const isFaulty = ({ type, status, reason }: NodeCondition): boolean =>
-  (type === HANDOVER_CONDITION && status === 'False') || reason === 'MixedSpeakers'
+  ([HANDOVER_CONDITION, PING_CONDITION].includes(type) && status === 'False') ||
+  reason === 'MixedSpeakers'

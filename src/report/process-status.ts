@@ -38,7 +38,7 @@ export interface SpeakerStatus {
   readonly nodes?: World['nodes'] | undefined
   /** Absent without gossip. The same list until it changes. */
   readonly speakers?: readonly SpeakerContact[] | undefined
-  /** About drain and hand-over. The same list until it changes. */
+  /** About drain, hand-over and ping. The same list until it changes. */
   readonly conditions?: readonly NodeCondition[] | undefined
   /** The nodes that get packets of moved connections from this one. Absent without the hand-over. */
   readonly passesTo?: readonly string[] | undefined

@@ -27,6 +27,7 @@ import { l2OptionsOf, layer2Flags } from './layer2/layer2-flags.ts'
 import { openOwnership, ownershipMetadata } from './layer2/layer2-ownership.ts'
 import { loadRouteKernel } from './layer2/own-gateways.ts'
 import { LIVEZ_WITHOUT_FRR, livezRoute } from './livez.ts'
+import type { PingEdge } from './ping/ping-loop.ts'
 import { bgpStatusFlags } from './report/bgp-status-limit.ts'
 import { openDeliveryEdge } from './report/delivery-watch.ts'
 import { openDrainEdge } from './report/drain-edge.ts'
@@ -44,6 +45,9 @@ export const speakerFlags = {
   ),
   healthGate: booleanFlag(
     'Avoid this node while it is not ready, or its kube-proxy is not healthy. After a boot, also wait up to 10 minutes for the proxy and the network plugin. Announce a Service with externalTrafficPolicy Local only when kube-proxy has confirmed its first Pod on this node, or after 5 seconds.',
+  ),
+  answerPing: booleanFlag(
+    'Answer ping for each address while this node announces it, on layer 2 or with BGP. Needs nftables and the capability NET_ADMIN.',
   ),
 }
 
@@ -122,6 +126,7 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
       delivery: once ? undefined : await openDeliveryEdge(subnets.machine),
       handover: kernel && { durationMs, kernel, gossip, address, port },
       health: flags.healthGate && !once ? openHealthEdge() : undefined,
+      ping: flags.answerPing && !once ? await openPingEdge() : undefined,
     },
   )
   const open = stack.move()
@@ -130,4 +135,10 @@ export async function openSpeaker(options: OpenSpeakerOptions): Promise<OpenedSp
     livez: flags.layer2Only ? LIVEZ_WITHOUT_FRR : livezRoute(runDir),
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   }
+}
+
+async function openPingEdge(): Promise<PingEdge> {
+  // On demand, because it needs the library that runs programs.
+  const { runProgram } = await import('../handover/programs.ts')
+  return { load: (text) => runProgram('nft', ['--file', '-'], text) }
 }

@@ -1,5 +1,5 @@
-// The running speaker: three loops that never wait for each other, and a fourth with `--handover`. Each reads the latest
-// values and publishes one immutable state. So layer 2 and the reports go on while FRR hangs.
+// The running speaker: three loops that never wait for each other, and one more each with `--handover` and `--answer-ping`.
+// Each reads the latest values and publishes one immutable state. So layer 2 and the reports go on while FRR hangs.
 //
 //                           ┌─► BGP loop        plan → FRR        ─► BgpState      ─┐
 //   world ─► health gate ───┼─► layer 2 loop    elect → responder ─► Layer2State   ─┼─► report loop
@@ -33,6 +33,7 @@ import type { HealthEdge } from './health/health-edge.ts'
 import { HealthGate } from './health/health-gate.ts'
 import { Layer2Loop, type Layer2LoopOptions } from './layer2/layer2-loop.ts'
 import { hasOnlyNewServices } from './new-services.ts'
+import { type PingEdge, PingLoop } from './ping/ping-loop.ts'
 import { type LoopStates, ReportLoop, type ReportLoopOptions } from './report/report-loop.ts'
 
 export type SpeakerOptions = PlanFlags &
@@ -49,12 +50,16 @@ export interface SpeakerEdges
   readonly handover?: HandoverEdge | undefined
   /** Undefined without `--health-gate`. */
   readonly health?: HealthEdge | undefined
+  /** Undefined without `--answer-ping`. */
+  readonly ping?: PingEdge | undefined
 }
 
 /** A report costs time for every Service, and a burst of Services would cause two reports for each. */
 const REPORT_PACE_MS = 200
 /** A change of FRR costs about the same for one Service as for ten. */
 const NEW_SERVICES_PACE_MS = 200
+/** Each change loads all addresses into nftables again. */
+const PING_PACE_MS = 1_000
 
 /**
  * Each protocol has its own plan, or every change of the gossip would cost the BGP loop an election. A shorter time
@@ -70,9 +75,10 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   readonly #layer2: Layer2Loop
   readonly #report: ReportLoop
   readonly #handover: HandoverLoop | undefined
+  readonly #ping: PingLoop | undefined
   readonly #gate: HealthGate | undefined
   readonly #loops: Readonly<
-    Record<'bgp' | 'layer2' | 'handover' | 'report' | 'newServices', PassLoop>
+    Record<'bgp' | 'layer2' | 'handover' | 'ping' | 'report' | 'newServices', PassLoop>
   >
   #world: SpeakerWorld | undefined
   /** The node attracts no traffic before it has asked its health and has the rules of the hand-over. */
@@ -131,6 +137,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
           this.#publish()
         },
       ),
+      ping: loopOf('ping', () => this.#ping?.pass(this.#published), this.#publish, PING_PACE_MS),
       report: loopOf(
         'report',
         (world) => this.#report.pass(world, this.#published),
@@ -140,7 +147,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       ),
       newServices: loopOf('newServices', this.#startProtocols, () => {}, NEW_SERVICES_PACE_MS),
     }
-    const { bgp, layer2, handover, report } = this.#loops
+    const { bgp, layer2, handover, ping, report } = this.#loops
     const { node } = options
     this.#options = options
     this.#source = edges.source
@@ -151,6 +158,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     this.#report = new ReportLoop({ ...options, ...edges, sessions, areDecisive }, report.markDirty)
     this.#handover =
       edges.handover && new HandoverLoop({ ...edges.handover, node, log }, handover.markDirty)
+    this.#ping = edges.ping && new PingLoop({ ...edges.ping, log }, ping.markDirty)
     this.#gate =
       edges.health &&
       new HealthGate({ ...edges, ...edges.health, node }, () => this.follow(this.#world!))
@@ -277,12 +285,13 @@ export class Speaker implements ProcessComponent, ComponentLoops {
   }
 
   async finish(): Promise<void> {
-    const { bgp, layer2, handover, report, newServices } = this.#loops
+    const { bgp, layer2, handover, ping, report, newServices } = this.#loops
     await this.#preparing
     this.#gate?.[Symbol.dispose]()
     this.#starter.finish()
     this.#report.stopFollowingSessions()
-    await together([newServices.stop(), bgp.stop(), layer2.stop(), handover.stop()])
+    await together([newServices.stop(), bgp.stop(), layer2.stop(), handover.stop(), ping.stop()])
+    this.#ping?.finish()
     this.#handover?.finish()
     this.#bgp.finish()
     this.#layer2.finish()
@@ -303,6 +312,7 @@ export class Speaker implements ProcessComponent, ComponentLoops {
       bgp: this.#bgp.state,
       layer2: this.#layer2.state,
       handover: this.#handover?.state,
+      ping: this.#ping?.condition,
     }
     const now = { ...states, nodes: nodes.size, apiWarnings, speakers: this.#layer2.speakers }
     const isNew = !hasSameFields(this.#published, now)
@@ -310,5 +320,6 @@ export class Speaker implements ProcessComponent, ComponentLoops {
     if (!isNew && !states.bgp?.plan.avoided) return
     this.#published = now
     this.#loops.report.start()
+    if (this.#ping && isNew) this.#loops.ping.start()
   }
 }

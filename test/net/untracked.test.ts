@@ -19,6 +19,7 @@ for (const [what, commands, expected, prefix = []] of [
   ['a NAT chain', [NAT], /^undefined/],
   ['only masquerading', [chain('nat', 'postrouting')], /no NAT rules/],
   ['only a filter', [chain('filter', 'prerouting')], /no NAT rules/],
+  ['only the rules for ping', [NAT.replace('proxy', 'ferrule_ping')], /no NAT rules/],
   ['IPVS', [KUBE_SERVICES, link('kube-ipvs0')], /IPVS/],
   ["Calico's eBPF mode", [NAT, link('bpfin.cali')], /Calico/],
   ['Cilium alone', [NAT, link('cilium_host')], /Cilium/],

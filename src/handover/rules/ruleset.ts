@@ -11,6 +11,8 @@ const LEASE_SECONDS = 120
 const PACKET_OUTCOMES = ['passed', 'held', 'limited', 'forgotten'] as const
 
 export const HANDOVER_TABLE = 'ferrule'
+/** The table of `--answer-ping`. Its NAT chains are no sign of kube-proxy. */
+export const PING_TABLE = 'ferrule_ping'
 export const handoverTable = (family: Family): string => `${WORDS[family].ip} ${HANDOVER_TABLE}`
 
 export interface RulesChange {

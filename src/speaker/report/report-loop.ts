@@ -92,6 +92,7 @@ export interface LoopStates {
   readonly bgp?: BgpState | undefined
   readonly layer2?: Layer2State | undefined
   readonly handover?: HandoverState | undefined
+  readonly ping?: NodeCondition | undefined
   readonly speakers?: readonly SpeakerContact[] | undefined
   readonly apiWarnings?: World['apiWarnings']
 }
@@ -142,7 +143,7 @@ export class ReportLoop {
     return this.#plan
   }
 
-  /** Those about drain and hand-over. The same list until it changes. */
+  /** Those about drain, hand-over and ping. The same list until it changes. */
   get conditions(): readonly NodeCondition[] {
     return this.#conditions
   }
@@ -297,7 +298,11 @@ export class ReportLoop {
       }
       log.info(fields, drain?.message ?? 'The node is no longer avoided')
     }
-    const conditions = [drain, input.handover && handoverCondition(input.handover)]
+    const conditions = [
+      drain,
+      input.handover && handoverCondition(input.handover),
+      this.#reported.ping,
+    ]
     this.#conditions = keepIdentity(
       this.#conditions,
       conditions.flatMap((some) => some ?? []),

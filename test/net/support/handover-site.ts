@@ -187,6 +187,7 @@ export async function openHandoverSite(
   const opened = stack.move()
   return {
     nodes,
+    objects,
     router,
     client,
     server,
