@@ -219,6 +219,8 @@ speaker:
   handover: ""
   # Avoid a node while it is not ready, or its kube-proxy is not healthy.
   healthGate: false
+  # Answer ping for each announced address. Gives the speaker the capability NET_ADMIN.
+  answerPing: false
   # Where the speaker keeps the last accepted objects: on the node (hostPath), or only as long as
   # its Pod exists (emptyDir). Empty: hostPath in a new installation, and an upgrade changes
   # nothing.

@@ -1391,6 +1391,9 @@ spec:
                 speakerHealthGate:
                   description: Avoid a node while it is not ready, or its kube-proxy is not healthy.
                   type: boolean
+                speakerAnswerPing:
+                  description: Answer ping for each announced address. Gives the speakers the capability NET_ADMIN.
+                  type: boolean
                 controllerServiceConditions:
                   description: Write the conditions `ferrule.dev/AddressAssigned` and `ferrule.dev/Announced` to each
                     Service.

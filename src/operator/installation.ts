@@ -72,6 +72,7 @@ export function settingsOf(
       drainOn: spec.speakerDrainOn?.join(',') ?? '',
       handover: handoverSeconds > 0 ? `${Math.min(handoverSeconds, DURATION_MAX_SECONDS)}s` : '',
       healthGate: spec.speakerHealthGate ?? false,
+      answerPing: spec.speakerAnswerPing ?? false,
       stateVolume: spec.speakerStateVolume ?? stateVolumeOf(speakers),
       frr: { image: imageOf(given.frrImage) },
     },

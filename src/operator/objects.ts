@@ -73,8 +73,10 @@ function edited(before: Json | undefined, edit: ObjectEdit, value: Json): Json |
       return edit.baseWins ? merged(value, before) : merged(before, value)
     case 'append':
       return [...((before as Json[]) ?? []), ...(value as Json[])]
-    case 'insert':
-      return [...((before as Json[]) ?? []), edit.as(String(value))]
+    case 'insert': {
+      const [items, item] = [(before as Json[]) ?? [], edit.as(String(value))]
+      return items.includes(item) ? items : [...items, item]
+    }
     case 'image':
       return withImage(before as JsonMap, value as ImageSetting)
     case 'keep':

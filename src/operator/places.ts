@@ -23,7 +23,7 @@ export type ObjectEdit =
   | { readonly do: 'merge'; readonly at: Spot; readonly baseWins: boolean }
   /** Adds the items of the setting to the end of a list. */
   | { readonly do: 'append'; readonly at: Spot }
-  /** Makes one item of the setting and adds it to the end of a list. */
+  /** Makes one item of the setting and adds it to the end of a list. Settings that share this edit add the item once. */
   | { readonly do: 'insert'; readonly at: Spot; readonly as: (value: string) => Json }
   /** Removes the value at the spot when the setting is empty, or when it equals `unless`. */
   | { readonly do: 'keep'; readonly at: Spot; readonly unless?: string | true }

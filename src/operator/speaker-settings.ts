@@ -28,6 +28,10 @@ const number = (value: string): Json => Number(value)
 const GOSSIP_PORTS = ['memberlist-tcp', 'memberlist-udp'].map((name) =>
   within(speaker, 'ports', itemNamed(name)),
 )
+const ADD_NET_ADMIN = insertAt(
+  within(speaker, 'securityContext', 'capabilities', 'add'),
+  () => 'NET_ADMIN',
+)
 const KEY = '/etc/ml_secret_key'
 
 export const speakerSettings = {
@@ -100,16 +104,18 @@ export const speakerSettings = {
       about:
         'Any time, such as 10m, lets nodes pass packets of open connections to each other. A drain waits so long for them. Gives the speaker the capability NET_ADMIN. Empty, or 0: off.',
       initial: '',
-      edits: [
-        insertAt(within(speaker, 'args'), (value) => `--handover=${value}`),
-        insertAt(within(speaker, 'securityContext', 'capabilities', 'add'), () => 'NET_ADMIN'),
-      ],
+      edits: [insertAt(within(speaker, 'args'), (value) => `--handover=${value}`), ADD_NET_ADMIN],
     },
   ),
   healthGate: setting(z.boolean(), {
     about: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',
     initial: false,
     edits: [arg('--health-gate')],
+  }),
+  answerPing: setting(z.boolean(), {
+    about: 'Answer ping for each announced address. Gives the speaker the capability NET_ADMIN.',
+    initial: false,
+    edits: [arg('--answer-ping'), ADD_NET_ADMIN],
   }),
   stateVolume: setting(z.enum(['', ...StateVolume.options]), {
     about:

@@ -194,6 +194,14 @@ export const INSTALLATION_FIELDS: readonly InstallationField[] = [
     shows: [shown(SPEAKER, ['containers', 0, 'args', -1], '--health-gate')],
   },
   {
+    field: 'speakerAnswerPing',
+    spec: { speakerAnswerPing: true },
+    shows: [
+      shown(SPEAKER, ['containers', 0, 'args', -1], '--answer-ping'),
+      shown(SPEAKER, ['containers', 0, 'securityContext', 'capabilities', 'add', -1], 'NET_ADMIN'),
+    ],
+  },
+  {
     field: 'controllerServiceConditions',
     spec: { controllerServiceConditions: true },
     shows: [shown(CONTROLLER, ['containers', 0, 'args', -1], '--service-conditions')],

@@ -49,7 +49,10 @@ export function templateOf(
   const conditions = new Conditions()
   for (const edit of pending) conditions.collect(edit)
   conditions.write(tokens)
-  for (const edit of pending) writeEdit(edit)
+  for (const [first, ...others] of Map.groupBy(pending, ({ edit }) => edit).values()) {
+    if (others.length === 0) writeEdit(first!)
+    else writeShared(first!, others)
+  }
   visit(document, { Scalar: (_, scalar) => replaceScalar(scalar, expressionFor, tokens) })
   return { conditions: conditions.ofDocument, text: tokens.replaceIn(printYaml(document)) }
 }
@@ -140,6 +143,20 @@ function writeEdit(pending: PendingEdit): void {
       assert(isSeq(place.node), `manifests/ have no list at ${printSpot(edit.at)}`)
       addItem(place.node, tokens.block(whenSet(setting, linesOfItem(edit.as('{{ . }}')))))
     }
+  }
+}
+
+/** Adds one item if any of the settings is set. */
+function writeShared(first: PendingEdit, others: readonly PendingEdit[]): void {
+  const { edit, tokens } = first
+  const values = [first, ...others].map(({ setting }) => valuePath(setting))
+  for (const { node } of placesOf(first)) {
+    assert(edit.do === 'insert' && isSeq(node), 'settings can share only an item of a list')
+    const item = linesOfItem(edit.as(''))
+    addItem(
+      node,
+      tokens.block((indent) => [`{{- if or ${values.join(' ')} }}`, ...item(indent), '{{- end }}']),
+    )
   }
 }
 

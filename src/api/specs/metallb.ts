@@ -192,6 +192,10 @@ const Spec = z.strictObject({
   speakerHealthGate: z.boolean().optional().meta({
     description: 'Avoid a node while it is not ready, or its kube-proxy is not healthy.',
   }),
+  speakerAnswerPing: z.boolean().optional().meta({
+    description:
+      'Answer ping for each announced address. Gives the speakers the capability NET_ADMIN.',
+  }),
   controllerServiceConditions: z.boolean().optional().meta({
     description:
       'Write the conditions `ferrule.dev/AddressAssigned` and `ferrule.dev/Announced` to each Service.',

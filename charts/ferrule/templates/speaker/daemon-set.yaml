@@ -211,6 +211,9 @@ spec:
             {{- if (.Values.speaker).healthGate }}
             - --health-gate
             {{- end }}
+            {{- if (.Values.speaker).answerPing }}
+            - --answer-ping
+            {{- end }}
             {{- if (.Values.speaker).wanConfig }}
             - --ml-wan-config
             {{- end }}
@@ -345,7 +348,7 @@ spec:
               # The speaker answers ARP and neighbour discovery through packet sockets.
               add:
                 - NET_RAW
-                {{- with (.Values.speaker).handover }}
+                {{- if or (.Values.speaker).handover (.Values.speaker).answerPing }}
                 - NET_ADMIN
                 {{- end }}
           volumeMounts:

@@ -1,0 +1,3 @@
+speaker:
+  answerPing: true
+  handover: 10m

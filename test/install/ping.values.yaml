@@ -1,0 +1,2 @@
+speaker:
+  answerPing: true
