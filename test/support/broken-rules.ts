@@ -63,7 +63,6 @@ const SET_ASIDE: readonly Row[] = [
 
 const ADDRESSES: readonly Row[] = [
   ['addresses', 'a pool needs at least one address range', { addresses: [] }],
-  ['addresses', 'is required: a list', { autoAssign: true }],
   ['addresses[0]', `invalid CIDR "10.0.0.0/33": ${WRITE}`, only('10.0.0.0/33')],
   ['addresses[1]', `invalid CIDR "all": ${WRITE}`, only('192.0.2.0/24', 'all')],
   [
@@ -286,6 +285,9 @@ const INSTALLATION: readonly Row[] = [
 
 export const BROKEN_RULES: readonly BrokenRule[] = [
   ...rows('IPAddressPool', 'v1beta1', {}, ADDRESSES),
+  ...rows('IPAddressPool', 'v1beta1', {}, [
+    ['addresses', 'is required: a list', { autoAssign: true }],
+  ]),
   ...rows('IPAddressPool', 'v1beta1', only('192.0.2.0/24'), SET_ASIDE),
   ...rows('AddressPool', 'v1alpha1', legacyPool, LEGACY_POOL),
   ...rows('AddressPool', 'v1beta1', legacyPool, LEGACY_POOL),
