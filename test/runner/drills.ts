@@ -66,6 +66,7 @@ export const DRILLS: ReadonlyMap<string, Drill> = new Map(
     'handover-nftables': { about: 'the same with nftables' },
     'handover-upgrade': { about: 'open connections during the upgrade from 0.4.0, and back' },
     'handover-oldest': { about: 'the same from 0.3.0' },
+    'small-cluster': { about: 'a new prefix, Gateways, ping and Local sharing on kubelets' },
     vip: { about: 'the address of three API servers in every failure, and its Pod on kubelets' },
     'vip-moves': { about: '100 moves of that address in each family, beside busy cores' },
     'vip-keepalived': { about: '50 drawn faults beside keepalived, and the way from it' },

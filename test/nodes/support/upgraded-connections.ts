@@ -1,18 +1,14 @@
 // A cluster with only the documented ports open goes from the images and manifests of a release to this checkout, and back.
 // The same connections stay open all the time. 0.3.0 keeps only TCP in one subnet; later releases get UDP and two racks.
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
 import { after, before, suite, test } from 'node:test'
-import { execa } from 'execa'
-import { parseAllDocuments } from 'yaml'
 import type { Images } from '../../../tools/images/images.ts'
 import { eventually } from '../../support/eventually.ts'
-import { temporaryFolder } from '../../support/folder.ts'
-import { RELEASES, unpackRelease } from '../../support/release.ts'
 import { read } from '../../support/source.ts'
 import { type StepContext, story } from '../../support/story.ts'
 import { skipWithoutNodes } from './cluster.ts'
 import { NODES, type NodeName, TWO_RACKS } from './network.ts'
+import { buildRelease, withHandover } from './released-manifests.ts'
 import { OWN, speakersOf, without } from './speakers.ts'
 import { openTalkingCluster, rowOf, type TalkingCluster } from './talking-cluster.ts'
 
@@ -138,26 +134,4 @@ function addSteps(release: HandoverRelease): void {
     const { broken, failed } = await site.noticed()
     assert.deepEqual([...broken, ...failed].slice(0, 10), [])
   })
-}
-
-/** The release builds its own images, unless Docker has them. Returns its install.yaml, which names them. */
-async function buildRelease(release: HandoverRelease, tag: string): Promise<string> {
-  using files = temporaryFolder()
-  const main = await unpackRelease(RELEASES[release], files.path('release'))
-  await execa(process.execPath, [main, 'images', `--tag=${tag}`])
-  const manifest = await readFile(files.path('release/manifests/install.yaml'), 'utf8')
-  return manifest.replaceAll(/(image: ferrule(?:-frr)?):dev$/gm, `$1:${tag}`)
-}
-
-/** The manifest of a user who has turned on the hand-over and the health gate. */
-function withHandover(manifest: string, updateType = 'RollingUpdate'): string {
-  const objects = parseAllDocuments(manifest).map((document) => document.toJS())
-  const { spec } = objects.find((object) => object?.kind === 'DaemonSet')
-  const [speaker] = spec.template.spec.containers
-  speaker.args.push('--handover=10m', '--health-gate')
-  speaker.securityContext.capabilities.add.push('NET_ADMIN')
-  spec.updateStrategy.type = updateType
-  // A session is up within some seconds here.
-  spec.minReadySeconds = 6
-  return objects.map((object) => JSON.stringify(object)).join('\n---\n')
 }

@@ -113,6 +113,12 @@ export const ELSEWHERE: readonly Elsewhere[] = [
     says: "const PAGE = 'docs/layer-2.md'",
   },
   {
+    lines: /home\.yaml|ipaddresspool home|service blog/,
+    page: 'docs/addresses.md',
+    test: 'test/nodes/small-cluster.test.ts',
+    says: "const PAGE = 'docs/addresses.md'",
+  },
+  {
     lines: /^(?:arping|curl|ip|tcpdump) /,
     page: 'docs/troubleshooting.md',
     test: 'test/nodes/layer2-pages.test.ts',
