@@ -53,13 +53,9 @@ export function explainedService(
   const nodes = node === undefined ? [...world.nodes.keys()] : [node]
   const asked = world.services.get(service)!
   const all = decideVerdicts(
-    {
-      ...world,
-      services: new Map([[service, asked]]),
-      decisions: () => decisions,
-      peersOf: peersByNode(world),
-    },
+    { ...world, decisions: () => decisions, peersOf: peersByNode(world) },
     evidence,
+    { services: new Set([service]) },
   )
   const verdicts = all.get(service)?.addresses ?? []
   const explanation = explainService({ world, decisions, service, nodes, evidence, verdicts })

@@ -11,7 +11,7 @@ import {
   addressStateOf,
 } from './address-state.ts'
 import { type AddressOutcome, decisionOf, type ServiceDecision } from './decision.ts'
-import { poolHolding, renumbered } from './pool-index.ts'
+import { renumbered } from './pool-index.ts'
 import {
   type AddressRequest,
   addressRequestOf,
@@ -75,7 +75,8 @@ export function afterYielding(
     const at = parseAddress(entry.ip ?? '')
     if (yielded?.addresses.includes(at?.text ?? entry.ip ?? '')) return []
     // Another program's address is only a request until the controller has written the annotation.
-    if (request.statusWriter) return pool && at && poolHolding(index, at) ? [entry] : []
+    if (request.statusWriter)
+      return pool && wantedBy(request).some(({ text }) => text === at?.text) ? [entry] : []
     const now = at && renumbered(index, pool, at)
     if (!now || now === at) return [entry]
     former.push(at.text)
@@ -105,8 +106,11 @@ function addressOutcomeOf(state: AddressState): AddressOutcome {
   return { addresses: textsOfAddresses(addresses), pool, cause }
 }
 
-export function settleService(serviceCase: ServiceCase, outcome: AddressOutcome): ServiceOutcome {
-  const { service, request, reserved, yielded: loss = outcome.loss } = serviceCase
+export function settleService(serviceCase: ServiceCase, found: AddressOutcome): ServiceOutcome {
+  const { service, request, reserved, yielded: loss = found.loss } = serviceCase
+  // The annotation lets speakers announce all addresses that another program has written, so it cannot stand for a part.
+  const isPart = request.statusWriter && found.addresses.length < wantedBy(request).length
+  const outcome = isPart ? { addresses: [], cause: found.cause } : found
   // A Service in its grace period moves by itself.
   const lasting = outcome.cause?.because === 'gracePeriod' ? [] : outcome.addresses
   const mismatch = reservationMismatches(reserved, request, lasting)[0]?.message
@@ -129,9 +133,7 @@ function statusWriteFor(
   const before = service.status.loadBalancer.ingress
   const ingress = request.statusWriter ? before : addresses.map((ip) => ingressOf(before, ip))
   const present = service.metadata.annotations[ALLOCATED_FROM_POOL] ?? null
-  // With the annotation, speakers announce every address of the pool that another program has written.
-  const isWhole = !request.statusWriter || addresses.length === wantedBy(request).length
-  const annotation = addresses.length > 0 && isWhole ? (pool ?? present) : null
+  const annotation = addresses.length === 0 ? null : (pool ?? present)
   const same =
     ingress.length === before.length && ingress.every((address, i) => address === before[i])
   return same && annotation === present ? undefined : { key, identity, ingress, annotation }

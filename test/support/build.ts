@@ -120,6 +120,8 @@ export interface ServiceMeta extends Meta {
   /** The addresses in the status of the Service. */
   readonly ips?: readonly string[]
   readonly ingress?: readonly Fields[]
+  /** The field manager of these addresses. */
+  readonly writer?: string
 }
 
 /**
@@ -127,7 +129,7 @@ export interface ServiceMeta extends Meta {
  * numbers.
  */
 export function service(name: string, spec: Fields = {}, meta: ServiceMeta = {}): Service {
-  const { ips, ingress, ...rest } = meta
+  const { ips, ingress, writer, ...rest } = meta
   const ports = (spec.ports as (number | Fields)[] | undefined) ?? [80]
   const full = {
     type: 'LoadBalancer',
@@ -138,7 +140,9 @@ export function service(name: string, spec: Fields = {}, meta: ServiceMeta = {})
   }
   const entries = ingress ?? (ips ?? []).map((ip) => ({ ip }))
   const status = { loadBalancer: { ingress: entries } }
-  return build('Service', name, { spec: full, status }, rest)
+  const fieldsV1 = { 'f:status': { 'f:loadBalancer': { 'f:ingress': {} } } }
+  const managed = writer && { managedFields: [{ manager: writer, fieldsV1 }] }
+  return build('Service', name, { spec: full, status }, { ...rest, ...managed })
 }
 
 /** The endpoints of a Service: `slice('web', [{ nodeName: 'a', addresses: ['10.1.0.1'] }])`. */

@@ -3,6 +3,7 @@ import type { AnyObject } from '../../src/api/kinds.ts'
 import { refOf } from '../../src/config/parse.ts'
 import { GracePeriods } from '../../src/ipam/grace-periods.ts'
 import { LastAddresses } from '../../src/ipam/last-addresses.ts'
+import type { NetworkReports } from '../../src/ipam/network-choice.ts'
 import { Retention } from '../../src/ipam/retention.ts'
 import { writtenPoolStatus } from '../../src/kube/source.ts'
 import { WorldSnapshot } from '../../src/process/snapshot.ts'
@@ -26,6 +27,7 @@ export class ControllerRun {
   #gracePeriodMs = 0
   memory = newMemory()
   plan: ControllerPlan | undefined
+  #reports: NetworkReports | undefined
   readonly snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
 
   constructor(...objects: AnyObject[]) {
@@ -52,6 +54,16 @@ export class ControllerRun {
     return this.pass()
   }
 
+  /** By node, such as `eth0=192.0.2.0/24`. The interface is optional. */
+  report(networks: Record<string, readonly string[]>) {
+    const parse = (text: string) => {
+      const [network = '', name = 'eth0'] = text.split('=').reverse()
+      return { network, interface: name }
+    }
+    this.#reports = new Map(Object.entries(networks).map(([node, all]) => [node, all.map(parse)]))
+    return this.pass()
+  }
+
   /** A new process knows only the objects. */
   restart() {
     this.memory = newMemory(this.#gracePeriodMs)
@@ -69,7 +81,11 @@ export class ControllerRun {
     let hasWritten = true
     while (hasWritten) {
       const world = this.snapshot.world(this.now)
-      const plan = planController(world, { ...this.memory, previous: this.plan })
+      const plan = planController(world, {
+        ...this.memory,
+        previous: this.plan,
+        reports: this.#reports,
+      })
       this.plan = plan
       const { services } = withAddressesGiven(world, plan)
       const pools = [...plan.pools].map(([name, status]) => ({
@@ -82,7 +98,7 @@ export class ControllerRun {
           object,
         })),
       )
-      hasWritten = plan.writes.length > 0
+      hasWritten = plan.writes.length > 0 || this.snapshot.world(this.now).config !== world.config
     }
     return Object.fromEntries(
       this.plan!.decisions.map(({ key, addresses, because }) => [
@@ -116,7 +132,7 @@ export class ControllerRun {
         ...service.metadata,
         annotations: { ...service.metadata.annotations, ...Object.fromEntries(own) },
       },
-      status: before.status,
+      status: service.metadata.statusWriter ? service.status : before.status,
     }
   }
 }

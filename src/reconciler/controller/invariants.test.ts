@@ -23,7 +23,12 @@ import { ControllerMemo, type ControllerPlan, planController, withAddressesGiven
 // many times.
 const POOLS = [
   pool('a', ['10.0.0.0/30']),
-  pool('b', ['10.1.0.0/31', 'fd00:1::/126']),
+  pool('b', {
+    addresses: ['10.1.0.0/31', 'fd00:1::/126'],
+    localSharing: true,
+    acceptExternalIPs: true,
+    extraClasses: ['extra'],
+  }),
   pool('c', { addresses: ['10.2.0.0/31'], autoAssign: false }),
   pool('d', {
     addresses: ['10.3.0.0/30', 'fd00:3::/127'],
@@ -34,6 +39,8 @@ const POOLS = [
     addresses: ['10.4.0.0/29', 'fd00:4::/126'],
     maxAddressesPerService: 3,
     retainFor: '2s',
+    acceptExternalIPs: true,
+    extraClasses: ['extra'],
     reservations: [
       { addresses: ['10.4.0.1'], namespace: 'default', serviceName: 's1' },
       {
@@ -86,6 +93,9 @@ const anyService = (name: string): fc.Arbitrary<Service> =>
       count: fc.constantFrom(undefined, undefined, undefined, '2', '3', 'x'),
       from: maybe(fc.constantFrom('a', 'bad')),
       gold: fc.boolean(),
+      externalIPs: fc.oneof(fc.constant([]), fc.subarray(ADDRESSES, { maxLength: 2 })),
+      loadBalancerClass: fc.constantFrom(undefined, undefined, undefined, 'extra'),
+      isOfGateway: fc.boolean(),
     })
     .map((drawn) => {
       const annotations = Object.entries({
@@ -100,6 +110,8 @@ const anyService = (name: string): fc.Arbitrary<Service> =>
         {
           type: drawn.type,
           ports: drawn.ports,
+          externalIPs: drawn.externalIPs,
+          loadBalancerClass: drawn.loadBalancerClass,
           selector: { app: drawn.app },
           ...(drawn.local ? { externalTrafficPolicy: 'Local' } : {}),
           ...STACKS[drawn.stack],
@@ -108,6 +120,7 @@ const anyService = (name: string): fc.Arbitrary<Service> =>
           uid: name,
           created: drawn.created,
           ips: drawn.ips,
+          ...(drawn.isOfGateway && drawn.ips.length > 0 && { writer: 'gateway' }),
           labels: drawn.gold ? { tier: 'gold' } : {},
           annotations: Object.fromEntries(annotations),
         },
@@ -128,7 +141,7 @@ const STACKS: Record<string, object> = {
 const changeOf = (object: AnyObject): ObjectChange => ({ ref: refOf(object), object })
 const poolA = (addresses: readonly string[]): ObjectChange => changeOf(pool('a', [...addresses]))
 
-const RUNS = 200
+const RUNS = Number(process.env.RUNS ?? 200)
 const NAMES = Array.from({ length: 9 }, (_, i) => `s${i}`)
 const anyServices = fc.tuple(...NAMES.map(anyService))
 const anyWorld = anyServices.map((services) => world([...POOLS, ...services]))
@@ -149,13 +162,20 @@ function assertValid(w: World, plan: ControllerPlan): void {
       const own = w.services.get(key)!
       for (const other of others) {
         assert.equal(
-          whyNotShared(sharingTermsOf(own), sharingTermsOf(other)),
+          whyNotShared(sharingTermsOf(own), sharingTermsOf(other), {
+            takesAnyBackend: /^(10\.1\.|fd00:1:)/.test(address),
+          }),
           undefined,
           `${address}: ${key}`,
         )
       }
       users.set(address, [...others, own])
     }
+  }
+  for (const { key, ingress } of plan.writes) {
+    const { metadata, spec, status } = w.services.get(key)!
+    if (metadata.statusWriter && spec.loadBalancerClass)
+      assert.deepEqual(ingress, status.loadBalancer.ingress)
   }
   for (const [name, status] of plan.pools) {
     assert.ok(status.availableIPv4 >= 0n && status.availableIPv6 >= 0n, `pool ${name}`)
@@ -173,6 +193,7 @@ test('two Services get the same address only when they may share it', () => {
 const replacesSeveral = (one: Service) =>
   heldAddresses(one).length > 0 &&
   (hasSeveral(heldAddresses(one)) ||
+    (one.metadata.statusWriter !== undefined && heldAddresses(one).length > 1) ||
     Object.values(one.metadata.annotations).includes('10.4.0.5,10.4.0.4'))
 
 test('a plan that was applied leads to no further writes and events', () => {
@@ -267,6 +288,7 @@ test('a Service keeps its address when other Services are created and deleted', 
         names.includes(one.metadata.name)
       const first = world([...POOLS, ...services.filter(among(early))])
       const before = planController(first)
+      fc.pre(!before.writes.some(({ key }) => replacesSeveral(first.services.get(key)!)))
       const kept = [...withAddressesGiven(first, before).services.values()].filter(
         (s) => !among(gone)(s),
       )
@@ -276,7 +298,7 @@ test('a Service keeps its address when other Services are created and deleted', 
       const after = planController(world([...POOLS, ...kept, ...requests]), { previous: before })
       const now = addressesIn(after)
       for (const one of kept) {
-        const held = one.status.loadBalancer.ingress.map(({ ip }) => ip!)
+        const held = addressesIn(before).get(`default/${one.metadata.name}`) ?? []
         const has = now.get(`default/${one.metadata.name}`) ?? []
         assert.deepEqual(
           held.filter((ip) => !has.includes(ip)),

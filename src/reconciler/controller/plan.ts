@@ -192,8 +192,12 @@ function serveWaiting(
   step((service) => hasOwn(service) && serveIfAble(inventory, service))
   const takingAny = left.filter((service) => !namesAny(service))
   const served = serveInBestOrder(inventory, takingAny, (service) => serve(inventory, service))
-  // The reason against a named address comes last, so that the next pass finds the same one.
-  step((service) => served.get(service) ?? serve(inventory, service))
+  const isUnchanged = (service: WaitingService) =>
+    service.kept.length > 0 &&
+    served.get(service)?.decision.addresses.length === service.kept.length
+  // The reason against a named or a further address comes last, so that the next pass finds the same one.
+  step((service) => !isUnchanged(service) && served.get(service))
+  step((service) => serve(inventory, service))
 }
 
 /** Gives a Service the addresses that it had last. Undefined when it cannot have them. */

@@ -1,7 +1,7 @@
 // Pure. Whether other nodes carry the Services that leave an avoided node: the usual verdict, on the reports of those nodes alone.
 import { type Evidence, evidenceIn, type SpeakerReports } from './evidence.ts'
 import type { AddressVerdict, VerdictCause } from './findings.ts'
-import { decideVerdicts, type VerdictWorld } from './verdicts.ts'
+import { decideVerdicts, only, type VerdictScope, type VerdictWorld } from './verdicts.ts'
 
 export interface HeirQuestion {
   readonly node: string
@@ -29,9 +29,9 @@ export function findHeirGap(
   reports: SpeakerReports,
 ): HeirGap | undefined {
   const evidence = evidenceIn(reports, world)
-  const services = only(world.services, new Set(leaving))
+  const services = new Set(leaving)
   const verdictsOf = (nodes: readonly string[]) =>
-    verdictsAmong({ ...world, services }, evidence, new Set(nodes))
+    verdictsAmong(world, evidence, { services, nodes: new Set(nodes) })
   const sent = verdictsOf([node]).filter(({ bgp }) => bgp.length > 0)
   const own = new Set(sent.map(({ address }) => address))
   // On layer 2 one node answers, and it may be avoided, too.
@@ -52,13 +52,14 @@ export function findHeirGap(
 function verdictsAmong(
   world: HeirWorld,
   evidence: Evidence,
-  names: ReadonlySet<string>,
+  scope: Required<VerdictScope>,
 ): (AddressVerdict & { readonly service: string })[] {
+  const names = scope.nodes
   const theirs = <Report extends { readonly node: string }>(
     all: ReadonlyMap<string, readonly Report[]>,
   ) => new Map([...all].map(([key, list]) => [key, list.filter(({ node }) => names.has(node))]))
   const verdicts = decideVerdicts(
-    { ...world, nodes: only(world.nodes, names), decisions: () => [] },
+    { ...world, decisions: () => [] },
     {
       ...evidence,
       nodes: only(evidence.nodes, names),
@@ -67,13 +68,9 @@ function verdictsAmong(
       conflicts: theirs(evidence.conflicts),
       unanswered: theirs(evidence.unanswered),
     },
+    scope,
   )
   return [...verdicts.values()].flatMap(({ service, addresses }) =>
     addresses.map((verdict) => ({ ...verdict, service })),
   )
 }
-
-const only = <Value>(
-  all: ReadonlyMap<string, Value>,
-  keys: ReadonlySet<string>,
-): Map<string, Value> => new Map([...all].filter(([key]) => keys.has(key)))

@@ -37,14 +37,27 @@ export interface VerdictWorld extends OfferWorld {
   readonly decisions: () => readonly ServiceDecision[]
 }
 
+/** The world stays whole, because the Services of one address choose their nodes together. Default: all. */
+export interface VerdictScope {
+  readonly services?: ReadonlySet<string>
+  /** The `Evidence` must be limited to them, too. */
+  readonly nodes?: ReadonlySet<string>
+}
+
+export const only = <Value>(
+  all: ReadonlyMap<string, Value>,
+  keys: ReadonlySet<string> | undefined,
+): ReadonlyMap<string, Value> => (keys ? new Map([...all].filter(([key]) => keys.has(key))) : all)
+
 /** Sorted by Service. Leaves out those that Ferrule does not serve. */
 export function decideVerdicts(
   world: VerdictWorld,
   evidence: Evidence,
+  scope: VerdictScope = {},
 ): ReadonlyMap<string, ServiceVerdict> {
-  const judge = new Judge(world, evidence)
+  const judge = new Judge(world, evidence, scope)
   const verdicts = new Map<string, ServiceVerdict>()
-  for (const [key, service] of world.services) {
+  for (const [key, service] of only(world.services, scope.services)) {
     const verdict = judge.decideService(key, service)
     if (verdict) verdicts.set(key, verdict)
   }
@@ -78,12 +91,13 @@ class Judge {
   readonly #nodeAt: ReadonlyMap<string, string>
   readonly #shared = new Map<NodeOffers, SharedFindings>()
 
-  constructor(world: VerdictWorld, evidence: Evidence) {
+  constructor(world: VerdictWorld, evidence: Evidence, scope: VerdictScope) {
+    const nodes = only(world.nodes, scope.nodes)
     this.#world = world
     this.#evidence = evidence
     // A folder for a plain host has no Node objects.
-    this.#offers = new Offers(world, (world.nodes.size > 0 ? world.nodes : evidence.nodes).keys())
-    this.#nodeAt = nodesByAddress(world.nodes)
+    this.#offers = new Offers(world, (nodes.size > 0 ? nodes : evidence.nodes).keys())
+    this.#nodeAt = nodesByAddress(nodes)
     const lacksAd = world.problems?.some(
       ({ kind, isInForce }) =>
         !isInForce && (kind === 'BGPAdvertisement' || kind === 'L2Advertisement'),
