@@ -8,6 +8,7 @@ import { wrongFerrule } from '../../test/support/docs/ferrule-line.ts'
 import { eventually } from '../../test/support/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
 import { MAIN } from '../../test/support/program.ts'
+import { ROOT } from '../../test/support/source.ts'
 import { COMMAND_GROUPS, COMMANDS, completeWords, FIRST_EXAMPLES } from './commands.ts'
 
 const POOL =
@@ -162,3 +163,12 @@ for (const [asked, poolIn, websIn, expected] of [
     assert.match(stdout, new RegExp(`^Service ${expected}\n\nAddress: 192.0.2.\\d from pool a\n`))
   })
 }
+
+test('explain names the Services that a shared address serves, and how to serve the other', async () => {
+  const objects = `${ROOT}/test/cases/shared-address-local-apart`
+  const { stdout } = await start(['explain', 'default/b', '--objects', objects])
+  assert.match(
+    stdout.replaceAll(/\s+/g, ' '),
+    /\(served: default\/a on node n1\)\. To fix: .*podAffinity/,
+  )
+})

@@ -30,6 +30,9 @@ export function spanOf({ prefixes }: AddressBlock): {
 export const blocksOfFamily = (blocks: readonly AddressBlock[], family: Family): AddressBlock[] =>
   blocks.filter(({ prefixes }) => prefixes[0]!.family === family)
 
+export const hostFamilies = ({ nodeNetwork }: Pick<Pool, 'nodeNetwork'>): Family[] =>
+  ([4, 6] as const).filter((family) => blocksOfFamily(nodeNetwork?.hosts ?? [], family).length > 0)
+
 export const fitsInto = (hosts: AddressBlock, { family, length }: Prefix): boolean =>
   spanOf(hosts).last >> BigInt(widthOf(family) - length) === 0n
 

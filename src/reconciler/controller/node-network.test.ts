@@ -41,6 +41,7 @@ for (const [title, reports, network, message, settings] of [
   ['all have both', onAll(A, B), A, /a::\/64 .*b::\/64 .*nodeNetwork.within/],
   ['one of them has only the new one', { ...onAll(A, B), n3: [B] }, A, /within/],
   ['two new ones come', onAll(B, '2001:db8:c::/64'), A, /b::\/64 .*c::\/64 .*within/],
+  ['two nodes are away', { n1: [A] }, A, /^$/],
   ['the router is away', onAll(), A, /no IPv6 network that fits/],
   ['a ULA prefix is beside it', onAll(A, ULA), A, /^$/],
   ['only a ULA prefix is left', onAll(ULA), A, /fd00:1::\/64.*within/],
@@ -113,6 +114,16 @@ test('a restored pool keeps the addresses of its Services, and takes their netwo
   assert.equal(run.after(60_000).web, ips.join(' '))
   assert.equal(run.report(onAll(LAN, A, B)).web, ips.join(' '))
   assert.equal(ipv6Of(run).network, B)
+})
+
+test("the addresses of another pool do not choose a new pool's network", () => {
+  const run = new ControllerRun(
+    pool('inner', ['fd00:1::5/128']),
+    service('six', { clusterIPs: ['fd00::1'] }),
+  )
+  run.apply(home())
+  run.report(onAll(A, ULA))
+  assert.equal(ipv6Of(run).network, undefined)
 })
 
 test('no pool moves onto the addresses of another', () => {
