@@ -21,7 +21,7 @@ const GATEWAY_PAGE = 'docs/gateways.md'
 const PATIENCE_MS = 120_000
 /** The addresses of the pages. */
 const [BLOG, GATEWAY, SINGLE] = ['192.0.2.230', '192.0.2.42', '198.51.100.200']
-const NGINX = '192.0.2.43'
+const [NGINX, MIXED] = ['192.0.2.43', '192.0.2.55']
 const prefix = (name: string) => `2001:db8:${name}::/64`
 const blogIn = (name: string) => `2001:db8:${name}::1080`
 const urlOf = (address: string) => `http://${address.includes(':') ? `[${address}]` : address}/`
@@ -321,12 +321,47 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
   )
 
   harmlessStep(
-    'after the rollback, only the Services that need a feature lose anything',
+    'a pool that still has only nodeNetwork stops the rollback at the first node',
     async () => {
+      const inPool = (name: string, spec: object, family: string) =>
+        objectText('IPAddressPool', name, spec) +
+        objectText('L2Advertisement', name, { ipAddressPools: [name] }) +
+        serviceText(name, { 'metallb.io/address-pool': name }, { ipFamilies: [family] })
+      await site.cluster.server.apply(
+        inPool('forgotten', { nodeNetwork: { hosts: ['::2000/120'] } }, 'IPv6') +
+          inPool(
+            'mixed',
+            { addresses: [`${MIXED}/32`], nodeNetwork: { hosts: ['::3000/120'] } },
+            'IPv4',
+          ),
+      )
+      await answers('2001:db8:9::2000')
+      await answers(MIXED)
       await site.cluster.server.apply(withHandover(site.oldManifest))
       await kubectl(...OWN, 'rollout', 'status', 'deployment/controller', '--timeout=300s')
+      await soon(async () => {
+        const said = await kubectl(
+          ...OWN,
+          'get',
+          'configurationstates',
+          '-o',
+          'jsonpath={..errorSummary}',
+        )
+        assert.match(said, /forgotten.*stops the rollout/)
+      })
+      await answers(MIXED)
+      assert.equal(await addressesOf('forgotten'), '2001:db8:9::2000')
+      await patchPool('forgotten', { addresses: ['2001:db8:9::2000/120'] })
+    },
+    2,
+  )
+
+  harmlessStep(
+    'after the rollback, only the Services that need a feature lose anything',
+    async () => {
       await rolledOut()
-      for (const address of [BLOG, blogIn('9'), GATEWAY]) await answers(address)
+      for (const address of [BLOG, blogIn('9'), GATEWAY, MIXED, '2001:db8:9::2000'])
+        await answers(address)
       await soon(async () => {
         const shared = await Promise.all(['site', 'mail'].map(addressesOf))
         assert.deepEqual(shared.sort(), ['', SINGLE])
