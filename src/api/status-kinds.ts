@@ -61,7 +61,7 @@ const DeliveryFault = z.strictObject({
 })
 export type DeliveryFault = z.output<typeof DeliveryFault>
 
-const ReportedNetwork = z.strictObject({
+export const ReportedNetwork = z.strictObject({
   network: text('The subnet, or the IPv6 prefix.'),
   interface: text('The interface.'),
 })

@@ -1,6 +1,6 @@
 // Follows the networks that the speakers report, but only while a pool has `nodeNetwork`.
 import * as z from 'zod'
-import { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import { ReportedNetwork } from '../api/status-kinds.ts'
 import { sameValue } from '../config/incremental/same.ts'
 import { readReports } from '../folder/status-folder.ts'
 import type { NetworkReports } from '../ipam/network-choice.ts'
@@ -20,9 +20,10 @@ export interface NetworkWatchOptions {
 
 const FOLDER_EVERY_MS = 1_000
 
+/** A later version may add fields. */
 const NodeReport = z
   .object({
-    status: z.object({ node: z.string(), networks: ConfigurationStateStatus.shape.networks }),
+    status: z.object({ node: z.string(), networks: z.array(ReportedNetwork.strip()).optional() }),
   })
   .transform(({ status: { node, networks = [] } }) => [node, networks] as const)
 

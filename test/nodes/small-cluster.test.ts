@@ -328,10 +328,17 @@ suite('features for small clusters', { skip: await skipWithoutNodes() }, () => {
         objectText('L2Advertisement', name, { ipAddressPools: [name] }) +
         serviceText(name, { 'metallb.io/address-pool': name }, { ipFamilies: [family] })
       await site.cluster.server.apply(
-        inPool('forgotten', { nodeNetwork: { hosts: ['::2000/120'] } }, 'IPv6') +
+        inPool(
+          'forgotten',
+          { nodeNetwork: { hosts: ['::2000/120'], within: ['2000::/3'] } },
+          'IPv6',
+        ) +
           inPool(
             'mixed',
-            { addresses: [`${MIXED}/32`], nodeNetwork: { hosts: ['::3000/120'] } },
+            {
+              addresses: [`${MIXED}/32`],
+              nodeNetwork: { hosts: ['::3000/120'], within: ['2000::/3'] },
+            },
             'IPv4',
           ),
       )
