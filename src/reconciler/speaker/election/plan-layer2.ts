@@ -188,7 +188,8 @@ export class Layer2Planner {
 
   /** A node counts for a Service while it lives, and its interfaces can answer. */
   #placeAnswers(world: L2World, candidates: Candidates): L2Context['shared'] {
-    if (world.ignoresSharers) return undefined
+    // With old objects, this node could leave the address to a node that now counts on this one. See `standsBy`.
+    if (world.ignoresSharers || world.isBehind) return undefined
     const context = this.#serviceContextOf(world)
     const groups = this.#groupsOf(context.pools, context.lbClass, world.services)
     return placeSharers(groups, ({ key, service }) => {
