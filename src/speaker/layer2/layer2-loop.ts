@@ -284,21 +284,26 @@ export class Layer2Loop {
     | 'areOwnersUnknown'
     | 'isCutOff'
     | 'ignoresSharers'
+    | 'earlierMembers'
     | 'ownership'
   > {
     const { gossip, ownership } = this.#options
     const ruling = ownership?.ruling() ?? 'hash'
     // The owners of addresses are not known yet. This node must not take an address from another one.
     if (ruling === 'unknown') return { members: NO_MEMBERS, areOwnersUnknown: true }
+    const earlierMembers = new Set(
+      gossip
+        ?.knowledge()
+        .entries()
+        .flatMap(([name, { isEarlierVersion }]) => (isEarlierVersion ? [name] : [])),
+    )
     const ring = {
       members: gossip?.alive(),
       avoided: gossip?.avoided(),
       unhealthy: gossip?.unhealthy(),
       isCutOff: gossip?.isCutOff(),
-      ignoresSharers: gossip
-        ?.knowledge()
-        .values()
-        .some(({ isEarlierVersion }) => isEarlierVersion),
+      ignoresSharers: earlierMembers.size > 0,
+      earlierMembers,
     }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }
   }

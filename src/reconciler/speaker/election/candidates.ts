@@ -5,10 +5,11 @@ import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
 import { isLocalOnly, type Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
 import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
-import { serviceKey, type World } from '../../../config/world.ts'
+import { extraClassOf, serviceKey, type World } from '../../../config/world.ts'
 import type { PoolAndAddresses } from '../../../ipam/pool-index.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
 import type { Address } from '../../../net/address.ts'
+import { contains } from '../../../net/prefix.ts'
 import type { AddressContext } from '../announce.ts'
 import {
   hasUsableEndpoint,
@@ -57,6 +58,8 @@ export interface ServiceContext extends AddressContext {
   readonly isFerruleOnly: boolean
   /** False beside speakers that elect one node for all addresses of a Service. */
   readonly spreadsSlots: boolean
+  /** Only beside speakers of an earlier version: the other members. */
+  readonly currentMembers?: ReadonlySet<string> | undefined
 }
 
 export function serviceOnL2(
@@ -86,14 +89,31 @@ export function serviceInPool(
   if (place?.served.includes(key) === false) return { because: 'sharersElsewhere', pool }
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
   const ownNodes = slices && isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined
+  const nodes = place?.nodes ?? ownNodes
+  const { currentMembers } = context
+  const needsCurrent =
+    currentMembers && !isKnownToEarlierVersions(context, { pool, addresses }, service)
   return {
     pool,
     addresses,
     slots: context.spreadsSlots && hasSeveral(addresses) ? slotsOf(addresses) : [addresses],
     ads,
-    localNodes: place?.nodes ?? ownNodes,
+    localNodes: needsCurrent ? (nodes?.intersection(currentMembers) ?? currentMembers) : nodes,
     ...(place && { ownNodes: ownNodes ?? 'all' }),
   }
+}
+
+/** They announce a Service only if it has their class, and `spec.addresses` of one pool has all its addresses. */
+function isKnownToEarlierVersions(
+  { lbClass }: AddressContext,
+  { pool, addresses }: PoolAndAddresses,
+  service: Service,
+): boolean {
+  if (extraClassOf(lbClass, service) !== undefined) return false
+  if (addresses.length < service.status.loadBalancer.ingress.length) return false
+  if (!pool.nodeNetwork) return true
+  const listed = pool.blocks.flatMap(({ path, prefixes }) => (path ? [] : prefixes))
+  return addresses.every((at) => listed.some((some) => contains(some, at)))
 }
 
 /** Undefined unless an advertisement selects the Service, and it has an address. Endpoints do not count, because they come and go. */

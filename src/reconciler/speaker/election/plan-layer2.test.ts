@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  build,
   type Given,
   l2Ad,
   node,
@@ -41,3 +42,26 @@ test('a node with old objects stands by for a shared address where it has any Po
   // The two Pods may have left iris2 since. Then the other speakers count on iris1.
   assert.deepEqual(answering(objects, { isBehind: true }), ['iris1', 'iris2'])
 })
+
+const DUAL = { clusterIPs: ['10.96.0.1', 'fd00::1'] }
+const RELATIVE = build('IPAddressPool', 'pool', {
+  spec: { ...RANGE, nodeNetwork: { hosts: ['::1000-::10ff'] } },
+  status: { nodeNetworks: [{ family: 6, network: '2001:db8::/64' }] },
+})
+const WITH_CLASS = pool('pool', { ...RANGE, extraClasses: ['example.com/lb'] })
+
+for (const [what, itsPool, spec, ips, isKnown] of [
+  ['an extra class', WITH_CLASS, { loadBalancerClass: 'example.com/lb' }, [ADDRESS], false],
+  ['the usual class in that pool', WITH_CLASS, {}, [ADDRESS], true],
+  ["an address in the nodes' network", RELATIVE, DUAL, [ADDRESS, '2001:db8::1000'], false],
+  ['a listed address of that pool', RELATIVE, {}, [ADDRESS], true],
+  ['one address outside the pools', pool('pool', RANGE), DUAL, [ADDRESS, '2001:db8::1'], false],
+] as const) {
+  test(`a speaker of an earlier version ${isKnown ? 'wins' : 'cannot win'} a Service with ${what}`, () => {
+    const objects = [itsPool, service('web', spec, { ips }), podOn('web', 'iris1')]
+    const [winner = ''] = answering(objects)
+    const beside = answering(objects, { earlierMembers: new Set([winner]) })
+    assert.equal(beside.length, 1)
+    assert.equal(beside[0] === winner, isKnown)
+  })
+}

@@ -81,6 +81,7 @@ export class Layer2Planner {
   #unhealthy: ReadonlySet<string> | undefined
   #nodeAt: L2Context['nodeAt'] | undefined
   #shared: L2Context['shared']
+  #currentMembers: L2Context['currentMembers']
   #draft = new ElectionDraft(this.#elections)
 
   /** True while the last plan may name a rival as the owner of an address. Only the responder may get such a plan. */
@@ -210,8 +211,12 @@ export class Layer2Planner {
     return this.#homesOf(config.pools, this.#namesOf(nodes), allowed, this.#elections)
   }
 
-  #serviceContextOf({ config, lbClass, unable, members, avoided }: L2World): ServiceContext {
+  #serviceContextOf(world: L2World): ServiceContext {
+    const { config, lbClass, unable, members, avoided, earlierMembers } = world
+    const current = earlierMembers?.size ? members?.difference(earlierMembers) : undefined
+    this.#currentMembers = keepIdentity(this.#currentMembers, current)
     return {
+      currentMembers: this.#currentMembers,
       pools: this.#indexOf(config.pools),
       lbClass,
       isFerruleOnly: unable !== undefined,
