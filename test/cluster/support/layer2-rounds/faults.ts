@@ -8,13 +8,14 @@ import { temporaryFolder } from '../../../support/folder.ts'
 import { RELEASES, unpackRelease } from '../../../support/release.ts'
 import type { CapturedFrame } from '../frame-capture.ts'
 import { NAMES, type NodeName } from '../objects.ts'
-import { LIMIT_MS, type Round, type RoundFault } from './round.ts'
+import { isSharer } from './features.ts'
+import { POOL_FAULTS } from './pool-faults.ts'
+import { LIMIT_MS, REACTION_MS, type Round, type RoundFault } from './round.ts'
+import { ANSWER_PING } from './site.ts'
 import { STRANGER_FAULTS } from './strangers.ts'
 
 /** A watch notices dropped packets so late. After an outage, it waits about as long before it tries again. */
 const WATCH_MS = 35_000
-/** The slow detection of the gossip, and a node without the API server, have both reacted after this time. */
-const REACTION_MS = 12_000
 /** A speaker loads, lists the objects and joins the gossip. */
 const START_MS = 10_000
 
@@ -30,7 +31,9 @@ const FAULTS: readonly RoundFault[] = [
   { name: 'all nodes lose the API server', play: loseApiServerEverywhere },
   { name: 'another speaker claims briefly', play: claimBriefly },
   { name: 'a speaker runs 0.4.0', play: mixReleases },
+  { name: 'the Pods of sharers part and meet', play: partSharers },
   ...STRANGER_FAULTS,
+  ...POOL_FAULTS,
 ]
 
 /** Draws as from a deck of cards, so every fault comes once before any comes twice. */
@@ -97,7 +100,7 @@ async function blockGossip(round: Round): Promise<void> {
     const { netns } = round.site.cluster.node(node)
     await using _ = await filter(netns, 'inet', { input: rule, output: rule })
     await round.drawChange(node)
-    await round.expect('meanwhile', { watchMs: REACTION_MS })
+    await round.expect('meanwhile', { unheard: node, watchMs: REACTION_MS })
   }
   await round.expectBack([node])
 }
@@ -131,7 +134,8 @@ async function loseApiServerEverywhere(round: Round): Promise<void> {
 /** The Pod leaves and returns. The owner gets no news meanwhile, so it never gives the address up. */
 async function claimBriefly(round: Round): Promise<void> {
   const { site } = round
-  const service = round.drawLocal()
+  // One Pod alone does not move a shared address.
+  const service = round.drawLocal((some) => !isSharer(some))
   const owner = service.pod
   const rival = site.cluster.node(round.drawOther(owner))
   round.notes.push(`${rival.name} claims ${service.name} of ${owner}`)
@@ -157,7 +161,11 @@ async function mixReleases(round: Round): Promise<void> {
   const released = await unpackRelease(RELEASES['0.4.0'], folder.path('release'))
   await speaker.kill('SIGTERM')
   const loaded = await speaker.tells(/"level"/)
+  // The release rejects `--answer-ping`.
+  speaker.setFlags(...round.site.flags)
   await speaker.start(released)
+  round.released = node
+  round.disputed = round.site.services.values().find(isSharer)!.addresses
   try {
     // The release runs from its sources, which load much more slowly than a bundle.
     await loaded.line()
@@ -167,9 +175,38 @@ async function mixReleases(round: Round): Promise<void> {
     await restart(round, round.random.oneOf(['SIGKILL', 'SIGTERM']), round.drawOther(node))
   } finally {
     await speaker.kill('SIGTERM')
+    round.released = undefined
+    speaker.setFlags(...round.site.flags, ANSWER_PING)
     await speaker.start()
   }
   await round.expectBack([node], { unnoticedMs: START_MS })
+}
+
+async function partSharers(round: Round): Promise<void> {
+  const { site, random } = round
+  const sharers = [...site.services].filter((some) => isSharer(some) && some.policy === 'Local')
+  const first = random.oneOf(NAMES)
+  const second = round.drawOther(first)
+  const third = NAMES.find((node) => node !== first && node !== second)!
+  /** Takes a node for each sharer, the oldest first. */
+  const place = async (...nodes: NodeName[]) => {
+    round.notes.push(nodes.join())
+    for (const [at, sharer] of sharers.entries()) await site.movePod(sharer, nodes[at]!)
+  }
+  await place(third, third, third)
+  await round.expect('together')
+  await place(first, second, second)
+  await round.expect('without the oldest')
+  // The oldest Service decides now. Its node may miss that, and still count on the node of the other two.
+  const cutOff = random.chance(0.5) ? [first] : []
+  {
+    await using _ = cutOff[0] && (await blockApiServer(round, first, 'reset'))
+    await place(first, second, third)
+    await round.expect(cutOff[0] ? 'apart, without the API server' : 'apart', { cutOff })
+  }
+  if (cutOff[0]) await round.expectBack(cutOff, { unnoticedMs: WATCH_MS })
+  await place(first, second, first)
+  await round.expect('two meet again')
 }
 
 async function blockApiServer({ site }: Round, node: NodeName, how: 'reset' | 'drop') {

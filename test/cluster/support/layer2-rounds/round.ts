@@ -1,18 +1,25 @@
 // One round of the drill `layer2`: it watches the LAN until the rules hold, counts the frames, and explains a failure.
 import assert from 'node:assert/strict'
 import type { Random } from '../../../sim/random.ts'
+import { eventually } from '../../../support/eventually.ts'
 import type { Figure } from '../../../support/limit.ts'
 import { PATIENCE } from '../control-plane.ts'
 import { NAMES, type NodeName } from '../objects.ts'
-import { type Situation, type Violation, violationsOf } from './rules.ts'
+import { pingedAddresses, type Situation, type Violation, violationsIn } from './rules.ts'
 import type { RoundService, RoundSite, Sighting } from './site.ts'
 
 /** The rules hold from 10 s after a fault is detectable. The rest is room for a busy machine. */
 export const LIMIT_MS = 20_000
+/** The slow detection of the gossip, and a node without the API server, have both reacted after this time. */
+export const REACTION_MS = 12_000
 /** The rules must hold in every look of this time. */
 const STEADY_MS = 2_500
 /** A new owner sends 3 probes and 10 announcements. Machines that provoke each other send thousands. */
 const FLOOD = { windowMs: 10_000, framesMax: 100 }
+/** Two elected nodes settle their dispute with about 50 frames, and restarts begin up to three disputes in that time. */
+const DISPUTED_FRAMES_MAX = 200
+/** The two frames of one announcement are closer together, and an owner's repeats are a minute apart. */
+const SERIES = { pauseMinMs: 400, pauseMaxMs: 5_000 }
 
 export interface RoundFault {
   readonly name: string
@@ -46,7 +53,7 @@ export async function playRound(
   try {
     await round.begin(isFirst)
     await fault.play(round)
-    return { summary: summary(), figures: [...round.figures, floodFigure(site, mark)] }
+    return { summary: summary(), figures: [...round.figures, ...floodFigures(round, mark)] }
   } catch (error) {
     // The next round gets new Services, so that it does not fail for the same wrong entry.
     standing.clear()
@@ -67,6 +74,10 @@ export class Round {
   readonly random: Random
   readonly notes: string[] = []
   readonly figures: Figure[] = []
+  /** This node runs 0.4.0, in all phases. */
+  released: NodeName | undefined
+  /** Several nodes are rightly elected for these addresses during a part of the round. */
+  disputed: readonly string[] = []
   readonly #name: string
   #sighting: Sighting | undefined
   /** Set when a change comes between a fault and the first look. The time of that change counts, too. */
@@ -100,8 +111,9 @@ export class Round {
     return this.random.oneOf(NAMES.filter((name) => name !== node))
   }
 
-  drawLocal(): RoundService {
-    return this.random.oneOf([...this.site.services].filter(({ policy }) => policy === 'Local'))
+  drawLocal(fits: (service: RoundService) => boolean = () => true): RoundService {
+    const local = [...this.site.services].filter(({ policy }) => policy === 'Local')
+    return this.random.oneOf(local.filter(fits))
   }
 
   /** Moves a Pod to this node, or away from it. */
@@ -130,6 +142,34 @@ export class Round {
     const limit = LIMIT_MS + (phase.unnoticedMs ?? 0)
     this.notes.push(`${when}: ${seconds(value)}`)
     this.figures.push({ what: `${this.#name}, ${when}: right cache`, value, limit, unit: 'ms' })
+    const pinged = pingedAddresses(this.#sighting!, { ...phase, released: this.released })
+    await eventually(async () => {
+      const silent = await this.site.withoutEcho(pinged)
+      assert.ok(silent.length === 0, `${when}: ${silent.join(', ')}: no answer to ping`)
+    }, LIMIT_MS)
+  }
+
+  /** Waits until the addresses have stopped moving after the last round, and the LAN is quiet. Returns a mark. */
+  async settle(): Promise<number> {
+    await this.#watch('before', { watchMs: REACTION_MS - STEADY_MS }, 0)
+    return await eventually(async () => {
+      const mark = this.site.capture.mark()
+      await this.#watch('before', {}, STEADY_MS)
+      this.assertUndisturbed(this.site.addresses(), mark)
+      return mark
+    }, LIMIT_MS)
+  }
+
+  /** A node that begins to answer for an address sends a series of announcements. So this also finds a gap between two looks. */
+  assertUndisturbed(addresses: readonly string[], mark: number): void {
+    const lastAt = new Map<string, number>()
+    for (const { kind, address, from, at } of this.site.unaskedFrames(mark)) {
+      if (kind !== 'claim' || !addresses.includes(address)) continue
+      const pauseMs = at - (lastAt.get(address) ?? 0)
+      lastAt.set(address, at)
+      if (pauseMs < SERIES.pauseMinMs || pauseMs > SERIES.pauseMaxMs) continue
+      assert.fail(`${address}: ${this.site.nameOf(from)} begins to answer again at ${clock(at)}`)
+    }
   }
 
   /** Also gives each of these nodes a new Service: its answer proves that it runs and reads the API server again. */
@@ -176,26 +216,31 @@ export class Round {
   }
 
   async #look(situation: Situation): Promise<Violation[]> {
-    const sighting = await this.site.look()
+    const sighting = await this.site.look(situation.withdrawn)
     this.#sighting = sighting
-    return [...this.site.services].flatMap((service) => violationsOf(service, sighting, situation))
+    return violationsIn([...this.site.services], sighting, {
+      ...situation,
+      released: this.released,
+    })
   }
 }
 
 /** Throws for a flood, so that the failure shows its frames. */
-function floodFigure(site: RoundSite, mark: number): Figure {
+function floodFigures({ site, disputed }: Round, mark: number): Figure[] {
   const { windowMs, framesMax } = FLOOD
-  const what = `frames about one address in ${windowMs / 1000} s`
-  let value = 0
-  for (const [address, frames] of Map.groupBy(site.unaskedFrames(mark), (frame) => frame.address)) {
-    let first = 0
+  const byAddress = Map.groupBy(site.unaskedFrames(mark), (frame) => frame.address)
+  return [...byAddress].map(([address, frames]) => {
+    const isDisputed = disputed.includes(address)
+    const what = `frames about one ${isDisputed ? 'disputed ' : ''}address in ${windowMs / 1000} s`
+    const limit = isDisputed ? DISPUTED_FRAMES_MAX : framesMax
+    let [first, value] = [0, 0]
     for (const [last, { at }] of frames.entries()) {
       while (at - frames[first]!.at > windowMs) first++
       value = Math.max(value, last - first + 1)
     }
-    assert.ok(value <= framesMax, `${address}: ${value} ${what}`)
-  }
-  return { what, value, limit: framesMax, unit: 'packets' }
+    assert.ok(value <= limit, `${address}: ${value} ${what}`)
+    return { what, value, limit, unit: 'packets' }
+  })
 }
 
 /** The last frames about the first address in the message, and the last log lines of the round. */
@@ -204,7 +249,7 @@ async function historyOf(
   message: string,
   { startedAt, mark }: { startedAt: number; mark: number },
 ): Promise<string[]> {
-  const address = /192\.0\.2\.\d+|fd00:2::\w+/.exec(message)?.[0]
+  const address = /192\.0\.2\.\d+|(?:fd00:2|2001:db8:\d+)::\w+/.exec(message)?.[0]
   const lines = site
     .unaskedFrames(mark)
     .filter((frame) => frame.address === address)
@@ -212,7 +257,8 @@ async function historyOf(
     .map(
       ({ at, kind, from, to }) => `${clock(at)} ${kind} ${site.nameOf(from)} > ${site.nameOf(to)}`,
     )
-  for (const { name, speaker } of site.cluster.nodes) {
+  const controller = { name: 'controller', speaker: site.cluster.controller }
+  for (const { name, speaker } of [...site.cluster.nodes, controller]) {
     const isOfRound = (line: string) =>
       Date.parse(/"ts":"([^"]+)"/.exec(line)?.[1] ?? '') > startedAt - 1_000
     const log = (await speaker.log()).split('\n').filter(isOfRound)
