@@ -283,7 +283,6 @@ export class Layer2Loop {
     | 'unhealthy'
     | 'areOwnersUnknown'
     | 'isCutOff'
-    | 'ignoresSharers'
     | 'earlierMembers'
     | 'ownership'
   > {
@@ -302,7 +301,6 @@ export class Layer2Loop {
       avoided: gossip?.avoided(),
       unhealthy: gossip?.unhealthy(),
       isCutOff: gossip?.isCutOff(),
-      ignoresSharers: earlierMembers.size > 0,
       earlierMembers,
     }
     return { ...ring, ...(ruling === 'hash' ? {} : { ownership: ruling }) }

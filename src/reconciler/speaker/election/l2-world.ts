@@ -35,8 +35,6 @@ export interface L2World extends SpeakerWorld {
   readonly avoided?: ReadonlySet<string> | undefined
   /** Those of them that say that they are unhealthy. Absent: not all members rank them behind drained nodes. */
   readonly unhealthy?: ReadonlySet<string> | undefined
-  /** A living speaker elects a node for each Service of a shared address alone. All must do so then, or none might answer. */
-  readonly ignoresSharers?: boolean | undefined
   /** The members that run an earlier version or MetalLB, and so take some Services for unserved. */
   readonly earlierMembers?: ReadonlySet<string> | undefined
   /** Absent: the hash alone elects the owner, as in MetalLB. */

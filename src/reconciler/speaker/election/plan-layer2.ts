@@ -189,8 +189,10 @@ export class Layer2Planner {
 
   /** A node counts for a Service while it lives, and its interfaces can answer. */
   #placeAnswers(world: L2World, candidates: Candidates): L2Context['shared'] {
-    // With old objects, this node could leave the address to a node that now counts on this one. See `standsBy`.
-    if (world.ignoresSharers || world.isBehind) return undefined
+    // An earlier version elects for each Service alone. With two rules, each node could count on another one.
+    if (world.earlierMembers?.size) return undefined
+    // The same holds for a node with old objects. See `standsBy`.
+    if (world.isBehind) return undefined
     const context = this.#serviceContextOf(world)
     const groups = this.#groupsOf(context.pools, context.lbClass, world.services)
     return placeSharers(groups, ({ key, service }) => {
