@@ -121,6 +121,21 @@ for (const [title, before, after, expected, facts] of CASES) {
   })
 }
 
+test('prediction: a Service of an extra class is announced only while a pool names the class', () => {
+  const web = service('web', { loadBalancerClass: 'other' }, { ips: ['192.0.2.9'] })
+  const [named, unnamed] = [['other'], []].map((extraClasses) =>
+    world([web, L2, pool('lan', { addresses: ['192.0.2.0/28'], extraClasses })]),
+  )
+  assert.partialDeepStrictEqual(
+    predictEffects({ before: named!, after: unnamed! }, NO_CLUSTER_FACTS),
+    [{ effect: 'losesAnswer', because: 'otherClass', isHarmful: true }],
+  )
+  assert.partialDeepStrictEqual(
+    predictEffects({ before: unnamed!, after: named! }, NO_CLUSTER_FACTS),
+    [{ effect: 'gainsAnswer' }],
+  )
+})
+
 test('prediction: a Service loses no address that it does not have yet', () => {
   const withPool = (addresses: string) => world([service('new'), pool('lan', [addresses])])
   const change = { before: withPool('192.0.2.1/32'), after: withPool('192.0.2.2/32') }

@@ -73,7 +73,7 @@ export function* effectsInSteps(change: WorldChange, facts: ClusterFacts): Steps
   const effects: ServiceEffect[] = []
   for (const [at, [service, present]] of [...change.before.services].entries()) {
     if (at % SERVICES_IN_STEP === 0) yield
-    if (!hasServedClass(change.before, present)) continue
+    if (![change.before, change.after].some((side) => hasServedClass(side, present))) continue
     const [had, has] = [before.addressesOf(service), after.addressesOf(service)]
     // A Service cannot lose an address that the controller has yet to write.
     const held = had.filter((address) => ingressOf(present).includes(address))
@@ -163,7 +163,7 @@ const FURTHEST_FIRST: readonly AnnounceReason[] = [
   'conflictingAdvertisements',
 ]
 
-type KeyedOffer = AddressOffer & { readonly key: string }
+type KeyedOffer = Omit<AddressOffer, 'address'> & { readonly key: string }
 
 /** The state in which one side of the change ends. */
 class Outcome {
@@ -185,10 +185,10 @@ class Outcome {
     const offersWith = (known: ClusterFacts) => {
       const offers = new Offers({ ...world, slices: { get: known.slicesOf } }, nodes, known)
       return memoize((text: string) =>
-        holders.get(text)!.flatMap(({ key, service }) => {
+        holders.get(text)!.flatMap(({ key, service }): KeyedOffer[] => {
           const found = offers.of(service, known.slicesOf(key))
           return typeof found === 'string'
-            ? []
+            ? [{ key, bgp: found, layer2: found }]
             : found.flatMap((offer) => (offer.address.text === text ? { ...offer, key } : []))
         }),
       )
