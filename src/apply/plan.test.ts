@@ -209,3 +209,25 @@ for (const field of ['labels', 'annotations'] as const) {
     assert.deepEqual({ own, other }, { own: undefined, other: 'b' })
   })
 }
+
+const HOSTS = { hosts: ['0.0.0.1-0.0.0.15'] }
+const relative = (nodeNetwork: object) => object('IPAddressPool', 'lan', { nodeNetwork })
+const PLACED = {
+  ...relative(HOSTS),
+  status: { nodeNetworks: [{ family: 4, network: '198.51.100.0/24' }] },
+}
+
+for (const [name, stored, nodeNetwork, codes] of [
+  ['a first nodeNetwork', LAN, HOSTS, ['unknown-network']],
+  ['another IP family', PLACED, { hosts: [...HOSTS.hosts, '::1-::f'] }, ['unknown-network']],
+  ['another limit', PLACED, { ...HOSTS, within: ['10.0.0.0/8'] }, ['unknown-network']],
+  ['other hosts in a known network', PLACED, { hosts: ['0.0.0.1-0.0.0.99'] }, []],
+] as const) {
+  test(`apply: the warnings on ${name}`, () => {
+    const { warnings } = plan([applied(stored)], [relative(nodeNetwork)])
+    assert.deepEqual(
+      warnings.map(({ code }) => code),
+      codes,
+    )
+  })
+}

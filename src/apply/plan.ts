@@ -1,6 +1,9 @@
 // Pure. Plans `ferrule apply`: its writes, their errors, and their effects on the Services. It judges the result as a whole and
 // before the first write, because the webhook sees one write at a time.
 import type { RawObject } from '../api/kinds.ts'
+import type { Pool } from '../config/config.ts'
+import { sameValue } from '../config/incremental/same.ts'
+import { awaitedBlocks } from '../config/node-network.ts'
 import type { HomeNamespaces } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'
 import { type Problem, printProblem, problemAt, refKey } from '../config/problem.ts'
@@ -71,12 +74,13 @@ export function planApply(input: ApplyInput): ApplyPlan {
   )
   // Another tool writes the Secrets, perhaps a moment later.
   const problems = found.filter((problem) => !isOfSecret(problem))
+  const change = { before: before.world, after: after.world }
   const warnings = [
     ...found.filter(isOfSecret),
     ...unknownVersions(before.world.problems, edits),
+    ...unknownNetworks(change),
     ...unread.filter((kind) => kind.namespace === namespace).map(problemOf),
   ]
-  const change = { before: before.world, after: after.world }
   const hasSlices = unread.every(({ kind }) => kind !== 'EndpointSlice')
   const slicesOf = (key: string) => (hasSlices ? (before.world.slices.get(key) ?? []) : undefined)
   const facts = { ...nodeFactsIn(reports, before.world), slicesOf }
@@ -151,4 +155,18 @@ function unknownVersions(problems: readonly Problem[], edits: readonly ObjectCha
   return edits
     .filter(({ ref }) => keys.has(refKey(ref)))
     .map(({ ref }) => problemAt(ref, '', 'unknown-version', message))
+}
+
+/** The controller chooses the network only after the write. Until then the Services keep their addresses, and so they do in the prediction. */
+function unknownNetworks({ before, after }: WorldChange): Problem[] {
+  const former = new Map(before.config.pools.map((pool) => [pool.name, pool]))
+  const choiceOf = (pool: Pool | undefined) => ({ ...pool?.nodeNetwork, hosts: undefined })
+  const mayMove = (pool: Pool) =>
+    awaitedBlocks(pool).length > 0 || !sameValue(choiceOf(pool), choiceOf(former.get(pool.name)))
+  const message =
+    'the controller has yet to choose the network; this command cannot predict which Services then get, change or lose an address'
+  return after.config.pools
+    .filter((pool) => pool.nodeNetwork && mayMove(pool))
+    .map(({ kind, name }) => ({ kind, namespace: after.namespace, name }))
+    .map((ref) => problemAt(ref, 'spec.nodeNetwork', 'unknown-network', message))
 }
