@@ -5,6 +5,9 @@ import type { Config, Pool } from '../config/config.ts'
 import { sameValue } from '../config/incremental/same.ts'
 import type { ConfigObjects } from '../config/objects.ts'
 import { resolveConfig } from '../config/resolve.ts'
+import { extraClassOf } from '../config/world.ts'
+import { indexPools, poolHolding } from '../ipam/pool-index.ts'
+import { parseAddress } from '../net/address.ts'
 import { countedNoun, someNames } from '../program/words.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import { EFFECT_WORDS, printLossReason } from '../reconciler/prediction/effect-words.ts'
@@ -18,8 +21,8 @@ import type { Steps } from '../tasks/steps.ts'
 import type { AdmissionContext } from './review.ts'
 
 /**
- * Has only the Services of the pools that differ, and of the namespaces in their reservations: other Services cannot take their
- * addresses. Undefined without such a Service.
+ * Has only the Services of the pools that differ, and those that these pools may attract by a reservation, a class or
+ * `externalIPs`: other Services cannot take their addresses. Undefined without such a Service.
  */
 export function changeOfWorld(
   { world, objects, accepted }: AdmissionContext,
@@ -36,8 +39,19 @@ export function changeOfWorld(
   const names = new Set<string | undefined>(pools.map(({ name }) => name))
   const reservations = pools.flatMap((pool) => pool.reservations ?? [])
   const namespaces = new Set<string | undefined>(reservations.map(({ namespace }) => namespace))
-  const isConcerned = ({ metadata }: Service) =>
-    names.has(metadata.annotations[ALLOCATED_FROM_POOL]) || namespaces.has(metadata.namespace)
+  const classes = new Set<string | undefined>(pools.flatMap((pool) => pool.extraClasses ?? []))
+  const accepting = indexPools(
+    after.config.pools.filter((pool) => pool.acceptExternalIPs && names.has(pool.name)),
+  )
+  const isAccepted = (text: string) => {
+    const address = parseAddress(text)
+    return address && poolHolding(accepting, address)
+  }
+  const isConcerned = (service: Service) =>
+    names.has(service.metadata.annotations[ALLOCATED_FROM_POOL]) ||
+    namespaces.has(service.metadata.namespace) ||
+    classes.has(extraClassOf(world.lbClass, service)) ||
+    service.spec.externalIPs?.some(isAccepted)
   const services = new Map(world.services.entries().filter(([, service]) => isConcerned(service)))
   if (services.size === 0) return undefined
   return { before: { ...world, ...before, services }, after: { ...world, ...after, services } }

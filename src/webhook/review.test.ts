@@ -724,3 +724,23 @@ test('a peer whose Secret was deleted still rejects its twin', () => {
     /already exists/,
   )
 })
+
+const EXTERNAL = { externalIPs: ['198.51.100.9'] }
+for (const [title, spec, fields] of [
+  ['accepts its externalIPs', EXTERNAL, { acceptExternalIPs: true }],
+  ['names its class', { loadBalancerClass: 'other' }, { extraClasses: ['other'] }],
+] as const) {
+  test(`a warning names a Service that leaves its pool because another pool ${title}`, () => {
+    const annotations = { 'metallb.io/ip-allocated-from-pool': 'web' }
+    const addresses = ['198.51.100.0/24']
+    const moved = service('moved', spec, { ips: ['192.0.2.1'], annotations })
+    const given = [web, pool('spare', addresses), moved]
+    const context = { ...contextOf(...given), world: world(given) }
+    const request = asked('UPDATE', written('IPAddressPool', 'spare', { addresses, ...fields }))
+    const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
+    const change = changeOfWorld(context, objectsAfter(body, context.objects)!)
+    assert.deepEqual(change && runAtOnce(warningsOnLosses(change, NO_CLUSTER_FACTS)), [
+      '1 Service would lose an address after the grace period: default/moved',
+    ])
+  })
+}
