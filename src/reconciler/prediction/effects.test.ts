@@ -121,6 +121,43 @@ for (const [title, before, after, expected, facts] of CASES) {
   })
 }
 
+const SHARED = { ips: ['192.0.2.9'], annotations: { 'metallb.io/allow-shared-ip': 'key' } }
+const adFor = (name: string, node: string) =>
+  bgpAd(name, { serviceSelectors: [{ matchLabels: { name } }], ...on(node) })
+
+for (const [title, policy, ads, losers] of [
+  ['Local, and no advertisement', 'Local', [adFor('a', 'n1')], ['default/b']],
+  ['Local, and its Pod on the node of the other', 'Local', [adFor('a', 'n2')], []],
+  ['Cluster, and other nodes', 'Cluster', [adFor('a', 'n1'), adFor('b', 'n2')], []],
+] as const) {
+  test(`prediction: the route of a shared address for a Service with the policy ${title}`, () => {
+    const pods = { a: ['n1', 'n2'], b: ['n2'] }
+    const objects = [
+      A,
+      pool('lan', { addresses: ['192.0.2.0/28'], localSharing: true }),
+      ...['n1', 'n2'].map((name) => node(name, { name })),
+      service('a', { externalTrafficPolicy: 'Local' }, { ...SHARED, labels: { name: 'a' } }),
+      service(
+        'b',
+        { externalTrafficPolicy: policy, ports: [81] },
+        { ...SHARED, labels: { name: 'b' } },
+      ),
+      ...Object.entries(pods).map(([name, nodes]) =>
+        slice(
+          name,
+          nodes.map((nodeName, at) => ({ nodeName, addresses: [`10.1.0.${at}`] })),
+        ),
+      ),
+    ]
+    const change = { before: world([...objects, BGP]), after: world([...objects, ...ads]) }
+    const slicesOf = (key: string) => change.before.slices.get(key)
+    assert.deepEqual(
+      predictEffects(change, { ...NO_CLUSTER_FACTS, slicesOf }).map(({ service }) => service),
+      losers,
+    )
+  })
+}
+
 test('prediction: a Service of an extra class is announced only while a pool names the class', () => {
   const web = service('web', { loadBalancerClass: 'other' }, { ips: ['192.0.2.9'] })
   const [named, unnamed] = [['other'], []].map((extraClasses) =>

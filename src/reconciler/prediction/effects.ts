@@ -18,6 +18,7 @@ import {
   type OfferWorld,
   offeringNodes,
   type ProtocolOffer,
+  takesTraffic,
 } from './offers.ts'
 
 export interface WorldChange {
@@ -169,6 +170,7 @@ type KeyedOffer = Omit<AddressOffer, 'address'> & { readonly key: string }
 class Outcome {
   readonly hasPeers: boolean
   readonly #services: World['services']
+  readonly #facts: ClusterFacts
   /** By address. Services that share one also share its route and its answer. */
   readonly #offers: Readonly<Record<View, (address: string) => readonly KeyedOffer[]>>
   readonly #reasons = new Map<NodeOffers, AnnounceReason>()
@@ -194,6 +196,7 @@ class Outcome {
       )
     }
     this.#services = world.services
+    this.#facts = facts
     this.#offers = {
       now: offersWith(facts),
       withPods: offersWith({ ...facts, slicesOf: () => undefined }),
@@ -209,9 +212,13 @@ class Outcome {
 
   announces(view: View, { service, address }: ServiceAddress, protocol: Protocol['name']): boolean {
     const offers = this.#offers[view](address)
-    if (offers.some((offer) => offer.key === service && offer[protocol] === 'sharersElsewhere'))
-      return false
-    return offers.some((offer) => offeringNodes(offer[protocol]).length > 0)
+    const slices = view === 'now' ? this.#facts.slicesOf(service) : undefined
+    const own = { service: this.#services.get(service)!, slices }
+    return offers.some((offer) =>
+      offeringNodes(offer[protocol]).some(
+        (node) => offer.key === service || takesTraffic(own, node),
+      ),
+    )
   }
 
   whyNot(

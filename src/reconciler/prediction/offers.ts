@@ -1,6 +1,6 @@
 // Pure. Which nodes could announce an address, and why the others cannot. Verdicts, drains, `ferrule apply`, the webhook and the
 // rollout gate all ask here. It calls the steps of the planners, once for all Services with the same advertisements.
-import type { EndpointSlice, Service } from '../../api/core.ts'
+import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts'
 import {
   type BgpAd,
   includesNode,
@@ -100,6 +100,15 @@ export function offeringNodes(offer: ProtocolOffer): readonly string[] {
   const { nodes, localNodes } = offer
   return localNodes?.filter((node) => Array.isArray(nodes.byNode.get(node))) ?? nodes.able
 }
+
+/** A node that announces a shared address gets the traffic of all its Services, but drops it for the policy Local without a Pod. */
+export const takesTraffic = (
+  {
+    service,
+    slices,
+  }: { readonly service: Service; readonly slices: readonly EndpointSlice[] | undefined },
+  node: string,
+): boolean => !slices || !isLocalOnly(service.spec) || !whyNoEndpoint({ service, slices }, node)
 
 export class Offers {
   readonly #world: OfferWorld

@@ -65,3 +65,25 @@ for (const [title, objects, isStaying, facts] of CASES) {
     ])
   })
 }
+
+for (const [policy, isStaying] of [
+  ['Cluster', false],
+  ['Local', true],
+] as const) {
+  test(`the preview of a drain: a Service with the policy ${policy} has only the route of its sharer`, () => {
+    const shared = { ips: ['192.0.2.9'], annotations: { 'metallb.io/allow-shared-ip': 'key' } }
+    const objects = [
+      pool('lan', { addresses: ['192.0.2.0/28'], localSharing: true }),
+      ...['n1', 'n2'].flatMap((name) => [node(name, { name }), peerOf(name)]),
+      bgpAd('all', { serviceSelectors: [{ matchLabels: { name: 'a' } }] }),
+      service('a', {}, { ...shared, labels: { name: 'a' } }),
+      service('b', { externalTrafficPolicy: policy, ports: [81] }, shared),
+      ...['a', 'b'].map((name) => slice(name, [{ nodeName: 'n1', addresses: ['10.1.0.1'] }])),
+    ]
+    const own = { ...PLAN_FLAGS, ...world(objects), node: 'n1', hostname: 'n1' }
+    assert.deepEqual(previewDrain(own, new Map()), [
+      { service: 'default/a', isStaying: false },
+      { service: 'default/b', isStaying },
+    ])
+  })
+}

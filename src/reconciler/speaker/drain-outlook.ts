@@ -10,6 +10,7 @@ import {
   type OfferWorld,
   offeringNodes,
   peersByNode,
+  takesTraffic,
 } from '../prediction/offers.ts'
 import type { SpeakerWorld } from './announce.ts'
 import { bySlot, type ServiceAnnouncement } from './announcements.ts'
@@ -57,6 +58,34 @@ function offeredBy(nodes: readonly string[], world: OutlookWorld, facts: NodeFac
     if (typeof all === 'string') return new Set()
     const offered = all.filter((offer) => offeringNodes(offer[protocol]).length > 0)
     return new Set(offered.map(({ address }) => address.text))
+  }
+}
+
+/** The function returns the addresses of a Service that the nodes could route to it, also for another Service that shares them. */
+function routedBy(nodes: readonly string[], world: OutlookWorld, facts: NodeFacts | undefined) {
+  const offers = new Offers(world, nodes, facts)
+  const inputOf = (key: string) => ({
+    service: world.services.get(key)!,
+    slices: world.slices.get(key) ?? [],
+  })
+  const offersOf = (key: string) => {
+    const { service, slices } = inputOf(key)
+    const all = offers.of(service, slices)
+    return typeof all === 'string' ? [] : all
+  }
+  const byKey = new Map(world.services.keys().map((key) => [key, offersOf(key)]))
+  const byAddress = Map.groupBy([...byKey.values()].flat(), ({ address }) => address.text)
+  return (key: string): ReadonlySet<string> => {
+    const isRouted = (text: string) =>
+      byAddress
+        .get(text)!
+        .some(({ bgp }) => offeringNodes(bgp).some((node) => takesTraffic(inputOf(key), node)))
+    return new Set(
+      byKey
+        .get(key)
+        ?.map(({ address }) => address.text)
+        .filter(isRouted),
+    )
   }
 }
 
@@ -119,11 +148,14 @@ export function previewDrain(
     stayingServices(outlook, planSpeaker({ ...drained, nodes: living }), facts),
   )
   const [here, elsewhere] = [offeredBy([node], outlook, facts), offeredBy(others, outlook, facts)]
+  const [routed, ofHeirs] = [routedBy([node], outlook, facts), routedBy(heirs, outlook, facts)]
   return planSpeaker({ ...world, nodes: living }).services.flatMap(({ key, l2 }) => {
     const isHeld = Boolean(holders ? holders.get(key)?.has(node) : l2?.announce)
-    const isRouted = here(key, 'bgp').size > 0
+    const isRouted = routed(key).size > 0
+    const keepsRoute = !routed(key).isSubsetOf(ofHeirs(key))
     // The election of a command does not know the interfaces of the nodes.
-    const isStaying = staying.has(key) || (isHeld && elsewhere(key, 'layer2').size === 0)
+    const isStaying =
+      staying.has(key) || keepsRoute || (isHeld && elsewhere(key, 'layer2').size === 0)
     return isHeld || isRouted || (isStaying && here(key, 'layer2').size > 0)
       ? { service: key, isStaying }
       : []
