@@ -6,14 +6,15 @@ import { together } from '../../src/tasks/at-once.ts'
 import { seededRandom } from '../sim/random.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { NAMES } from './support/objects.ts'
-import { type Draws, drawEdit } from './support/predictions/edits.ts'
+import { type Draws, drawEdit, fixedEdit } from './support/predictions/edits.ts'
+import { OPENINGS } from './support/predictions/openings.ts'
 import { playDrain, playEdit, type Round, steadyWire } from './support/predictions/rounds.ts'
 import { openPredictionSite } from './support/predictions/site.ts'
 
 const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 200)
 /** A round mostly waits for timers. */
-const CLUSTERS = 2
+const CLUSTERS = OPENINGS.length
 const EDITS_PER_DRAIN = 5
 
 const skip = await skipWithoutCluster()
@@ -29,13 +30,15 @@ test(`seed ${SEED}: each preview equals what routers and a client then show`, {
       throw new Error(`${title}: ${cause.message}`, { cause })
     })
     console.log(`${title}: ${effects.join('; ')}`)
-    for (const [word = ''] of [title, ...effects].map((text) => text.split(' '))) {
+    const fields = title.match(/\w+=/g) ?? []
+    for (const [word = ''] of [title, ...fields, ...effects].map((text) => text.split(' '))) {
       counts[word] = (counts[word] ?? 0) + 1
     }
-    return wire
+    return { wire, effects }
   }
 
-  async function play(seed: number): Promise<void> {
+  async function play(at: number): Promise<void> {
+    const seed = SEED + at
     await using site = await openPredictionSite()
     const random = seededRandom(seed)
     let draws: Draws = new Map()
@@ -43,21 +46,25 @@ test(`seed ${SEED}: each preview equals what routers and a client then show`, {
     let wire = await steadyWire(site, ({ sessions, services }) => {
       assert.equal(Object.keys(sessions).length, 2 * NAMES.length)
       const all = Object.values(services).flatMap((addresses) => Object.values(addresses))
-      assert.equal(all.filter(({ layer2 }) => layer2.length === 1).length, 4)
-      assert.equal(all.filter(({ bgp }) => bgp.length > 0).length, 7)
+      assert.equal(all.filter(({ layer2 }) => layer2.length === 1).length, 12)
+      assert.equal(all.filter(({ bgp }) => bgp.length > 0).length, 15)
+      assert.deepEqual(services['shop/both-sharer-c'], {
+        '192.0.2.175': { bgp: ['n2'], layer2: ['n2'] },
+      })
     })
     for (let round = 1; round <= ROUNDS / CLUSTERS && !hasFailed; round++) {
-      const edit = drawEdit(random, draws)
-      wire = await counted(
-        `edit ${seed}/${round} ${edit.title}`,
-        playEdit(site, edit, { draws, wire }),
-      )
+      const [key, value, expected] = OPENINGS[at]![round - 1] ?? []
+      const edit = key ? fixedEdit(draws, key, value) : drawEdit(random, draws)
+      const title = `edit ${seed}/${round} ${edit.title}`
+      const played = await counted(title, playEdit(site, edit, { draws, wire }))
+      if (expected) assert.match(played.effects.join('; '), expected)
+      wire = played.wire
       if (!edit.isReverted) draws = edit.draws
       if (round % EDITS_PER_DRAIN > 0) continue
       const node = random.oneOf(NAMES)
-      wire = await counted(`drain ${seed}/${round} ${node}`, playDrain(site, node, wire))
+      wire = (await counted(`drain ${seed}/${round} ${node}`, playDrain(site, node, wire))).wire
     }
   }
-  await together(Array.from({ length: CLUSTERS }, (_, at) => play(SEED + at)))
+  await together(Array.from({ length: CLUSTERS }, (_, at) => play(at)))
   t.diagnostic(JSON.stringify(counts))
 })

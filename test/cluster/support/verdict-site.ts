@@ -168,7 +168,7 @@ const LISTEN_MS = 300
 export async function answersTo(client: Visitor, addresses: readonly string[]) {
   const mark = client.capture.mark()
   const inLan = addresses.filter((address) => /^(?:192\.0\.2\.|fd00:2:)/.test(address))
-  await Promise.all(inLan.map((address) => client.asks(address)))
+  await client.asksAll(inLan)
   await delay(LISTEN_MS)
   return client.capture.since(mark).filter(({ kind }) => kind === 'answer')
 }

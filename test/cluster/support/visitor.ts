@@ -45,13 +45,21 @@ export class Visitor implements AsyncDisposable {
 
   /** Sends to the address from now on, and makes the kernel ask who has it. Resolves with the question. */
   async asks(address: string): Promise<CapturedFrame> {
+    return (await this.asksAll([address]))[0]!
+  }
+
+  /** The same for many addresses, with one process. */
+  async asksAll(addresses: readonly string[]): Promise<CapturedFrame[]> {
     const mark = this.capture.mark()
-    this.#targets.add(address)
+    for (const address of addresses) this.#targets.add(address)
     this.#sender.stdin.write(`${[...this.#targets].join(' ')}\n`)
-    await this.netns.exec(['ip', 'neigh', 'flush', 'to', address, 'dev', 'eth0'])
-    const isQuestion = ({ kind, address: about, from }: CapturedFrame) =>
-      kind === 'question' && about === address && from === this.mac
-    return await this.capture.waitFor(`the question who has ${address}`, isQuestion, { mark })
+    await this.netns.ip(...addresses.map((address) => `neigh flush to ${address} dev eth0`))
+    const questions = addresses.map((address) => {
+      const isQuestion = ({ kind, address: about, from }: CapturedFrame) =>
+        kind === 'question' && about === address && from === this.mac
+      return this.capture.waitFor(`the question who has ${address}`, isQuestion, { mark })
+    })
+    return await Promise.all(questions)
   }
 
   /** Asks again, and resolves with the first datagram to the machine that the kernel then chose. */

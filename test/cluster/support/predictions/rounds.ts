@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ApplyPreview } from '../../../../src/apply/preview.ts'
 import { eventually } from '../../../support/eventually.ts'
 import type { NodeName } from '../objects.ts'
-import { type Draws, type Edit, objectsOf } from './edits.ts'
+import { type Draws, type Edit, objectsOf, placedHosts } from './edits.ts'
 import { listText, type PredictionSite, type Wire } from './site.ts'
 
 /** No event shows that nothing more will happen. So many readings last longer than the grace period. */
@@ -35,19 +35,25 @@ export async function playEdit(
   edit: Edit,
   before: { readonly draws: Draws; readonly wire: Wire },
 ): Promise<Round> {
-  const args = ['apply', '-f', '-', '--dry-run', '-o', 'json']
-  const { stdout, exitCode } = await site.ferrule(args, listText(objectsOf(edit.draws)))
-  const preview: ApplyPreview = JSON.parse(stdout)
-  assert.deepEqual(preview.problems, [])
-  const effects = predictedEffects(preview)
-  const ofWebhook = await compareWebhook(site, [before.draws, edit.draws], preview)
+  const asked = await previewOf(site, objectsOf(edit.draws))
+  const ofWebhook = await compareWebhook(site, [before.draws, edit.draws], asked.preview)
+  // If the preview admits that it cannot know the network, the edit must end like one that lists the addresses.
+  const isUnsure = asked.preview.warnings.some(({ code }) => code === 'unknown-network')
+  const placed = isUnsure ? placedHosts(edit.draws) : undefined
+  const { preview, exitCode } = placed
+    ? await previewOf(site, objectsOf(edit.draws, placed))
+    : asked
+  // Such a list has no host parts, which one Service names.
+  const isComparable = (text: string) => !(placed && text.includes('both-host'))
+  const effects = predictedEffects(preview).filter(isComparable)
   // A late effect of the last round shows here.
   await eventually(async () => assert.deepEqual(await site.readWire(), before.wire))
   await site.write(edit.draws)
   let wire = await steadyWire(site, (now) =>
-    assert.deepEqual(seenEffects(before.wire, now), effects),
+    assert.deepEqual(seenEffects(before.wire, now).filter(isComparable), effects),
   )
-  if (!reachable(before.wire).isSubsetOf(reachable(wire))) assert.equal(exitCode, 1)
+  const unreached = reachable(before.wire).difference(reachable(wire))
+  if (unreached.values().some(isComparable)) assert.equal(exitCode, 1)
   if (preview.services.every(({ effect }) => effect.startsWith('gains'))) assert.equal(exitCode, 0)
   if (edit.isReverted) {
     await site.write(before.draws)
@@ -56,14 +62,24 @@ export async function playEdit(
       assert.deepEqual(Object.keys(sessions), Object.keys(before.wire.sessions))
     })
   }
-  return { wire, effects: [...effects, ...ofWebhook] }
+  return { wire, effects: [...effects, ...ofWebhook, ...(placed ? ['networkIsNew'] : [])] }
+}
+
+async function previewOf(site: PredictionSite, objects: readonly object[]) {
+  const args = ['apply', '-f', '-', '--dry-run', '-o', 'json']
+  const { stdout, exitCode } = await site.ferrule(args, listText(objects))
+  const preview: ApplyPreview = JSON.parse(stdout)
+  assert.deepEqual(preview.problems, [])
+  return { preview, exitCode }
 }
 
 const reachable = ({ services }: Wire): ReadonlySet<string> =>
   new Set(
-    Object.values(services)
-      .flatMap((addresses) => Object.entries(addresses))
-      .flatMap(([address, { bgp, layer2 }]) => (bgp.length + layer2.length > 0 ? address : [])),
+    Object.entries(services).flatMap(([service, addresses]) =>
+      Object.entries(addresses).flatMap(([address, { bgp, layer2 }]) =>
+        bgp.length + layer2.length > 0 ? `${service} ${address}` : [],
+      ),
+    ),
   )
 
 /** The controller prefers an address that a Service had earlier, and no command knows that. So only the family counts. */
@@ -117,7 +133,7 @@ async function compareWebhook(
   sides: readonly [Draws, Draws],
   { objects, services }: ApplyPreview,
 ): Promise<string[]> {
-  const [before, after] = sides.map(objectsOf)
+  const [before, after] = sides.map((draws) => objectsOf(draws))
   const secrets = [before!, after!].map((all) => all.filter(({ kind }) => kind === 'Secret'))
   if (objects.length !== 1 || !isDeepStrictEqual(secrets[0], secrets[1])) return []
   const { verb, kind, name } = objects[0]!

@@ -1,10 +1,13 @@
 // The cluster of the drill `predictions`: three speakers, the webhook, two routers and a client. It also reads the wire.
+import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { parse } from 'yaml'
+import type { NodeNetworkStatus } from '../../../../src/api/specs/node-network.ts'
 import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
 import { programPath } from '../../../kube/support/programs.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
 import { MAIN } from '../../../support/program.ts'
 import { openLayer2Cluster } from '../layer2-cluster.ts'
@@ -12,39 +15,68 @@ import {
   addressOfNode,
   endpointsText,
   NAMES,
+  NAMESPACE,
   NODE_ASN,
   type NodeName,
   ROUTER,
   SHOP,
   serviceText,
 } from '../objects.ts'
-import { answersTo, ipv6Of, type OnWire, routesIn } from '../verdict-site.ts'
+import { answersTo, type OnWire, routesIn } from '../verdict-site.ts'
 import { connectWebhook } from '../webhook.ts'
-import { type Draws, objectsOf, passwordIn, ROUTERS } from './edits.ts'
+import {
+  CLASSES,
+  type Draws,
+  NETWORKS6,
+  objectsOf,
+  passwordIn,
+  placedHosts,
+  ROUTERS,
+} from './edits.ts'
 
 const LOCAL = { externalTrafficPolicy: 'Local' }
+const DUAL = { ipFamilyPolicy: 'RequireDualStack' }
+const sharing = (port: number) => ({ loadBalancerIP: '192.0.2.175', ports: [{ port }] })
 /** The name begins with the pool. */
-const SERVICES: readonly [name: string, tier: string, pod: NodeName | undefined, spec?: object][] =
-  [
-    ['lan-a', 'edge', 'n1'],
-    ['lan-local', 'inner', 'n2', LOCAL],
-    ['both-a', 'inner', 'n2'],
-    ['both-local', 'edge', 'n1', LOCAL],
-    ['routed-a', 'inner', 'n1'],
-    ['routed-dual', 'edge', 'n1', { ipFamilyPolicy: 'RequireDualStack' }],
-    ['routed-local', 'edge', 'n3', LOCAL],
-    ['routed-without-pod', 'inner', undefined],
-  ]
+const SERVICES: readonly [name: string, tier: string, pods: NodeName[], spec?: object][] = [
+  ['lan-a', 'edge', ['n1']],
+  ['lan-local', 'inner', ['n2'], LOCAL],
+  ['both-a', 'inner', ['n2'], DUAL],
+  ['both-local', 'edge', ['n1'], LOCAL],
+  ['both-host', 'edge', ['n3'], { loadBalancerIP: '0.0.0.172' }],
+  ['both-external', 'inner', ['n3'], { externalIPs: ['192.0.2.173'] }],
+  ['both-class', 'edge', ['n1'], { loadBalancerClass: CLASSES.plain }],
+  ['both-gateway', 'inner', ['n3'], { ...LOCAL, loadBalancerClass: CLASSES.gateway }],
+  ['both-sharer-a', 'edge', ['n1', 'n2'], { ...LOCAL, ...sharing(80) }],
+  ['both-sharer-b', 'inner', ['n2', 'n3'], { ...LOCAL, ...sharing(81) }],
+  ['both-sharer-c', 'inner', ['n1'], sharing(82)],
+  ['routed-a', 'inner', ['n1']],
+  ['routed-dual', 'edge', ['n1'], DUAL],
+  ['routed-local', 'edge', ['n3'], LOCAL],
+  ['routed-without-pod', 'inner', []],
+]
+const GATEWAY_STATUS = { status: { loadBalancer: { ingress: [{ ip: '192.0.2.174' }] } } }
 
 function servicesText(): string {
-  const texts = SERVICES.map(([name, tier, pod, spec]) => {
-    const annotations = { 'metallb.io/address-pool': name.split('-')[0]! }
-    const service = parse(serviceText(name, { annotations }))
-    service.metadata.labels = { tier }
+  const texts = SERVICES.map(([name, tier, pods, spec]) => {
+    const service = parse(serviceText(name))
+    const { annotations } = Object.assign(service.metadata, { labels: { tier } })
+    // This one falls back to the pool `lan`, so its return shows that `externalIPs` is a request.
+    if (name !== 'both-external') annotations['metallb.io/address-pool'] = name.split('-')[0]
+    if (name.includes('sharer')) annotations['metallb.io/allow-shared-ip'] = 'key'
     Object.assign(service.spec, spec)
-    return `---\n${JSON.stringify(service)}\n${pod ? endpointsText(name, pod) : ''}`
+    const slices = pods.map((pod, at) =>
+      endpointsText(name, pod).replace(`${name}-1`, `${name}-${pod}`).replace('.1.5', `.${at}.5`),
+    )
+    return `---\n${JSON.stringify(service)}\n${slices.join('')}`
   })
   return texts.join('')
+}
+
+/** With the policy Local, a node drops the traffic of a Service whose address it announces only for another one. */
+function nodesReaching(service: string): readonly NodeName[] {
+  const [, , pods, spec = {}] = SERVICES.find(([name]) => name === service)!
+  return service.includes('sharer') && 'externalTrafficPolicy' in spec ? pods : NAMES
 }
 
 export interface Wire {
@@ -68,6 +100,10 @@ export async function openPredictionSite() {
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES, speakerFlags: [GRACE] }))
   const { server, controller } = cluster
   const client = await cluster.addVisitor('client', '192.0.2.50', 300)
+  await client.netns.addAddresses(
+    'eth0',
+    NETWORKS6.map((network) => network.replace('/', '50/')),
+  )
   const second = await cluster.addVisitor('second', ROUTERS.b)
   const routers = new Map<string, LabFrr>()
   for (const [address, { netns }] of [
@@ -81,8 +117,10 @@ export async function openPredictionSite() {
     await configure(router, ['no bgp ebgp-requires-policy'], `remote-as ${NODE_ASN}`, 'passive')
     await configure(router, ['address-family ipv6 unicast'], 'activate')
   }
-  for (const { name, netns } of cluster.nodes)
-    await netns.addAddresses('eth0', [`${ipv6Of(name)}/64`])
+  for (const { name, netns } of cluster.nodes) {
+    const addresses = NETWORKS6.map((network) => network.replace('/', `1${name.slice(1)}/`))
+    await netns.addAddresses('eth0', addresses)
+  }
   await server.kubectl('delete', 'ipaddresspools,l2advertisements', '--all', '-A')
   await controller.kill('SIGTERM')
   await server.kubectl('apply', '--server-side', '-k', WEBHOOK)
@@ -93,6 +131,10 @@ export async function openPredictionSite() {
     'apiVersion: v1\nkind: Node\nmetadata: {name: n4, labels: {kubernetes.io/hostname: n4}}',
   )
   await cluster.apply(servicesText())
+  await server.kubectl(
+    ...['patch', 'service', 'both-gateway', '-n', SHOP, '--subresource=status'],
+    ...['--field-manager=gateway', '-p', JSON.stringify(GATEWAY_STATUS)],
+  )
 
   const env = { KUBECONFIG: server.kubeconfig, KUBECACHEDIR: folder.path('cache'), KUBERC: 'off' }
   const kubectl = await programPath('kubectl')
@@ -101,7 +143,7 @@ export async function openPredictionSite() {
       input,
       reject: false,
     })
-  let written = { secrets: '', password: undefined as unknown }
+  let written = { secrets: '', password: undefined as unknown, isSharing: false }
   const open = stack.move()
   return {
     cluster,
@@ -111,6 +153,12 @@ export async function openPredictionSite() {
       (await execa(kubectl, [verb, '--dry-run=server', '-f', '-'], { env, input })).stderr,
 
     async write(draws: Draws): Promise<void> {
+      const isSharing = !draws.has('IPAddressPool both localSharing')
+      // For a minute, a controller ranks the sharers by the order in which its writes arrived, and no command knows that.
+      if (written.isSharing && !isSharing) {
+        await controller.kill('SIGTERM')
+        await controller.start()
+      }
       const all = objectsOf(draws)
       const secrets = listText(all.filter(({ kind }) => kind === 'Secret'))
       if (secrets !== written.secrets) await cluster.apply(secrets)
@@ -123,33 +171,41 @@ export async function openPredictionSite() {
       const password = passwordIn(draws) ?? written.password
       if (password !== written.password)
         await configure(routers.get(ROUTERS.b)!, [], `password ${password}`)
-      written = { secrets, password }
+      written = { secrets, password, isSharing }
+      const placed = placedHosts(draws)
+      if (!placed) return
+      await eventually(async () => {
+        const pools = await cluster.list('IPAddressPool', NAMESPACE)
+        const networks: NodeNetworkStatus[] = pools.flatMap((it) => it.status?.nodeNetworks ?? [])
+        assert.deepEqual(
+          networks.flatMap(({ addresses }) => addresses),
+          placed,
+        )
+      })
     },
 
     async readWire(): Promise<Wire> {
       const given = (await cluster.list('Service', SHOP)).map(({ metadata, status }) => ({
         key: `${SHOP}/${metadata.name}`,
+        nodes: nodesReaching(metadata.name),
         addresses: (status.loadBalancer.ingress ?? []).map(
           ({ ip }: { ip: string }) => ip,
         ) as string[],
       }))
       const [answers, tables, sessions] = await Promise.all([
-        answersTo(
-          client,
-          given.flatMap(({ addresses }) => addresses),
-        ),
+        answersTo(client, [...new Set(given.flatMap(({ addresses }) => addresses))]),
         Promise.all(routers.values().map(routesIn)),
         Promise.all(routers.entries().map(sessionsOf)),
       ])
-      const onWire = (address: string): OnWire => ({
-        bgp: NAMES.filter((node) => tables.some((table) => table.get(address)?.includes(node))),
-        layer2: NAMES.filter((node) =>
+      const onWire = (address: string, nodes: readonly NodeName[]): OnWire => ({
+        bgp: nodes.filter((node) => tables.some((table) => table.get(address)?.includes(node))),
+        layer2: nodes.filter((node) =>
           answers.some((frame) => frame.address === address && cluster.nameOf(frame.from) === node),
         ),
       })
-      const services = given.map(({ key, addresses }) => [
+      const services = given.map(({ key, addresses, nodes }) => [
         key,
-        Object.fromEntries(addresses.map((address) => [address, onWire(address)])),
+        Object.fromEntries(addresses.map((address) => [address, onWire(address, nodes)])),
       ])
       return {
         services: Object.fromEntries(services),
