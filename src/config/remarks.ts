@@ -140,7 +140,7 @@ const REMARKS: {
   ],
   IPAddressPool: ({ metadata, spec, ...status }, known) => [
     ...(spec.nodeNetwork ? nodeNetworksOf(status) : []).flatMap(({ message }) =>
-      message ? remark('node-network', 'spec.nodeNetwork', message) : [],
+      message ? remark(NODE_NETWORK, 'spec.nodeNetwork', message) : [],
     ),
     ...unmatched(
       known.nodes,
@@ -354,3 +354,6 @@ function notAnnounced(pool: KnownObject, { advertisements }: KnownObjects): Rema
 
 /** The mistake, if there is one, is in another object. */
 export const NOT_ANNOUNCED = 'not-announced'
+
+/** The pool may be in a network that no longer works, although its Services count as announced. */
+export const NODE_NETWORK = 'node-network'

@@ -4,6 +4,7 @@ import {
   ADDRESS_COUNT,
   ADDRESS_POOL,
   ADDRESSES_PER_SERVICE_MAX,
+  ALLOCATED_FROM_POOL,
   LOAD_BALANCER_IPS,
   userAnnotation,
 } from '../api/annotations.ts'
@@ -12,7 +13,7 @@ import type { Labels } from '../api/fields/selector.ts'
 import { extraClassOf, otherStatusWriter } from '../config/world.ts'
 import { type Address, type Family, parseAddress } from '../net/address.ts'
 import { placeHostParts } from './host-parts.ts'
-import { type PoolIndex, poolHolding } from './pool-index.ts'
+import { type PoolIndex, partInPool, poolHolding } from './pool-index.ts'
 import type { AddressCause } from './reasons.ts'
 import { type SharingTerms, sharingTermsOf } from './sharing.ts'
 
@@ -134,7 +135,8 @@ interface WantedAddresses extends Pick<AddressRequest, 'wanted'> {
 }
 
 function wantedByStatus(service: Service, index: PoolIndex): WantedAddresses {
-  const inPools = heldAddresses(service).filter((at) => poolHolding(index, at))
+  const allocatedFrom = service.metadata.annotations[ALLOCATED_FROM_POOL]
+  const inPools = heldAddresses(service).filter((at) => partInPool(index, [at], allocatedFrom))
   if (inPools.length > 0) return { wanted: checkList(inPools, index), isOfGateway: true }
   const shown = service.status.loadBalancer.ingress.map(({ ip, hostname }) => ip || hostname)
   return { wanted: { because: 'statusOfOtherProgram', detail: shown.join(', ') } }

@@ -3,7 +3,7 @@
 
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import type { Problem } from '../config/problem.ts'
-import { NOT_ANNOUNCED } from '../config/remarks.ts'
+import { NODE_NETWORK, NOT_ANNOUNCED } from '../config/remarks.ts'
 import type { World } from '../config/world.ts'
 import { unknownCause } from '../frr/sessions/causes.ts'
 import type { SessionCause } from '../frr/sessions/sessions.ts'
@@ -151,7 +151,7 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
   const telling = remarks.filter(({ services, severity, code }) =>
     services
       ? services.length > 0 || code === CANNOT_DELIVER
-      : code === DISPLACED_CODE ||
+      : [DISPLACED_CODE, NODE_NETWORK].includes(code) ||
         (unreached.length > 0 && severity === 'warning' && code !== NOT_ANNOUNCED),
   )
   const outdated = withoutApiServerIn(evidence)

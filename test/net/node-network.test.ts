@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/eventually.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { MAIN } from '../support/program.ts'
 import { Component } from './support/component-process.ts'
 import { installedFrr, skipOf } from './support/frr-versions.ts'
 
@@ -45,6 +46,8 @@ test('a pool follows a new prefix when the old one is deprecated, also while the
   const args = [
     'standalone',
     `--objects=${dir}/objects`,
+    `--frr-run-dir=${dir}`,
+    `--frr-config-dir=${dir}`,
     '--node=host',
     '--layer2-only',
     '--answer-ping',
@@ -64,6 +67,17 @@ test('a pool follows a new prefix when the old one is deprecated, also while the
   await add('b')
   await eventually(async () =>
     assert.match(await host.log(), /the pool stays in 2001:db8:a::.*within/),
+  )
+  const status = await netns.exec([
+    process.execPath,
+    MAIN,
+    'status',
+    '--cluster',
+    `--objects=${dir}/objects`,
+  ])
+  assert.match(
+    status.replaceAll(/\s+/g, ' '),
+    /warning: IPAddressPool \S+ spec.nodeNetwork: the pool stays/,
   )
   await answers('a')
   await deprecate('a')

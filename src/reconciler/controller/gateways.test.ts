@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { l2Ad, node, PLAN_FLAGS, pool, service, slice } from '../../../test/support/build.ts'
 import { ControllerRun } from '../../../test/support/controller-run.ts'
+import { remarksOnAddresses } from '../../report/remarks/addresses.ts'
 import { planSpeaker } from '../speaker/plan.ts'
 
 const CLASS = 'example.com/gateway'
@@ -156,3 +157,28 @@ test('the status of another program stays through every change, and only allowed
     assert.deepEqual(settled(), { status, answered: status })
   }
 })
+
+test("a Gateway's address keeps its answer while its pool waits for the nodes' network", () => {
+  const run = new ControllerRun(edge(), WAYS['its status']())
+  run.apply(edge({ addresses: [], nodeNetwork: { hosts: ['0.0.0.1-0.0.0.7'] } }))
+  assert.deepEqual(seen(run).answered, [X])
+  run.report({ n1: ['192.0.2.0/24'] })
+  assert.deepEqual(seen(run).answered, [X])
+})
+
+for (const [field, spec, gate] of [
+  ['acceptExternalIPs', { acceptExternalIPs: false }, WAYS.externalIPs()],
+  [
+    'extraClasses',
+    { extraClasses: [] },
+    WAYS['its status']({}, { labels: { 'gateway.networking.k8s.io/gateway-name': 'g' } }),
+  ],
+] as const) {
+  test(`a warning names ${field} until the pool has it`, () => {
+    const run = new ControllerRun(edge(spec), gate)
+    const remarks = () => remarksOnAddresses(run.snapshot.world(0), run.plan!.decisions)
+    assert.match(remarks()[0]!.message, new RegExp(field))
+    run.apply(edge())
+    assert.deepEqual(remarks(), [])
+  })
+}

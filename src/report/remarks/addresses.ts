@@ -125,14 +125,11 @@ const externalAddresses = (
     }
     const pool = address && !own.includes(address.text) && poolHolding(index, address)
     if (!pool) return []
-    const remedy =
-      spec.type !== 'LoadBalancer' || pool.acceptExternalIPs
-        ? 'use the annotation metallb.io/loadBalancerIPs instead'
-        : 'set acceptExternalIPs in the pool, or use the annotation metallb.io/loadBalancerIPs instead'
-    const message =
-      pool.acceptExternalIPs && spec.type === 'LoadBalancer'
-        ? `${text} is in pool "${pool.name}", but the Service does not get it. kube-proxy still takes this Service's ports of that address; remove it from externalIPs`
-        : `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; ${remedy}`
+    const isRequest = spec.type === 'LoadBalancer' && pool.acceptExternalIPs
+    const orField = spec.type === 'LoadBalancer' ? ', or set acceptExternalIPs in the pool' : ''
+    const message = isRequest
+      ? `${text} is in pool "${pool.name}", but the Service does not get it. kube-proxy still takes this Service's ports of that address; remove it from externalIPs`
+      : `${text} is in pool "${pool.name}". Ferrule does not announce externalIPs, and may give this address to another Service; use the annotation metallb.io/loadBalancerIPs instead${orField}`
     return [[path, 'external-ip-in-pool', message]]
   })
 

@@ -30,7 +30,7 @@ export const OPENINGS: readonly (readonly Opening[])[] = [
     [`${POOL} ranges`, undefined, /gainsAddress shop\/both-a IPv4/],
     [`${POOL} acceptExternalIPs`, undefined, /^changesAddress \S+external/],
     [`${POOL} ranges`, 'absolute', /^losesAddress \S+host IPv4; web/],
-    [`${POOL} ranges`, undefined, /^webhook\w+; networkIsNew/],
+    [`${POOL} ranges`, undefined, /^webhookIsSilent; networkIsNew/],
     [`${POOL} ranges`, 'otherNetwork', /^changesAddress shop\/both-a IPv6; (\S+ \S+ IPv6; )+web/],
   ],
 ]
