@@ -156,7 +156,8 @@ export class Offers {
       if (address.family === 6 && routesOf([address], ads).length === 0) return 'linkLocal'
       return { nodes: this.#routes(pool, ads, address.family), localNodes }
     }
-    return allocatedAddresses(service)!.map((address) =>
+    const isWhole = addresses.length === service.status.loadBalancer.ingress.length
+    return (isWhole ? addresses : allocatedAddresses(service)!).map((address) =>
       addresses.some(({ text }) => text === address.text)
         ? { address, bgp: overBgp(address), layer2 }
         : { address, bgp: 'ipNotAllowed', layer2: 'ipNotAllowed' },
