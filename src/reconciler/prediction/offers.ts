@@ -40,7 +40,7 @@ import {
   placeSharers,
   type RouteWorld,
   type Sharer,
-  sharingGroupsOf,
+  SharingGroups,
 } from '../speaker/shared-nodes.ts'
 
 export interface OfferWorld
@@ -127,7 +127,7 @@ export class Offers {
     this.#facts = facts
     const pools = indexPools(world.config.pools)
     const alone = { pools, lbClass: world.lbClass, isFerruleOnly: true, spreadsSlots: false }
-    const groups = sharingGroupsOf(pools, world.lbClass, world.services)
+    const groups = new SharingGroups().of(alone, world.services)
     this.#shared = placeRoutes(world, groups)
     const shared = placeSharers(groups, (sharer) => this.#answeringAlone(alone, sharer))
     this.#context = { ...alone, shared }

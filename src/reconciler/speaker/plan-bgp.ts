@@ -33,7 +33,7 @@ import { type AvoidCause, nodeRankOf, whyAvoided } from './avoidance.ts'
 import { DecisionTable, type ServiceInput } from './decision-table.ts'
 import { keepToIpv4 } from './ipv4-only.ts'
 import { RouteTable, type ServicePeers } from './route-table.ts'
-import { placeRoutes, sharingGroupsOf } from './shared-nodes.ts'
+import { placeRoutes, SharingGroups } from './shared-nodes.ts'
 
 export interface PeerDecision {
   readonly name: string
@@ -79,7 +79,7 @@ export interface BgpInput
 /** Keeps decisions, routes and the model of FRR from pass to pass. A new planner gives the same plan. */
 export class BgpPlanner {
   readonly #indexOf = memoize(indexPools)
-  readonly #groupsOf = memoize(sharingGroupsOf)
+  readonly #groups = new SharingGroups()
   readonly #decisions = new DecisionTable(announce)
   readonly #waitsOf = memoize(joinWaits)
   readonly #timedOf = memoize(withDefaultTimers)
@@ -99,7 +99,7 @@ export class BgpPlanner {
     const avoided = keepIdentity(this.#input?.avoided, whyAvoided(world, node))
     const rank = nodeRankOf(avoided)
     const pools = this.#indexOf(config.pools)
-    const groups = this.#groupsOf(pools, lbClass, world.services)
+    const groups = this.#groups.of({ pools, lbClass }, world.services)
     this.#shared = keepIdentity(this.#shared, placeRoutes(world, groups))
     const context = { pools, lbClass, shared: this.#shared, node, whyExcluded, rank }
     const ownNode = {

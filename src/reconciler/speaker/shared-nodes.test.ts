@@ -27,9 +27,11 @@ interface Scene {
   readonly services: readonly { readonly isLocal: boolean; readonly pods: readonly string[] }[]
   readonly advertised: readonly string[]
   readonly living: readonly string[]
+  /** The pool has lost the field, and the Services keep the address for the grace period. */
+  readonly isTakenBack?: boolean
 }
 
-function worldOf({ services, advertised }: Scene) {
+function worldOf({ services, advertised, isTakenBack }: Scene) {
   const nodeSelectors = [
     { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: advertised }] },
   ]
@@ -45,7 +47,7 @@ function worldOf({ services, advertised }: Scene) {
     ),
   ])
   const network = [peer('router'), bgpAd('all', { nodeSelectors }), l2Ad('all', { nodeSelectors })]
-  const single = pool('single', { addresses: [`${ADDRESS}/32`], localSharing: true })
+  const single = pool('single', { addresses: [`${ADDRESS}/32`], localSharing: !isTakenBack })
   return {
     ...world([single, ...network, ...NODES.map((name) => node(name)), ...objects]),
     ...PLAN_FLAGS,
@@ -158,4 +160,13 @@ test('beside an earlier speaker, each Service elects alone', () => {
     ['n2', ['mail']],
     ['n3', ['dns']],
   ])
+})
+
+test('in the grace period after the field is removed, the same one node answers', () => {
+  fc.assert(
+    fc.property(anyScene, (scene) => {
+      const before = answers(scene, layer2Planners())
+      assert.deepEqual(answers({ ...scene, isTakenBack: true }, layer2Planners()), before)
+    }),
+  )
 })

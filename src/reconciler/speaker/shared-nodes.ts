@@ -1,14 +1,16 @@
-// Pure. Chooses the nodes for an address whose Services have different Pods, in a pool with `localSharing`. A node attracts the traffic
+// Pure. Chooses the nodes for an address whose Services have different Pods, as `localSharing` allows. A node attracts the traffic
 // of all ports of an address, so only the nodes that serve most of its Services may announce it. Every speaker computes the same.
 import { ALLOW_SHARED_IP, userAnnotation } from '../../api/annotations.ts'
 import type { EndpointSlice, Service } from '../../api/core.ts'
 import { includesPeer } from '../../config/config.ts'
+import { memoize } from '../../config/incremental/memoize.ts'
 import { mayHaveSession } from '../../config/node-values.ts'
 import { compareText } from '../../config/problem.ts'
 import { labelsOfNode, type World } from '../../config/world.ts'
-import type { PoolAndAddresses, PoolIndex } from '../../ipam/pool-index.ts'
+import type { PoolAndAddresses } from '../../ipam/pool-index.ts'
 import { sharingTermsOf } from '../../ipam/sharing.ts'
 import {
+  type AddressContext,
   adsOfNode,
   poolAndAddressesOf,
   type SharedPlace,
@@ -19,42 +21,54 @@ import {
   whyNodeExcluded,
   whyNoEndpoint,
 } from './announce.ts'
+import { DecisionTable, type ServiceInput } from './decision-table.ts'
 
 export interface Sharer extends PoolAndAddresses {
   /** `namespace/name` */
   readonly key: string
   readonly service: Service
+  /** As in `SharingTerms`. */
+  readonly backend: string
 }
 
 /** The Services of one address, or of one address of each IP family, the oldest first. */
 export type SharingGroup = readonly Sharer[]
 
-/** Leaves out Services with the same Pods, which choose the same nodes by themselves. */
-export function sharingGroupsOf(
-  pools: PoolIndex,
-  lbClass: string,
-  services: World['services'],
-): SharingGroup[] {
-  if (!pools.pools.some(({ localSharing }) => localSharing)) return []
-  const sharers = [...services].flatMap(([key, service]): Sharer[] => {
-    if (!userAnnotation(service.metadata.annotations, ALLOW_SHARED_IP)) return []
-    const found = poolAndAddressesOf({ pools, lbClass }, service)
-    return typeof found !== 'string' && found.pool.localSharing ? [{ ...found, key, service }] : []
-  })
+/** Finds the addresses whose Services have different Pods. Without `localSharing`, only a grace period has such an address. */
+export class SharingGroups {
+  readonly #sharers = new DecisionTable(sharerOf)
+  readonly #groupsOf = memoize(groupsOf)
+
+  of({ pools, lbClass }: AddressContext, services: World['services']): readonly SharingGroup[] {
+    return this.#groupsOf(this.#sharers.of({ pools, lbClass }, { services, slices: NO_SLICES }))
+  }
+}
+
+const NO_SLICES: World['slices'] = new Map()
+
+function sharerOf(context: AddressContext, { key, service }: ServiceInput): Sharer | undefined {
+  if (!userAnnotation(service.metadata.annotations, ALLOW_SHARED_IP)) return undefined
+  const found = poolAndAddressesOf(context, service)
+  if (typeof found === 'string') return undefined
+  return { ...found, key, service, backend: sharingTermsOf(service).backend }
+}
+
+function groupsOf(sharers: readonly Sharer[]): SharingGroup[] {
   // A dual-stack Service ties its IPv6 address to its IPv4 address.
   const firstOf = new Map(
     sharers.flatMap(({ addresses: [first, second] }) =>
       second ? [[second.text, first!.text]] : [],
     ),
   )
-  const createdAt = ({ service }: Sharer) => service.metadata.creationTimestamp ?? '~'
   const groups = Map.groupBy(
-    sharers.sort((a, b) => compareText(createdAt(a), createdAt(b)) || compareText(a.key, b.key)),
+    sharers,
     ({ addresses: [first] }) => firstOf.get(first!.text) ?? first!.text,
   )
-  return [...groups.values()].filter(
-    (group) => new Set(group.map(({ service }) => sharingTermsOf(service).backend)).size > 1,
-  )
+  const createdAt = ({ service }: Sharer) => service.metadata.creationTimestamp ?? '~'
+  // Services of the same age stay in the order of their keys.
+  return [...groups.values()]
+    .filter((group) => group.some(({ backend }) => backend !== group[0]!.backend))
+    .map((group) => group.sort((a, b) => compareText(createdAt(a), createdAt(b))))
 }
 
 /** `nodesOf` names the nodes that could announce a Service if it had the address alone. */
@@ -85,7 +99,9 @@ export interface RouteWorld extends Pick<SpeakerWorld, 'config' | 'nodes' | 'ign
 /** Over BGP each node decides alone, so only the objects count, and no session. */
 export function placeRoutes(world: RouteWorld, groups: readonly SharingGroup[]): SharedPlaces {
   const { config, nodes } = world
-  return placeSharers(groups, ({ key, service, pool }) => {
+  // Only with this field does a speaker without layer 2 follow the Pods of other nodes.
+  const meant = groups.filter(([first]) => first!.pool.localSharing)
+  return placeSharers(meant, ({ key, service, pool }) => {
     const slices = world.slices.get(key) ?? []
     const selecting = selectingAds(pool, service)
     // A folder may have no Node objects.

@@ -13,7 +13,7 @@ import { allocatedAddresses, whyNodeExcluded } from '../announce.ts'
 import { bySlot, ingressOf, type Layer2Announcement } from '../announcements.ts'
 import { avoidedNodes, unhealthyNodes } from '../avoidance.ts'
 import { DecisionTable, type ServiceInput } from '../decision-table.ts'
-import { placeSharers, sharingGroupsOf } from '../shared-nodes.ts'
+import { placeSharers, SharingGroups } from '../shared-nodes.ts'
 import { decideL2, type L2Context } from './announce-l2.ts'
 import {
   advertisedRowOf,
@@ -59,7 +59,7 @@ export class Layer2Planner {
   readonly #homesOf = memoize(slotHomesOf)
   readonly #advertised = new DecisionTable(advertisedRowOf)
   readonly #nodesInPools = memoize(nodesInPools)
-  readonly #groupsOf = memoize(sharingGroupsOf)
+  readonly #groups = new SharingGroups()
   readonly #linksOf = memoize(ownLinksOf)
   readonly #servicesOnL2 = new DecisionTable((context: ServiceContext, input) => ({
     key: input.key,
@@ -194,7 +194,7 @@ export class Layer2Planner {
     // The same holds for a node with old objects. See `standsBy`.
     if (world.isBehind) return undefined
     const context = this.#serviceContextOf(world)
-    const groups = this.#groupsOf(context.pools, context.lbClass, world.services)
+    const groups = this.#groups.of(context, world.services)
     return placeSharers(groups, ({ key, service }) => {
       const found = serviceOnL2(context, { service, slices: world.slices.get(key) ?? [] })
       if ('because' in found) return []
