@@ -51,7 +51,7 @@ export class ServiceTable {
   #open = new Set<ServiceCase>()
   /** Services that the table decides about, and whose status is not as decided. */
   #unwritten = new Set<ServiceCase>()
-  /** By the key of a Service that Ferrule does not serve. Most of them have no address of a pool, and no entry. */
+  /** By the key of a Service whose status is another program's. Most of them have no address of a pool, and no entry. */
   #foreign = new Map<string, readonly Required<ForeignAddress>[]>()
   #foreignList: readonly ForeignAddress[] | undefined
   /** The Services of the last `takeAway`. */
@@ -170,8 +170,10 @@ export class ServiceTable {
   #add(key: string, serviceCase: ServiceCase, touched: Set<ServiceCase>): void {
     this.#cases.set(key, serviceCase)
     touched.add(serviceCase)
-    if (serviceCase.state.kind === 'ignored') this.#addForeign(key, serviceCase)
-    if (serviceCase.state.kind !== 'holder') return
+    if (serviceCase.state.kind !== 'holder') {
+      this.#addForeign(key, serviceCase)
+      return
+    }
     for (const { text } of serviceCase.state.addresses) {
       const others = this.#holders.get(text) ?? []
       for (const other of others) touched.add(other)
@@ -186,8 +188,14 @@ export class ServiceTable {
     })
   }
 
-  #addForeign(key: string, { service }: ServiceCase): void {
-    const entries = this.#inPools(heldAddresses(service)).map((entry) => ({ ...entry, key }))
+  #addForeign(key: string, { service, request, state }: ServiceCase): void {
+    const isRequest = state.kind !== 'ignored'
+    if (isRequest && !request.statusWriter) return
+    const entries = this.#inPools(heldAddresses(service)).map((entry) => ({
+      ...entry,
+      key,
+      isRequest,
+    }))
     if (entries.length === 0) return
     this.#foreign.set(key, entries)
     this.#foreignList = undefined

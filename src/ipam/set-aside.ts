@@ -25,6 +25,11 @@ export interface ForeignAddress {
   readonly pool: Pool
   /** That of the Service. Absent for the API server. */
   readonly key?: string
+  /**
+   * Another program has written it for an extra class, and the controller has not accepted it. kube-proxy takes its ports all
+   * the same, so searches skip it. But it keeps nobody from an address that they name or own.
+   */
+  readonly isRequest?: boolean
 }
 
 /** The addresses of one pool that wait for a Service. */
@@ -110,7 +115,8 @@ export class SetAside {
       this.#byPool.set(pool.name, lists)
       return owners
     }
-    for (const entry of foreign) enter(entry.address, entry.pool, 'foreign').foreign ??= entry
+    for (const entry of foreign)
+      if (!entry.isRequest) enter(entry.address, entry.pool, 'foreign').foreign ??= entry
     this.reservations = reservationsIn(index.byName.values())
     for (const entry of this.reservations) {
       for (const at of entry.addresses) enter(at, entry.pool, 'reserved').reservations.push(entry)
@@ -121,6 +127,7 @@ export class SetAside {
     })
     const inPools = this.retained.filter(({ address }) => poolHolding(index, address))
     for (const entry of inPools) enter(entry.address, entry.pool, 'retained').retained.push(entry)
+    for (const entry of foreign) if (entry.isRequest) enter(entry.address, entry.pool, 'foreign')
     this.#byNamespace = Map.groupBy(this.reservations, ({ namespace }) => namespace)
     this.#byService = Map.groupBy(inPools, keyOfOwner)
   }

@@ -158,6 +158,16 @@ test('the status of another program stays through every change, and only allowed
   }
 })
 
+test("a rejected address in another program's status goes only to a Service that names it", () => {
+  const serviceAllocation = { serviceSelectors: [{ matchLabels: { app: 'web' } }] }
+  const small = edge({ addresses: [`${X}/32`], serviceAllocation })
+  const web = (meta = {}) => service('web', {}, { labels: { app: 'web' }, ...meta })
+  const run = new ControllerRun(small, WAYS['its status']())
+  assert.notEqual(run.apply(web()).web, X)
+  assert.equal(run.plan!.pools.get('edge')!.availableIPv4, 0n)
+  assert.equal(run.apply(web(names(X))).web, X)
+})
+
 test("a Gateway's address keeps its answer while its pool waits for the nodes' network", () => {
   const run = new ControllerRun(edge(), WAYS['its status']())
   run.apply(edge({ addresses: [], nodeNetwork: { hosts: ['0.0.0.1-0.0.0.7'] } }))
