@@ -222,14 +222,16 @@ function writeAsTold(cluster: Cluster, { key, object, value }: Write): number {
 }
 
 /** A FRRConfiguration that waited without an annotation of its own may still need one to change the session of a BGPPeer. */
-function confirmAsTold(cluster: Cluster): number {
+function confirmAsTold(cluster: Cluster, value: string): number {
   const asked = cluster.world.problems.flatMap((problem) => {
     const [, name] =
       /confirm that with a new value of the annotation ([^\s,]+)/.exec(problem.message) ?? []
-    return name ? [{ key: refKey(problem), name }] : []
+    const key = refKey(problem)
+    const { annotations } = cluster.stored.get(key)!.metadata
+    return name && annotations?.[name] !== value ? [{ key, name }] : []
   })
   for (const { key, name } of asked)
-    cluster.write(key, annotated(cluster.stored.get(key)!, name, 'confirmed'))
+    cluster.write(key, annotated(cluster.stored.get(key)!, name, value))
   return asked.length
 }
 
@@ -272,7 +274,7 @@ test('every valid state can be reached through the webhook, and equals a fresh s
         assert.deepEqual(lost.map(keyOf), [], `out of force after the write of ${key}`)
       }
       cluster.wait(GRACE_MS)
-      if (!canAnnotate) seen.confirmations += confirmAsTold(cluster)
+      seen.confirmations += confirmAsTold(cluster, `change ${at}`)
       assert.deepEqual(cluster.world.problems.map(printProblem), [])
       assert.deepEqual(cluster.world.config, freshWorld([...cluster.stored.values()]).config)
       seen.changes++

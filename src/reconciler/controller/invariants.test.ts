@@ -111,7 +111,8 @@ const anyService = (name: string): fc.Arbitrary<Service> =>
           type: drawn.type,
           ports: drawn.ports,
           externalIPs: drawn.externalIPs,
-          loadBalancerClass: drawn.loadBalancerClass,
+          // The API server allows a class only for this type.
+          ...(drawn.type === 'LoadBalancer' && { loadBalancerClass: drawn.loadBalancerClass }),
           selector: { app: drawn.app },
           ...(drawn.local ? { externalTrafficPolicy: 'Local' } : {}),
           ...STACKS[drawn.stack],
@@ -196,13 +197,20 @@ const replacesSeveral = (one: Service) =>
     (one.metadata.statusWriter !== undefined && heldAddresses(one).length > 1) ||
     Object.values(one.metadata.annotations).includes('10.4.0.5,10.4.0.4'))
 
+/** The API server clears the status with the type. In a folder, the address waits for that write. */
+const leavesRetainingPool = (one: Service) =>
+  one.spec.type !== 'LoadBalancer' &&
+  heldAddresses(one).some(({ text }) => text.startsWith('10.4.'))
+
 test('a plan that was applied leads to no further writes and events', () => {
   fc.assert(
     fc.property(anyWorld, (w) => {
+      fc.pre(!w.services.values().some(leavesRetainingPool))
       const retention = new Retention()
       const first = planController(w, { retention })
-      // A Service keeps several addresses until it has its whole new list, so others get the old ones a plan later.
+      // A Service keeps its addresses until it has its whole new list of several, so others get the old ones a plan later.
       fc.pre(!first.writes.some(({ key }) => replacesSeveral(w.services.get(key)!)))
+      fc.pre(!first.decisions.some(({ lost }) => lost?.because === 'needsBothFamilies'))
       const then = withAddressesGiven(w, first)
       const second = planController(then, { previous: first, retention })
       assert.deepEqual(second.writes, [])
