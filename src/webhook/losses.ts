@@ -1,5 +1,5 @@
 // Pure. The warnings about Services that one write would take down. The next write may bring them back, so these reject nothing.
-import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
+import { ALLOCATED_FROM_POOL, ALLOW_SHARED_IP, userAnnotation } from '../api/annotations.ts'
 import type { Service } from '../api/core.ts'
 import type { Config, Pool } from '../config/config.ts'
 import { sameValue } from '../config/incremental/same.ts'
@@ -21,8 +21,8 @@ import type { Steps } from '../tasks/steps.ts'
 import type { AdmissionContext } from './review.ts'
 
 /**
- * Has only the Services of the pools that differ, and those that these pools may attract by a reservation, a class or
- * `externalIPs`: other Services cannot take their addresses. Undefined without such a Service.
+ * Has only the Services of the pools that differ, and those that these pools may attract by a reservation, a class,
+ * `externalIPs` or `localSharing`: other Services cannot take their addresses or routes. Undefined without such a Service.
  */
 export function changeOfWorld(
   { world, objects, accepted }: AdmissionContext,
@@ -47,10 +47,14 @@ export function changeOfWorld(
     const address = parseAddress(text)
     return address && poolHolding(accepting, address)
   }
+  const hasLocalSharing = pools.some((pool) => pool.localSharing)
+  const waitsToShare = ({ metadata: { annotations } }: Service) =>
+    !(ALLOCATED_FROM_POOL in annotations) && userAnnotation(annotations, ALLOW_SHARED_IP)
   const isConcerned = (service: Service) =>
     names.has(service.metadata.annotations[ALLOCATED_FROM_POOL]) ||
     namespaces.has(service.metadata.namespace) ||
     classes.has(extraClassOf(world.lbClass, service)) ||
+    (hasLocalSharing && waitsToShare(service)) ||
     service.spec.externalIPs?.some(isAccepted)
   const services = new Map(world.services.entries().filter(([, service]) => isConcerned(service)))
   if (services.size === 0) return undefined

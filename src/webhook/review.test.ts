@@ -17,6 +17,7 @@ import {
   raw,
   secret,
   service,
+  slice,
   world,
 } from '../../test/support/build.ts'
 import type { KindName, RawObject } from '../api/kinds.ts'
@@ -744,3 +745,31 @@ for (const [title, spec, fields] of [
     ])
   })
 }
+
+test('a warning names a Service whose route goes to the sharers that localSharing lets in', () => {
+  const addresses = ['192.0.2.1/32']
+  const pods = { old: 'n1', b: 'n2', c: 'n2' }
+  const sharers = Object.entries(pods).flatMap(([name, nodeName], at) => {
+    const spec = { externalTrafficPolicy: 'Local', selector: { name }, ports: [80 + at] }
+    const held = name === 'old' && { 'metallb.io/ip-allocated-from-pool': 'one' }
+    const annotations = { 'metallb.io/allow-shared-ip': 'key', ...held }
+    return [
+      service(name, spec, { ips: held ? ['192.0.2.1'] : [], annotations }),
+      slice(name, [{ nodeName, addresses: [`10.1.0.${at}`] }]),
+    ]
+  })
+  const router = peer('tor', { myASN: 64500, peerASN: 64501, peerAddress: '10.0.0.1' })
+  const given = [pool('one', addresses), bgpAd('all'), router, node('n1'), node('n2'), ...sharers]
+  const context = { ...contextOf(...given), world: world(given) }
+  const request = asked(
+    'UPDATE',
+    written('IPAddressPool', 'one', { addresses, localSharing: true }),
+  )
+  const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }
+  const change = changeOfWorld(context, objectsAfter(body, context.objects)!)!
+  const facts = { ...NO_CLUSTER_FACTS, slicesOf: (key: string) => context.world.slices.get(key) }
+  assert.match(
+    runAtOnce(warningsOnLosses(change, facts)).join('\n'),
+    /^1 Service would lose the last BGP route, .*: default\/old$/,
+  )
+})
