@@ -3,12 +3,13 @@ import { test } from 'node:test'
 import { NAMESPACE, raw } from '../../test/support/build.ts'
 import { reject } from '../../test/support/fake-api-server.ts'
 import { servingCluster } from '../../test/support/serving-cluster.ts'
+import { ALLOCATED_FROM_POOL, SERVICE_NAME_LABEL } from '../api/annotations.ts'
 import { WorldSnapshot } from '../process/snapshot.ts'
 import { openLog } from '../program/log.ts'
 import { LossReview } from './loss-review.ts'
 
-async function openReview() {
-  const fake = await servingCluster()
+async function openReview(more?: Parameters<typeof servingCluster>[0]) {
+  const fake = await servingCluster(more)
   await fake.cluster.ready
   const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
   snapshot.update(fake.cluster.takeChanges())
@@ -39,6 +40,30 @@ test('a warning knows the nodes of the Pods, which the controller does not watch
     await review.warningsOn(on('n2')),
     /^1 Service would lose the last BGP route, because .*Local.*: default\/web$/,
   )
+})
+
+test('a warning counts a sharer with the policy Cluster, as the speakers do', async () => {
+  const only = (...values: string[]) => ({
+    serviceSelectors: [{ matchExpressions: [{ key: 'name', operator: 'In', values }] }],
+  })
+  await using review = await openReview(({ put }) => {
+    put('IPAddressPool', 'one', { spec: { addresses: ['203.0.113.1/32'], localSharing: true } })
+    put('BGPAdvertisement', 'second', { spec: { ...on('n2'), ...only('c') } })
+    const annotations = { [ALLOCATED_FROM_POOL]: 'one', 'metallb.io/allow-shared-ip': 'key' }
+    const status = { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } }
+    for (const [name, externalTrafficPolicy, nodeName, port] of [
+      ['a', 'Local', 'n1', 80],
+      ['b', 'Local', 'n2', 81],
+      ['c', 'Cluster', 'n1', 82],
+    ] as const) {
+      const own = { externalTrafficPolicy, selector: { name }, ports: [{ port }] }
+      const spec = { type: 'LoadBalancer', clusterIPs: ['10.96.0.2'], ...own }
+      put('Service', name, { spec, status }, { annotations, labels: { name } })
+      const endpoints = [{ addresses: ['10.1.0.2'], nodeName }]
+      put('EndpointSlice', name, { endpoints }, { labels: { [SERVICE_NAME_LABEL]: name } })
+    }
+  })
+  assert.match(await review.warningsOn(only('a', 'b')), /last BGP route, .*: default\/a$/m)
 })
 
 test('without the API server, a warning still has what the objects show', async () => {

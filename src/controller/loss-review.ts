@@ -1,9 +1,9 @@
 // Adds warnings about lost addresses, routes and answers to a write that the webhook allows. It reads the facts that the
 // controller does not watch. A prediction that is late or fails never changes the verdict.
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { SERVICE_NAME_LABEL } from '../api/annotations.ts'
+import { ALLOW_SHARED_IP, SERVICE_NAME_LABEL, userAnnotation } from '../api/annotations.ts'
 import { type EndpointSlice, endpointSliceSchema, isLocalOnly } from '../api/core.ts'
-import { serviceKeyOfSlice, type World } from '../config/world.ts'
+import { serviceKeyOfSlice } from '../config/world.ts'
 import type { Client } from '../kube/client/client.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'
 import { pagesOf } from '../kube/cluster/layer2-holders.ts'
@@ -76,7 +76,7 @@ export class LossReview {
     const readMs = Math.floor(READ_WITHIN_MS - ageMs())
     if (readMs <= 0) return undefined
     const signal = AbortSignal.timeout(readMs)
-    const facts = await this.#readFacts(change.before, signal)
+    const facts = await this.#readFacts(change, signal)
     const lacksFacts = signal.aborted
     const steps = warningsOnLosses(change, facts)
     while (ageMs() < ANSWER_WITHIN_MS) {
@@ -88,27 +88,32 @@ export class LossReview {
     return undefined
   }
 
-  async #readFacts(world: World, signal: AbortSignal): Promise<ClusterFacts> {
+  async #readFacts(change: WorldChange, signal: AbortSignal): Promise<ClusterFacts> {
+    const world = change.before
     const { client, log } = this.#options
     const goOnWithout = (error: unknown): undefined => {
       log.warn({ op: 'webhook', error }, 'a warning about lost Services may be missing')
     }
     const [reports, slices] = await Promise.all([
       listSpeakerReports({ client, namespace: world.namespace, signal }).catch(goOnWithout),
-      listLocalSlices(client, world, signal).catch(goOnWithout),
+      listLocalSlices(client, change, signal).catch(goOnWithout),
     ])
     const ofNodes = reports ? nodeFactsIn(reports, world) : NO_CLUSTER_FACTS
     return { ...ofNodes, slicesOf: (service) => slices?.get(service) }
   }
 }
 
-/** By Service. The nodes of the Pods matter only with externalTrafficPolicy Local. */
+/** By Service. Pods matter only with externalTrafficPolicy Local, and where `localSharing` counts the Services that a node serves. */
 async function listLocalSlices(
   client: Client,
-  { services }: World,
+  { before, after }: WorldChange,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly EndpointSlice[]>> {
-  const local = [...services].filter(([, { spec }]) => isLocalOnly(spec))
+  const counts = [before, after].some(({ config }) => config.pools.some((it) => it.localSharing))
+  const local = [...before.services].filter(
+    ([, { metadata, spec }]) =>
+      isLocalOnly(spec) || (counts && userAnnotation(metadata.annotations, ALLOW_SHARED_IP)),
+  )
   const found = new Map(local.map(([key]): [string, EndpointSlice[]] => [key, []]))
   if (local.length === 0) return found
   const names = new Set(local.map(([, { metadata }]) => metadata.name))

@@ -9,8 +9,9 @@ export const PEER = {
   passwordSecret: { name: 'bgp' },
 }
 
-export const servingCluster = (): Promise<FakeCluster> =>
-  fakeCluster({}, ({ put }) => {
+export const servingCluster = (more?: Parameters<typeof fakeCluster>[1]): Promise<FakeCluster> =>
+  fakeCluster({}, (filling) => {
+    const { put } = filling
     for (const name of ['n1', 'n2']) put('Node', name, {}, { labels: { name } })
     put('Secret', 'bgp', { type: 'kubernetes.io/basic-auth', data: { password: btoa('old') } })
     put('IPAddressPool', 'lan', { spec: { addresses: ['198.51.100.0/24'] } })
@@ -26,4 +27,5 @@ export const servingCluster = (): Promise<FakeCluster> =>
     put('Service', 'web', { spec, status }, { annotations: { [ALLOCATED_FROM_POOL]: 'lan' } })
     const endpoints = [{ addresses: ['10.1.0.1'], nodeName: 'n1' }]
     put('EndpointSlice', 'web', { endpoints }, { labels: { [SERVICE_NAME_LABEL]: 'web' } })
+    more?.(filling)
   })
