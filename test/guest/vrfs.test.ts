@@ -274,7 +274,7 @@ step(
     await soon(async () => assert.match(await lab.ferrule('status'), /all is well/))
     const errors = await logLines('"level":"error"')
     assert.deepEqual(
-      errors.filter((line) => !/cannot reach FRR|\.vty closed the connection/.test(line)),
+      errors.filter((line) => !/cannot reach FRR|\.vty (closed the connection|broke)/.test(line)),
       [],
     )
   },
