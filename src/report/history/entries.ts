@@ -83,6 +83,12 @@ export function latestEntries(entries: readonly HistoryEntry[]): Map<string, Lat
     for (const subject of subjectsOf(entry)) {
       if (entry.reason === 'Removed')
         for (const reason in REASONS) latest.delete(historyKey({ reason }, subject))
+      // A deleted Service leaves no other entry, and a new one may take its name.
+      if (entry.reason === 'AddressLost') {
+        latest.delete(historyKey({ reason: 'OwnerChanged' }, subject))
+        const announcement = historyKey({ reason: 'Announced' }, subject)
+        if (latest.get(announcement)?.entry.reason === 'Announced') latest.delete(announcement)
+      }
       const key = historyKey(entry, subject)
       const last = latest.get(key)
       const goesOn = entry.isOngoing && last && reasonRow(last.entry).isFault

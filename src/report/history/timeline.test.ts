@@ -18,6 +18,7 @@ const owner = (node: string, why?: string): Seen => ({
   to: [node],
   whyNot: () => why,
 })
+const NO_OWNER: Seen = { reason: 'OwnerChanged', service, to: [], isUnknown: true }
 const READY: Seen = { reason: 'SpeakerReady', node: 'n2', isUsual: true }
 const lost = (cause: string): Seen => ({ reason: 'SpeakerLost', node: 'n2', cause, isUsual: true })
 const SESSION: Seen = { reason: 'SessionUp', node: 'n1', peer: 'r1', waitMs: 0 }
@@ -53,6 +54,11 @@ const SCENES: [string, Scene, string[]][] = [
     'a fault is dated back, and its end has its duration',
     { 0: [UP], 5: [down()], 35: [UP] },
     ['5 not announced: no Pod', '35 announced after 30s'],
+  ],
+  [
+    'an address that comes back has a first owner again',
+    { 0: [address('a'), owner('n1')], 5: [NO_OWNER], 9: [address('a'), owner('n1')] },
+    ['5 loses a: deleted', '9 gets a', '9 answered on layer 2 by n1'],
   ],
   ['a fault of a second does not count', { 0: [UP], 5: [down()], 6: [UP] }, []],
   ['an uncertain state waits longer', { 0: [UP], 5: [DOUBT], 14: [UP] }, []],
@@ -176,6 +182,21 @@ test('after a gap, a Service is news unless it is older than the record', () => 
     linesOf(play({ 80: [created('old', -1), created('new', 69)] }, timeline)).slice(1),
     ['80 gets new'],
   )
+})
+
+test('a new leader does not take a Service for the deleted one of the same name', () => {
+  const createdAt = new Date(START).toISOString()
+  const life = (node: string) =>
+    [address('a'), UP, owner(node)].map((seen) => ({ ...seen, createdAt }))
+  const first = play({ 0: life('n1'), 10: [] })
+  for (const node of ['n1', 'n2']) {
+    const lines = linesOf(play({ 80: life(node) }, begun(stored(first))))
+    assert.deepEqual(lines.slice(linesOf(first).length), [
+      '80 gets a',
+      '80 announced',
+      `80 answered on layer 2 by ${node}`,
+    ])
+  }
 })
 
 test('a new leader remembers that the start of a fault is unknown', () => {

@@ -116,6 +116,8 @@ export class Timeline {
       this.#recorded.delete(key)
       const { service, node, peer, to: from } = last
       const reason = endOf(last)
+      if (reason === 'AddressLost')
+        this.#recorded.delete(historyKey({ reason: 'OwnerChanged' }, service!))
       if (reason) changes.push({ reason, at: now, service, node, peer, from, cause: causeOf(last) })
     }
     return { added: this.#add(changes), losses, dueAt: Number.isFinite(dueAt) ? dueAt : undefined }
