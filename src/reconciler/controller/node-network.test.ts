@@ -152,6 +152,13 @@ test('a pool follows the network while an invalid edit is rejected', () => {
   )
 })
 
+test('a Service keeps its host part when one edit changes the network and removes IPv4', () => {
+  const run = started(home({ within: [A] }), A, B)
+  assert.equal(run.apply(service('web', DUAL)).web, '192.0.2.200 2001:db8:a::1000')
+  run.apply(home({ hosts: ['::1000-::10ff'], within: [B] }))
+  assert.equal(run.after(60_000).web, '2001:db8:b::1000 noSuchFamily')
+})
+
 test('a host part that two pools have needs the name of one', () => {
   const run = started(home({ within: ['2000::/3'] }), A, ULA)
   const six = (name: string, more = {}) =>

@@ -32,5 +32,7 @@ export const OPENINGS: readonly (readonly Opening[])[] = [
     [`${POOL} ranges`, 'absolute', /^losesAddress \S+host IPv4; web/],
     [`${POOL} ranges`, undefined, /^webhookIsSilent; networkIsNew/],
     [`${POOL} ranges`, 'otherNetwork', /^changesAddress shop\/both-a IPv6; (\S+ \S+ IPv6; )+web/],
+    [`${POOL} ranges`, 'onlyIpv6', /networkIsNew; changesAddress shop\/both-a IPv4,IPv6/],
+    [`${POOL} ranges`, undefined, /gainsAddress shop\/both-a IPv4/],
   ],
 ]

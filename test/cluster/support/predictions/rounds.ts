@@ -43,8 +43,8 @@ export async function playEdit(
   const { preview, exitCode } = placed
     ? await previewOf(site, objectsOf(edit.draws, placed))
     : asked
-  // Such a list has no host parts, which one Service names.
-  const isComparable = (text: string) => !(placed && text.includes('both-host'))
+  const unlisted = placed ? servicesWithHostParts(placed) : []
+  const isComparable = (text: string) => !unlisted.some((service) => text.includes(service))
   const effects = predictedEffects(preview).filter(isComparable)
   // A late effect of the last round shows here.
   await eventually(async () => assert.deepEqual(await site.readWire(), before.wire))
@@ -55,6 +55,7 @@ export async function playEdit(
   const unreached = reachable(before.wire).difference(reachable(wire))
   if (unreached.values().some(isComparable)) assert.equal(exitCode, 1)
   if (preview.services.every(({ effect }) => effect.startsWith('gains'))) assert.equal(exitCode, 0)
+  const uncompared = seenEffects(before.wire, wire).filter((text) => !isComparable(text))
   if (edit.isReverted) {
     await site.write(before.draws)
     wire = await steadyWire(site, ({ services, sessions }) => {
@@ -62,8 +63,16 @@ export async function playEdit(
       assert.deepEqual(Object.keys(sessions), Object.keys(before.wire.sessions))
     })
   }
-  return { wire, effects: [...effects, ...ofWebhook, ...(placed ? ['networkIsNew'] : [])] }
+  const ofNetwork = placed ? ['networkIsNew', ...uncompared] : []
+  return { wire, effects: [...effects, ...ofWebhook, ...ofNetwork] }
 }
+
+/**
+ * A list of addresses has no host parts. `both-host` names one. `both-a` requires two IP families, so a list
+ * without IPv4 gives it no new address, while `nodeNetwork` moves the one that it has.
+ */
+const servicesWithHostParts = (placed: readonly string[]): string[] =>
+  placed.some((range) => familyOf(range) === 'IPv4') ? ['both-host'] : ['both-host', 'both-a']
 
 async function previewOf(site: PredictionSite, objects: readonly object[]) {
   const args = ['apply', '-f', '-', '--dry-run', '-o', 'json']
