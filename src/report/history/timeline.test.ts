@@ -121,6 +121,21 @@ const SCENES: [string, Scene, string[]][] = [
     ['5 speaker ready', '9 moves from n1 to n2: n2 is back'],
   ],
   [
+    'a return explains the way back of an address that has left',
+    {
+      0: [READY, owner('n2')],
+      20: [lost('off'), owner('n1', 'x')],
+      40: [READY, owner('n1')],
+      45: [READY, owner('n2')],
+    },
+    [
+      '20 speaker lost: off',
+      '20 moves from n2 to n1: x',
+      '40 speaker ready after 20s',
+      '45 moves from n1 to n2: n2 is back',
+    ],
+  ],
+  [
     'the speaker of a new node is not lost while it starts',
     { 0: [lost('no Pod')], 5: [lost('not ready')], 40: [READY] },
     ['40 speaker ready'],
@@ -144,6 +159,29 @@ test('a node that has answered all along explains no move', () => {
 test('a node that came back long ago explains no move', () => {
   const scene = { 0: [lost('off'), owner('n1')], 5: [READY, owner('n1')], 99: [READY, owner('n2')] }
   assert.match(linesOf(play(scene)).at(-1)!, /the election has changed/)
+})
+
+for (const [title, moves] of [
+  ['stayed when the node left', { 55: [READY, owner('n2')] }],
+  ['has moved since', { 48: [READY, owner('n3')], 60: [READY, owner('n2')] }],
+] as const) {
+  test(`a return explains no move of an address that ${title}`, () => {
+    const away = { 20: [lost('off'), owner('n1')], 40: [READY, owner('n1')] }
+    const scene = { 0: [READY, owner('n1')], ...away, ...moves }
+    assert.match(linesOf(play(scene)).at(-1)!, /to n2: the election has changed/)
+  })
+}
+
+test('a new leader records the loss of a speaker that the record knows', () => {
+  for (const [known, expected] of [
+    [{ ...SESSION, node: 'n2' }, ['80 speaker lost, since an unknown time: no Pod']],
+    [owner('n2'), ['80 speaker lost, since an unknown time: no Pod']],
+    [owner('n1'), []],
+  ] as const) {
+    const first = play({ 0: [], 5: [known] })
+    const next = play({ 80: [lost('no Pod'), known] }, begun(stored(first)))
+    assert.deepEqual(linesOf(next), [...linesOf(first), ...expected])
+  }
 })
 
 test('a step says when to look again, and only a Service that was announced has a loss', () => {

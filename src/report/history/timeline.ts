@@ -17,6 +17,8 @@ export const SETTLE_MS = 2_000
 const NEW_CAUSE_MS = 10_000
 /** A node that has come back so recently explains a move to it. */
 const RETURN_MS = 60_000
+/** The times of a node's change and of a move that it causes differ by so much. */
+const SKEW_MS = 5_000
 /** A ConfigMap holds 1 MiB. */
 export const HISTORY_BYTES_MAX = 1_000_000
 
@@ -24,7 +26,7 @@ type Subject = Pick<HistoryObservation, 'service' | 'node' | 'peer'>
 
 interface Recorded
   extends Subject,
-    Pick<HistoryFact, 'reason' | 'to' | 'cause' | 'hasUnknownStart'> {
+    Pick<HistoryFact, 'reason' | 'to' | 'cause' | 'hasUnknownStart' | 'durationMs'> {
   /** Undefined if the state is older than the record. */
   readonly since?: number | undefined
 }
@@ -50,10 +52,11 @@ export class Timeline {
   constructor({ beginsAt, entries }: Pick<History, 'beginsAt' | 'entries'>) {
     this.#history = { beginsAt, entries }
     for (const [key, { entry, subject, ...start }] of latestEntries(entries)) {
-      const { reason, to, cause, peer, services } = entry
+      const { reason, to, cause, peer, durationMs, services } = entry
       const whose = services ? { service: subject } : { node: subject }
-      this.#recorded.set(key, { reason, to, cause, peer, ...start, ...whose })
+      this.#recorded.set(key, { reason, to, cause, peer, durationMs, ...start, ...whose })
     }
+    this.#assumeSpeakers()
   }
 
   /** The same object until it changes. */
@@ -107,10 +110,10 @@ export class Timeline {
       }
       const at = goesOn ? since : this.#startOf(seen, last, since)
       const hasUnknownStart = isFault && !goesOn && at === this.#foundAt ? true : undefined
-      const change = this.#changeOf(seen, last, { at, causeOf })
-      changes.push({ hasUnknownStart, ...change, ...(goesOn && { isOngoing: true }) })
+      const change = { hasUnknownStart, ...this.#changeOf(seen, last, { at, causeOf }) }
+      changes.push({ ...change, ...(goesOn && { isOngoing: true }) })
       if (isFault && last?.reason === 'Announced') losses.add(seen.service!)
-      this.#recorded.set(key, recordedOf(seen, goesOn ? last : { since: at, hasUnknownStart }))
+      this.#recorded.set(key, recordedOf(seen, goesOn ? last : { ...change, since: at }))
     }
     for (const [key, last] of gone) {
       this.#recorded.delete(key)
@@ -121,6 +124,18 @@ export class Timeline {
       if (reason) changes.push({ reason, at: now, service, node, peer, from, cause: causeOf(last) })
     }
     return { added: this.#add(changes), losses, dueAt: Number.isFinite(dueAt) ? dueAt : undefined }
+  }
+
+  /** A ready speaker has no entry. A session or an answer proves it, so its loss during a gap is news. */
+  #assumeSpeakers(): void {
+    const nodes = [...this.#recorded.values()].flatMap(({ reason, node, peer, to }) =>
+      reason === 'OwnerChanged' ? (to ?? []) : peer && node ? [node] : [],
+    )
+    for (const node of nodes) {
+      const ready = { reason: 'SpeakerReady', node }
+      const key = historyKey(ready, node)
+      if (!this.#recorded.has(key)) this.#recorded.set(key, ready)
+    }
   }
 
   /** A speaker may still report the time of an earlier fault. */
@@ -140,7 +155,7 @@ export class Timeline {
       const left = last.to
         .filter((name) => !to!.includes(name))
         .flatMap((name) => whyNot(name) ?? [])
-      const back = to!.find((name) => !last.to!.includes(name) && this.#hasReturned(name, at))
+      const back = to!.find((name) => !last.to!.includes(name) && this.#hasReturned(name, last, at))
       return { ...change, from: last.to, cause: left[0] ?? (back ? `${back} is back` : ELECTED) }
     }
     if (last?.to) return { ...change, from: last.to, cause: causeOf(seen) }
@@ -149,10 +164,15 @@ export class Timeline {
     return { ...change, durationMs: at - last.since, hasUnknownStart: last.hasUnknownStart }
   }
 
-  #hasReturned(node: string, at: number): boolean {
+  /** A return explains a move only if the Service got its last owners while the node was away. */
+  #hasReturned(node: string, { since: ownedSince = 0 }: Recorded, at: number): boolean {
     return ['SpeakerReady', 'NodeReturned'].some((reason) => {
       const last = this.#recorded.get(historyKey({ reason }, node))
-      return last && (last.reason !== reason || (last.since ?? 0) > at - RETURN_MS)
+      if (!last) return false
+      const { since = 0, durationMs = since, hasUnknownStart } = last
+      const [leftAt, backAt] = last.reason === reason ? [since - durationMs, since] : [since, at]
+      const hadLeft = hasUnknownStart || leftAt <= ownedSince + SKEW_MS
+      return hadLeft && backAt >= ownedSince - SKEW_MS && backAt > at - RETURN_MS
     })
   }
 
@@ -186,10 +206,10 @@ const ELECTED = 'the election has changed, for example with an advertisement or 
 
 const recordedOf = (
   seen: HistoryObservation,
-  { since, hasUnknownStart }: Partial<Recorded>,
+  { since, hasUnknownStart, durationMs }: Partial<Recorded>,
 ): Recorded => {
   const { reason, service, node, peer, to, cause } = seen
-  return { reason, service, node, peer, to, cause, since, hasUnknownStart }
+  return { reason, service, node, peer, to, cause, since, hasUnknownStart, durationMs }
 }
 
 /** The words on an avoided node change with each step of its drain. */

@@ -87,7 +87,7 @@ export function judgeHistory(played: PlayedHistory): HistoryJudgement {
       const match = { topic: phase.topic, startErrorMs: Math.abs(entry.at - phase.from) }
       const isEnd = phase.state === 'up' && before && !gapAt(before.from)
       // A session that was removed is new when it comes back.
-      if (!isEnd || entryOf(before)?.reason === 'SessionRemoved') {
+      if (!isEnd || events.some((old) => old.reason === 'SessionRemoved' && fits(old, before))) {
         matches.push(match)
         continue
       }
