@@ -172,6 +172,40 @@ for (const [title, moves] of [
   })
 }
 
+for (const [lostAgainAt, cause] of [
+  [50, /n2 is back/],
+  [150, /the election has changed/],
+] as const) {
+  test(`a node is lost again in second ${lostAgainAt}, and no address has returned to it`, () => {
+    const scene = {
+      0: [READY, owner('n2')],
+      20: [lost('off'), owner('n1', 'x')],
+      40: [READY, owner('n1')],
+      [lostAgainAt]: [lost('off'), owner('n1')],
+      [lostAgainAt + 20]: [READY, owner('n2')],
+    }
+    assert.match(linesOf(play(scene)).at(-1)!, cause)
+  })
+}
+
+for (const [ownedAt, cause] of [
+  [5, /the election has changed/],
+  [68, /n2 is back/],
+] as const) {
+  test(`a node left during a gap, and an address has had its owner since second ${ownedAt}`, () => {
+    const known = { ...SESSION, node: 'n2' }
+    const first = play({ 0: [], 3: [known], [ownedAt]: [known, owner('n1')] })
+    const next = begun(stored(first))
+    next.addGap({ from: START + 70_000, to: START + 90_000, cause: 'new leader' })
+    const scene = {
+      90: [known, lost('off'), owner('n1')],
+      110: [known, READY, owner('n1')],
+      120: [known, READY, owner('n2')],
+    }
+    assert.match(linesOf(play(scene, next)).at(-1)!, cause)
+  })
+}
+
 test('a new leader records the loss of a speaker that the record knows', () => {
   for (const [known, expected] of [
     [{ ...SESSION, node: 'n2' }, ['80 speaker lost, since an unknown time: no Pod']],

@@ -164,16 +164,38 @@ export class Timeline {
     return { ...change, durationMs: at - last.since, hasUnknownStart: last.hasUnknownStart }
   }
 
-  /** A return explains a move only if the Service got its last owners while the node was away. */
+  /** A return explains a move only if the Service got its last owners while the node was away, and the node has not stayed for long since. */
   #hasReturned(node: string, { since: ownedSince = 0 }: Recorded, at: number): boolean {
-    return ['SpeakerReady', 'NodeReturned'].some((reason) => {
+    let until = at
+    for (const { leftAt, backAt } of this.#absencesOf(node, at)) {
+      if (backAt <= until - RETURN_MS) return false
+      if (leftAt <= ownedSince + SKEW_MS && backAt >= ownedSince - SKEW_MS) return true
+      until = Math.min(until, leftAt)
+    }
+    return false
+  }
+
+  /** The latest first. The last return may have no entry yet. */
+  #absencesOf(node: string, now: number): { leftAt: number; backAt: number }[] {
+    const { entries } = this.#history
+    const returns = ['SpeakerReady', 'NodeReturned'].flatMap((reason) => {
+      const stored = entries.filter(
+        (entry) => entry.reason === reason && entry.nodes?.includes(node),
+      )
       const last = this.#recorded.get(historyKey({ reason }, node))
-      if (!last) return false
-      const { since = 0, durationMs = since, hasUnknownStart } = last
-      const [leftAt, backAt] = last.reason === reason ? [since - durationMs, since] : [since, at]
-      const hadLeft = hasUnknownStart || leftAt <= ownedSince + SKEW_MS
-      return hadLeft && backAt >= ownedSince - SKEW_MS && backAt > at - RETURN_MS
+      if (!last) return stored
+      const { since = 0 } = last
+      const end = last.reason === reason ? { at: since } : { at: now, durationMs: now - since }
+      return [...stored, { ...last, ...end }]
     })
+    const gapBefore = (time: number): number =>
+      entries.findLast((gap) => subjectsOf(gap).length === 0 && gap.at <= time)?.at ?? 0
+    return returns
+      .map(({ at, durationMs = at, hasUnknownStart }) => ({
+        leftAt: hasUnknownStart ? gapBefore(at - durationMs) : at - durationMs,
+        backAt: at,
+      }))
+      .sort((a, b) => b.backAt - a.backAt)
   }
 
   /** All subjects with the same change share an entry. */
