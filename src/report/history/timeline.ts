@@ -33,6 +33,11 @@ interface Recorded
 
 type Change = HistoryFact & Subject & { readonly at: number }
 
+interface Absence {
+  readonly leftAt: number
+  readonly backAt: number
+}
+
 export interface TimelineStep {
   readonly added: readonly HistoryEntry[]
   /** The Services that were announced until these entries, or had lost that. */
@@ -46,6 +51,8 @@ export class Timeline {
   readonly #recorded = new Map<string, Recorded>()
   /** By key and new state: since when it differs from the recorded one. */
   #waiting = new Map<string, number>()
+  /** By node, for one step. It sees the nodes before the Services. */
+  readonly #absences = new Map<string, Absence[]>()
   /** The time of the first step after a gap. A fault that this step finds is older. */
   #foundAt: number | undefined
 
@@ -83,6 +90,7 @@ export class Timeline {
     this.#foundAt ??= now
     const [waiting, gone] = [this.#waiting, new Map(this.#recorded)]
     this.#waiting = new Map()
+    this.#absences.clear()
     const changes: Change[] = []
     const losses = new Set<string>()
     let dueAt = Number.POSITIVE_INFINITY
@@ -166,8 +174,9 @@ export class Timeline {
 
   /** A return explains a move only if the Service got its last owners while the node was away, and the node has not stayed for long since. */
   #hasReturned(node: string, { since: ownedSince = 0 }: Recorded, at: number): boolean {
+    if (!this.#absences.has(node)) this.#absences.set(node, this.#absencesOf(node))
     let until = at
-    for (const { leftAt, backAt } of this.#absencesOf(node, at)) {
+    for (const { leftAt, backAt } of this.#absences.get(node)!) {
       if (backAt <= until - RETURN_MS) return false
       if (leftAt <= ownedSince + SKEW_MS && backAt >= ownedSince - SKEW_MS) return true
       until = Math.min(until, leftAt)
@@ -175,27 +184,28 @@ export class Timeline {
     return false
   }
 
-  /** The latest first. The last return may have no entry yet. */
-  #absencesOf(node: string, now: number): { leftAt: number; backAt: number }[] {
+  /** The latest first. The last one may have no entry yet, or no end. */
+  #absencesOf(node: string): Absence[] {
     const { entries } = this.#history
-    const returns = ['SpeakerReady', 'NodeReturned'].flatMap((reason) => {
-      const stored = entries.filter(
-        (entry) => entry.reason === reason && entry.nodes?.includes(node),
-      )
+    const startOf = (seenAt: number, { hasUnknownStart }: HistoryFact): number =>
+      hasUnknownStart
+        ? (entries.findLast((gap) => subjectsOf(gap).length === 0 && gap.at <= seenAt)?.at ?? 0)
+        : seenAt
+    const endedAt = (backAt: number, fact: HistoryFact): Absence => ({
+      leftAt: startOf(backAt - (fact.durationMs ?? backAt), fact),
+      backAt,
+    })
+    const absences = ['SpeakerReady', 'NodeReturned'].flatMap((reason) => {
+      const stored = entries
+        .filter((entry) => entry.reason === reason && entry.nodes?.includes(node))
+        .map((entry) => endedAt(entry.at, entry))
       const last = this.#recorded.get(historyKey({ reason }, node))
       if (!last) return stored
       const { since = 0 } = last
-      const end = last.reason === reason ? { at: since } : { at: now, durationMs: now - since }
-      return [...stored, { ...last, ...end }]
+      if (last.reason === reason) return [...stored, endedAt(since, last)]
+      return [...stored, { leftAt: startOf(since, last), backAt: Number.MAX_SAFE_INTEGER }]
     })
-    const gapBefore = (time: number): number =>
-      entries.findLast((gap) => subjectsOf(gap).length === 0 && gap.at <= time)?.at ?? 0
-    return returns
-      .map(({ at, durationMs = at, hasUnknownStart }) => ({
-        leftAt: hasUnknownStart ? gapBefore(at - durationMs) : at - durationMs,
-        backAt: at,
-      }))
-      .sort((a, b) => b.backAt - a.backAt)
+    return absences.sort((a, b) => b.backAt - a.backAt)
   }
 
   /** All subjects with the same change share an entry. */
