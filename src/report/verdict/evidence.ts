@@ -82,6 +82,18 @@ export const evidenceOn = ({ nodes, others }: Evidence, node: string): NodeEvide
 export const withoutApiServerIn = ({ nodes }: Evidence): string[] =>
   [...nodes].flatMap(([name, { answers }]) => (answers === 'old' ? name : [])).sort()
 
+/** Those that a node sends to a peer, while its ServiceBGPStatuses are not known. */
+export function unreportedFamilies({ nodes }: Evidence): Family[] {
+  const sessions = [...nodes.values()].flatMap((node) =>
+    node.reportsRoutes ? [] : [...node.sessions.values()],
+  )
+  return ([4, 6] as const).filter((family) =>
+    sessions.some(
+      ({ state, sent }) => state === 'Established' && (sent[family] ?? 'None') !== 'None',
+    ),
+  )
+}
+
 /** A list is undefined when it may not be read. */
 export interface SpeakerReports {
   /** False for a folder. */

@@ -3,6 +3,7 @@
 import { isLost, isOutOfService, type Service } from '../../api/core.ts'
 import { nodesByAddress, type World } from '../../config/world.ts'
 import { decisionAt, type ServiceDecision, wholeSentence } from '../../ipam/decision.ts'
+import type { Family } from '../../net/address.ts'
 import { someNames } from '../../program/words.ts'
 import {
   type AddressOffer,
@@ -17,7 +18,7 @@ import {
 import { allocatedAddresses } from '../../reconciler/speaker/announce.ts'
 import type { AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
 import { type NodeConflict, printConflictFact } from './address-faults.ts'
-import { type Evidence, evidenceOn } from './evidence.ts'
+import { type Evidence, evidenceOn, unreportedFamilies } from './evidence.ts'
 import {
   type AddressVerdict,
   betterFinding,
@@ -88,6 +89,8 @@ class Judge {
   readonly #evidence: Evidence
   readonly #offers: Offers
   readonly #withoutAds: VerdictCause
+  /** Speakers may send these families by the last valid version of a BGPAdvertisement, and no report says for which Services. */
+  readonly #unreported: ReadonlySet<Family>
   readonly #nodeAt: ReadonlyMap<string, string>
   readonly #shared = new Map<NodeOffers, SharedFindings>()
 
@@ -98,11 +101,11 @@ class Judge {
     // A folder for a plain host has no Node objects.
     this.#offers = new Offers(world, (nodes.size > 0 ? nodes : evidence.nodes).keys())
     this.#nodeAt = nodesByAddress(nodes)
-    const lacksAd = world.problems?.some(
-      ({ kind, isInForce }) =>
-        !isInForce && (kind === 'BGPAdvertisement' || kind === 'L2Advertisement'),
-    )
+    const lacks = (wanted: string) =>
+      world.problems?.some(({ kind, isInForce }) => !isInForce && kind === wanted)
+    const lacksAd = lacks('BGPAdvertisement') || lacks('L2Advertisement')
     this.#withoutAds = OBJECT_CAUSES[lacksAd ? 'invalidAdvertisement' : 'noAdvertisement']
+    this.#unreported = new Set(lacks('BGPAdvertisement') ? unreportedFamilies(evidence) : [])
   }
 
   decideService(key: string, service: Service): ServiceVerdict | undefined {
@@ -149,6 +152,8 @@ class Judge {
         detail: `served: ${someNames(served)} on ${printNodes([...nodes].sort())}`,
       }
     }
+    if (cause === OBJECT_CAUSES.invalidAdvertisement && this.#unreported.has(offer.address.family))
+      return { ...verdict, state: 'unknown', cause }
     if (cause) return { ...verdict, cause }
     const isLocal = localNodesOf(offer.bgp) ?? localNodesOf(offer.layer2)
     if (isLocal && finding.rank <= FINDINGS.noPeer.rank) {
