@@ -100,6 +100,7 @@ async function blockGossip(round: Round): Promise<void> {
     const { netns } = round.site.cluster.node(node)
     await using _ = await filter(netns, 'inet', { input: rule, output: rule })
     await round.drawChange(node)
+    round.disputed = [...round.site.services].flatMap(({ addresses }) => addresses)
     await round.expect('meanwhile', { unheard: node, watchMs: REACTION_MS })
   }
   await round.expectBack([node])
