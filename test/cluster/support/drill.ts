@@ -298,6 +298,11 @@ export class Drill implements AsyncDisposable {
           await this.#cluster.announcedBy(prefix, NAMES)
         })
         for (const [name, one] of sites) users.sites.set(name, one)
+        // The old routes and the restored statuses can look right before a speaker has read the Services again.
+        const witness = prefixOf({ address: await users.createNamed('witness', 'n1', 'Cluster') })
+        moves.push(witness)
+        await this.#cluster.announcedBy(witness, NAMES)
+        await users.delete('witness')
       },
     }
   }
