@@ -10,7 +10,7 @@ import { buildControlPlane, ControlPlane } from '../test/cluster/support/control
 import { NAMESPACE, namespaceText, objectText } from '../test/cluster/support/objects.ts'
 import { shrinkPng } from '../test/page/png.ts'
 import { openBrowser, visit } from '../test/page/support.ts'
-import { eventually } from '../test/support/eventually.ts'
+import { eventually } from '../test/support/harness/eventually.ts'
 import { buildProgram } from './program.ts'
 
 const range = (length: number): number[] => [...Array(length).keys()]

@@ -11,8 +11,8 @@ import {
   WholeNode,
   type WholeNodeOptions,
 } from '../test/net/support/whole-node.ts'
-import { eventually } from '../test/support/eventually.ts'
-import { advertisementText, serviceText } from '../test/support/many-services.ts'
+import { eventually } from '../test/support/harness/eventually.ts'
+import { advertisementText, serviceText } from '../test/support/objects/many-services.ts'
 import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import { anyExists } from '../tools/setup/packages.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'

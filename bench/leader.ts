@@ -10,9 +10,9 @@ import { pathOf, RESOURCES } from '../src/kube/client/resources.ts'
 import { startApiServer } from '../test/kube/support/api-server.ts'
 import { Controllers } from '../test/kube/support/controllers.ts'
 import { skipWithoutKube } from '../test/kube/support/programs.ts'
-import { eventually } from '../test/support/eventually.ts'
-import { temporaryFolder } from '../test/support/folder.ts'
-import { ROOT } from '../test/support/source.ts'
+import { eventually } from '../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../test/support/harness/folder.ts'
+import { ROOT } from '../test/support/repository/source.ts'
 import type { Bench, Row } from './measure.ts'
 
 const SIGNALS = {

@@ -19,7 +19,7 @@ import {
 import { BgpPlanner } from '../src/reconciler/speaker/plan-bgp.ts'
 import { numberClasses } from '../src/render/classes.ts'
 import { renderFrrConf } from '../src/render/templates.ts'
-import { PLAN_FLAGS } from '../test/support/build.ts'
+import { PLAN_FLAGS } from '../test/support/objects/build.ts'
 import {
   advertisementText,
   type Neighbor,
@@ -28,7 +28,7 @@ import {
   poolText,
   serviceName,
   serviceText,
-} from '../test/support/many-services.ts'
+} from '../test/support/objects/many-services.ts'
 import { type Bench, measure, type Row } from './measure.ts'
 
 export const NAMESPACE = 'metallb-system'

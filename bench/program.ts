@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { RELEASES, unpackRelease } from '../test/support/release.ts'
+import { RELEASES, unpackRelease } from '../test/support/repository/release.ts'
 import { buildBundle } from '../tools/images/build.ts'
 
 export interface Program extends AsyncDisposable {

@@ -10,6 +10,8 @@ import { Metrics } from '../src/metrics/record.ts'
 import { SessionMonitor } from '../src/speaker/bgp/session-monitor.ts'
 import { frrVersions } from '../test/net/support/frr-versions.ts'
 import { Node, planOf } from '../test/net/support/node.ts'
+import { eventually } from '../test/support/harness/eventually.ts'
+import { startWitness } from '../test/support/lab/witness.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -19,9 +21,7 @@ import {
   service,
   slice,
   world,
-} from '../test/support/build.ts'
-import { eventually } from '../test/support/eventually.ts'
-import { startWitness } from '../test/support/lab/witness.ts'
+} from '../test/support/objects/build.ts'
 import type { LabFrr } from '../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'

@@ -19,14 +19,14 @@ import type { ObjectSource } from '../src/kube/source.ts'
 import { Metrics } from '../src/metrics/record.ts'
 import { WorldSnapshot } from '../src/process/snapshot.ts'
 import { Speaker } from '../src/speaker/speaker.ts'
-import { PLAN_FLAGS } from '../test/support/build.ts'
+import { PLAN_FLAGS } from '../test/support/objects/build.ts'
 import {
   advertisementText,
   peerText,
   poolText,
   serviceName,
-} from '../test/support/many-services.ts'
-import { FakeLayer2 } from '../test/support/start-speaker.ts'
+} from '../test/support/objects/many-services.ts'
+import { FakeLayer2 } from '../test/support/processes/start-speaker.ts'
 import {
   conditionsAt,
   endpoint,

@@ -6,7 +6,7 @@ import { PACKAGES } from '../tools/setup/packages.ts'
 import { pages } from './support/docs/page.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { typedOn } from './support/docs/tiers.ts'
-import { read } from './support/source.ts'
+import { read } from './support/repository/source.ts'
 
 const ALL = pages()
 

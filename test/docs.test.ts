@@ -20,9 +20,9 @@ import { isInRepository, type Names, Reader } from './support/docs/run.ts'
 import { commandsIn } from './support/docs/shell.ts'
 import { isExec, tierOf, typedOn } from './support/docs/tiers.ts'
 import { fileNameOf, isObjects, objectsOf, problemsOf } from './support/docs/yaml-blocks.ts'
-import { CHECKOUTS } from './support/metallb-checkout.ts'
-import { none } from './support/offenders.ts'
-import { find, ROOT, read } from './support/source.ts'
+import { none } from './support/harness/offenders.ts'
+import { CHECKOUTS } from './support/metallb/checkout.ts'
+import { find, ROOT, read } from './support/repository/source.ts'
 
 const LANGUAGES = ['yaml', 'console', 'frr', 'bird', 'cisco', 'vyos', 'ini', 'text']
 const ALL = pages()

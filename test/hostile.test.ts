@@ -13,11 +13,11 @@ import { parse } from 'yaml'
 import { encodePacket } from '../src/membership/wire/packet.ts'
 import { encodeStream } from '../src/membership/wire/stream.ts'
 import { type Random, seededRandom } from './sim/random.ts'
-import { eventually } from './support/eventually.ts'
-import { serviceYaml, temporaryFolder } from './support/folder.ts'
-import { freePort } from './support/free-port.ts'
-import { ping, table } from './support/gossip-streams.ts'
-import { ROOT, read } from './support/source.ts'
+import { ping, table } from './support/gossip/gossip-streams.ts'
+import { eventually } from './support/harness/eventually.ts'
+import { serviceYaml, temporaryFolder } from './support/harness/folder.ts'
+import { freePort } from './support/harness/free-port.ts'
+import { ROOT, read } from './support/repository/source.ts'
 
 const ROUNDS = 25
 const OF_EACH_SORT = 10
@@ -115,7 +115,7 @@ test('a thousand hostile requests and objects', async (t) => {
   const random = seededRandom(seed)
   using folder = temporaryFolder({ 'good.yaml': serviceYaml('good-0') })
   const target = fork(
-    join(ROOT, 'test/support/hostile-target.ts'),
+    join(ROOT, 'test/support/processes/hostile-target.ts'),
     [folder.dir, GOSSIP.address, String(GOSSIP.port)],
     { execArgv: FLAGS },
   )

@@ -10,10 +10,10 @@ import { readBase } from '../src/operator/base.ts'
 import { installKey, installRank, type KubeObject } from '../src/operator/kube-object.ts'
 import { buildObjects } from '../src/operator/objects.ts'
 import { InstallSettings, SETTINGS } from '../src/operator/settings.ts'
-import { installCases } from './support/install-cases.ts'
-import { installed, optional } from './support/manifests.ts'
-import { changesBetween } from './support/object-changes.ts'
-import { ROOT, read } from './support/source.ts'
+import { installCases } from './support/installation/install-cases.ts'
+import { installed, optional } from './support/installation/manifests.ts'
+import { changesBetween } from './support/installation/object-changes.ts'
+import { ROOT, read } from './support/repository/source.ts'
 
 const BASE = readBase()
 const UNCHANGED = buildObjects(BASE, {})

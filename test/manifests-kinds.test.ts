@@ -6,7 +6,12 @@ import { type KindDescriptor, type KindUser, parseApiVersion } from '../src/api/
 import { CONFIGURATION_KINDS, CUSTOM_KINDS, KINDS } from '../src/api/kinds.ts'
 import { homeNamespacesOf } from '../src/config/objects.ts'
 import { reviewPathOf } from '../src/webhook/server.ts'
-import { installed, kustomizations, type Manifest, manifestsIn } from './support/manifests.ts'
+import {
+  installed,
+  kustomizations,
+  type Manifest,
+  manifestsIn,
+} from './support/installation/manifests.ts'
 
 const groupOf = ({ apiVersion }: KindDescriptor): string => parseApiVersion(apiVersion).group
 

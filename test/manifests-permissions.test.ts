@@ -5,9 +5,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { V1Capabilities, V1PolicyRule } from '@kubernetes/client-node'
 import { parse } from 'yaml'
-import { containersOf, installed, optional, podOf, silentRules } from './support/manifests.ts'
-import { none } from './support/offenders.ts'
-import { find, read } from './support/source.ts'
+import { none } from './support/harness/offenders.ts'
+import {
+  containersOf,
+  installed,
+  optional,
+  podOf,
+  silentRules,
+} from './support/installation/manifests.ts'
+import { find, read } from './support/repository/source.ts'
 
 const ALL = [...installed(), ...optional()]
 const WORKLOADS = ALL.filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet')

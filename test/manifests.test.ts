@@ -12,7 +12,8 @@ import { help as controllerHelp } from '../src/cmd/controller.ts'
 import { help as speakerHelp } from '../src/cmd/speaker.ts'
 import { onlyFlags } from '../src/program/flags.ts'
 import { gossipFlags } from '../src/speaker/layer2/gossip.ts'
-import { temporaryFolder } from './support/folder.ts'
+import { temporaryFolder } from './support/harness/folder.ts'
+import { none } from './support/harness/offenders.ts'
 import {
   containersOf,
   installed,
@@ -21,9 +22,8 @@ import {
   NOT_SOURCES,
   optional,
   podOf,
-} from './support/manifests.ts'
-import { none } from './support/offenders.ts'
-import { find } from './support/source.ts'
+} from './support/installation/manifests.ts'
+import { find } from './support/repository/source.ts'
 
 const NAMESPACE = 'metallb-system'
 const ALL = [...installed(), ...optional()]

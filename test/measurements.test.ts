@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hasPlace, type Measured, PARTS, putInto, tableOf } from '../bench/figures.ts'
-import { read } from './support/source.ts'
+import { read } from './support/repository/source.ts'
 
 const PAGE = read('docs/measurements.md')
 

@@ -2,8 +2,8 @@
 // and which remain. test/kube/metallb-replacement.test.ts asks an API server.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { installed, type Manifest } from './support/manifests.ts'
-import { type MetallbObject, metallbInstallation } from './support/metallb-installation.ts'
+import { installed, type Manifest } from './support/installation/manifests.ts'
+import { type MetallbObject, metallbInstallation } from './support/metallb/installation.ts'
 
 const nameOf = ({ kind, metadata }: MetallbObject) =>
   [kind, metadata.namespace, metadata.name].filter(Boolean).join(' ')

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ALL_METRICS } from '../tools/generate/metrics-page.ts'
-import { promtool, skipWithoutPromtool } from './support/promtool.ts'
-import { wholeMetrics } from './support/whole-metrics.ts'
+import { promtool, skipWithoutPromtool } from './support/monitoring/promtool.ts'
+import { wholeMetrics } from './support/monitoring/whole-metrics.ts'
 
 const skip = await skipWithoutPromtool()
 const whole = await wholeMetrics()

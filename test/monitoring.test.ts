@@ -7,10 +7,16 @@ import { basename, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { ALL_METRICS } from '../tools/generate/metrics-page.ts'
-import { ALERT_CASES, type AlertCase } from './support/alert-cases.ts'
-import { alerts, DASHBOARD, dashboard, metricsIn, ruleGroups } from './support/monitoring.ts'
-import { promtool, skipWithoutPromtool } from './support/promtool.ts'
-import { read } from './support/source.ts'
+import { ALERT_CASES, type AlertCase } from './support/monitoring/alert-cases.ts'
+import {
+  alerts,
+  DASHBOARD,
+  dashboard,
+  metricsIn,
+  ruleGroups,
+} from './support/monitoring/monitoring.ts'
+import { promtool, skipWithoutPromtool } from './support/monitoring/promtool.ts'
+import { read } from './support/repository/source.ts'
 
 const PAGE = 'docs/alerts.md'
 const KNOWN: ReadonlySet<string> = new Set([

@@ -9,8 +9,8 @@ import { readBase } from '../src/operator/base.ts'
 import { installKey, isOperated, type KubeObject } from '../src/operator/kube-object.ts'
 import { buildObjects } from '../src/operator/objects.ts'
 import { onlyFlags } from '../src/program/flags.ts'
-import { silentRules } from './support/manifests.ts'
-import { find, read } from './support/source.ts'
+import { silentRules } from './support/installation/manifests.ts'
+import { find, read } from './support/repository/source.ts'
 
 const objectsIn = (path: string) =>
   parseAllDocuments(read(path)).map((one) => one.toJS() as KubeObject)

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { copyFileSync, symlinkSync } from 'node:fs'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { temporaryFolder } from './support/folder.ts'
-import { ROOT } from './support/source.ts'
+import { temporaryFolder } from './support/harness/folder.ts'
+import { ROOT } from './support/repository/source.ts'
 
 test('the package renders a configuration with the pinned Node and with the Node of the machine, and has the tools', async () => {
   using folder = temporaryFolder()

@@ -3,10 +3,10 @@
 // Cisco and VyOS are only compared here.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { world } from './support/build.ts'
-import { guideBlock, replaceParts } from './support/production-guide.ts'
-import { type RouterFacts, VENDORS } from './support/router-facts.ts'
-import { givenIn } from './support/world-of-files.ts'
+import { guideBlock, replaceParts } from './support/docs/production-guide.ts'
+import { type RouterFacts, VENDORS } from './support/docs/router-facts.ts'
+import { world } from './support/objects/build.ts'
+import { givenIn } from './support/objects/world-of-files.ts'
 
 const SECTIONS = { frr: 'FRR', bird: 'BIRD', cisco: 'Cisco IOS-XE', vyos: 'VyOS' } as const
 type Vendor = keyof typeof SECTIONS

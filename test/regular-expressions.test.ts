@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { stripTypeScriptTypes } from 'node:module'
 import { test } from 'node:test'
-import { find, read } from './support/source.ts'
+import { find, read } from './support/repository/source.ts'
 
 interface Expression {
   readonly source: string

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { read } from './support/source.ts'
+import { read } from './support/repository/source.ts'
 
 const { version } = JSON.parse(read('package.json')) as { version: string }
 const chart = parse(read('charts/ferrule/Chart.yaml')) as { version: string; appVersion: string }

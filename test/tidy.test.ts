@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { basename } from 'node:path'
 import { test } from 'node:test'
 import { generatedFiles, staleFiles } from '../tools/generate/command.ts'
-import { none } from './support/offenders.ts'
+import { none } from './support/harness/offenders.ts'
 import {
   circlesOf,
   exportsOf,
@@ -12,7 +12,7 @@ import {
   ROOT,
   read,
   withoutComments,
-} from './support/source.ts'
+} from './support/repository/source.ts'
 
 const isTest = (path: string) => path.endsWith('.test.ts')
 const SOURCES = find('{src,tools}/**/*.ts').filter((path) => !isTest(path))
@@ -162,7 +162,7 @@ test('every template partial is used', () => {
   assert.ok(partials.length > 0, 'no partials were found: have the templates moved?')
 })
 
-// The checks above rely on support/source.ts, so its functions have tests of their own.
+// The checks above rely on support/repository/source.ts, so its functions have tests of their own.
 for (const [name, text, expected] of [
   ['a value', `import { a, b as c } from './x.ts'`, 'src/net/x.ts a,b'],
   ['a type', `import type { A } from '../api/x.ts'`, 'src/api/x.ts A type'],

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CONTROLLER_REASONS } from '../src/ipam/reasons.ts'
 import { ANNOUNCE_REASONS, PEER_REASONS } from '../src/reconciler/speaker/announce-reasons.ts'
-import { read } from './support/source.ts'
+import { read } from './support/repository/source.ts'
 
 const PAGE = 'docs/troubleshooting.md'
 /** The page may break a line anywhere in a sentence. */

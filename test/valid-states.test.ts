@@ -13,7 +13,7 @@ import type { ObjectChange } from '../src/kube/source.ts'
 import { HeldDeletions } from '../src/process/held-deletions.ts'
 import { WorldSnapshot } from '../src/process/snapshot.ts'
 import { type AdmissionResponse, reviewWrite } from '../src/webhook/review.ts'
-import { NAMESPACE, raw } from './support/build.ts'
+import { NAMESPACE, raw } from './support/objects/build.ts'
 
 const GRACE_MS = 10_000
 const RUNS = Number(process.env.RUNS ?? 150)

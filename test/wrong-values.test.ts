@@ -11,8 +11,8 @@ import { WorldSnapshot } from '../src/process/snapshot.ts'
 import { convert } from '../src/webhook/convert.ts'
 import { reviewWrite } from '../src/webhook/review.ts'
 import { EXAMPLES } from '../tools/generate/examples.ts'
-import { configObjects, NAMESPACE } from './support/build.ts'
-import { placesIn, SAMPLE_OBJECTS, withValue } from './support/sample-objects.ts'
+import { configObjects, NAMESPACE } from './support/objects/build.ts'
+import { placesIn, SAMPLE_OBJECTS, withValue } from './support/objects/sample-objects.ts'
 
 /** JavaScript cannot turn the last object into a text. */
 const WRONG: unknown[] = [

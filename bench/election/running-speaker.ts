@@ -9,8 +9,12 @@ import type {
   OwnershipMode,
 } from '../../src/reconciler/speaker/election/l2-world.ts'
 import { StatusFeed } from '../../src/status/feed.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { FakeMembers, FakeOwnership, startSpeaker } from '../../test/support/start-speaker.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import {
+  FakeMembers,
+  FakeOwnership,
+  startSpeaker,
+} from '../../test/support/processes/start-speaker.ts'
 import { nodeNames, worldsOf } from './world.ts'
 
 export interface Reaction {

@@ -1,7 +1,7 @@
 // The cluster of the benchmark `election`: many Services of one pool, for which every node may answer.
 import type { World } from '../../src/config/world.ts'
-import { l2Ad, node, pool, service, slice, world } from '../../test/support/build.ts'
-import { POOL, serviceName } from '../../test/support/many-services.ts'
+import { l2Ad, node, pool, service, slice, world } from '../../test/support/objects/build.ts'
+import { POOL, serviceName } from '../../test/support/objects/many-services.ts'
 
 export const nodeNames = (count: number): string[] =>
   Array.from({ length: count }, (_, at) => `node-${at}.example.internal`)

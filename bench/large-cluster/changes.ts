@@ -12,7 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, isStatus } from '../../src/kube/client/api-error.ts'
 import type { Client } from '../../src/kube/client/client.ts'
 import { pathOf, RESOURCES, type VersionedObject } from '../../src/kube/client/resources.ts'
-import { serviceName } from '../../test/support/many-services.ts'
+import { serviceName } from '../../test/support/objects/many-services.ts'
 import { wallNow } from '../measure.ts'
 import {
   conditionsAt,

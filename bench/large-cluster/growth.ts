@@ -8,7 +8,7 @@ import {
   type VersionedObject,
 } from '../../src/kube/client/resources.ts'
 import { forEachAtOnce } from '../../src/tasks/at-once.ts'
-import { serviceName } from '../../test/support/many-services.ts'
+import { serviceName } from '../../test/support/objects/many-services.ts'
 import { create, endpointsAt, range, type Size } from './changes.ts'
 import { isLocal, node, SHOP, service, slicesOf } from './objects.ts'
 import type { Site } from './site.ts'

@@ -1,7 +1,7 @@
 // Generates the objects of a large cluster as Kubernetes' own components write them. The same number always gives the
 // same object.
 import type { VersionedObject } from '../../src/kube/client/resources.ts'
-import { serviceName } from '../../test/support/many-services.ts'
+import { serviceName } from '../../test/support/objects/many-services.ts'
 
 export const SHOP = 'shop'
 /** The slices that Kubernetes writes hold no more. */

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import * as build from '../../test/support/build.ts'
-import { type FakeObject, reject, startFakeApiServer } from '../../test/support/fake-api-server.ts'
+import {
+  type FakeObject,
+  reject,
+  startFakeApiServer,
+} from '../../test/support/api-server/fake-api-server.ts'
+import * as build from '../../test/support/objects/build.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import * as build from '../../test/support/build.ts'
+import * as build from '../../test/support/objects/build.ts'
 import { CHANGE } from '../api/annotations.ts'
 import type { AnyObject } from '../api/kinds.ts'
 import { refOf } from '../config/parse.ts'

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { raw } from '../../test/support/build.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { MAIN } from '../../test/support/program.ts'
-import { PEER, servingCluster } from '../../test/support/serving-cluster.ts'
-import { read } from '../../test/support/source.ts'
+import { PEER, servingCluster } from '../../test/support/api-server/serving-cluster.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { raw } from '../../test/support/objects/build.ts'
+import { MAIN } from '../../test/support/repository/program.ts'
+import { read } from '../../test/support/repository/source.ts'
 
 const PAGE = 'docs/operations.md'
 

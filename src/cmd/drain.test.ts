@@ -4,9 +4,9 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { MAIN } from '../../test/support/program.ts'
-import { ROOT } from '../../test/support/source.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { MAIN } from '../../test/support/repository/program.ts'
+import { ROOT } from '../../test/support/repository/source.ts'
 import { type DrainFacts, drainCondition } from '../report/drain-condition.ts'
 
 test('drain and undrain say what remains, and their exit codes follow', async () => {

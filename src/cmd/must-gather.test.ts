@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { execa } from 'execa'
-import { temporaryFolder } from '../../test/support/folder.ts'
 import { VtyServer } from '../../test/support/frr/vty-server.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 
 const MAIN = join(import.meta.dirname, '../main.ts')
 const SECRET = {

@@ -3,9 +3,13 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { eventually } from '../../test/support/eventually.ts'
-import { serviceYaml, type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
-import { MAIN } from '../../test/support/program.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import {
+  serviceYaml,
+  type TemporaryFolder,
+  temporaryFolder,
+} from '../../test/support/harness/folder.ts'
+import { MAIN } from '../../test/support/repository/program.ts'
 
 const poolYaml = (more: string) => `
 apiVersion: metallb.io/v1beta1

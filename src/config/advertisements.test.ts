@@ -10,7 +10,7 @@ import {
   node,
   peer,
   pool,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { includesNode } from './config.ts'
 import { resolveConfig } from './resolve.ts'

@@ -9,7 +9,7 @@ import {
   rejection,
   secret,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { problemsOfController, problemsOfNode } from './concerned.ts'
 
 const on = (rack: string) => ({ nodeSelectors: [{ matchLabels: { rack } }] })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import * as build from '../../test/support/build.ts'
+import * as build from '../../test/support/objects/build.ts'
 import { type Resolution, resolveConfig } from './resolve.ts'
 
 const objects = build.configObjects([

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { build, configObjects, type Given, NAMESPACE, peer } from '../../test/support/build.ts'
+import {
+  build,
+  configObjects,
+  type Given,
+  NAMESPACE,
+  peer,
+} from '../../test/support/objects/build.ts'
 import { address } from '../net/address.ts'
 import { withForce } from './acceptance.ts'
 import { type Accepted, resolveConfig } from './resolve.ts'

@@ -11,7 +11,7 @@ import {
   node,
   peer,
   secret,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { resolveConfig } from './resolve.ts'
 
 const run = (...given: Given[]) => resolveConfig(configObjects(given))

@@ -8,7 +8,7 @@ import {
   legacyPool,
   namespace,
   pool,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { resolveConfig } from './resolve.ts'
 
 const run = (...given: Given[]) => resolveConfig(configObjects(given))

@@ -12,7 +12,7 @@ import {
   peer,
   pool,
   rejection,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { printProblem } from './problem.ts'
 import { remarksOn } from './remarks.ts'
 

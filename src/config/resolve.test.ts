@@ -17,7 +17,7 @@ import {
   peer,
   pool,
   rejection,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { compareProblems, printProblem } from './problem.ts'
 import { type Accepted, resolveConfig } from './resolve.ts'
 import { acceptedBefore, parseStored, storedObjectsOf } from './stored-objects.ts'

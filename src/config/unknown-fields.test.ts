@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { NAMESPACE, raw } from '../../test/support/build.ts'
+import { NAMESPACE, raw } from '../../test/support/objects/build.ts'
 import { EXAMPLES } from '../../tools/generate/examples.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { retainedIn } from '../api/specs/ip-address-pool.ts'

@@ -5,14 +5,14 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { suite, test } from 'node:test'
 import { connect } from 'node:tls'
-import { eventually } from '../../test/support/eventually.ts'
 import {
   type FakeApiServer,
   reject,
   startFakeApiServer,
-} from '../../test/support/fake-api-server.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { freePort } from '../../test/support/free-port.ts'
+} from '../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { freePort } from '../../test/support/harness/free-port.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { openLog } from '../program/log.ts'

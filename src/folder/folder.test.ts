@@ -11,9 +11,13 @@ import {
 } from 'node:fs'
 import test from 'node:test'
 import { parse } from 'yaml'
-import { eventually } from '../../test/support/eventually.ts'
-import { serviceYaml, type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
-import { writeObjects, writeServices } from '../../test/support/settled-writes.ts'
+import { writeObjects, writeServices } from '../../test/support/api-server/settled-writes.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import {
+  serviceYaml,
+  type TemporaryFolder,
+  temporaryFolder,
+} from '../../test/support/harness/folder.ts'
 import type { Service } from '../api/core.ts'
 import { type Folder, openFolder } from './folder.ts'
 

@@ -3,9 +3,13 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { type TestContext, test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
-import { serviceYaml, type TemporaryFolder, temporaryFolder } from '../../test/support/folder.ts'
-import { mockBuiltin } from '../../test/support/mock-builtin.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import {
+  serviceYaml,
+  type TemporaryFolder,
+  temporaryFolder,
+} from '../../test/support/harness/folder.ts'
+import { mockBuiltin } from '../../test/support/harness/mock-builtin.ts'
 import { openFolder } from './folder.ts'
 
 const { cpSync, readlinkSync, renameSync } = fs

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import test from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { ReadTree } from './read-tree.ts'
 
 const TEXT = 'kind: Größe\n'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { serviceYaml } from '../../test/support/folder.ts'
+import { serviceYaml } from '../../test/support/harness/folder.ts'
 import { keepHidden, mayBeUnfinished, readYamlFile } from './yaml-file.ts'
 
 const read = (text: string, before?: ReturnType<typeof readYamlFile>) =>

@@ -9,8 +9,8 @@ import {
   STDOUT,
   SUCCESS,
   serveExec,
-} from '../../test/support/exec-server.ts'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+} from '../../test/support/api-server/exec-server.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { execInPod } from './pod-exec.ts'
 
 const PROGRAM = {

@@ -9,7 +9,7 @@ import {
   STDOUT,
   SUCCESS,
   serveExec,
-} from '../../test/support/exec-server.ts'
+} from '../../test/support/api-server/exec-server.ts'
 import { openClient } from '../kube/client/client.ts'
 import { Collection } from './collection.ts'
 import { FRR_COMMANDS, FRR_FILES } from './frr-part.ts'

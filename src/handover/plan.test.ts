@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { HANDOVER_WORLD, MACHINE, nodeAt as node } from '../../test/support/handover-world.ts'
+import {
+  HANDOVER_WORLD,
+  MACHINE,
+  nodeAt as node,
+} from '../../test/support/objects/handover-world.ts'
 import { address } from '../net/address.ts'
 import { prefix } from '../net/prefix.ts'
 import { NO_MAC } from './offer.ts'

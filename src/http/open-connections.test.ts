@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import test from 'node:test'
-import { socketFrom } from '../../test/support/fake-socket.ts'
+import { socketFrom } from '../../test/support/sockets/fake-socket.ts'
 import { OpenConnections } from './open-connections.ts'
 
 const opened = (connections: OpenConnections, ...addresses: readonly string[]) =>

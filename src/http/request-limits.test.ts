@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { socketFrom } from '../../test/support/fake-socket.ts'
+import { socketFrom } from '../../test/support/sockets/fake-socket.ts'
 import { RequestLimits } from './request-limits.ts'
 
 test('memory for answers is reserved until the release or the end of the connection', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { symlinkSync } from 'node:fs'
 import test from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { folderChanges } from './folder-changes.ts'
 
 test('an edit of a linked file outside the folder is a change', async () => {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import type { ServerResponse } from 'node:http'
 import { suite, test } from 'node:test'
-import { NAMESPACE } from '../../test/support/build.ts'
 import {
   type Asked,
   type FakeApiServer,
   type FakeObject,
   reject,
   startFakeApiServer,
-} from '../../test/support/fake-api-server.ts'
-import { SIDE_BY_SIDE } from '../../test/support/side-by-side.ts'
+} from '../../test/support/api-server/fake-api-server.ts'
+import { SIDE_BY_SIDE } from '../../test/support/harness/side-by-side.ts'
+import { NAMESPACE } from '../../test/support/objects/build.ts'
 import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { kindsOf, pathOf, RESOURCES, type ServedKind } from '../kube/client/resources.ts'

@@ -12,7 +12,7 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import type { BgpSessionStateStatus } from '../api/status-kinds.ts'
 import { problemAt, STOPS_ROLLOUT } from '../config/problem.ts'
 import { planController } from '../reconciler/controller/plan.ts'

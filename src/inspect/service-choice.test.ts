@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, service, world } from '../../test/support/build.ts'
+import { pool, service, world } from '../../test/support/objects/build.ts'
 import { findServices, parseServiceName } from './service-choice.ts'
 
 const WORLD = world([

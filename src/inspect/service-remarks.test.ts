@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bgpAd, type Given, l2Ad, pool, service, world } from '../../test/support/build.ts'
+import { bgpAd, type Given, l2Ad, pool, service, world } from '../../test/support/objects/build.ts'
 import { printProblem } from '../config/problem.ts'
 import { planController } from '../reconciler/controller/plan.ts'
 import { remarksOnServices } from './service-remarks.ts'

@@ -8,7 +8,7 @@ import {
   node,
   peer,
   pool,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import type { AnyObject } from '../api/kinds.ts'
 import { refOf } from '../config/parse.ts'
 import { RESOURCES, type ServedKind } from '../kube/client/resources.ts'

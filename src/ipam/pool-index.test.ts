@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { pool, world } from '../../test/support/build.ts'
+import { pool, world } from '../../test/support/objects/build.ts'
 import { addressOf, isBuggy } from '../net/address.ts'
 import { capacityOf, MAX_COUNT } from './pool-index.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { service } from '../../test/support/build.ts'
+import { service } from '../../test/support/objects/build.ts'
 import { sharingTermsOf, whyNotShared } from './sharing.ts'
 
 interface Given {

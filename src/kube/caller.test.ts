@@ -5,7 +5,7 @@ import {
   reject,
   reply,
   startFakeApiServer,
-} from '../../test/support/fake-api-server.ts'
+} from '../../test/support/api-server/fake-api-server.ts'
 import { describe } from '../net/describe.ts'
 import { reviewCaller } from './caller.ts'
 import { openAccess } from './client/access.ts'

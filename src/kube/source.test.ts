@@ -3,11 +3,14 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { stringify } from 'yaml'
-import { NAMESPACE } from '../../test/support/build.ts'
-import type { FakeObject } from '../../test/support/fake-api-server.ts'
-import { fakeCluster } from '../../test/support/fake-cluster.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { type SourceUnderTest, sourceContract } from '../../test/support/source-contract.ts'
+import type { FakeObject } from '../../test/support/api-server/fake-api-server.ts'
+import { fakeCluster } from '../../test/support/api-server/fake-cluster.ts'
+import {
+  type SourceUnderTest,
+  sourceContract,
+} from '../../test/support/api-server/source-contract.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { NAMESPACE } from '../../test/support/objects/build.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { openFolder } from '../folder/folder.ts'
 import { printExact } from './client/exact-json.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { CAPTURED } from '../../test/support/captured-frames.ts'
+import { CAPTURED } from '../../test/support/captures/captured-frames.ts'
 import { address } from '../net/address.ts'
 import { Answerer, type AnsweringState, type FrameAnswer, REPLY_MAX_BYTES } from './answer.ts'
 import { RANK_BYTES } from './layer2.ts'

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { Writable } from 'node:stream'
 import { test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
 import { address } from '../net/address.ts'
 import { openLog } from '../program/log.ts'
 import type { Layer2 } from './layer2.ts'

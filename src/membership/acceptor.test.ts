@@ -3,7 +3,6 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { type TestContext, test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
 import {
   accept,
   complaint,
@@ -11,7 +10,8 @@ import {
   ping,
   table,
   toward,
-} from '../../test/support/gossip-streams.ts'
+} from '../../test/support/gossip/gossip-streams.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
 import { exchangeTables, pingOnStream } from './outgoing-streams.ts'
 import { decodeStream, encodeStream } from './wire/stream.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { readGossipSecrets, secretsAt } from './key-files.ts'
 
 const texts = (secrets: readonly Uint8Array[]) => secrets.map((one) => Buffer.from(one).toString())

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { test } from 'node:test'
-import { hex, VECTORS } from '../../test/support/gossip-vectors.ts'
+import { hex, VECTORS } from '../../test/support/gossip/gossip-vectors.ts'
 import { GossipKeys } from './keys.ts'
 import { deriveKey, hashKey } from './wire/seal.ts'
 

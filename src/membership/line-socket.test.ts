@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
 
 const skip = process.platform !== 'linux' && 'only Linux has lines'
 

@@ -2,8 +2,8 @@
 // hashicorp/memberlist.
 import assert from 'node:assert/strict'
 import { suite, type TestContext, test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
-import { freePort } from '../../test/support/free-port.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { freePort } from '../../test/support/harness/free-port.ts'
 import { openLog } from '../program/log.ts'
 import { GossipKeys } from './keys.ts'
 import { type Members, type MembersOptions, openMembers } from './members.ts'

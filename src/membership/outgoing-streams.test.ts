@@ -2,16 +2,16 @@ import assert from 'node:assert/strict'
 import { getEventListeners, once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { type TestContext, test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
 import {
   complaint,
   STREAM_PORT as PORT,
   ping,
   table,
   toward,
-} from '../../test/support/gossip-streams.ts'
-import { Member } from '../../test/support/member.ts'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+} from '../../test/support/gossip/gossip-streams.ts'
+import { Member } from '../../test/support/gossip/member.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { openLog } from '../program/log.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipKeys } from './keys.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { GossipKeys } from './keys.ts'
 import { GOSSIP_PROFILES, openCodec, parseGossipSettings, readGossipSettings } from './settings.ts'
 

@@ -1,8 +1,8 @@
 // Every metric of the catalogue has a description and samples. A metric with a new source needs data in
-// test/support/whole-metrics.ts.
+// test/support/monitoring/whole-metrics.ts.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { wholeMetrics } from '../../test/support/whole-metrics.ts'
+import { wholeMetrics } from '../../test/support/monitoring/whole-metrics.ts'
 import { ALL_METRICS } from '../../tools/generate/metrics-page.ts'
 
 const whole = await wholeMetrics()

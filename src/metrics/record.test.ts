@@ -10,7 +10,7 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { ALL_METRICS } from '../../tools/generate/metrics-page.ts'
 import { STATUS_REFUSED } from '../kube/source.ts'
 import { planController } from '../reconciler/controller/plan.ts'

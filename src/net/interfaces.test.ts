@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { machine } from '../../test/support/machine.ts'
+import { machine } from '../../test/support/objects/machine.ts'
 import { watchInterfaces } from './interfaces.ts'
 
 for (const [node, costMs, readings] of [

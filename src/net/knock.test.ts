@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { test } from 'node:test'
-import { freePort } from '../../test/support/free-port.ts'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+import { freePort } from '../../test/support/harness/free-port.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { knock } from './knock.ts'
 
 const at = (port: number, signal = new AbortController().signal) =>

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as z from 'zod'
-import { INSTALLATION_FIELDS, valueAt } from '../../test/support/installation-fields.ts'
+import {
+  INSTALLATION_FIELDS,
+  valueAt,
+} from '../../test/support/installation/installation-fields.ts'
 import { MetalLbSpec } from '../api/specs/metallb.ts'
 import { readBase } from './base.ts'
 import {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import test from 'node:test'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import {
   basicAuth,
   build,
@@ -10,9 +12,7 @@ import {
   pool,
   rejection,
   world,
-} from '../../test/support/build.ts'
-import { eventually } from '../../test/support/eventually.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
+} from '../../test/support/objects/build.ts'
 import { refOfKind } from '../config/objects.ts'
 import { openLog } from '../program/log.ts'
 import { AcceptedFile } from './accepted-file.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { optimizeWhenBusy } from './late-optimizer.ts'
 
 for (const [name, loadingMs, seconds, startsAfter] of [

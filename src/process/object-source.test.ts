@@ -2,13 +2,13 @@
 // does not cover this.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
 import {
   type FakeApiServer,
   reply,
   startFakeApiServer,
-} from '../../test/support/fake-api-server.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
+} from '../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { Metrics } from '../metrics/record.ts'
 import { sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags } from '../program/flags.ts'

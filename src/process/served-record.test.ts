@@ -1,8 +1,8 @@
 // One speaker follows another one of the same version on a node, with other settings, sessions or interfaces.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import * as build from '../../test/support/build.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import * as build from '../../test/support/objects/build.ts'
 import { ALLOW_ROLLOUT_LABEL, EXCLUDE_FROM_LB } from '../api/annotations.ts'
 import { refOf } from '../config/parse.ts'
 import { problemAt, REFUSED_BY_FRR } from '../config/problem.ts'

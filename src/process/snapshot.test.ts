@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import * as build from '../../test/support/build.ts'
+import * as build from '../../test/support/objects/build.ts'
 import type { AnyObject, RawObject } from '../api/kinds.ts'
 import { OWN_KINDS, refOfKind } from '../config/objects.ts'
 import { parseObject, refOf } from '../config/parse.ts'

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { serviceYaml, temporaryFolder } from '../../test/support/folder.ts'
-import { poolText } from '../../test/support/many-services.ts'
-import { MAIN } from '../../test/support/program.ts'
+import { serviceYaml, temporaryFolder } from '../../test/support/harness/folder.ts'
+import { poolText } from '../../test/support/objects/many-services.ts'
+import { MAIN } from '../../test/support/repository/program.ts'
 
 /** Clears the screen and forges a line, and is longer than any terminal. */
 const POOL = `x\u001b[2J\u009b1m\u202e\nno problems; 1 object read\n${'a '.repeat(50_000)}`

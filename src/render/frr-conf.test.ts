@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { ATTRIBUTE_VALUES } from '../../test/support/attribute-values.ts'
+import { ATTRIBUTE_VALUES } from '../../test/support/objects/attribute-values.ts'
 import {
   bgpAd,
   node,
@@ -10,7 +10,7 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { ROUTE_ATTRIBUTES } from '../api/fields/route-fields.ts'
 import { BgpAdvertisementSpec } from '../api/specs/bgp-advertisement.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { extras, node, PLAN_FLAGS, peer, world } from '../../test/support/build.ts'
+import { extras, node, PLAN_FLAGS, peer, world } from '../../test/support/objects/build.ts'
 import { planSpeaker } from '../reconciler/speaker/plan.ts'
 
 const restarting = (spec = {}) =>

@@ -11,7 +11,7 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import { explainService } from './explain.ts'
 import { NO_EVIDENCE } from './verdict/evidence.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Given, pool, service, world } from '../../test/support/build.ts'
+import { type Given, pool, service, world } from '../../test/support/objects/build.ts'
 import {
   type ControllerPlan,
   planController,

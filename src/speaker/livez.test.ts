@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
 import { VtyServer } from '../../test/support/frr/vty-server.ts'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { LIVEZ_DAEMONS } from '../frr/daemons/daemons.ts'
 import { livezRoute } from './livez.ts'
 

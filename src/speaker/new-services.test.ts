@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { type Given, node, pool, service, slice, world } from '../../test/support/build.ts'
+import { type Given, node, pool, service, slice, world } from '../../test/support/objects/build.ts'
 import { hasOnlyNewServices } from './new-services.ts'
 
 const ON_N1 = [{ nodeName: 'n1', addresses: ['10.1.0.1'] }]

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { world } from '../../test/support/build.ts'
 import {
   BAD_POOL,
   controllerIn,
   crowdedWorld,
   speakerIn,
   worldOf,
-} from '../../test/support/status-scenes.ts'
+} from '../../test/support/monitoring/status-scenes.ts'
+import { world } from '../../test/support/objects/build.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { statusChanges } from './changes.ts'
 import { remember, startMemory } from './memory.ts'

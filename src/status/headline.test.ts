@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bgpAd, node, pool, service, slice, world } from '../../test/support/build.ts'
-import { BAD_POOL, controllerIn, speakerIn, worldOf } from '../../test/support/status-scenes.ts'
+import {
+  BAD_POOL,
+  controllerIn,
+  speakerIn,
+  worldOf,
+} from '../../test/support/monitoring/status-scenes.ts'
+import { bgpAd, node, pool, service, slice, world } from '../../test/support/objects/build.ts'
 import { problemAt, STOPS_ROLLOUT } from '../config/problem.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { headlineOf } from './headline.ts'

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { basicAuth, bgpAd, peer, pool, service, slice } from '../../test/support/build.ts'
 import {
   BAD_POOL,
   controllerIn,
@@ -9,7 +8,8 @@ import {
   speakerIn,
   WAITING,
   worldOf,
-} from '../../test/support/status-scenes.ts'
+} from '../../test/support/monitoring/status-scenes.ts'
+import { basicAuth, bgpAd, peer, pool, service, slice } from '../../test/support/objects/build.ts'
 import { ANNOUNCE_REASONS } from '../reconciler/speaker/announce-reasons.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { remember, startMemory } from './memory.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
 
 // Only V8's trace shows the kind of a collection. This test fails if another version of Node.js needs another trigger.
 test('each call lets V8 mark in the background, and then return pages', async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { stopClock } from '../../test/support/stopped-clock.ts'
+import { stopClock } from '../../test/support/harness/stopped-clock.ts'
 import { repeatEvery, steadyNow } from './repeat.ts'
 
 test('timers that start at different times fire together, each at its own pace, until their end', (t) => {

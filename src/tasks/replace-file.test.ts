@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import crypto from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { mockBuiltin } from '../../test/support/mock-builtin.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { mockBuiltin } from '../../test/support/harness/mock-builtin.ts'
 import { replaceFile } from './replace-file.ts'
 
 test('replaces a link, and does not write through it', async () => {

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { createPrivateKey, createPublicKey } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { certificatesIn, configurationBundles, definitionBundles, vouchesFor } from './ca-bundle.ts'
 import { makeCa, makeServer } from './x509.ts'
 

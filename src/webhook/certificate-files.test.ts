@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { renameSync, symlinkSync } from 'node:fs'
 import { test } from 'node:test'
-import { eventually } from '../../test/support/eventually.ts'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { eventually } from '../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { readCertificateFiles, watchCertificateFiles } from './certificate-files.ts'
 import { renewCertificates } from './certs.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/support/folder.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import type { WantedBundle } from './ca-bundle.ts'
 import {
   type CertificateData,

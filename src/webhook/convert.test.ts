@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BROKEN_RULES } from '../../test/support/broken-rules.ts'
+import { BROKEN_RULES } from '../../test/support/objects/broken-rules.ts'
 import { V1BETA1_FIELDS } from '../api/specs/bgp-peer-v1beta1.ts'
 import { type ConversionReview, convert } from './convert.ts'
 

@@ -19,7 +19,7 @@ import {
   service,
   slice,
   world,
-} from '../../test/support/build.ts'
+} from '../../test/support/objects/build.ts'
 import type { KindName, RawObject } from '../api/kinds.ts'
 import { resolveConfig } from '../config/resolve.ts'
 import { NO_CLUSTER_FACTS } from '../reconciler/prediction/effects.ts'

@@ -7,10 +7,10 @@ import { execa } from 'execa'
 import type { HistoryEntry } from '../../src/api/history.ts'
 import type { StatusReport } from '../../src/status/status-report.ts'
 import { get } from '../kube/support/access.ts'
-import { eventually } from '../support/eventually.ts'
-import { nodeText } from '../support/many-services.ts'
-import { MAIN } from '../support/program.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
+import { nodeText } from '../support/objects/many-services.ts'
+import { MAIN } from '../support/repository/program.ts'
 import {
   accountOf,
   buildControlPlane,

@@ -2,9 +2,9 @@
 // sends, and what users see. There are three nodes. The third one runs no FRR, and must work all the same.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
 import { startWitness } from '../support/lab/witness.ts'
-import { story } from '../support/story.ts'
 import { skipWithoutCluster } from './support/control-plane.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
 import {

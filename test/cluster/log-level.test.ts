@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { Vty } from '../../src/frr/daemons/vty.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { type BgpNode, type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { webText } from './support/objects.ts'
 

@@ -2,7 +2,7 @@
 // protect them. A client's ARP is the judge.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 import { addressOfNode, ROUTER } from './support/objects.ts'
 import { lanAdText, openVerdictSite, servedText } from './support/verdict-site.ts'

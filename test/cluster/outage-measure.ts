@@ -7,7 +7,7 @@
 // but the roles still cannot reach it.
 import { setTimeout as delay } from 'node:timers/promises'
 import { wallNow } from '../../bench/measure.ts'
-import { serviceName } from '../support/many-services.ts'
+import { serviceName } from '../support/objects/many-services.ts'
 import { openCluster } from './support/cluster.ts'
 import { webText } from './support/objects.ts'
 import { ManyChanges, whileUnreachable } from './support/outage.ts'

@@ -8,9 +8,9 @@ import { execa } from 'execa'
 import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { Component } from '../net/support/component-process.ts'
-import { eventually } from '../support/eventually.ts'
-import { MAIN } from '../support/program.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
+import { MAIN } from '../support/repository/program.ts'
 import {
   addMachine,
   buildControlPlane,

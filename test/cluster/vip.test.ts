@@ -9,9 +9,9 @@ import { serverFlags, writeSecrets } from '../kube/support/api-server-flags.ts'
 import { Etcd } from '../kube/support/etcd.ts'
 import { programPath } from '../kube/support/programs.ts'
 import { apiUrlOf, openVipSite, type VipNode } from '../net/support/vip-site.ts'
-import { eventually } from '../support/eventually.ts'
-import { assertWithinLimit } from '../support/limit.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
+import { story } from '../support/harness/story.ts'
 import { skipWithoutCluster } from './support/cluster.ts'
 
 const skip = await skipWithoutCluster()

@@ -3,8 +3,8 @@
 // routes the router has.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import {
   endpointsText,

@@ -1,7 +1,7 @@
 // Drill: maintenance. Weights follow the EndpointSlices of a real API server, of which a speaker ignores most changes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { story } from '../support/story.ts'
+import { story } from '../support/harness/story.ts'
 import { openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { endpointsText, objectText, serviceText } from './support/objects.ts'
 import { settled, unnoticed } from './support/unnoticed.ts'

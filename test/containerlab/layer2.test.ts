@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
-import { assertWithinLimit } from '../support/limit.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { type Layer2Client, openLayer2Client } from './support/layer2-client.ts'
 import { now } from './support/route-trace.ts'

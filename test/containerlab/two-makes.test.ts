@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { skipWithoutKubelets } from '../nodes/support/kubernetes.ts'
-import { assertWithinLimit } from '../support/limit.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
 import { type Fleet, openFleet } from './support/fleet.ts'
 import { allSigned, allUp, frrAnswers, receives } from './support/fleet-checks.ts'
 import { type Kill, reactionsTo } from './support/kills.ts'

@@ -16,8 +16,8 @@ import {
   type ProxiedService,
   wrongAnswers,
 } from '../nodes/support/proxied-services.ts'
-import { eventually } from '../support/eventually.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
 import { type IpvsCluster, openIpvsCluster } from './support/ipvs-cluster.ts'
 import { PATIENCE } from './support/wire.ts'
 

@@ -5,8 +5,8 @@ import { after, before, suite, test } from 'node:test'
 import { until } from '../../tools/lab/until.ts'
 import { ownerOf } from '../cluster/support/layer2-objects.ts'
 import { NAMES, type NodeName } from '../cluster/support/objects.ts'
-import { eventually } from '../support/eventually.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
 import {
   gossipFlagsOf,
   nodeAddressOf,

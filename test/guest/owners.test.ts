@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import { address } from '../../src/net/address.ts'
 import { elect } from '../../src/reconciler/speaker/election/elect.ts'
 import { until } from '../../tools/lab/until.ts'
-import { story } from '../support/story.ts'
+import { story } from '../support/harness/story.ts'
 import {
   gossipFlagsOf,
   nodeAddressOf,

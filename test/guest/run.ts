@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { guestDir, guestFiles, hasGuest } from '../../tools/setup/guest-kernel.ts'
 import { type FileReport, REPORT_MARK } from '../runner/file-report.ts'
-import { type TemporaryFolder, temporaryFolder } from '../support/folder.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { type TemporaryFolder, temporaryFolder } from '../support/harness/folder.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 
 /** The host gives only the pages that the guest touches. */
 const MEMORY = '3072M'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
-import { story } from '../support/story.ts'
+import { story } from '../support/harness/story.ts'
 import { objectOf, servedObjects } from './support/site.ts'
 import { soon, VrfSite } from './support/vrf-site.ts'
 

@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { DEFINITIONS } from '../../tools/generate/definitions.ts'
 import { EXAMPLES } from '../../tools/generate/examples.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 

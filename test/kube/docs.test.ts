@@ -9,7 +9,7 @@ import { type Block, type Page, pages, placeOf } from '../support/docs/page.ts'
 import { CHANGES, type Names, Reader } from '../support/docs/run.ts'
 import { tierOf, typedOn } from '../support/docs/tiers.ts'
 import { fileNameOf, isObjects, objectsOf } from '../support/docs/yaml-blocks.ts'
-import { story } from '../support/story.ts'
+import { story } from '../support/harness/story.ts'
 import { followGuide, POD } from './support/guide-cluster.ts'
 import { openInstalledCluster, type PageCluster } from './support/page-cluster.ts'
 import { programPath, skipWithoutKube } from './support/programs.ts'
@@ -32,7 +32,7 @@ const NAMES: Names = [
 /** Commands in sentences. Their objects need not exist, but their kinds, columns and flags must. */
 const ASKS = /^(?!.*\| kubectl)kubectl (?:get|describe|auth can-i|api-resources)\b.* /
 
-/** Commands that install everything. test/kube/install-paths.test.ts and test/containerlab check their results. */
+/** Commands that install everything. test/kube/install-paths.test.ts and test/nodes check their results. */
 const INSTALLS = /\s(?:-k\s|(?:-f|--filename)\s+(?:manifests|installation|charts|https:))/
 
 /** The API server lacks the CRDs of Flux, Argo CD and k3s. The drills in test/nodes/tools replay their rules. */

@@ -15,15 +15,15 @@ import { kubeconfigAccess } from '../../src/kube/client/access.ts'
 import { ApiError } from '../../src/kube/client/api-error.ts'
 import { type Client, openClient } from '../../src/kube/client/client.ts'
 import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resources.ts'
-import { NAMESPACE } from '../support/build.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { NAMESPACE } from '../support/objects/build.ts'
 import {
   type Fields,
   type Path,
   placesIn,
   SAMPLE_OBJECTS,
   withValue,
-} from '../support/sample-objects.ts'
+} from '../support/objects/sample-objects.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 

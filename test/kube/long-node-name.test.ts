@@ -15,8 +15,8 @@ import {
   nodeLabel,
   reporterLabels,
 } from '../../src/report/status-objects.ts'
-import { NAMESPACE as namespace } from '../support/build.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { NAMESPACE as namespace } from '../support/objects/build.ts'
 import { startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 

@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import type { V1SubjectAccessReview } from '@kubernetes/client-node'
 import { kubeconfigAccess } from '../../src/kube/client/access.ts'
 import { type Client, openClient } from '../../src/kube/client/client.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 

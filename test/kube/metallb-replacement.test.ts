@@ -2,9 +2,9 @@
 // A changed immutable field, such as a selector or a roleRef, would force users to delete objects.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { temporaryFolder } from '../support/folder.ts'
-import { installed } from '../support/manifests.ts'
-import { metallbInstallation } from '../support/metallb-installation.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { installed } from '../support/installation/manifests.ts'
+import { metallbInstallation } from '../support/metallb/installation.ts'
 import { startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 

@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { stringify } from 'yaml'
-import { eventually } from '../support/eventually.ts'
-import { installed } from '../support/manifests.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
+import { installed } from '../support/installation/manifests.ts'
 import {
   METALLB_NAMESPACE,
   metallbInstallation,
   metallbMemberlist,
-} from '../support/metallb-installation.ts'
-import { story } from '../support/story.ts'
+} from '../support/metallb/installation.ts'
 import { MigrationCluster, NODES, PATIENCE_MS } from './support/migration-cluster.ts'
 import { skipWithoutControllers } from './support/programs.ts'
 

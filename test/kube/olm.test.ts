@@ -8,8 +8,9 @@ import { checkCatalogServer, createCatalogServer } from '../../tools/images/cata
 import { renderBundle } from '../../tools/images/olm.ts'
 import { buildOffer, renderCatalog, renderSubscription } from '../../tools/images/olm-catalog.ts'
 import { writeImageFiles } from '../../tools/images/olm-push.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { story } from '../support/harness/story.ts'
 import {
   bundleSource,
   isCsv,
@@ -17,8 +18,7 @@ import {
   manifestsOf,
   pushedAs,
   unpackBundle,
-} from '../support/olm-bundle.ts'
-import { story } from '../support/story.ts'
+} from '../support/installation/olm-bundle.ts'
 import { runOlmTool, skipWithoutOlmTool } from './support/olm.ts'
 import {
   INSTALLATION,

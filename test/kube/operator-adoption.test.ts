@@ -2,14 +2,14 @@
 // its manifests. The operator takes the objects over in place, and leaves no field of MetalLB in them.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { story } from '../support/harness/story.ts'
 import {
   type MetallbObject,
   metallbInstallation,
   metallbMemberlist,
-} from '../support/metallb-installation.ts'
-import { story } from '../support/story.ts'
+} from '../support/metallb/installation.ts'
 import {
   INSTALLATION,
   NAMESPACE,

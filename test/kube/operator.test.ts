@@ -2,10 +2,10 @@
 // The operator applies its changes, corrects drift, reports mistakes, and removes the installation with the object.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { INSTALLATION_FIELDS, valueAt } from '../support/installation-fields.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { story } from '../support/harness/story.ts'
+import { INSTALLATION_FIELDS, valueAt } from '../support/installation/installation-fields.ts'
 import {
   ACCOUNT,
   INSTALLATION,

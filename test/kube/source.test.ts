@@ -15,11 +15,16 @@ import { pathOf, RESOURCES, type ServedKind } from '../../src/kube/client/resour
 import { type Cluster, type ClusterOptions, openCluster } from '../../src/kube/cluster/cluster.ts'
 import { openLease } from '../../src/kube/lease/lease.ts'
 import { openEvents } from '../../src/kube/write/events.ts'
-import { NAMESPACE } from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { writeObjects, writeServices } from '../support/settled-writes.ts'
-import { poolOf, Reader, sourceContract, webService } from '../support/source-contract.ts'
+import { writeObjects, writeServices } from '../support/api-server/settled-writes.ts'
+import {
+  poolOf,
+  Reader,
+  sourceContract,
+  webService,
+} from '../support/api-server/source-contract.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { NAMESPACE } from '../support/objects/build.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { Gate } from './support/gate.ts'
 import { skipWithoutKube } from './support/programs.ts'

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir } from '../../tools/setup/cache-dir.ts'
 import { whyNoGo } from '../../tools/setup/packages.ts'
-import { buildCommand } from '../support/go-build.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
+import { buildCommand } from '../support/repository/go-build.ts'
 
 /** The newest version that MetalLB uses and the one of MetalLB v0.13, each with a go.mod of its own. */
 const VERSIONS = { 'v0.5.1': 'go', 'v0.3.1': 'v0.3.1' } as const

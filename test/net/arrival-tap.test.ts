@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { test } from 'node:test'
 import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { skipOutsideCi } from '../support/skip.ts'
-import { ROOT } from '../support/source.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
+import { ROOT } from '../support/repository/source.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
 

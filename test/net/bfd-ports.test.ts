@@ -7,8 +7,8 @@ import { test } from 'node:test'
 import { startFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { runInto } from '../../tools/lab/process.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 
 const SCRIPT = resolve(import.meta.dirname, '../../images/frr/start-bfdd')
 

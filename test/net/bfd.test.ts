@@ -2,7 +2,7 @@
 // long that only BFD can end a session here. bench/bfd.ts measures how fast that is.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { BfdSite } from './support/bfd-site.ts'
 import { frrVersions, skipOf } from './support/frr-versions.ts'
 

@@ -2,8 +2,8 @@
 // get exactly the routes that the case's `peers.yaml` lists.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { worldOfCase } from '../support/case-options.ts'
-import { worldOfFiles } from '../support/world-of-files.ts'
+import { worldOfCase } from '../support/objects/case-options.ts'
+import { worldOfFiles } from '../support/objects/world-of-files.ts'
 import { type CaseReceiver, CaseReceivers } from './support/case-receivers.ts'
 import { type CaseRouter, caseRoutersOf } from './support/case-routers.ts'
 import { type Case, casesWithPeers } from './support/expectation.ts'

@@ -11,9 +11,9 @@ import { type Block, type Page, pages, placeOf } from '../support/docs/page.ts'
 import { wholeBird } from '../support/docs/router-blocks.ts'
 import { Reader } from '../support/docs/run.ts'
 import { tierOf, typedOn } from '../support/docs/tiers.ts'
-import { MAIN } from '../support/program.ts'
-import { read } from '../support/source.ts'
-import { story } from '../support/story.ts'
+import { story } from '../support/harness/story.ts'
+import { MAIN } from '../support/repository/program.ts'
+import { read } from '../support/repository/source.ts'
 import { installedFrr, skipOf } from './support/frr-versions.ts'
 
 const ALL = pages()

@@ -11,7 +11,7 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { type Block, pages, placeOf } from '../support/docs/page.ts'
 import { isWhole } from '../support/docs/router-blocks.ts'
 import { tierOf, typedOn, vtyshIn } from '../support/docs/tiers.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { openDemoPair } from './support/demo-pair.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NODES } from '../nodes/support/network.ts'
-import { eventually } from '../support/eventually.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 import { openHandoverSite, ROUTED } from './support/handover-site.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')

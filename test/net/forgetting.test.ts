@@ -9,6 +9,8 @@ import { isOlderThan } from '../../src/frr/syntax/old-versions.ts'
 import { startBird } from '../../tools/lab/bird.ts'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import {
   bgpAd,
   extras,
@@ -19,10 +21,8 @@ import {
   service,
   slice,
   world,
-} from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { read } from '../support/source.ts'
+} from '../support/objects/build.ts'
+import { read } from '../support/repository/source.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 

@@ -7,7 +7,7 @@ import { MESSAGES } from '../../src/handover/packets.ts'
 import { parseStoredNodes } from '../../src/handover/rules/stored-nodes.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { CLIENT, NEIGHBOR, NODES, type NodeName } from '../nodes/support/network.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import {
   allReady,
   assertAlive,

@@ -6,10 +6,10 @@ import { after, before, suite, test } from 'node:test'
 import { keysIn } from '../../src/handover/offer.ts'
 import { parseStoredNodes } from '../../src/handover/rules/stored-nodes.ts'
 import { NODES } from '../nodes/support/network.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { MAIN } from '../support/program.ts'
-import { RELEASES, unpackRelease } from '../support/release.ts'
-import { read } from '../support/source.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { MAIN } from '../support/repository/program.ts'
+import { RELEASES, unpackRelease } from '../support/repository/release.ts'
+import { read } from '../support/repository/source.ts'
 import {
   allReady,
   assertAlive,

@@ -5,8 +5,8 @@ import { test } from 'node:test'
 import { FLOWS_MAX } from '../../src/handover/rules/words.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { bothOf, CLIENT, NODES } from '../nodes/support/network.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import {
   allReady,
   allReport,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { NODE_ASNS, openWeightSite, WEIGHT_CLIENT, WEIGHTED } from './support/weight-site.ts'
 

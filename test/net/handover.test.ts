@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { median } from '../../bench/measure.ts'
 import { bothOf, CLIENT, NODES, type NodeName } from '../nodes/support/network.ts'
-import { eventually } from '../support/eventually.ts'
-import { assertWithinLimit } from '../support/limit.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
 import {
   allReady,
   allReport,

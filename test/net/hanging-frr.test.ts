@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { POOL, serviceText } from '../support/many-services.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { POOL, serviceText } from '../support/objects/many-services.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 

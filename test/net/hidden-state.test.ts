@@ -1,7 +1,7 @@
 // FRR has state that it does not print. These are the quick cases; edits.test.ts tries every field.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { frrVersions, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'

@@ -10,9 +10,9 @@ import { buildBundle } from '../../tools/images/build.ts'
 import { type Net, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { isRunning } from '../../tools/lab/process.ts'
 import { anyExists } from '../../tools/setup/packages.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 import type { NodeOptions } from './support/layer2-node.ts'
 import {
   everyAnswer,

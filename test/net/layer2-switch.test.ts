@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { type Net, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { eventually } from '../support/eventually.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 import { macIn, type Responding, startResponding } from './support/responding.ts'
 
 const V4 = '192.0.2.100'

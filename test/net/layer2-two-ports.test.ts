@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { eventually } from '../support/eventually.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 import { macIn, mislead, neighborOf, startResponding, whoHas } from './support/responding.ts'
 
 const [FIRST, V4, V6] = ['192.0.2.100', '198.51.100.100', '2001:db8:2::100']

@@ -1,7 +1,7 @@
 // Drill: layer2. The lines of the gossip on a real kernel. test/sim/lines.test.ts has their times.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { skipOutsideCi } from '../support/skip.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 import { openProcessRing, type ProcessRing } from './support/gossip-ring.ts'
 
 const skip = skipOutsideCi(process.getuid?.() === 0 ? undefined : 'network namespaces need root')

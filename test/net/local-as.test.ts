@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { node, peer, world } from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import { startWitness } from '../support/lab/witness.ts'
+import { node, peer, world } from '../support/objects/build.ts'
 import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 

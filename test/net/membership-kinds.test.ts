@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import { suite, type TestContext, test } from 'node:test'
 import { buildGoMember, skipWithoutGo } from '../membership-go/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { assertWithinLimit } from '../support/limit.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
 import { agreed, FerruleMember, GOSSIP_PORT, GoMember, type Member } from './support/gossip.ts'
 
 const secret = 'AAECAwQFBgcICQoLDA0ODw'

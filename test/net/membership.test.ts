@@ -7,8 +7,8 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { after, before, suite, test } from 'node:test'
 import { buildGoMember, skipWithoutGo } from '../membership-go/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
 import { agreed, FerruleMember, GOSSIP_PORT, GoMember, type Member } from './support/gossip.ts'
 
 /** A key in the form that MetalLB's controller creates. */

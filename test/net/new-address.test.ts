@@ -1,8 +1,8 @@
 // The node's own address changes while a session with BFD stands. The router knows both addresses.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { poolText, serviceText } from '../support/many-services.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { poolText, serviceText } from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 

@@ -1,8 +1,8 @@
 // A session carries both IP families, and the node's address of the other family changes. The routes must lead to the new one.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { poolText, serviceText } from '../support/many-services.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { poolText, serviceText } from '../support/objects/many-services.ts'
 import { frrVersions, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 

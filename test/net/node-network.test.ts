@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { MAIN } from '../support/program.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { MAIN } from '../support/repository/program.ts'
 import { Component } from './support/component-process.ts'
 import { installedFrr, skipOf } from './support/frr-versions.ts'
 

@@ -2,8 +2,8 @@
 // communities matched as on VyOS, and dynamic neighbors.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { guideBlock, replaceParts } from '../support/production-guide.ts'
+import { guideBlock, replaceParts } from '../support/docs/production-guide.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import {
   ALL,

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, before, beforeEach, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { frrState } from '../../tools/lab/router-state.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import {
   ALL,

@@ -5,8 +5,8 @@ import { suite, test } from 'node:test'
 import { execa } from 'execa'
 import { checkDaemons, checkSyntax, vtyshVersion } from '../../src/frr/daemons/vtysh.ts'
 import { GrammarReview } from '../../src/webhook/grammar-review.ts'
-import { configObjects, NAMESPACE, raw } from '../support/build.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { configObjects, NAMESPACE, raw } from '../support/objects/build.ts'
 import { assertThere, frrVersions, installedFrr, skipOf } from './support/frr-versions.ts'
 
 const GOOD = `hostname n1

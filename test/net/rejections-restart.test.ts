@@ -1,9 +1,14 @@
 // FRR rejects an edit, and the speaker restarts: the router keeps its routes, and gets those of new Services.
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { advertisementText, peerText, poolText, serviceText } from '../support/many-services.ts'
-import { story } from '../support/story.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { story } from '../support/harness/story.ts'
+import {
+  advertisementText,
+  peerText,
+  poolText,
+  serviceText,
+} from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 

@@ -30,7 +30,7 @@ import {
   service,
   slice,
   world,
-} from '../support/build.ts'
+} from '../support/objects/build.ts'
 import { openFrrPair } from './support/frr-node.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { openRejectingProxy } from './support/rejecting-proxy.ts'

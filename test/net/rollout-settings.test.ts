@@ -4,9 +4,14 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { raw } from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
-import { advertisementText, peerText, poolText, serviceText } from '../support/many-services.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { raw } from '../support/objects/build.ts'
+import {
+  advertisementText,
+  peerText,
+  poolText,
+  serviceText,
+} from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 

@@ -1,7 +1,7 @@
 // The BGP identifier of a node is an address that no other node has. It stays when FRR, the speaker or its version changes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
 import { openOldNode } from './support/old-node.ts'
 import { unnoticed } from './support/unnoticed.ts'

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { BgpSessionStateStatus, ServiceBgpStatusStatus } from '../../src/api/status-kinds.ts'
-import { bgpAd, build, node, peer, pool, service, slice, world } from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { bgpAd, build, node, peer, pool, service, slice, world } from '../support/objects/build.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { NODE, NODE_ASN, ROUTER_ASN, ROUTERS, WatchedNode } from './support/watched-node.ts'
 

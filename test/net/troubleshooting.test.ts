@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
-import { eventually } from '../support/eventually.ts'
-import { commandsUnder } from '../support/troubleshooting-page.ts'
+import { commandsUnder } from '../support/docs/troubleshooting-page.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import { openDemoPair } from './support/demo-pair.ts'
 import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { skipOutsideCi } from '../support/skip.ts'
-import { ROOT } from '../support/source.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
+import { ROOT } from '../support/repository/source.ts'
 
 const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')
 

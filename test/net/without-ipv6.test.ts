@@ -2,8 +2,8 @@
 // A session should carry both IP families, and the node has no IPv6 at first.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { advertisementText, poolText, serviceText } from '../support/many-services.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { advertisementText, poolText, serviceText } from '../support/objects/many-services.ts'
 import { frrVersions, skipOf } from './support/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 

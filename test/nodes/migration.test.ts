@@ -2,9 +2,9 @@
 // describes it.
 
 import { after, before, suite, test } from 'node:test'
-import { temporaryFolder } from '../support/folder.ts'
-import { MANIFESTS } from '../support/migration-steps.ts'
-import { story } from '../support/story.ts'
+import { MANIFESTS } from '../support/docs/migration-steps.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { story } from '../support/harness/story.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { FollowedPage } from './support/followed-page.ts'
 import { provideMetallb } from './support/metallb.ts'

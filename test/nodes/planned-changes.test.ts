@@ -2,8 +2,8 @@
 // hardly notice. Then a node fails in two ways, and the others take over.
 
 import { after, before, suite, test } from 'node:test'
-import { assertWithinLimit } from '../support/limit.ts'
-import { type StepContext, story } from '../support/story.ts'
+import { assertWithinLimit } from '../support/harness/limit.ts'
+import { type StepContext, story } from '../support/harness/story.ts'
 import { type Cluster, skipWithoutNodes } from './support/cluster.ts'
 import { type Experience, LOST_AT_MOST } from './support/customer.ts'
 import { FollowedPage } from './support/followed-page.ts'

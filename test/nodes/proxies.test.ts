@@ -3,8 +3,8 @@
 // Not every kernel has IPVS, so test/guest/ipvs.test.ts checks that mode.
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../support/eventually.ts'
-import { ROOT } from '../support/source.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { ROOT } from '../support/repository/source.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from './support/cluster.ts'
 import { assertAnswers, CONFIGURATION, SERVICES, serviceText } from './support/proxied-services.ts'
 import { webText } from './support/web.ts'

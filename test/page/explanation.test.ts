@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { eventually } from '../support/eventually.ts'
-import { temporaryFolder } from '../support/folder.ts'
-import { MAIN } from '../support/program.ts'
-import { controllerIn, worldOf } from '../support/status-scenes.ts'
+import { eventually } from '../support/harness/eventually.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
+import { controllerIn, worldOf } from '../support/monitoring/status-scenes.ts'
+import { MAIN } from '../support/repository/program.ts'
 import { openBrowser, openScene, visit, whyNoBrowser } from './support.ts'
 
 const skip = whyNoBrowser()

@@ -6,7 +6,6 @@ import { decideCause } from '../../src/frr/sessions/causes.ts'
 import { version } from '../../src/program/installed-file.ts'
 import type { ProcessStatus } from '../../src/report/process-status.ts'
 import { attempt } from '../support/frr/attempt.ts'
-import { machine } from '../support/machine.ts'
 import {
   BAD_EDIT,
   BAD_POOL,
@@ -15,7 +14,8 @@ import {
   speakerIn,
   WAITING,
   worldOf,
-} from '../support/status-scenes.ts'
+} from '../support/monitoring/status-scenes.ts'
+import { machine } from '../support/objects/machine.ts'
 import { shrinkPng } from './png.ts'
 import { openBrowser, openScene, visit } from './support.ts'
 

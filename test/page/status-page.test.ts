@@ -4,8 +4,7 @@ import { after, before, test } from 'node:test'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { ANNOUNCE_REASONS } from '../../src/reconciler/speaker/announce-reasons.ts'
 import type { ProcessStatus, SpeakerStatus } from '../../src/report/process-status.ts'
-import { service } from '../support/build.ts'
-import { eventually } from '../support/eventually.ts'
+import { eventually } from '../support/harness/eventually.ts'
 import {
   BAD_EDIT,
   BAD_POOL,
@@ -13,7 +12,8 @@ import {
   crowdedWorld,
   speakerIn,
   worldOf,
-} from '../support/status-scenes.ts'
+} from '../support/monitoring/status-scenes.ts'
+import { service } from '../support/objects/build.ts'
 import { openBrowser, openScene, type Scene, type Visit, visit, whyNoBrowser } from './support.ts'
 
 const skip = whyNoBrowser()

@@ -6,7 +6,7 @@ import { openServer } from '../../src/http/server.ts'
 import type { ProcessStatus } from '../../src/report/process-status.ts'
 import { StatusFeed } from '../../src/status/feed.ts'
 import { pageRoutes } from '../../src/status/page-files.ts'
-import { skipOutsideCi } from '../support/skip.ts'
+import { skipOutsideCi } from '../support/harness/skip.ts'
 
 /** The limit for each wait. On an idle machine a wait takes less than a second. */
 const WAIT_MS = 15_000

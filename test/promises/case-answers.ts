@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { mock } from 'node:test'
 import type { CommandEntry } from '../../src/cmd/commands.ts'
-import { temporaryFolder } from '../support/folder.ts'
+import { temporaryFolder } from '../support/harness/folder.ts'
 import { type Facts, leavesOf } from './surface.ts'
 
 export interface CaseInput {

@@ -2,7 +2,7 @@
 // gives the same answers to its cases. CONTRIBUTING.md says what to do when this test fails.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ROOT, read } from '../support/source.ts'
+import { ROOT, read } from '../support/repository/source.ts'
 import { declarationsIn, excusedFor } from './changelog.ts'
 import { differences } from './differences.ts'
 import { observe } from './observe.ts'

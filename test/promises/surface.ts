@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { parse, parseAllDocuments } from 'yaml'
 import type { CommandEntry } from '../../src/cmd/commands.ts'
 import { flagName } from '../../src/program/flags.ts'
-import type { Manifest } from '../support/manifests.ts'
+import type { Manifest } from '../support/installation/manifests.ts'
 
 export type Facts = Record<string, string>
 

@@ -1,7 +1,7 @@
 // Keeps the duration of each job outside git, so that the next run can start the longest jobs first.
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { ROOT } from '../support/source.ts'
+import { ROOT } from '../support/repository/source.ts'
 
 const PATH = join(ROOT, '.cache/test-seconds.json')
 

@@ -34,7 +34,7 @@ export const CHECKS: readonly Job[] = [
 
 /** The jobs that have to pass before these can start. */
 export function setUpFor(jobs: readonly Job[]): Job[] {
-  // Tests that start Ferrule start this bundle, see test/support/program.ts.
+  // Tests that start Ferrule start this bundle, see test/support/repository/program.ts.
   const bundle = command('set-up', 'bundle', 'node', 'tools/images/build.ts')
   const programs = command('set-up', 'Kubernetes and Helm', 'node', 'test/kube/install-programs.ts')
   const arm64 = command('set-up', 'Ferrule for arm64', 'node', ARM64_BUILD)
@@ -89,7 +89,7 @@ const IN_GUEST = ['node', 'test/guest/run.ts']
 
 const testArgv = (paths: readonly string[], flags: readonly string[]): string[] => [
   ...['node', '--test', '--test-isolation=none', '--test-reporter=./test/runner/send-reports.ts'],
-  '--import=./test/support/seed.ts',
+  '--import=./test/support/harness/seed.ts',
   ...flags,
   ...paths,
 ]

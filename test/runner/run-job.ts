@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { delimiter, join } from 'node:path'
-import { ROOT } from '../support/source.ts'
+import { ROOT } from '../support/repository/source.ts'
 import type { FileReport } from './file-report.ts'
 import type { Job } from './jobs.ts'
 

@@ -4,7 +4,7 @@ import { relative } from 'node:path'
 import type { EventData } from 'node:test'
 import type { TestEvent } from 'node:test/reporters'
 import { inspect } from 'node:util'
-import { ROOT } from '../support/source.ts'
+import { ROOT } from '../support/repository/source.ts'
 import { type FileReport, REPORT_MARK } from './file-report.ts'
 
 type Ended = EventData.TestPass | EventData.TestFail

@@ -3,11 +3,21 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { find, type Import, importsOf, ROOT, read } from '../support/source.ts'
+import { find, type Import, importsOf, ROOT, read } from '../support/repository/source.ts'
 import { DRILLS } from './drills.ts'
 
 /** Each of these tiers has a folder below test/. The slowest comes first. */
-const FOLDERS = ['nodes', 'containerlab', 'guest', 'cluster', 'net', 'kube', 'page', 'sim'] as const
+const FOLDERS = [
+  'nodes',
+  'containerlab',
+  'images',
+  'guest',
+  'cluster',
+  'net',
+  'kube',
+  'page',
+  'sim',
+] as const
 
 /**
  * `pure` tests only compute and read files. `local` tests also open sockets, or start processes or threads, and

@@ -4,7 +4,7 @@ import { parse } from 'yaml'
 import { OWN_KINDS } from '../../src/config/objects.ts'
 import { parseObject } from '../../src/config/parse.ts'
 import { resolveConfig } from '../../src/config/resolve.ts'
-import { configObjects, NAMESPACE } from '../../test/support/build.ts'
+import { configObjects, NAMESPACE } from '../../test/support/objects/build.ts'
 import { EXAMPLES } from './examples.ts'
 
 // No compiler notices a kind that `resolveConfig` never admits.

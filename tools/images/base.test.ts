@@ -7,8 +7,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
 import { execa } from 'execa'
-import { temporaryFolder } from '../../test/support/folder.ts'
-import { skipOutsideCi } from '../../test/support/skip.ts'
+import { temporaryFolder } from '../../test/support/harness/folder.ts'
+import { skipOutsideCi } from '../../test/support/harness/skip.ts'
 
 const skip = skipOutsideCi(!existsSync('/usr/bin/apt-get') && 'there is no apt-get on this machine')
 const PACKAGES = 'Package: example\nVersion: 1\nArchitecture: all\n'

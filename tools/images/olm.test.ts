@@ -10,7 +10,7 @@ import {
   manifestsOf,
   pushedAs,
   unpackBundle,
-} from '../../test/support/olm-bundle.ts'
+} from '../../test/support/installation/olm-bundle.ts'
 import { renderBundle } from './olm.ts'
 import { renderCatalog, renderCatalogSource, renderSubscription } from './olm-catalog.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { read } from '../../test/support/source.ts'
+import { read } from '../../test/support/repository/source.ts'
 import { ZEBRA_ARGS } from './frr.ts'
 
 for (const path of ['images/frr/daemons', 'manifests/speaker/frr-startup.yaml']) {

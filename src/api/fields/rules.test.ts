@@ -2,7 +2,7 @@
 // at the same field and with the same sentence. `test/kube` checks the API server's half.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BROKEN_RULES, type BrokenRule } from '../../../test/support/broken-rules.ts'
+import { BROKEN_RULES, type BrokenRule } from '../../../test/support/objects/broken-rules.ts'
 import { buildCrd } from '../../../tools/generate/crd.ts'
 import { DEFINITIONS } from '../../../tools/generate/definitions.ts'
 import { parseObject } from '../../config/parse.ts'

@@ -2,7 +2,14 @@
 // node until somebody corrects it. Ferrule serves the older object and everything else, and says what is wrong.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { build, type Given, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import {
+  build,
+  type Given,
+  node,
+  PLAN_FLAGS,
+  peer,
+  world,
+} from '../../../test/support/objects/build.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { numberClasses } from '../../render/classes.ts'
 import { renderFrrConf } from '../../render/templates.ts'

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { build, configObjects, type Given, node, peer } from '../../../test/support/build.ts'
+import {
+  build,
+  configObjects,
+  type Given,
+  node,
+  peer,
+} from '../../../test/support/objects/build.ts'
 import { remarksOn } from '../remarks.ts'
 
 const part = (neighbor: object, router: object = {}, ...more: object[]) => {

@@ -9,7 +9,7 @@ import {
   NAMESPACE,
   node,
   peer,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { printProblem } from '../problem.ts'
 import { type Accepted, resolveConfig } from '../resolve.ts'
 import { acceptedBefore, parseStored, storedObjectsOf } from '../stored-objects.ts'

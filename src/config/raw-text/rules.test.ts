@@ -10,7 +10,7 @@ import {
   node,
   peer,
   pool,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { printProblem } from '../problem.ts'
 import { type Accepted, acceptAll, readmit, resolveConfig } from '../resolve.ts'
 import { warningsOnTexts } from './admission.ts'

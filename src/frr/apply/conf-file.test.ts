@@ -4,7 +4,7 @@ import files, { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { mockBuiltin } from '../../../test/support/mock-builtin.ts'
+import { mockBuiltin } from '../../../test/support/harness/mock-builtin.ts'
 import { ConfFile } from './conf-file.ts'
 
 async function scratch() {

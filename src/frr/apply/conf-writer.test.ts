@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFile, rm, stat } from 'node:fs/promises'
 import { type TestContext, test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { ConfWriter } from './conf-writer.ts'
 
 const version = '10.7'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { DaemonLink } from './daemon-links.ts'
 
 const show = 'show running-config'

@@ -1,8 +1,8 @@
 // Daemons that are slow or missing. The tests in test/net give raw text to a real FRR.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../../test/support/folder.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { Shell } from './shell.ts'
 
 test('the shell waits longer for a busy bgpd than for a zebra that hangs', async () => {

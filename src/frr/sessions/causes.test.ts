@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { attempt } from '../../../test/support/frr/attempt.ts'
-import { machine } from '../../../test/support/machine.ts'
+import { machine } from '../../../test/support/objects/machine.ts'
 import type { SessionAttempt } from './attempts.ts'
 import { type CauseEvidence, decideCause } from './causes.ts'
 

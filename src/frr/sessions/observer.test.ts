@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import test from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
-import { stopClock } from '../../../test/support/stopped-clock.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
+import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
 import { Observer } from './observer.ts'
 
 type Answers = Record<string, string>

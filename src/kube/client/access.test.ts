@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { chmodSync } from 'node:fs'
 import { delimiter } from 'node:path'
 import test from 'node:test'
-import { temporaryFolder } from '../../../test/support/folder.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { kubeconfigAccess, podAccess } from './access.ts'
 
 test('in a Pod, reads the token and the authority again when their files have changed', async () => {

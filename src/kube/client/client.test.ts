@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import test from 'node:test'
-import { reject, reply, startFakeApiServer } from '../../../test/support/fake-api-server.ts'
+import {
+  reject,
+  reply,
+  startFakeApiServer,
+} from '../../../test/support/api-server/fake-api-server.ts'
 import { describe } from '../../net/describe.ts'
 import { openAccess } from './access.ts'
 import { ApiError } from './api-error.ts'

@@ -14,13 +14,13 @@ import { pipeline } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import test, { type TestContext } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import { eventually } from '../../../test/support/eventually.ts'
 import {
   certificates,
   type FakeServerOptions,
   startFakeApiServer,
-} from '../../../test/support/fake-api-server.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
+} from '../../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { execInPod } from '../../gather/pod-exec.ts'
 import { describe } from '../../net/describe.ts'
 import { makeCa, makeServer } from '../../webhook/x509.ts'

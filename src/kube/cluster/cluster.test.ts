@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { NAMESPACE } from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
-import { type Intercept, reject, reply } from '../../../test/support/fake-api-server.ts'
-import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
-import { writeCounters, writeObjects, writeServices } from '../../../test/support/settled-writes.ts'
-import { SIDE_BY_SIDE } from '../../../test/support/side-by-side.ts'
+import { type Intercept, reject, reply } from '../../../test/support/api-server/fake-api-server.ts'
+import { type FakeCluster, fakeCluster } from '../../../test/support/api-server/fake-cluster.ts'
+import {
+  writeCounters,
+  writeObjects,
+  writeServices,
+} from '../../../test/support/api-server/settled-writes.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { SIDE_BY_SIDE } from '../../../test/support/harness/side-by-side.ts'
+import { NAMESPACE } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { printProblem } from '../../config/problem.ts'

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
 import {
   type FakeApiServer,
   reject,
   startFakeApiServer,
-} from '../../../test/support/fake-api-server.ts'
-import { type FakeCluster, fakeCluster } from '../../../test/support/fake-cluster.ts'
+} from '../../../test/support/api-server/fake-api-server.ts'
+import { type FakeCluster, fakeCluster } from '../../../test/support/api-server/fake-cluster.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import type { Labels } from '../../api/fields/selector.ts'
 import { shortLabel } from '../../api/short-name.ts'
 import { openAccess } from '../client/access.ts'

@@ -1,8 +1,8 @@
 // Tests cases that need a certain order or time of answers and events. `cluster.test.ts` has the others.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
-import { startFakeApiServer } from '../../../test/support/fake-api-server.ts'
+import { startFakeApiServer } from '../../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { openAccess } from '../client/access.ts'
 import { type ApiRequest, type Client, openClient } from '../client/client.ts'
 import type { ListPart } from '../client/list-items.ts'

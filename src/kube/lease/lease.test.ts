@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
 import test, { type TestContext } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
 import {
   type FakeApiServer,
   type FakeObject,
   reply,
   startFakeApiServer,
-} from '../../../test/support/fake-api-server.ts'
-import { freePort } from '../../../test/support/free-port.ts'
+} from '../../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { freePort } from '../../../test/support/harness/free-port.ts'
 import { LEADER_WATCH } from '../../api/annotations.ts'
 import type { AnswerRoute } from '../../http/routes.ts'
 import { openServer } from '../../http/server.ts'

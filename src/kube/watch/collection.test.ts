@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
-import { reject } from '../../../test/support/fake-api-server.ts'
-import { startWatching } from '../../../test/support/watching.ts'
+import { reject } from '../../../test/support/api-server/fake-api-server.ts'
+import { startWatching } from '../../../test/support/api-server/watching.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { RESOURCES } from '../client/resources.ts'
 import { watchOne, watchPods } from './collection.ts'
 

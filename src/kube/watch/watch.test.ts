@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { suite, test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
 import {
   type FakeApiServer,
   type FakeServerOptions,
   type Intercept,
   reject,
   startFakeApiServer,
-} from '../../../test/support/fake-api-server.ts'
-import { SIDE_BY_SIDE } from '../../../test/support/side-by-side.ts'
+} from '../../../test/support/api-server/fake-api-server.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { SIDE_BY_SIDE } from '../../../test/support/harness/side-by-side.ts'
 import { type Client, openClient } from '../client/client.ts'
 import type { VersionedObject } from '../client/resources.ts'
 import { type ListWatchOptions, type Sink, watch } from './watch.ts'

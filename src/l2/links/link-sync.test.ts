@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { capturedDump, interruptedAt } from '../../../test/support/route-dumps.ts'
+import { capturedDump, interruptedAt } from '../../../test/support/captures/route-dumps.ts'
 import { LinkSync } from './link-sync.ts'
 import { LinkTable } from './links.ts'
 

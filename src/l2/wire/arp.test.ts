@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { CAPTURED } from '../../../test/support/captured-frames.ts'
+import { CAPTURED } from '../../../test/support/captures/captured-frames.ts'
 import { type ArpPacket, emptyArp, readArp, writeArp, writeGratuitousArp } from './arp.ts'
 import { frameOf, OUTCOME, OUTCOME_NAMES } from './frame.ts'
 

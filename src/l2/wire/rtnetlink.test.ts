@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { capturedDump as bytesOf, interruptedAt } from '../../../test/support/route-dumps.ts'
+import {
+  capturedDump as bytesOf,
+  interruptedAt,
+} from '../../../test/support/captures/route-dumps.ts'
 import { decodeRoute, encodeDump } from './rtnetlink.ts'
 
 test('decodes links as the kernel lists them', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, Member, nameOf } from '../../../test/support/member.ts'
+import { alive, Member, nameOf } from '../../../test/support/gossip/member.ts'
 import { nearMembersOf } from './circle.ts'
 
 const METALLB_VSN = Uint8Array.of(1, 5, 2, 0, 0, 0)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, answering, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, answering, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import type { SwimEffect, SwimEvent } from '../swim/event.ts'
 import { openDetector } from '../swim/ring.ts'
 import { LAN_TIMING } from '../swim/timing.ts'

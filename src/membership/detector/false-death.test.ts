@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, at, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, at, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import { LAN_TIMING } from '../swim/timing.ts'
 
 test('a member that suspects a dead node learns of the death, and one that passes the suspicion on does not', () => {

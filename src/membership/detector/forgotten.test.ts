@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, answering, at, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, answering, at, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import { tableOf } from '../swim/gossip.ts'
 
 /** n1 to n3, of which n2 ended with incarnation 5. Its name is free again. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, Member } from '../../../test/support/member.ts'
+import { alive, Member } from '../../../test/support/gossip/member.ts'
 import { decodeHeartbeat } from '../wire/heartbeat-payload.ts'
 import { networkDelayBetween } from './heartbeat.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, dead, suspect } from '../../../test/support/member.ts'
+import { alive, dead, suspect } from '../../../test/support/gossip/member.ts'
 import { encodeMessage, encodePacket } from '../wire/packet.ts'
 import { BroadcastQueue } from './broadcasts.ts'
 

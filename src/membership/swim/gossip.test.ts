@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { answering, at, dead, Member, nameOf } from '../../../test/support/member.ts'
+import { answering, at, dead, Member, nameOf } from '../../../test/support/gossip/member.ts'
 import type { NodeState, PushPull, PushPullNode } from '../wire/message.ts'
 import { VSN } from '../wire/message.ts'
 

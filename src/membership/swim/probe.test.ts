@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, answering, at, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, answering, at, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import { LAN_TIMING } from './timing.ts'
 
 /** Just before a probe starts, so that its steps come 0, 500 and 1000 ms after `member.now`. */

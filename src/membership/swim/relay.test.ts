@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, at, dead, Member, nameOf } from '../../../test/support/member.ts'
+import { alive, at, dead, Member, nameOf } from '../../../test/support/gossip/member.ts'
 import type { IndirectPing, Ping } from '../wire/message.ts'
 
 const sourceOf = (n: number) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, at, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, at, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import { LAN_TIMING } from './timing.ts'
 
 test('an alive message adds an unknown node, and is passed on', () => {

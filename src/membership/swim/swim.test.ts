@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { alive, answering, dead, Member, suspect } from '../../../test/support/member.ts'
+import { alive, answering, dead, Member, suspect } from '../../../test/support/gossip/member.ts'
 import { nextTickAt } from './swim.ts'
 
 test('a single member sends nothing', () => {

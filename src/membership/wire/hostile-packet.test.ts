@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { packetMessage, receiverOf, sending } from '../../../test/support/arbitrary-message.ts'
-import { hex, packetMessageOf, VECTORS } from '../../../test/support/gossip-vectors.ts'
+import {
+  packetMessage,
+  receiverOf,
+  sending,
+} from '../../../test/support/gossip/arbitrary-message.ts'
+import { hex, packetMessageOf, VECTORS } from '../../../test/support/gossip/gossip-vectors.ts'
 import { compressMessage } from './bodies.ts'
 import { type Alive, type PacketMessage, VSN } from './message.ts'
 import {

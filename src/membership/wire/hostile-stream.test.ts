@@ -7,8 +7,8 @@ import {
   receiverOf,
   sending,
   streamMessage,
-} from '../../../test/support/arbitrary-message.ts'
-import { hex, KEY, RING } from '../../../test/support/gossip-vectors.ts'
+} from '../../../test/support/gossip/arbitrary-message.ts'
+import { hex, KEY, RING } from '../../../test/support/gossip/gossip-vectors.ts'
 import { compressMessage, encodeMapMessage, MESSAGE_TYPE } from './bodies.ts'
 import {
   type DropReason,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { hex, type LargeLzw, VECTORS } from '../../../test/support/gossip-vectors.ts'
+import { hex, type LargeLzw, VECTORS } from '../../../test/support/gossip/gossip-vectors.ts'
 import { deflateLzw, inflateLzw } from './lzw.ts'
 import { tryDecode } from './message.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { hex } from '../../../test/support/gossip-vectors.ts'
+import { hex } from '../../../test/support/gossip/gossip-vectors.ts'
 import { tryDecode } from './message.ts'
 import { packMap, readMap, ShortMapError } from './msgpack.ts'
 

@@ -1,8 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { packetMessage, receiverOf, sending } from '../../../test/support/arbitrary-message.ts'
-import { hex, KEY, packetMessageOf, RING, VECTORS } from '../../../test/support/gossip-vectors.ts'
+import {
+  packetMessage,
+  receiverOf,
+  sending,
+} from '../../../test/support/gossip/arbitrary-message.ts'
+import {
+  hex,
+  KEY,
+  packetMessageOf,
+  RING,
+  VECTORS,
+} from '../../../test/support/gossip/gossip-vectors.ts'
 import { encodeMapMessage } from './bodies.ts'
 import type { Alive, PacketMessage } from './message.ts'
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { hex, KEY, VECTORS } from '../../../test/support/gossip-vectors.ts'
+import { hex, KEY, VECTORS } from '../../../test/support/gossip/gossip-vectors.ts'
 import { tryDecode } from './message.ts'
 import { deriveKey, openFrame, SEAL_BYTES, sealFrame } from './seal.ts'
 

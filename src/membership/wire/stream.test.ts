@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { receiverOf, sending, streamMessage } from '../../../test/support/arbitrary-message.ts'
+import {
+  receiverOf,
+  sending,
+  streamMessage,
+} from '../../../test/support/gossip/arbitrary-message.ts'
 import {
   hex,
   KEY,
@@ -10,7 +14,7 @@ import {
   RING,
   streamMessageOf,
   VECTORS,
-} from '../../../test/support/gossip-vectors.ts'
+} from '../../../test/support/gossip/gossip-vectors.ts'
 import { NODE_STATES, type PushPull, type PushPullNode, type StreamMessage } from './message.ts'
 import type { EncodeOptions } from './packet.ts'
 import { decodeStream, encodeStream, StreamReader } from './stream.ts'

@@ -1,8 +1,8 @@
 // One IP family never moves the other.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, service } from '../../../test/support/build.ts'
-import { ControllerRun } from '../../../test/support/controller-run.ts'
+import { pool, service } from '../../../test/support/objects/build.ts'
+import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 
 const DUAL = { clusterIPs: ['10.96.0.1', 'fd00::1'], ipFamilyPolicy: 'RequireDualStack' }
 const lan = (...addresses: string[]) => pool('lan', addresses)

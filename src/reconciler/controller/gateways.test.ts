@@ -1,8 +1,15 @@
 // Requests in `externalIPs`, and Services of extra classes. The cases `gateway-*` have the Services of each controller.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { l2Ad, node, PLAN_FLAGS, pool, service, slice } from '../../../test/support/build.ts'
-import { ControllerRun } from '../../../test/support/controller-run.ts'
+import {
+  l2Ad,
+  node,
+  PLAN_FLAGS,
+  pool,
+  service,
+  slice,
+} from '../../../test/support/objects/build.ts'
+import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import { remarksOnAddresses } from '../../report/remarks/addresses.ts'
 import { planSpeaker } from '../speaker/plan.ts'
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { NAMESPACE, pool, rejection, service, world } from '../../../test/support/build.ts'
+import { NAMESPACE, pool, rejection, service, world } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import type { AnyObject } from '../../api/kinds.ts'

@@ -2,8 +2,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { bgpAd, build, NAMESPACE, node, pool, service, world } from '../../../test/support/build.ts'
-import { ControllerRun } from '../../../test/support/controller-run.ts'
+import {
+  bgpAd,
+  build,
+  NAMESPACE,
+  node,
+  pool,
+  service,
+  world,
+} from '../../../test/support/objects/build.ts'
+import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import { printProblem } from '../../config/problem.ts'
 import { acceptedBefore, parseStored, storedObjectsOf } from '../../config/stored-objects.ts'
 

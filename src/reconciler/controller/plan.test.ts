@@ -7,7 +7,7 @@ import {
   rejection,
   service,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
 import { GracePeriods } from '../../ipam/grace-periods.ts'

@@ -1,8 +1,8 @@
 // Reservations, retention and disabled pools, step by step with a clock of the test's own.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { namespace, pool, service } from '../../../test/support/build.ts'
-import { ControllerRun } from '../../../test/support/controller-run.ts'
+import { namespace, pool, service } from '../../../test/support/objects/build.ts'
+import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import type { Service } from '../../api/core.ts'
 import { refOf } from '../../config/parse.ts'
 import { indexPools } from '../../ipam/pool-index.ts'

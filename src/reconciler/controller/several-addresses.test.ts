@@ -1,8 +1,8 @@
 // Several addresses of one family for one Service: by a count, and by a list.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, service } from '../../../test/support/build.ts'
-import { ControllerRun } from '../../../test/support/controller-run.ts'
+import { pool, service } from '../../../test/support/objects/build.ts'
+import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 
 const COUNT = 'ferrule.dev/address-count'
 const LIST = 'metallb.io/loadBalancerIPs'

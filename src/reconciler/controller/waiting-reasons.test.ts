@@ -1,7 +1,14 @@
 // A Service without an address shows the same reason wherever people look: `explain`, event, status page and `check`.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Given, l2Ad, PLAN_FLAGS, pool, service, world } from '../../../test/support/build.ts'
+import {
+  type Given,
+  l2Ad,
+  PLAN_FLAGS,
+  pool,
+  service,
+  world,
+} from '../../../test/support/objects/build.ts'
 import { printExplanation } from '../../inspect/explanation.ts'
 import { remarksOnServices } from '../../inspect/service-remarks.ts'
 import { explainService } from '../../report/explain.ts'

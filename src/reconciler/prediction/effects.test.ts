@@ -10,7 +10,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { type ClusterFacts, NO_CLUSTER_FACTS, predictEffects } from './effects.ts'
 
 const on = (name: string) => ({ nodeSelectors: [{ matchLabels: { name } }] })

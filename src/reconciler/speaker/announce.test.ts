@@ -12,7 +12,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { indexPools } from '../../ipam/pool-index.ts'
 import { decideBgp, type SpeakerWorld, whyNodeExcluded } from './announce.ts'
 

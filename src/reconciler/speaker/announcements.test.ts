@@ -10,9 +10,9 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { links } from '../../../test/support/links.ts'
-import { warmPlanner } from '../../../test/support/warm-planner.ts'
+} from '../../../test/support/objects/build.ts'
+import { links } from '../../../test/support/objects/links.ts'
+import { warmPlanner } from '../../../test/support/objects/warm-planner.ts'
 import type { L2World } from './election/l2-world.ts'
 import { planLayer2 } from './election/plan-layer2.ts'
 import { planSpeaker } from './plan.ts'

@@ -10,8 +10,8 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { l2DecisionOf } from '../../../test/support/decisions.ts'
+} from '../../../test/support/objects/build.ts'
+import { l2DecisionOf } from '../../../test/support/objects/decisions.ts'
 import { classesOf } from '../../render/classes.ts'
 import {
   type AvoidCause,

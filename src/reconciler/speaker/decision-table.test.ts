@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { service, world } from '../../../test/support/build.ts'
+import { service, world } from '../../../test/support/objects/build.ts'
 import { DecisionTable } from './decision-table.ts'
 
 test('a table decides about 1,000 Services in one step', () => {

@@ -11,7 +11,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { NO_NODE_FACTS, type NodeFacts } from '../prediction/offers.ts'
 import { previewDrain } from './drain-outlook.ts'
 

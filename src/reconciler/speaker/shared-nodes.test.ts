@@ -12,7 +12,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { Offers, offeringNodes } from '../prediction/offers.ts'
 import type { L2World } from './election/l2-world.ts'
 import { Layer2Planner } from './election/plan-layer2.ts'

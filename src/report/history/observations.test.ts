@@ -10,7 +10,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { printTime } from '../../program/words.ts'
 import { planController } from '../../reconciler/controller/plan.ts'
 import { type ClusterObservation, examineCluster } from '../cluster-status.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { l2Ad, node, pool, service, world } from '../../../test/support/build.ts'
+import { l2Ad, node, pool, service, world } from '../../../test/support/objects/build.ts'
 import { planController } from '../../reconciler/controller/plan.ts'
 import { remarksOnNetwork } from './network.ts'
 

@@ -11,7 +11,7 @@ import {
   pool,
   service,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { planController, withAddressesGiven } from '../../reconciler/controller/plan.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { CLASS_MAX, classesOf } from '../../render/classes.ts'

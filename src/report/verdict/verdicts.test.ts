@@ -1,7 +1,7 @@
 // The cases in test/cases compare the verdicts with the plans. This file has what a plan cannot show.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, rejection, service, world } from '../../../test/support/build.ts'
+import { pool, rejection, service, world } from '../../../test/support/objects/build.ts'
 import { NO_EVIDENCE } from './evidence.ts'
 import { decideVerdicts } from './verdicts.ts'
 

@@ -12,7 +12,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import { numberClasses } from '../../render/classes.ts'
 import type { LineOwner } from '../../render/origins.ts'

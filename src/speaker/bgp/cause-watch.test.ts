@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { attempt } from '../../../test/support/frr/attempt.ts'
-import { machine } from '../../../test/support/machine.ts'
+import { machine } from '../../../test/support/objects/machine.ts'
 import { UP_SETTLES_MS } from '../../frr/sessions/causes.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import type { InterfaceWatchOptions } from '../../net/interfaces.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import type { BgpConnection } from '../../frr/sessions/connections.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 import { DISPLACED_MS, DisplacementWatch } from './displacement-watch.ts'

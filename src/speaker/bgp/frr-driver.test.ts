@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { rejectionOf } from '../../../test/support/frr/rejection.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -13,8 +14,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { rejectionOf } from '../../../test/support/frr/rejection.ts'
+} from '../../../test/support/objects/build.ts'
 import type { World } from '../../config/world.ts'
 import type { ApplyResult } from '../../frr/apply/apply.ts'
 import { parseTree } from '../../frr/syntax/tree.ts'

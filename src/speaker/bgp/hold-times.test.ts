@@ -1,7 +1,7 @@
 // The reasons are those that FRR 8.4, 10.3 and 10.7 all give; test/net/hold-time.test.ts gets them from each version.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/build.ts'
+import { build, node, PLAN_FLAGS, peer, world } from '../../../test/support/objects/build.ts'
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { type BgpSession, peerSessions, placeKey } from '../../frr/sessions/sessions.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { machine } from '../../../test/support/machine.ts'
+import { machine } from '../../../test/support/objects/machine.ts'
 import { addressesWithoutIpv6 } from './ipv6-watch.ts'
 
 test('an address lacks IPv6 only in the VRF whose interface has none', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { build, PLAN_FLAGS, world } from '../../../test/support/build.ts'
+import { build, PLAN_FLAGS, world } from '../../../test/support/objects/build.ts'
 import { ownSubnets } from '../../net/machine.ts'
 import { prefix } from '../../net/prefix.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'

@@ -7,6 +7,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
+import { VtyServer } from '../../../test/support/frr/vty-server.ts'
+import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -19,10 +22,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
-import { VtyServer } from '../../../test/support/frr/vty-server.ts'
-import { stopClock } from '../../../test/support/stopped-clock.ts'
+} from '../../../test/support/objects/build.ts'
 import type { Accepted } from '../../config/acceptance.ts'
 import { openFrr } from '../../frr/apply/apply.ts'
 import { socketOf } from '../../frr/daemons/daemons.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test, { type TestContext } from 'node:test'
-import { FakeObserver } from '../../../test/support/start-speaker.ts'
+import { FakeObserver } from '../../../test/support/processes/start-speaker.ts'
 import type { PeerSession, SessionPlace } from '../../frr/sessions/sessions.ts'
 import { openLog } from '../../program/log.ts'
 import type { FrrEdge } from './conf-sender.ts'

@@ -15,8 +15,8 @@ import {
   pool,
   service,
   slice,
-} from '../../../test/support/build.ts'
-import { warmPlanner } from '../../../test/support/warm-planner.ts'
+} from '../../../test/support/objects/build.ts'
+import { warmPlanner } from '../../../test/support/objects/warm-planner.ts'
 import type { AnyObject } from '../../api/kinds.ts'
 import { refOf } from '../../config/parse.ts'
 import { diffTrees } from '../../frr/diff/diff.ts'

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
+import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
 import {
   bgpAd,
   node,
@@ -9,11 +12,8 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
-import { startSpeaker } from '../../../test/support/start-speaker.ts'
-import { stopClock } from '../../../test/support/stopped-clock.ts'
+} from '../../../test/support/objects/build.ts'
+import { startSpeaker } from '../../../test/support/processes/start-speaker.ts'
 import { printProblem } from '../../config/problem.ts'
 import type { PeerSession } from '../../frr/sessions/sessions.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
-import { type Given, node, service, slice, world } from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { type Given, node, service, slice, world } from '../../../test/support/objects/build.ts'
 import { openLog } from '../../program/log.ts'
 import { BOOT_MS, BootWatch } from './boot-watch.ts'
 

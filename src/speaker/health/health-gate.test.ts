@@ -1,6 +1,8 @@
 // The health gate in a running speaker, with a kube-proxy that the test controls.
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import {
   bgpAd,
   l2Ad,
@@ -10,10 +12,8 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
-import { FakeMembers, startSpeaker } from '../../../test/support/start-speaker.ts'
+} from '../../../test/support/objects/build.ts'
+import { FakeMembers, startSpeaker } from '../../../test/support/processes/start-speaker.ts'
 import type { HealthEdge } from './health-edge.ts'
 
 const CHECK = 'http://10.0.0.1:30001/healthz'

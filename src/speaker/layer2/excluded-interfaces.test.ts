@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { renameSync, writeFileSync } from 'node:fs'
 import test from 'node:test'
 import { pino } from 'pino'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { followExcludedInterfaces, readExcludedInterfaces } from './excluded-interfaces.ts'
 
 function read(text: string): readonly string[] {

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test, { mock } from 'node:test'
 import { parse } from 'yaml'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import {
   bgpAd,
   type Given,
@@ -14,10 +16,12 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
-import { FakeMembers, FakeOwnership, startSpeaker } from '../../../test/support/start-speaker.ts'
+} from '../../../test/support/objects/build.ts'
+import {
+  FakeMembers,
+  FakeOwnership,
+  startSpeaker,
+} from '../../../test/support/processes/start-speaker.ts'
 import { address } from '../../net/address.ts'
 import { Elections, elect } from '../../reconciler/speaker/election/elect.ts'
 import { parseLanLinks } from '../../reconciler/speaker/election/node-lans.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import test from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { type Candidacy, RingView, type SpeakerRing } from './ring-view.ts'
 
 /** Longer than any test. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { eventually } from '../../../test/support/eventually.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { openLog } from '../../program/log.ts'
 import { Takeovers } from './takeovers.ts'
 

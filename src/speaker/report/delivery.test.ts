@@ -1,6 +1,7 @@
 // Tests the report of a speaker about its node, with a kernel and a proxy that the test controls.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
 import {
   bgpAd,
   l2Ad,
@@ -11,8 +12,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { stopClock } from '../../../test/support/stopped-clock.ts'
+} from '../../../test/support/objects/build.ts'
 import { contains, prefix } from '../../net/prefix.ts'
 import { openLog } from '../../program/log.ts'
 import { BgpPlanner } from '../../reconciler/speaker/plan-bgp.ts'

@@ -11,7 +11,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { address } from '../../net/address.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import type { SpeakerReports } from '../../report/verdict/evidence.ts'

@@ -1,9 +1,9 @@
 // Proves what a running speaker reports about its LAN: other clusters, its own silence, and two interfaces.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { l2Ad, node, pool, service, slice, world } from '../../../test/support/build.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
-import { startSpeaker } from '../../../test/support/start-speaker.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
+import { l2Ad, node, pool, service, slice, world } from '../../../test/support/objects/build.ts'
+import { startSpeaker } from '../../../test/support/processes/start-speaker.ts'
 import { readReports } from '../../folder/status-folder.ts'
 import { version } from '../../program/installed-file.ts'
 import type { StateReport } from '../../report/reported-states.ts'

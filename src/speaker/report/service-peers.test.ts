@@ -9,7 +9,7 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
+} from '../../../test/support/objects/build.ts'
 import { type BgpSession, type PeerSession, peerSessions } from '../../frr/sessions/sessions.ts'
 import { planSpeaker } from '../../reconciler/speaker/plan.ts'
 import {

@@ -3,6 +3,9 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'node:test'
 import { parse } from 'yaml'
+import { attempt } from '../../../test/support/frr/attempt.ts'
+import { eventually } from '../../../test/support/harness/eventually.ts'
+import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import {
   bgpAd,
   build,
@@ -13,12 +16,9 @@ import {
   service,
   slice,
   world,
-} from '../../../test/support/build.ts'
-import { eventually } from '../../../test/support/eventually.ts'
-import { temporaryFolder } from '../../../test/support/folder.ts'
-import { attempt } from '../../../test/support/frr/attempt.ts'
-import { machine } from '../../../test/support/machine.ts'
-import { FakeObserver, startSpeaker } from '../../../test/support/start-speaker.ts'
+} from '../../../test/support/objects/build.ts'
+import { machine } from '../../../test/support/objects/machine.ts'
+import { FakeObserver, startSpeaker } from '../../../test/support/processes/start-speaker.ts'
 import type { BgpSession, SessionCounters } from '../../frr/sessions/sessions.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { InterfaceWatchOptions } from '../../net/interfaces.ts'

@@ -10,7 +10,7 @@ import { Component } from '../../net/support/component-process.ts'
 import { Hearing } from '../../net/support/hearing.ts'
 import type { Announced } from '../../support/lab/bgp-update.ts'
 import { startWitness, type Witness } from '../../support/lab/witness.ts'
-import { nodeText } from '../../support/many-services.ts'
+import { nodeText } from '../../support/objects/many-services.ts'
 import {
   addMachine,
   buildAndStart,

@@ -1,7 +1,7 @@
 // The configuration of the drill, and mistakes that people make in it. Each mistake leaves an object unusable that was
 // good before, or removes something that an object names.
 
-import { POOL } from '../../support/many-services.ts'
+import { POOL } from '../../support/objects/many-services.ts'
 import { COMMUNITY, NODE_ASN, objectText, poolText, ROUTER } from './objects.ts'
 
 const ALIAS = 'shop'

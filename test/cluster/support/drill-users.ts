@@ -2,7 +2,7 @@
 // them. Knows the state that their objects ask for.
 import assert from 'node:assert/strict'
 import type { Random } from '../../sim/random.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import type { Cluster } from './cluster.ts'
 import { type Mistake, ORIGINALS, type Original, originalsText } from './drill-objects.ts'
 import { endpointsText, NAMES, NAMESPACE, type NodeName, webText } from './objects.ts'

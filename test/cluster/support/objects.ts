@@ -1,6 +1,6 @@
 // YAML of the objects that users and Kubernetes create in the test clusters. The texts for folders are separate,
 // because an API server assigns cluster IPs itself and requires that every namespace exists.
-import { POOL } from '../../support/many-services.ts'
+import { POOL } from '../../support/objects/many-services.ts'
 
 export const ROUTER = { address: '192.0.2.1', asn: 64512 }
 export const NODE_ASN = 64513

@@ -1,7 +1,7 @@
 // A user's view of Services in namespace `shop`: the output of kubectl, the events, and the nodes that announce a
 // Service according to their status objects.
 import { until } from '../../../tools/lab/until.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import type { ControlPlane } from './control-plane.ts'
 import { endpointsText, type NodeName, SHOP } from './objects.ts'
 

@@ -2,7 +2,7 @@
 // kind. It also reads the wire, which no code of Ferrule has a part in.
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { temporaryFolder } from '../../support/folder.ts'
+import { temporaryFolder } from '../../support/harness/folder.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './layer2-cluster.ts'
 import {
   type Layer2ServiceOptions,

@@ -9,7 +9,7 @@ import {
   type RouterSpec,
   routerPeers,
 } from '../../../tools/lab/topology.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import type { Fleet } from './fleet.ts'
 import type { RouterContainer } from './router-container.ts'
 

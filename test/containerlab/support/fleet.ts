@@ -10,16 +10,16 @@ import {
   CONTAINER_NETWORKS,
   type LabNetwork,
 } from '../../../tools/lab/topology.ts'
+import { openDockerWithImages } from '../../images/support/container-images.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { startControlPlane, startNodes } from '../../nodes/support/kubernetes.ts'
 import { routeToPods } from '../../nodes/support/machines.ts'
 import { bothOf, podSubnets } from '../../nodes/support/network.ts'
 import type { ClusterNode, NodePlace } from '../../nodes/support/node.ts'
 import { saveNodeImages } from '../../nodes/support/node-images.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import { type ContainerLab, openContainerLab } from '../../support/lab/container-lab.ts'
-import { find, ROOT, read } from '../../support/source.ts'
-import { openDockerWithImages } from './container-images.ts'
+import { find, ROOT, read } from '../../support/repository/source.ts'
 import { type RouterContainer, routerContainer } from './router-container.ts'
 import { SpeakerPod } from './speaker-pod.ts'
 

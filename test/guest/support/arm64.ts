@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stageContext } from '../../../tools/images/context.ts'
-import { ROOT } from '../../support/source.ts'
+import { ROOT } from '../../support/repository/source.ts'
 
 const DIR = join(ROOT, '.cache/arm64')
 

@@ -40,13 +40,13 @@ import {
   SERVICES,
   serviceText,
 } from '../../nodes/support/proxied-services.ts'
-import { NAMESPACE } from '../../support/build.ts'
 import {
   type FakeApiServer,
   type FakeObject,
   reply,
   startFakeApiServer,
-} from '../../support/fake-api-server.ts'
+} from '../../support/api-server/fake-api-server.ts'
+import { NAMESPACE } from '../../support/objects/build.ts'
 import { getFrom, inside } from './inside.ts'
 import { PATIENCE } from './wire.ts'
 

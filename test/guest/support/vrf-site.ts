@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { type Bird, startBird } from '../../../tools/lab/bird.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import { assertThere, imageFrr, installedFrr } from '../../net/support/frr-versions.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import { objectOf, Site, type SiteSpeaker } from './site.ts'
 import { PATIENCE } from './wire.ts'
 

@@ -1,5 +1,5 @@
 // MetalLB and frr-k8s, from which a cluster moves to Ferrule in test/nodes. The module has no code of its own:
-// test/support/metallb-programs.ts builds each command when a test needs it. To change the versions, edit
+// test/support/metallb/programs.ts builds each command when a test needs it. To change the versions, edit
 // go.universe.tf/metallb, then run `go mod tidy`.
 module ferrule.test/metallb
 

@@ -2,7 +2,7 @@
 // administrator. These programs affect each other only through the API, so they need no other setup.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { freePort } from '../../support/free-port.ts'
+import { freePort } from '../../support/harness/free-port.ts'
 import { get } from './access.ts'
 import type { ApiServer } from './api-server.ts'
 import { Daemon } from './daemon.ts'

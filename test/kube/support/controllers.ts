@@ -1,10 +1,10 @@
 // Controllers as processes at an API server of the tests. One leads, and all serve the webhook.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { eventually } from '../../support/eventually.ts'
-import { freePort } from '../../support/free-port.ts'
-import { MAIN } from '../../support/program.ts'
-import { ROOT } from '../../support/source.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { freePort } from '../../support/harness/free-port.ts'
+import { MAIN } from '../../support/repository/program.ts'
+import { ROOT } from '../../support/repository/source.ts'
 import type { ApiServer } from './api-server.ts'
 
 export class Controllers implements AsyncDisposable {

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { pipeline } from 'node:stream'
-import { resetSocket } from '../../support/reset-socket.ts'
+import { resetSocket } from '../../support/sockets/reset-socket.ts'
 
 export class Gate implements AsyncDisposable {
   readonly #target: number

@@ -2,7 +2,7 @@
 // permissions, the guide's own objects, and objects that running roles and Kubernetes would add. No kubelet runs, so
 // there are Pods, but they run nothing.
 import { join } from 'node:path'
-import { ROOT } from '../../support/source.ts'
+import { ROOT } from '../../support/repository/source.ts'
 import type { ApiServer } from './api-server.ts'
 
 export const NAMESPACE = 'metallb-system'

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { cacheDir } from '../../../tools/setup/cache-dir.ts'
 import { whyNoGo } from '../../../tools/setup/packages.ts'
-import { buildCommand } from '../../support/go-build.ts'
-import { skipOutsideCi } from '../../support/skip.ts'
-import { ROOT, read } from '../../support/source.ts'
+import { skipOutsideCi } from '../../support/harness/skip.ts'
+import { buildCommand } from '../../support/repository/go-build.ts'
+import { ROOT, read } from '../../support/repository/source.ts'
 
 const MODULE = 'test/kube/olm'
 

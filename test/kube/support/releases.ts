@@ -1,7 +1,7 @@
 // The releases of Kubernetes and Helm that the tests run with. The go.mod files name them, for conda-forge too.
 import { join } from 'node:path'
 import { cacheDir } from '../../../tools/setup/cache-dir.ts'
-import { type GoCommand, versionIn } from '../../support/go-build.ts'
+import { type GoCommand, versionIn } from '../../support/repository/go-build.ts'
 
 export type Env = Readonly<Record<string, string | undefined>>
 

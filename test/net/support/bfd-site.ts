@@ -14,7 +14,7 @@ import {
   openNet,
   uniquePrefix,
 } from '../../../tools/lab/netns.ts'
-import { worldOfFiles } from '../../support/world-of-files.ts'
+import { worldOfFiles } from '../../support/objects/world-of-files.ts'
 import { assertThere, type FrrVersion } from './frr-versions.ts'
 import { Node, planOf } from './node.ts'
 

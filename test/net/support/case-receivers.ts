@@ -2,7 +2,7 @@
 // names, and stays as long as the next case wants the same router there.
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import type { Announced } from '../../support/lab/bgp.ts'
 import type { ReceiverEvent } from '../../support/lab/receiver.ts'
 import { startWitness, type Witness } from '../../support/lab/witness.ts'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import { NEIGHBOR, type WholeNode } from './whole-node.ts'
 
 export const defaultPeerText = (name: string, address: string): string => `---

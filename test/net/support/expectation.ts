@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
 import { z } from 'zod'
 import { parseCidr } from '../../../src/net/prefix.ts'
-import { ROOT } from '../../support/source.ts'
+import { ROOT } from '../../support/repository/source.ts'
 
 export const CASES = join(ROOT, 'test/cases')
 

@@ -11,10 +11,10 @@ import type { Log } from '../../../src/program/log.ts'
 import { Speaker, type SpeakerEdges } from '../../../src/speaker/speaker.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { Net, Netns } from '../../../tools/lab/netns.ts'
-import { PLAN_FLAGS } from '../../support/build.ts'
 import { startWitness, type WitnessOptions } from '../../support/lab/witness.ts'
-import type { Neighbor } from '../../support/many-services.ts'
-import { FakeLayer2 } from '../../support/start-speaker.ts'
+import { PLAN_FLAGS } from '../../support/objects/build.ts'
+import type { Neighbor } from '../../support/objects/many-services.ts'
+import { FakeLayer2 } from '../../support/processes/start-speaker.ts'
 import { Hearing } from './hearing.ts'
 
 export interface FrrPairOptions extends Pick<WitnessOptions, 'habit'> {

@@ -10,9 +10,9 @@ import { BUNDLE_OPTIONS } from '../../../tools/images/build.ts'
 import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { buildGoMember } from '../../membership-go/build.ts'
-import { temporaryFolder } from '../../support/folder.ts'
-import { RELEASES, unpackRelease } from '../../support/release.ts'
-import { ROOT } from '../../support/source.ts'
+import { temporaryFolder } from '../../support/harness/folder.ts'
+import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
+import { ROOT } from '../../support/repository/source.ts'
 import { nodeAsShipped } from './component-process.ts'
 
 /** `memberlist` is the library that MetalLB's speakers use. */

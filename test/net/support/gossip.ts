@@ -10,7 +10,7 @@ import { deriveKey, hashKey, type KeyBytes } from '../../../src/membership/wire/
 import { address as parsed } from '../../../src/net/address.ts'
 import { openLog } from '../../../src/program/log.ts'
 import { elect } from '../../../src/reconciler/speaker/election/elect.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 
 /** Not the default port, which may be in use on this machine. */
 export const GOSSIP_PORT = 17_946

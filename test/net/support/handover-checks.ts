@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { bothOf, NODES, type NodeName } from '../../nodes/support/network.ts'
-import { eventually } from '../../support/eventually.ts'
-import { skipOutsideCi } from '../../support/skip.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { skipOutsideCi } from '../../support/harness/skip.ts'
 import { type HandoverSite, ROUTED } from './handover-site.ts'
 
 export const skip = skipOutsideCi(process.getuid?.() !== 0 && 'network namespaces need root')

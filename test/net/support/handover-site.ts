@@ -11,8 +11,8 @@ import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { addMachine } from '../../nodes/support/machines.ts'
 import * as plan from '../../nodes/support/network.ts'
 import { echoServer } from '../../nodes/support/talker.ts'
-import { eventually } from '../../support/eventually.ts'
-import { MAIN } from '../../support/program.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { MAIN } from '../../support/repository/program.ts'
 import { Component } from './component-process.ts'
 
 export const ROUTED = { v4: '198.51.100.10', v6: '2001:db8:64::10' }

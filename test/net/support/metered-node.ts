@@ -13,7 +13,7 @@ import {
   service,
   slice,
   world,
-} from '../../support/build.ts'
+} from '../../support/objects/build.ts'
 import { openSpeakerOverFrr } from './frr-node.ts'
 
 export const IPV4 = '192.0.2.1'

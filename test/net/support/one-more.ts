@@ -6,7 +6,7 @@ import type { Family } from '../../../src/net/address.ts'
 import { prefix } from '../../../src/net/prefix.ts'
 import type { SpeakerPlan } from '../../../src/reconciler/speaker/plan.ts'
 import { sessionFamilies } from '../../../src/render/neighbor.ts'
-import { worldOfCase } from '../../support/case-options.ts'
+import { worldOfCase } from '../../support/objects/case-options.ts'
 import type { Case } from './expectation.ts'
 import { planOf } from './node.ts'
 

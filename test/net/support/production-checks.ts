@@ -5,8 +5,8 @@ import type { TestContext } from 'node:test'
 import type { LabFrr } from '../../../tools/lab/frr.ts'
 import { frrState, type RouterState } from '../../../tools/lab/router-state.ts'
 import { bareAddress } from '../../../tools/lab/topology.ts'
-import { eventually } from '../../support/eventually.ts'
-import { assertWithinLimit } from '../../support/limit.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { assertWithinLimit } from '../../support/harness/limit.ts'
 import type { Site } from './production-site.ts'
 
 /** A rejected session comes back only after connectTime, and FRR's daemons are slow on a busy machine. */

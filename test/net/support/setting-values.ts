@@ -5,7 +5,7 @@ import { BFD_PROFILE_FIELDS } from '../../../src/api/specs/bfd-profile.ts'
 import { BGP_PEER_FIELDS } from '../../../src/api/specs/bgp-peer.ts'
 import { WELL_KNOWN } from '../../../src/api/specs/community.ts'
 import { parseObject } from '../../../src/config/parse.ts'
-import { ATTRIBUTE_VALUES } from '../../support/attribute-values.ts'
+import { ATTRIBUTE_VALUES } from '../../support/objects/attribute-values.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -16,7 +16,7 @@ import {
   raw,
   service,
   slice,
-} from '../../support/build.ts'
+} from '../../support/objects/build.ts'
 
 type Values = Readonly<Record<string, readonly unknown[]>>
 

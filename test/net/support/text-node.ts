@@ -6,8 +6,13 @@ import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
 import type { ProblemRow, StatusReport } from '../../../src/status/status-report.ts'
 import { attachFrr, type LabFrr } from '../../../tools/lab/frr.ts'
-import { eventually } from '../../support/eventually.ts'
-import { advertisementText, nodeText, poolText, serviceText } from '../../support/many-services.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import {
+  advertisementText,
+  nodeText,
+  poolText,
+  serviceText,
+} from '../../support/objects/many-services.ts'
 import { freshLines, runningLines, withAllDaemons } from './fresh-frr.ts'
 import type { FrrVersion } from './frr-versions.ts'
 import { RoutedNode } from './routed-node.ts'

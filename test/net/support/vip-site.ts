@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { macOf, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { Daemon } from '../../kube/support/daemon.ts'
-import { writeApiCertificates } from '../../support/api-certificates.ts'
-import { eventually } from '../../support/eventually.ts'
-import { temporaryFolder } from '../../support/folder.ts'
+import { writeApiCertificates } from '../../support/api-server/api-certificates.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { temporaryFolder } from '../../support/harness/folder.ts'
 import { Component } from './component-process.ts'
 
 export const vipOf = (family: number, host = 10) =>

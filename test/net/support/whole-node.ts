@@ -6,7 +6,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path'
 import type { LabFrr } from '../../../tools/lab/frr.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import {
   advertisementText,
   type Neighbor,
@@ -15,7 +15,7 @@ import {
   poolText,
   serviceName,
   serviceText,
-} from '../../support/many-services.ts'
+} from '../../support/objects/many-services.ts'
 import { Component } from './component-process.ts'
 import { type FrrPair, type FrrPairOptions, openFrrPair } from './frr-node.ts'
 import type { Hearing } from './hearing.ts'

@@ -6,7 +6,7 @@ import { programPath } from '../../kube/support/programs.ts'
 import { type Page, parsePage } from '../../support/docs/page.ts'
 import { type Names, Reader, type ReaderOptions } from '../../support/docs/run.ts'
 import { typedOn } from '../../support/docs/tiers.ts'
-import { read } from '../../support/source.ts'
+import { read } from '../../support/repository/source.ts'
 import type { Cluster } from './cluster.ts'
 
 /** A DaemonSet is rolled out node by node, and a speaker becomes available only after 30 s. */

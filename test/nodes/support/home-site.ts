@@ -1,8 +1,8 @@
 // A cluster at home: its nodes and a client get their IPv6 prefix from the router's advertisements. It begins with release 0.4.0, and with
 // two Services that use no later feature.
 import assert from 'node:assert/strict'
-import { eventually } from '../../support/eventually.ts'
-import { read } from '../../support/source.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { read } from '../../support/repository/source.ts'
 import { type Cluster, openCluster } from './cluster.ts'
 import { addressesOf, NODES, type NodeName, ROUTER } from './network.ts'
 import { buildRelease, withHandover } from './released-manifests.ts'

@@ -8,7 +8,7 @@ import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts
 import { startControllerManager } from '../../kube/support/controller-manager.ts'
 import { programPath, skipWithoutNodePrograms } from '../../kube/support/programs.ts'
 import { startScheduler } from '../../kube/support/scheduler.ts'
-import { skipOutsideCi } from '../../support/skip.ts'
+import { skipOutsideCi } from '../../support/harness/skip.ts'
 import { ClusterNode, type NodePlace, type Site } from './node.ts'
 
 /** For the `skip` option of `suite`: the reason to skip, or false. In CI no test is skipped. */

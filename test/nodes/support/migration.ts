@@ -2,11 +2,11 @@
 // connections to a BGP Service and to a layer 2 Service all the time. Checks what must hold after every step.
 
 import assert from 'node:assert/strict'
+import type { Step } from '../../support/docs/migration-steps.ts'
 import type { Names } from '../../support/docs/run.ts'
-import { eventually } from '../../support/eventually.ts'
-import { assertWithinLimit } from '../../support/limit.ts'
-import type { Step } from '../../support/migration-steps.ts'
-import type { StepContext } from '../../support/story.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { assertWithinLimit } from '../../support/harness/limit.ts'
+import type { StepContext } from '../../support/harness/story.ts'
 import { ADVERTISEMENTS } from './advertisements.ts'
 import type { Cluster } from './cluster.ts'
 import { Customer, LOST_AT_MOST } from './customer.ts'

@@ -2,8 +2,8 @@
 // that entered through the dead node get their reset.
 import assert from 'node:assert/strict'
 import { until } from '../../../tools/lab/until.ts'
-import { assertWithinLimit } from '../../support/limit.ts'
-import type { StepContext } from '../../support/story.ts'
+import { assertWithinLimit } from '../../support/harness/limit.ts'
+import type { StepContext } from '../../support/harness/story.ts'
 import type { Cluster } from './cluster.ts'
 import { addClient } from './machines.ts'
 import { EAGER_CLIENT, type NodeName, rackOf } from './network.ts'

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import { execa } from 'execa'
 import { parseAllDocuments } from 'yaml'
-import { temporaryFolder } from '../../support/folder.ts'
-import { RELEASES, unpackRelease } from '../../support/release.ts'
+import { temporaryFolder } from '../../support/harness/folder.ts'
+import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
 
 /** The release builds its own images, unless Docker has them. Returns its install.yaml, which names them. */
 export async function buildRelease(release: keyof typeof RELEASES, tag: string): Promise<string> {

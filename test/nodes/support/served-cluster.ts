@@ -1,8 +1,8 @@
 // A cluster with Ferrule installed and an application in three Pods, which six addresses lead to: over BGP with both
 // traffic policies, and on layer 2, each in both IP families. Clients use all of them all the time.
 import assert from 'node:assert/strict'
-import { eventually } from '../../support/eventually.ts'
-import { read } from '../../support/source.ts'
+import { eventually } from '../../support/harness/eventually.ts'
+import { read } from '../../support/repository/source.ts'
 import { type Cluster, type ClusterOptions, openCluster } from './cluster.ts'
 import { Customer, type Experience } from './customer.ts'
 import { type NodeName, type Racks, routerIn } from './network.ts'

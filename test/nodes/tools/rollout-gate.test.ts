@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { stringify } from 'yaml'
-import { eventually } from '../../support/eventually.ts'
+import { eventually } from '../../support/harness/eventually.ts'
 import { ROUTER } from '../support/network.ts'
 import { openToolSite, skipWithoutTools, TWO_NODES } from './support/site.ts'
 import { NAMESPACE } from './support/tool.ts'

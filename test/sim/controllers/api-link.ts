@@ -6,7 +6,7 @@ import type { ApiRequest, Client } from '../../../src/kube/client/client.ts'
 import { parseExact, printExact } from '../../../src/kube/client/exact-json.ts'
 import type { ListPart } from '../../../src/kube/client/list-items.ts'
 import { TimeLimit } from '../../../src/tasks/time-limit.ts'
-import type { Asked, FakeApiServer } from '../../support/fake-api-server.ts'
+import type { Asked, FakeApiServer } from '../../support/api-server/fake-api-server.ts'
 import type { VirtualProcess } from '../virtual-process.ts'
 
 export type ApiAnswer = ReturnType<FakeApiServer['answer']>

@@ -1,8 +1,12 @@
 // Plays two controllers, users and troubles from a seed, and checks the Services after every write of a controller.
 // `node test/sim/controllers/play.ts SEED` prints a run step by step.
 import assert from 'node:assert/strict'
-import { NAMESPACE } from '../../support/build.ts'
-import { type Asked, FakeApiServer, type FakeObject } from '../../support/fake-api-server.ts'
+import {
+  type Asked,
+  FakeApiServer,
+  type FakeObject,
+} from '../../support/api-server/fake-api-server.ts'
+import { NAMESPACE } from '../../support/objects/build.ts'
 import { Clock } from '../clock.ts'
 import { type Random, seededRandom } from '../random.ts'
 import { EPOCH, passTime, VirtualProcess } from '../virtual-process.ts'

@@ -2,7 +2,7 @@
 import type { World } from '../../../src/config/world.ts'
 import { type Claim, holdersIn } from '../../../src/kube/cluster/service-reports.ts'
 import type { Holders, OwnershipMode } from '../../../src/reconciler/speaker/election/l2-world.ts'
-import * as build from '../../support/build.ts'
+import * as build from '../../support/objects/build.ts'
 import type { Lan } from './lan.ts'
 import { SimNode, type SpeakerVersion, serviceKeyOf } from './node.ts'
 

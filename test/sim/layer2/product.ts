@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { RELEASES, unpackRelease } from '../../support/release.ts'
-import { ROOT } from '../../support/source.ts'
+import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
+import { ROOT } from '../../support/repository/source.ts'
 
 const STAND_INS = new URL('./stand-ins.ts', import.meta.url).href
 

@@ -127,7 +127,7 @@ export const ELSEWHERE: readonly Elsewhere[] = [
   {
     lines: /^(?:npx ferrule images|ctr)\b/,
     page: 'docs/install.md',
-    test: 'test/containerlab/images.test.ts',
+    test: 'test/images/images.test.ts',
     says: 'ensureImages(docker',
   },
   {

@@ -1,5 +1,5 @@
 // The programs that the documentation starts with `kubectl exec`, by container.
-// test/containerlab/images.test.ts checks that the images contain them. `kill` is not here: the containers
+// test/images/images.test.ts checks that the images contain them. `kill` is not here: the containers
 // lack the capability KILL, so their root may not end FRR's daemons, which run as another user.
 
 const IN_FERRULE = ['ferrule', 'ip', 'ls', 'nc', 'ping', 'sh']

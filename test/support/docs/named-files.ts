@@ -1,7 +1,7 @@
 // Checks ```yaml blocks that are not Kubernetes objects: Helm values and kustomizations.
 import { dirname, join } from 'node:path'
 import { parse } from 'yaml'
-import { find, read } from '../source.ts'
+import { find, read } from '../repository/source.ts'
 import type { Block } from './page.ts'
 import { missing } from './programs.ts'
 import { fileNameOf } from './yaml-blocks.ts'

@@ -1,6 +1,6 @@
 // Parses the Markdown pages of the documentation: headings, fenced blocks, links and inline code. A
 // small parser is enough, because docs.test.ts rejects all other forms of Markdown.
-import { find, read } from '../source.ts'
+import { find, read } from '../repository/source.ts'
 
 /** A fenced block. */
 export interface Block {

@@ -2,7 +2,7 @@
 // program is rejected, because no test would notice a mistake in its command.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT, read } from '../source.ts'
+import { ROOT, read } from '../repository/source.ts'
 import { wrongFerrule } from './ferrule-line.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import { type Command, commandsIn } from './shell.ts'

@@ -1,7 +1,8 @@
 // Router configurations in the documentation. Some blocks are complete, and a router can start with them. The
 // others are parts, which a test combines with a complete one.
-import { replaceParts } from '../production-guide.ts'
+
 import type { Block, Page } from './page.ts'
+import { replaceParts } from './production-guide.ts'
 
 /**
  * Routers that no test can start. Their configurations are compared with those that the tests run.

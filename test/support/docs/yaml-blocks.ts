@@ -4,8 +4,8 @@ import { parseAllDocuments } from 'yaml'
 import type { AnyObject } from '../../../src/api/kinds.ts'
 import { refOf } from '../../../src/config/parse.ts'
 import { type Problem, refKey } from '../../../src/config/problem.ts'
-import { type Given, world } from '../build.ts'
-import { givenIn } from '../world-of-files.ts'
+import { type Given, world } from '../objects/build.ts'
+import { givenIn } from '../objects/world-of-files.ts'
 import type { Block } from './page.ts'
 
 /** The file name in the first line, if that line is a comment with one. */

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { findBase, mirrorArgs } from '../../../tools/images/base.ts'
 import type { Docker } from '../../../tools/images/docker.ts'
 import { labelOf } from '../../../tools/images/images.ts'
-import { find, ROOT, read } from '../source.ts'
+import { find, ROOT, read } from '../repository/source.ts'
 
 const SOURCES = 'ferrule.sources'
 

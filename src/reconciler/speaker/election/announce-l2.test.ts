@@ -12,9 +12,9 @@ import {
   service,
   slice,
   world,
-} from '../../../../test/support/build.ts'
-import { l2DecisionOf } from '../../../../test/support/decisions.ts'
-import { links } from '../../../../test/support/links.ts'
+} from '../../../../test/support/objects/build.ts'
+import { l2DecisionOf } from '../../../../test/support/objects/decisions.ts'
+import { links } from '../../../../test/support/objects/links.ts'
 import type { L2Decision } from './announce-l2.ts'
 import type { L2World } from './l2-world.ts'
 

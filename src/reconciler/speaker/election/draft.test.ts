@@ -9,7 +9,7 @@ import {
   service,
   slice,
   world,
-} from '../../../../test/support/build.ts'
+} from '../../../../test/support/objects/build.ts'
 import { address } from '../../../net/address.ts'
 import { runAtOnce, WORK_AT_ONCE } from '../../../tasks/steps.ts'
 import { ElectionDraft } from './draft.ts'

@@ -9,9 +9,9 @@ import {
   service,
   slice,
   world,
-} from '../../../../test/support/build.ts'
-import { l2DecisionOf } from '../../../../test/support/decisions.ts'
-import { link, NO_CARRIER } from '../../../../test/support/links.ts'
+} from '../../../../test/support/objects/build.ts'
+import { l2DecisionOf } from '../../../../test/support/objects/decisions.ts'
+import { link, NO_CARRIER } from '../../../../test/support/objects/links.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
 import type { L2Decision } from './announce-l2.ts'
 import { parseLanLinks, printLanLinks } from './node-lans.ts'

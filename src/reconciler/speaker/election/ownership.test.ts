@@ -10,8 +10,8 @@ import {
   service,
   slice,
   world,
-} from '../../../../test/support/build.ts'
-import { l2DecisionOf } from '../../../../test/support/decisions.ts'
+} from '../../../../test/support/objects/build.ts'
+import { l2DecisionOf } from '../../../../test/support/objects/decisions.ts'
 import type { L2Decision } from './announce-l2.ts'
 import type { Holders, L2World, Ownership } from './l2-world.ts'
 import { Layer2Planner } from './plan-layer2.ts'

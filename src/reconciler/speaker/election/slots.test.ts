@@ -10,7 +10,7 @@ import {
   service,
   slice,
   world,
-} from '../../../../test/support/build.ts'
+} from '../../../../test/support/objects/build.ts'
 import { bySlot } from '../announcements.ts'
 import type { Holders, L2World } from './l2-world.ts'
 import { Layer2Planner } from './plan-layer2.ts'

@@ -1,7 +1,7 @@
 // The faults of the drill `layer2` that aim at the optional fields of a pool: the provider's prefix changes or only seems
 // to, and a user removes fields.
 import assert from 'node:assert/strict'
-import { eventually } from '../../../support/eventually.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
 import { NAMES, type NodeName } from '../objects.ts'
 import { delegated, featurePoolsText, isSharer, POOL_FIELDS } from './features.ts'
 import { LIMIT_MS, type Round, type RoundFault } from './round.ts'

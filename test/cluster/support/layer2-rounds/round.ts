@@ -1,8 +1,8 @@
 // One round of the drill `layer2`: it watches the LAN until the rules hold, counts the frames, and explains a failure.
 import assert from 'node:assert/strict'
 import type { Random } from '../../../sim/random.ts'
-import { eventually } from '../../../support/eventually.ts'
-import type { Figure } from '../../../support/limit.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
+import type { Figure } from '../../../support/harness/limit.ts'
 import { PATIENCE } from '../control-plane.ts'
 import { NAMES, type NodeName } from '../objects.ts'
 import { pingedAddresses, type Situation, type Violation, violationsIn } from './rules.ts'

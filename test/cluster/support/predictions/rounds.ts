@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import type { ApplyPreview } from '../../../../src/apply/preview.ts'
-import { eventually } from '../../../support/eventually.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
 import type { NodeName } from '../objects.ts'
 import { type Draws, type Edit, objectsOf, placedHosts } from './edits.ts'
 import { listText, type PredictionSite, type Wire } from './site.ts'

@@ -7,9 +7,9 @@ import { parse } from 'yaml'
 import type { NodeNetworkStatus } from '../../../../src/api/specs/node-network.ts'
 import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
 import { programPath } from '../../../kube/support/programs.ts'
-import { eventually } from '../../../support/eventually.ts'
-import { temporaryFolder } from '../../../support/folder.ts'
-import { MAIN } from '../../../support/program.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
+import { temporaryFolder } from '../../../support/harness/folder.ts'
+import { MAIN } from '../../../support/repository/program.ts'
 import { openLayer2Cluster } from '../layer2-cluster.ts'
 import {
   addressOfNode,

@@ -1,7 +1,7 @@
 // A lane is one session of the node with addresses of its own, so that one FRR tries many edits side by side. This file has
 // the kinds of lanes, their objects, and what a network engineer expects of them.
 import { isOlderThan } from '../../../../src/frr/syntax/old-versions.ts'
-import { NAMESPACE, raw } from '../../../support/build.ts'
+import { NAMESPACE, raw } from '../../../support/objects/build.ts'
 
 export interface Lane {
   readonly at: number

@@ -4,7 +4,7 @@ import { BGP_PEER_FIELDS } from '../../../../src/api/specs/bgp-peer.ts'
 import { parseObject } from '../../../../src/config/parse.ts'
 import { isOlderThan } from '../../../../src/frr/syntax/old-versions.ts'
 import type { Random } from '../../../sim/random.ts'
-import { NAMESPACE } from '../../../support/build.ts'
+import { NAMESPACE } from '../../../support/objects/build.ts'
 import {
   type Fields,
   firstFields,

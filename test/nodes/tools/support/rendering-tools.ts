@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { KubernetesObject, V1Job } from '@kubernetes/client-node'
 import { parseAllDocuments, stringify } from 'yaml'
-import { eventually } from '../../../support/eventually.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
 import type { ToolSite } from './site.ts'
 import {
   allValuesOf,

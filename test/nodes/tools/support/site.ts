@@ -8,9 +8,9 @@ import {
   skipWithoutConda,
   skipWithoutHelm,
 } from '../../../kube/support/programs.ts'
-import { eventually } from '../../../support/eventually.ts'
-import { metallbChart } from '../../../support/metallb-chart.ts'
-import { ROOT, read } from '../../../support/source.ts'
+import { eventually } from '../../../support/harness/eventually.ts'
+import { metallbChart } from '../../../support/metallb/chart.ts'
+import { ROOT, read } from '../../../support/repository/source.ts'
 import { type Cluster, openCluster, skipWithoutNodes } from '../../support/cluster.ts'
 import { Customer } from '../../support/customer.ts'
 import { FollowedPage } from '../../support/followed-page.ts'

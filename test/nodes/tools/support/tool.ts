@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { parse } from 'yaml'
 import { type Page, parsePage } from '../../../support/docs/page.ts'
 import { typedOn } from '../../../support/docs/tiers.ts'
-import { read } from '../../../support/source.ts'
+import { read } from '../../../support/repository/source.ts'
 
 export const NAMESPACE = 'metallb-system'
 export const VALUES_FILE = 'installation/values.yaml'
