@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { Vty } from '../src/frr/daemons/vty.ts'
 import { BfdSite } from '../test/net/support/bfd-site.ts'
-import { imageFrr } from '../test/net/support/frr-versions.ts'
+import { imageFrr } from '../test/support/site/frr-versions.ts'
 import { until } from '../tools/lab/until.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 

@@ -3,7 +3,6 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type FrrVersion, frrVersions } from '../test/net/support/frr-versions.ts'
 import {
   COMMUNITY,
   fillWith,
@@ -13,6 +12,7 @@ import {
 } from '../test/net/support/whole-node.ts'
 import { eventually } from '../test/support/harness/eventually.ts'
 import { advertisementText, serviceText } from '../test/support/objects/many-services.ts'
+import { type FrrVersion, frrVersions } from '../test/support/site/frr-versions.ts'
 import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import { anyExists } from '../tools/setup/packages.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'

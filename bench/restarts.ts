@@ -1,6 +1,7 @@
 // Measures how long the neighbor lacks the right routes after bgpd was killed while 300 Services changed.
-import { imageFrr } from '../test/net/support/frr-versions.ts'
+
 import { restartUnderChange } from '../test/net/support/restarts.ts'
+import { imageFrr } from '../test/support/site/frr-versions.ts'
 import type { Bench } from './measure.ts'
 
 export const bench: Bench = {

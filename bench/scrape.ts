@@ -8,7 +8,6 @@ import pino from 'pino'
 import { Observer } from '../src/frr/sessions/observer.ts'
 import { Metrics } from '../src/metrics/record.ts'
 import { SessionMonitor } from '../src/speaker/bgp/session-monitor.ts'
-import { frrVersions } from '../test/net/support/frr-versions.ts'
 import { Node, planOf } from '../test/net/support/node.ts'
 import { eventually } from '../test/support/harness/eventually.ts'
 import { startWitness } from '../test/support/lab/witness.ts'
@@ -22,6 +21,7 @@ import {
   slice,
   world,
 } from '../test/support/objects/build.ts'
+import { frrVersions } from '../test/support/site/frr-versions.ts'
 import type { LabFrr } from '../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'

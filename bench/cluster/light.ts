@@ -16,7 +16,7 @@ import {
 } from '../../test/cluster/support/layer2-objects.ts'
 import { endpointsText, poolText } from '../../test/cluster/support/objects.ts'
 import { openVisitor } from '../../test/cluster/support/visitor.ts'
-import { memoryMbOf } from '../../test/net/support/process-usage.ts'
+import { memoryMbOf } from '../../test/support/site/process-usage.ts'
 import { macOf } from '../../tools/lab/netns.ts'
 import { kill } from '../../tools/lab/process.ts'
 import { until } from '../../tools/lab/until.ts'

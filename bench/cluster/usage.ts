@@ -1,7 +1,7 @@
 // Reads what the processes of a cluster use.
 import { setTimeout as delay } from 'node:timers/promises'
 import { requestCounts } from '../../test/cluster/support/request-counts.ts'
-import { cpuMsOf } from '../../test/net/support/process-usage.ts'
+import { cpuMsOf } from '../../test/support/site/process-usage.ts'
 import type { BenchCluster } from './site.ts'
 
 /** A burst has ended when the roles send at most so many requests between two looks. The controller renews its Lease. */

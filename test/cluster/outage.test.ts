@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict'
 import { after, before, beforeEach, suite, test } from 'node:test'
-import type { Component } from '../net/support/component-process.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { assertWithinLimit } from '../support/harness/limit.ts'
 import { serviceName } from '../support/objects/many-services.ts'
+import type { Component } from '../support/site/component-process.ts'
 import { type Cluster, openCluster, skipWithoutCluster } from './support/cluster.ts'
 import { NAMES, poolText, webText } from './support/objects.ts'
 import { ManyChanges, restoredAfter, whileUnreachable } from './support/outage.ts'

@@ -7,10 +7,10 @@ import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
-import { Component } from '../net/support/component-process.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { MAIN } from '../support/repository/program.ts'
+import { Component } from '../support/site/component-process.ts'
 import {
   addMachine,
   buildControlPlane,

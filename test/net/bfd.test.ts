@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { BfdSite } from './support/bfd-site.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
 
 /** A session that is down and not passive sends a packet every second (RFC 5880 §6.8.3). */
 const QUIET_MS = 3_000

@@ -10,8 +10,8 @@ import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { objectText, poolText } from '../cluster/support/objects.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { Component } from './support/component-process.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { Component } from '../support/site/component-process.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { linkLocalOf } from './support/network.ts'
 
 const PATIENCE_MS = 40_000

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import type { GatewayQuery } from '../../src/net/default-routes.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { installedFrr, skipOf } from './support/frr-versions.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const SOURCE = join(import.meta.dirname, '../../src')
 const SCRIPT = `

@@ -14,7 +14,7 @@ import { tierOf, typedOn } from '../support/docs/tiers.ts'
 import { story } from '../support/harness/story.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { read } from '../support/repository/source.ts'
-import { installedFrr, skipOf } from './support/frr-versions.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const ALL = pages()
 const BIRD_BLOCKS = ALL.flatMap(({ blocks }) => blocks).filter(({ lang }) => lang === 'bird')

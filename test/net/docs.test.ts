@@ -12,8 +12,8 @@ import { type Block, pages, placeOf } from '../support/docs/page.ts'
 import { isWhole } from '../support/docs/router-blocks.ts'
 import { tierOf, typedOn, vtyshIn } from '../support/docs/tiers.ts'
 import { eventually } from '../support/harness/eventually.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { openDemoPair } from './support/demo-pair.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 
 const ALL = pages()
 const VERSIONS = await frrVersions()

@@ -2,9 +2,9 @@
 import { randomInt } from 'node:crypto'
 import { test } from 'node:test'
 import { seededRandom } from '../sim/random.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { numberOf, playRounds } from './support/edits/edited-node.ts'
 import { drawnRounds, firstState } from './support/edits/rounds.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
 
 const SEED = Number(process.env.SEED ?? randomInt(1, 1_000_000))
 const ROUNDS = Number(process.env.ROUNDS ?? 10)

@@ -2,9 +2,9 @@
 // does not print, so this compares behaviour.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { numberOf, playRounds } from './support/edits/edited-node.ts'
 import { fieldsWithoutEdit, firstState, sweepRounds } from './support/edits/rounds.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
 
 test('every field has edits', () => assert.deepEqual(fieldsWithoutEdit(), []))
 

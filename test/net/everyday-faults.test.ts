@@ -15,8 +15,8 @@ import type { Progress } from '../../tools/lab/output.ts'
 import { TOPOLOGIES } from '../../tools/lab/topology.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { MAIN } from '../support/repository/program.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { type Asked, asYaml, FAULTS, type FaultSite } from './support/everyday-faults.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 
 const program = [process.execPath, MAIN]
 const progress: Progress = { step: (_text, work) => work(), say: () => {} }

@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { serviceText } from '../support/objects/many-services.ts'
-import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 /** FRR before 10.7 ends when it shows this line. Ferrule knows the usual spelling of it, without the second zero. */

@@ -23,7 +23,7 @@ import {
   world,
 } from '../support/objects/build.ts'
 import { read } from '../support/repository/source.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 
 const ROUTERS = [1, 2]

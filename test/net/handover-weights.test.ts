@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
-import { imageFrr, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { NODE_ASNS, openWeightSite, WEIGHT_CLIENT, WEIGHTED } from './support/weight-site.ts'
 
 const version = await imageFrr()

@@ -5,7 +5,7 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { POOL, serviceText } from '../support/objects/many-services.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const LAYER2 = '{apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: all}}'

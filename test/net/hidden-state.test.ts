@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'
 

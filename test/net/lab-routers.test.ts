@@ -8,7 +8,7 @@ import { Lab } from '../../tools/lab/lab.ts'
 import { uniquePrefix } from '../../tools/lab/netns.ts'
 import { demoTopology } from '../../tools/lab/topology.ts'
 import { until } from '../../tools/lab/until.ts'
-import { installedFrr, skipOf } from './support/frr-versions.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 /** The node's routes with all their attributes, as every router must receive them. */
 const EXPECTED = ['198.51.100.1/32', '2001:db8:64::1/128'].map((prefix) => ({

@@ -7,7 +7,7 @@ import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { poolText, serviceText } from '../support/objects/many-services.ts'
-import { imageFrr, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
 const peerText = (fields = ''): string => `apiVersion: metallb.io/v1beta2

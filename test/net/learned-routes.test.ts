@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { LearningNode } from './support/learning-node.ts'
 
 const HARMLESS = ['198.51.100.0/24', '203.0.113.0/25', '2001:db8:50::/65', '2001:db8:77::/64']

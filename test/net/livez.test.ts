@@ -10,7 +10,7 @@ import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { endProcess, runInto } from '../../tools/lab/process.ts'
 import { until } from '../../tools/lab/until.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 
 for (const version of await frrVersions()) {
   suite(`the daemons of ${version.name}`, { skip: skipOf(version) }, () => {

@@ -6,7 +6,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { startWitness } from '../support/lab/witness.ts'
 import { node, peer, world } from '../support/objects/build.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 
 type Neighbors = Record<string, { readonly bgpState: string }>

@@ -9,7 +9,7 @@ import { Vty } from '../../src/frr/daemons/vty.ts'
 import { DEBUG_LINES, debugLinesIn, type LoggingDaemon } from '../../src/frr/syntax/log-lines.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { WholeNode } from './support/whole-node.ts'
 

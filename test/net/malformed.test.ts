@@ -17,10 +17,10 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { until } from '../../tools/lab/until.ts'
-import { Component } from './support/component-process.ts'
+import type { Hearing } from '../support/lab/hearing.ts'
+import { Component } from '../support/site/component-process.ts'
+import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
 import { openFrrPair } from './support/frr-node.ts'
-import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
-import type { Hearing } from './support/hearing.ts'
 
 const MALFORMED = join(import.meta.dirname, '../malformed')
 const STATE = '.status/ConfigurationState/metallb-system/speaker-n1.yaml'

@@ -10,7 +10,7 @@ import type { LabFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { ABSENT, IPV4, IPV6, MeteredNode, PEERS, UNNUMBERED } from './support/metered-node.ts'
 
 type Json = Record<string, unknown>

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
-import { installedFrr, skipOf } from './support/frr-versions.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const SOURCE = join(import.meta.dirname, '../../src')
 const SCRIPT = `

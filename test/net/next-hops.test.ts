@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { poolText, serviceText } from '../support/objects/many-services.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
 const objects = (

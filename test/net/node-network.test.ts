@@ -5,8 +5,8 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { Component } from './support/component-process.ts'
-import { installedFrr, skipOf } from './support/frr-versions.ts'
+import { Component } from '../support/site/component-process.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const OBJECTS = `
 apiVersion: metallb.io/v1beta1

@@ -12,8 +12,8 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { nodeText, peerText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { Component } from './support/component-process.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { Component } from '../support/site/component-process.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 
 const IPV4 = { router: '192.0.2.1', node: '192.0.2.11', second: '192.0.2.12', length: 24 }
 const IPV6 = { router: '2001:db8::1', node: '2001:db8::11', second: '2001:db8::12', length: 64 }

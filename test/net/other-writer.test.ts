@@ -10,7 +10,7 @@ import type { LabFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { serviceText } from '../support/objects/many-services.ts'
-import { assertThere, installedFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 

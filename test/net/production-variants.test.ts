@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { guideBlock, replaceParts } from '../support/docs/production-guide.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import {
   ALL,
   becomes,

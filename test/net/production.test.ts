@@ -7,7 +7,7 @@ import { after, before, beforeEach, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
 import { frrState } from '../../tools/lab/router-state.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import {
   ALL,
   becomes,

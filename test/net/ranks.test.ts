@@ -11,7 +11,7 @@ import { demoTopology } from '../../tools/lab/topology.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { bgpAd, PLAN_FLAGS, peer, pool, service, slice, world } from '../support/objects/build.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { Node } from './support/node.ts'
 
 const ADDRESS = '198.51.100.10'

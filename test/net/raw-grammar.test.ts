@@ -7,7 +7,7 @@ import { checkDaemons, checkSyntax, vtyshVersion } from '../../src/frr/daemons/v
 import { GrammarReview } from '../../src/webhook/grammar-review.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { configObjects, NAMESPACE, raw } from '../support/objects/build.ts'
-import { assertThere, frrVersions, installedFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, installedFrr, skipOf } from '../support/site/frr-versions.ts'
 
 const GOOD = `hostname n1
 ip route 10.9.0.0/16 10.0.0.1

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { openEntries } from '../../src/config/raw-text/open-entries.ts'
 import { sectionLines } from '../../src/config/raw-text/sections.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'
 

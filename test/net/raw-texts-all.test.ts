@@ -2,7 +2,7 @@
 // for each text of fixtures/raw-texts.yaml, and while processes restart and other objects change.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { addEditRemove, onOwnNode, RAW_TEXTS, sharedNode } from './support/raw-texts.ts'
 import { assertSameState, bgpPeerText, peersText } from './support/text-node.ts'
 

@@ -31,8 +31,8 @@ import {
   slice,
   world,
 } from '../support/objects/build.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { openFrrPair } from './support/frr-node.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
 import { openRejectingProxy } from './support/rejecting-proxy.ts'
 
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at + 1)

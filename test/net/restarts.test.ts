@@ -1,6 +1,6 @@
 // Drill: random. Restarts of bgpd while Services and advertisements change, see support/restarts.ts.
 import { suite, test } from 'node:test'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { restartUnderChange } from './support/restarts.ts'
 
 const RESTARTS = 12

@@ -12,7 +12,7 @@ import {
   poolText,
   serviceText,
 } from '../support/objects/many-services.ts'
-import { imageFrr, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
 const NEIGHBOR = {

@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { raw } from '../support/objects/build.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { imageFrr, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { RoutedNode } from './support/routed-node.ts'
 
 const [OWN, SERVICE] = ['203.0.113.0/24', '198.18.0.1/32']

@@ -11,7 +11,7 @@ import { uniquePrefix } from '../../tools/lab/netns.ts'
 import { demoTopology } from '../../tools/lab/topology.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { worldOfFiles } from '../support/objects/world-of-files.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 
 for (const version of await frrVersions()) {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
-import { type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { openOldNode } from './support/old-node.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, type WholeNode } from './support/whole-node.ts'

@@ -11,7 +11,7 @@ import { Vty } from '../../src/frr/daemons/vty.ts'
 import { type Net, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { assertThere, type FrrVersion, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { WholeNode } from './support/whole-node.ts'
 
 /** Passwords, named after the place where they are written. FRR must receive these. */

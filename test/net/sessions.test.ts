@@ -5,7 +5,7 @@ import { after, before, suite, test } from 'node:test'
 import type { BgpSessionStateStatus, ServiceBgpStatusStatus } from '../../src/api/status-kinds.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { bgpAd, build, node, peer, pool, service, slice, world } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { NODE, NODE_ASN, ROUTER_ASN, ROUTERS, WatchedNode } from './support/watched-node.ts'
 
 /** More rounds give better times: `ROUNDS=5`. */

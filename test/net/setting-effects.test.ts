@@ -14,7 +14,7 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'
 import { node, peer, world } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 
 /** Lines of one neighbor before and after the change. `af` marks lines of the address family. */

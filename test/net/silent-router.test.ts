@@ -4,8 +4,8 @@ import { test } from 'node:test'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { until } from '../../tools/lab/until.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { defaultPeerText, shownNeighbor, warnsOf } from './support/default-peer.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const version = await imageFrr()

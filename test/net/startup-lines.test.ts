@@ -9,7 +9,7 @@ import { StartupLines } from '../../src/frr/apply/startup-lines.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const FAR = ['198.51.100.9', '2001:db8:9::9'] as const

@@ -9,7 +9,7 @@ import type { StatusReport } from '../../src/status/status-report.ts'
 import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { fillWith, WholeNode } from './support/whole-node.ts'
 
 const version = await imageFrr()

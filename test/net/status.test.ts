@@ -15,7 +15,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { peerText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { fillWith, NEIGHBOR, WholeNode } from './support/whole-node.ts'
 
 const PEER = 'router'

@@ -11,7 +11,7 @@ import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { peerText, poolText, serviceName, serviceText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 

@@ -12,7 +12,7 @@ import { startFrr } from '../../tools/lab/frr.ts'
 import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { bfdProfile, node, peer, world } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from './support/frr-versions.ts'
+import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { Node, planOf } from './support/node.ts'
 
 /** FRR 10.3 tries a session without an address again only after half a minute, and not always with success. */

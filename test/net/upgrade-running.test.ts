@@ -7,7 +7,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { advertisementText, serviceName, serviceText } from '../support/objects/many-services.ts'
 import { RELEASES, unpackRelease } from '../support/repository/release.ts'
-import { assertThere, imageFrr, skipOf } from './support/frr-versions.ts'
+import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
 import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
 

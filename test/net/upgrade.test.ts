@@ -2,7 +2,7 @@
 // statuses it wrote. The new version takes over without sending the router an update.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { imageFrr, skipOf } from './support/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { openOldNode } from './support/old-node.ts'
 import { markerOf, unnoticed } from './support/unnoticed.ts'
 

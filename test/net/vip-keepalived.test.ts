@@ -6,7 +6,7 @@ import { seededRandom } from '../sim/random.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { assertWithinLimit } from '../support/harness/limit.ts'
 import { skipOutsideCi } from '../support/harness/skip.ts'
-import { Component } from './support/component-process.ts'
+import { Component } from '../support/site/component-process.ts'
 import { VIP_FAULTS, type VipFault } from './support/vip-faults.ts'
 import { openVipSite, REQUEST_EVERY_MS, type VipSite } from './support/vip-site.ts'
 

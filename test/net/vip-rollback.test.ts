@@ -8,7 +8,7 @@ import { skipOutsideCi } from '../support/harness/skip.ts'
 import { nodeText, poolText, serviceText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { RELEASES, unpackRelease } from '../support/repository/release.ts'
-import { Component } from './support/component-process.ts'
+import { Component } from '../support/site/component-process.ts'
 import { everyAnswer } from './support/responding.ts'
 import { openVipSite } from './support/vip-site.ts'
 

@@ -6,7 +6,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { raw } from '../support/objects/build.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { frrVersions, skipOf } from './support/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { NODE_ASNS, openWeightSite, WEIGHT_CLIENT, WEIGHTED } from './support/weight-site.ts'
 
 const PODS = [1, 2, 5]

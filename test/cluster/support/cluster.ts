@@ -6,11 +6,11 @@ import { join } from 'node:path'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { Component } from '../../net/support/component-process.ts'
-import { Hearing } from '../../net/support/hearing.ts'
 import type { Announced } from '../../support/lab/bgp-update.ts'
+import { Hearing } from '../../support/lab/hearing.ts'
 import { startWitness, type Witness } from '../../support/lab/witness.ts'
 import { nodeText } from '../../support/objects/many-services.ts'
+import { Component } from '../../support/site/component-process.ts'
 import {
   addMachine,
   buildAndStart,

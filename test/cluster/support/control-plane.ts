@@ -12,8 +12,8 @@ import { until } from '../../../tools/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
 import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
 import { skipWithoutKube } from '../../kube/support/programs.ts'
-import { Component, type ComponentOptions } from '../../net/support/component-process.ts'
-import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
+import { Component, type ComponentOptions } from '../../support/site/component-process.ts'
+import { installedFrr, skipOf } from '../../support/site/frr-versions.ts'
 import { NAMESPACE, type NodeName, namespaceText, SHOP } from './objects.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../../manifests')

@@ -7,9 +7,9 @@ import { execa } from 'execa'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import { type Lan, macOf, type Net, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { Component } from '../../net/support/component-process.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { nodeText } from '../../support/objects/many-services.ts'
+import { Component } from '../../support/site/component-process.ts'
 import {
   addMachine,
   buildAndStart,

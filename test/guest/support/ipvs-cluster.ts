@@ -14,7 +14,6 @@ import { until } from '../../../tools/lab/until.ts'
 import { writeKubeconfig } from '../../kube/support/access.ts'
 import { Daemon } from '../../kube/support/daemon.ts'
 import { programPath } from '../../kube/support/programs.ts'
-import { Component } from '../../net/support/component-process.ts'
 import {
   addMachine,
   addOutside,
@@ -47,7 +46,8 @@ import {
   startFakeApiServer,
 } from '../../support/api-server/fake-api-server.ts'
 import { NAMESPACE } from '../../support/objects/build.ts'
-import { getFrom, inside } from './inside.ts'
+import { Component } from '../../support/site/component-process.ts'
+import { getFrom, inside } from '../../support/site/inside.ts'
 import { PATIENCE } from './wire.ts'
 
 const NAMES = ['n1', 'n2'] as const

@@ -4,11 +4,11 @@ import { execa } from 'execa'
 import type { StatusReport } from '../../../src/status/status-report.ts'
 import { macOf, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { Component, type ComponentOptions } from '../../net/support/component-process.ts'
 import { temporaryFolder } from '../../support/harness/folder.ts'
 import { NAMESPACE, raw } from '../../support/objects/build.ts'
 import { MAIN } from '../../support/repository/program.ts'
-import { getFrom } from './inside.ts'
+import { Component, type ComponentOptions } from '../../support/site/component-process.ts'
+import { getFrom } from '../../support/site/inside.ts'
 import { PATIENCE, Wire } from './wire.ts'
 
 const PAGE_PORT = 9120

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { ROUNDS } from '../../../src/l2/announce/link-queue.ts'
 import { macOf } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import type { ComponentOptions } from '../../net/support/component-process.ts'
+import type { ComponentOptions } from '../../support/site/component-process.ts'
 import { objectOf, Site, servedObjects, VLAN_POOL } from './site.ts'
 import { PATIENCE, type Sender } from './wire.ts'
 

@@ -19,7 +19,7 @@ import { NEIGHBOR_ADVERTISEMENT, writeSolicitation } from '../../../src/l2/wire/
 import { address, addressOf } from '../../../src/net/address.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { inside } from './inside.ts'
+import { inside } from '../../support/site/inside.ts'
 
 export interface Sender {
   /** The port of the switch: `n1-eth0`. */

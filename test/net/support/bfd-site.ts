@@ -15,7 +15,7 @@ import {
   uniquePrefix,
 } from '../../../tools/lab/netns.ts'
 import { worldOfFiles } from '../../support/objects/world-of-files.ts'
-import { assertThere, type FrrVersion } from './frr-versions.ts'
+import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
 import { Node, planOf } from './node.ts'
 
 export const NODE = '192.0.2.11'

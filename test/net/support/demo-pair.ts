@@ -10,7 +10,7 @@ import { uniquePrefix } from '../../../tools/lab/netns.ts'
 import { demoTopology } from '../../../tools/lab/topology.ts'
 import { worldOfFiles } from '../../support/objects/world-of-files.ts'
 import { ROOT } from '../../support/repository/source.ts'
-import type { FrrVersion } from './frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { Node, planOf } from './node.ts'
 
 export interface DemoPair {

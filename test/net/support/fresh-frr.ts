@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { attachFrr, type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { FrrPlace } from '../../../tools/lab/frr-dirs.ts'
 import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
-import type { FrrVersion } from './frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 
 /** Adds all daemons of the image to the place. */
 export async function withAllDaemons(place: FrrPlace): Promise<FrrPlace & { daemons: string[] }> {

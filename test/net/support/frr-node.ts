@@ -11,11 +11,11 @@ import type { Log } from '../../../src/program/log.ts'
 import { Speaker, type SpeakerEdges } from '../../../src/speaker/speaker.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { Net, Netns } from '../../../tools/lab/netns.ts'
+import { Hearing } from '../../support/lab/hearing.ts'
 import { startWitness, type WitnessOptions } from '../../support/lab/witness.ts'
 import { PLAN_FLAGS } from '../../support/objects/build.ts'
 import type { Neighbor } from '../../support/objects/many-services.ts'
 import { FakeLayer2 } from '../../support/processes/start-speaker.ts'
-import { Hearing } from './hearing.ts'
 
 export interface FrrPairOptions extends Pick<WitnessOptions, 'habit'> {
   readonly net: Net

@@ -13,7 +13,7 @@ import { buildGoMember } from '../../membership-go/build.ts'
 import { temporaryFolder } from '../../support/harness/folder.ts'
 import { RELEASES, unpackRelease } from '../../support/repository/release.ts'
 import { ROOT } from '../../support/repository/source.ts'
-import { nodeAsShipped } from './component-process.ts'
+import { nodeAsShipped } from '../../support/site/component-process.ts'
 
 /** `memberlist` is the library that MetalLB's speakers use. */
 export type MemberKind = 'today' | '0.4.0' | 'memberlist'

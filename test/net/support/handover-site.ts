@@ -13,7 +13,7 @@ import * as plan from '../../nodes/support/network.ts'
 import { echoServer } from '../../nodes/support/talker.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { MAIN } from '../../support/repository/program.ts'
-import { Component } from './component-process.ts'
+import { Component } from '../../support/site/component-process.ts'
 
 export const ROUTED = { v4: '198.51.100.10', v6: '2001:db8:64::10' }
 export const ON_LAN = { v4: '192.0.2.210', v6: '2001:db8:2::210' }

@@ -8,8 +8,8 @@ import { type Bird, startBird } from '../../../tools/lab/bird.ts'
 import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { endProcess, startDetached } from '../../../tools/lab/process.ts'
-import { Component } from './component-process.ts'
-import { assertThere, type FrrVersion } from './frr-versions.ts'
+import { Component } from '../../support/site/component-process.ts'
+import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
 
 interface Parts {
   readonly stack: AsyncDisposableStack

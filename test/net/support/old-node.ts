@@ -4,7 +4,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
-import { assertThere, type FrrVersion } from './frr-versions.ts'
+import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './whole-node.ts'
 
 /** Six Services in two route classes. Never regenerate these files, because users have such files too. */

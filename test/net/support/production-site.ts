@@ -14,7 +14,7 @@ import { type Netns, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { nodeObjects, type Topology } from '../../../tools/lab/topology.ts'
 import { guideBlock } from '../../support/docs/production-guide.ts'
 import { MAIN } from '../../support/repository/program.ts'
-import type { FrrVersion } from './frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { serviceText } from './production-objects.ts'
 
 export interface Site extends AsyncDisposable {

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after } from 'node:test'
 import { parse } from 'yaml'
 import * as z from 'zod'
-import type { FrrVersion } from './frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { assertSameState, type NodeState, TextNode } from './text-node.ts'
 
 /** The top of the file explains the fields. */

@@ -10,7 +10,7 @@ import { ownedBy, parseTree } from '../../../src/frr/syntax/tree.ts'
 import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { poolText, serviceName, serviceText } from '../../support/objects/many-services.ts'
-import type { FrrVersion } from './frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { NEIGHBOR, WholeNode } from './whole-node.ts'
 
 const CLASSES = 4

@@ -13,8 +13,8 @@ import {
   poolText,
   serviceText,
 } from '../../support/objects/many-services.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { freshLines, runningLines, withAllDaemons } from './fresh-frr.ts'
-import type { FrrVersion } from './frr-versions.ts'
 import { RoutedNode } from './routed-node.ts'
 import { NEIGHBOR } from './whole-node.ts'
 

@@ -2,8 +2,8 @@
 // marker, and checks that each router received only the marker's route. Used for one node with a folder, and
 // for a cluster.
 import assert from 'node:assert/strict'
+import type { Hearing } from '../../support/lab/hearing.ts'
 import { serviceText } from '../../support/objects/many-services.ts'
-import type { Hearing } from './hearing.ts'
 import { NEIGHBOR, type WholeNode } from './whole-node.ts'
 
 export const MARKER = 'marker'

@@ -8,7 +8,7 @@ import { Daemon } from '../../kube/support/daemon.ts'
 import { writeApiCertificates } from '../../support/api-server/api-certificates.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { temporaryFolder } from '../../support/harness/folder.ts'
-import { Component } from './component-process.ts'
+import { Component } from '../../support/site/component-process.ts'
 
 export const vipOf = (family: number, host = 10) =>
   family === 4 ? `192.0.2.${host}` : `2001:db8::${host}`

@@ -19,8 +19,8 @@ import {
   openNet,
   uniquePrefix,
 } from '../../../tools/lab/netns.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { openSpeakerOverFrr } from './frr-node.ts'
-import type { FrrVersion } from './frr-versions.ts'
 
 export const NODE = 'n1'
 export const NODE_ASN = 64512

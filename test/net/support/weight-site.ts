@@ -10,8 +10,8 @@ import { demoTopology } from '../../../tools/lab/topology.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { temporaryFolder } from '../../support/harness/folder.ts'
 import { raw } from '../../support/objects/build.ts'
-import { Component } from './component-process.ts'
-import { assertThere, type FrrVersion } from './frr-versions.ts'
+import { Component } from '../../support/site/component-process.ts'
+import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
 
 export const WEIGHTED = ['198.51.100.10', '2001:db8:64::10'] as const
 export const WEIGHT_CLIENT = [process.execPath, join(import.meta.dirname, 'weight-client.ts')]

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { LabFrr } from '../../../tools/lab/frr.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/harness/eventually.ts'
+import type { Hearing } from '../../support/lab/hearing.ts'
 import {
   advertisementText,
   type Neighbor,
@@ -16,9 +17,8 @@ import {
   serviceName,
   serviceText,
 } from '../../support/objects/many-services.ts'
-import { Component } from './component-process.ts'
+import { Component } from '../../support/site/component-process.ts'
 import { type FrrPair, type FrrPairOptions, openFrrPair } from './frr-node.ts'
-import type { Hearing } from './hearing.ts'
 
 export const NEIGHBOR: Neighbor = {
   node: 'n1',

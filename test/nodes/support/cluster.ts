@@ -8,8 +8,8 @@ import { type Lan, type Net, openNet, uniquePrefix } from '../../../tools/lab/ne
 import { isRunning } from '../../../tools/lab/process.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
-import { installedFrr, skipOf } from '../../net/support/frr-versions.ts'
 import { eventually } from '../../support/harness/eventually.ts'
+import { installedFrr, skipOf } from '../../support/site/frr-versions.ts'
 import { firewallRules } from './firewall.ts'
 import { skipWithoutKubelets, startControlPlane, startNodes } from './kubernetes.ts'
 import {

@@ -1,6 +1,6 @@
 // The faults of the drill `probes-more`, model-labelled. They were chosen without knowledge of the probe.
 import { kill } from '../../../../tools/lab/process.ts'
-import { Component } from '../../../net/support/component-process.ts'
+import { Component } from '../../../support/site/component-process.ts'
 import { addressOfNode, NAMES, ROUTER } from '../objects.ts'
 import { POD_PORTS, SERVED } from './ports.ts'
 import type { FaultCase } from './scene.ts'

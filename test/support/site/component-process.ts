@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { endProcess, isRunning, kill, startDetached } from '../../../tools/lab/process.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { MAIN } from '../../support/repository/program.ts'
+import { MAIN } from '../repository/program.ts'
 import { cpuMsOf, memoryMbOf } from './process-usage.ts'
 
 export interface ComponentOptions {

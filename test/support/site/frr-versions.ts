@@ -11,7 +11,7 @@ import {
   imageSuite,
 } from '../../../tools/setup/frr-root.ts'
 import { anyExists } from '../../../tools/setup/packages.ts'
-import { skipOutsideCi } from '../../support/harness/skip.ts'
+import { skipOutsideCi } from '../harness/skip.ts'
 
 export interface FrrVersion {
   readonly name: string

@@ -3,9 +3,9 @@
 // many routes.
 
 import { type UntilOptions, until } from '../../../tools/lab/until.ts'
-import type { Announced } from '../../support/lab/bgp-update.ts'
-import type { ReceiverEvent } from '../../support/lab/receiver.ts'
-import type { Witness } from '../../support/lab/witness.ts'
+import type { Announced } from './bgp-update.ts'
+import type { ReceiverEvent } from './receiver.ts'
+import type { Witness } from './witness.ts'
 
 export interface Heard {
   /** When the current announcement arrived. */
