@@ -371,4 +371,3 @@ export const configMapSchema = z.object({
   metadata,
   data: texts.transform((data) => data ?? {}),
 })
-export type ConfigMap = z.output<typeof configMapSchema>

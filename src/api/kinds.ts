@@ -286,7 +286,6 @@ export type AddressPool = ObjectsByKind['AddressPool']
 export type BgpPeer = ObjectsByKind['BGPPeer']
 export type BgpAdvertisement = ObjectsByKind['BGPAdvertisement']
 export type L2Advertisement = ObjectsByKind['L2Advertisement']
-export type Community = ObjectsByKind['Community']
 export type FrrConfiguration = ObjectsByKind['FRRConfiguration']
 export type MetalLb = ObjectsByKind['MetalLB']
 

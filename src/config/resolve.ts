@@ -51,7 +51,7 @@ import {
 import { labelsOfNode, type World } from './world.ts'
 
 export type { Accepted } from './acceptance.ts'
-export type { ConfigKind, ConfigObjects } from './objects.ts'
+export type { ConfigObjects } from './objects.ts'
 
 export interface Resolution {
   readonly config: Config

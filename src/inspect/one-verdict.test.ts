@@ -562,6 +562,27 @@ const ROWS: [string, Given[], Reports, verdicts: string, condition: string, says
     /warning: .* 192.0.2.1 \(node n1\)/,
   ],
   [
+    'the address is that of a lost node',
+    [POOL, ON_N2, l2Ad('all'), node('n1', {}, { ...at('192.0.2.1'), ...LOST }), node('n2'), web()],
+    { speakers: pods(false, true) },
+    'unknown NoNode',
+    'Unknown NoNode',
+    /not ready .*\(node n1\)/,
+  ],
+  [
+    'two nodes claim one of three addresses each',
+    [...LAYER2, THREE],
+    {
+      owners: [
+        { ...claim('n1'), addresses: ['192.0.2.0'] },
+        { ...claim('n2'), addresses: ['192.0.2.2'] },
+      ],
+    },
+    'n1, notAnnounced NoNode, n2',
+    'False NoNode',
+    /192.0.2.1: no node answers/,
+  ],
+  [
     'files, over BGP',
     [...BGP, web()],
     NO_REPORTS,

@@ -5,6 +5,7 @@ import { NAMESPACE, raw } from '../../test/support/objects/build.ts'
 import type { RawObject } from '../api/kinds.ts'
 import { problemsOfNode } from '../config/concerned.ts'
 import { parseObject, refOf } from '../config/parse.ts'
+import { refKey } from '../config/problem.ts'
 import { version } from '../program/installed-file.ts'
 import { openLog } from '../program/log.ts'
 import { AcceptedFile } from './accepted-file.ts'
@@ -30,8 +31,12 @@ const TWIN = peer({}, 'twin')
 const CUTS = 'router bgp\n bgp always-compare-med\nno ip forwarding'
 const LEAKS = 'route-map 10.0.0.1-out permit 1\nrouter bgp\n redistribute kernel'
 
-/** Returns a function that gives the speaker its objects, and returns why it is not ready. */
-async function startAfter(writer: string | undefined, objects: readonly RawObject[]) {
+/** Returns a function that gives the speaker its objects, and returns why it is not ready. `deleted` are held back. */
+async function startAfter(
+  writer: string | undefined,
+  objects: readonly RawObject[],
+  deleted: readonly RawObject[] = [],
+) {
   const text = JSON.stringify({ format: 1, version: writer, objects })
   using state = temporaryFolder({ [`accepted-objects.${NAMESPACE}.json`]: text })
   const options = { stateDir: state.dir, frrConfigDir: '', ...HOME, log: openLog('none') }
@@ -52,7 +57,7 @@ async function startAfter(writer: string | undefined, objects: readonly RawObjec
       world,
       served: world.accepted,
       problems,
-      deleted: new Set(),
+      deleted: new Set(deleted.map((object) => refKey(refOf(object)))),
       service: IDLE,
       now: 0,
     })
@@ -116,3 +121,8 @@ for (const [title, remedy] of [
     assert.equal(readiness(LATER_VALUE), 'ready')
   })
 }
+
+test('a deleted object stops no rollout, although the speaker still holds its deletion back', async () => {
+  const readiness = await startAfter('9.0.0', [LATER_VALUE], [LATER_VALUE])
+  assert.equal(readiness(LATER_VALUE), 'ready')
+})

@@ -47,7 +47,6 @@ import { type ForeignAddress, type RetainedEntry, SetAside } from '../../ipam/se
 import { parseAddress, withoutAddresses } from '../../net/address.ts'
 
 export type { ServiceDecision } from '../../ipam/decision.ts'
-export { identityOf } from '../../ipam/decision.ts'
 export type { PoolStatus } from '../../ipam/pool-status.ts'
 export type { StatusWrite } from '../../ipam/service-case.ts'
 

@@ -125,6 +125,13 @@ const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
     ['warning pool-has-broadcast: '],
     /192.0.2.127 \(the broadcast address of 192.0.2.0\/25/,
   ],
+  [
+    'a /30 has one',
+    lan(['192.0.2.23/32']),
+    { subnets: ['192.0.2.20/30'] },
+    ['warning pool-has-broadcast: default/web'],
+  ],
+  ['a /31 has none', lan(['192.0.2.21/32']), { subnets: ['192.0.2.20/31'] }, []],
   ['a probable one', lan(['192.0.2.240/28']), undefined, ['note pool-has-broadcast: '], /probably/],
   [
     'avoidBuggyIPs leaves it out',
