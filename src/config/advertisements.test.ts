@@ -331,33 +331,18 @@ for (const [title, given, found] of [
 }
 
 const l2 = (name: string, spec: object = {}) => l2Ad(name, { ...spec })
-for (const [title, ads, expected] of [
-  ['equal advertisements count once', [l2('a'), l2('b')], ['a']],
-  [
-    'the order of interfaces does not matter',
-    [l2('a', { interfaces: ['x', 'y'] }), l2('b', { interfaces: ['y', 'x'] })],
-    ['a'],
-  ],
-  [
-    'advertisements on other interfaces both count',
-    [l2('a', { interfaces: ['x'] }), l2('b')],
-    ['a', 'b'],
-  ],
-  ['advertisements on other nodes both count', [l2('a', rack('1')), l2('b')], ['a', 'b']],
-  [
-    'an advertisement with preferences also counts',
-    [l2('a'), l2('b', { preferredNodeSelectors: [{ weight: 1, preference: {} }] })],
-    ['a', 'b'],
-  ],
-] as const) {
-  test(`layer 2 advertisements of one pool: ${title}`, () => {
-    const { config } = run(A, ...NODES, ...ads)
-    assert.deepEqual(
-      config.pools[0]?.l2.map((ad) => ad.name),
-      expected,
-    )
+
+test('a field that needs no resolving reaches the pool as it is', () => {
+  const withField = <Ad extends { spec: object }>(ad: Ad): Ad => ({
+    ...ad,
+    spec: { ...ad.spec, later: 1 },
   })
-}
+  const [one] = run(A, l2('a'), withField(l2('b')), withField(bgpAd('c'))).config.pools
+  assert.partialDeepStrictEqual(one, {
+    l2: [{ name: 'a' }, { name: 'b', later: 1 }],
+    bgp: [{ later: 1 }],
+  })
+})
 
 const prefer = (weight: number, labels: Record<string, string>) => ({
   weight,

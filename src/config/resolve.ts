@@ -13,7 +13,7 @@ import {
   type Round,
   readmissionCandidates,
 } from './acceptance.ts'
-import { distinctL2, resolveBgpAd, resolveL2Ad } from './advertisements.ts'
+import { resolveBgpAd, resolveL2Ad } from './advertisements.ts'
 import { addCommunity, aliasConflicts, noCommunityNames } from './communities.ts'
 import { withNodeSelectors } from './concerned.ts'
 import type { BfdProfile, Config, Pool } from './config.ts'
@@ -290,7 +290,7 @@ function withAds(served: ServedObjects, pool: PoolDraft): Pool {
   return {
     ...rest,
     bgp: sortedByName([...pool.bgp, ...adsOfPool(served.bgp, pool)]),
-    l2: distinctL2(sortedByName([...pool.l2, ...adsOfPool(served.l2, pool)])),
+    l2: sortedByName([...pool.l2, ...adsOfPool(served.l2, pool)]),
   }
 }
 

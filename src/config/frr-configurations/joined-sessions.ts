@@ -1,7 +1,9 @@
 // Pure. Joins the BGPPeers of a node with the FRRConfigurations that select it. A neighbor that several objects name is
 // one session. An object that leaves a setting out has no opinion on it. Two opinions that differ are a conflict, and
 // `conflicts.ts` has left out one of the two.
+
 import { DEFAULT_PORT } from '../../api/specs/bgp-peer.ts'
+import type { FrrNeighbor } from '../../api/specs/frr-configuration.ts'
 import { comparePrefixes, type Prefix } from '../../net/prefix.ts'
 import type {
   BgpAd,
@@ -93,10 +95,12 @@ const alone = (session: ResolvedSession, part: string): Session => ({
   parts: [part],
 })
 
+/** Each of these fields needs a rule below. If two values of it contradict each other, `session-differences.ts` must name it. */
+type Joined = Exclude<keyof FrrNeighbor & keyof Session, 'interface' | 'dynamicASN' | 'disableMP'>
+
 function withPart(session: Session, more: ResolvedSession, part: string): Session {
   const { peer } = more
-  return {
-    ...session,
+  const joined = {
     localASN: session.localASN ?? peer.localASN,
     sourceAddress: session.sourceAddress ?? peer.sourceAddress,
     sourceInterface: session.sourceInterface ?? more.sourceInterface,
@@ -115,7 +119,8 @@ function withPart(session: Session, more: ResolvedSession, part: string): Sessio
     },
     nextHops: { ...more.nextHops, ...session.nextHops },
     parts: [...new Set([...(session.parts ?? []), part])],
-  }
+  } satisfies Record<Joined, unknown> & Partial<Session>
+  return { ...session, ...joined }
 }
 
 /** How frr.conf and problems name the source of these routes. */

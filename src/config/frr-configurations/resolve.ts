@@ -150,32 +150,28 @@ export function asPeer(
   neighbor: FrrNeighbor,
 ): BgpPeer {
   const { namespace, uid, labels, annotations } = object.metadata
-  const { address, interface: link, holdTime, keepaliveTime } = neighbor
+  const { asn, address, sourceaddress, port, holdTime, keepaliveTime, connectTime, ...others } =
+    neighbor
+  const { toAdvertise, toReceive, allowAsIn, addressFamilies, ...rest } = others
+  // The compiler rejects a field that a BGPPeer lacks, and that the two lines above leave in `rest`.
+  const same: Pick<BgpPeer['spec'], keyof typeof rest> = rest
   return {
     apiVersion: '',
     kind: 'BGPPeer',
     metadata: { name: sessionName(object, router, neighbor), namespace, uid, labels, annotations },
     spec: {
+      ...same,
       myASN: router.asn,
-      peerASN: neighbor.asn,
-      dynamicASN: neighbor.dynamicASN,
-      localASN: neighbor.localASN,
+      peerASN: asn,
       peerAddress: address,
-      interface: link,
-      sourceAddress: parseAddress(neighbor.sourceaddress ?? ''),
-      peerPort: neighbor.port || DEFAULT_PORT,
+      sourceAddress: parseAddress(sourceaddress ?? ''),
+      peerPort: port || DEFAULT_PORT,
       timers: holdTime === undefined ? FRR_TIMERS : timersOf(holdTime, keepaliveTime),
-      connectTime: neighbor.connectTime,
+      connectTime,
       routerID: router.id,
       nodeSelectors: [],
-      password: neighbor.password,
-      passwordSecret: neighbor.passwordSecret,
-      bfdProfile: neighbor.bfdProfile,
-      enableGracefulRestart: neighbor.enableGracefulRestart,
-      ebgpMultiHop: neighbor.ebgpMultiHop,
       vrf: router.vrf === '' ? undefined : router.vrf,
       disableMP: false,
-      dualStackAddressFamily: neighbor.dualStackAddressFamily,
     },
   }
 }
