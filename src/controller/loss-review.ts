@@ -2,7 +2,8 @@
 // controller does not watch. A prediction that is late or fails never changes the verdict.
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ALLOW_SHARED_IP, SERVICE_NAME_LABEL, userAnnotation } from '../api/annotations.ts'
-import { type EndpointSlice, endpointSliceSchema, isLocalOnly } from '../api/core.ts'
+import { type EndpointSlice, endpointSliceSchema } from '../api/core.ts'
+import { needsOwnPod } from '../config/config.ts'
 import { serviceKeyOfSlice } from '../config/world.ts'
 import type { Client } from '../kube/client/client.ts'
 import { pathOf, RESOURCES } from '../kube/client/resources.ts'
@@ -103,7 +104,7 @@ export class LossReview {
   }
 }
 
-/** By Service. Pods matter only with externalTrafficPolicy Local, and where `localSharing` counts the Services that a node serves. */
+/** By Service. Pods matter only with `needsOwnPod`, and where `localSharing` counts the Services that a node serves. */
 async function listLocalSlices(
   client: Client,
   { before, after }: WorldChange,
@@ -112,7 +113,7 @@ async function listLocalSlices(
   const counts = [before, after].some(({ config }) => config.pools.some((it) => it.localSharing))
   const local = [...before.services].filter(
     ([, { metadata, spec }]) =>
-      isLocalOnly(spec) || (counts && userAnnotation(metadata.annotations, ALLOW_SHARED_IP)),
+      needsOwnPod(spec) || (counts && userAnnotation(metadata.annotations, ALLOW_SHARED_IP)),
   )
   const found = new Map(local.map(([key]): [string, EndpointSlice[]] => [key, []]))
   if (local.length === 0) return found

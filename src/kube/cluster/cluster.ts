@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict'
 import type { EndpointSlice, Node } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
-import type { BgpAdvertisement, IpAddressPool } from '../../api/kinds.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { ObjectRef, Problem } from '../../config/problem.ts'
 import type { Client } from '../client/client.ts'
@@ -351,23 +350,10 @@ export class Cluster implements ObjectSource {
       pools.see(object.metadata.name, object.metadata)
       pools.mark(object.metadata.name)
     }
-    const sharesLocal =
-      kind === 'IPAddressPool' && (change?.object as IpAddressPool | undefined)?.spec.localSharing
-    if (kind === 'L2Advertisement' || kind === 'AddressPool' || sharesLocal) {
-      this.#reportSlices(this.#slices.followAllNodes())
-    }
-    // The first weight does not wait, so the pass that gets the advertisement needs the latest slices.
-    if (
-      kind === 'BGPAdvertisement' &&
-      (change?.object as BgpAdvertisement | undefined)?.spec.weightByEndpoints
-    ) {
-      this.#reportSlices(this.#slices.followPodCounts())
-    }
-    if (change && kind === 'EndpointSlice') this.#slices.noteSlice(change)
-    if (change && kind === 'Service') {
+    if (!change) return
+    if (kind === 'Service')
       services.see(`${change.ref.namespace}/${change.ref.name}`, object.metadata)
-      this.#reportSlices(this.#slices.noteService(change))
-    }
+    this.#reportSlices(this.#slices.note(change))
   }
 
   #nodeNamed(name: string): Node | undefined {
@@ -383,7 +369,7 @@ export class Cluster implements ObjectSource {
     if (kind === 'EndpointSlice') this.#slices.forgetSlice(last)
     if (kind !== 'Service') return
     this.#writes.controller.services.forget(`${last.ref.namespace}/${last.ref.name}`)
-    this.#slices.noteService({ ref: last.ref })
+    this.#slices.note({ ref: last.ref })
   }
 
   #reportSlices(keys: Iterable<string>): void {

@@ -31,7 +31,7 @@ function slicesWith(externalTrafficPolicy: string, hasLayer2 = false, hasWeights
   const index = new SliceIndex('n1')
   const services = new KindCopy(RESOURCES.Service, '')
   const spec = { type: 'LoadBalancer', externalTrafficPolicy }
-  for (const name of ['web', 'other']) index.noteService(services.put(object(name, { spec }))!)
+  for (const name of ['web', 'other']) index.note(services.put(object(name, { spec }))!)
   if (hasLayer2) index.followAllNodes()
   if (hasWeights) index.followPodCounts()
   return new KindCopy(RESOURCES.EndpointSlice, '', index)

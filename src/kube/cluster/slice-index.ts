@@ -1,6 +1,9 @@
 // Pure. Decides which changes of EndpointSlices start a pass. They are most of the changes in a cluster, and few of them
 // change an announcement.
-import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts'
+import type { EndpointSlice, Service } from '../../api/core.ts'
+import type { BgpAdvertisementSpec } from '../../api/specs/bgp-advertisement.ts'
+import type { IpAddressPoolSpec } from '../../api/specs/ip-address-pool.ts'
+import { needsOwnPod } from '../../config/config.ts'
 import { sameValue } from '../../config/incremental/same.ts'
 import { keyInKind } from '../../config/problem.ts'
 import { serviceKeyOfSlice } from '../../config/world.ts'
@@ -11,7 +14,7 @@ import type { ChangeFilter } from './kind-copy.ts'
 export class SliceIndex implements ChangeFilter {
   /** Key of a Service → keys of its EndpointSlices. Most have one, and a Set takes 150 bytes. */
   readonly #slices = new Map<string, string | Set<string>>()
-  /** Key of each LoadBalancer Service → whether its externalTrafficPolicy is Local. */
+  /** Key of each LoadBalancer Service → `needsOwnPod`. */
   readonly #needed = new Map<string, boolean>()
   readonly #node: string | undefined
   /** False: for the policy Local, only the Pods on this node matter. */
@@ -27,7 +30,22 @@ export class SliceIndex implements ChangeFilter {
     return { ...slice, ownNode: this.#node }
   }
 
-  noteSlice({ ref, object }: ObjectChange): void {
+  /** Takes a new version of any object. Returns the keys of the slices that passes need because of it. */
+  note(change: ObjectChange): Iterable<string> {
+    const { kind } = change.ref
+    const { spec } = (change.object ?? {}) as {
+      spec?: Partial<IpAddressPoolSpec & BgpAdvertisementSpec>
+    }
+    if (kind === 'Service') return this.#noteService(change)
+    if (kind === 'L2Advertisement' || kind === 'AddressPool' || spec?.localSharing)
+      return this.followAllNodes()
+    // The first weight does not wait, so the pass that gets the advertisement needs the latest slices.
+    if (spec?.weightByEndpoints) return this.followPodCounts()
+    if (kind === 'EndpointSlice') this.#noteSlice(change)
+    return []
+  }
+
+  #noteSlice({ ref, object }: ObjectChange): void {
     if (!object) return
     const service = serviceKeyOfSlice(object)
     const keys = this.keysOf(service).add(keyInKind(ref))
@@ -42,8 +60,7 @@ export class SliceIndex implements ChangeFilter {
     if (keys.size === 0) this.#slices.delete(serviceKeyOfSlice(object))
   }
 
-  /** Returns the keys of the slices that passes need because of this change. */
-  noteService({ ref, object, problems }: ObjectChange): Iterable<string> {
+  #noteService({ ref, object, problems }: ObjectChange): Iterable<string> {
     // A rejected Service keeps its last valid state.
     if (problems) return []
     const key = keyInKind(ref)
@@ -52,8 +69,8 @@ export class SliceIndex implements ChangeFilter {
       this.#needed.delete(key)
       return []
     }
-    if (this.#needed.get(key) === isLocalOnly(spec)) return []
-    this.#needed.set(key, isLocalOnly(spec))
+    if (this.#needed.get(key) === needsOwnPod(spec)) return []
+    this.#needed.set(key, needsOwnPod(spec))
     return this.keysOf(key)
   }
 

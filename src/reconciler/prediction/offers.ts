@@ -1,14 +1,7 @@
 // Pure. Which nodes could announce an address, and why the others cannot. Verdicts, drains, `ferrule apply`, the webhook and the
 // rollout gate all ask here. It calls the steps of the planners, once for all Services with the same advertisements.
 import { type EndpointSlice, isLocalOnly, type Service } from '../../api/core.ts'
-import {
-  type BgpAd,
-  includesNode,
-  includesPeer,
-  type L2Ad,
-  type Peer,
-  type Pool,
-} from '../../config/config.ts'
+import { type BgpAd, includesPeer, type L2Ad, type Peer, type Pool } from '../../config/config.ts'
 import { mayHaveSession } from '../../config/node-values.ts'
 import { hasNodeValues, worldOfNode } from '../../config/node-world.ts'
 import { labelsOfNode, serviceKey, type World } from '../../config/world.ts'
@@ -32,7 +25,7 @@ import {
 } from '../speaker/announce.ts'
 import type { AnnounceReason } from '../speaker/announce-reasons.ts'
 import { areAllMissing } from '../speaker/election/announce-l2.ts'
-import { type ServiceContext, serviceInPool } from '../speaker/election/candidates.ts'
+import { type ServiceContext, serviceInPool, whyLeftOut } from '../speaker/election/candidates.ts'
 import { interfacesOf } from '../speaker/election/unable-links.ts'
 import { decidePeer } from '../speaker/plan-bgp.ts'
 import {
@@ -205,8 +198,7 @@ export class Offers {
   }
 
   #answerOf(ads: readonly L2Ad[], node: string): NodeOffer {
-    if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
-    const whyExcluded = this.#whyExcluded(node)
+    const whyExcluded = whyLeftOut(ads, node) ?? this.#whyExcluded(node)
     if (whyExcluded) return whyExcluded
     if (this.#facts.lacksSpeaker(node)) return 'noSpeaker'
     const own = this.#facts.interfacesOn(node)

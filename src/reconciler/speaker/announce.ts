@@ -13,7 +13,7 @@ import {
 import { type Labels, matchesAny } from '../../api/fields/selector.ts'
 import type { HoldFallback } from '../../api/specs/bgp-peer-rules.ts'
 import { contradictions } from '../../config/advertisements.ts'
-import { type BgpAd, includesNode, type Pool } from '../../config/config.ts'
+import { type BgpAd, includesNode, needsOwnPod, type Pool } from '../../config/config.ts'
 import { hasServedClass, otherStatusWriter, type World } from '../../config/world.ts'
 import { type PoolAndAddresses, type PoolIndex, partInPool } from '../../ipam/pool-index.ts'
 import { type Address, parseAddress } from '../../net/address.ts'
@@ -157,7 +157,7 @@ export function whyNoEndpoint(
 ): 'noEndpoints' | 'noLocalEndpoints' | undefined {
   const usable = usableEndpoints(slices, node)
   if (!usable.anywhere) return 'noEndpoints'
-  return isLocalOnly(service.spec) && !usable.onThisNode ? 'noLocalEndpoints' : undefined
+  return needsOwnPod(service.spec) && !usable.onThisNode ? 'noLocalEndpoints' : undefined
 }
 
 /** Each weight is a route class of its own, and FRR takes only so many. */

@@ -2,13 +2,13 @@
 // of all ports of an address, so only the nodes that serve most of its Services may announce it. Every speaker computes the same.
 import { ALLOW_SHARED_IP, userAnnotation } from '../../api/annotations.ts'
 import type { EndpointSlice, Service } from '../../api/core.ts'
-import { includesPeer } from '../../config/config.ts'
+import { selectorOfLabels } from '../../api/fields/selector.ts'
+import { includesPeer, needsOwnPod } from '../../config/config.ts'
 import { memoize } from '../../config/incremental/memoize.ts'
 import { mayHaveSession } from '../../config/node-values.ts'
 import { compareText } from '../../config/problem.ts'
 import { labelsOfNode, type World } from '../../config/world.ts'
 import type { PoolAndAddresses } from '../../ipam/pool-index.ts'
-import { sharingTermsOf } from '../../ipam/sharing.ts'
 import {
   type AddressContext,
   adsOfNode,
@@ -27,8 +27,8 @@ export interface Sharer extends PoolAndAddresses {
   /** `namespace/name` */
   readonly key: string
   readonly service: Service
-  /** As in `SharingTerms`. */
-  readonly backend: string
+  /** The selector of its Pods, if only their nodes may announce it. */
+  readonly pods: string | undefined
 }
 
 /** The Services of one address, or of one address of each IP family, the oldest first. */
@@ -50,7 +50,8 @@ function sharerOf(context: AddressContext, { key, service }: ServiceInput): Shar
   if (!userAnnotation(service.metadata.annotations, ALLOW_SHARED_IP)) return undefined
   const found = poolAndAddressesOf(context, service)
   if (typeof found === 'string') return undefined
-  return { ...found, key, service, backend: sharingTermsOf(service).backend }
+  const pods = needsOwnPod(service.spec) ? selectorOfLabels(service.spec.selector).text : undefined
+  return { ...found, key, service, pods }
 }
 
 function groupsOf(sharers: readonly Sharer[]): SharingGroup[] {
@@ -67,7 +68,7 @@ function groupsOf(sharers: readonly Sharer[]): SharingGroup[] {
   const createdAt = ({ service }: Sharer) => service.metadata.creationTimestamp ?? '~'
   // Services of the same age stay in the order of their keys.
   return [...groups.values()]
-    .filter((group) => group.some(({ backend }) => backend !== group[0]!.backend))
+    .filter((group) => group.some(({ pods }) => pods !== group[0]!.pods))
     .map((group) => group.sort((a, b) => compareText(createdAt(a), createdAt(b))))
 }
 

@@ -1,6 +1,7 @@
 // Pure. Turns the findings about a cluster into the present state of each subject of the history. `timeline.ts` compares it
 // with the recorded one, so no change depends on an event having arrived.
-import { isLocalOnly, isLost } from '../../api/core.ts'
+import { isLost } from '../../api/core.ts'
+import { needsOwnPod } from '../../config/config.ts'
 import { UP_SETTLES_MS } from '../../frr/sessions/causes.ts'
 import { readyNodes } from '../../reconciler/speaker/announce.ts'
 import type { ClusterFindings, ClusterObjects, ClusterObservation } from '../cluster-status.ts'
@@ -97,7 +98,7 @@ export function* observeHistory(cluster: ExaminedCluster): Generator<HistoryObse
     }
     yield { ...announcementOf(verdict, { silent, waitMs, unsentAt }), createdAt }
     const whyNot = (node: string) => {
-      const lacksPod = isLocalOnly(spec) && !readyNodes(world.slices.get(service) ?? []).has(node)
+      const lacksPod = needsOwnPod(spec) && !readyNodes(world.slices.get(service) ?? []).has(node)
       return away.get(node) ?? (lacksPod ? `${node} has no ready Pod of it` : undefined)
     }
     const to = [...new Set(addresses.flatMap(({ layer2 }) => layer2))].sort()

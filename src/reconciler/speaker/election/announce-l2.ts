@@ -2,7 +2,7 @@
 // not, why not and which node does.
 
 import assert from 'node:assert/strict'
-import { includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
+import type { L2Ad, Pool } from '../../../config/config.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
 import { RANK_BYTES } from '../../../l2/layer2.ts'
 import type { Address } from '../../../net/address.ts'
@@ -14,6 +14,7 @@ import {
   type ServiceOnL2,
   type SlotHomes,
   serviceOnL2,
+  whyLeftOut,
 } from './candidates.ts'
 import type { ElectionDraft } from './draft.ts'
 import { digestHeadOf } from './elect.ts'
@@ -243,8 +244,8 @@ function whyNotThisNode(
   { ads, localNodes, ownNodes, addresses }: ServiceOnL2,
   { owner, isHeld }: { readonly owner: string | undefined; readonly isHeld: boolean },
 ): AnnounceReason {
-  if (!ads.some((ad) => includesNode(ad, node))) return 'nodeNotInAdvertisement'
-  if (whyNoCandidate) return whyNoCandidate
+  const whyExcluded = whyLeftOut(ads, node) ?? whyNoCandidate
+  if (whyExcluded) return whyExcluded
   if (localNodes && !localNodes.has(node))
     return ownNodes === 'all' || ownNodes?.has(node) ? 'noPodOfSharer' : 'noLocalEndpoints'
   if (owner === undefined) return 'otherOwner'

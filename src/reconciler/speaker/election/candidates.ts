@@ -2,9 +2,15 @@
 // the same on every node, so that all speakers elect the same owner.
 
 import { ALLOW_SHARED_IP, userAnnotation } from '../../../api/annotations.ts'
-import { isLocalOnly, type Service } from '../../../api/core.ts'
+import type { Service } from '../../../api/core.ts'
 import { matchesAny } from '../../../api/fields/selector.ts'
-import { type Config, includesNode, type L2Ad, type Pool } from '../../../config/config.ts'
+import {
+  type Config,
+  includesNode,
+  type L2Ad,
+  needsOwnPod,
+  type Pool,
+} from '../../../config/config.ts'
 import { extraClassOf, serviceKey, type World } from '../../../config/world.ts'
 import type { PoolAndAddresses } from '../../../ipam/pool-index.ts'
 import { hasSeveral } from '../../../ipam/request.ts'
@@ -41,7 +47,7 @@ export interface ServiceOnL2 extends PoolAndAddresses {
   readonly slots: readonly (readonly Address[])[]
   /** The advertisements of the pool that select the Service. */
   readonly ads: readonly L2Ad[]
-  /** With externalTrafficPolicy Local only nodes with a serving endpoint can win. Undefined: any node can. */
+  /** With `needsOwnPod`, only nodes with a serving endpoint can win. Undefined: any node can. */
   readonly localNodes: ReadonlySet<string> | undefined
   /** Only if the other Services of its address have narrowed `localNodes`: those of this Service alone. */
   readonly ownNodes?: ReadonlySet<string> | 'all'
@@ -88,7 +94,7 @@ export function serviceInPool(
   const place = slices && context.shared?.get(key)
   if (place?.served.includes(key) === false) return { because: 'sharersElsewhere', pool }
   const nodesWithPods = context.isFerruleOnly ? readyNodes : servingNodes
-  const ownNodes = slices && isLocalOnly(service.spec) ? nodesWithPods(slices) : undefined
+  const ownNodes = slices && needsOwnPod(service.spec) ? nodesWithPods(slices) : undefined
   const nodes = place?.nodes ?? ownNodes
   const { currentMembers } = context
   const needsCurrent =
@@ -128,6 +134,10 @@ function adsFor({ l2 }: Pool, { metadata }: Service): readonly L2Ad[] {
   // `Candidates` looks lists up by identity, so this returns the pool's own list where it can.
   return l2.every(selects) ? l2 : l2.filter(selects)
 }
+
+/** The reason why the advertisements do not let a node answer. The election, its reasons and the predictions ask here. */
+export const whyLeftOut = (ads: readonly L2Ad[], node: string): AnnounceReason | undefined =>
+  ads.some((ad) => includesNode(ad, node)) ? undefined : 'nodeNotInAdvertisement'
 
 /** Services that share an address must elect the same node. If an advertisement selects only some, their candidates could differ. */
 const mayElectTwo = ({ metadata }: Service, ads: readonly L2Ad[]): boolean =>
@@ -254,7 +264,7 @@ export class Candidates {
   }
 
   #buildNodes(ads: readonly L2Ad[]): AdvertisedNodes {
-    const nodes = this.eligible.filter((node) => ads.some((ad) => includesNode(ad, node)))
+    const nodes = this.eligible.filter((node) => !whyLeftOut(ads, node))
     const scores = scoresOf(ads)
     return { nodes, scores, preferred: withHighestScore(nodes, scores), byLan: new Map() }
   }
