@@ -1,9 +1,10 @@
 // Measures how long a node keeps a session after its link has gone silent: from the cut until bgpd ends the
 // session, with BFDProfile objects on the node and the same timers on the router. It polls bgpd's socket every few
 // milliseconds. The time that the cut itself takes is included.
+
 import { join } from 'node:path'
 import { Vty } from '../src/frr/daemons/vty.ts'
-import { BfdSite } from '../test/net/support/bfd-site.ts'
+import { openBfdSite } from '../test/net/support/bfd-site.ts'
 import { imageFrr } from '../test/support/site/frr-versions.ts'
 import { until } from '../tools/lab/until.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
@@ -25,7 +26,7 @@ export const bench: Bench = {
 const PATIENCE = { timeoutMs: 30_000, everyMs: 3 }
 
 async function measureWith(ms: number, { quick }: BenchOptions): Promise<number[]> {
-  await using site = await BfdSite.open(await imageFrr())
+  await using site = await openBfdSite(await imageFrr())
   await site.apply({ receiveInterval: ms, transmitInterval: ms, detectMultiplier: 3 }, [
     ...[`transmit-interval ${ms}`, `receive-interval ${ms}`, 'detect-multiplier 3'],
   ])

@@ -1,16 +1,18 @@
 // `node bench/cluster-view.ts` measures the view of all nodes with 100 nodes and 5,000 Services, and takes the pictures of
 // its page for docs/troubleshooting.md. API server and controller are real. The nodes are only their objects and reports.
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { pathOf, RESOURCES, type Resource } from '../src/kube/client/resources.ts'
 import { drainCondition } from '../src/report/drain-condition.ts'
 import { forEachAtOnce } from '../src/tasks/at-once.ts'
-import { buildControlPlane, ControlPlane } from '../test/cluster/support/control-plane.ts'
+import { addControlPlane, ControlPlane } from '../test/cluster/support/control-plane.ts'
 import { NAMESPACE, namespaceText, objectText } from '../test/cluster/support/objects.ts'
 import { shrinkPng } from '../test/page/png.ts'
 import { openBrowser, visit } from '../test/page/support.ts'
 import { eventually } from '../test/support/harness/eventually.ts'
+import { openSite } from '../test/support/site/site.ts'
 import { buildProgram } from './program.ts'
 
 const range = (length: number): number[] => [...Array(length).keys()]
@@ -32,7 +34,8 @@ const SETUP_MS = 600_000
 await using stack = new AsyncDisposableStack()
 const program = stack.use(await buildProgram())
 const ferrule = await program.command()
-const { parts } = await buildControlPlane(stack, { controllerArgs: ['--service-conditions'] })
+const site = stack.use(await openSite())
+const parts = await addControlPlane(site, { controllerArgs: ['--service-conditions'] })
 const cluster = new ControlPlane(parts)
 const { client, server, controller } = cluster
 const access = ['--kubeconfig', server.kubeconfig]

@@ -1,19 +1,18 @@
 // Measures the time from writing a file to the UPDATE at a real neighbor, through the controller, the speaker
 // and each version of FRR. A second node gets the same changes by frr-reload.py, where the version has it.
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
 import { join } from 'node:path'
 import {
   COMMUNITY,
   fillWith,
   NEIGHBOR,
-  WholeNode,
-  type WholeNodeOptions,
+  openWholeNode,
+  type WholeNode,
 } from '../test/net/support/whole-node.ts'
 import { eventually } from '../test/support/harness/eventually.ts'
 import { advertisementText, serviceText } from '../test/support/objects/many-services.ts'
 import { type FrrVersion, frrVersions } from '../test/support/site/frr-versions.ts'
-import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
+import { openSite } from '../test/support/site/site.ts'
 import { anyExists } from '../tools/setup/packages.ts'
 import { type Bench, type BenchOptions, type Row, wallNow } from './measure.ts'
 import { buildProgram, type Program } from './program.ts'
@@ -58,17 +57,13 @@ async function measureWith(
   { quick }: BenchOptions,
 ): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('bench')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-bench-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'ours', dir, root: version.root }))
+  const node = stack.use(await openWholeNode(version))
   await fillWith(node, 'web', present)
   await node.start(program.entry)
   await node.hearing.counts(present)
   const text = await settledConf(node, present)
-  const twin = await openTwin({ net, name: 'twin', dir, root: version.root })
+  const twin = await openTwin(stack, version)
   if (twin) {
-    stack.use(twin)
     await twin.reload(text)
     await twin.hearing.established()
     await twin.hearing.counts(present)
@@ -82,9 +77,12 @@ async function measureWith(
   return stage.rows()
 }
 
-async function openTwin(options: WholeNodeOptions): Promise<Reloaded | undefined> {
-  const hasProgram = await anyExists([join(options.root ?? '/', FRR_RELOAD)])
-  return hasProgram ? await Reloaded.open(options) : undefined
+async function openTwin(
+  stack: AsyncDisposableStack,
+  version: FrrVersion,
+): Promise<Reloaded | undefined> {
+  const hasProgram = await anyExists([join(version.root ?? '/', FRR_RELOAD)])
+  return hasProgram ? await Reloaded.open(stack.use(await openSite(version))) : undefined
 }
 
 /** Waits until frr.conf has this many networks, and returns it. Ferrule writes the file after FRR runs it. */

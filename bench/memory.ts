@@ -1,13 +1,12 @@
 // Measures an idle node: the memory and CPU time of the controller and the speaker, and the files that they
 // write. Separate from the other benchmarks, because nothing else may run meanwhile.
-import { mkdtemp, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fillWith, WholeNode } from '../test/net/support/whole-node.ts'
+import { fillWith, openWholeNode, type WholeNode } from '../test/net/support/whole-node.ts'
 import type { Component } from '../test/support/site/component-process.ts'
 import { frrVersions } from '../test/support/site/frr-versions.ts'
-import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 import { buildProgram, type Program } from './program.ts'
 
@@ -36,11 +35,7 @@ async function measureIdle(
   present: number,
   { quick }: BenchOptions,
 ): Promise<Row[]> {
-  await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('bench')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-bench-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'ours', dir }))
+  await using node = await openWholeNode()
   await fillWith(node, 'web', present)
   await node.start(entry)
   await node.hearing.counts(present)

@@ -1,21 +1,23 @@
 // A second FRR with the same configuration, which gets every change by frr-reload.py. MetalLB configures FRR in
 // this way, but first waits three seconds, which this file leaves out.
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { type FrrPair, openFrrPair } from '../test/net/support/frr-node.ts'
-import { NEIGHBOR, type WholeNodeOptions } from '../test/net/support/whole-node.ts'
+import { addFrrPair, type FrrPair } from '../test/net/support/frr-node.ts'
+import { NEIGHBOR } from '../test/net/support/whole-node.ts'
+import type { Site } from '../test/support/site/site.ts'
 import { wallNow } from './measure.ts'
 
 export const FRR_RELOAD = '/usr/lib/frr/frr-reload.py'
 
-export class Reloaded implements AsyncDisposable {
+export class Reloaded {
   readonly hearing: FrrPair['hearing']
   readonly #pair: FrrPair
   #text = ''
 
-  static async open(options: WholeNodeOptions): Promise<Reloaded> {
-    return new Reloaded(await openFrrPair({ ...options, neighbor: NEIGHBOR }))
+  static async open(site: Site): Promise<Reloaded> {
+    return new Reloaded(await addFrrPair(site, { neighbor: NEIGHBOR }))
   }
 
   private constructor(pair: FrrPair) {
@@ -43,9 +45,5 @@ export class Reloaded implements AsyncDisposable {
   /** Edits the policy in place. To replace it as Ferrule does takes frr-reload.py 35 s for 1,000 Services. */
   async replaceCommunity(before: string, after: string): Promise<number> {
     return await this.reload(this.#text.replaceAll(before, after))
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#pair[Symbol.asyncDispose]()
   }
 }

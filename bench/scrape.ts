@@ -1,16 +1,14 @@
 // Compares two ways to collect the metrics of all sessions: Ferrule asks each daemon once, and MetalLB's
 // frr-metrics starts vtysh six times. Both ask the same FRR with the same neighbors.
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+
+import { readFile } from 'node:fs/promises'
 import { execa } from 'execa'
 import pino from 'pino'
 import { Observer } from '../src/frr/sessions/observer.ts'
 import { Metrics } from '../src/metrics/record.ts'
 import { SessionMonitor } from '../src/speaker/bgp/session-monitor.ts'
-import { Node, planOf } from '../test/net/support/node.ts'
+import { addPlannedNode, planOf } from '../test/net/support/node.ts'
 import { eventually } from '../test/support/harness/eventually.ts'
-import { startWitness } from '../test/support/lab/witness.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -22,8 +20,8 @@ import {
   world,
 } from '../test/support/objects/build.ts'
 import { frrVersions } from '../test/support/site/frr-versions.ts'
+import { openSite } from '../test/support/site/site.ts'
 import type { LabFrr } from '../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../tools/lab/netns.ts'
 import type { Bench, BenchOptions, Row } from './measure.ts'
 
 export const bench: Bench = {
@@ -44,9 +42,7 @@ const addressAt = (at: number) => `10.77.1.${at + 1}`
 
 async function measureWith(neighbors: number, { quick }: BenchOptions): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-bench-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const { frr, metrics } = await openScraped(neighbors, dir, stack)
+  const { frr, metrics } = await openScraped(neighbors, stack)
   const rounds = quick ? 5 : 30
   // The two take turns, so that other work on the machine slows down both.
   const ferrule: Cost[] = []
@@ -73,19 +69,14 @@ async function measureWith(neighbors: number, { quick }: BenchOptions): Promise<
 
 async function openScraped(
   neighbors: number,
-  dir: string,
   stack: AsyncDisposableStack,
 ): Promise<{ frr: LabFrr; metrics: Metrics }> {
-  const net = stack.use(await openNet(uniquePrefix('bench')))
-  const [own, router] = [await net.addNetns('node'), await net.addNetns('router')]
+  const site = stack.use(await openSite())
   const far = Array.from({ length: neighbors / 2 }, (_, at) => `${addressAt(at)}/16`)
-  await net.link(
-    { netns: own, ifname: 'eth0', addresses: [`${OWN}/16`] },
-    { netns: router, ifname: 'eth0', addresses: far },
-  )
-  stack.use(await startWitness({ netns: router, asn: 64501 }))
+  const { netns, router } = await site.addPair({ node: [`${OWN}/16`], router: far })
+  await site.startWitness({ netns: router, asn: 64501 })
   const plan = planOf(worldOf(neighbors))
-  const running = stack.use(await Node.open({ netns: own, dir: join(dir, 'node') }))
+  const running = await addPlannedNode(site, netns)
   await running.apply(plan)
   const { frr } = running
   const observer = stack.use(new Observer({ runDir: frr.runDir, log: pino({ level: 'silent' }) }))

@@ -1,12 +1,13 @@
 // Measures how long a write takes whose warning concerns every Service of a large cluster, at a real API server with the
 // controller's webhook. Nodes and endpoints exist as objects, and no speaker runs.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { parse } from 'yaml'
 import { pathOf, RESOURCES, type ServedKind } from '../src/kube/client/resources.ts'
 import {
-  buildControlPlane,
+  addControlPlane,
   ControlPlane,
   skipWithoutCluster,
 } from '../test/cluster/support/control-plane.ts'
@@ -21,6 +22,7 @@ import {
 } from '../test/cluster/support/objects.ts'
 import { connectWebhook } from '../test/cluster/support/webhook.ts'
 import { programPath } from '../test/kube/support/programs.ts'
+import { openSite } from '../test/support/site/site.ts'
 import { until } from '../tools/lab/until.ts'
 import type { Bench } from './measure.ts'
 
@@ -36,7 +38,8 @@ export const bench: Bench = {
   whyNot: async () => (await skipWithoutCluster()) || undefined,
   async run({ quick }) {
     await using stack = new AsyncDisposableStack()
-    const { site, parts } = await buildControlPlane(stack, {})
+    const site = stack.use(await openSite())
+    const parts = await addControlPlane(site)
     const plane = new ControlPlane(parts)
     await fill(plane)
     await connectWebhook(plane, join(site.dir, 'certificate'))

@@ -3,11 +3,7 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import {
-  addMachine,
-  CONTROL_PLANE,
-  skipWithoutCluster,
-} from '../../test/cluster/support/control-plane.ts'
+import { CONTROL_PLANE, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
 import {
   ElectedAddresses,
   layer2ServiceText,
@@ -62,7 +58,7 @@ type Lan = Awaited<ReturnType<typeof openLan>>
 async function openLan(stack: AsyncDisposableStack, balancer: LoadBalancer) {
   const cluster = stack.use(await openBenchCluster(balancer, { hasBgp: false }))
   const { site, plane, nodes } = cluster
-  const netns = await addMachine(site, 'client', ['192.0.2.3/24'])
+  const netns = await site.addMachine('client', ['192.0.2.3/24'])
   await using client = await openVisitor({ netns })
   await plane.apply(poolText('lan', `"${POOL4}"`) + layer2Text())
   const elected = new ElectedAddresses(nodes.map(({ name }) => name))
@@ -113,7 +109,7 @@ async function timeFailovers(
   for (const { cluster, netns, owners } of lans) {
     const client = stack.use(await openVisitor({ netns }))
     for (const { address } of owners) await client.reaches(address)
-    trials.push({ lan: cluster.site.lan, client, owners, samples: [] as number[] })
+    trials.push({ lan: await cluster.site.lan(), client, owners, samples: [] as number[] })
   }
   for (let round = 0; round < ROUNDS; round++) {
     await delay(REST_MS + 200 * Math.random())

@@ -1,7 +1,7 @@
 // Measures Ferrule and MetalLB in two equal clusters, for two set-ups: the CPU time for new Services, and memory and CPU when all
 // is quiet again. Both clusters run at once, because the speed of a virtual machine changes within minutes.
 import { setTimeout as delay } from 'node:timers/promises'
-import { addMachine, skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
+import { skipWithoutCluster } from '../../test/cluster/support/control-plane.ts'
 import { openVisitor } from '../../test/cluster/support/visitor.ts'
 import { serviceName } from '../../test/support/objects/many-services.ts'
 import { memoryMbOf } from '../../test/support/site/process-usage.ts'
@@ -97,7 +97,7 @@ async function measureMany(...[users, say]: Parameters<Phases>): Promise<Row[][]
 async function measureFew(...[users, say]: Parameters<Phases>): Promise<Row[][]> {
   say(`${FEW} new Services on layer 2`)
   return await measureBurstAndRest(users, FEW, async ({ cluster, services }) => {
-    const netns = await addMachine(cluster.site, 'client', ['192.0.2.3/24'])
+    const netns = await cluster.site.addMachine('client', ['192.0.2.3/24'])
     await using client = await openVisitor({ netns })
     const names = Array.from({ length: FEW }, (_, at) => serviceName('few', at))
     for (const name of names) await services.create(name, LAN_POOL)

@@ -1,15 +1,14 @@
 // One cluster for either load balancer: an API server, the controllers of its manifests, a webhook, three speakers in one gossip ring, and two
 // routers for BGP. Both get the same objects, flags, environment and credentials, as in their Pods.
+
 import { randomBytes } from 'node:crypto'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
   accountOf,
-  addMachine,
-  buildControlPlane,
+  addControlPlane,
   CONTROL_PLANE,
   ControlPlane,
-  type Site,
 } from '../../test/cluster/support/control-plane.ts'
 import { inPod } from '../../test/cluster/support/in-pod.ts'
 import { layer2Text, POOL4, podName, podText } from '../../test/cluster/support/layer2-objects.ts'
@@ -29,13 +28,13 @@ import {
 } from '../../test/cluster/support/objects.ts'
 import { connectWebhook } from '../../test/cluster/support/webhook.ts'
 import { Hearing } from '../../test/support/lab/hearing.ts'
-import { startWitness } from '../../test/support/lab/witness.ts'
 import { metallbManifest } from '../../test/support/metallb/manifest.ts'
 import { buildOf, METALLB } from '../../test/support/metallb/programs.ts'
 import { nodeText } from '../../test/support/objects/many-services.ts'
 import { Component } from '../../test/support/site/component-process.ts'
 import { imageFrr } from '../../test/support/site/frr-versions.ts'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
+import { frrFlagsOf, openSite, type Site } from '../../test/support/site/site.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import type { Netns } from '../../tools/lab/netns.ts'
 import { inCgroup, startProbes } from './kubelet.ts'
 
@@ -122,7 +121,8 @@ export async function openBenchCluster(
   options: ClusterSetUp,
 ): Promise<BenchCluster> {
   await using stack = new AsyncDisposableStack()
-  const { site, parts } = await buildControlPlane(stack, {})
+  const site = stack.use(await openSite(await imageFrr()))
+  const parts = await addControlPlane(site)
   const plane = new ControlPlane(parts)
   await balancer.install(plane)
   const nodes = NAMES.map((node) =>
@@ -172,7 +172,7 @@ async function startStandBy(place: Place): Promise<Component> {
   await plane.apply(JSON.stringify({ ...CONTROLLER_POD, metadata: { name, namespace: NAMESPACE } }))
   return await startRole(place, {
     role: 'controller',
-    netns: await addMachine(site, 'standby', [`${address}/24`]),
+    netns: await site.addMachine('standby', [`${address}/24`]),
     env: { METALLB_HOST: address, METALLB_POD_NAME: name },
     args: ['--webhook-mode=enabled', `--cert-dir=${site.dir}/k8s-webhook-server/serving-certs`],
   })
@@ -188,8 +188,8 @@ async function startRouters({ site, plane }: Place): Promise<Hearing[]> {
   await plane.apply(poolText() + advertisement + peers.join('').replace(/.*connectTime.*/g, ''))
   const hearings: Hearing[] = []
   for (const [at, address] of ROUTERS.entries()) {
-    const netns = await addMachine(site, `router${at + 1}`, [`${address}/24`])
-    const witness = site.stack.use(await startWitness({ netns, asn: ROUTER.asn }))
+    const netns = await site.addMachine(`router${at + 1}`, [`${address}/24`])
+    const witness = await site.startWitness({ netns, asn: ROUTER.asn })
     hearings.push(...NAMES.map((node) => new Hearing(witness, addressOfNode(node))))
   }
   return hearings
@@ -198,15 +198,12 @@ async function startRouters({ site, plane }: Place): Promise<Hearing[]> {
 async function startNode(place: Place, node: NodeName): Promise<BenchNode> {
   const { site, balancer, hasBgp } = place
   const address = addressOfNode(node)
-  const netns = await addMachine(site, node, [`${address}/24`])
-  const dir = join(site.dir, node)
-  await mkdir(join(dir, 'state'), { recursive: true })
-  const { root = '' } = await imageFrr()
+  const netns = await site.addMachine(node, [`${address}/24`])
   const isFerrule = balancer.name === 'Ferrule'
-  const frr = isFerrule && hasBgp ? site.stack.use(await startFrr({ netns, dir, root })) : undefined
+  const frr = isFerrule && hasBgp ? await site.startFrr(netns) : undefined
   const args = [
-    ...(isFerrule ? [`--state-dir=${dir}/state`] : []),
-    ...(frr ? [`--frr-run-dir=${frr.runDir}`, `--frr-config-dir=${frr.configDir}`] : []),
+    ...(isFerrule ? [`--state-dir=${site.makeDir(`${node}/state`)}`] : []),
+    ...(frr ? frrFlagsOf(frr) : []),
   ]
   const env = {
     METALLB_NODE_NAME: node,
@@ -239,9 +236,9 @@ async function startRole(
   const program = ['env', ...variables.map((pair) => pair.join('=')), ...pod]
   const mode = balancer.name === 'Ferrule' && !hasBgp ? ['--layer2-only'] : []
   const all = [...first, ...FLAGS, ...mode, ...args, ...(more.args ?? [])]
-  const prefix = await inCgroup(site.stack)
+  const prefix = await inCgroup(site)
   const component = new Component({ netns, dir: site.dir, name, prefix, program, args: all })
-  site.stack.defer(() => component.end())
+  site.defer(() => component.end())
   await component.start()
   // As in the manifests of each.
   const health = `http://${role === 'speaker' ? '127.0.0.1' : env.METALLB_HOST}:17472`
@@ -249,6 +246,6 @@ async function startRole(
     [`${health}/healthz`]: 10,
     [`${health}/readyz`]: balancer.name === 'Ferrule' ? 5 : 10,
   }
-  await startProbes(site.stack, { netns, logPath: join(site.dir, `${name}-probes.log`), periods })
+  await startProbes(site, { netns, logPath: join(site.dir, `${name}-probes.log`), periods })
   return component
 }

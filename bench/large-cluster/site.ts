@@ -1,7 +1,7 @@
 // The part of a large cluster that is real: two API servers with one etcd behind a load balancer, a controller, and one node
 // with a speaker, FRR and a router. The other nodes exist only as objects. Each component has its own machine, so that its traffic can be counted.
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { kubeconfigAccess } from '../../src/kube/client/access.ts'
 import { openClient } from '../../src/kube/client/client.ts'
@@ -18,11 +18,12 @@ import { startApiServer } from '../../test/kube/support/api-server.ts'
 import { serverFlags } from '../../test/kube/support/api-server-flags.ts'
 import { Daemon } from '../../test/kube/support/daemon.ts'
 import { programPath } from '../../test/kube/support/programs.ts'
-import { type FrrPair, openFrrPair } from '../../test/net/support/frr-node.ts'
+import { addFrrPair, type FrrPair } from '../../test/net/support/frr-node.ts'
 import { NEIGHBOR } from '../../test/net/support/whole-node.ts'
 import { Component } from '../../test/support/site/component-process.ts'
 import { imageFrr } from '../../test/support/site/frr-versions.ts'
-import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import { frrFlagsOf, openSite as openMachines } from '../../test/support/site/site.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
 import { buildProgram } from '../program.ts'
 import { balancerCommand } from './balancer.ts'
 import { NEW_ADDRESSES } from './changes.ts'
@@ -112,14 +113,11 @@ const answers = (netns: Netns, port: number): Promise<boolean> =>
 
 export async function openSite(): Promise<Site> {
   await using stack = new AsyncDisposableStack()
-  const program = stack.use(await buildProgram())
-  const command = await program.command()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-large-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const net = stack.use(await openNet(uniquePrefix('large')))
-  const lan = await net.addLan('lan')
+  const base = stack.use(await openMachines(await imageFrr()))
+  const { net, dir } = base
+  const command = await base.use(await buildProgram()).command()
   const attach = (netns: Netns, at: number) =>
-    net.attach(lan, netns, { ifname: LINK, addresses: [`${addressAt(at)}/24`] })
+    base.attach(netns, [`${addressAt(at)}/24`], { ifname: LINK })
 
   const control = await net.addNetns('control')
   await attach(control, 100)
@@ -129,12 +127,12 @@ export async function openSite(): Promise<Site> {
   await mkdir(serverDir)
   const flags = [...(await auditFlags(serverDir)), MORE_NODE_PORTS]
   process.env[ETCD_PROGRESS[0]] = ETCD_PROGRESS[1]
-  const server = stack.use(await startApiServer({ dir: serverDir, inside, users, flags }))
-  const client = stack.use(openClient(await kubeconfigAccess(server.kubeconfig)))
-  const requests = stack.use(await RequestLog.open(serverDir))
+  const server = base.use(await startApiServer({ dir: serverDir, inside, users, flags }))
+  const client = base.use(openClient(await kubeconfigAccess(server.kubeconfig)))
+  const requests = base.use(await RequestLog.open(serverDir))
   const besides = (name: string, argv: readonly string[]) => {
     const daemon = new Daemon({ name, dir: serverDir, argv, netns: control })
-    stack.defer(() => daemon.stop('SIGKILL'))
+    base.defer(() => daemon.stop('SIGKILL'))
     return daemon
   }
   const apiServer = await programPath('kube-apiserver')
@@ -156,33 +154,26 @@ export async function openSite(): Promise<Site> {
       args: [name, '--port', '0', ...args],
       program: start,
     })
-    stack.defer(() => component.end())
+    base.defer(() => component.end())
     return { netns, component }
   }
   const far = await net.addNetns('other')
   await attach(far, 101)
   const controller = await machine('controller', far)
-  const { root } = await imageFrr()
-  const pair = { net, name: 'own', dir, neighbor: NEIGHBOR, ...(root && { root }) }
-  const node = stack.use(await openFrrPair(pair))
+  const node = await addFrrPair(base, { neighbor: NEIGHBOR })
   await attach(node.netns, 102)
-  const { runDir, configDir } = node.frr
-  const frrFlags = ['--frr-run-dir', runDir, '--frr-config-dir', configDir]
+  const frrFlags = frrFlagsOf(node.frr)
   const speaker = await machine('speaker', node.netns, '--node-name', nodeName(0), ...frrFlags)
 
   const machines = { controller, speaker }
-  const parts = { stack: stack.move(), control, server, client, controller: controller.component }
+  const parts = { site: base, control, server, client, controller: controller.component }
   const site = new Site(parts, { machines, node, requests, second })
-  try {
-    await site.install()
-    await site.startSecond()
-    await site.apply(poolText() + poolText('new', NEW_ADDRESSES, { autoAssign: false }))
-    await site.apply(advertisementText() + peerText())
-    return site
-  } catch (error) {
-    await site[Symbol.asyncDispose]()
-    throw error
-  }
+  await site.install()
+  await site.startSecond()
+  await site.apply(poolText() + poolText('new', NEW_ADDRESSES, { autoAssign: false }))
+  await site.apply(advertisementText() + peerText())
+  stack.move()
+  return site
 }
 
 /** Bytes that a machine has exchanged with the API server, headers and TLS included. */

@@ -1,5 +1,6 @@
 // The history at a real API server, with a controller that has only the permissions of its manifests. The test writes the
 // reports of a speaker itself; the drill `history` has real ones.
+
 import assert from 'node:assert/strict'
 import { createInterface } from 'node:readline'
 import { after, before, suite, test } from 'node:test'
@@ -11,9 +12,10 @@ import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { nodeText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
+import { openSite } from '../support/site/site.ts'
 import {
   accountOf,
-  buildControlPlane,
+  addControlPlane,
   ControlPlane,
   skipWithoutCluster,
 } from './support/control-plane.ts'
@@ -128,7 +130,7 @@ suite('the history', { skip: await skipWithoutCluster() }, () => {
   }
 
   before(async () => {
-    cluster = new ControlPlane((await buildControlPlane(stack, {})).parts)
+    cluster = new ControlPlane(await addControlPlane(stack.use(await openSite())))
     await cluster.install()
     await cluster.applyWithStatus(NODE + podText('n1') + REPORTS)
     await cluster.apply(poolText() + advertisementText() + peerText() + webText('web', 'n1'))

@@ -1,22 +1,19 @@
 // Drill: topologies. One BGPPeer serves two racks: each node takes its AS number from a label, and its router from its
 // default route. The routers are FRR, and accept any neighbor of their rack. The API server is on a LAN of its own.
+
 import assert from 'node:assert/strict'
-import { mkdir } from 'node:fs/promises'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
-import type { Netns } from '../../tools/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { Component } from '../support/site/component-process.ts'
+import { openSite, type SiteNode } from '../support/site/site.ts'
 import {
-  addMachine,
-  buildControlPlane,
+  addControlPlane,
   ControlPlane,
   PATIENCE,
-  type Site,
+  type Parts,
   skipWithoutCluster,
 } from './support/control-plane.ts'
 import {
@@ -53,11 +50,6 @@ const nodeText = (name: NodeName): string => `---
 {apiVersion: v1, kind: Node, metadata: {name: ${name}, labels: {${ASN}: "6460${name[1]}"}, annotations: {${ID}: 10.255.0.${name[1]}}}}
 `
 
-interface RackNode {
-  readonly netns: Netns
-  readonly speaker: Component
-}
-
 /** A session that is up, as its router has it. */
 interface RouterSession {
   readonly asn: number
@@ -81,39 +73,22 @@ interface ShownNeighbor {
 suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
   const stack = new AsyncDisposableStack()
   const routers: LabFrr[] = []
-  const nodes = {} as Record<NodeName, RackNode>
+  const nodes = {} as Record<NodeName, SiteNode>
   let cluster: ControlPlane
   let expected: Record<string, RouterSession>
   let services = 0
 
-  async function addRack(
-    { net, lan, dir, startOf }: Site,
-    rack: string,
-    names: readonly NodeName[],
-  ) {
-    const rackLan = await net.addLan(`rack${rack}`)
-    const addresses = [`10.${rack}.0.1/24`, `10.${rack}.0.2/24`]
-    const router = await addMachine({ net, lan: rackLan }, `tor${rack}`, addresses)
-    const config = routerConf(rack)
-    routers.push(
-      stack.use(
-        await startFrr({ netns: router, dir: join(dir, `tor${rack}`), listen: true, config }),
-      ),
-    )
+  async function addRack({ site, roleOf }: Parts, rack: string, names: readonly NodeName[]) {
+    const lan = `rack${rack}`
+    const router = await site.addMachine(`tor${rack}`, [`10.${rack}.0.1/24`, `10.${rack}.0.2/24`], {
+      lan,
+    })
+    routers.push(await site.startRouter(router, routerConf(rack)))
     for (const name of names) {
-      const netns = await addMachine({ net, lan }, name, [`${addressOfNode(name)}/24`])
-      await net.attach(rackLan, netns, {
-        ifname: 'eth1',
-        addresses: [`10.${rack}.0.1${name[1]}/24`],
-      })
+      const netns = await site.addMachine(name, [`${addressOfNode(name)}/24`])
+      await site.attach(netns, [`10.${rack}.0.1${name[1]}/24`], { lan, ifname: 'eth1' })
       await netns.ip(`route add default via 10.${rack}.0.1 metric 100`)
-      await mkdir(join(dir, name))
-      const frr = stack.use(await startFrr({ netns, dir: join(dir, name) }))
-      const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-      const args = [...(await startOf(name)).args, '--node-name', name, ...paths]
-      const speaker = new Component({ netns, dir: join(dir, name), name: 'speaker', args })
-      stack.defer(() => speaker.end())
-      nodes[name] = { netns, speaker }
+      nodes[name] = await site.addNode(netns, await roleOf(name))
       await cluster.apply(nodeText(name))
     }
   }
@@ -180,10 +155,11 @@ suite('one BGPPeer for two racks', { skip: await skipWithoutCluster() }, () => {
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    const { site, parts } = await buildControlPlane(stack, {})
+    const site = stack.use(await openSite())
+    const parts = await addControlPlane(site)
     cluster = new ControlPlane(parts)
     await cluster.install()
-    for (const [rack, names] of Object.entries(RACKS)) await addRack(site, rack, names)
+    for (const [rack, names] of Object.entries(RACKS)) await addRack(parts, rack, names)
     await cluster.apply(
       poolText() + advertisementText() + objectText('BGPPeer', 'tor', PEER, 'v1beta2'),
     )

@@ -1,12 +1,14 @@
 // Drill: kernel. Other machines answer for an address in VLANs and VRFs: a gateway as a proxy, and a machine that has it.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { macOf, type Netns } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
+import type { Component } from '../support/site/component-process.ts'
 import {
+  type GuestSite,
   objectOf,
-  Site,
-  type SiteSpeaker,
+  openGuestSite,
   servedObjects,
   VLAN_POOL,
   vlanLines,
@@ -18,8 +20,8 @@ const NODE = { port: 'n1-eth0', vlan: 100, mac: macOf('n1', 'eth0') }
 const OTHER_MAC = macOf('other', 'eth0')
 
 /** The node has the pool's subnets in VLAN 100. It shares that VLAN and VLAN 200 with another machine. */
-async function openSite(): Promise<{ site: Site; other: Netns }> {
-  const site = await Site.open('n1')
+async function openSite(): Promise<{ site: GuestSite; other: Netns }> {
+  const site = await openGuestSite(['n1'])
   const other = await site.net.addNetns('other', { forwarding: true })
   await site.addSwitch('lan', 'n1-eth0', 'client-eth0', 'other-eth0')
   // Each VLAN answers only for its own addresses.
@@ -39,10 +41,10 @@ async function openSite(): Promise<{ site: Site; other: Netns }> {
   return { site, other }
 }
 
-const conflictsOf = async (speaker: SiteSpeaker): Promise<string[]> =>
+const conflictsOf = async (speaker: Component): Promise<string[]> =>
   (await speaker.log()).split('\n').filter((line) => line.includes('"event":"conflict"'))
 
-const reportsConflict = (speaker: SiteSpeaker, address: string): Promise<void> =>
+const reportsConflict = (speaker: Component, address: string): Promise<void> =>
   eventually(async () => {
     assert.ok((await conflictsOf(speaker)).some((line) => line.includes(`"${address}"`)))
   }, PATIENCE.timeoutMs)

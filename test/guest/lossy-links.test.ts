@@ -1,5 +1,6 @@
 // Drill: kernel. Three speakers have the gossip on eth0 and the Services in VLAN 100 of eth1. Each interface delays what it
 // sends by 50 ms, and loses 5 % of it. test/sim/troubles.ts has worse networks, in virtual time.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { until } from '../../tools/lab/until.ts'
@@ -7,13 +8,15 @@ import { ownerOf } from '../cluster/support/layer2-objects.ts'
 import { NAMES, type NodeName } from '../cluster/support/objects.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
+import type { Component } from '../support/site/component-process.ts'
 import {
-  gossipFlagsOf,
+  type GuestSite,
   nodeAddressOf,
   objectOf,
-  Site,
-  type SiteSpeaker,
+  openGuestSite,
+  ringFlagsOf,
   servedObjects,
+  startServing,
   VLAN_POOL,
   vlanLines,
 } from './support/site.ts'
@@ -35,14 +38,14 @@ const portsAmong = (nodes: readonly NodeName[]): string[] =>
   SERVICES.flatMap((addresses) => addresses.map(() => `${ownerOf(addresses[0], nodes)}-eth1`))
 
 suite('links with 50 ms of delay and 5 % loss', () => {
-  let site: Site
-  let speakers: SiteSpeaker[]
+  let site: GuestSite
+  let speakers: Component[]
 
   const { step, runSteps } = story()
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    site = await Site.open(...NAMES)
+    site = await openGuestSite(NAMES)
     await site.addSwitch('gossip', ...NAMES.map((node) => `${node}-eth0`))
     await site.addSwitch('lan', 'client-eth0', ...NAMES.map((node) => `${node}-eth1`))
     await site.ip('client', 'link set eth0 up')
@@ -56,7 +59,7 @@ suite('links with 50 ms of delay and 5 % loss', () => {
     site.put('lan', VLAN_POOL, advertisement, ...services)
     assert.equal(new Set(portsAmong(NAMES)).size, NAMES.length, 'each node owns an address')
     speakers = await Promise.all(
-      NAMES.map((node) => site.startSpeaker(node, gossipFlagsOf(node, NAMES))),
+      NAMES.map((node) => site.startSpeaker(node, ringFlagsOf(node, NAMES))),
     )
     await answeredAmong(NAMES)
   })
@@ -86,7 +89,7 @@ suite('links with 50 ms of delay and 5 % loss', () => {
   })
 
   step('the speaker gets its addresses back', async () => {
-    await speakers[1]!.start()
+    await startServing(speakers[1]!)
     await answeredAmong(NAMES)
   })
 
@@ -101,7 +104,7 @@ suite('links with 50 ms of delay and 5 % loss', () => {
   }
 })
 
-async function received(speaker: SiteSpeaker): Promise<number> {
+async function received(speaker: Component): Promise<number> {
   const sample = /^ferrule_gossip_packets_total\{direction="received"\} (\d+)$/m
-  return Number(sample.exec(await speaker.metrics())![1])
+  return Number(sample.exec(await speaker.page('/metrics'))![1])
 }

@@ -1,18 +1,20 @@
 // Drill: kernel.
 // Three speakers with the gossip on eth0 and the Services in VLAN 100 of eth1: which node answers when one of them cannot,
 // and what users see when none can.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { address } from '../../src/net/address.ts'
 import { elect } from '../../src/reconciler/speaker/election/elect.ts'
 import { until } from '../../tools/lab/until.ts'
 import { story } from '../support/harness/story.ts'
+import type { Component } from '../support/site/component-process.ts'
 import {
-  gossipFlagsOf,
+  type GuestSite,
   nodeAddressOf,
   objectOf,
-  Site,
-  type SiteSpeaker,
+  openGuestSite,
+  ringFlagsOf,
   servedObjects,
   VLAN_POOL,
   vlanLines,
@@ -27,8 +29,8 @@ const PAIRS = Array.from(
 const vlanOf = (node: string) => vlanLines('eth1', 100, Number(node[1]))
 
 suite('three nodes', () => {
-  let site: Site
-  const speakers = new Map<string, SiteSpeaker>()
+  let site: GuestSite
+  const speakers = new Map<string, Component>()
   const advertise = (...interfaces: string[]) =>
     site.put('ad', objectOf('L2Advertisement', 'lan', { interfaces }))
 
@@ -36,7 +38,7 @@ suite('three nodes', () => {
   test('all steps pass, in order', runSteps)
 
   before(async () => {
-    site = await Site.open(...NODES)
+    site = await openGuestSite(NODES)
     await site.addSwitch('gossip', ...NODES.map((node) => `${node}-eth0`))
     await site.addSwitch('lan', 'client-eth0', ...NODES.map((node) => `${node}-eth1`))
     await site.ip('client', 'link set eth0 up')
@@ -45,7 +47,7 @@ suite('three nodes', () => {
     for (const node of NODES) {
       const own = `address add ${nodeAddressOf(node)}/24 dev eth0`
       await site.ip(node, 'link set eth0 up', 'link set eth1 up', own, ...vlanOf(node))
-      speakers.set(node, await site.startSpeaker(node, gossipFlagsOf(node, NODES)))
+      speakers.set(node, await site.startSpeaker(node, ringFlagsOf(node, NODES)))
     }
   })
   after(() => site[Symbol.asyncDispose]())
@@ -147,7 +149,7 @@ suite('three nodes', () => {
         for (const node of NODES) await site.ip(node, ...lines)
         await warning.line()
         const isReported = async () => {
-          const metrics = await n3.metrics()
+          const metrics = await n3.page('/metrics')
           assert.match(
             metrics,
             /^ferrule_speaker_services\{protocol="layer2",decision="noWorkingInterface"\} [1-9]/m,

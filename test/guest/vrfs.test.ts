@@ -1,9 +1,10 @@
 // Drill: kernel. BGP and BFD in real VRFs. The steps share one node, and each begins where the last one ended.
+
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
 import { story } from '../support/harness/story.ts'
-import { objectOf, servedObjects } from './support/site.ts'
+import { objectOf, servedObjects, startServing } from './support/site.ts'
 import { soon, VrfSite } from './support/vrf-site.ts'
 
 const ALL = ['10.100.0.1', 'fd00:100::1']
@@ -65,7 +66,7 @@ step('peers with the same address in two VRFs have their own routes and BFD sess
 
 step('metrics have each session with its VRF', () =>
   soon(async () => {
-    const lines = (await lab.speaker.metrics()).split('\n')
+    const lines = (await lab.speaker.page('/metrics')).split('\n')
     const expected = Object.entries({ red: RED, blue: ALL }).flatMap(([vrf, { length }]) => [
       `metallb_bgp_session_up{peer="10.1.0.254:179",vrf="${vrf}"} 1`,
       `metallb_bgp_announced_prefixes_total{peer="10.1.0.254:179",vrf="${vrf}"} ${length}`,
@@ -89,7 +90,7 @@ step('clear --vrf restarts only the session in that VRF', async () => {
 step('a new speaker leaves the sessions alone', async () => {
   using _ = keepsUp('default', 'red', 'blue')
   await lab.speaker.kill('SIGKILL')
-  await lab.speaker.start()
+  await startServing(lab.speaker)
   await announceOneMore()
 })
 
@@ -122,7 +123,7 @@ step('a peer in a missing VRF says so, and holds up no other peer', async () => 
   assert.match(await lab.ferrule('status'), /vrf green\): \w+, this node has no VRF green/)
   await soon(async () => {
     assert.equal((await lab.speaker.status()).headline.because, lack)
-    const dir = lab.site.folder.path('objects/.status/BGPSessionState/metallb-system')
+    const dir = lab.site.base.folder.path('objects/.status/BGPSessionState/metallb-system')
     assert.ok(readdirSync(dir).some((file) => readFileSync(`${dir}/${file}`).includes(lack)))
   })
   await announceOneMore()
@@ -185,7 +186,7 @@ step('an unnumbered session runs on a VLAN, once the VLAN is in its VRF', async 
   )
   await soon(async () =>
     assert.match(
-      await lab.speaker.metrics(),
+      await lab.speaker.page('/metrics'),
       /^metallb_bfd_session_up\{peer="to-far",vrf="red"\} 1$/m,
     ),
   )

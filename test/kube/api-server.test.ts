@@ -1,7 +1,6 @@
 // Ferrule's CRDs at a real API server. It stores one object of each kind without losing a field, adds the defaults of
 // the schemas, and rejects invalid objects with the messages of the rules.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { parse, stringify } from 'yaml'
 import { DEFINITIONS } from '../../tools/generate/definitions.ts'
@@ -10,7 +9,6 @@ import { temporaryFolder } from '../support/harness/folder.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
-const CRDS = join(import.meta.dirname, '../../manifests/crds')
 const POOL = { addresses: ['192.0.2.0/24'] }
 const PEER = { myASN: 64500, peerASN: 64501, peerAddress: '192.0.2.1' }
 
@@ -19,9 +17,7 @@ suite('a real API server', { skip: await skipWithoutKube() }, () => {
   let server: ApiServer
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
-    await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', 'metallb-system')
+    await server.installCrds('metallb-system')
   })
   after(async () => {
     await server?.[Symbol.asyncDispose]()

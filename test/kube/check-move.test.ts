@@ -1,6 +1,5 @@
 // Drill: migration. `ferrule check` at a real API server that has a MetalLB in a namespace of its own, before and during a move.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { execa } from 'execa'
 import type { MoveRemark } from '../../src/inspect/move/move-remarks.ts'
@@ -10,7 +9,6 @@ import type { InstallSettings } from '../../src/operator/settings.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { metallbController, metallbSpeaker } from '../support/metallb/workloads.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { ROOT } from '../support/repository/source.ts'
 import { startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
@@ -52,9 +50,7 @@ test('check names the settings of a MetalLB until Ferrule has them', {
 }, async () => {
   using folder = temporaryFolder()
   await using server = await startApiServer({ dir: folder.dir, users: [READER] })
-  await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-  await server.crdsEstablished()
-  await server.kubectl('create', 'namespace', 'lb')
+  await server.installCrds('lb')
   const metallb = [metallbController('lb'), metallbSpeaker('lb')].map(asRelease)
   await server.apply([OBJECTS, ...metallb, secret('old-memberlist', 'a')].join('\n---\n'))
   await server.kubectl(

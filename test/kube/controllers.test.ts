@@ -42,8 +42,7 @@ suite('two controllers', { skip: await skipWithoutKube() }, () => {
 
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
+    await server.installCrds()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     for (const file of ['certificate', 'service', 'validation']) {
       await server.kubectl('apply', '-f', join(ROOT, `manifests/webhook/${file}.yaml`))

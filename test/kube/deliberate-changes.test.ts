@@ -74,8 +74,7 @@ suite('a change of several objects', { skip }, () => {
     const flags = ['--enable-aggregator-routing=false']
     server = await startApiServer({ dir: folder.path('server'), flags })
     helm = await openHelm(folder.path('helm'), server.kubeconfig)
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
+    await server.installCrds()
     for (const file of [
       'namespace',
       'webhook/certificate',

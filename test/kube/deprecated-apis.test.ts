@@ -32,8 +32,7 @@ test('no process and no command of Ferrule requests a deprecated API', {
 }, async () => {
   using folder = temporaryFolder()
   await using server = await startApiServer({ dir: folder.dir })
-  await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-  await server.crdsEstablished()
+  await server.installCrds()
   for (const file of ['namespace', 'webhook/certificate', 'webhook/service']) {
     await server.kubectl('apply', '-f', join(ROOT, `manifests/${file}.yaml`))
   }

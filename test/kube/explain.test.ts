@@ -104,9 +104,7 @@ suite('asking a cluster', { skip: await skipWithoutKube() }, () => {
   let server: ApiServer
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [ENGINEER, TENANT, STRANGER, SPEAKER] })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', NAMESPACE)
+    await server.installCrds(NAMESPACE)
     await server.kubectl('create', 'namespace', 'shop')
     await server.apply(OBJECTS)
     const status = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } })

@@ -2,7 +2,6 @@
 // charts: no value, an empty text, other letters, a number as text. What the API server accepts then means the same in a
 // folder. What it rejects may be accepted in a folder, where Ferrule checks only the fields that it reads.
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { inspect } from 'node:util'
 import type { Service } from '../../src/api/core.ts'
@@ -26,8 +25,6 @@ import {
 } from '../support/objects/sample-objects.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
-
-const CRDS = join(import.meta.dirname, '../../manifests/crds')
 
 const MAPS = new Set<unknown>([
   'labels',
@@ -99,9 +96,7 @@ suite('a folder and the API server read the same', { skip: await skipWithoutKube
   let client: Client
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
-    await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', NAMESPACE)
+    await server.installCrds(NAMESPACE)
     client = openClient(await kubeconfigAccess((await server.access()).kubeconfig))
   })
   after(async () => {

@@ -69,8 +69,7 @@ suite('an admission webhook never answers for one Service', {
     await using webhook = await startSilentWebhook()
     const { reviews } = webhook
     const kubectl = (...args: string[]) => server.kubectl(...args)
-    await kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
+    await server.installCrds()
     await kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     await server.apply([POOL, webhook.configuration, service('late', 'yes')].join('---\n'))
     const patch = ['--subresource=status', '--type=merge', '-p', '{"status":{"conditions":[]}}']

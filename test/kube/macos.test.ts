@@ -38,9 +38,7 @@ suite('on a simulated Mac', { skip }, () => {
   let kubeconfig: string
   before(async () => {
     server = await startApiServer({ dir: folder.path('server') })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', 'metallb-system')
+    await server.installCrds('metallb-system')
     await server.kubectl('apply', '-f', join(DEMO, '1-pool.yaml'))
     await server.apply([...NODES, SERVICE].join('\n---\n'))
     kubeconfig = (await server.access()).kubeconfig

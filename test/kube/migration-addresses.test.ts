@@ -55,8 +55,7 @@ suite('Services with addresses from MetalLB', { skip: await skipWithoutKube() },
 
   before(async () => {
     server = await startApiServer({ dir: folder.dir })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
+    await server.installCrds()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     await server.apply(JSON.stringify(metallbMemberlist()))
     await server.apply(OBJECTS)

@@ -8,7 +8,6 @@ import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { ROOT } from '../support/repository/source.ts'
 import { type ApiServer, startApiServer } from './support/api-server.ts'
 import { skipWithoutKube } from './support/programs.ts'
 
@@ -135,9 +134,7 @@ suite('must-gather', { skip: await skipWithoutKube() }, () => {
   let server: ApiServer
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [ENGINEER] })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', NAMESPACE)
+    await server.installCrds(NAMESPACE)
     folder.write('objects.yaml', OBJECTS)
     // A client-side apply, as users do it, stores the applied text in an annotation.
     await server.kubectl('apply', '-f', folder.path('objects.yaml'))

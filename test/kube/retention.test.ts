@@ -43,8 +43,7 @@ suite('retained addresses', { skip: await skipWithoutKube() }, () => {
   before(async () => {
     // Otherwise the server does not follow an ExternalName to a webhook.
     server = await startApiServer({ dir: folder.dir, flags: ['--enable-aggregator-routing=false'] })
-    await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-    await server.crdsEstablished()
+    await server.installCrds()
     await server.kubectl('apply', '-f', join(ROOT, 'manifests/namespace.yaml'))
     for (const file of ['certificate', 'service', 'validation']) {
       await server.kubectl('apply', '-f', join(ROOT, `manifests/webhook/${file}.yaml`))

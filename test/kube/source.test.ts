@@ -30,7 +30,6 @@ import { Gate } from './support/gate.ts'
 import { skipWithoutKube } from './support/programs.ts'
 import { apiServerVersion } from './support/releases.ts'
 
-const CRDS = join(import.meta.dirname, '../../manifests/crds')
 const CONTROLLER = 'system:serviceaccount:metallb-system:controller'
 const SOON_MS = 60_000
 const NODE_LABELS = { 'metallb.io/node': 'n1' }
@@ -62,9 +61,7 @@ suite(`a cluster at API server ${apiServerVersion()}`, { skip: await skipWithout
   let admin: Client
   before(async () => {
     server = await startApiServer({ dir: folder.dir, users: [CONTROLLER] })
-    await server.kubectl('apply', '--server-side', '-f', CRDS)
-    await server.crdsEstablished()
-    await server.kubectl('create', 'namespace', NAMESPACE)
+    await server.installCrds(NAMESPACE)
     const { kubeconfig } = await server.access()
     admin = openClient(await kubeconfigAccess(kubeconfig))
   })

@@ -1,10 +1,11 @@
 // BFD between a real FRR, configured by BFDProfile and BGPPeer objects, and a router. The hold times are so
 // long that only BFD can end a session here. bench/bfd.ts measures how fast that is.
+
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { BfdSite } from './support/bfd-site.ts'
+import { type BfdSite, openBfdSite } from './support/bfd-site.ts'
 
 /** A session that is down and not passive sends a packet every second (RFC 5880 §6.8.3). */
 const QUIET_MS = 3_000
@@ -18,7 +19,7 @@ for (const version of await frrVersions()) {
   suite(`BFD on ${version.name}`, { skip: skipOf(version) }, () => {
     for (const ms of [300, 50]) {
       test(`${ms} ms × 3: the session ends when the link drops all packets, and comes back`, async () => {
-        await using site = await BfdSite.open(version)
+        await using site = await openBfdSite(version)
         const profile = { receiveInterval: ms, transmitInterval: ms, detectMultiplier: 3 }
         await site.apply(profile, intervals(ms, 3))
         await isUp(site)
@@ -30,7 +31,7 @@ for (const version of await frrVersions()) {
     }
 
     test('echo mode: missing echoes end the session before missing control packets would', async () => {
-      await using site = await BfdSite.open(version)
+      await using site = await openBfdSite(version)
       // Without echoes, detection would take 3 s.
       const slow = { receiveInterval: 1000, transmitInterval: 1000 }
       await site.apply({ ...slow, echoMode: true, echoInterval: 100 }, intervals(1000, 3))
@@ -46,7 +47,7 @@ for (const version of await frrVersions()) {
     })
 
     test('passive mode: the node sends no packet before the router does', async () => {
-      await using site = await BfdSite.open(version)
+      await using site = await openBfdSite(version)
       // bgpd registers the session before the profile takes effect. A packet sent in between would make the
       // router start.
       await site.cut()
@@ -69,7 +70,7 @@ for (const version of await frrVersions()) {
     })
 
     test('several hops to BIRD: the session recovers after a cut and after a restart of FRR', async () => {
-      await using site = await BfdSite.open(version, { multihop: true })
+      await using site = await openBfdSite(version, { multihop: true })
       await site.apply({ receiveInterval: 100, transmitInterval: 100, minimumTtl: 254 })
       await isUp(site)
       const { multihop, 'minimum-ttl': ttl } = (await site.bfd())!

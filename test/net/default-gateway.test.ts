@@ -1,17 +1,14 @@
 // Drill: frr.
 // A host without Kubernetes peers with its default gateway, which is link-local, with BFD. Both of its links have a router
 // at the same address, so only the line with the interface tells FRR which one is meant. FRR 8 cannot open such a session, and the speaker says so.
+
 import assert from 'node:assert/strict'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { objectText, poolText } from '../cluster/support/objects.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { Component } from '../support/site/component-process.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { INSTALLED, openSite } from '../support/site/site.ts'
 import { linkLocalOf } from './support/network.ts'
 
 const PATIENCE_MS = 40_000
@@ -67,30 +64,19 @@ for (const version of await frrVersions()) {
   test(`a link-local default gateway with BFD, with ${version.name}`, {
     skip: skipOf(version),
   }, async () => {
-    assertThere(version)
-    await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-gateway-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    const net = stack.use(await openNet(uniquePrefix('gw')))
-    const netns = await net.addNetns('node')
+    await using site = await openSite(version)
+    const netns = await site.net.addNetns('node')
     await netns.addAddresses('lo', ['192.0.2.11/32'])
     const addRouter = async (ifname: string) => {
-      const far = await net.addNetns(`router-${ifname}`)
-      await net.link({ netns, ifname }, { netns: far, ifname: 'eth0' })
+      const far = await site.net.addNetns(`router-${ifname}`)
+      await site.net.link({ netns, ifname }, { netns: far, ifname: 'eth0' })
       await far.ip('address flush dev eth0', 'address add fe80::1/64 dev eth0 nodad')
       const config = routerConf(await linkLocalOf(netns, ifname))
-      return stack.use(await startFrr({ netns: far, dir: join(dir, ifname), listen: true, config }))
+      return await site.startRouter(far, config, INSTALLED)
     }
     const [first, second] = [await addRouter('eth0'), await addRouter('eth1')]
-    const root = version.root === undefined ? {} : { root: version.root }
-    const frr = stack.use(await startFrr({ netns, dir: join(dir, 'node'), ...root }))
-    const objects = join(dir, 'objects')
-    await mkdir(objects)
-    await writeFile(join(objects, 'objects.yaml'), OBJECTS + serviceText('web'))
-    const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-    const args = ['standalone', '--objects', objects, '--node-name', 'n1', ...paths]
-    const speaker = new Component({ netns, dir, name: 'standalone', args })
-    stack.defer(() => speaker.end())
+    const { frr, speaker } = await site.addNode(netns, { command: 'standalone', node: 'n1' })
+    await site.write('objects.yaml', OBJECTS + serviceText('web'))
     /** Returns the number of the session at the router. It may end the first one, when bgpd binds BFD to the link. */
     const isServed = (router: LabFrr, link: string, routes: number) =>
       eventually(async () => {
@@ -112,7 +98,7 @@ for (const version of await frrVersions()) {
     // The second route shows that the new process has planned.
     await speaker.kill('SIGTERM')
     await netns.ip('route del default via fe80::1 dev eth0')
-    await writeFile(join(objects, 'shop.yaml'), serviceText('shop'))
+    await site.write('shop.yaml', serviceText('shop'))
     await speaker.start()
     assert.equal(
       await isServed(first, 'eth0', 2),

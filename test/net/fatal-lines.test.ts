@@ -1,14 +1,11 @@
 // A line of ConfigMap bgpextras makes bgpd end. It happens once: not again after a restart of FRR or of the speaker.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { serviceText } from '../support/objects/many-services.ts'
-import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
+import { NEIGHBOR, openWholeNode } from './support/whole-node.ts'
 
 /** FRR before 10.7 ends when it shows this line. Ferrule knows the usual spelling of it, without the second zero. */
 const extras = (sequence: number): string => `---
@@ -27,12 +24,7 @@ const version = await installedFrr()
 test(`a line that ends bgpd is named, left out and never sent again, with ${version.name}`, {
   skip: skipOf(version),
 }, async () => {
-  assertThere(version)
-  await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('fatal')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-fatal-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  await using node = await openWholeNode(version)
   const serves = async (name: string) => {
     await node.write(`${name}.yaml`, serviceText(name, NEIGHBOR.node))
     await node.hearing.hears(`${await node.addressOf(name)}/32`)

@@ -1,16 +1,14 @@
 // Drill: frr. When do routers stop using a node? BIRD is the router, because it keeps the routes of a session that
 // ends without a NOTIFICATION, if the node lets it.
+
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { execa } from 'execa'
 import { isOlderThan } from '../../src/frr/syntax/old-versions.ts'
-import { startBird } from '../../tools/lab/bird.ts'
 import type { LabFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
 import {
   bgpAd,
   extras,
@@ -23,8 +21,9 @@ import {
   world,
 } from '../support/objects/build.ts'
 import { read } from '../support/repository/source.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { Node, planOf } from './support/node.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
+import { addPlannedNode, planOf } from './support/node.ts'
 
 const ROUTERS = [1, 2]
 const SERVED = [
@@ -53,19 +52,12 @@ ${ROUTERS.map(
 
 /** One BIRD plays all routers. Resolves when it has the route of the Service from each session in `up`. */
 async function openNode(version: FrrVersion, objects: readonly Given[], up = ROUTERS) {
-  assertThere(version)
   await using stack = new AsyncDisposableStack()
-  const files = stack.use(temporaryFolder())
-  const net = stack.use(await openNet(uniquePrefix('forget')))
-  const [netns, router] = [await net.addNetns('node'), await net.addNetns('router')]
-  const end = (last: number) => ({
-    ifname: 'eth0',
-    addresses: ROUTERS.map((at) => `10.9.${at}.${last}/24`),
-  })
-  await net.link({ netns, ...end(11) }, { netns: router, ...end(1) })
-  const dir = files.path('bird')
-  const bird = stack.use(await startBird({ netns: router, dir, config: birdConfig }))
-  const own = stack.use(await Node.open({ netns, dir: files.path('frr'), root: version.root }))
+  const site = stack.use(await openSite(version))
+  const on = (last: number) => ROUTERS.map((at) => `10.9.${at}.${last}/24`)
+  const { netns, router } = await site.addPair({ node: on(11), router: on(1) })
+  const bird = await site.startBird(router, birdConfig)
+  const own = await addPlannedNode(site, netns)
   const apply = (given: readonly Given[]) => own.apply(planOf(world([...SERVED, ...given])))
   const uses = (routers: readonly number[]) =>
     eventually(async () => {
@@ -76,7 +68,9 @@ async function openNode(version: FrrVersion, objects: readonly Given[], up = ROU
       )
     })
   const logs = (pattern: RegExp) =>
-    eventually(async () => assert.match(await readFile(join(dir, 'bird.log'), 'utf8'), pattern))
+    eventually(async () =>
+      assert.match(await readFile(join(bird.dir, 'bird.log'), 'utf8'), pattern),
+    )
   await apply(objects)
   await uses(up)
   const open = stack.move()

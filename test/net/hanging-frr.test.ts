@@ -1,12 +1,11 @@
 // bgpd hangs. Layer 2 needs no FRR, so it must answer for new Services long before the speaker gives up on bgpd.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
 import { POOL, serviceText } from '../support/objects/many-services.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { NEIGHBOR, openWholeNode } from './support/whole-node.ts'
 
 const LAYER2 = '{apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: all}}'
 
@@ -14,11 +13,8 @@ for (const version of await frrVersions()) {
   test(`while bgpd of ${version.name} is stopped, layer 2 answers for new Services, and their routes follow later`, {
     skip: skipOf(version),
   }, async () => {
-    assertThere(version)
-    using files = temporaryFolder()
-    await using net = await openNet(uniquePrefix('hang'))
-    await using node = await WholeNode.open({ net, name: 'a', dir: files.dir, root: version.root })
-    const client = net.netns('a-router')
+    await using node = await openWholeNode(version)
+    const client = node.router
     await client.exec(['ip', 'route', 'add', POOL, 'dev', 'eth0'])
     await node.write('layer2.yaml', LAYER2)
     await node.start()

@@ -1,9 +1,10 @@
 // FRR has state that it does not print. These are the quick cases; edits.test.ts tries every field.
+
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode, type RoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'
 
 const ROUTER = '192.0.2.1'
@@ -37,7 +38,7 @@ async function hasBfd(node: RoutedNode, source?: string): Promise<void> {
 for (const version of await frrVersions()) {
   async function start(session: readonly string[], spec: object): Promise<RoutedNode> {
     await using stack = new AsyncDisposableStack()
-    const node = stack.use(await RoutedNode.open(version, session))
+    const node = stack.use(await openRoutedNode(version, session))
     await node.write('profile.yaml', PROFILE)
     await node.write('peer.yaml', bgpPeerText('router', ROUTER, spec))
     node.speaker.setFlags('--grace-period-ms', '0')

@@ -1,14 +1,12 @@
 // Drill: topologies. The routers of `ferrule lab` accept the routes of any pool that a user tries, and protect the
 // lab's own machines.
+
 import assert from 'node:assert/strict'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
-import { Lab } from '../../tools/lab/lab.ts'
-import { uniquePrefix } from '../../tools/lab/netns.ts'
 import { demoTopology } from '../../tools/lab/topology.ts'
 import { until } from '../../tools/lab/until.ts'
 import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
 
 /** The node's routes with all their attributes, as every router must receive them. */
 const EXPECTED = ['198.51.100.1/32', '2001:db8:64::1/128'].map((prefix) => ({
@@ -26,9 +24,8 @@ test('BIRD and FRR accept the same routes of any pool, and reject one to a machi
   skip,
 }, async () => {
   const topology = demoTopology()
-  const prefix = uniquePrefix('labtwo')
-  await using lab = new Lab({ topology, prefix, dir: join(tmpdir(), prefix) })
-  await lab.buildNetwork()
+  await using site = await openSite()
+  const lab = await site.addLab(topology)
   for (const router of topology.routers) await lab.startRouter(router)
   const node = await lab.startNode('n1')
   const neighbors = ['192.0.2.1', '192.0.2.2', '2001:db8:2::1', '2001:db8:2::2']

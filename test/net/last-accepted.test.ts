@@ -1,5 +1,6 @@
 // A mistake in an object, or the deletion of something that it names, changes nothing: not at once, and not when the speaker
 // restarts later. The router is a real one, because a session needs its password and BFD.
+
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,7 +9,7 @@ import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { poolText, serviceText } from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode, type RoutedNode } from './support/routed-node.ts'
 
 const peerText = (fields = ''): string => `apiVersion: metallb.io/v1beta2
 kind: BGPPeer
@@ -68,7 +69,7 @@ suite(`a mistake and then a restart, with ${version.name}`, { skip: skipOf(versi
   let node: RoutedNode
   let marker = 0
   before(async () => {
-    node = await RoutedNode.open(version, ['password hush', 'bfd profile node'])
+    node = await openRoutedNode(version, ['password hush', 'bfd profile node'])
     for (const [file, text] of Object.entries(GOOD)) await node.write(file, text)
     await node.write('web.yaml', serviceText('web', 'n1'))
     await node.start()

@@ -1,5 +1,6 @@
 // A node with real FRR learns routes from a real router. They stay in the kernel while the speaker or FRR is replaced, go as
 // soon as no object allows them, and never take the node off its own network.
+
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,7 +8,7 @@ import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { LearningNode } from './support/learning-node.ts'
+import { type LearningNode, openLearningNode } from './support/learning-node.ts'
 
 const HARMLESS = ['198.51.100.0/24', '203.0.113.0/25', '2001:db8:50::/65', '2001:db8:77::/64']
 const ONLY_IPV4 = HARMLESS.filter((one) => !one.includes(':'))
@@ -73,7 +74,7 @@ for (const version of await frrVersions()) {
       assertThere(version)
       const flags = ['--always-block=10.96.0.0/12,fd00:96::/112']
       node = stack.use(
-        await LearningNode.open(version, { announced: [...HARMLESS, ...HARMFUL], flags }),
+        await openLearningNode(version, { announced: [...HARMLESS, ...HARMFUL], flags }),
       )
     })
     after(() => stack.disposeAsync())

@@ -1,16 +1,15 @@
 // Checks which daemons of a real FRR `/livez` reports as silent. The test starts watchfrr itself, which
 // otherwise only FRR's own scripts start.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { silentDaemons } from '../../src/frr/daemons/daemons.ts'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { endProcess, runInto } from '../../tools/lab/process.ts'
 import { until } from '../../tools/lab/until.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
 
 for (const version of await frrVersions()) {
   suite(`the daemons of ${version.name}`, { skip: skipOf(version) }, () => {
@@ -35,14 +34,9 @@ for (const version of await frrVersions()) {
 }
 
 async function openFrr(version: FrrVersion, stack: AsyncDisposableStack): Promise<LabFrr> {
-  assertThere(version)
-  const net = stack.use(await openNet(uniquePrefix('livez')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-livez-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const netns = await net.addNetns('n1')
-  const { root } = version
-  const daemons = [...(root ? ['mgmtd'] : []), 'zebra', 'staticd', 'bgpd', 'bfdd']
-  return stack.use(await startFrr({ netns, dir, daemons, ...(root ? { root } : {}) }))
+  const site = stack.use(await openSite(version))
+  const daemons = [...(version.root ? ['mgmtd'] : []), 'zebra', 'staticd', 'bgpd', 'bfdd']
+  return await site.startFrr(await site.net.addNetns('n1'), { daemons })
 }
 
 /** With --dry, watchfrr watches the daemons and restarts none. */

@@ -1,13 +1,12 @@
 // Drill: frr. With `localASN`, a session to a router of the same AS is an external one, and must still cross other routers.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { startWitness } from '../support/lab/witness.ts'
 import { node, peer, world } from '../support/objects/build.ts'
-import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { Node, planOf } from './support/node.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
+import { addPlannedNode, planOf } from './support/node.ts'
 
 type Neighbors = Record<string, { readonly bgpState: string }>
 
@@ -20,9 +19,8 @@ const FAMILIES = [
 test(`localASN reaches a router of the same AS over two hops, with ${version.name}`, {
   skip: skipOf(version),
 }, async () => {
-  assertThere(version)
-  using files = temporaryFolder()
-  await using net = await openNet(uniquePrefix('localas'))
+  await using site = await openSite(version)
+  const { net } = site
   const [netns, router] = [await net.addNetns('node'), await net.addNetns('router')]
   const hop = await net.addNetns('hop', { forwarding: true })
   for (const [link, near] of [netns, router].entries()) {
@@ -33,8 +31,8 @@ test(`localASN reaches a router of the same AS over two hops, with ${version.nam
     await net.link({ netns: near, ...end(2) }, { netns: hop, ...end(1) })
     await near.ip(...FAMILIES.map((of) => `route add default via ${of(link, 1)}`))
   }
-  await using _ = await startWitness({ netns: router, asn: 64500, listen: '::' })
-  await using own = await Node.open({ netns, dir: files.path('frr'), root: version.root })
+  await site.startWitness({ netns: router, asn: 64500, listen: '::' })
+  const own = await addPlannedNode(site, netns)
   const spec = { peerASN: 64500, localASN: 64520, connectTime: '1s' }
   const peers = FAMILIES.map((of, at) => peer(`r${at}`, { ...spec, peerAddress: of(1, 2) }))
 

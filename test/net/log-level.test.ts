@@ -1,17 +1,16 @@
 // The log level of a real FRR follows the speaker's level in every daemon, while a session stays up and the
 // neighbor receives no update.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { Vty } from '../../src/frr/daemons/vty.ts'
 import { DEBUG_LINES, debugLinesIn, type LoggingDaemon } from '../../src/frr/syntax/log-lines.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { WholeNode } from './support/whole-node.ts'
+import { openWholeNode, type WholeNode } from './support/whole-node.ts'
 
 for (const version of await frrVersions()) {
   suite(`log level of ${version.name}`, { skip: skipOf(version) }, () => {
@@ -59,11 +58,7 @@ for (const version of await frrVersions()) {
 }
 
 async function openNode(version: FrrVersion, stack: AsyncDisposableStack): Promise<WholeNode> {
-  assertThere(version)
-  const net = stack.use(await openNet(uniquePrefix('loglvl')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-log-level-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  const node = stack.use(await openWholeNode(version))
   await node.start()
   return node
 }

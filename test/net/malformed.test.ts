@@ -15,12 +15,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { until } from '../../tools/lab/until.ts'
 import type { Hearing } from '../support/lab/hearing.ts'
-import { Component } from '../support/site/component-process.ts'
 import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
-import { openFrrPair } from './support/frr-node.ts'
+import { openSite } from '../support/site/site.ts'
+import { addFrrPair } from './support/frr-node.ts'
 
 const MALFORMED = join(import.meta.dirname, '../malformed')
 const STATE = '.status/ConfigurationState/metallb-system/speaker-n1.yaml'
@@ -42,7 +41,7 @@ suite('malformed objects in the folder of a running node', { skip: skipOf(versio
     objects = join(dir, 'objects')
     mkdirSync(objects)
     cpSync(join(MALFORMED, 'good'), objects, { recursive: true })
-    hearing = await startNode(stack, dir, objects)
+    hearing = await startNode(stack, objects)
     await hearing.hears('192.0.2.0/32')
     await stateIs((text) => /result: Valid/.test(text))
     mark = hearing.mark()
@@ -78,19 +77,11 @@ function inStatusForm(expected: string): string {
   return `${kind} ${object!.replace(/^\//, '')}${path === '-' ? '' : ` ${path}`}: `
 }
 
-async function startNode(
-  stack: AsyncDisposableStack,
-  dir: string,
-  objects: string,
-): Promise<Hearing> {
-  const net = stack.use(await openNet(uniquePrefix('malf')))
+async function startNode(stack: AsyncDisposableStack, objects: string): Promise<Hearing> {
+  const site = stack.use(await openSite())
   const neighbor = { nodeAddress: '192.168.1.10', address: '192.168.1.1', asn: 64512 }
-  const pair = stack.use(await openFrrPair({ net, name: 'malformed', dir, neighbor }))
-  const { netns, frr, hearing } = pair
-  const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-  const args = ['standalone', '--objects', objects, '--node-name', 'n1', '--port', '0', ...paths]
-  const component = new Component({ netns, dir, name: 'standalone', args })
-  stack.defer(() => component.end())
-  await component.start()
+  const { netns, hearing } = await addFrrPair(site, { neighbor })
+  const source = ['--objects', objects]
+  await site.addSpeaker(netns, { command: 'standalone', source, flags: ['--port', '0'] }).start()
   return hearing
 }

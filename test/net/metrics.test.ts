@@ -1,17 +1,22 @@
 // Compares the BGP and BFD metrics with vtysh: before the path to a router fails, while it is down, and
 // afterwards. The counters keep moving, so each metric has to lie between vtysh's values before and after the
 // scrape.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import type { LabFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { ABSENT, IPV4, IPV6, MeteredNode, PEERS, UNNUMBERED } from './support/metered-node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import {
+  ABSENT,
+  IPV4,
+  IPV6,
+  type MeteredNode,
+  openMeteredNode,
+  PEERS,
+  UNNUMBERED,
+} from './support/metered-node.ts'
 
 type Json = Record<string, unknown>
 const number = (value: unknown): number => (typeof value === 'number' ? value : 0)
@@ -127,11 +132,7 @@ for (const version of await frrVersions()) {
     let earlier: ReadonlyMap<string, number>
     const stack = new AsyncDisposableStack()
     before(async () => {
-      assertThere(version)
-      const dir = await mkdtemp(join(tmpdir(), 'ferrule-metrics-'))
-      stack.defer(() => rm(dir, { recursive: true, force: true }))
-      const net = stack.use(await openNet(uniquePrefix('metrics')))
-      node = stack.use(await MeteredNode.open({ net, dir, root: version.root }))
+      node = stack.use(await openMeteredNode(version))
     })
     after(() => stack.disposeAsync())
 

@@ -1,10 +1,11 @@
 // The node's own address changes while a session with BFD stands. The router knows both addresses.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { poolText, serviceText } from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 
 const OBJECTS = `${poolText()}---
 apiVersion: metallb.io/v1beta1
@@ -34,7 +35,7 @@ const version = await imageFrr()
 test(`the session comes back from the new address, with ${version.name}`, {
   skip: skipOf(version),
 }, async () => {
-  await using node = await RoutedNode.open(version, ['bfd profile node'])
+  await using node = await openRoutedNode(version, ['bfd profile node'])
   const leadsTo = async (address: string) =>
     assert.deepEqual(Object.values(await node.routes()), [[address]])
   await node.write('objects.yaml', OBJECTS)

@@ -1,10 +1,11 @@
 // A session carries both IP families, and the node's address of the other family changes. The routes must lead to the new one.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { poolText, serviceText } from '../support/objects/many-services.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 
 const objects = (
   router: string,
@@ -38,7 +39,7 @@ for (const version of await frrVersions()) {
     test(`IPv${family} routes get the node's new address, with ${version.name}`, {
       skip: skipOf(version),
     }, async () => {
-      await using node = await RoutedNode.open(version)
+      await using node = await openRoutedNode(version)
       const leadTo = async (address: string) => {
         const [hops = []] = Object.values(await node.routes(family))
         assert.ok(hops.includes(address.split('/')[0]!), `the route leads to ${hops.join()}`)

@@ -1,12 +1,11 @@
 // A host without Kubernetes follows the prefix of its interface. The client's ping is the oracle.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { Component } from '../support/site/component-process.ts'
 import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
 
 const OBJECTS = `
 apiVersion: metallb.io/v1beta1
@@ -34,25 +33,15 @@ endpoints: [{addresses: [10.1.0.1]}]
 test('a pool follows a new prefix when the old one is deprecated, also while the process is down', {
   skip: skipOf(await installedFrr()),
 }, async () => {
-  await using net = await openNet(uniquePrefix('home'))
-  using folder = temporaryFolder({ 'objects/all.yaml': OBJECTS })
-  const [netns, client] = [await net.addNetns('host'), await net.addNetns('client')]
+  await using site = await openSite()
+  await site.write('all.yaml', OBJECTS)
   const prefixes = ['a', 'b', 'c'].map((name) => `2001:db8:${name}::2/64`)
-  await net.link(
-    { netns, ifname: 'eth0', addresses: ['192.0.2.1/24', '2001:db8:a::1/64'] },
-    { netns: client, ifname: 'eth0', addresses: ['192.0.2.2/24', ...prefixes] },
-  )
-  const { dir } = folder
-  const args = [
-    'standalone',
-    `--objects=${dir}/objects`,
-    `--frr-run-dir=${dir}`,
-    `--frr-config-dir=${dir}`,
-    '--node=host',
-    '--layer2-only',
-    '--answer-ping',
-  ]
-  const host = new Component({ netns, dir, name: 'host', args })
+  const { netns, router: client } = await site.addPair({
+    node: ['192.0.2.1/24', '2001:db8:a::1/64'],
+    router: ['192.0.2.2/24', ...prefixes],
+  })
+  const flags = ['--layer2-only', '--answer-ping']
+  const host = site.addSpeaker(netns, { command: 'standalone', node: 'host', flags })
   const ping = (address: string) => client.exec(['ping', '-c1', '-W0.5', address])
   const answers = async (name: string) => {
     for (const address of ['192.0.2.210', `2001:db8:${name}::1080`])
@@ -73,7 +62,7 @@ test('a pool follows a new prefix when the old one is deprecated, also while the
     MAIN,
     'status',
     '--cluster',
-    `--objects=${dir}/objects`,
+    `--objects=${site.objectsDir}`,
   ])
   assert.match(
     status.replaceAll(/\s+/g, ' '),

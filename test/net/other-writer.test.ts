@@ -1,18 +1,17 @@
 // Drill: faults. Another program writes a line into FRR's configuration again and again. Ferrule does not fight with
 // it, and routes stay.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { execa } from 'execa'
 import type { LabFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { serviceText } from '../support/objects/many-services.ts'
-import { assertThere, installedFrr, skipOf } from '../support/site/frr-versions.ts'
+import { installedFrr, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, openWholeNode } from './support/whole-node.ts'
 
 const THEIRS = `neighbor ${NEIGHBOR.address} timers 5 15`
 
@@ -37,12 +36,8 @@ const version = await installedFrr()
 test(`another program that never stops is named, and costs no route, with ${version.name}`, {
   skip: skipOf(version),
 }, async () => {
-  assertThere(version)
   await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('writer')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-writer-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  const node = stack.use(await openWholeNode(version))
   await node.write('web.yaml', serviceText('web', NEIGHBOR.node))
   await node.start()
   await node.hearing.counts(1)

@@ -22,14 +22,14 @@ import {
   watchedAt,
   withoutNode,
 } from './support/production-checks.ts'
-import { openSite, writeGuide } from './support/production-site.ts'
+import { openProductionSite, writeGuide } from './support/production-site.ts'
 
 const version = await imageFrr()
 
 suite(`variants of the production guide on ${version.name}`, { skip: skipOf(version) }, () => {
   test('GTSM: BIRD with TTL security and BFD ignores packets with a TTL of 1', async (t) => {
     assertThere(version)
-    await using site = await openSite({ version })
+    await using site = await openProductionSite({ version })
     await routersUse(site, ALL)
     await writeGuide(site, 'peerAddress: 192.168.1.2\n', '$&  ebgpMultiHop: true\n')
     await becomes(() => sessionsOf(site, '192.168.1.2'), 0)
@@ -54,7 +54,7 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
   test('GTSM: FRR with TTL security instead of BFD, also after a restart', async () => {
     assertThere(version)
     const r1 = changed(guideBlock('FRR', 'frr'), 'bfd profile NODES\n', 'ttl-security hops 1\n')
-    await using site = await openSite({ version, r1 })
+    await using site = await openProductionSite({ version, r1 })
     await becomes(() => spreadAt(site, 'r2'), ALL)
     await eventually(async () => assert.ok((await droppedForTtl(site, 'r1')) > 2), PATIENCE_MS)
     assert.deepEqual(await spreadAt(site, 'r1'), [])
@@ -76,7 +76,7 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
       const [, regex] = new RegExp(`community-list ${list} rule 10 regex '(.*)'`).exec(vyos)!
       return `expanded ${list} seq 10 permit ${regex}`
     })
-    await using site = await openSite({ version, r1 })
+    await using site = await openProductionSite({ version, r1 })
     await writeGuide(site, '    - via-r1\n', '    - via-r1\n    - 64512:7\n    - 65000:9\n')
     const marked = ALL.map((node) => `${WEB} ${node} 200 64512:7 64512:1100 65000:9`)
     await becomes(() => routesAt(site, 'r1'), marked)
@@ -91,7 +91,7 @@ suite(`variants of the production guide on ${version.name}`, { skip: skipOf(vers
     const unnamed = (of: string, lang: string) =>
       guideBlock(of, lang).replaceAll(named, '') + guideBlock(section, lang)
     const configs = { r1: unnamed('FRR', 'frr'), r2: unnamed('BIRD', 'bird') }
-    await using site = await openSite({ version, ...configs })
+    await using site = await openProductionSite({ version, ...configs })
     await routersUse(site, ALL)
     for (const router of ROUTERS) await becomes(() => watchedAt(site, router), ALL)
     const known = async () => Object.keys((await summaryOf(site.r1)).peers).sort()

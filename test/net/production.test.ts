@@ -25,7 +25,12 @@ import {
   withoutNode,
 } from './support/production-checks.ts'
 import { FOREIGN, flood, serviceText } from './support/production-objects.ts'
-import { openSite, type Site, writeGuide, writeNodes } from './support/production-site.ts'
+import {
+  openProductionSite,
+  type ProductionSite,
+  writeGuide,
+  writeNodes,
+} from './support/production-site.ts'
 
 const LOCAL = '10.100.0.20'
 /** The local preference and the community that a route has at each of the guide's routers. */
@@ -34,10 +39,10 @@ const ATTRIBUTES = { r1: '200 64512:1100', r2: '190 64512:1200' } as const
 const version = await imageFrr()
 
 suite(`the production guide on ${version.name}`, { skip: skipOf(version) }, () => {
-  let site: Site
+  let site: ProductionSite
   before(async () => {
     assertThere(version)
-    site = await openSite({ version })
+    site = await openProductionSite({ version })
   })
   after(() => site?.[Symbol.asyncDispose]())
   // BFD may reset a session that has just begun when it comes up, so each test waits until all sessions are
@@ -235,7 +240,7 @@ async function signedAndWatched(frr: LabFrr): Promise<void> {
   assert.deepEqual(agreed, Array(2).fill([false, 3, 300]))
 }
 
-const remove = (site: Site, file: string) => rm(join(site.lab.objectsDir, file))
+const remove = (site: ProductionSite, file: string) => rm(join(site.lab.objectsDir, file))
 
 const inRouter = (frr: LabFrr, line: string) =>
   frr.vtysh('configure terminal', 'router bgp 64512', line)

@@ -1,17 +1,16 @@
 // Drill: topologies. Real routers send traffic to a usual node, then to a drained one, and last to an unhealthy one. FRR gives
 // the community 65535:0 the local preference 0, and BIRD ignores it.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { SpeakerWorld } from '../../src/reconciler/speaker/announce.ts'
 import type { AvoidCause } from '../../src/reconciler/speaker/avoidance.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
-import { Lab } from '../../tools/lab/lab.ts'
-import { uniquePrefix } from '../../tools/lab/netns.ts'
 import { demoTopology } from '../../tools/lab/topology.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
 import { bgpAd, PLAN_FLAGS, peer, pool, service, slice, world } from '../support/objects/build.ts'
 import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
 import { Node } from './support/node.ts'
 
 const ADDRESS = '198.51.100.10'
@@ -42,13 +41,11 @@ for (const [what, myASN] of [
   test(`FRR and BIRD order the three ranks over ${what}`, { skip: skipOf(version) }, async () => {
     assertThere(version)
     await using stack = new AsyncDisposableStack()
-    const { dir } = stack.use(temporaryFolder())
+    const site = stack.use(await openSite(version))
     const { bfd: _, ...demo } = demoTopology()
     const specs = demo.nodes.slice(0, 2).map((spec) => ({ ...spec, asn: myASN }))
     const topology = { ...demo, nodes: specs }
-    const prefix = uniquePrefix('ranks')
-    const lab = stack.use(new Lab({ topology, dir, prefix, frrRoot: version.root }))
-    await lab.buildNetwork()
+    const lab = await site.addLab(topology)
     for (const router of topology.routers) await lab.startRouter(router)
     const nodes: Node[] = []
     for (const { name } of specs)

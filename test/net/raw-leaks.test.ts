@@ -1,11 +1,12 @@
 // Drill: frr-raw. An entry of a route-map counts as open exactly if FRR sends the router a route that is for another peer.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { openEntries } from '../../src/config/raw-text/open-entries.ts'
 import { sectionLines } from '../../src/config/raw-text/sections.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 import { bgpPeerText } from './support/text-node.ts'
 
 const ENTRY = 'route-map 192.0.2.1-out permit 5'
@@ -39,7 +40,7 @@ const PREPARED =
 
 for (const version of await frrVersions()) {
   test(`open entries leak a route, with ${version.name}`, { skip: skipOf(version) }, async () => {
-    await using node = await RoutedNode.open(version)
+    await using node = await openRoutedNode(version)
     await node.write('peer.yaml', bgpPeerText('router', '192.0.2.1'))
     await node.speaker.start()
     await eventually(async () =>

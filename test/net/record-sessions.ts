@@ -2,12 +2,12 @@
 // every kind, up and down. Writes `fixtures/sessions/frr-VERSION.json`. ROOT is the directory of an unpacked
 // FRR; without it the installed one is used.
 //   node test/net/record-sessions.ts [ROOT]
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { until } from '../../tools/lab/until.ts'
+import { openSite } from '../support/site/site.ts'
 
 const NODE = `\
 router bgp 64512
@@ -83,19 +83,15 @@ const OMITTED = new Set(['neighborCapabilities', 'gracefulRestartInfo'])
 await record(process.argv[2])
 
 async function record(root: string | undefined): Promise<void> {
-  await using stack = new AsyncDisposableStack()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-record-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  await using net = await openNet(uniquePrefix('rec'))
+  await using site = await openSite({ name: 'FRR', root })
+  const { net } = site
   const [node, router] = [await net.addNetns('node'), await net.addNetns('router')]
   const link = (ifname: string, own: string[], far: string[]) =>
     net.link({ netns: node, ifname, addresses: own }, { netns: router, ifname, addresses: far })
   await link('eth0', ['10.9.0.1/24', '2001:db8:9::1/64'], ['10.9.0.2/24', '2001:db8:9::2/64'])
   await link('eth1', [], [])
-  const own = root ? { root } : {}
-  const place = { ...own, dir: join(dir, 'router'), netns: router, config: ROUTER }
-  await using far = await startFrr({ ...place, listen: true })
-  await using frr = await startFrr({ ...own, dir: join(dir, 'node'), netns: node, config: NODE })
+  const far = await site.startRouter(router, ROUTER)
+  const frr = await site.startFrr(node, { config: NODE })
   await settled(frr)
   // Resets one session, so that it has a last reset to report.
   await far.vtysh('clear bgp 10.9.0.1')

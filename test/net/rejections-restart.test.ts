@@ -1,4 +1,5 @@
 // FRR rejects an edit, and the speaker restarts: the router keeps its routes, and gets those of new Services.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
@@ -10,7 +11,7 @@ import {
   serviceText,
 } from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode, type RoutedNode } from './support/routed-node.ts'
 
 const NEIGHBOR = {
   node: 'n1',
@@ -39,7 +40,7 @@ suite(`a rejected line and then a restart, with ${version.name}`, { skip: skipOf
   let node: RoutedNode
   let services = 0
   before(async () => {
-    node = await RoutedNode.open(version, [], /64513:666/)
+    node = await openRoutedNode(version, [], /64513:666/)
     await node.write('peer.yaml', peerText(NEIGHBOR))
     await node.write('pool.yaml', poolText())
     await node.write('advertisement.yaml', advertisementText('64513:1'))

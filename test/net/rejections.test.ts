@@ -1,9 +1,9 @@
 // A node gets every object that Ferrule rejects and every kind of object that FRR rejects, all at once. The other routes
 // stay at the neighbor, and each problem names its object, the field, and what FRR said. FRR rejects little by itself,
 // so a proxy turns some lines into commands that it does not know.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { parseObject } from '../../src/config/parse.ts'
@@ -16,7 +16,6 @@ import { openLog } from '../../src/program/log.ts'
 import { planController, withAddressesGiven } from '../../src/reconciler/controller/plan.ts'
 import { planSpeaker } from '../../src/reconciler/speaker/plan.ts'
 import { FrrDriver } from '../../src/speaker/bgp/frr-driver.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -31,8 +30,9 @@ import {
   slice,
   world,
 } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { openFrrPair } from './support/frr-node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
+import { addFrrPair } from './support/frr-node.ts'
 import { openRejectingProxy } from './support/rejecting-proxy.ts'
 
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at + 1)
@@ -184,19 +184,14 @@ for (const version of await frrVersions()) {
   test(`rejected objects cost no other route on ${version.name}`, {
     skip: skipOf(version),
   }, async () => {
-    assertThere(version)
-    await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'refusals-'))
-    stack.defer(() => rm(dir, { recursive: true }))
-    const net = stack.use(await openNet(uniquePrefix('refuse')))
+    await using site = await openSite(version)
     const neighbor = { nodeAddress: '192.168.1.10', address: '192.168.1.1', asn: 64512 }
-    const pair = { net, name: 'refusals', dir, neighbor, root: version.root }
-    const { frr, hearing } = stack.use(await openFrrPair(pair))
-    const runDir = join(dir, 'proxy')
+    const { frr, hearing } = await addFrrPair(site, { neighbor })
+    const runDir = site.folder.path('proxy')
     const isRejected = (line: string) => REJECTED.some(([, rejected]) => rejected?.test(line))
-    stack.use(await openRejectingProxy({ runDir, frrRunDir: frr.runDir, isRejected }))
+    site.use(await openRejectingProxy({ runDir, frrRunDir: frr.runDir, isRejected }))
     const log = openLog('none', { write: () => {} })
-    const edge = stack.use(await openFrr({ runDir, configDir: frr.configDir, log }))
+    const edge = site.use(await openFrr({ runDir, configDir: frr.configDir, log }))
     const component = new FrrDriver({ frr: edge, log, metrics: new Metrics({ speaker: true }) })
     const apply = async (given: readonly Given[]) => {
       const own = { ...world(given), ...PLAN_FLAGS, node: 'n1', hostname: 'n1' }

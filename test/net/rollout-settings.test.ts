@@ -1,5 +1,6 @@
 // Drill: faults. A rollout of the same version brings another setting or another FRR. The new speaker must stay unready while the
 // router lacks its route.
+
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -13,7 +14,7 @@ import {
   serviceText,
 } from '../support/objects/many-services.ts'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 
 const NEIGHBOR = {
   node: 'n1',
@@ -29,11 +30,11 @@ test(`a rollout that takes a route away stops, with ${version.name}`, {
 }, async () => {
   let rejectsPeers = false
   const rejected = { test: (line: string) => rejectsPeers && line.includes('remote-as') }
-  await using node = await RoutedNode.open(version, [], rejected)
+  await using node = await openRoutedNode(version, [], rejected)
   const inFrr = (name: string) => join(node.frr.configDir, name)
   const shows = (readiness: RegExp, routes: number) =>
     eventually(async () => {
-      const text = await node.netns.exec(['curl', '-sS', '127.0.0.1:9120/readyz'])
+      const text = await node.speaker.page('/readyz')
       assert.match(text, readiness)
       assert.equal(Object.keys(await node.routes()).length, routes)
       return text

@@ -1,5 +1,6 @@
 // A new speaker finds the file of accepted objects that release 0.2.0 wrote. It serves the raw text as that release did, or it
 // stays unready, so that Kubernetes replaces no further speaker.
+
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,7 +9,8 @@ import { eventually } from '../support/harness/eventually.ts'
 import { raw } from '../support/objects/build.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { frrFlagsOf } from '../support/site/site.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 
 const [OWN, SERVICE] = ['203.0.113.0/24', '198.18.0.1/32']
 const ANNOUNCES = `router bgp 64513
@@ -56,12 +58,12 @@ const version = await imageFrr()
 test(`an upgrade keeps the routes of raw text, or stops, with ${version.name}`, {
   skip: skipOf(version),
 }, async () => {
-  await using node = await RoutedNode.open(version)
+  await using node = await openRoutedNode(version)
   const path = join(node.frr.configDir, 'accepted-objects.metallb-system.json')
   const setText = (text: string) => node.write('extras.yaml', documents([extras(text)]))
   const shows = (readiness: RegExp, routes: readonly string[]) =>
     eventually(async () => {
-      assert.match(await node.netns.exec(['curl', '-sS', '127.0.0.1:9120/readyz']), readiness)
+      assert.match(await node.speaker.page('/readyz'), readiness)
       assert.deepEqual(Object.keys(await node.routes()).sort(), routes)
     })
   /** A new Pod has a new FRR. */
@@ -92,7 +94,7 @@ test(`an upgrade keeps the routes of raw text, or stops, with ${version.name}`, 
   await shows(stop, [SERVICE, OWN])
   await eventually(async () => {
     assert.match(await node.speaker.log(), /bgpextras: the last speaker .* stops the rollout/)
-    const paths = ['--frr-run-dir', node.frr.runDir, '--frr-config-dir', node.frr.configDir]
+    const paths = frrFlagsOf(node.frr)
     const status = ['sh', '-c', '"$@" || true', 'sh', process.execPath, MAIN, 'status', ...paths]
     assert.match(await node.netns.exec(status), /stops\s+the\s+rollout/)
   })

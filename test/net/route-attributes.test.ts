@@ -1,17 +1,16 @@
 // Real routers, FRR and BIRD, receive the MED and the AS path that a BGPAdvertisement sets. They have another
 // AS number than the node. `test/cases` covers the other kinds of neighbors.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { readSamples } from '../../tools/lab/demo.ts'
-import { Lab } from '../../tools/lab/lab.ts'
-import { uniquePrefix } from '../../tools/lab/netns.ts'
 import { demoTopology } from '../../tools/lab/topology.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { worldOfFiles } from '../support/objects/world-of-files.ts'
 import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
 import { Node, planOf } from './support/node.ts'
 
 for (const version of await frrVersions()) {
@@ -20,13 +19,10 @@ for (const version of await frrVersions()) {
   }, async () => {
     assertThere(version)
     await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-attributes-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
+    const site = stack.use(await openSite(version))
     const demo = demoTopology()
     const topology = { ...demo, nodes: demo.nodes.slice(0, 1) }
-    const frrRoot = version.root
-    const lab = stack.use(new Lab({ topology, dir, prefix: uniquePrefix('attrs'), frrRoot }))
-    await lab.buildNetwork()
+    const lab = await site.addLab(topology)
     await lab.writeNodeObjects()
     for (const router of topology.routers) await lab.startRouter(router)
     for (const { file, text } of await readSamples('demo')) {

@@ -2,17 +2,15 @@
 // contains one. Only frr.conf, which FRR reads, and the file of accepted objects, which the speaker reads, may contain them.
 
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { suite, test } from 'node:test'
 import { execa } from 'execa'
 import { Vty } from '../../src/frr/daemons/vty.ts'
-import { type Net, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { assertThere, type FrrVersion, imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { WholeNode } from './support/whole-node.ts'
+import { type FrrVersion, imageFrr, skipOf } from '../support/site/frr-versions.ts'
+import { openWholeNode, type WholeNode } from './support/whole-node.ts'
 
 /** Passwords, named after the place where they are written. FRR must receive these. */
 const APPLIED = ['hush-literal', 'hush-of-secret', 'hush-extras']
@@ -76,7 +74,7 @@ const version = await imageFrr()
 suite(`passwords on a node with ${version.name}`, { skip: skipOf(version) }, () => {
   test('no output of Ferrule contains a password, and other users cannot read frr.conf', async () => {
     await using stack = new AsyncDisposableStack()
-    const { net, node } = await openNode(version, stack)
+    const node = await openNode(version, stack)
     await eventually(async () => {
       const conf = await node.confText()
       for (const one of APPLIED) assert.ok(conf.includes(one), `frr.conf contains ${one}`)
@@ -96,7 +94,7 @@ suite(`passwords on a node with ${version.name}`, { skip: skipOf(version) }, () 
     // The speaker removes the statuses of these peers meanwhile, maybe between listing and reading them.
     const outputs = new Map([
       ...(await eventually(() => written(node))),
-      ...(await served(net)),
+      ...(await served(node)),
       ...(await printed(node)),
       ['debug log of FRR', await readFile(join(node.frr.runDir, '../state/debug.log'), 'utf8')],
     ])
@@ -118,14 +116,10 @@ suite(`passwords on a node with ${version.name}`, { skip: skipOf(version) }, () 
 })
 
 async function openNode(version: FrrVersion, stack: AsyncDisposableStack) {
-  assertThere(version)
-  const net = stack.use(await openNet(uniquePrefix('hush')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-hush-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  const node = stack.use(await openWholeNode(version))
   for (const [file, text] of Object.entries(FILES)) await node.write(file, text)
   await node.start()
-  return { net, node }
+  return node
 }
 
 /** Makes bgpd write a debug log, which contains at least as much as the usual log. */
@@ -156,15 +150,10 @@ async function written(node: WholeNode): Promise<[string, string][]> {
   ]
 }
 
-async function served(net: Net): Promise<[string, string][]> {
+async function served(node: WholeNode): Promise<[string, string][]> {
   const paths = ['/metrics', '/plan.json', '/status.json', '/readyz']
   return await Promise.all(
-    paths.map(async (path): Promise<[string, string]> => {
-      const [file = '', ...args] = net
-        .netns('n1-node')
-        .command(['curl', '--silent', `http://127.0.0.1:9120${path}`])
-      return [path, (await execa(file, args)).stdout]
-    }),
+    paths.map(async (path): Promise<[string, string]> => [path, await node.speaker.page(path)]),
   )
 }
 

@@ -1,12 +1,20 @@
 // Sessions with real routers are lost and come back. Checks the speaker's state, its log, the event, the
 // BGPSessionState, and the statuses of the Services.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { BgpSessionStateStatus, ServiceBgpStatusStatus } from '../../src/api/status-kinds.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { bgpAd, build, node, peer, pool, service, slice, world } from '../support/objects/build.ts'
 import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { NODE, NODE_ASN, ROUTER_ASN, ROUTERS, WatchedNode } from './support/watched-node.ts'
+import {
+  NODE,
+  NODE_ASN,
+  openWatchedNode,
+  ROUTER_ASN,
+  ROUTERS,
+  type WatchedNode,
+} from './support/watched-node.ts'
 
 /** More rounds give better times: `ROUNDS=5`. */
 const ROUNDS = Number(process.env.ROUNDS ?? 1)
@@ -35,7 +43,7 @@ for (const version of await frrVersions()) {
     let node: WatchedNode
     before(async () => {
       assertThere(version)
-      node = stack.use(await WatchedNode.open(version, WORLD))
+      node = stack.use(await openWatchedNode(version, WORLD))
       await allUp()
     })
     after(() => stack.disposeAsync())

@@ -1,21 +1,17 @@
 // Changes each setting of a session that is up, with every version of FRR, and compares the effect with the table in
 // src/frr/diff/resets.ts: FRR resets the session, or the session uses the new value only after its next start.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import pino from 'pino'
 import { openFrr } from '../../src/frr/apply/apply.ts'
 import { Observer } from '../../src/frr/sessions/observer.ts'
 import { peerSessions } from '../../src/frr/sessions/sessions.ts'
-import { startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { startWitness } from '../support/lab/witness.ts'
 import { node, peer, world } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { Node, planOf } from './support/node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { openSite } from '../support/site/site.ts'
+import { addPlannedNode, Node, planOf } from './support/node.ts'
 
 /** Lines of one neighbor before and after the change. `af` marks lines of the address family. */
 type Edit = readonly [before: string, after: string]
@@ -99,27 +95,18 @@ interface NeighborSeen {
 for (const version of await frrVersions()) {
   suite(`changed settings of sessions, with ${version.name}`, { skip: skipOf(version) }, () => {
     test('the table of effects is what FRR does', async () => {
-      assertThere(version)
-      await using stack = new AsyncDisposableStack()
-      const dir = await mkdtemp(join(tmpdir(), 'ferrule-effects-'))
-      stack.defer(() => rm(dir, { recursive: true, force: true }))
-      const net = stack.use(await openNet(uniquePrefix('fx')))
-      const [netns, router] = [await net.addNetns('node'), await net.addNetns('router')]
+      await using site = await openSite(version)
       const addresses = EDITS.map((_, at) => `${addressOf(at)}/16`)
-      await net.link(
-        { netns, ifname: 'eth0', addresses: ['10.9.0.1/16'] },
-        { netns: router, ifname: 'eth0', addresses },
-      )
+      const { netns, router } = await site.addPair({ node: ['10.9.0.1/16'], router: addresses })
       // For `ttl-security`.
       await router.sysctl({ 'ipv4/ip_default_ttl': 255 })
       for (const port of [179, 1179, 1180]) {
-        stack.use(await startWitness({ netns: router, asn: 64513, port }))
+        await site.startWitness({ netns: router, asn: 64513, port })
       }
-      const root = version.root ? { root: version.root } : {}
-      const frr = stack.use(await startFrr({ ...root, netns, dir: join(dir, 'node') }))
+      const frr = await site.startFrr(netns)
       const { runDir, configDir } = frr
       const log = pino({ level: 'silent' })
-      const client = stack.use(await openFrr({ runDir, configDir, log }))
+      const client = site.use(await openFrr({ runDir, configDir, log }))
       const seen = () => frr.show<Record<string, NeighborSeen>>('show bgp neighbors')
       const has = (one: NeighborSeen | undefined, count: number) =>
         one?.bgpState === 'Established' &&
@@ -161,12 +148,7 @@ for (const version of await frrVersions()) {
     })
 
     test('FRR runs the timers of frr.conf: a restarted speaker sends nothing, and no setting waits', async () => {
-      assertThere(version)
-      await using stack = new AsyncDisposableStack()
-      const dir = await mkdtemp(join(tmpdir(), 'ferrule-timers-'))
-      stack.defer(() => rm(dir, { recursive: true, force: true }))
-      const net = stack.use(await openNet(uniquePrefix('tm')))
-      const [netns, router] = [await net.addNetns('node'), await net.addNetns('router')]
+      await using site = await openSite(version)
       // holdTime and keepaliveTime. The router proposes a hold time of 90 s.
       const times = [
         '30 15',
@@ -180,22 +162,22 @@ for (const version of await frrVersions()) {
         '0 0',
       ]
       const addresses = times.map((_, at) => `10.9.0.${at + 2}`)
-      const far = { netns: router, ifname: 'eth0', addresses: addresses.map((one) => `${one}/24`) }
-      await net.link({ netns, ifname: 'eth0', addresses: ['10.9.0.1/24'] }, far)
-      stack.use(await startWitness({ netns: router, asn: 64513 }))
+      const far = addresses.map((one) => `${one}/24`)
+      const { netns, router } = await site.addPair({ node: ['10.9.0.1/24'], router: far })
+      await site.startWitness({ netns: router, asn: 64513 })
       const peers = times.map((text, at) => {
         const [holdTime, keepaliveTime] = text.split(' ').map((one) => `${one}s`)
         const spec = { myASN: 64512, peerASN: 64513, connectTime: '1s', holdTime, keepaliveTime }
         return peer(text.replace(' ', '-'), { ...spec, peerAddress: addresses[at] })
       })
       const plan = planOf(world([node('n1'), ...peers]))
-      const first = stack.use(await Node.open({ netns, dir, root: version.root }))
+      const first = await addPlannedNode(site, netns)
       assert.equal((await first.apply(plan)).kind, 'applied')
-      const second = stack.use(await Node.attach(first.frr))
+      const second = site.use(await Node.attach(first.frr))
       assert.equal((await second.apply(plan)).kind, 'unchanged')
 
       const log = pino({ level: 'silent' })
-      const observer = stack.use(new Observer({ runDir: first.frr.runDir, log }))
+      const observer = site.use(new Observer({ runDir: first.frr.runDir, log }))
       observer.start()
       await eventually(() => {
         const up = observer.observed.sessions.filter(({ isUp }) => isUp)

@@ -1,8 +1,8 @@
 // Every value of every field, and the lines that people append, mean the same to Ferrule and to every supported FRR: it
 // accepts them, prints what was wanted, runs the same after a restart, and keeps no rest when they change.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { pino } from 'pino'
@@ -16,10 +16,10 @@ import { observeClasses } from '../../src/frr/syntax/running-config.ts'
 import { type ConfigTree, mergeOwned, ownedBy, parseTree } from '../../src/frr/syntax/tree.ts'
 import { numberClasses } from '../../src/render/classes.ts'
 import { renderFrrConf } from '../../src/render/templates.ts'
-import { type LabFrr, startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { LabFrr } from '../../tools/lab/frr.ts'
 import { extras, type Given, node, peer, world } from '../support/objects/build.ts'
-import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { buildSite } from '../support/site/site.ts'
 import { EXTRA_LINES, OTHER_VALUES } from './support/extra-lines.ts'
 import { planOf } from './support/node.ts'
 import { missingFields, objectsWithSettings } from './support/setting-values.ts'
@@ -31,9 +31,9 @@ test('every field has values to try', () => assert.deepEqual(missingFields(), []
 
 for (const version of await frrVersions()) {
   suite(version.name, { skip: skipOf(version) }, () => {
-    let site: Site
+    let site: SettingsNode & AsyncDisposable
     before(async () => {
-      site = await openSite(version)
+      site = await openNode(version)
     })
     after(() => site?.[Symbol.asyncDispose]())
 
@@ -79,13 +79,11 @@ for (const version of await frrVersions()) {
 
 const ROUTER = [node('n1'), peer('router', { myASN: 64512, peerAddress: '192.0.2.1' })]
 
-class Site implements AsyncDisposable {
+class SettingsNode {
   readonly frr: LabFrr
-  readonly #stack: AsyncDisposableStack
 
-  constructor(frr: LabFrr, stack: AsyncDisposableStack) {
+  constructor(frr: LabFrr) {
     this.frr = frr
-    this.#stack = stack
   }
 
   frrConf(): Promise<string> {
@@ -115,23 +113,13 @@ class Site implements AsyncDisposable {
   open(): Promise<FrrClient> {
     return openFrr({ runDir: this.frr.runDir, configDir: this.frr.configDir, log })
   }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync()
-  }
 }
 
-async function openSite(version: FrrVersion): Promise<Site> {
-  assertThere(version)
-  await using stack = new AsyncDisposableStack()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-settings-'))
-  stack.defer(() => rm(dir, { recursive: true }))
-  const net = stack.use(await openNet(uniquePrefix('settings')))
-  const netns = await net.addNetns('n1')
-  const place = { netns, dir, ...(version.root ? { root: version.root } : {}) }
-  const frr = stack.use(await startFrr(place))
-  return new Site(frr, stack.move())
-}
+const openNode = (version: FrrVersion) =>
+  buildSite(
+    version,
+    async (site) => new SettingsNode(await site.startFrr(await site.net.addNetns('n1'))),
+  )
 
 /** Each line with its contexts, sorted: FRR has an order of its own. */
 const linesOf = (tree: ConfigTree): string[] =>

@@ -1,23 +1,18 @@
 // Drill: topologies. A router ignores the agreed hold time, and sends a keepalive every 60 s.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { until } from '../../tools/lab/until.ts'
-import { temporaryFolder } from '../support/harness/folder.ts'
-import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { defaultPeerText, shownNeighbor, warnsOf } from './support/default-peer.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, openWholeNode } from './support/whole-node.ts'
 
 const version = await imageFrr()
 
 test('a router that lets 30 s expire without a keepalive gets 180 s', {
   skip: skipOf(version),
 }, async () => {
-  assertThere(version)
-  using files = temporaryFolder()
-  await using net = await openNet(uniquePrefix('silent'))
-  const place = { net, name: 'n1', dir: files.dir, root: version.root }
-  await using node = await WholeNode.open({ ...place, habit: 'silent' })
+  await using node = await openWholeNode(version, { habit: 'silent' })
   await node.write('peer.yaml', defaultPeerText('router', NEIGHBOR.address))
   await node.start()
   assert.equal((await shownNeighbor(node, NEIGHBOR.address)).bgpTimerHoldTimeMsecs, 30_000)

@@ -1,16 +1,13 @@
 // A host's FRR has run for weeks with its own configuration when the speaker comes. The speaker must bring it to
 // the lines of frr.conf that FRR reads only at its start, and must leave everything else alone.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { StartupLines } from '../../src/frr/apply/startup-lines.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { startWitness } from '../support/lab/witness.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, openWholeNode, type WholeNode } from './support/whole-node.ts'
 
 const FAR = ['198.51.100.9', '2001:db8:9::9'] as const
 const STATIC_ROUTE = 'ip route 203.0.113.0/24 blackhole'
@@ -49,23 +46,18 @@ async function openNode(
   stack: AsyncDisposableStack,
 ): Promise<WholeNode> {
   assertThere(version)
-  const net = stack.use(await openNet(uniquePrefix('start')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-startup-lines-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
   const config = `frr defaults ${profile}\nlog syslog informational\n`
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root, config }))
-  const router = net.netns('n1-router')
+  const node = stack.use(await openWholeNode(version, { config }))
+  const router = node.router
   await router.ip(
     ...FAR.map((address) => `addr add ${address} dev lo`),
     'addr add 2001:db8:1::1/64 dev eth0 nodad',
   )
-  await net
-    .netns('n1-node')
-    .ip(
-      'addr add 2001:db8:1::11/64 dev eth0 nodad',
-      `route add default via ${NEIGHBOR.address}`,
-      'route add default via 2001:db8:1::1',
-    )
+  await node.netns.ip(
+    'addr add 2001:db8:1::11/64 dev eth0 nodad',
+    `route add default via ${NEIGHBOR.address}`,
+    'route add default via 2001:db8:1::1',
+  )
   // The node's neighbor takes sessions at every IPv4 address.
   stack.use(await startWitness({ netns: router, asn: NEIGHBOR.asn, listen: FAR[1] }))
   return node

@@ -1,16 +1,14 @@
 // Checks the data of the status page with a real FRR: a session that is up, the reason why it goes down, and
 // its return.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import type { StatusReport } from '../../src/status/status-report.ts'
-import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
-import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
-import { fillWith, WholeNode } from './support/whole-node.ts'
+import { imageFrr, skipOf } from '../support/site/frr-versions.ts'
+import { fillWith, openWholeNode } from './support/whole-node.ts'
 
 const version = await imageFrr()
 
@@ -19,14 +17,10 @@ suite(`the report of a speaker with ${version.name}`, { skip: skipOf(version) },
   const stack = new AsyncDisposableStack()
   let netns: Netns
   before(async () => {
-    assertThere(version)
-    const net = stack.use(await openNet(uniquePrefix('page')))
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-page-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+    const node = stack.use(await openWholeNode(version))
     await fillWith(node, 'web', 2)
     await node.start()
-    netns = net.netns('n1-node')
+    netns = node.netns
   })
   after(() => stack.disposeAsync())
 

@@ -3,20 +3,19 @@
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
 import type { NodeStatusReport } from '../../src/inspect/node-status.ts'
-import { type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
+import type { Netns } from '../../tools/lab/netns.ts'
 import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { peerText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { fillWith, NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { frrFlagsOf } from '../support/site/site.ts'
+import { fillWith, NEIGHBOR, openWholeNode, type WholeNode } from './support/whole-node.ts'
 
 const PEER = 'router'
 const BFD_PROFILE = `---
@@ -34,19 +33,15 @@ for (const version of await frrVersions()) {
     let node: WholeNode
     let netns: Netns
     before(async () => {
-      assertThere(version)
-      const net = stack.use(await openNet(uniquePrefix('status')))
-      const dir = await mkdtemp(join(tmpdir(), 'ferrule-status-'))
-      stack.defer(() => rm(dir, { recursive: true, force: true }))
-      node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+      node = stack.use(await openWholeNode(version))
       await fillWith(node, 'web', 2)
       await node.start()
-      netns = net.netns('n1-node')
+      netns = node.netns
     })
     after(() => stack.disposeAsync())
 
     const command = (...args: string[]): [string, string[]] => {
-      const paths = ['--frr-run-dir', node.frr.runDir, '--frr-config-dir', node.frr.configDir]
+      const paths = frrFlagsOf(node.frr)
       const [program = '', ...rest] = netns.command([process.execPath, MAIN, 'status', ...paths])
       return [program, [...rest, ...args]]
     }

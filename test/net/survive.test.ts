@@ -2,18 +2,16 @@
 // people make mistakes. No route may be withdrawn, not even for a moment.
 
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { peerText, poolText, serviceName, serviceText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { assertThere, type FrrVersion, frrVersions, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, openWholeNode, type WholeNode } from './support/whole-node.ts'
 
 const ROUTES = 1000
 /** Few enough to be written quickly, so that one broken file contains many Services. */
@@ -226,10 +224,7 @@ async function openNodeWithRoutes(
   version: FrrVersion,
   stack: AsyncDisposableStack,
 ): Promise<WholeNode> {
-  const net = stack.use(await openNet(uniquePrefix('survive')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-survive-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  const node = stack.use(await openWholeNode(version))
   for (let at = 0; at < FILES; at++) await node.write(servicesFile(at), servicesText('web', at))
   await node.start()
   await node.hearing.counts(ROUTES)

@@ -1,19 +1,16 @@
 // Long. Peers with and without an address on one interface, each with BFD. FRR names every BFD session by an address,
 // so the session of an unnumbered peer has to be found by its interface, and must not be that of another peer.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import pino from 'pino'
 import { Observer } from '../../src/frr/sessions/observer.ts'
 import { bfdOfPeer, peerSessions } from '../../src/frr/sessions/sessions.ts'
-import { startFrr } from '../../tools/lab/frr.ts'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { bfdProfile, node, peer, world } from '../support/objects/build.ts'
-import { assertThere, frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { Node, planOf } from './support/node.ts'
+import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
+import { INSTALLED, openSite } from '../support/site/site.ts'
+import { addPlannedNode, planOf } from './support/node.ts'
 
 /** FRR 10.3 tries a session without an address again only after half a minute, and not always with success. */
 const PATIENCE_MS = 420_000
@@ -44,24 +41,22 @@ const WORLD = world([
 for (const version of await frrVersions()) {
   suite(`peers on one interface, with ${version.name}`, { skip: skipOf(version) }, () => {
     test('each peer has its own BFD session and counters', async () => {
-      assertThere(version)
-      await using stack = new AsyncDisposableStack()
-      const dir = await mkdtemp(join(tmpdir(), 'ferrule-unnumbered-'))
-      stack.defer(() => rm(dir, { recursive: true, force: true }))
-      const net = stack.use(await openNet(uniquePrefix('un')))
-      const [netns, router] = [await net.addNetns('node'), await net.addNetns('router')]
+      await using site = await openSite(version)
+      const [netns, router] = [await site.net.addNetns('node'), await site.net.addNetns('router')]
       const link = (ifname: string, own: string, far: string) =>
-        net.link({ netns, ifname, addresses: [own] }, { netns: router, ifname, addresses: [far] })
+        site.net.link(
+          { netns, ifname, addresses: [own] },
+          { netns: router, ifname, addresses: [far] },
+        )
       await link('eth0', '10.9.0.1/24', '10.9.0.2/24')
       // FRR reaches an unnumbered neighbor by IPv4 where the network has only two addresses.
       await link('eth1', '10.9.1.0/31', '10.9.1.1/31')
-      const place = { netns: router, dir: join(dir, 'router'), listen: true, config: ROUTER }
-      stack.use(await startFrr(place))
-      const own = stack.use(await Node.open({ netns, dir: join(dir, 'node'), root: version.root }))
+      await site.startRouter(router, ROUTER, INSTALLED)
+      const own = await addPlannedNode(site, netns)
       const plan = planOf(WORLD)
       await own.apply(plan)
       const log = pino({ level: 'silent' })
-      const observer = stack.use(new Observer({ runDir: own.frr.runDir, log }))
+      const observer = site.use(new Observer({ runDir: own.frr.runDir, log }))
       observer.start()
       await eventually(() => {
         const sessions = peerSessions(plan.frr, observer.observed)

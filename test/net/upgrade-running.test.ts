@@ -1,15 +1,15 @@
 // Drill: migration. An earlier release announces a thousand routes. This version takes over its FRR and its files, and
 // hands them back, without an update to the router. The release comes from the history of this repository.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { advertisementText, serviceName, serviceText } from '../support/objects/many-services.ts'
 import { RELEASES, unpackRelease } from '../support/repository/release.ts'
 import { assertThere, imageFrr, skipOf } from '../support/site/frr-versions.ts'
 import { unnoticed } from './support/unnoticed.ts'
-import { NEIGHBOR, WholeNode } from './support/whole-node.ts'
+import { NEIGHBOR, openWholeNode } from './support/whole-node.ts'
 
 const ROUTES = 1000
 /** Release 0.2.0 does not write these. */
@@ -27,8 +27,7 @@ test('0.3.0 withdraws the routes of an advertisement with weightByEndpoints, and
   assertThere(version)
   using files = temporaryFolder()
   const released = await unpackRelease(RELEASES['0.3.0'], files.path('release'))
-  await using net = await openNet(uniquePrefix('unweigh'))
-  await using node = await WholeNode.open({ net, name: 'n1', dir: files.dir, root: version.root })
+  await using node = await openWholeNode(version)
   const { speaker, hearing } = node
   const plain = advertisementText('64513:100')
   await node.write('advertisement.yaml', `${plain}  weightByEndpoints: true\n`)
@@ -66,8 +65,7 @@ async function upgradeAndRollBack(commit: string): Promise<void> {
   assertThere(version)
   using files = temporaryFolder()
   const released = await unpackRelease(commit, files.path('release'))
-  await using net = await openNet(uniquePrefix('release'))
-  await using node = await WholeNode.open({ net, name: 'n1', dir: files.dir, root: version.root })
+  await using node = await openWholeNode(version)
   const names = Array.from({ length: ROUTES }, (_, at) => serviceName('web', at))
   await node.write('web.yaml', names.map((name) => serviceText(name, NEIGHBOR.node)).join(''))
   await node.start(released)

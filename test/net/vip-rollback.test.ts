@@ -8,7 +8,6 @@ import { skipOutsideCi } from '../support/harness/skip.ts'
 import { nodeText, poolText, serviceText } from '../support/objects/many-services.ts'
 import { MAIN } from '../support/repository/program.ts'
 import { RELEASES, unpackRelease } from '../support/repository/release.ts'
-import { Component } from '../support/site/component-process.ts'
 import { everyAnswer } from './support/responding.ts'
 import { openVipSite } from './support/vip-site.ts'
 
@@ -18,7 +17,7 @@ const ADVERTISEMENT =
 
 test('a speaker of 0.3.0 leaves the address to each holder', { skip }, async () => {
   await using site = await openVipSite([4])
-  const { dir, folder, nodes, client } = site
+  const { folder, nodes, client } = site
   const address = site.addresses[0]!
   const answersOnly = (mac: string) =>
     eventually(async () => assert.deepEqual(await everyAnswer(client, address), [mac]))
@@ -33,18 +32,8 @@ test('a speaker of 0.3.0 leaves the address to each holder', { skip }, async () 
     'objects/all.yaml',
     worker + poolText('all', `${address}/32`) + ADVERTISEMENT + serviceText('web', 'worker'),
   )
-  const args = [
-    'standalone',
-    `--objects=${dir}/objects`,
-    '--node=worker',
-    `--frr-run-dir=${dir}`,
-    `--frr-config-dir=${dir}`,
-  ]
-  const released = new Component({
-    netns: await site.addMachine('worker', 4),
-    dir,
-    name: 'worker',
-    args,
+  const released = site.base.addSpeaker(await site.addMachine('worker', 4), {
+    command: 'standalone',
   })
   await released.start(await unpackRelease(RELEASES['0.3.0'], folder.path('release')))
   await answersOnly(macOf('worker', 'eth0'))

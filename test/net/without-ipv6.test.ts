@@ -1,11 +1,12 @@
 // Drill: frr.
 // A session should carry both IP families, and the node has no IPv6 at first.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { advertisementText, poolText, serviceText } from '../support/objects/many-services.ts'
 import { frrVersions, skipOf } from '../support/site/frr-versions.ts'
-import { RoutedNode } from './support/routed-node.ts'
+import { openRoutedNode } from './support/routed-node.ts'
 
 const PEER = `apiVersion: metallb.io/v1beta2
 kind: BGPPeer
@@ -17,7 +18,7 @@ for (const version of await frrVersions()) {
   test(`a node without IPv6 announces its IPv4 routes, with ${version.name}`, {
     skip: skipOf(version),
   }, async () => {
-    await using node = await RoutedNode.open(version)
+    await using node = await openRoutedNode(version)
     const disableIpv6 = (value: number) =>
       node.netns.exec(['sysctl', `net.ipv6.conf.eth0.disable_ipv6=${value}`])
     const hasRoute = async () => assert.equal(Object.keys(await node.routes()).length, 1)

@@ -1,25 +1,18 @@
 // A BGP cluster on one machine: an API server, a controller, three nodes with FRR and a speaker each, and a router that
 // records all updates. They are processes in network namespaces on one LAN.
+
 import assert from 'node:assert/strict'
-import { mkdir } from 'node:fs/promises'
-import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import type { Announced } from '../../support/lab/bgp-update.ts'
 import { Hearing } from '../../support/lab/hearing.ts'
-import { startWitness, type Witness } from '../../support/lab/witness.ts'
 import { nodeText } from '../../support/objects/many-services.ts'
-import { Component } from '../../support/site/component-process.ts'
+import { buildSite, type SiteNode } from '../../support/site/site.ts'
 import {
-  addMachine,
-  buildAndStart,
-  buildControlPlane,
+  addControlPlane,
   type ClusterOptions,
   ControlPlane,
   PATIENCE,
   type Parts,
-  type Site,
 } from './control-plane.ts'
 import {
   addressOfNode,
@@ -34,11 +27,8 @@ import {
 
 export { CONTROL_PLANE, type Shown, skipWithoutCluster } from './control-plane.ts'
 
-export interface BgpNode {
+export interface BgpNode extends SiteNode {
   readonly name: NodeName
-  readonly netns: Netns
-  readonly frr: LabFrr
-  readonly speaker: Component
   /** The routes that the router receives from this node. */
   hearing: Hearing
 }
@@ -49,49 +39,36 @@ interface BgpClusterOptions extends ClusterOptions {
 }
 
 /** Resolves when everything runs and every node has its session with the router. */
-export async function openCluster(options: BgpClusterOptions = {}): Promise<Cluster> {
-  return await buildAndStart((stack) => build(stack, options))
-}
-
-async function build(stack: AsyncDisposableStack, options: BgpClusterOptions): Promise<Cluster> {
-  const { configuration = poolText() + advertisementText() + peerText() } = options
-  const { site, parts } = await buildControlPlane(stack, options)
-  const router = await addMachine(site, 'router', [`${ROUTER.address}/24`])
-  const witness = stack.use(await startWitness({ netns: router, asn: ROUTER.asn }))
-  const nodes: BgpNode[] = []
-  for (const name of NAMES) nodes.push(await addNode(site, witness, name))
-  return new Cluster(parts, nodes, configuration)
-}
-
-async function addNode(site: Site, witness: Witness, name: NodeName): Promise<BgpNode> {
-  const { startOf, stack } = site
-  const address = addressOfNode(name)
-  const dir = join(site.dir, name)
-  await mkdir(dir)
-  const netns = await addMachine(site, name, [`${address}/24`])
-  const frr = stack.use(await startFrr({ netns, dir }))
-  const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-  const start = await startOf(name)
-  const args = [...start.args, '--node-name', name, ...paths]
-  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args })
-  stack.defer(() => speaker.end())
-  return { name, netns, frr, speaker, hearing: new Hearing(witness, address) }
-}
+export const openCluster = (options: BgpClusterOptions = {}): Promise<Cluster> =>
+  buildSite(undefined, async (site) => {
+    const { configuration = poolText() + advertisementText() + peerText() } = options
+    const parts = await addControlPlane(site, options)
+    const router = await site.addMachine('router', [`${ROUTER.address}/24`])
+    const witness = await site.startWitness({ netns: router, asn: ROUTER.asn })
+    const nodes: BgpNode[] = []
+    for (const name of NAMES) {
+      const address = addressOfNode(name)
+      const netns = await site.addMachine(name, [`${address}/24`])
+      const node = await site.addNode(netns, await parts.roleOf(name))
+      nodes.push({ ...node, name, hearing: new Hearing(witness, address) })
+    }
+    const cluster = new Cluster(parts, nodes)
+    await cluster.start(configuration)
+    return cluster
+  })
 
 export class Cluster extends ControlPlane {
   readonly nodes: readonly BgpNode[]
-  readonly #configuration: string
 
-  constructor(parts: Parts, nodes: readonly BgpNode[], configuration: string) {
+  constructor(parts: Parts, nodes: readonly BgpNode[]) {
     super(parts)
     this.nodes = nodes
-    this.#configuration = configuration
   }
 
-  async start(): Promise<void> {
+  async start(configuration: string): Promise<void> {
     await this.install()
     for (const node of this.nodes) await this.addNode(node)
-    await this.apply(this.#configuration)
+    await this.apply(configuration)
     await this.controller.start()
     for (const { speaker } of this.nodes) await speaker.start()
     for (const { hearing } of this.nodes) await hearing.established()

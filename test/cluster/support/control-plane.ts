@@ -1,19 +1,20 @@
 // The part that every test cluster has, whatever its nodes are: an API server on its own machine in a LAN, with
 // Ferrule's manifests, a controller beside it, and functions that change and read objects as a user does.
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
 import { join } from 'node:path'
 import { kubeconfigAccess } from '../../../src/kube/client/access.ts'
 import { isStatus } from '../../../src/kube/client/api-error.ts'
 import { type Client, openClient } from '../../../src/kube/client/client.ts'
 import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
-import { type Lan, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
-import { type ApiServer, startApiServer } from '../../kube/support/api-server.ts'
+import { type ApiServer, addApiServer } from '../../kube/support/api-server.ts'
 import { skipWithoutKube } from '../../kube/support/programs.ts'
-import { Component, type ComponentOptions } from '../../support/site/component-process.ts'
+import type { Component } from '../../support/site/component-process.ts'
 import { installedFrr, skipOf } from '../../support/site/frr-versions.ts'
+import { getFrom } from '../../support/site/inside.ts'
+import type { RoleOptions, Site } from '../../support/site/site.ts'
 import { NAMESPACE, type NodeName, namespaceText, SHOP } from './objects.ts'
 
 const MANIFESTS = join(import.meta.dirname, '../../../manifests')
@@ -23,7 +24,6 @@ export const accountOf = (component: string) => `system:serviceaccount:${NAMESPA
 export const CONTROL_PLANE = '192.0.2.100'
 /** After an outage, a watch waits up to 30 s before it tries again, and up to 30 s for a response. */
 export const PATIENCE = { timeoutMs: 180_000, everyMs: 5 }
-const LEG = { ifname: 'eth0' }
 
 /** The `skip` option of `suite`: a reason, or false. In CI no suite is skipped. */
 export async function skipWithoutCluster(): Promise<string | false> {
@@ -51,79 +51,28 @@ export interface ClusterOptions {
   readonly controllerArgs?: readonly string[]
 }
 
-type Start = Pick<ComponentOptions, 'args' | 'program'>
-
-/** The network and the folder to which a cluster adds its nodes. */
-export interface Site {
-  readonly net: Net
-  readonly lan: Lan
-  readonly dir: string
-  readonly stack: AsyncDisposableStack
-  readonly startOf: (name: NodeName) => Promise<Start>
-}
-
-export interface Parts {
-  readonly stack: AsyncDisposableStack
-  readonly control: Netns
-  readonly server: ApiServer
-  readonly client: Client
-  readonly controller: Component
-}
-
-/** Builds and starts a cluster. If one of these steps fails, everything that was started is stopped. */
-export async function buildAndStart<T extends { start(): Promise<void> }>(
-  build: (stack: AsyncDisposableStack) => Promise<T>,
-): Promise<T> {
-  const stack = new AsyncDisposableStack()
-  try {
-    const cluster = await build(stack)
-    await cluster.start()
-    return cluster
-  } catch (error) {
-    await stack.disposeAsync()
-    throw error
-  }
-}
-
 /** Resolves when the API server runs. The cluster's `start` starts the controller. */
-export async function buildControlPlane(
-  stack: AsyncDisposableStack,
-  { programOf, sharedArgs = [], controllerArgs = [] }: ClusterOptions,
-): Promise<{ site: Site; parts: Parts }> {
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-cluster-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const net = stack.use(await openNet(uniquePrefix('cl')))
-  const lan = await net.addLan('lan')
-  const control = await addMachine({ net, lan }, 'control', [`${CONTROL_PLANE}/24`])
+export async function addControlPlane(site: Site, options: ClusterOptions = {}): Promise<Parts> {
+  const { programOf, sharedArgs = [], controllerArgs = [] } = options
+  const control = await site.addMachine('control', [`${CONTROL_PLANE}/24`])
   const inside = { netns: control, address: CONTROL_PLANE }
-  const users = COMPONENTS.map(accountOf)
-  const server = stack.use(await startApiServer({ dir: join(dir, 'server'), inside, users }))
-  const client = stack.use(openClient(await kubeconfigAccess(server.kubeconfig)))
-  const startOf = async (component: (typeof COMPONENTS)[number], name: 'controller' | NodeName) => {
-    const login = await server.access(accountOf(component), 'inside')
+  const server = await addApiServer(site, { inside, users: COMPONENTS.map(accountOf) })
+  const client = site.use(openClient(await kubeconfigAccess(server.kubeconfig)))
+  const roleOf = async (name: 'controller' | NodeName, flags: readonly string[] = []) => {
+    const login = await server.access(accountOf(name === 'controller' ? name : 'speaker'), 'inside')
     const program = await programOf?.(login, name)
-    const access = program ? [] : ['--kubeconfig', login.kubeconfig]
-    const args = [component, ...access, '--port', '0', ...sharedArgs]
-    return { args, ...(program ? { program } : {}) }
+    const source = program ? [] : ['--kubeconfig', login.kubeconfig]
+    const port = name === 'controller' ? [] : ['--port', '0']
+    return { program, source, flags: [...port, ...sharedArgs, ...flags] }
   }
-  const start = await startOf('controller', 'controller')
-  const args = [...start.args, ...controllerArgs]
-  const controller = new Component({ netns: control, dir, name: 'controller', ...start, args })
-  stack.defer(() => controller.end())
-  const startOfSpeaker = (name: NodeName) => startOf('speaker', name)
-  const site = { net, lan, dir, stack, startOf: startOfSpeaker }
-  return { site, parts: { stack, control, server, client, controller } }
+  const controller = site.addController(control, await roleOf('controller', controllerArgs))
+  return { site, control, server, client, controller, roleOf }
 }
 
-/** Adds a network namespace to the LAN, with these addresses. */
-export async function addMachine(
-  { net, lan }: Pick<Site, 'net' | 'lan'>,
-  name: string,
-  addresses: readonly string[],
-): Promise<Netns> {
-  const netns = await net.addNetns(name)
-  await net.attach(lan, netns, { ...LEG, addresses })
-  return netns
+export interface Parts
+  extends Pick<ControlPlane, 'site' | 'control' | 'server' | 'client' | 'controller'> {
+  /** How the speaker of this node starts, with these further flags. */
+  roleOf(name: NodeName, flags?: readonly string[]): Promise<RoleOptions>
 }
 
 /** With its group, as kubectl wants it. */
@@ -134,16 +83,17 @@ function resourceName(kind: ServedKind): string {
 }
 
 export class ControlPlane implements AsyncDisposable {
+  /** Makes more machines, which end with the cluster. */
+  readonly site: Site
   /** The machine of the API server and the controller. */
   readonly control: Netns
   readonly server: ApiServer
   readonly client: Client
   readonly controller: Component
-  readonly #stack: AsyncDisposableStack
 
-  constructor({ stack, control, server, client, controller }: Parts) {
+  constructor({ site, control, server, client, controller }: Omit<Parts, 'roleOf'>) {
     this.control = control
-    this.#stack = stack
+    this.site = site
     this.server = server
     this.client = client
     this.controller = controller
@@ -217,17 +167,9 @@ export class ControlPlane implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync()
+    return this.site.disposeAsync()
   }
 }
 
-/** The pages answer only requests from their own machine. */
-export const fetchIn = (netns: Netns, path: string): Promise<string> =>
-  netns
-    .exec([
-      'bash',
-      '-c',
-      'exec 3<>/dev/tcp/127.0.0.1/17472; printf "GET $0 HTTP/1.0\\r\\nHost: 127.0.0.1\\r\\n\\r\\n" >&3; cat <&3',
-      path,
-    ])
-    .then((reply) => reply.slice(reply.indexOf('\r\n\r\n') + 4))
+/** A page of a process that has no port for metrics. */
+export const fetchIn = (netns: Netns, path: string): Promise<string> => getFrom(netns, 17472, path)

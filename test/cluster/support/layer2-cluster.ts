@@ -1,25 +1,17 @@
 // A cluster that announces on layer 2: three or five nodes with a speaker each, and a client machine on the same LAN
 // that asks who has an address. The speakers gossip. Only some nodes run FRR, because layer 2 must work without it.
+
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { execa } from 'execa'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { type Lan, macOf, type Net, type Netns } from '../../../tools/lab/netns.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { nodeText } from '../../support/objects/many-services.ts'
-import { Component } from '../../support/site/component-process.ts'
-import {
-  addMachine,
-  buildAndStart,
-  buildControlPlane,
-  ControlPlane,
-  fetchIn,
-  PATIENCE,
-  type Parts,
-  type Site,
-} from './control-plane.ts'
+import type { Component } from '../../support/site/component-process.ts'
+import { buildSite, frrFlagsOf } from '../../support/site/site.ts'
+import { addControlPlane, ControlPlane, fetchIn, PATIENCE, type Parts } from './control-plane.ts'
 import { layer2Text, POOL4, POOL6, podName, podText, VISITOR6 } from './layer2-objects.ts'
 import {
   addressOfNode,
@@ -33,6 +25,7 @@ import {
 import { openVisitor, type Visitor } from './visitor.ts'
 
 const KEY_SECRET = 'memberlist'
+const KEY_DIR = 'ml_secret_key'
 const ROUNDS = 5
 /** Two owners need 0.6 s for so many heartbeats. The fast detector begins to watch a new member within 0.2 s. */
 const HEARTBEATS = 30
@@ -69,106 +62,51 @@ export interface Layer2ClusterOptions {
 }
 
 /** Resolves when everything has been started. */
-export async function openLayer2Cluster(
-  options: Layer2ClusterOptions = {},
-): Promise<Layer2Cluster> {
-  return await buildAndStart((stack) => build(stack, options))
-}
-
-async function build(
-  stack: AsyncDisposableStack,
-  options: Layer2ClusterOptions,
-): Promise<Layer2Cluster> {
-  const {
-    names = NAMES,
-    frr = [],
-    speakerFlags = [],
-    everyMs,
-    isDualHomed,
-    preload,
-    entry,
-  } = options
-  const controllerArgs = ['--ml-secret-name', KEY_SECRET]
-  const { site, parts } = await buildControlPlane(stack, { controllerArgs })
-  const serving = isDualHomed ? await site.net.addLan('serving') : site.lan
-  const place = { net: site.net, lan: serving }
-  const netns = await addMachine(place, 'visitor', [`${ROUTER.address}/24`, `${VISITOR6}/64`])
-  const visitor = stack.use(await openVisitor({ netns, ...(everyMs ? { everyMs } : {}) }))
-  const keyDir = join(site.dir, 'ml_secret_key')
-  await mkdir(keyDir)
-  const nodes: Layer2Node[] = []
-  for (const name of names) {
-    const node = await addNode(site, {
-      name,
-      keyDir,
-      serving,
-      preload,
-      entry,
-      hasFrr: frr.includes(name),
-    })
-    node.speaker.setFlags(...speakerFlags)
-    nodes.push(node)
-  }
-  return new Layer2Cluster(parts, { site, serving, visitor, nodes, keyDir })
-}
-
-interface NodeParts {
-  readonly name: NodeName
-  readonly keyDir: string
-  /** The LAN in which layer 2 answers. */
-  readonly serving: Lan
-  readonly preload: string | undefined
-  readonly entry: string | undefined
-  readonly hasFrr: boolean
-}
-
-async function addNode(
-  site: Site,
-  { name, keyDir, serving, preload, entry, hasFrr }: NodeParts,
-): Promise<Layer2Node> {
-  const { startOf, stack } = site
-  const address = addressOfNode(name)
-  const dir = join(site.dir, name)
-  await mkdir(dir)
-  const netns = await addMachine(site, name, [`${address}/24`])
-  const card = servingCard(serving, site)
-  if (card === 'eth1') await site.net.attach(serving, netns, { ifname: card })
-  const frr = hasFrr ? stack.use(await startFrr({ netns, dir })) : undefined
-  if (!frr) await Promise.all(['run', 'etc'].map((part) => mkdir(join(dir, part))))
-  const start = await startOf(name)
-  const paths = ['--frr-run-dir', join(dir, 'run'), '--frr-config-dir', join(dir, 'etc')]
-  const gossip = ['--ml-bindaddr', address, '--ml-labels', 'app=metallb,component=speaker']
-  const own = ['--node-name', name, '--pod-name', podName(name)]
-  const args = [...start.args, ...own, ...paths, ...gossip, '--ml-secret-key-path', keyDir]
-  const speaker = new Component({ netns, dir, name: 'speaker', ...start, args, preload, entry })
-  stack.defer(() => speaker.end())
-  return { name, netns, speaker, frr, paths, mac: macOf(netns.name, card) }
-}
-
-const servingCard = (serving: Lan, { lan }: Site) => (serving === lan ? 'eth0' : 'eth1')
-
-interface Layer2Parts {
-  readonly site: Site
-  readonly serving: Lan
-  readonly visitor: Visitor
-  readonly nodes: readonly Layer2Node[]
-  readonly keyDir: string
-}
+export const openLayer2Cluster = (options: Layer2ClusterOptions = {}): Promise<Layer2Cluster> =>
+  buildSite(undefined, async (site) => {
+    const { names = NAMES, speakerFlags = [], everyMs, isDualHomed, preload, entry } = options
+    const parts = await addControlPlane(site, { controllerArgs: ['--ml-secret-name', KEY_SECRET] })
+    const serving = isDualHomed
+      ? { lan: 'serving', ifname: 'eth1' }
+      : { lan: 'lan', ifname: 'eth0' }
+    const addresses = [`${ROUTER.address}/24`, `${VISITOR6}/64`]
+    const asking = await site.addMachine('visitor', addresses, { lan: serving.lan })
+    const visitor = site.use(await openVisitor({ netns: asking, everyMs }))
+    const nodes: Layer2Node[] = []
+    for (const name of names) {
+      const netns = await site.addMachine(name, [`${addressOfNode(name)}/24`])
+      if (isDualHomed) await site.attach(netns, [], serving)
+      const frr = options.frr?.includes(name) ? await site.startFrr(netns) : undefined
+      const role = await parts.roleOf(name, [
+        `--pod-name=${podName(name)}`,
+        `--ml-bindaddr=${addressOfNode(name)}`,
+        '--ml-labels=app=metallb,component=speaker',
+        `--ml-secret-key-path=${site.makeDir(KEY_DIR)}`,
+      ])
+      const speaker = site.addSpeaker(netns, { ...role, preload, entry })
+      speaker.setFlags(...speakerFlags)
+      const paths = frrFlagsOf(site.frrPathsOf(netns))
+      nodes.push({ name, netns, speaker, frr, paths, mac: macOf(name, serving.ifname) })
+    }
+    const cluster = new Layer2Cluster(parts, { lan: await site.lan(serving.lan), visitor, nodes })
+    await cluster.start(isDualHomed ? { interfaces: [serving.ifname] } : {})
+    return cluster
+  })
 
 export class Layer2Cluster extends ControlPlane {
   readonly visitor: Visitor
   readonly nodes: readonly Layer2Node[]
-  readonly #site: Site
-  readonly #serving: Lan
-  readonly #keyDir: string
+  /** The switch of the LAN in which layer 2 answers. */
+  readonly lan: Lan
 
-  constructor(parts: Parts, { site, serving, visitor, nodes, keyDir }: Layer2Parts) {
+  constructor(
+    parts: Parts,
+    { lan, visitor, nodes }: Pick<Layer2Cluster, 'lan' | 'visitor' | 'nodes'>,
+  ) {
     super(parts)
     this.visitor = visitor
     this.nodes = nodes
-    this.#site = site
-    this.#serving = serving
-    this.#keyDir = keyDir
+    this.lan = lan
   }
 
   get names(): readonly NodeName[] {
@@ -181,7 +119,7 @@ export class Layer2Cluster extends ControlPlane {
     return found
   }
 
-  async start(): Promise<void> {
+  async start(advertisement: object): Promise<void> {
     await this.install()
     const machine = (node: NodeName) => ({
       node,
@@ -191,17 +129,10 @@ export class Layer2Cluster extends ControlPlane {
     })
     await this.applyWithStatus(this.names.map((node) => nodeText(machine(node))).join(''))
     await this.applyWithStatus(this.names.map((name) => podText(name)).join(''))
-    await this.apply(
-      poolText('all', `"${POOL4}", "${POOL6}"`) + layer2Text('all', this.#advertisement()),
-    )
+    await this.apply(poolText('all', `"${POOL4}", "${POOL6}"`) + layer2Text('all', advertisement))
     await this.controller.start()
     await this.#mountKey()
     for (const { speaker } of this.nodes) await speaker.start()
-  }
-
-  #advertisement(): object {
-    const card = servingCard(this.#serving, this.#site)
-    return card === 'eth1' ? { interfaces: [card] } : {}
   }
 
   /** Waits for the Secret with the gossip key and writes its file. A kubelet also starts no speaker before that. */
@@ -212,28 +143,18 @@ export class Layer2Cluster extends ControlPlane {
       return Buffer.from(data.secretkey, 'base64')
     }
     const found = await until('the controller makes the key', key, PATIENCE)
-    await writeFile(join(this.#keyDir, 'secretkey'), found, { mode: 0o600 })
+    await writeFile(join(this.site.dir, KEY_DIR, 'secretkey'), found, { mode: 0o600 })
   }
 
-  /** Makes more machines and links, which end with the cluster. */
-  get net(): Net {
-    return this.#site.net
-  }
-
-  /** The switch of the LAN in which layer 2 answers. */
-  get lan(): Lan {
-    return this.#serving
-  }
-
-  /** Adds a machine to that LAN. The addresses have a prefix length. */
+  /** Adds a machine to the LAN in which layer 2 answers. The addresses have a prefix length. */
   addMachine(name: string, addresses: readonly string[]): Promise<Netns> {
-    return addMachine({ net: this.#site.net, lan: this.#serving }, name, addresses)
+    return this.site.addMachine(name, addresses, { lan: this.lan.name })
   }
 
   /** Adds a second client machine, for questions that must not disturb the first one. */
   async addVisitor(name: string, address: string, everyMs?: number): Promise<Visitor> {
     const netns = await this.addMachine(name, [`${address}/24`])
-    return this.#site.stack.use(await openVisitor({ netns, everyMs }))
+    return this.site.use(await openVisitor({ netns, everyMs }))
   }
 
   /**
@@ -244,20 +165,21 @@ export class Layer2Cluster extends ControlPlane {
     for (const { name, netns } of this.nodes) {
       await netns.sysctl({ 'ipv4/conf/all/arp_ignore': 1, 'ipv4/conf/all/arp_announce': 2 })
       await netns.ip(`route add local ${POOL4} dev lo`)
-      const [file = '', ...args] = netns.command([process.execPath, '-e', program])
-      const child = execa(file, args, { env: { NODE: name }, reject: false, stderr: 'inherit' })
-      this.#site.stack.defer(async () => {
-        child.kill()
-        await child
-      })
+      await this.site.startProgram(netns, `served-${name}`, [
+        'env',
+        `NODE=${name}`,
+        process.execPath,
+        '-e',
+        program,
+      ])
     }
   }
 
-  plug = (node: NodeName) => this.#site.lan.plug(this.node(node).netns)
-  unplug = (node: NodeName) => this.#site.lan.unplug(this.node(node).netns)
+  plug = (node: NodeName) => this.site.net.lan('lan').plug(this.node(node).netns)
+  unplug = (node: NodeName) => this.site.net.lan('lan').unplug(this.node(node).netns)
   /** The same for the second interface of a dual-homed node. */
-  plugServing = (node: NodeName) => this.#serving.plug(this.node(node).netns, 'eth1')
-  unplugServing = (node: NodeName) => this.#serving.unplug(this.node(node).netns, 'eth1')
+  plugServing = (node: NodeName) => this.lan.plug(this.node(node).netns, 'eth1')
+  unplugServing = (node: NodeName) => this.lan.unplug(this.node(node).netns, 'eth1')
 
   /** Waits until this node, and no other, answers for the address. */
   async answeredBy(address: string, node: NodeName): Promise<void> {

@@ -1,8 +1,8 @@
 // The cluster of the drill `verdicts`: three nodes with BGP and layer 2, a router with FRR, a client, and Services of every
 // kind. It also reads the wire, which no code of Ferrule has a part in.
+
 import { setTimeout as delay } from 'node:timers/promises'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { temporaryFolder } from '../../support/harness/folder.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './layer2-cluster.ts'
 import {
   type Layer2ServiceOptions,
@@ -20,6 +20,7 @@ import {
   objectText,
   ROUTER,
 } from './objects.ts'
+import { configureNeighbors, startClusterRouter } from './router.ts'
 import type { Visitor } from './visitor.ts'
 
 /** By name: the Service, and the node of its Pod. */
@@ -93,9 +94,8 @@ export async function openVerdictSite(
   controllerFlags: readonly string[] = ['--service-conditions'],
 ): Promise<VerdictSite> {
   await using stack = new AsyncDisposableStack()
-  const { dir } = stack.use(temporaryFolder())
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES, speakerFlags }))
-  const router = stack.use(await startFrr({ netns: cluster.visitor.netns, dir, listen: true }))
+  const router = await startClusterRouter(cluster.site, cluster.visitor.netns)
   // The capture keeps every frame, and a long run would fill the memory at the usual pace.
   const client = await cluster.addVisitor('client', '192.0.2.50', 300)
   await client.netns.addAddresses('eth0', ['fd00:2::50/64'])
@@ -104,18 +104,7 @@ export async function openVerdictSite(
     await netns.addAddresses('eth0', [`${ipv6Of(name)}/64`])
     await netns.ip(`route add default via ${ROUTER.address}`)
   }
-  const configureRouter = (...lines: string[]) =>
-    router.vtysh('configure terminal', `router bgp ${ROUTER.asn}`, ...lines)
-  const neighbors = NAMES.map((name) => `neighbor ${addressOfNode(name)}`)
-  await configureRouter(
-    'no bgp ebgp-requires-policy',
-    ...neighbors.flatMap((neighbor) => [
-      `${neighbor} remote-as ${NODE_ASN}`,
-      `${neighbor} passive`,
-    ]),
-    'address-family ipv6 unicast',
-    ...neighbors.map((neighbor) => `${neighbor} activate`),
-  )
+  const configureRouter = (...lines: string[]) => configureNeighbors(router, lines)
   await cluster.apply(lanAdText() + POOLS + routedAdText() + routerPeerText())
   await cluster.apply(
     Object.entries(SERVICES)

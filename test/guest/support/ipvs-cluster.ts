@@ -1,26 +1,19 @@
 // A cluster without kubelets in the network of the tier `nodes`. Two nodes run kube-proxy in IPVS mode, FRR, a speaker and
 // one Pod. The API server is the one in memory: a real one takes the guest 90 s before it serves the CRDs.
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
+
+import { symlink, writeFile } from 'node:fs/promises'
 import { createServer as createWebServer } from 'node:http'
 import { connect, createServer, type Server } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { parseAllDocuments, stringify } from 'yaml'
 import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/resources.ts'
-import { startFrr } from '../../../tools/lab/frr.ts'
-import { type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { writeKubeconfig } from '../../kube/support/access.ts'
 import { Daemon } from '../../kube/support/daemon.ts'
 import { programPath } from '../../kube/support/programs.ts'
-import {
-  addMachine,
-  addOutside,
-  addressing,
-  connectNode,
-  type Outside,
-} from '../../nodes/support/machines.ts'
+import { addOutside, addressing, connectNode, type Outside } from '../../nodes/support/machines.ts'
 import {
   addressesOf,
   bothOf,
@@ -29,8 +22,8 @@ import {
   type NodeName,
   numberOf,
   ONE_RACK,
+  onLink,
   podSubnets,
-  withLength,
 } from '../../nodes/support/network.ts'
 import { kubeProxyConfig } from '../../nodes/support/node-files.ts'
 import {
@@ -46,8 +39,9 @@ import {
   startFakeApiServer,
 } from '../../support/api-server/fake-api-server.ts'
 import { NAMESPACE } from '../../support/objects/build.ts'
-import { Component } from '../../support/site/component-process.ts'
+import type { Component } from '../../support/site/component-process.ts'
 import { getFrom, inside } from '../../support/site/inside.ts'
+import { gossipFlagsOf, openSite, type Site } from '../../support/site/site.ts'
 import { PATIENCE } from './wire.ts'
 
 const NAMES = ['n1', 'n2'] as const
@@ -71,13 +65,6 @@ export interface IpvsCluster extends Outside {
   advertise(service: ProxiedService): void
 }
 
-interface Site {
-  readonly stack: AsyncDisposableStack
-  readonly net: Net
-  readonly dir: string
-  readonly kubeconfig: string
-}
-
 /**
  * Resolves when the controller has given all Services their addresses. The `held` ones have no advertisement yet. They exist
  * from the start, because each change of a Service costs kube-proxy hundreds of processes. The test starts kube-proxy and the speakers.
@@ -86,13 +73,10 @@ export async function openIpvsCluster(
   stack: AsyncDisposableStack,
   held: readonly ProxiedService[],
 ): Promise<IpvsCluster> {
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-ipvs-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const net = stack.use(await openNet(uniquePrefix('ipvs')))
-  const lan = await net.addLan('lan')
-  const control = await addMachine({ net, lan, name: 'control', address: CONTROL_PLANE })
-  const api = await startApi(stack, control)
-  const kubeconfig = join(dir, 'kubeconfig')
+  const site = stack.use(await openSite())
+  const control = await site.addMachine('control', onLink(CONTROL_PLANE))
+  const api = await startApi(site, control)
+  const kubeconfig = site.folder.path('kubeconfig')
   await writeKubeconfig(kubeconfig, {
     url: `http://${CONTROL_PLANE.v4}:${API_PORT}`,
     authority: '',
@@ -110,12 +94,11 @@ export async function openIpvsCluster(
   ])
     put(object)
 
-  const args = ['controller', '--kubeconfig', kubeconfig, '--port', '0']
-  const controller = new Component({ netns: control, dir, name: 'controller', args })
+  const controller = site.addController(control, { source: ['--kubeconfig', kubeconfig] })
   await controller.start()
-  const outside = await addOutside(stack, { net, racks: ONE_RACK, dir })
+  const outside = await addOutside({ site, racks: ONE_RACK })
   const nodes: IpvsNode[] = []
-  for (const name of NAMES) nodes.push(await addNode({ stack, net, dir, kubeconfig }, name))
+  for (const name of NAMES) nodes.push(await addNode(site, name, kubeconfig))
   const hasStatus = (service: FakeObject) =>
     api.get(`${listOf(service)}/${service.metadata.name}`)?.status
   await until('the Services have addresses', () => services.every(hasStatus), PATIENCE)
@@ -158,19 +141,15 @@ function listen(netns: Netns, server: Server, port: number): void {
   server.listen(port).unref()
 }
 
-async function addNode(site: Site, name: NodeName): Promise<IpvsNode> {
-  const { stack, net, kubeconfig } = site
-  const dir = join(site.dir, name)
-  await mkdir(dir)
-  const netns = await net.addNetns(name, { forwarding: true })
-  await connectNode({ net, racks: ONE_RACK }, name)
-  await addPod(net, name)
-  const frr = stack.use(await startFrr({ netns, dir }))
-  const args = [
-    ...['speaker', '--kubeconfig', kubeconfig, '--node-name', name, '--port', '0'],
-    ...['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir],
-    ...['--ml-bindaddr', addressesOf(name).v4, '--ml-join', addressesOf(NAMES[0]).v4],
-  ]
+async function addNode(site: Site, name: NodeName, kubeconfig: string): Promise<IpvsNode> {
+  const dir = site.makeDir(name)
+  const netns = await site.net.addNetns(name, { forwarding: true })
+  await connectNode({ site, racks: ONE_RACK }, name)
+  await addPod(site, name)
+  const { speaker } = await site.addNode(netns, {
+    source: ['--kubeconfig', kubeconfig],
+    flags: ['--port', '0', ...gossipFlagsOf(addressesOf(name).v4, [addressesOf(NAMES[0]).v4])],
+  })
   const argv = [
     'env',
     `PATH=${await legacyIptables(dir)}`,
@@ -192,7 +171,7 @@ async function addNode(site: Site, name: NodeName): Promise<IpvsNode> {
       everyMs: 1_000,
     })
   }
-  return { name, netns, speaker: new Component({ netns, dir, name: 'speaker', args }), startProxy }
+  return { name, netns, speaker, startProxy }
 }
 
 /** Returns a PATH in which iptables is the legacy one, because the guest's nftables has no tables for IPv4 and IPv6. */
@@ -213,14 +192,13 @@ function inPodSubnets(node: NodeName, host: number): Dual {
 const podOf = (node: NodeName): Dual => inPodSubnets(node, 2)
 
 /** The Pod answers as those of test/nodes/support/web.ts do. */
-async function addPod(net: Net, node: NodeName): Promise<void> {
-  const pod = await net.addNetns(`web-${node}`)
-  const gateway = inPodSubnets(node, 1)
-  await net.link(
-    { netns: net.netns(node), ifname: 'cni0', addresses: bothOf(withLength(gateway)) },
-    { netns: pod, ifname: 'eth0', addresses: bothOf(withLength(podOf(node))) },
-  )
-  for (const via of bothOf(gateway)) await pod.addRoute('default', via)
+async function addPod(site: Site, node: NodeName): Promise<void> {
+  const pod = await site.addBehind(site.net.netns(node), {
+    name: `web-${node}`,
+    addresses: onLink(podOf(node)),
+    ifname: 'cni0',
+    gateways: onLink(inPodSubnets(node, 1)),
+  })
   const server = createWebServer(({ socket }, response) =>
     response.end(`${pod.name} ${socket.remoteAddress}`),
   )

@@ -1,48 +1,42 @@
 // A site in the guest: nodes, a client, switches that pass every VLAN, and speakers that read one folder of objects.
-import { mkdirSync, renameSync } from 'node:fs'
-import { execa } from 'execa'
-import type { StatusReport } from '../../../src/status/status-report.ts'
-import { macOf, type Net, type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+
+import { renameSync } from 'node:fs'
+import { macOf, type Net, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
-import { temporaryFolder } from '../../support/harness/folder.ts'
 import { NAMESPACE, raw } from '../../support/objects/build.ts'
-import { MAIN } from '../../support/repository/program.ts'
-import { Component, type ComponentOptions } from '../../support/site/component-process.ts'
-import { getFrom } from '../../support/site/inside.ts'
+import type { Component, ComponentOptions } from '../../support/site/component-process.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite, gossipFlagsOf, type Site } from '../../support/site/site.ts'
 import { PATIENCE, Wire } from './wire.ts'
 
-const PAGE_PORT = 9120
+/** Creates a namespace for each node. Node `n2` has the address 10.0.0.2 in its Node object. */
+export const openGuestSite = (nodes: readonly string[], version?: FrrVersion) =>
+  buildSite(version, async (base) => {
+    for (const name of ['sw', 'client', ...nodes]) await base.net.addNetns(name)
+    await base.net.netns('sw').sysctl({ 'ipv6/conf/default/disable_ipv6': 1 })
+    const site = new GuestSite(base)
+    site.put('nodes', ...nodes.map(nodeObject))
+    return site
+  })
 
-export class Site implements AsyncDisposable {
+export class GuestSite implements AsyncDisposable {
+  readonly base: Site
   readonly net: Net
   /** Holds all switches. */
   readonly sw: Netns
   readonly client: Netns
   readonly wire: Wire
-  readonly folder = temporaryFolder()
 
-  /** Creates a namespace for each node. Node `n2` has the address 10.0.0.2 in its Node object. */
-  static async open(...nodes: readonly string[]): Promise<Site> {
-    const net = await openNet(uniquePrefix('guest'))
-    for (const name of ['sw', 'client', ...nodes]) await net.addNetns(name)
-    await net.netns('sw').sysctl({ 'ipv6/conf/default/disable_ipv6': 1 })
-    const site = new Site(net)
-    site.put('nodes', ...nodes.map(nodeObject))
-    return site
+  constructor(base: Site) {
+    this.base = base
+    this.net = base.net
+    this.sw = base.net.netns('sw')
+    this.client = base.net.netns('client')
+    this.wire = base.use(new Wire(this))
   }
 
-  private constructor(net: Net) {
-    this.net = net
-    this.sw = net.netns('sw')
-    this.client = net.netns('client')
-    this.wire = new Wire(this)
-    mkdirSync(this.folder.path('objects'))
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.wire[Symbol.dispose]()
-    await this.net.remove()
-    this.folder[Symbol.dispose]()
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.base.disposeAsync()
   }
 
   /** Runs commands of `ip` in a namespace. */
@@ -65,8 +59,9 @@ export class Site implements AsyncDisposable {
 
   /** Replaces the objects of this file. */
   put(name: string, ...objects: readonly object[]): void {
-    this.folder.write('next', objects.map((object) => JSON.stringify(object)).join('\n---\n'))
-    renameSync(this.folder.path('next'), this.folder.path(`objects/${name}.yaml`))
+    const { folder } = this.base
+    folder.write('next', objects.map((object) => JSON.stringify(object)).join('\n---\n'))
+    renameSync(folder.path('next'), folder.path(`objects/${name}.yaml`))
   }
 
   /** Resolves when the speaker serves its page. */
@@ -74,60 +69,25 @@ export class Site implements AsyncDisposable {
     node: string,
     flags: readonly string[] = [],
     options: Pick<ComponentOptions, 'program'> = {},
-  ): Promise<SiteSpeaker> {
-    const dir = this.folder.path(node)
-    mkdirSync(dir, { recursive: true })
-    const own = ['--node-name', node, '--frr-run-dir', dir, '--frr-config-dir', dir]
-    const args = ['speaker', '--objects', this.folder.path('objects'), ...own, ...flags]
-    const speaker = new SiteSpeaker({
-      netns: this.net.netns(node),
-      dir,
-      name: node,
-      args,
-      ...options,
-    })
-    await speaker.start()
+  ): Promise<Component> {
+    const speaker = this.base.addSpeaker(this.net.netns(node), { flags, ...options })
+    await startServing(speaker)
     return speaker
   }
 }
 
-export class SiteSpeaker extends Component {
-  readonly netns: Netns
-
-  constructor(options: ComponentOptions) {
-    super(options)
-    this.netns = options.netns
-  }
-
-  override async start(entry?: string): Promise<void> {
-    await super.start(entry)
-    await until(`${this.netns.name} serves its page`, () => this.status(), PATIENCE).catch(
-      async (cause: unknown) => {
-        throw new Error(`the speaker does not start: ${await this.log()}`, { cause })
-      },
-    )
-  }
-
-  async status(): Promise<StatusReport> {
-    return JSON.parse(await getFrom(this.netns, PAGE_PORT, '/status.json'))
-  }
-
-  metrics(): Promise<string> {
-    return getFrom(this.netns, PAGE_PORT, '/metrics')
-  }
-
-  /** The output of a command of Ferrule on this node, whatever its exit code. */
-  async ferrule(...args: readonly string[]): Promise<string> {
-    const [file = '', ...rest] = this.netns.command([process.execPath, MAIN, ...args])
-    return (await execa(file, rest, { all: true, reject: false })).all
-  }
+export async function startServing(speaker: Component): Promise<void> {
+  await speaker.start()
+  await until(`${speaker.netns.name} serves its page`, () => speaker.status(), PATIENCE).catch(
+    async (cause: unknown) => {
+      throw new Error(`the speaker does not start: ${await speaker.log()}`, { cause })
+    },
+  )
 }
 
 /** The flags with which the speakers of these nodes find each other at 10.0.0.N. */
-export const gossipFlagsOf = (node: string, all: readonly string[]): string[] => [
-  `--ml-bindaddr=${nodeAddressOf(node)}`,
-  `--ml-join=${all.map(nodeAddressOf).join()}`,
-]
+export const ringFlagsOf = (node: string, all: readonly string[]): string[] =>
+  gossipFlagsOf(nodeAddressOf(node), all.map(nodeAddressOf))
 
 export const nodeAddressOf = (node: string): string => `10.0.0.${node.slice(1)}`
 

@@ -1,17 +1,18 @@
 // One node with two cables to a switch and a running speaker. Tests build VLANs, bonds and bridges on the cables.
+
 import assert from 'node:assert/strict'
 import { ROUNDS } from '../../../src/l2/announce/link-queue.ts'
 import { macOf } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import type { ComponentOptions } from '../../support/site/component-process.ts'
-import { objectOf, Site, servedObjects, VLAN_POOL } from './site.ts'
+import { type GuestSite, objectOf, openGuestSite, servedObjects, VLAN_POOL } from './site.ts'
 import { PATIENCE, type Sender } from './wire.ts'
 
 /** Without refreshes, each announcement belongs to a burst. */
 const NO_REFRESHES = '--gratuitous-arp-interval=86400'
 
 export class StackedNode implements AsyncDisposable {
-  readonly site: Site
+  readonly site: GuestSite
   /** The two addresses of the latest Service. */
   addresses: readonly string[] = []
   #services = 0
@@ -24,13 +25,13 @@ export class StackedNode implements AsyncDisposable {
     options: Pick<ComponentOptions, 'program'>,
     ...flags: readonly string[]
   ): Promise<StackedNode> {
-    const node = new StackedNode(await Site.open('n1'))
+    const node = new StackedNode(await openGuestSite(['n1']))
     await node.#connect()
     await node.site.startSpeaker('n1', [NO_REFRESHES, ...flags], options)
     return node
   }
 
-  private constructor(site: Site) {
+  private constructor(site: GuestSite) {
     this.site = site
   }
 

@@ -1,11 +1,14 @@
 // A node with FRR and a speaker, and one BIRD in each of its VRFs.
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { type Bird, startBird } from '../../../tools/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
+import type { Bird } from '../../../tools/lab/bird.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
 import { eventually } from '../../support/harness/eventually.ts'
-import { assertThere, imageFrr, installedFrr } from '../../support/site/frr-versions.ts'
-import { objectOf, Site, type SiteSpeaker } from './site.ts'
+import type { Component } from '../../support/site/component-process.ts'
+import { imageFrr, installedFrr } from '../../support/site/frr-versions.ts'
+import { frrFlagsOf } from '../../support/site/site.ts'
+import { type GuestSite, objectOf, openGuestSite } from './site.ts'
 import { PATIENCE } from './wire.ts'
 
 /** Red and blue have the same IPv4 addresses. The cable of a VRF is `to-VRF`. */
@@ -32,17 +35,16 @@ export interface RouterOptions {
 }
 
 export class VrfSite implements AsyncDisposable {
-  readonly site: Site
+  readonly site: GuestSite
   readonly frr: LabFrr
-  speaker!: SiteSpeaker
+  speaker!: Component
   readonly #routers = new Map<string, Bird>()
   readonly #peers = new Map<string, object>()
 
   /** The node has the cable of each VRF, but no VRF yet. */
   static async open(): Promise<VrfSite> {
     const version = await (process.env.TEST_FRR === 'installed' ? installedFrr() : imageFrr())
-    assertThere(version)
-    const site = await Site.open('n1')
+    const site = await openGuestSite(['n1'], version)
     const netns = site.net.netns('n1')
     // As on a node of Kubernetes. Otherwise the speaker rightly warns after the first packet for a former address.
     await netns.sysctl({ 'ipv4/ip_forward': 1, 'ipv6/conf/all/forwarding': 1 })
@@ -55,11 +57,10 @@ export class VrfSite implements AsyncDisposable {
       )
     }
     site.put('profile', objectOf('BFDProfile', 'slow', SLOW_BFD))
-    const dir = site.folder.path('frr')
-    return new VrfSite(site, await startFrr({ netns, dir, root: version.root }))
+    return new VrfSite(site, await site.base.startFrr(netns))
   }
 
-  private constructor(site: Site, frr: LabFrr) {
+  private constructor(site: GuestSite, frr: LabFrr) {
     this.site = site
     this.frr = frr
   }
@@ -69,15 +70,11 @@ export class VrfSite implements AsyncDisposable {
   }
 
   async startSpeaker(): Promise<void> {
-    this.speaker = await this.site.startSpeaker('n1', this.#frrFlags)
+    this.speaker = await this.site.startSpeaker('n1')
   }
 
   ferrule(...args: readonly string[]): Promise<string> {
-    return this.speaker.ferrule(...args, ...this.#frrFlags)
-  }
-
-  get #frrFlags(): string[] {
-    return ['--frr-run-dir', this.frr.runDir, '--frr-config-dir', this.frr.configDir]
+    return this.speaker.ferrule(...args, ...frrFlagsOf(this.frr))
   }
 
   /** Creates the VRF on the node, with its cable and addresses, in the order of docs/bgp.md#vrf. */
@@ -143,8 +140,7 @@ export class VrfSite implements AsyncDisposable {
         ipv4 { import all; export none; extended next hop; }; ipv6 { import all; export none; };
       }`
     await this.#routers.get(name)?.[Symbol.asyncDispose]()
-    const place = { netns: this.site.net.netns(name), dir: this.site.folder.path(name) }
-    this.#routers.set(name, await startBird({ ...place, config }))
+    this.#routers.set(name, await this.site.base.startBird(this.site.net.netns(name), config))
   }
 
   router(name: string): Bird {

@@ -7,6 +7,8 @@ import { execa } from 'execa'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { freePort } from '../../support/harness/free-port.ts'
+import { ROOT } from '../../support/repository/source.ts'
+import type { Site } from '../../support/site/site.ts'
 import { type Access, ADMIN, get, makeUser, type User, writeKubeconfig } from './access.ts'
 import { type Place, serverFlags, writeSecrets } from './api-server-flags.ts'
 import { Daemon } from './daemon.ts'
@@ -53,6 +55,14 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     throw error
   }
   return server
+}
+
+/** An API server that ends with the site. */
+export async function addApiServer(
+  site: Site,
+  options: Omit<ApiServerOptions, 'dir'>,
+): Promise<ApiServer> {
+  return site.use(await startApiServer({ dir: site.folder.path('server'), ...options }))
 }
 
 interface Parts {
@@ -135,6 +145,13 @@ export class ApiServer implements AsyncDisposable {
   /** Waits until the server serves this CRD, or all. `kubectl wait` fails at once for a new one that has no conditions yet. */
   async crdsEstablished(name = '--all'): Promise<void> {
     await eventually(() => this.kubectl('wait', '--for=condition=Established', 'crd', name))
+  }
+
+  /** Installs the CRDs of manifests/, and creates these namespaces. */
+  async installCrds(...namespaces: readonly string[]): Promise<void> {
+    await this.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
+    await this.crdsEstablished()
+    for (const name of namespaces) await this.kubectl('create', 'namespace', name)
   }
 
   /** Server-side apply of YAML. */

@@ -74,8 +74,7 @@ lastTimestamp: '2026-05-17T09:55:05Z'
 
 /** Installs Ferrule from its manifests, without any configuration. */
 export async function installObjects(server: ApiServer): Promise<void> {
-  await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
-  await server.crdsEstablished()
+  await server.installCrds()
   await server.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/namespace.yaml'))
   for (const folder of ['speaker', 'controller']) {
     await server.kubectl('apply', '--server-side', '-k', join(ROOT, 'manifests', folder))

@@ -1,22 +1,15 @@
 // A node and a router that watch each other by BFD. Kubernetes objects configure the node's FRR. The router
 // is either FRR on the same LAN, or BIRD behind two forwarding machines, each with the configuration an
 // engineer would write. The LAN can be cut without either side losing its carrier.
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startBird } from '../../../tools/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import {
-  type Lan,
-  macOf,
-  type Net,
-  type Netns,
-  openNet,
-  uniquePrefix,
-} from '../../../tools/lab/netns.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import { type Lan, macOf, type Net, type Netns } from '../../../tools/lab/netns.ts'
 import { worldOfFiles } from '../../support/objects/world-of-files.ts'
-import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
-import { Node, planOf } from './node.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite, type Site } from '../../support/site/site.ts'
+import { addPlannedNode, type Node, planOf } from './node.ts'
 
 export const NODE = '192.0.2.11'
 const ROUTER = '192.0.2.1'
@@ -51,7 +44,6 @@ interface Neighbor {
 }
 
 interface Parts {
-  readonly stack: AsyncDisposableStack
   readonly node: Node
   /** Absent for BIRD: no test asks it anything. */
   readonly router?: LabFrr
@@ -61,36 +53,24 @@ interface Parts {
   readonly objectsDir: string
 }
 
-export class BfdSite implements AsyncDisposable {
+export const openBfdSite = (version: FrrVersion, { multihop = false } = {}) =>
+  buildSite(version, async (site) => {
+    const netns = await site.net.addNetns('n1')
+    // The router's kernel returns echo packets by forwarding them.
+    const routerNetns = await site.net.addNetns('r1', { forwarding: true })
+    await (multihop ? farApart : sideBySide)(site, netns, routerNetns)
+    const node = await addPlannedNode(site, netns)
+    if (multihop) await site.startBird(routerNetns, BIRD)
+    const router = multihop ? undefined : await site.startRouter(routerNetns, FRR)
+    const { objectsDir } = site
+    return new BfdSite({ node, router, multihop, lan: await site.lan(), routerNetns, objectsDir })
+  })
+
+export class BfdSite {
   readonly node: Node
   readonly #parts: Parts
 
-  static async open(version: FrrVersion, { multihop = false } = {}): Promise<BfdSite> {
-    assertThere(version)
-    await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-bfd-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    const net = stack.use(await openNet(uniquePrefix('bfd')))
-    const netns = await net.addNetns('n1')
-    // The router's kernel returns echo packets by forwarding them.
-    const routerNetns = await net.addNetns('r1', { forwarding: true })
-    const lan = await (multihop ? farApart : sideBySide)(net, netns, routerNetns)
-    const { root } = version
-    const node = stack.use(await Node.open({ netns, dir: join(dir, 'node'), root }))
-    const objectsDir = join(dir, 'objects')
-    await mkdir(objectsDir)
-    const place = { netns: routerNetns, dir: join(dir, 'router') }
-    const shared = { node, multihop, lan, routerNetns, objectsDir }
-    if (multihop) {
-      stack.use(await startBird({ ...place, config: BIRD }))
-      return new BfdSite({ ...shared, stack: stack.move() })
-    }
-    const own = { ...place, config: FRR, listen: true, ...(root ? { root } : {}) }
-    const router = stack.use(await startFrr(own))
-    return new BfdSite({ ...shared, router, stack: stack.move() })
-  }
-
-  private constructor(parts: Parts) {
+  constructor(parts: Parts) {
     this.node = parts.node
     this.#parts = parts
   }
@@ -143,10 +123,6 @@ export class BfdSite implements AsyncDisposable {
     return all[this.neighbor]
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#parts.stack.disposeAsync()
-  }
-
   #objects(profile: Profile): string {
     const { multihop } = this.#parts
     const spec = {
@@ -174,22 +150,20 @@ async function bfdPeer(frr: LabFrr, address: string): Promise<BfdPeer | undefine
   return peers.find(({ peer }) => peer === address)
 }
 
-async function sideBySide(net: Net, node: Netns, router: Netns): Promise<Lan> {
-  const lan = await net.addLan('rack')
-  await net.attach(lan, node, { ifname: 'eth0', addresses: [`${NODE}/24`] })
-  await net.attach(lan, router, { ifname: 'eth0', addresses: [`${ROUTER}/24`] })
+async function sideBySide(site: Site, node: Netns, router: Netns): Promise<void> {
+  await site.attach(node, [`${NODE}/24`])
+  await site.attach(router, [`${ROUTER}/24`])
   // While the LAN is cut, the kernels would ask for each other's MAC address, and send what waited for it afterwards.
   const known = (address: string, of: Netns) =>
     `neighbor replace ${address} lladdr ${macOf(of.name, 'eth0')} dev eth0 nud permanent`
   await node.ip(known(ROUTER, router))
   await router.ip(known(NODE, node))
-  return lan
 }
 
 /** Two machines forward, so a packet sent with TTL 255 arrives with TTL 253. */
-async function farApart(net: Net, node: Netns, router: Netns): Promise<Lan> {
+async function farApart(site: Site, node: Netns, router: Netns): Promise<void> {
+  const { net } = site
   const [near, far] = [await forwarder(net, 'h1'), await forwarder(net, 'h2')]
-  const lan = await net.addLan('core')
   const end = (netns: Netns, ifname: string, address: string) => ({
     netns,
     ifname,
@@ -197,13 +171,11 @@ async function farApart(net: Net, node: Netns, router: Netns): Promise<Lan> {
   })
   await net.link(end(node, 'eth0', `${NODE}/24`), end(near, 'eth0', '192.0.2.2/24'))
   await net.link(end(near, 'eth1', '203.0.113.1/24'), end(far, 'eth0', '203.0.113.2/24'))
-  await net.attach(lan, far, { ifname: 'eth1', addresses: ['198.51.100.2/24'] })
-  await net.attach(lan, router, { ifname: 'eth0', addresses: [`${FAR_ROUTER}/24`] })
+  await site.attach(far, ['198.51.100.2/24'], { ifname: 'eth1' })
+  await site.attach(router, [`${FAR_ROUTER}/24`], { gateways: ['198.51.100.2'] })
   await node.addRoute('default', '192.0.2.2')
   await near.addRoute('198.51.100.0/24', '203.0.113.2')
   await far.addRoute('192.0.2.0/24', '203.0.113.1')
-  await router.addRoute('default', '198.51.100.2')
-  return lan
 }
 
 const forwarder = (net: Net, name: string) => net.addNetns(name, { forwarding: true })

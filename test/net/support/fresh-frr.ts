@@ -1,12 +1,10 @@
 // The measure for a running FRR: a new FRR that loads the same frr.conf. Reads only what vtysh prints, and uses none of
 // Ferrule's parsers, so that a mistake in them cannot hide itself.
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+
 import { attachFrr, type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
 import type { FrrPlace } from '../../../tools/lab/frr-dirs.ts'
-import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { openSite } from '../../support/site/site.ts'
 
 /** Adds all daemons of the image to the place. */
 export async function withAllDaemons(place: FrrPlace): Promise<FrrPlace & { daemons: string[] }> {
@@ -15,23 +13,17 @@ export async function withAllDaemons(place: FrrPlace): Promise<FrrPlace & { daem
 }
 
 /** The running configuration of a new FRR on a host like the node. Throws when FRR rejects a line of the file. */
-export async function freshLines({ root }: FrrVersion, config: string): Promise<string[]> {
-  await using stack = new AsyncDisposableStack()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-fresh-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const net = stack.use(await openNet(uniquePrefix('fresh')))
-  const netns = await net.addNetns('n1')
+export async function freshLines(version: FrrVersion, config: string): Promise<string[]> {
+  await using site = await openSite(version)
+  const netns = await site.net.addNetns('n1')
   await netns.ip(
     'link add eth0 up type veth peer name eth1',
     'link set eth1 up',
     'address add 192.0.2.11/24 dev eth0',
     'address add 2001:db8:2::11/64 dev eth0',
   )
-  const frr = await startFrr(await withAllDaemons({ netns, dir, config, ...(root && { root }) }))
-  const lines = await runningLines(frr)
-  // An orderly end takes longer than the start.
-  await Promise.all(frr.daemons.map((daemon) => frr.kill(daemon, 'SIGKILL')))
-  return lines
+  const place = { netns, dir: site.dir, config, root: version.root }
+  return await runningLines(await startFrr(await withAllDaemons(place)))
 }
 
 /** Separators, and lines that close a context: the indentation says the same. */

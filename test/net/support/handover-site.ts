@@ -1,19 +1,18 @@
 // Three speakers over one folder, whose nodes translate four addresses to one server as kube-proxy does. A client is behind a
 // router. The test sets the router's paths itself, so no FRR is needed. The nodes' firewalls let in only the gossip's port.
+
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
-import { addMachine } from '../../nodes/support/machines.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import * as plan from '../../nodes/support/network.ts'
 import { echoServer } from '../../nodes/support/talker.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { MAIN } from '../../support/repository/program.ts'
-import { Component } from '../../support/site/component-process.ts'
+import type { Component } from '../../support/site/component-process.ts'
+import { buildSite, gossipFlagsOf } from '../../support/site/site.ts'
 
 export const ROUTED = { v4: '198.51.100.10', v6: '2001:db8:64::10' }
 export const ON_LAN = { v4: '192.0.2.210', v6: '2001:db8:2::210' }
@@ -78,157 +77,105 @@ export interface SiteOptions {
 }
 
 /** `prefixes` has a command for a node that starts its speaker. */
-export async function openHandoverSite(
+export const openHandoverSite = (
   flags: readonly string[],
   prefixes: Record<string, string[]> = {},
   { hasRacks = false, hasUdp = false, gossip = 'v4', prepare, entry }: SiteOptions = {},
-) {
-  const isFar = (name: plan.NodeName) => hasRacks && name === 'n3'
-  const addressesOf = (name: plan.NodeName) =>
-    isFar(name) ? inSecondRack(13) : plan.addressesOf(name)
-  await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('pass')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-handover-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const objects = join(dir, 'objects')
-  await mkdir(objects)
-  await writeFile(join(objects, 'all.yaml'), allObjects(hasUdp))
-  const [lan, outside] = [await net.addLan('lan'), await net.addLan('outside')]
-  const attached = async (name: string, address: plan.Dual, to = lan) => {
-    const netns = await net.addNetns(name, { forwarding: true })
-    await net.attach(to, netns, {
-      ifname: 'eth0',
-      addresses: plan.bothOf(plan.withLength(address)),
-    })
-    return netns
-  }
-  const router = await attached('router', plan.ROUTER)
-  await net.attach(outside, router, {
-    ifname: 'eth1',
-    addresses: plan.bothOf(plan.withLength(plan.ROUTER_OUTSIDE)),
-  })
-  const rack = await net.addLan('rack')
-  await net.attach(rack, router, {
-    ifname: 'eth2',
-    addresses: plan.bothOf(plan.withLength(inSecondRack(1))),
-  })
-  const client = await addMachine({ net, lan: outside, name: 'client', address: plan.CLIENT })
-  for (const gateway of plan.bothOf(plan.ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
-  const server = await addMachine({ net, lan, name: 'server', address: plan.NEIGHBOR })
-  for (const gateway of plan.bothOf(plan.ROUTER)) await server.addRoute('default', gateway)
-  const ours = stack.adopt([] as ReturnType<typeof spawn>[], (all) => {
-    for (const child of all) child.kill('SIGKILL')
-  })
-  const start = (netns: Netns, argv: readonly string[]) => {
-    const [file = '', ...args] = netns.command(argv)
-    const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] })
-    ours.push(child)
-    return child
-  }
-  const serve = (netns: Netns) =>
-    start(netns, ['env', 'NODE=server', process.execPath, '-e', echoServer(80) + UDP_SERVER])
-  serve(server)
-  const nodes = {} as Record<plan.NodeName, { netns: Netns; speaker: Component }>
-  for (const name of plan.NODES) {
-    const netns = await attached(name, addressesOf(name), isFar(name) ? rack : lan)
-    for (const gateway of plan.bothOf(isFar(name) ? inSecondRack(1) : plan.ROUTER)) {
-      await netns.addRoute('default', gateway)
+) =>
+  buildSite(undefined, async (site) => {
+    const isFar = (name: plan.NodeName) => hasRacks && name === 'n3'
+    const addressesOf = (name: plan.NodeName) =>
+      isFar(name) ? inSecondRack(13) : plan.addressesOf(name)
+    const { net, objectsDir: objects } = site
+    await site.write('all.yaml', allObjects(hasUdp))
+    const router = await site.addMachine('router', plan.onLink(plan.ROUTER), { forwarding: true })
+    await site.attach(router, plan.onLink(plan.ROUTER_OUTSIDE), { lan: 'outside', ifname: 'eth1' })
+    await site.attach(router, plan.onLink(inSecondRack(1)), { lan: 'rack', ifname: 'eth2' })
+    const outside = { lan: 'outside', gateways: plan.bothOf(plan.ROUTER_OUTSIDE) }
+    const nearRack = { gateways: plan.bothOf(plan.ROUTER) }
+    const farRack = { lan: 'rack', gateways: plan.bothOf(inSecondRack(1)) }
+    const client = await site.addMachine('client', plan.onLink(plan.CLIENT), outside)
+    const server = await site.addMachine('server', plan.onLink(plan.NEIGHBOR), nearRack)
+    const start = (netns: Netns, argv: readonly string[]) => {
+      const [file = '', ...args] = netns.command(argv)
+      return spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] })
     }
-    await netns.exec(['nft', '-f', '-'], { input: PROXY + FIREWALL })
-    await prepare?.(netns, name)
-    const own = join(dir, name)
-    await mkdir(own)
-    const args = [
-      ...[
-        'speaker',
-        '--objects',
-        objects,
-        '--node-name',
-        name,
-        '--frr-run-dir',
-        own,
-        '--frr-config-dir',
-        own,
-      ],
-      ...[
-        '--ml-bindaddr',
-        addressesOf(name)[gossip],
-        '--ml-join',
-        plan.NODES.map((some) => addressesOf(some)[gossip]).join(),
-      ],
-      ...flags,
-    ]
-    nodes[name] = {
-      netns,
-      speaker: new Component({ netns, dir, name, args, entry, prefix: prefixes[name] }),
+    const serve = (netns: Netns) =>
+      start(netns, ['env', 'NODE=server', process.execPath, '-e', echoServer(80) + UDP_SERVER])
+    serve(server)
+    const nodes = {} as Record<plan.NodeName, { netns: Netns; speaker: Component }>
+    for (const name of plan.NODES) {
+      const place = { ...(isFar(name) ? farRack : nearRack), forwarding: true }
+      const netns = await site.addMachine(name, plan.onLink(addressesOf(name)), place)
+      await netns.exec(['nft', '-f', '-'], { input: PROXY + FIREWALL })
+      await prepare?.(netns, name)
+      const all = plan.NODES.map((some) => addressesOf(some)[gossip])
+      const own = [...gossipFlagsOf(addressesOf(name)[gossip], all), ...flags]
+      const speaker = site.addSpeaker(netns, { flags: own, entry, prefix: prefixes[name] })
+      nodes[name] = { netns, speaker }
+      await speaker.start()
     }
-    stack.defer(() => nodes[name].speaker.end())
-    await nodes[name].speaker.start()
-  }
-  const get = (name: plan.NodeName, path: string) =>
-    nodes[name].netns.exec([
-      process.execPath,
-      '-e',
-      `fetch('http://127.0.0.1:9120${path}').then((r) => r.text()).then(console.log)`,
-    ])
-  const report = async (name: plan.NodeName) => JSON.parse(await get(name, '/status.json')).speaker
-  /** `send` returns the megabytes per second, or the code of the error. */
-  async function connectFrom(address: string, localPort: number) {
-    const child = start(client, [...CLIENT_PROGRAM, 'echo', address, String(localPort)])
-    const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
-    const port: string = (await lines.next()).value ?? assert.fail(`no connection to ${address}`)
-    const send = async (bytes = 1): Promise<number | string> => {
-      child.stdin.write(`${bytes}\n`)
-      const { value } = await lines.next()
-      return Number(value) || String(value)
-    }
-    return { port, send, close: () => void child.stdin.end() }
-  }
-  const opened = stack.move()
-  return {
-    nodes,
-    objects,
-    router,
-    client,
-    server,
-    serve,
-    net,
-    lan,
-    addressesOf,
-    get,
-    report,
-    reports: (name: plan.NodeName, ...reasons: string[]) =>
-      eventually(async () => {
-        const { conditions = [] } = await report(name)
-        assert.deepEqual(
-          conditions.map(({ reason }: { reason: string }) => reason),
-          reasons,
-        )
-      }, 60_000),
-    ferrule: (...args: string[]) =>
-      execa(process.execPath, [MAIN, ...args, '--objects', objects], { reject: false, all: true }),
-    async route(name: plan.NodeName) {
-      const { v4, v6 } = addressesOf(name)
-      await router.ip(
-        `route replace ${ROUTED.v4} via ${v4}`,
-        `route replace ${ROUTED.v6} via ${v6}`,
-      )
-    },
-    connect: (address: string) => connectFrom(address, 0),
-    connectFrom,
-    /** `send` returns the node through which a datagram has reached the server, or `lost`. */
-    flow(address: string, port: number) {
-      const child = start(client, [...CLIENT_PROGRAM, 'flow', address, String(port)])
+    const get = (name: plan.NodeName, path: string) => nodes[name].speaker.page(path)
+    const report = async (name: plan.NodeName) =>
+      JSON.parse(await get(name, '/status.json')).speaker
+    /** `send` returns the megabytes per second, or the code of the error. */
+    async function connectFrom(address: string, localPort: number) {
+      const child = start(client, [...CLIENT_PROGRAM, 'echo', address, String(localPort)])
       const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
-      const send = async (bytes = 1): Promise<string> => {
+      const port: string = (await lines.next()).value ?? assert.fail(`no connection to ${address}`)
+      const send = async (bytes = 1): Promise<number | string> => {
         child.stdin.write(`${bytes}\n`)
-        const value = String((await lines.next()).value)
-        return plan.NODES.find((name) => plan.bothOf(addressesOf(name)).includes(value)) ?? value
+        const { value } = await lines.next()
+        return Number(value) || String(value)
       }
-      return { send, close: () => void child.stdin.end() }
-    },
-    [Symbol.asyncDispose]: () => opened.disposeAsync(),
-  }
-}
+      return { port, send, close: () => void child.stdin.end() }
+    }
+    return {
+      nodes,
+      objects,
+      router,
+      client,
+      server,
+      serve,
+      net,
+      lan: await site.lan(),
+      addressesOf,
+      get,
+      report,
+      reports: (name: plan.NodeName, ...reasons: string[]) =>
+        eventually(async () => {
+          const { conditions = [] } = await report(name)
+          assert.deepEqual(
+            conditions.map(({ reason }: { reason: string }) => reason),
+            reasons,
+          )
+        }, 60_000),
+      ferrule: (...args: string[]) =>
+        execa(process.execPath, [MAIN, ...args, '--objects', objects], {
+          reject: false,
+          all: true,
+        }),
+      async route(name: plan.NodeName) {
+        const { v4, v6 } = addressesOf(name)
+        await router.ip(
+          `route replace ${ROUTED.v4} via ${v4}`,
+          `route replace ${ROUTED.v6} via ${v6}`,
+        )
+      },
+      connect: (address: string) => connectFrom(address, 0),
+      connectFrom,
+      /** `send` returns the node through which a datagram has reached the server, or `lost`. */
+      flow(address: string, port: number) {
+        const child = start(client, [...CLIENT_PROGRAM, 'flow', address, String(port)])
+        const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+        const send = async (bytes = 1): Promise<string> => {
+          child.stdin.write(`${bytes}\n`)
+          const value = String((await lines.next()).value)
+          return plan.NODES.find((name) => plan.bothOf(addressesOf(name)).includes(value)) ?? value
+        }
+        return { send, close: () => void child.stdin.end() }
+      },
+    }
+  })
 
 export type HandoverSite = Awaited<ReturnType<typeof openHandoverSite>>

@@ -1,24 +1,15 @@
 // A node that learns routes: FRR, a speaker that reads a folder, and BIRD as its router. The default route leads to another
 // machine. Shows the routes in the kernel, and every one that the kernel lost meanwhile.
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { prefix } from '../../../src/net/prefix.ts'
-import { type Bird, startBird } from '../../../tools/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { type Netns, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
-import { endProcess, startDetached } from '../../../tools/lab/process.ts'
-import { Component } from '../../support/site/component-process.ts'
-import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
-
-interface Parts {
-  readonly stack: AsyncDisposableStack
-  readonly dir: string
-  readonly netns: Netns
-  readonly frr: LabFrr
-  readonly bird: Bird
-  readonly speaker: Component
-}
+import type { Bird } from '../../../tools/lab/bird.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
+import type { Component } from '../../support/site/component-process.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite, type Site, type SiteNode } from '../../support/site/site.ts'
 
 export interface LearningNodeOptions {
   /** Routes that BIRD announces. */
@@ -27,61 +18,49 @@ export interface LearningNodeOptions {
   readonly flags?: readonly string[]
 }
 
-export class LearningNode implements AsyncDisposable {
-  readonly netns: Netns
-  readonly frr: LabFrr
-  readonly speaker: Component
-  readonly #parts: Parts
-
-  static async open(version: FrrVersion, options: LearningNodeOptions): Promise<LearningNode> {
-    assertThere(version)
-    const { announced, flags = [] } = options
-    await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-learning-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    await mkdir(join(dir, 'objects'))
-    const net = stack.use(await openNet(uniquePrefix('learn')))
-    const netns = await net.addNetns('node')
-    const router = await net.addNetns('router')
-    const uplink = await net.addNetns('uplink')
-    const on = (link: number, last: number) => ({
-      ifname: `eth${link}`,
-      addresses: [`10.9.${link}.${last}/24`, `2001:db8:0:${link}::${last}/64`],
-    })
-    await net.link({ netns, ...on(0, 11) }, { netns: router, ...on(0, 1) })
-    await net.link({ netns, ...on(1, 11) }, { netns: uplink, ...on(1, 1) })
+export const openLearningNode = (version: FrrVersion, options: LearningNodeOptions) =>
+  buildSite(version, async (site) => {
+    const on = (link: number, last: number) => [
+      `10.9.${link}.${last}/24`,
+      `2001:db8:0:${link}::${last}/64`,
+    ]
+    const { netns, router } = await site.addPair({ node: on(0, 11), router: on(0, 1) })
+    await site.net.link(
+      { netns, ifname: 'eth1', addresses: on(1, 11) },
+      { netns: await site.net.addNetns('uplink'), ifname: 'eth1', addresses: on(1, 1) },
+    )
     // As DHCP and router advertisements set them.
     await netns.ip(
       'route add default via 10.9.1.1 metric 100',
       'route add default via 2001:db8:0:1::1 metric 1024',
     )
-    const config = birdConfig(announced)
-    const bird = stack.use(await startBird({ netns: router, dir: join(dir, 'bird'), config }))
-    const { root } = version
-    const frr = stack.use(await startFrr({ netns, dir: join(dir, 'frr'), ...(root && { root }) }))
-    const paths = ['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir]
-    const objects = ['--objects', join(dir, 'objects'), '--node-name', 'n1']
-    const args = ['speaker', ...objects, ...paths, '--port', '0', ...flags]
-    const speaker = new Component({ netns, dir, name: 'speaker', args })
-    stack.defer(() => speaker.end())
-    const monitor = ['ip', '-ts', '-o', 'monitor', 'route']
-    const pid = await startDetached(join(dir, 'routes.log'), netns.command(monitor))
-    stack.defer(() => endProcess(pid))
-    return new LearningNode({ dir, netns, frr, bird, speaker, stack: stack.move() })
-  }
+    const bird = await site.startBird(router, birdConfig(options.announced))
+    const node = await site.addNode(netns, { flags: ['--port', '0', ...(options.flags ?? [])] })
+    const monitor = await site.startProgram(netns, 'routes', [
+      'ip',
+      '-ts',
+      '-o',
+      'monitor',
+      'route',
+    ])
+    return new LearningNode(site, node, bird, monitor)
+  })
 
-  private constructor(parts: Parts) {
-    this.netns = parts.netns
-    this.frr = parts.frr
-    this.speaker = parts.speaker
-    this.#parts = parts
-  }
+export class LearningNode {
+  readonly netns: Netns
+  readonly frr: LabFrr
+  readonly speaker: Component
+  readonly write: Site['write']
+  readonly #bird: Bird
+  readonly #monitor: Component
 
-  /** Replaces the file as a whole. */
-  async write(file: string, text: string): Promise<void> {
-    const dir = join(this.#parts.dir, 'objects')
-    await writeFile(join(dir, `.${file}`), text)
-    await rename(join(dir, `.${file}`), join(dir, file))
+  constructor({ write }: Site, { netns, frr, speaker }: SiteNode, bird: Bird, monitor: Component) {
+    this.netns = netns
+    this.frr = frr
+    this.speaker = speaker
+    this.write = write
+    this.#bird = bird
+    this.#monitor = monitor
   }
 
   /** Prefixes that the kernel has from BGP, sorted. */
@@ -114,7 +93,7 @@ export class LearningNode implements AsyncDisposable {
   }
 
   async #changes() {
-    const text = await readFile(join(this.#parts.dir, 'routes.log'), 'utf8')
+    const text = await this.#monitor.log()
     const lines = text.matchAll(/^\[(\S+)\] (Deleted )?(\S+) .*proto bgp/gm)
     return [...lines].map(([, time = '', deleted, dst]) => {
       return { at: Date.parse(time), isLoss: deleted !== undefined, dst }
@@ -143,12 +122,8 @@ export class LearningNode implements AsyncDisposable {
 
   /** How often BIRD saw the session come up. */
   async sessions(): Promise<number> {
-    const log = await readFile(join(this.#parts.bird.dir, 'bird.log'), 'utf8')
+    const log = await readFile(join(this.#bird.dir, 'bird.log'), 'utf8')
     return log.match(/node: BGP session established/g)?.length ?? 0
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#parts.stack.disposeAsync()
   }
 }
 

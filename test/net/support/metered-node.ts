@@ -1,8 +1,6 @@
-import { join } from 'node:path'
+// A node with sessions of every kind to one router, for tests of the metrics. The speaker runs in the test's process.
+
 import pino from 'pino'
-import type { Metrics } from '../../../src/metrics/record.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import type { Lan, Net, Netns } from '../../../tools/lab/netns.ts'
 import {
   bfdProfile,
   bgpAd,
@@ -14,7 +12,9 @@ import {
   slice,
   world,
 } from '../../support/objects/build.ts'
-import { openSpeakerOverFrr } from './frr-node.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite } from '../../support/site/site.ts'
+import { addSpeakerOverFrr } from './frr-node.ts'
 
 export const IPV4 = '192.0.2.1'
 export const IPV6 = '2001:db8::1'
@@ -80,71 +80,39 @@ router bgp 64501
 exit
 `
 
-export interface MeteredOptions {
-  readonly net: Net
-  readonly dir: string
-  readonly root?: string | undefined
-}
+export type MeteredNode = Awaited<ReturnType<typeof openMeteredNode>>
 
-export class MeteredNode implements AsyncDisposable {
-  readonly frr: LabFrr
-  readonly metrics: Metrics
-  /** Runs one more pass of the speaker on the same objects. */
-  readonly pass: () => Promise<void>
-  readonly #cable: Parts['cable']
-  readonly #stack: AsyncDisposableStack
-
-  static async open({ net, dir, root }: MeteredOptions): Promise<MeteredNode> {
-    await using stack = new AsyncDisposableStack()
-    const [own, router] = [await net.addNetns('node'), await net.addNetns('router')]
-    const lan = await net.addLan('lan')
-    const near = ['192.0.2.11/24', '2001:db8::11/64']
-    await net.attach(lan, own, { ifname: 'eth0', addresses: near })
-    await net.attach(lan, router, { ifname: 'eth0', addresses: [`${IPV4}/24`, `${IPV6}/64`] })
-    await net.link({ netns: own, ifname: UNNUMBERED }, { netns: router, ifname: UNNUMBERED })
-    const place = root ? { root } : {}
-    const far = { netns: router, dir: join(dir, 'router'), config: ROUTER, listen: true, ...place }
-    stack.use(await startFrr(far))
-    const frr = stack.use(await startFrr({ netns: own, dir: join(dir, 'node'), ...place }))
+export const openMeteredNode = (version: FrrVersion) =>
+  buildSite(version, async (site) => {
+    const own = await site.addMachine('node', ['192.0.2.11/24', '2001:db8::11/64'])
+    const router = await site.addMachine('router', [`${IPV4}/24`, `${IPV6}/64`])
+    await site.net.link({ netns: own, ifname: UNNUMBERED }, { netns: router, ifname: UNNUMBERED })
+    await site.startRouter(router, ROUTER)
+    const frr = await site.startFrr(own)
     const log = pino({ level: 'silent' })
-    const { component, metrics } = stack.use(
-      await openSpeakerOverFrr({ frr, dir, node: 'n1', log }),
-    )
+    const { component, metrics } = await addSpeakerOverFrr(site, { frr, log })
     // A new world each time: for the same one, the speaker asks FRR only when its check is due.
     const pass = () => component.pass(world(OBJECTS))
     // The observer sees changes of sessions without further passes.
     await pass()
-    return new MeteredNode({ frr, metrics, pass, cable: { lan, router } }, stack.move())
-  }
+    const lan = await site.lan()
+    return {
+      frr,
+      metrics,
+      pass,
+      /** Drops all packets to the router. The carrier stays up, so both sides have to notice by themselves. */
+      cut: () => lan.cut(router),
+      heal: () => lan.heal(router),
 
-  private constructor({ frr, metrics, pass, cable }: Parts, stack: AsyncDisposableStack) {
-    this.frr = frr
-    this.metrics = metrics
-    this.pass = pass
-    this.#cable = cable
-    this.#stack = stack
-  }
-
-  /** Drops all packets to the router. The carrier stays up, so both sides have to notice by themselves. */
-  cut = () => this.#cable.lan.cut(this.#cable.router)
-  heal = () => this.#cable.lan.heal(this.#cable.router)
-
-  /** The value of each series, by its text, such as `metallb_bgp_session_up{peer="…",vrf="default"}`. */
-  async scrape(): Promise<ReadonlyMap<string, number>> {
-    const lines = (await this.metrics.text()).split('\n').filter((line) => /^\w/.test(line))
-    return new Map(
-      lines.map((line) => {
-        const at = line.lastIndexOf(' ')
-        return [line.slice(0, at), Number(line.slice(at + 1))]
-      }),
-    )
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync()
-  }
-}
-
-interface Parts extends Pick<MeteredNode, 'frr' | 'metrics' | 'pass'> {
-  readonly cable: { readonly lan: Lan; readonly router: Netns }
-}
+      /** The value of each series, by its text, such as `metallb_bgp_session_up{peer="…",vrf="default"}`. */
+      async scrape(): Promise<ReadonlyMap<string, number>> {
+        const lines = (await metrics.text()).split('\n').filter((line) => /^\w/.test(line))
+        return new Map(
+          lines.map((line) => {
+            const at = line.lastIndexOf(' ')
+            return [line.slice(0, at), Number(line.slice(at + 1))]
+          }),
+        )
+      },
+    }
+  })

@@ -1,11 +1,9 @@
 // A node as version 0.1.0 left it: FRR runs that version's configuration, and the folder contains its objects and
 // statuses. Controller and speaker do not run yet.
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { cp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
-import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
-import { NEIGHBOR, WholeNode } from './whole-node.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { NEIGHBOR, openWholeNode, type WholeNode } from './whole-node.ts'
 
 /** Six Services in two route classes. Never regenerate these files, because users have such files too. */
 const STORED = join(import.meta.dirname, '../fixtures/stored-by-0.1.0')
@@ -23,14 +21,10 @@ export interface OldNode extends AsyncDisposable {
 
 /** Resolves when the session is established, so FRR has an identifier. */
 export async function openOldNode(version: FrrVersion): Promise<OldNode> {
-  assertThere(version)
   await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('old')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-old-node-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
   const whole = await readFile(join(STORED, 'frr.conf'), 'utf8')
   const config = whole.replace(NETWORK_LINES, '')
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root, config }))
+  const node = stack.use(await openWholeNode(version, { config }))
   await cp(join(STORED, 'objects'), node.objectsDir, { recursive: true })
   await node.hearing.established()
   const addRoutes = async (): Promise<void> => {

@@ -7,7 +7,7 @@ import { frrState, type RouterState } from '../../../tools/lab/router-state.ts'
 import { bareAddress } from '../../../tools/lab/topology.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { assertWithinLimit } from '../../support/harness/limit.ts'
-import type { Site } from './production-site.ts'
+import type { ProductionSite } from './production-site.ts'
 
 /** A rejected session comes back only after connectTime, and FRR's daemons are slow on a busy machine. */
 export const PATIENCE_MS = 180_000
@@ -21,17 +21,17 @@ export interface Summary {
   >
 }
 
-const states = ({ r1, r2 }: Site): ReadonlyMap<string, RouterState> =>
+const states = ({ r1, r2 }: ProductionSite): ReadonlyMap<string, RouterState> =>
   new Map([
     ['r1', frrState(r1)],
     ['r2', r2],
   ])
 
-const nodesByAddress = ({ lab }: Site): ReadonlyMap<string, string> =>
+const nodesByAddress = ({ lab }: ProductionSite): ReadonlyMap<string, string> =>
   new Map(lab.topology.nodes.map(({ name, legs }) => [bareAddress(legs[0]!.v4), name]))
 
 /** Lines such as `10.100.0.1/32 n1 200 64512:1100`: prefix, node, local preference, communities. Sorted. */
-export async function routesAt(site: Site, router: string): Promise<string[]> {
+export async function routesAt(site: ProductionSite, router: string): Promise<string[]> {
   const names = nodesByAddress(site)
   const paths = await states(site).get(router)!.paths()
   return paths
@@ -42,7 +42,11 @@ export async function routesAt(site: Site, router: string): Promise<string[]> {
 }
 
 /** The nodes that the router's kernel distributes packets to this prefix over. */
-export async function spreadAt(site: Site, router: string, prefix = WEB): Promise<string[]> {
+export async function spreadAt(
+  site: ProductionSite,
+  router: string,
+  prefix = WEB,
+): Promise<string[]> {
   interface Route {
     readonly gateway?: string
     readonly nexthops?: readonly { readonly gateway: string }[]
@@ -55,7 +59,7 @@ export async function spreadAt(site: Site, router: string, prefix = WEB): Promis
 }
 
 /** The nodes that have an established session with this router, watched by BFD. */
-export async function watchedAt(site: Site, router: string): Promise<string[]> {
+export async function watchedAt(site: ProductionSite, router: string): Promise<string[]> {
   const names = nodesByAddress(site)
   const sessions = await states(site).get(router)!.sessions()
   return sessions
@@ -70,18 +74,18 @@ export async function becomes<T>(look: () => Promise<T>, wanted: T): Promise<voi
 export const summaryOf = (frr: LabFrr) => frr.show<Summary>('show bgp ipv4 unicast summary')
 
 /** The number of nodes that have an established session with this router. */
-export async function sessionsOf(site: Site, router: string): Promise<number> {
+export async function sessionsOf(site: ProductionSite, router: string): Promise<number> {
   const summaries = await Promise.all([...site.nodes.values()].map(summaryOf))
   return summaries.filter(({ peers }) => peers[router]?.state === 'Established').length
 }
 
 /** Waits until both routers distribute the packets of the first Service over exactly these nodes. */
-export async function routersUse(site: Site, nodes: readonly string[]): Promise<void> {
+export async function routersUse(site: ProductionSite, nodes: readonly string[]): Promise<void> {
   for (const router of ROUTERS) await becomes(() => spreadAt(site, router), [...nodes])
 }
 
 /** Waits until every session is up and watched by BFD at both ends, and both routers use every node. */
-export async function settled(site: Site): Promise<void> {
+export async function settled(site: ProductionSite): Promise<void> {
   for (const router of ROUTERS) await becomes(() => watchedAt(site, router), ALL)
   const watched = async () => {
     const peers = await Promise.all(
@@ -93,7 +97,11 @@ export async function settled(site: Site): Promise<void> {
   await routersUse(site, ALL)
 }
 
-export async function withoutNode(t: TestContext, site: Site, name: string): Promise<void> {
+export async function withoutNode(
+  t: TestContext,
+  site: ProductionSite,
+  name: string,
+): Promise<void> {
   const lan = site.lab.net.lan('rack')
   await lan.cut(site.netns(name))
   const others = ALL.filter((one) => one !== name)
@@ -103,7 +111,7 @@ export async function withoutNode(t: TestContext, site: Site, name: string): Pro
 }
 
 /** The number of packets that the router's kernel dropped because their TTL was too low. */
-export async function droppedForTtl(site: Site, router: string): Promise<number> {
+export async function droppedForTtl(site: ProductionSite, router: string): Promise<number> {
   const text = await site.netns(router).exec(['cat', '/proc/net/netstat'])
   const [names = [], values = []] = text
     .split('\n')

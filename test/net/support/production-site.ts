@@ -3,27 +3,17 @@
 // real, and each end of the LAN can be cut.
 
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { stringify } from 'yaml'
-import { type Bird, startBird } from '../../../tools/lab/bird.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import { Lab } from '../../../tools/lab/lab.ts'
-import { type Netns, uniquePrefix } from '../../../tools/lab/netns.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import type { Lab } from '../../../tools/lab/lab.ts'
 import { nodeObjects, type Topology } from '../../../tools/lab/topology.ts'
 import { guideBlock } from '../../support/docs/production-guide.ts'
 import { MAIN } from '../../support/repository/program.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite } from '../../support/site/site.ts'
 import { serviceText } from './production-objects.ts'
 
-export interface Site extends AsyncDisposable {
-  readonly lab: Lab
-  readonly r1: LabFrr
-  readonly r2: Bird
-  readonly nodes: ReadonlyMap<string, LabFrr>
-  readonly netns: (name: string) => Netns
-}
+export type ProductionSite = Awaited<ReturnType<typeof openProductionSite>>
 
 export interface SiteOptions {
   readonly version: FrrVersion
@@ -32,37 +22,23 @@ export interface SiteOptions {
   readonly r2?: string
 }
 
-export async function openSite({ version, ...configs }: SiteOptions): Promise<Site> {
-  await using stack = new AsyncDisposableStack()
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-production-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const { root } = version
-  const topology = rack()
-  const lab = stack.use(new Lab({ topology, dir, prefix: uniquePrefix('prod'), frrRoot: root }))
-  await lab.buildNetwork()
-  const at = (name: string) => ({ netns: lab.net.netns(name), dir: join(dir, name) })
-  const r1Config = configs.r1 ?? guideBlock('FRR', 'frr')
-  const own = { ...at('r1'), config: r1Config, listen: true, ...(root ? { root } : {}) }
-  const r1 = await startFrr(own)
-  const r2 = await startBird({ ...at('r2'), config: configs.r2 ?? guideBlock('BIRD', 'bird') })
-  const nodes = new Map<string, LabFrr>()
-  for (const { name } of topology.nodes) nodes.set(name, await lab.startNode(name))
-  await writeNodes(lab)
-  await lab.writeObjects('guide.yaml', guideBlock('Objects', 'yaml'))
-  await lab.writeObjects('service.yaml', serviceText('web', ['n1', 'n2', 'n3']))
-  const program = [process.execPath, MAIN]
-  await lab.startController(program)
-  for (const name of nodes.keys()) await lab.startSpeaker(program, name)
-  const all = stack.move()
-  return {
-    lab,
-    r1,
-    r2,
-    nodes,
-    netns: (name) => lab.net.netns(name),
-    [Symbol.asyncDispose]: () => all.disposeAsync(),
-  }
-}
+export const openProductionSite = ({ version, ...configs }: SiteOptions) =>
+  buildSite(version, async (site) => {
+    const topology = rack()
+    const lab = await site.addLab(topology)
+    const netns = (name: string) => site.net.netns(name)
+    const r1 = await site.startRouter(netns('r1'), configs.r1 ?? guideBlock('FRR', 'frr'))
+    const r2 = await site.startBird(netns('r2'), configs.r2 ?? guideBlock('BIRD', 'bird'))
+    const nodes = new Map<string, LabFrr>()
+    for (const { name } of topology.nodes) nodes.set(name, await lab.startNode(name))
+    await writeNodes(lab)
+    await lab.writeObjects('guide.yaml', guideBlock('Objects', 'yaml'))
+    await lab.writeObjects('service.yaml', serviceText('web', ['n1', 'n2', 'n3']))
+    const program = [process.execPath, MAIN]
+    await lab.startController(program)
+    for (const name of nodes.keys()) await lab.startSpeaker(program, name)
+    return { lab, r1, r2, nodes, netns }
+  })
 
 function rack(): Topology {
   const lan = { name: 'rack', v4: '192.168.1.0/24' }
@@ -100,7 +76,7 @@ const ZONE = { 'topology.kubernetes.io/zone': 'rack-1' }
 const EXCLUDED = { 'node.kubernetes.io/exclude-from-external-load-balancers': '' }
 
 /** Writes the guide's objects, with `that` replaced by `by`. */
-export async function writeGuide(site: Site, that = '', by = ''): Promise<void> {
+export async function writeGuide(site: ProductionSite, that = '', by = ''): Promise<void> {
   const text = guideBlock('Objects', 'yaml')
   assert.ok(text.includes(that), `the guide has no ${that}`)
   await site.lab.writeObjects('guide.yaml', text.replace(that, by))

@@ -1,17 +1,14 @@
 // Kills bgpd again and again while Services and advertisements change. FRR then loads an old frr.conf at the same time as the
 // speaker sends the new configuration. Each time the neighbor must end up with exactly the routes that the objects ask for,
 // each with the community of its own advertisement.
+
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { driftOf } from '../../../src/frr/apply/drift.ts'
 import { ownedBy, parseTree } from '../../../src/frr/syntax/tree.ts'
-import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { poolText, serviceName, serviceText } from '../../support/objects/many-services.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
-import { NEIGHBOR, WholeNode } from './whole-node.ts'
+import { NEIGHBOR, openWholeNode, type WholeNode } from './whole-node.ts'
 
 const CLASSES = 4
 const SERVICES = 75
@@ -71,11 +68,7 @@ function changed(classes: readonly RouteClass[], round: number): readonly RouteC
 
 /** Returns how long the routes took to be right after each restart, in milliseconds. */
 export async function restartUnderChange(version: FrrVersion, restarts: number): Promise<number[]> {
-  await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('restarts')))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-restarts-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
-  const node = stack.use(await WholeNode.open({ net, name: 'n1', dir, root: version.root }))
+  await using node = await openWholeNode(version)
   let classes: readonly RouteClass[] = Array.from({ length: CLASSES }, (_, at) => ({
     community: `64513:${at + 1}`,
     services: Array.from({ length: SERVICES }, (__, octet) => octet),

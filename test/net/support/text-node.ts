@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
-import type { ProblemRow, StatusReport } from '../../../src/status/status-report.ts'
+import type { ProblemRow } from '../../../src/status/status-report.ts'
 import { attachFrr, type LabFrr } from '../../../tools/lab/frr.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import {
@@ -15,7 +15,7 @@ import {
 } from '../../support/objects/many-services.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
 import { freshLines, runningLines, withAllDaemons } from './fresh-frr.ts'
-import { RoutedNode } from './routed-node.ts'
+import { openRoutedNode, type RoutedNode } from './routed-node.ts'
 import { NEIGHBOR } from './whole-node.ts'
 
 export type TextSource = 'bgpextras' | 'rawConfig'
@@ -77,9 +77,9 @@ export class TextNode implements AsyncDisposable {
 
   static async open(version: FrrVersion): Promise<TextNode> {
     await using stack = new AsyncDisposableStack()
-    const routed = stack.use(await RoutedNode.open(version))
+    const routed = stack.use(await openRoutedNode(version))
     const { root } = version
-    const place = { netns: routed.netns, dir: dirname(routed.frr.runDir), ...(root && { root }) }
+    const place = { netns: routed.netns, dir: dirname(routed.frr.runDir), root }
     const frr = await attachFrr(await withAllDaemons(place))
     if (!routed.frr.daemons.includes('staticd')) await frr.start('staticd')
     // The speaker would send these lines only when mgmtd has run for ten seconds.
@@ -156,8 +156,8 @@ export class TextNode implements AsyncDisposable {
     return (await this.routed.sessions())[NEIGHBOR.nodeAddress]?.connectionsEstablished
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.routed[Symbol.asyncDispose]()
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.routed[Symbol.asyncDispose]()
   }
 
   #freshLines(conf: string): Promise<readonly string[]> {
@@ -214,8 +214,7 @@ export class TextNode implements AsyncDisposable {
   }
 
   async #problems(): Promise<readonly ProblemRow[]> {
-    const json = await this.routed.netns.exec(['curl', '-sSf', 'http://127.0.0.1:9120/status.json'])
-    return (JSON.parse(json) as StatusReport).problems.rows
+    return (await this.routed.speaker.status()).problems.rows
   }
 }
 

@@ -3,24 +3,16 @@
 // and when.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import type { World } from '../../../src/config/world.ts'
 import type { ObjectEvent } from '../../../src/kube/write/event-book.ts'
 import { openLog } from '../../../src/program/log.ts'
-import type { Speaker } from '../../../src/speaker/speaker.ts'
-import { type LabFrr, startFrr } from '../../../tools/lab/frr.ts'
-import {
-  type InterfaceSpec,
-  type Net,
-  type Netns,
-  openNet,
-  uniquePrefix,
-} from '../../../tools/lab/netns.ts'
+import type { LabFrr } from '../../../tools/lab/frr.ts'
+import type { Netns } from '../../../tools/lab/netns.ts'
 import type { FrrVersion } from '../../support/site/frr-versions.ts'
-import { openSpeakerOverFrr } from './frr-node.ts'
+import { buildSite, INSTALLED } from '../../support/site/site.ts'
+import { addSpeakerOverFrr } from './frr-node.ts'
 
 export const NODE = 'n1'
 export const NODE_ASN = 64512
@@ -34,84 +26,50 @@ export interface Router {
   readonly ifname: string
 }
 
-export class WatchedNode implements AsyncDisposable {
-  readonly component: Speaker
-  /** The node's FRR. */
-  readonly frr: LabFrr
-  readonly routers: readonly Router[]
-  /** Session events of the log, such as `sessionUp tor-1`. */
-  readonly logged: readonly string[]
-  /** Kubernetes events in the same form. */
-  readonly events: readonly string[]
-  readonly #objects: string
-  readonly #stack: AsyncDisposableStack
+export type WatchedNode = Awaited<ReturnType<typeof openWatchedNode>>
 
-  /** Starts the speaker's loop, which runs passes on this world until the node is disposed. */
-  static async open({ root }: FrrVersion, world: World): Promise<WatchedNode> {
-    await using stack = new AsyncDisposableStack()
-    const dir = await mkdtemp(join(tmpdir(), 'ferrule-sessions-'))
-    stack.defer(() => rm(dir, { recursive: true, force: true }))
-    const net = stack.use(await openNet(uniquePrefix('sess')))
-    const netns = await net.addNetns('node')
+/** Starts the speaker's loop, which runs passes on this world until the node is disposed. */
+export const openWatchedNode = (version: FrrVersion, world: World) =>
+  buildSite(version, async (site) => {
+    const netns = await site.net.addNetns('node')
     const routers: Router[] = []
     for (const [at, address] of ROUTERS.entries()) {
       const [ifname, own] = [`eth${at}`, address.replace(/1$/, '11')]
-      const far = await net.addNetns(`router-${at}`)
+      const far = await site.net.addNetns(`router-${at}`)
       const near = { netns, ifname, addresses: [`${own}/24`] }
       const end = { netns: far, ifname, addresses: [`${address}/24`] }
-      if (at === 0) await net.link(near, end)
-      else await joinBySwitch(net, near, end)
-      const config = routerConfig(address, own)
-      const place = { netns: far, dir: join(dir, `router-${at}`), listen: true, config }
-      routers.push({ frr: stack.use(await startFrr(place)), netns: far, ifname })
+      // Behind the switch, the node's link stays up when the router's link goes down.
+      if (at === 0) await site.net.link(near, end)
+      else for (const leg of [near, end]) await site.attach(leg.netns, leg.addresses, leg)
+      const frr = await site.startRouter(far, routerConfig(address, own), INSTALLED)
+      routers.push({ frr, netns: far, ifname })
     }
-    const place = { netns, dir: join(dir, 'node'), ...(root ? { root } : {}) }
-    const frr = stack.use(await startFrr(place))
+    const frr = await site.startFrr(netns)
     const logged: string[] = []
     const events: string[] = []
     const log = openLog('info', { write: (line) => note(logged, JSON.parse(line)) })
     const record = ({ reason, involved }: ObjectEvent) => events.push(`${reason} ${involved.name}`)
-    const speaker = await openSpeakerOverFrr({ frr, dir, node: NODE, log, record })
-    const { component, objectsDir } = stack.use(speaker)
+    const { component } = await addSpeakerOverFrr(site, { frr, log, record })
     component.follow(world)
-    return new WatchedNode({ component, frr, routers, logged, events, objectsDir }, stack.move())
-  }
+    return {
+      component,
+      frr,
+      routers,
+      /** Session events of the log, such as `sessionUp tor-1`. */
+      logged,
+      /** Kubernetes events in the same form. */
+      events,
 
-  private constructor(parts: Parts, stack: AsyncDisposableStack) {
-    this.component = parts.component
-    this.frr = parts.frr
-    this.routers = parts.routers
-    this.logged = parts.logged
-    this.events = parts.events
-    this.#objects = parts.objectsDir
-    this.#stack = stack
-  }
-
-  /** The current status of every object of this kind. */
-  statuses<Status>(kind: string): Status[] {
-    const dir = join(this.#objects, '.status', kind, 'm')
-    if (!existsSync(dir)) return []
-    // Files that are still being written have names with a leading dot.
-    const files = readdirSync(dir).filter((name) => !name.startsWith('.'))
-    return files.map((name) => parse(readFileSync(join(dir, name), 'utf8')).status as Status)
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync()
-  }
-}
-
-interface Parts extends Pick<WatchedNode, 'component' | 'frr' | 'routers' | 'logged' | 'events'> {
-  readonly objectsDir: string
-}
-
-type End = InterfaceSpec & { readonly netns: Netns }
-
-/** Connects the ends by a switch, so that the node's link stays up when the router's link goes down. */
-async function joinBySwitch(net: Net, ...ends: readonly End[]): Promise<void> {
-  const lan = await net.addLan('switch')
-  for (const { netns, ...spec } of ends) await net.attach(lan, netns, spec)
-}
+      /** The current status of every object of this kind. */
+      statuses<Status>(kind: string): Status[] {
+        const dir = join(site.objectsDir, '.status', kind, 'm')
+        if (!existsSync(dir)) return []
+        // Files that are still being written have names with a leading dot.
+        const files = readdirSync(dir).filter((name) => !name.startsWith('.'))
+        return files.map((name) => parse(readFileSync(join(dir, name), 'utf8')).status as Status)
+      },
+    }
+  })
 
 const routerConfig = (own: string, node: string) => `\
 router bgp ${ROUTER_ASN}

@@ -1,17 +1,14 @@
 // Three nodes with FRR and a speaker each announce a dual-stack Service with weights, to an FRR router (r1) and to BIRD (r2).
 // A client is behind r1, which hashes on ports. A Pod is a port of its node, which chooses one at random as kube-proxy does.
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { SERVICE_NAME_LABEL } from '../../../src/api/annotations.ts'
-import { Lab } from '../../../tools/lab/lab.ts'
-import { uniquePrefix } from '../../../tools/lab/netns.ts'
-import { endProcess, startDetached } from '../../../tools/lab/process.ts'
 import { demoTopology } from '../../../tools/lab/topology.ts'
 import { eventually } from '../../support/harness/eventually.ts'
-import { temporaryFolder } from '../../support/harness/folder.ts'
 import { raw } from '../../support/objects/build.ts'
-import { Component } from '../../support/site/component-process.ts'
-import { assertThere, type FrrVersion } from '../../support/site/frr-versions.ts'
+import type { FrrVersion } from '../../support/site/frr-versions.ts'
+import { buildSite, gossipFlagsOf, hashOnPorts } from '../../support/site/site.ts'
 
 export const WEIGHTED = ['198.51.100.10', '2001:db8:64::10'] as const
 export const WEIGHT_CLIENT = [process.execPath, join(import.meta.dirname, 'weight-client.ts')]
@@ -68,98 +65,67 @@ function objectsOf(myASN: number, pods: readonly number[], ad: object): object[]
   ]
 }
 
-export async function openWeightSite(
-  version: FrrVersion,
-  asn: number,
-  flags: readonly string[] = [],
-) {
-  assertThere(version)
-  await using stack = new AsyncDisposableStack()
-  const { dir } = stack.use(temporaryFolder())
-  const { bfd: _, ...demo } = demoTopology()
-  const topology = { ...demo, nodes: demo.nodes.map((spec) => ({ ...spec, asn })) }
-  const lab = stack.use(
-    new Lab({ topology, dir, prefix: uniquePrefix('weigh'), frrRoot: version.root }),
-  )
-  await lab.buildNetwork()
-  await lab.writeNodeObjects()
-  const [router, client] = [lab.net.netns('r1'), await lab.net.addNetns('client')]
-  await lab.net.link(
-    { netns: router, ifname: 'eth1', addresses: ['203.0.113.1/24', '2001:db8:3::1/64'] },
-    { netns: client, ifname: 'eth0', addresses: ['203.0.113.2/24', '2001:db8:3::2/64'] },
-  )
-  for (const gateway of ['203.0.113.1', '2001:db8:3::1']) await client.addRoute('default', gateway)
-  // Addresses, protocol and ports. The policy 1 would take the hash of the client's socket, which a veth passes on.
-  for (const family of ['ipv4', 'ipv6']) {
-    await router.sysctl({
-      [`${family}/fib_multipath_hash_fields`]: 0x37,
-      [`${family}/fib_multipath_hash_policy`]: 3,
+export const openWeightSite = (version: FrrVersion, asn: number, flags: readonly string[] = []) =>
+  buildSite(version, async (site) => {
+    const { bfd: _, ...demo } = demoTopology()
+    const topology = { ...demo, nodes: demo.nodes.map((spec) => ({ ...spec, asn })) }
+    const lab = await site.addLab(topology)
+    await lab.writeNodeObjects()
+    const router = lab.net.netns('r1')
+    const client = await site.addBehind(router, {
+      name: 'client',
+      addresses: ['203.0.113.2/24', '2001:db8:3::2/64'],
+      ifname: 'eth1',
+      gateways: ['203.0.113.1/24', '2001:db8:3::1/64'],
     })
-  }
-  for (const spec of topology.routers) await lab.startRouter(spec)
+    await hashOnPorts(router)
+    for (const spec of topology.routers) await lab.startRouter(spec)
 
-  const startNode = async (name: string, at: number) => {
-    const netns = lab.net.netns(name)
-    await netns.sysctl({ 'ipv4/ip_forward': 1, 'ipv6/conf/all/forwarding': 1 })
-    for (const gateway of ['192.0.2.1', '2001:db8:2::1']) await netns.addRoute('default', gateway)
-    const servers = netns.command([process.execPath, '-e', podServers(name)])
-    stack.adopt(await startDetached(join(dir, `pods-${name}.log`), servers), (pid) =>
-      endProcess(pid),
-    )
-    const frr = await lab.startNode(name)
-    const args = [
-      ...['speaker', '--objects', lab.objectsDir, '--node-name', name, ...flags],
-      ...['--frr-run-dir', frr.runDir, '--frr-config-dir', frr.configDir],
-      ...['--ml-bindaddr', hostOf(at)[0], '--ml-join', hostOf(0)[0]],
-    ]
-    const speaker = new Component({ netns, dir, name, args })
-    stack.defer(() => speaker.end())
-    await speaker.start()
-    const get = (path: string) =>
-      netns.exec([
-        process.execPath,
-        '-e',
-        `fetch('http://127.0.0.1:9120${path}').then((r) => r.text()).then(console.log)`,
-      ])
-    return { netns, speaker, get }
-  }
-  const nodes: Awaited<ReturnType<typeof startNode>>[] = []
-  for (const [at, { name }] of topology.nodes.entries()) nodes.push(await startNode(name, at))
+    const startNode = async (name: string, at: number) => {
+      const netns = lab.net.netns(name)
+      await netns.sysctl({ 'ipv4/ip_forward': 1, 'ipv6/conf/all/forwarding': 1 })
+      for (const gateway of ['192.0.2.1', '2001:db8:2::1']) await netns.addRoute('default', gateway)
+      await site.startProgram(netns, `pods-${name}`, [process.execPath, '-e', podServers(name)])
+      const gossip = gossipFlagsOf(hostOf(at)[0], [hostOf(0)[0]])
+      const { speaker } = await site.addNode(netns, { flags: [...flags, ...gossip] })
+      await speaker.start()
+      return { netns, speaker, get: (path: string) => speaker.page(path) }
+    }
+    const nodes: Awaited<ReturnType<typeof startNode>>[] = []
+    for (const [at, { name }] of topology.nodes.entries()) nodes.push(await startNode(name, at))
 
-  const opened = stack.move()
-  return {
-    lab,
-    nodes,
-    client,
-    /** `pods` has a number for each node. */
-    async serve(pods: readonly number[], ad: object = { weightByEndpoints: true }) {
-      for (const [at, { netns }] of nodes.entries())
-        await netns.exec(['nft', '-f', '-'], { input: proxyRules(pods[at]!) })
-      const texts = objectsOf(asn, pods, ad).map((object) => JSON.stringify(object))
-      await lab.writeObjects('web.yaml', texts.join('\n---\n'))
-    },
-    /** Waits until the kernel's routes of both families have next hops in this ratio. Returns their weights. */
-    splits: (name: 'r1' | 'r2', ratio: readonly number[]) =>
-      eventually(async () => {
-        const found: number[][] = []
-        for (const [at, address] of WEIGHTED.entries()) {
-          const route = await lab.net
-            .netns(name)
-            .exec(['ip', at ? '-6' : '-4', 'route', 'show', address])
-          const weights = [...route.matchAll(/weight (\d+)/g)].map(([, weight]) => Number(weight))
-          const [seen, wanted] = [sharesOf(weights), sharesOf(ratio)]
-          assert.equal(seen.length, wanted.length, route)
-          assert.ok(
-            seen.every((share, hop) => Math.abs(share - wanted[hop]!) < 0.01),
-            route,
-          )
-          found.push(weights)
-        }
-        return found
-      }),
-    [Symbol.asyncDispose]: () => opened.disposeAsync(),
-  }
-}
+    return {
+      lab,
+      nodes,
+      client,
+      /** `pods` has a number for each node. */
+      async serve(pods: readonly number[], ad: object = { weightByEndpoints: true }) {
+        for (const [at, { netns }] of nodes.entries())
+          await netns.exec(['nft', '-f', '-'], { input: proxyRules(pods[at]!) })
+        const texts = objectsOf(asn, pods, ad).map((object) => JSON.stringify(object))
+        await lab.writeObjects('web.yaml', texts.join('\n---\n'))
+      },
+      /** Waits until the kernel's routes of both families have next hops in this ratio. Returns their weights. */
+      splits: (name: 'r1' | 'r2', ratio: readonly number[]) =>
+        eventually(async () => {
+          const found: number[][] = []
+          for (const [at, address] of WEIGHTED.entries()) {
+            const route = await lab.net
+              .netns(name)
+              .exec(['ip', at ? '-6' : '-4', 'route', 'show', address])
+            const weights = [...route.matchAll(/weight (\d+)/g)].map(([, weight]) => Number(weight))
+            const [seen, wanted] = [sharesOf(weights), sharesOf(ratio)]
+            assert.equal(seen.length, wanted.length, route)
+            assert.ok(
+              seen.every((share, hop) => Math.abs(share - wanted[hop]!) < 0.01),
+              route,
+            )
+            found.push(weights)
+          }
+          return found
+        }),
+    }
+  })
 
 /** Sorted, because link-local next hops come in any order. */
 function sharesOf(weights: readonly number[]): number[] {

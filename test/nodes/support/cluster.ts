@@ -1,15 +1,14 @@
 // Opens an empty Kubernetes cluster to install Ferrule into: three nodes with real kubelets, the control plane on a
 // machine of its own, an FRR router, a client behind it, and a client on the nodes' LAN.
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+
 import { type Docker, openDocker } from '../../../tools/images/docker.ts'
-import { type Lan, type Net, openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
+import type { Lan, Net } from '../../../tools/lab/netns.ts'
 import { isRunning } from '../../../tools/lab/process.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
 import type { ApiServer } from '../../kube/support/api-server.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { installedFrr, skipOf } from '../../support/site/frr-versions.ts'
+import { openSite, type Site } from '../../support/site/site.ts'
 import { firewallRules } from './firewall.ts'
 import { skipWithoutKubelets, startControlPlane, startNodes } from './kubernetes.ts'
 import {
@@ -45,6 +44,7 @@ export interface ClusterOptions extends ImageChoice {
 export interface Cluster extends Outside, AsyncDisposable {
   readonly server: ApiServer
   readonly nodes: Readonly<Record<NodeName, ClusterNode>>
+  readonly site: Site
   readonly net: Net
   readonly racks: Racks
   /** The LAN of the first rack. */
@@ -55,13 +55,11 @@ export interface Cluster extends Outside, AsyncDisposable {
 
 /** Returns when all nodes are ready. Ferrule is not installed yet. */
 export async function openCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const stack = new AsyncDisposableStack()
-  try {
-    return await build(stack, options)
-  } catch (error) {
-    await stack.disposeAsync()
-    throw error
-  }
+  await using stack = new AsyncDisposableStack()
+  const docker = stack.use(await openDocker(say))
+  const parts = await build(stack.use(await openSite(undefined, PREFIX)), docker, options)
+  const open = stack.move()
+  return { ...parts, [Symbol.asyncDispose]: () => open.disposeAsync() }
 }
 
 const say = (line: string) => process.stderr.write(`cluster: ${line}\n`)
@@ -69,49 +67,46 @@ const say = (line: string) => process.stderr.write(`cluster: ${line}\n`)
 /** Start of the names of containers and namespaces. The ID of the process that created them follows. */
 const PREFIX = 'nodes'
 
-async function build(stack: AsyncDisposableStack, options: ClusterOptions): Promise<Cluster> {
-  const docker = stack.use(await openDocker(say))
+async function build(site: Site, docker: Docker, options: ClusterOptions) {
+  const { net, dir } = site
   // Docker rejects while another test removes the same containers.
   await eventually(() => removeLeftovers(docker))
-  const dir = await mkdtemp(join(tmpdir(), 'ferrule-nodes-'))
-  stack.defer(() => rm(dir, { recursive: true, force: true }))
   const images = await saveNodeImages(docker, { ...options, dir, say })
-  const net = stack.use(await openNet(uniquePrefix(PREFIX)))
   const { racks = ONE_RACK, hasFirewall } = options
-  for (const { lan } of racks) await net.addLan(lan)
   const rules = hasFirewall ? firewallRules(racks) : undefined
   const places = (options.nodes ?? NODES).map((name) =>
-    placeInRack(name, { net, racks, docker, rules }),
+    placeInRack(name, { site, racks, docker, rules }),
   )
-  const control = await addControl({ net, racks })
-  const server = await startControlPlane(stack, {
+  const control = await addControl({ site, racks })
+  const server = await startControlPlane(site, {
     dir,
     netns: control,
     address: CONTROL_PLANE.v4,
   })
-  const { router, client, neighbor } = await addOutside(stack, { ...options, net, racks, dir })
+  const { router, client, neighbor } = await addOutside({ site, racks }, options.bfd)
   const { proxyMode } = options
-  const nodes = await startNodes(stack, { docker, dir, images, server, places, proxyMode })
+  const nodes = await startNodes(site, { docker, dir, images, server, places, proxyMode })
   return {
     server,
     router,
     client,
     neighbor,
+    site,
     net,
     racks,
     lan: net.lan(racks[0].lan),
     images,
     docker,
     nodes: Object.fromEntries(nodes.map((node) => [node.name, node])) as Cluster['nodes'],
-    [Symbol.asyncDispose]: () => stack.disposeAsync(),
   }
 }
 
 /** A machine in its rack, with the router as its default gateway. It loads the `rules` of a firewall at each boot. */
 function placeInRack(
   name: NodeName,
-  { net, racks, docker, rules }: Fabric & { docker: Docker; rules: string | undefined },
+  { site, racks, docker, rules }: Fabric & { docker: Docker; rules: string | undefined },
 ): NodePlace {
+  const { net } = site
   const netns = net.netns(name)
   return {
     name,
@@ -122,7 +117,7 @@ function placeInRack(
     async connect(pid) {
       await net.adoptNetns(name, pid, { forwarding: true })
       if (rules) await docker.run(['exec', '-i', netns.id, 'nft', '-f', '-'], { input: rules })
-      await connectNode({ net, racks }, name)
+      await connectNode({ site, racks }, name)
     },
     async disconnect() {
       // Docker keeps the namespace, and with it the link, until the container starts again.

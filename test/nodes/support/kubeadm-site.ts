@@ -1,18 +1,19 @@
 // Three empty machines for kubeadm, and a client, on one LAN. They have all images, because they reach no registry.
+
 import { copyFile } from 'node:fs/promises'
 import { execa } from 'execa'
 import { stringify } from 'yaml'
 import { type Docker, openDocker } from '../../../tools/images/docker.ts'
 import { ensureImages } from '../../../tools/images/images.ts'
-import { openNet, uniquePrefix } from '../../../tools/lab/netns.ts'
 import { condaProgram } from '../../kube/support/programs.ts'
 import { releaseOf } from '../../kube/support/releases.ts'
 import { eventually } from '../../support/harness/eventually.ts'
 import { temporaryFolder } from '../../support/harness/folder.ts'
 import { ensureTestImage } from '../../support/lab/test-image.ts'
 import { ROOT } from '../../support/repository/source.ts'
-import { addMachine, connectNode } from './machines.ts'
-import { NEIGHBOR, NODES, type NodeName, ONE_RACK } from './network.ts'
+import { openSite } from '../../support/site/site.ts'
+import { connectNode } from './machines.ts'
+import { NEIGHBOR, NODES, type NodeName, ONE_RACK, onLink } from './network.ts'
 import { NEARLY_PRIVILEGED } from './node.ts'
 import { CONTAINERD, KUBELET_IN_CONTAINER, PAUSE_IMAGE } from './node-files.ts'
 
@@ -53,8 +54,8 @@ export async function openKubeadmSite() {
   const { ferrule } = await ensureImages(docker, say)
   await docker.run(['save', `--output=${folder.path('images.tar')}`, controlPlane, ferrule])
   // The next cluster removes containers with this prefix that a killed run has left.
-  const net = stack.use(await openNet(uniquePrefix('nodes')))
-  const lan = await net.addLan('lan')
+  const site = stack.use(await openSite(undefined, 'nodes'))
+  const { net } = site
   const mounts = {
     '/node': folder.dir,
     '/etc/containerd/config.toml': folder.path('containerd.toml'),
@@ -79,7 +80,7 @@ export async function openKubeadmSite() {
     ])
     const pid = await docker.run(['inspect', '--format', '{{.State.Pid}}', netns.id])
     await net.adoptNetns(name, Number(pid), { forwarding: true })
-    await connectNode({ net, racks: ONE_RACK }, name)
+    await connectNode({ site, racks: ONE_RACK }, name)
     await eventually(() => run('ctr version'))
     await run(`
       ln -s /opt/ferrule/bin/ferrule.js /usr/local/bin/ferrule
@@ -90,12 +91,12 @@ export async function openKubeadmSite() {
   }
 
   const nodes = await Promise.all(NODES.map(boot))
-  const client = await addMachine({ net, lan, name: 'client', address: NEIGHBOR })
+  const client = await site.addMachine('client', onLink(NEIGHBOR))
   const opened = stack.move()
   return {
     nodes,
     client,
-    lan,
+    lan: await site.lan(),
     imageFlags,
     image: ferrule,
     [Symbol.asyncDispose]: () => opened.disposeAsync(),

@@ -1,7 +1,8 @@
 // Builds the network of network.ts from namespaces: the links and routes of the nodes, the router, and the clients.
-import { join } from 'node:path'
-import type { Lan, Net, Netns } from '../../../tools/lab/netns.ts'
+
+import type { Netns } from '../../../tools/lab/netns.ts'
 import type { BfdTimers } from '../../../tools/lab/topology.ts'
+import { hashOnPorts, type Site } from '../../support/site/site.ts'
 import { type FabricRouter, startFabricRouter } from './fabric-router.ts'
 import {
   addressesOf,
@@ -13,6 +14,7 @@ import {
   NODES,
   type NodeName,
   numberOf,
+  onLink,
   podSubnets,
   type Rack,
   type Racks,
@@ -21,12 +23,11 @@ import {
   rackOf,
   routerIn,
   subnetsOf,
-  withLength,
 } from './network.ts'
 import type { NodePlace } from './node.ts'
 
 export interface Fabric {
-  readonly net: Net
+  readonly site: Site
   readonly racks: Racks
 }
 
@@ -47,21 +48,19 @@ const podsFrom = (rack: Rack, names: readonly NodeName[], racks: Racks) =>
   }))
 
 /** Attaches the namespace of this node to the LAN of its rack, with the router as its default gateway. */
-export async function connectNode({ net, racks }: Fabric, name: NodeName): Promise<void> {
-  const netns = net.netns(name)
+export async function connectNode({ site, racks }: Fabric, name: NodeName): Promise<void> {
+  const netns = site.net.netns(name)
   const rack = rackOf(name, racks)
-  const addresses = bothOf(withLength(addressesOf(name, racks)))
-  await net.attach(net.lan(rack.lan), netns, { ifname: 'eth0', addresses })
-  for (const gateway of bothOf(routerIn(rack))) await netns.addRoute('default', gateway)
+  const gateways = bothOf(routerIn(rack))
+  await site.attach(netns, onLink(addressesOf(name, racks)), { lan: rack.lan, gateways })
   const others = NODES.filter((other) => other !== name)
   await routeToPods(netns, podsFrom(rack, others, racks))
 }
 
 /** The machine of the control plane. It reaches the client, and all nodes and Pods. */
-export async function addControl({ net, racks }: Fabric): Promise<Netns> {
+export async function addControl({ site, racks }: Fabric): Promise<Netns> {
   const [first, ...others] = racks
-  const lan = net.lan(first.lan)
-  const control = await addMachine({ net, lan, name: 'control', address: CONTROL_PLANE })
+  const control = await site.addMachine('control', onLink(CONTROL_PLANE), { lan: first.lan })
   await routeToPods(control, podsFrom(first, NODES, racks))
   // Commands on the client ask the API server.
   await control.addRoute(CLIENT.v4, ROUTER.v4)
@@ -81,19 +80,6 @@ export async function routeToPods(
   }
 }
 
-interface MachineOptions {
-  readonly net: Net
-  readonly lan: Lan
-  readonly name: string
-  readonly address: Dual
-}
-
-export async function addMachine({ net, lan, name, address }: MachineOptions): Promise<Netns> {
-  const netns = await net.addNetns(name)
-  await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(address)) })
-  return netns
-}
-
 export interface Outside {
   readonly router: FabricRouter
   /** A machine behind the router, and one on the nodes' LAN. */
@@ -102,51 +88,36 @@ export interface Outside {
 }
 
 /** A machine behind the router. */
-export async function addClient(net: Net, name: string, address: Dual): Promise<Netns> {
-  const client = await addMachine({ net, lan: net.lan('outside'), name, address })
-  for (const gateway of bothOf(ROUTER_OUTSIDE)) await client.addRoute('default', gateway)
+export async function addClient(site: Site, name: string, address: Dual): Promise<Netns> {
+  const place = { lan: 'outside', gateways: bothOf(ROUTER_OUTSIDE) }
+  const client = await site.addMachine(name, onLink(address), place)
   // Nodes return invalid packets to the router. A Linux router then redirects the client to a node, which is not on its link.
   await client.sysctl({ 'ipv6/conf/eth0/accept_redirects': 0 })
   return client
 }
 
-export async function addOutside(
-  stack: AsyncDisposableStack,
-  { net, racks, dir, bfd }: Fabric & { dir: string; bfd?: BfdTimers },
-): Promise<Outside> {
-  const lan = net.lan(racks[0].lan)
-  const outside = await net.addLan('outside')
-  const client = await addClient(net, 'client', CLIENT)
-  const neighbor = await addMachine({ net, lan, name: 'neighbor', address: NEIGHBOR })
-  const netns = await net.addNetns('router', { forwarding: true })
-  await net.attach(lan, netns, { ifname: 'eth0', addresses: bothOf(withLength(ROUTER)) })
-  const addresses = bothOf(withLength(ROUTER_OUTSIDE))
-  await net.attach(outside, netns, { ifname: 'eth1', addresses })
+export async function addOutside({ site, racks }: Fabric, bfd?: BfdTimers): Promise<Outside> {
+  const { lan } = racks[0]
+  const client = await addClient(site, 'client', CLIENT)
+  const neighbor = await site.addMachine('neighbor', onLink(NEIGHBOR), { lan })
+  const netns = await site.addMachine('router', onLink(ROUTER), { lan, forwarding: true })
+  await site.attach(netns, onLink(ROUTER_OUTSIDE), { lan: 'outside', ifname: 'eth1' })
   // Spreads connections, not only clients, over the nodes, as routers in data centres do.
   await netns.sysctl({ 'ipv4/fib_multipath_hash_policy': 1, 'ipv6/fib_multipath_hash_policy': 1 })
-  if (racks.length > 1) await joinRacks(netns, { net, racks })
-  const router = stack.use(await startFabricRouter(netns, { dir: join(dir, 'router'), bfd, racks }))
+  if (racks.length > 1) await joinRacks(netns, { site, racks })
+  const router = site.use(
+    await startFabricRouter(netns, { dir: site.folder.path('router'), bfd, racks }),
+  )
   return { router, client, neighbor }
 }
 
-/** Addresses, protocol and ports, as bits of `fib_multipath_hash_fields`. */
-const FIVE_TUPLE = 0x37
-
-async function joinRacks(router: Netns, { net, racks }: Fabric): Promise<void> {
+async function joinRacks(router: Netns, { site, racks }: Fabric): Promise<void> {
   for (const rack of racks.slice(1)) {
-    const addresses = bothOf(withLength(routerIn(rack)))
-    await net.attach(net.lan(rack.lan), router, { ifname: rack.lan, addresses })
+    await site.attach(router, onLink(routerIn(rack)), { lan: rack.lan, ifname: rack.lan })
   }
   await routeToPods(
     router,
     NODES.map((name) => addressing(name, racks)),
   )
-  // Policy 1 takes the hash of the client's socket, which a veth keeps. TCP draws a new one with each timeout, and would
-  // find a way around a dead node that no real router offers.
-  for (const family of ['ipv4', 'ipv6']) {
-    await router.sysctl({
-      [`${family}/fib_multipath_hash_fields`]: FIVE_TUPLE,
-      [`${family}/fib_multipath_hash_policy`]: 3,
-    })
-  }
+  await hashOnPorts(router)
 }

@@ -89,3 +89,6 @@ export const networkWith = (bfd: LabNetwork['bfd'], racks: Racks): LabNetwork =>
   prefixMax: 100,
   ...(bfd && { bfd }),
 })
+
+/** Both addresses with their prefix lengths, for an interface. */
+export const onLink = (address: Dual): readonly string[] => bothOf(withLength(address))

@@ -120,8 +120,11 @@ export function judgeResets(t: StepContext, { endings: { usual, eager } }: Power
   })
 }
 
-async function openEagerClient(stack: AsyncDisposableStack, { net }: Cluster): Promise<Talker> {
-  const netns = await addClient(net, 'eager', EAGER_CLIENT)
+async function openEagerClient(
+  stack: AsyncDisposableStack,
+  { site, net }: Cluster,
+): Promise<Talker> {
+  const netns = await addClient(site, 'eager', EAGER_CLIENT)
   stack.defer(async () => {
     await net.lan('outside').detach(netns)
     await net.removeNetns(netns.name)

@@ -4,10 +4,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import type { StatusReport } from '../../../src/status/status-report.ts'
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { endProcess, isRunning, kill, startDetached } from '../../../tools/lab/process.ts'
 import { until } from '../../../tools/lab/until.ts'
 import { MAIN } from '../repository/program.ts'
+import { getFrom } from './inside.ts'
 import { cpuMsOf, memoryMbOf } from './process-usage.ts'
 
 export interface ComponentOptions {
@@ -44,6 +46,10 @@ export class Component {
 
   constructor(options: ComponentOptions) {
     this.#options = options
+  }
+
+  get netns(): Netns {
+    return this.#options.netns
   }
 
   get pid(): number {
@@ -89,6 +95,21 @@ export class Component {
     }
     const { name } = this.#options
     return { line: () => until(`${name} logs ${what}`, found, { timeoutMs: 180_000 }) }
+  }
+
+  /** The body of one of its pages, whatever the status code. The pages answer only requests from their own machine. */
+  page(path: string, port = 9120): Promise<string> {
+    return getFrom(this.netns, port, path)
+  }
+
+  async status(query = ''): Promise<StatusReport> {
+    return JSON.parse(await this.page(`/status.json${query}`))
+  }
+
+  /** The output of a command of Ferrule on its machine, whatever the exit code. */
+  async ferrule(...args: readonly string[]): Promise<string> {
+    const [file = '', ...rest] = this.netns.command([process.execPath, MAIN, ...args])
+    return (await execa(file, rest, { all: true, reject: false })).all
   }
 
   /** Runs a program in the mount namespace of this process, where it can mount file systems. */

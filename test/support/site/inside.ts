@@ -1,4 +1,4 @@
-// Opens sockets of the test's own process in a network namespace, because a process for each question is slow in the guest.
+// Opens sockets of the test's own process in a network namespace, because a process for each question is slow.
 import assert from 'node:assert/strict'
 import { closeSync, openSync } from 'node:fs'
 import { get } from 'node:http'

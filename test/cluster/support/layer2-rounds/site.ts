@@ -78,11 +78,12 @@ export async function openRoundSite(ownership: string): Promise<RoundSite> {
   })
   const stranger = await cluster.addMachine(STRANGER, [`${STRANGER_IP}/24`, 'fd00:2::60/64'])
   await stranger.sysctl({ 'ipv4/conf/eth0/arp_notify': 1, 'ipv6/conf/eth0/ndisc_notify': 1 })
-  const capture = stack.use(await captureFrames(cluster.lan.netns, 'br0'))
+  const capture = cluster.site.use(await captureFrames(cluster.lan.netns, 'br0'))
   await cluster.visitor.netns.ip(`route add ${PROVIDER} dev eth0`)
   for (const { name, netns } of cluster.nodes) await netns.ip(prefixLine(name, 1, 'preferred'))
   await cluster.apply(featurePoolsText())
-  return new RoundSite({ cluster, client, stranger, capture, flags }, stack.move())
+  stack.move()
+  return new RoundSite({ cluster, client, stranger, capture, flags })
 }
 
 function prefixLine(node: NodeName, prefix: number, state: PrefixState): string {
@@ -104,19 +105,14 @@ export class RoundSite implements AsyncDisposable {
   readonly services = new Set<RoundService>()
   /** The number of the provider's present prefix. */
   prefix = 1
-  readonly #stack: AsyncDisposableStack
   #planned = 0
 
-  constructor(
-    { cluster, client, stranger, capture, flags }: Machines,
-    stack: AsyncDisposableStack,
-  ) {
+  constructor({ cluster, client, stranger, capture, flags }: Machines) {
     this.cluster = cluster
     this.client = client
     this.stranger = stranger
     this.capture = capture
     this.flags = flags
-    this.#stack = stack
   }
 
   /** Creates the Services that outlive a round, unless they exist. */
@@ -272,6 +268,6 @@ export class RoundSite implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync()
+    return this.cluster[Symbol.asyncDispose]()
   }
 }

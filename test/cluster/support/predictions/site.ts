@@ -1,14 +1,13 @@
 // The cluster of the drill `predictions`: three speakers, the webhook, two routers and a client. It also reads the wire.
+
 import assert from 'node:assert/strict'
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { parse } from 'yaml'
 import type { NodeNetworkStatus } from '../../../../src/api/specs/node-network.ts'
-import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
+import type { LabFrr } from '../../../../tools/lab/frr.ts'
 import { programPath } from '../../../kube/support/programs.ts'
 import { eventually } from '../../../support/harness/eventually.ts'
-import { temporaryFolder } from '../../../support/harness/folder.ts'
 import { MAIN } from '../../../support/repository/program.ts'
 import { openLayer2Cluster } from '../layer2-cluster.ts'
 import {
@@ -16,12 +15,11 @@ import {
   endpointsText,
   NAMES,
   NAMESPACE,
-  NODE_ASN,
   type NodeName,
-  ROUTER,
   SHOP,
   serviceText,
 } from '../objects.ts'
+import { configureNeighbors, startClusterRouter } from '../router.ts'
 import { answersTo, type OnWire, routesIn } from '../verdict-site.ts'
 import { connectWebhook } from '../webhook.ts'
 import {
@@ -96,27 +94,19 @@ export type PredictionSite = Awaited<ReturnType<typeof openPredictionSite>>
 
 export async function openPredictionSite() {
   await using stack = new AsyncDisposableStack()
-  const folder = stack.use(temporaryFolder())
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES, speakerFlags: [GRACE] }))
-  const { server, controller } = cluster
+  const { site, server, controller } = cluster
+  const { folder } = site
   const client = await cluster.addVisitor('client', '192.0.2.50', 300)
   await client.netns.addAddresses(
     'eth0',
     NETWORKS6.map((network) => network.replace('/', '50/')),
   )
   const second = await cluster.addVisitor('second', ROUTERS.b)
-  const routers = new Map<string, LabFrr>()
-  for (const [address, { netns }] of [
-    [ROUTERS.a, cluster.visitor],
-    [ROUTERS.b, second],
-  ] as const) {
-    const dir = folder.path(address)
-    await mkdir(dir)
-    const router = stack.use(await startFrr({ netns, dir, listen: true }))
-    routers.set(address, router)
-    await configure(router, ['no bgp ebgp-requires-policy'], `remote-as ${NODE_ASN}`, 'passive')
-    await configure(router, ['address-family ipv6 unicast'], 'activate')
-  }
+  const routers = new Map<string, LabFrr>([
+    [ROUTERS.a, await startClusterRouter(site, cluster.visitor.netns)],
+    [ROUTERS.b, await startClusterRouter(site, second.netns)],
+  ])
   for (const { name, netns } of cluster.nodes) {
     const addresses = NETWORKS6.map((network) => network.replace('/', `1${name.slice(1)}/`))
     await netns.addAddresses('eth0', addresses)
@@ -170,7 +160,7 @@ export async function openPredictionSite() {
       if (failed) throw new Error(stderr)
       const password = passwordIn(draws) ?? written.password
       if (password !== written.password)
-        await configure(routers.get(ROUTERS.b)!, [], `password ${password}`)
+        await configureNeighbors(routers.get(ROUTERS.b)!, [], `password ${password}`)
       written = { secrets, password, isSharing }
       const placed = placedHosts(draws)
       if (!placed) return
@@ -215,15 +205,6 @@ export async function openPredictionSite() {
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   }
 }
-
-/** Gives the neighbor of each node these settings. */
-const configure = (router: LabFrr, lines: readonly string[], ...settings: string[]) =>
-  router.vtysh(
-    'configure terminal',
-    `router bgp ${ROUTER.asn}`,
-    ...lines,
-    ...NAMES.flatMap((node) => settings.map((text) => `neighbor ${addressOfNode(node)} ${text}`)),
-  )
 
 async function sessionsOf([address, router]: [string, LabFrr]): Promise<[string, number][]> {
   type Neighbors = Record<string, { bgpState: string; connectionsEstablished: number }>

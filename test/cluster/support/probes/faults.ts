@@ -161,7 +161,7 @@ const IN_NODES: readonly FaultCase[] = [
     client: 'far',
     service: { addresses: ['198.51.100.130'], pods: ['n1'] },
     async prepare(scene, { cluster, router, n1 }) {
-      await cluster.net.link(
+      await cluster.site.net.link(
         { netns: router, ifname: 'dmz', addresses: ['198.51.100.129/26'] },
         { netns: n1.netns, ifname: 'eth1' },
       )

@@ -165,7 +165,7 @@ export const MORE_FAULTS: readonly FaultCase[] = [
     client: 'far',
     service: { addresses: [lanAddress('n3')], pods: ['n3'] },
     async prepare(scene, { cluster, router, n3 }) {
-      await cluster.net.link(
+      await cluster.site.net.link(
         { netns: router, ifname: 'office', addresses: ['100.64.1.1/24'] },
         { netns: n3.netns, ifname: 'eth1', addresses: ['100.64.1.13/24'] },
       )

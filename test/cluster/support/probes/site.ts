@@ -3,15 +3,17 @@
 //
 //   far ── router ── LAN ─┬─ near, server, control plane
 //                         └─ n1, n2, n3 ── p1, p2, p3
+
 import { join } from 'node:path'
-import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
+import type { LabFrr } from '../../../../tools/lab/frr.ts'
 import type { Netns } from '../../../../tools/lab/netns.ts'
 import { programPath } from '../../../kube/support/programs.ts'
-import { temporaryFolder } from '../../../support/harness/folder.ts'
-import { Component } from '../../../support/site/component-process.ts'
+import type { Component } from '../../../support/site/component-process.ts'
+import { hashOnPorts, type Site } from '../../../support/site/site.ts'
 import { type Layer2Cluster, type Layer2Node, openLayer2Cluster } from '../layer2-cluster.ts'
 import { layer2Text, VISITOR6 } from '../layer2-objects.ts'
-import { addressOfNode, NAMES, NODE_ASN, type NodeName, objectText, ROUTER } from '../objects.ts'
+import { addressOfNode, NAMES, type NodeName, objectText, ROUTER } from '../objects.ts'
+import { startClusterRouter } from '../router.ts'
 import { ipv6Of, routerPeerText } from '../verdict-site.ts'
 import { BGP_POOL, podAddressesOf, SERVER } from './services.ts'
 
@@ -50,29 +52,21 @@ type Ground = Pick<ProbeSite, 'cluster' | 'dir' | 'kubeconfig'>
 /** Its processes end with their namespaces. */
 export async function openProbeSite(): Promise<ProbeSite> {
   await using stack = new AsyncDisposableStack()
-  const { dir } = stack.use(temporaryFolder())
   const cluster = stack.use(await openLayer2Cluster({ frr: NAMES }))
   const { kubeconfig } = await cluster.server.access(undefined, 'inside')
-  const ground = { cluster, dir, kubeconfig }
+  const { site } = cluster
+  const ground = { cluster, dir: site.dir, kubeconfig }
   const router = cluster.visitor.netns
-  const routerFrr = stack.use(await startRouter(router, dir))
+  const routerFrr = await startRouter(site, router)
   const near = await cluster.addMachine('near', ['192.0.2.50/24', 'fd00:2::50/64'])
   const server = await cluster.addMachine('server', [`${SERVER}/24`, 'fd00:2::60/64'])
   for (const netns of [near, server]) await netns.ip(...DEFAULT_ROUTES)
   await cluster.control.addRoute('default', ROUTER.address)
-  await new Component({
-    netns: server,
-    dir,
-    name: 'server',
-    program: POD_PROGRAM,
-    args: [],
-  }).start()
-  const far = await addBehind(cluster, {
-    name: 'far',
-    gateway: router,
-    ifname: 'eth1',
-    addresses: ['203.0.113.2', '2001:db8:113::2'],
-  })
+  await site.startProgram(server, 'server', POD_PROGRAM)
+  const far = await site.addBehind(
+    router,
+    leafOf('far', 'eth1', ['203.0.113.2', '2001:db8:113::2']),
+  )
   const [n1, n2, n3] = await Promise.all([
     equipNode(ground, 'n1'),
     equipNode(ground, 'n2'),
@@ -100,62 +94,27 @@ export async function openProbeSite(): Promise<ProbeSite> {
   }
 }
 
-async function startRouter(netns: Netns, dir: string): Promise<LabFrr> {
+async function startRouter(site: Site, netns: Netns): Promise<LabFrr> {
   await netns.sysctl({
     ...FORWARDING,
     'ipv4/conf/all/send_redirects': 0,
     'ipv4/conf/eth0/send_redirects': 0,
-    // Addresses, protocol and ports choose the node. Policy 1 would use the hash of the client's socket, which crosses a
-    // veth link and changes with each repeated SYN.
-    'ipv4/fib_multipath_hash_policy': 3,
-    'ipv6/fib_multipath_hash_policy': 3,
-    'ipv4/fib_multipath_hash_fields': 0x37,
-    'ipv6/fib_multipath_hash_fields': 0x37,
   })
-  const frr = await startFrr({ netns, dir, listen: true })
-  const neighbors = NAMES.map((name) => `neighbor ${addressOfNode(name)}`)
-  await frr.vtysh(
-    'configure terminal',
-    `router bgp ${ROUTER.asn}`,
-    'no bgp ebgp-requires-policy',
-    ...neighbors.flatMap((neighbor) => [
-      `${neighbor} remote-as ${NODE_ASN}`,
-      `${neighbor} passive`,
-    ]),
-    'address-family ipv6 unicast',
-    ...neighbors.map((neighbor) => `${neighbor} activate`),
-  )
-  return frr
+  await hashOnPorts(netns)
+  return await startClusterRouter(site, netns)
 }
 
-interface Leaf {
-  readonly name: string
-  readonly gateway: Netns
-  /** The gateway's end of the link. */
-  readonly ifname: string
-  /** IPv4 and IPv6. Both end in 2, and those of the gateway in 1. */
-  readonly addresses: readonly [string, string]
-}
-
-/** Adds a machine with a link of its own to its gateway. */
-async function addBehind({ net }: Layer2Cluster, leaf: Leaf): Promise<Netns> {
-  const { name, gateway, ifname, addresses } = leaf
-  const netns = await net.addNetns(name)
-  const gateways = addresses.map((address) => address.replace(/2$/, '1'))
-  const withLengths = ([four, six]: readonly string[]) => [`${four}/24`, `${six}/64`]
-  await net.link(
-    { netns: gateway, ifname, addresses: withLengths(gateways) },
-    { netns, ifname: 'eth0', addresses: withLengths(addresses) },
-  )
-  await netns.ip(...gateways.map((via) => `route add default via ${via}`))
-  return netns
+/** The addresses end in 2, and those of the gateway in 1. */
+function leafOf(name: string, ifname: string, [four, six]: readonly [string, string]) {
+  const addresses = [`${four}/24`, `${six}/64`]
+  return { name, ifname, addresses, gateways: addresses.map((text) => text.replace('2/', '1/')) }
 }
 
 const podRangesOf = (node: NodeName) =>
   [`10.244.${node.slice(1)}.0/24`, `fd00:244:${node.slice(1)}::/64`] as const
 
 async function equipNode(ground: Ground, name: NodeName): Promise<ProbeNode> {
-  const { cluster, dir } = ground
+  const { cluster } = ground
   const node = cluster.node(name)
   const { netns } = node
   await netns.sysctl(FORWARDING)
@@ -174,21 +133,12 @@ async function equipNode(ground: Ground, name: NodeName): Promise<ProbeNode> {
   const address = { type: 'InternalIP', address: ipv6Of(name) }
   await patch('/status/addresses/-', address, '--subresource=status')
   const podName = name.replace('n', 'p')
-  const addresses = podAddressesOf(name)
-  const pod = await addBehind(cluster, { name: podName, gateway: netns, ifname: 'cni0', addresses })
-  await new Component({
-    netns: pod,
-    dir,
-    name: podName,
-    program: POD_PROGRAM,
-    args: [podName],
-  }).start()
-  const proxy = await proxyOf(ground, name)
-  await proxy.start()
-  return { ...node, pod, proxy }
+  const pod = await cluster.site.addBehind(netns, leafOf(podName, 'cni0', podAddressesOf(name)))
+  await cluster.site.startProgram(pod, podName, [...POD_PROGRAM, podName])
+  return { ...node, pod, proxy: await startProxy(ground, name) }
 }
 
-async function proxyOf({ cluster, dir, kubeconfig }: Ground, name: NodeName): Promise<Component> {
+async function startProxy({ cluster, kubeconfig }: Ground, name: NodeName): Promise<Component> {
   const args = [
     `--kubeconfig=${kubeconfig}`,
     `--hostname-override=${name}`,
@@ -200,12 +150,6 @@ async function proxyOf({ cluster, dir, kubeconfig }: Ground, name: NodeName): Pr
     '--conntrack-tcp-timeout-established=0',
     '--conntrack-tcp-timeout-close-wait=0',
   ]
-  const program = [await programPath('kube-proxy')]
-  return new Component({
-    netns: cluster.node(name).netns,
-    dir,
-    name: `proxy-${name}`,
-    program,
-    args,
-  })
+  const program = [await programPath('kube-proxy'), ...args]
+  return await cluster.site.startProgram(cluster.node(name).netns, `proxy-${name}`, program)
 }

@@ -1,5 +1,6 @@
 // A running speaker that gets one round of edits after the other, and after each round a fresh FRR with a fresh router on
 // equal machines. Prints how the two differ.
+
 import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -15,6 +16,7 @@ import { world } from '../../../support/objects/build.ts'
 import { givenIn } from '../../../support/objects/world-of-files.ts'
 import { Component } from '../../../support/site/component-process.ts'
 import { assertThere, type FrrVersion } from '../../../support/site/frr-versions.ts'
+import { frrFlagsOf } from '../../../support/site/site.ts'
 import { planOf } from '../node.ts'
 import { AGREED, type Behaviour, observe } from './behaviour.ts'
 import {
@@ -124,7 +126,7 @@ class EditedNode implements AsyncDisposable {
     const site = await this.#startSite(0)
     files.write('objects/all.yaml', objectsText(this.#state))
     const args = ['standalone', '--objects', files.path('objects'), '--node-name', 'n1']
-    args.push('--frr-run-dir', site.frr.runDir, '--frr-config-dir', site.frr.configDir)
+    args.push(...frrFlagsOf(site.frr))
     const speaker = new Component({
       netns: machines[0].node,
       dir: files.dir,
@@ -169,9 +171,8 @@ class EditedNode implements AsyncDisposable {
     }, 180_000)
   }
 
-  async #status(): Promise<StatusReport> {
-    const argv = ['curl', '-sSf', 'http://127.0.0.1:9120/status.json?rows=1000']
-    return JSON.parse(await this.#parts.machines[0].node.exec(argv))
+  #status(): Promise<StatusReport> {
+    return this.#running!.speaker.status('?rows=1000')
   }
 
   /** The differences of each lane. `connections` must survive. Sessions with pending settings are compared again after a reset. */
@@ -212,11 +213,7 @@ class EditedNode implements AsyncDisposable {
     const { files, version, machines } = this.#parts
     const { frr } = planOf(world(givenIn(objectsText(this.#state), 'all.yaml')))
     const config = confForVersion(renderFrrConf(frr, numberClasses(frr)), numberOf(version))
-    const place = {
-      dir: files.path(`site${at}`),
-      config,
-      ...(version.root && { root: version.root }),
-    }
+    const place = { dir: files.path(`site${at}`), config, root: version.root }
     return Site.start(machines[at], sessionsOf(this.#state), place)
   }
 }

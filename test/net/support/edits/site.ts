@@ -1,10 +1,12 @@
 // The machines of the differential drill: a node with FRR, and BIRD as the router of all lanes. BIRD starts a protocol again
 // when its configuration changes, so the router has no history of its own.
+
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Bird, startBird } from '../../../../tools/lab/bird.ts'
 import { type LabFrr, startFrr } from '../../../../tools/lab/frr.ts'
-import { type Net, type Netns, openNet, uniquePrefix } from '../../../../tools/lab/netns.ts'
+import type { Net, Netns } from '../../../../tools/lab/netns.ts'
+import { buildSite } from '../../../support/site/site.ts'
 import {
   addressOf,
   CHOICES,
@@ -15,22 +17,20 @@ import {
   type Session,
 } from './lanes.ts'
 
-export interface Machines extends AsyncDisposable {
+export interface Machines {
   readonly node: Netns
   readonly router: Netns
 }
 
-export async function openMachines(lanes: readonly Lane[]): Promise<Machines> {
-  await using stack = new AsyncDisposableStack()
-  const net = stack.use(await openNet(uniquePrefix('edits')))
-  const [node, router] = [await net.addNetns('n1'), await net.addNetns('router')]
-  await node.addAddresses('lo', [`${NODE_ADDRESS}/32`])
-  await addLinks(net, node, router)
-  await node.ip(...lanes.flatMap((lane) => nodeLines(lane, router)))
-  await router.ip(...lanes.flatMap(routerLines))
-  const open = stack.move()
-  return { node, router, [Symbol.asyncDispose]: () => open.disposeAsync() }
-}
+export const openMachines = (lanes: readonly Lane[]) =>
+  buildSite(undefined, async ({ net }) => {
+    const [node, router] = [await net.addNetns('n1'), await net.addNetns('router')]
+    await node.addAddresses('lo', [`${NODE_ADDRESS}/32`])
+    await addLinks(net, node, router)
+    await node.ip(...lanes.flatMap((lane) => nodeLines(lane, router)))
+    await router.ip(...lanes.flatMap(routerLines))
+    return { node, router }
+  })
 
 async function addLinks(net: Net, node: Netns, router: Netns): Promise<void> {
   const hop = await net.addNetns('hop', { forwarding: true })
