@@ -1,6 +1,6 @@
 // Builds the package as it ships, for one run. To run the sources instead would also measure the loader of
 // TypeScript, which costs tens of megabytes and most of the start.
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -10,8 +10,8 @@ import { buildBundle } from '../tools/images/build.ts'
 export interface Program extends AsyncDisposable {
   /** The file that Node runs. */
   readonly entry: string
-  /** Creates an executable file. `shebang` replaces its first line, to compare options of Node. */
-  command(shebang?: string): Promise<string>
+  /** Creates an executable file. */
+  command(): Promise<string>
 }
 
 const ROOT = join(import.meta.dirname, '..')
@@ -31,14 +31,12 @@ export async function buildProgram(release?: typeof LAST_RELEASE): Promise<Progr
   let commands = 0
   return {
     entry: join(dir, 'dist/main.js'),
-    command: async (shebang) => {
-      const text = await readFile(join(root, 'bin/ferrule.js'), 'utf8')
+    command: async () => {
       // The command looks for the bundle one level up. Through a link it would find the sources.
       const bin = join(dir, `bin-${commands++}`)
       await mkdir(bin)
       const path = join(bin, 'ferrule.js')
-      const lines = shebang ? text.replace(/^#!.*/, `#!/usr/bin/env -S ${shebang}`) : text
-      await writeFile(path, lines, { mode: 0o755 })
+      await copyFile(join(root, 'bin/ferrule.js'), path)
       return path
     },
     [Symbol.asyncDispose]: () => rm(dir, { recursive: true, force: true }),

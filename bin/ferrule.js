@@ -1,14 +1,17 @@
-#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072 node --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge
+#!/bin/sh
+':' //; export MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072; exec node --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge "$0" "$@"
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
-// Linux and macOS. A checkout runs its TypeScript sources, a package its bundle. The flags in the first line
-// save memory after a burst of Services (docs/design.md#memory). They stand only there.
+// Linux and macOS. A checkout runs its TypeScript sources, a package its bundle.
+//
+// The shell runs the second line, and becomes Node, which reads a string and a comment there. The settings do not fit
+// into the first line, because Linux before 5.1 reads only 127 bytes of it.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-// The settings of the first line:
+// The settings save memory after a burst of Services (docs/design.md#memory). They stand only in the second line:
 //   MALLOC_…                 the C library returns freed memory to the kernel
 //   max-semi-space-size      new objects take a few MB
 //   initial-old-space-size   the first full collection comes early

@@ -22,7 +22,7 @@ import { ROOT, read } from './support/repository/source.ts'
 const ROUNDS = 25
 const OF_EACH_SORT = 10
 const GOSSIP = { address: '127.90.1.1', port: await freePort() }
-const FLAGS = /node (--.*)/.exec(read('bin/ferrule.js'))![1]!.split(' ')
+const FLAGS = /exec node (.*) "\$0"/.exec(read('bin/ferrule.js'))![1]!.split(' ')
 
 const PEER = { myASN: 64512, peerASN: 64513, peerAddress: '192.0.2.1', holdTime: '90s' }
 const POOL = { addresses: ['192.0.2.0/24', '2001:db8::1-2001:db8::9'], autoAssign: true }

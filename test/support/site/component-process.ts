@@ -30,13 +30,13 @@ export interface ComponentOptions {
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-/** Node with the flags from the first line of bin/ferrule.js, by default the executable that runs this test. */
+/** Node with the variables and flags of bin/ferrule.js, by default the executable that runs this test. */
 export async function nodeAsShipped(
   node: readonly string[] = [process.execPath],
 ): Promise<string[]> {
-  const [shebang = ''] = (await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')).split('\n')
-  const words = shebang.split(' ').slice(2)
-  return ['env', ...words.flatMap((word) => (word === 'node' ? node : word))]
+  const command = await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')
+  const [, variables, flags] = /export (.*); exec node (.*) "\$0"/.exec(command)!
+  return ['env', ...variables!.split(' '), ...node, ...flags!.split(' ')]
 }
 
 export class Component {
