@@ -18,7 +18,7 @@ COPY images/frr/Dockerfile images/frr/newest images/frr/compare-version /build/f
 ARG FRR_VERSION=same
 RUN if [ "$FRR_VERSION" = same ]; then FRR_VERSION=$(sed -n 's/^ARG FRR_VERSION=//p' /build/frr/Dockerfile); fi \
  && sh /build/frr/newest "$FRR_VERSION"
-# nft, conntrack and bridge are for the hand-over, nft also for --answer-ping, ip also for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
+# nft, conntrack and bridge are for the hand-over, nft also for --answer-ping, ip also for must-gather, dash for bin/ferrule.js and, with coreutils, for people.
 RUN cat /build/ferrule/left-out >> /build/left-out \
  && sh /build/assemble /image /build/left-out \
       base-files coreutils dash ca-certificates conntrack frr iproute2 iputils-ping libstdc++6 netcat-openbsd nftables \
@@ -54,10 +54,11 @@ LABEL ferrule.sources=stage
 FROM scratch
 COPY --from=packages /image/ /
 COPY --from=program /clone/program/node /usr/local/bin/node
+COPY --from=program /clone/program/doc /usr/share/doc
 COPY --from=program /clone/program/app /app
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
     NODE_ENV=production
-# Its first line tells Node how to hold memory (docs/design.md#memory), and becomes Node itself.
+# The file tells Node how to hold memory (docs/design.md#memory), and becomes Node itself.
 ENTRYPOINT ["/app/bin/ferrule.js"]
 LABEL org.opencontainers.image.title="ferrule" \
       org.opencontainers.image.description="A load balancer for bare-metal Kubernetes" \

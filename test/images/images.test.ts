@@ -67,6 +67,29 @@ suite('the container images', { skip: await skipWithoutDocker() }, () => {
     })
   }
 
+  test('each image has the licence of every Debian package', async () => {
+    const script = `while read -r field name; do
+      [ "$field" != Package: ] || [ -s "/usr/share/doc/$name/copyright" ] || echo "$name"
+    done < /var/lib/dpkg/status`
+    for (const image of [images.ferrule, images.frr]) {
+      const shell = ['run', '--rm', '--network=none', '--entrypoint=sh', image, '-c']
+      assert.equal(await docker.run([...shell, script]), '', image)
+    }
+  })
+
+  test('ferrule has the licences of Node.js and of the bundled packages', async () => {
+    const cat = [
+      'run',
+      '--rm',
+      '--network=none',
+      '--user=65534',
+      '--entrypoint=cat',
+      images.ferrule,
+    ]
+    assert.match(await docker.run([...cat, '/usr/share/doc/node/LICENSE']), /^Node.js is licensed/)
+    assert.match(await docker.run([...cat, '/app/dist/THIRD-PARTY-LICENSES.txt']), /^=+ zod /m)
+  })
+
   test('ferrule has the vtysh of the image of FRR, and none of its daemons', async () => {
     const versionIn = async (image: string) => {
       const help = await docker.run([

@@ -7,6 +7,7 @@ import { join, relative } from 'node:path'
 import type { BuildOptions, Plugin } from 'esbuild'
 import { COMMIT_FILE, commit } from '../../src/program/commit.ts'
 import { bundledFolders, describePackages } from './bundled-packages.ts'
+import { collectLicenses, LICENSES_FILE } from './licenses.ts'
 
 /**
  * An `import` of one of Node's modules evaluates all of its exports, also those that Node loads only on demand. For `node:http`
@@ -65,7 +66,7 @@ export async function buildBundle(
   // A development dependency. An installed package lacks it, and cannot build.
   const { build } = await import('esbuild')
   await rm(outdir, { recursive: true, force: true })
-  const [{ metafile }] = await Promise.all([
+  const [program, tools] = await Promise.all([
     build({
       ...BUNDLE_OPTIONS,
       entryPoints: {
@@ -87,6 +88,8 @@ export async function buildBundle(
       // A single file would load koffi for every tool, also on a machine for which the package has none.
       splitting: true,
       chunkNames: 'tools-[hash]',
+      sourcemap: true,
+      metafile: true,
       // No tool reads a kubeconfig.
       external: ['koffi', '@kubernetes/client-node'],
     }),
@@ -97,9 +100,11 @@ export async function buildBundle(
     filter: (path) => !path.endsWith('tsconfig.json'),
   })
   await shipKoffi(join(outdir, 'node_modules'), koffi)
-  const folders = [...bundledFolders(metafile), ...(await koffiFolders(koffi))]
+  const folders = [...bundledFolders(program.metafile), ...(await koffiFolders(koffi))]
   const packages = await describePackages(ROOT, folders)
   await writeFile(join(outdir, 'packages.json'), `${JSON.stringify(packages, null, 2)}\n`)
+  const licenses = await collectLicenses(ROOT, [...folders, ...bundledFolders(tools.metafile)])
+  await writeFile(join(outdir, LICENSES_FILE), licenses)
   const id = commit()
   if (id !== undefined) await writeFile(join(outdir, COMMIT_FILE), id)
 }

@@ -14,6 +14,15 @@ export interface BundledPackage {
 /** Matches the folder of a file's package: `node_modules/a/node_modules/@b/c` for `…/@b/c/x.js`. */
 const PACKAGE = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/
 
+/** These packages publish files with the code of other packages inside, which esbuild cannot see. */
+const INLINED: Readonly<Record<string, readonly string[]>> = {
+  'node_modules/jsonpath-plus': [
+    'node_modules/jsep',
+    'node_modules/@jsep-plugin/assignment',
+    'node_modules/@jsep-plugin/regex',
+  ],
+}
+
 /** The packages' folders, relative to the repository. */
 export function bundledFolders({ outputs }: Pick<Metafile, 'outputs'>): string[] {
   const inputs = Object.values(outputs).flatMap(({ inputs }) =>
@@ -22,7 +31,7 @@ export function bundledFolders({ outputs }: Pick<Metafile, 'outputs'>): string[]
     ),
   )
   const folders = inputs.flatMap((path) => PACKAGE.exec(path)?.[0] ?? [])
-  return [...new Set(folders)].sort()
+  return [...new Set(folders.flatMap((folder) => [folder, ...(INLINED[folder] ?? [])]))].sort()
 }
 
 export async function describePackages(
@@ -32,7 +41,7 @@ export async function describePackages(
   return await Promise.all(folders.map((folder) => describePackage(join(root, folder))))
 }
 
-async function describePackage(folder: string): Promise<BundledPackage> {
+export async function describePackage(folder: string): Promise<BundledPackage> {
   const text = await readFile(join(folder, 'package.json'), 'utf8')
   const { name, version, license } = JSON.parse(text) as BundledPackage
   return { name, version, ...(typeof license === 'string' ? { license } : {}) }

@@ -15,7 +15,7 @@ const SOURCES: Readonly<Record<ImageName, readonly string[]>> = {
   ferrule: [
     '{images,src,bin,templates,manifests}/**',
     '{package.json,package-lock.json,LICENSE}',
-    'tools/images/{build,machine-code,program}.ts',
+    'tools/images/{build,bundled-packages,licenses,machine-code,program}.ts',
   ],
 }
 

@@ -128,8 +128,7 @@ async function debianPackages(read: (name: string) => Promise<string>): Promise<
   const status = parseDpkgStatus(await read('status'))
   return await Promise.all(
     status.map(async (entry) => {
-      // Where packages of one source share the file, only one of them may be in the image.
-      const copyright = await read(`doc/${entry.name}/copyright`).catch(() => '')
+      const copyright = await read(`doc/${entry.name}/copyright`)
       return { ...entry, licenses: licensesIn(copyright) }
     }),
   )

@@ -1,5 +1,5 @@
-// Writes the parts of the image ferrule that are not Debian's: DIR/node, and DIR/app with the bundle. The Dockerfile
-// runs it as `program.ts DIR [ARCHITECTURE]`, and `ferrule images` runs it before the build.
+// Writes the parts of the image ferrule that are not Debian's: DIR/node, its licence in DIR/doc, and DIR/app with the
+// bundle. The Dockerfile runs it as `program.ts DIR [ARCHITECTURE]`, and `ferrule images` runs it before the build.
 import { globSync } from 'node:fs'
 import { cp, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -18,7 +18,9 @@ async function writeProgram(dir: string, architecture: Architecture): Promise<vo
   }
   const [download, dist] = [join(dir, 'download'), join(dir, 'app/dist')]
   const packages = await findMachineCode(architecture, download)
-  await copyWithoutSymbols(join(packages, nodePackage(architecture), 'bin/node'), join(dir, 'node'))
+  const node = join(packages, nodePackage(architecture))
+  await copyWithoutSymbols(join(node, 'bin/node'), join(dir, 'node'))
+  await cp(join(node, 'LICENSE'), join(dir, 'doc/node/LICENSE'))
   await buildBundle(dist, join(packages, '@koromix'))
   await rm(download, { recursive: true, force: true })
   for (const path of globSync(LEFT_OUT, { cwd: dist }))
