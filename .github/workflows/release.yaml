@@ -1,5 +1,6 @@
-# Publishes the release of a tag: the images to a registry, and the files to the page of the release. The repository needs
-# the variables REGISTRY and REGISTRY_USER, and the secret REGISTRY_PASSWORD.
+# Publishes the release of a tag, if `make test` and all drills pass on its commit: the images to a registry, and the
+# files to the page of the release. The repository needs the variables REGISTRY and REGISTRY_USER, and the
+# secret REGISTRY_PASSWORD.
 name: release
 
 on:
@@ -7,10 +8,16 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
+  drills:
+    uses: ./.github/workflows/drills.yaml
+
   release:
+    needs: drills
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
@@ -23,7 +30,6 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      - run: make test-fast
       - name: Log in to the registry
         env:
           REGISTRY_USER: ${{ vars.REGISTRY_USER }}

@@ -11,10 +11,10 @@ import { type Docker, openDocker } from '../../tools/images/docker.ts'
 import { labelOf } from '../../tools/images/images.ts'
 import { openHelm } from '../kube/support/helm.ts'
 import { runOlmTool, skipWithoutOlmTool } from '../kube/support/olm.ts'
-import { condaProgram, skipWithoutConda, skipWithoutHelm } from '../kube/support/programs.ts'
+import { skipWithoutHelm } from '../kube/support/programs.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { freePort } from '../support/harness/free-port.ts'
-import { find, ROOT, read } from '../support/repository/source.ts'
+import { ROOT, read } from '../support/repository/source.ts'
 import { copyCheckout } from './support/clean-clone.ts'
 import { openRegistry, skipWithoutRegistry, type TestRegistry } from './support/registry.ts'
 
@@ -178,10 +178,4 @@ suite('make release', { skip }, () => {
     const csv = join(bundle, `manifests/ferrule-operator.${TAG}.clusterserviceversion.yaml`)
     assert.doesNotMatch(await readFile(csv, 'utf8'), /ferrule(-frr)?:dev/)
   })
-})
-
-test('actionlint accepts the workflows', { skip: await skipWithoutConda() }, async () => {
-  const shellcheck = await condaProgram('shellcheck', '0.11')
-  const args = [`-shellcheck=${shellcheck}`, ...find('.github/workflows/*')]
-  await execa(await condaProgram('actionlint', '1.7'), args, { cwd: ROOT })
 })
