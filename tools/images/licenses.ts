@@ -1,6 +1,7 @@
 // Collects the licence texts and notices of the bundled packages. Their licences demand them in every copy, so
 // `npm run build` writes them beside the bundle, for the npm package and the image.
-import { glob, readFile } from 'node:fs/promises'
+import { globSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { describePackage } from './bundled-packages.ts'
 
@@ -25,7 +26,7 @@ export async function collectLicenses(root: string, folders: readonly string[]):
 /** Also reads subfolders, where a package keeps the licences of the code that it has copied from others. */
 async function licensesOf(folder: string): Promise<string[]> {
   const { name, version } = await describePackage(folder)
-  const paths = await Array.fromAsync(glob('**', { cwd: folder, exclude: ['node_modules/**'] }))
+  const paths = globSync('**', { cwd: folder, exclude: ['node_modules/**'] })
   const files = paths.filter((path) => LEGAL_FILE.test(path)).sort()
   if (!files.some((path) => dirname(path) === '.' && !/^notice/i.test(path))) {
     throw new Error(
