@@ -297,9 +297,7 @@ function sharersFirst(
   const joins = (pool: Pool) =>
     families.some((family) => findShared(ledger, pool, family, terms)) ? 0 : 1
   const ranked = pools.map((pool) => ({ pool, priority: priorityOfPool(pool), joins: joins(pool) }))
-  const compare = (a: (typeof ranked)[number], b: (typeof ranked)[number]) =>
-    a.priority === b.priority ? a.joins - b.joins : a.priority < b.priority ? -1 : 1
-  return ranked.sort(compare).map(({ pool }) => pool)
+  return ranked.sort((a, b) => a.priority - b.priority || a.joins - b.joins).map(({ pool }) => pool)
 }
 
 /**

@@ -25,6 +25,7 @@ export interface PoolIndex {
   readonly allowsSeveral: boolean
 }
 
+/** `pools` are sorted by name, as in `Config`. */
 export function indexPools(pools: readonly Pool[]): PoolIndex {
   const spans: { 4: Span[]; 6: Span[] } = { 4: [], 6: [] }
   for (const pool of pools) {
@@ -46,15 +47,11 @@ export function indexPools(pools: readonly Pool[]): PoolIndex {
 
 /** The lowest goes first. A pinned pool with priority 0 or less has none, and follows those with one. */
 export const priorityOfPool = ({ pinned }: Pool): number => {
-  if (!pinned) return Number.POSITIVE_INFINITY
+  if (!pinned) return Number.MAX_VALUE
   return pinned.priority > 0 ? pinned.priority : Number.MAX_SAFE_INTEGER
 }
 
-function byPriority(a: Pool, b: Pool): number {
-  const [x, y] = [priorityOfPool(a), priorityOfPool(b)]
-  if (x !== y) return x < y ? -1 : 1
-  return a.name < b.name ? -1 : 1
-}
+const byPriority = (a: Pool, b: Pool): number => priorityOfPool(a) - priorityOfPool(b)
 
 /** The pool that holds an address. A pool does not hold the addresses that avoidBuggyIPs excludes. */
 export function poolHolding(index: PoolIndex, at: Address): Pool | undefined {

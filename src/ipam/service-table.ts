@@ -67,9 +67,9 @@ export class ServiceTable {
     return this.#ledger
   }
 
-  /** The Services to decide about, sorted by key. */
-  get open(): readonly ServiceCase[] {
-    return [...this.#open].sort((a, b) => byKey(a.request, b.request))
+  /** The Services to decide about, in any order. */
+  get open(): ReadonlySet<ServiceCase> {
+    return this.#open
   }
 
   /** The Services whose status may have addresses that they do not keep. */
