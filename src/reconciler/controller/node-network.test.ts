@@ -14,6 +14,7 @@ import {
 import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import { printProblem } from '../../config/problem.ts'
 import { acceptedBefore, parseStored, storedObjectsOf } from '../../config/stored-objects.ts'
+import { planController } from './plan.ts'
 
 const [LAN, A, B, ULA] = ['192.0.2.0/24', '2001:db8:a::/64', '2001:db8:b::/64', 'fd00:1::/64']
 const HOSTS = ['0.0.0.200-0.0.0.220', '::1000-::10ff']
@@ -63,6 +64,18 @@ for (const [title, reports, network, message, settings] of [
     A,
     /no IPv6 network that fits/,
     { within: ['fd00::/8'] },
+  ],
+  ['within allows a ULA prefix, too', onAll(ULA), ULA, /^$/, { within: ['2000::/3', 'fd00::/8'] }],
+  [
+    'one of two selected nodes has it',
+    { ...onAll(A), n3: [B] },
+    A,
+    /more than half of 2 nodes/,
+    {
+      nodeSelectors: ['n2', 'n3'].map((name) => ({
+        matchLabels: { 'kubernetes.io/hostname': name },
+      })),
+    },
   ],
   ['interface chooses another one', onAll(A, `eth1=${B}`), B, /^$/, { interface: 'eth1' }],
   [
@@ -148,6 +161,85 @@ test('no pool moves onto the addresses of another', () => {
   )
   assert.deepEqual(run.snapshot.world(run.now).problems, [])
 })
+
+for (const [range, network] of [
+  ['2001:db8:b::f00-2001:db8:b::fff', B],
+  ['2001:db8:b::f00-2001:db8:b::1000', A],
+  ['2001:db8:b::10ff-2001:db8:b::1200', A],
+  ['2001:db8:b::1100-2001:db8:b::1200', B],
+] as const) {
+  test(`a pool with its own range ${range} ends in ${network}`, () => {
+    const run = started(home({}, { addresses: [range] }), A)
+    run.report(onAll(LAN, B))
+    assert.equal(ipv6Of(run).network, network)
+  })
+}
+
+test('the status names the former network, and only the interfaces of the present one', () => {
+  const run = started(home(), A, `wg0=${ULA}`)
+  run.apply(home({ within: [A] }))
+  run.apply(home())
+  run.report({ ...onAll(LAN, B, `wg0=${ULA}`), n1: [LAN, `eth1=${B}`] })
+  assert.partialDeepStrictEqual(ipv6Of(run), { network: B, previous: A })
+  assert.deepEqual(ipv6Of(run).interfaces, ['eth0', 'eth1'])
+})
+
+test('a pool does not move to a prefix that is too small for one of its ranges', () => {
+  const run = started(home({ hosts: ['::1000-::10ff', '::1:0-::1:ff'] }), A)
+  run.report(onAll('2001:db8:b::/112'))
+  assert.equal(ipv6Of(run).network, A)
+})
+
+test('without Node objects, the nodes that report choose the network', () => {
+  const run = new ControllerRun(home())
+  run.report(onAll(LAN, A))
+  assert.equal(ipv6Of(run).network, A)
+})
+
+test('a retained address follows the network, and waits there for its Service', () => {
+  const run = started(home({}, { retainFor: '1h' }), A)
+  const six = (name: string) => service(name, { clusterIPs: ['fd00::1'] })
+  run.apply(six('web'))
+  run.delete(six('web'))
+  run.report(onAll(LAN, B))
+  assert.deepEqual(
+    run.pool('home').retained!.map(({ address }) => address),
+    ['2001:db8:b::1000'],
+  )
+  assert.deepEqual(run.apply(six('other')), { other: '2001:db8:b::1001' })
+  assert.equal(run.apply(six('web')).web, '2001:db8:b::1000')
+})
+
+test('a Service that follows the network reports the address that it loses, and no other', () => {
+  const run = started(home(), A)
+  run.apply(service('web', DUAL))
+  const { services } = run.snapshot.world(run.now)
+  assert.equal(run.decision('default/web').lost, undefined)
+  run.report(onAll(LAN, B))
+  const [decision] = planController({ ...run.snapshot.world(run.now), services }).decisions
+  assert.deepEqual(
+    [decision!.lost?.because, decision!.lost?.addresses],
+    ['networkChanged', ['2001:db8:a::1000']],
+  )
+})
+
+for (const [list, expected] of [
+  ['::2005', 'addressNotInPool'],
+  ['0.0.0.210,::1005', '192.0.2.210 2001:db8:a::1005'],
+  ['10.9.0.1,::1005', '10.9.0.1 fd00:1::1005'],
+] as const) {
+  test(`beside a second pool with the same IPv6 hosts, ${list} gives ${expected}`, () => {
+    const run = started(home({ within: [LAN, '2000::/3'] }), A, ULA)
+    const nodeNetwork = { hosts: ['::1000/120'], within: ['fd00::/8'] }
+    run.apply(
+      pool('fixed', ['10.8.0.0/30']),
+      pool('inner', { addresses: ['10.9.0.0/30'], nodeNetwork }),
+    )
+    const annotations = { 'metallb.io/loadBalancerIPs': list }
+    const spec = list.includes(',') ? DUAL : { clusterIPs: ['fd00::1'] }
+    assert.equal(run.apply(service('web', spec, { annotations })).web, expected)
+  })
+}
 
 test('a pool follows the network while an invalid edit is rejected', () => {
   const run = started(home(), A)

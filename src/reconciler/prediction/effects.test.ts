@@ -7,10 +7,12 @@ import {
   node,
   peer,
   pool,
+  rejection,
   service,
   slice,
   world,
 } from '../../../test/support/objects/build.ts'
+import { printEffect } from './effect-words.ts'
 import { type ClusterFacts, NO_CLUSTER_FACTS, predictEffects } from './effects.ts'
 
 const on = (name: string) => ({ nodeSelectors: [{ matchLabels: { name } }] })
@@ -22,6 +24,10 @@ const BASE = [
   ...['n1', 'n2'].map((name) => node(name, { name })),
   service('web', { externalTrafficPolicy: 'Local' }, { ips: ['192.0.2.9'] }),
 ]
+const EXCLUDED = node('n3', {
+  name: 'n3',
+  'node.kubernetes.io/exclude-from-external-load-balancers': '',
+})
 const POD_ON_N1 = { slicesOf: () => [slice('web', [{ nodeName: 'n1', addresses: ['10.1.0.1'] }])] }
 const B_IS_DOWN: Partial<ClusterFacts> = { lacksSession: (_node, { name }) => name === 'b' }
 
@@ -99,6 +105,47 @@ const CASES: readonly [
     [l2Ad('all', on('n2'))],
     'losesAnswer noSpeaker harmful latent',
     { slicesOf: () => [], lacksSpeaker: (name) => name === 'n2' },
+  ],
+  [
+    'another ASN for a peer that is down',
+    [B, BGP],
+    [peer('b', { peerAddress: '10.0.0.2', peerASN: 64502 }), BGP],
+    'gainsRoute',
+    B_IS_DOWN,
+  ],
+  [
+    'only a node without a speaker, over BGP',
+    [A, BGP],
+    [A, bgpAd('all', on('n2'))],
+    'losesRoute noSpeaker harmful',
+    { lacksSpeaker: (name) => name === 'n2' },
+  ],
+  [
+    'only a node without a working interface',
+    [L2],
+    [l2Ad('all', on('n2'))],
+    'losesAnswer noInterface harmful',
+    { interfacesOn: (name) => new Set(name === 'n2' ? [] : ['eth0']) },
+  ],
+  [
+    'only an excluded node',
+    [L2, EXCLUDED],
+    [l2Ad('all', on('n3')), EXCLUDED],
+    'losesAnswer nodeLabeledExcludeBalancers harmful',
+  ],
+  ['a second advertisement for no node', [L2], [L2, l2Ad('more', on('n9'))], ''],
+  ['a second advertisement for no peer', [A, BGP], [A, BGP, bgpAd('more', { peers: ['x'] })], ''],
+  [
+    'the only peer becomes invalid beside layer 2',
+    [L2, A, BGP],
+    [L2, BGP, ...rejection('BGPPeer', 'a', {})],
+    'losesRoute noPeers harmful',
+  ],
+  [
+    'the last peer goes beside layer 2 and an invalid pool',
+    [L2, A, BGP],
+    [L2, BGP, ...rejection('IPAddressPool', 'b', { addresses: ['x'] })],
+    'losesRoute noPeers',
   ],
   ['BGP instead of layer 2', [L2], [A, BGP], 'gainsRoute, losesAnswer notOwner'],
   ['the last peer goes beside layer 2', [L2, A, BGP], [L2, BGP], 'losesRoute noPeers'],
@@ -179,4 +226,124 @@ test('prediction: a Service loses no address that it does not have yet', () => {
   assert.deepEqual(predictEffects(change, NO_CLUSTER_FACTS), [
     { service: 'default/new', effect: 'gainsAddress', addresses: ['192.0.2.2'], isHarmful: false },
   ])
+})
+
+const LAN = pool('lan', ['192.0.2.0/28', '2001:db8::/120'])
+const SPARE = pool('spare', ['198.51.100.0/28'])
+const WEB = service('web', {}, { ips: ['192.0.2.9'] })
+const DUAL = service(
+  'web',
+  { clusterIPs: ['10.96.0.1', 'fd00::1'] },
+  { ips: ['192.0.2.9', '2001:db8::9'] },
+)
+const SIX = peer('six', { peerAddress: 'fd00:1::1' })
+const only = (name: string) => l2Ad(name, { ipAddressPools: [name] })
+
+for (const [title, common, before, after, expected, facts] of [
+  ['no pool', [WEB], [LAN], [], ['lose an address (192.0.2.9)']],
+  [
+    'another pool',
+    [WEB, L2],
+    [LAN],
+    [SPARE],
+    ['change an address (192.0.2.9 to 198.51.100.0)', 'get an answer on layer 2 (198.51.100.0)'],
+  ],
+  [
+    'no IPv6 peer',
+    [LAN, DUAL, A, BGP],
+    [SIX],
+    [],
+    [
+      'lose the last BGP route (2001:db8::9): no selected node has a BGPPeer of the advertisement for this IP family',
+    ],
+  ],
+  [
+    'no advertisement of a Service without Pods',
+    [LAN, WEB],
+    [L2],
+    [],
+    [
+      'lose the answer on layer 2 (192.0.2.9, not announced at present): the pool has no advertisement for this protocol',
+    ],
+    { slicesOf: () => [] },
+  ],
+  [
+    'no node for one of two pools',
+    [LAN, SPARE, node('n1'), service('a', {}, { ips: ['198.51.100.1'] }), WEB, only('spare')],
+    [only('lan')],
+    [l2Ad('lan', { ipAddressPools: ['lan'], ...on('n9') })],
+    [
+      'lose the answer on layer 2 (192.0.2.9): the nodeSelectors of the advertisements match no node',
+    ],
+  ],
+  [
+    'no node for one of two pools, over BGP',
+    [
+      LAN,
+      SPARE,
+      A,
+      node('n1'),
+      service('a', {}, { ips: ['198.51.100.1'] }),
+      WEB,
+      bgpAd('spare', { ipAddressPools: ['spare'] }),
+    ],
+    [bgpAd('lan', { ipAddressPools: ['lan'] })],
+    [bgpAd('lan', { ipAddressPools: ['lan'], ...on('n9') })],
+    ['lose the last BGP route (192.0.2.9): the nodeSelectors of the advertisements match no node'],
+  ],
+  [
+    'a first peer for a link-local address',
+    [
+      pool('lan', ['fe80::/120']),
+      service('web', { clusterIPs: ['fd00::1'] }, { ips: ['fe80::9'] }),
+      BGP,
+    ],
+    [],
+    [SIX],
+    [],
+  ],
+] as [string, Given[], Given[], Given[], string[], Partial<ClusterFacts>?][]) {
+  test(`the words of a prediction: ${title}`, () => {
+    const change = { before: world([...common, ...before]), after: world([...common, ...after]) }
+    assert.deepEqual(
+      predictEffects(change, { ...NO_CLUSTER_FACTS, ...facts }).map(printEffect),
+      expected.map((words) => `would ${words}`),
+    )
+  })
+}
+
+test('prediction: a peer has a session only on the nodes that have its values', () => {
+  const before = world([...BASE, A, BGP])
+  const effectsWith = (...nodes: string[]) => {
+    const peersOf = (name: string) => (nodes.includes(name) ? before.config.peers : [])
+    return predictEffects({ before, after: { ...before, peersOf } }, NO_CLUSTER_FACTS)
+  }
+  assert.deepEqual(effectsWith('n2'), [])
+  assert.partialDeepStrictEqual(effectsWith(), [{ effect: 'losesRoute', because: 'noPeers' }])
+})
+
+test('prediction: on layer 2, Services of one address need a common node with Pods of both', () => {
+  const sharing = (name: string, port: number, ...nodes: string[]) => [
+    service(name, { externalTrafficPolicy: 'Local', ports: [port] }, SHARED),
+    slice(
+      name,
+      nodes.map((nodeName, at) => ({ nodeName, addresses: [`10.1.${port}.${at}`] })),
+    ),
+  ]
+  const objects = [
+    pool('lan', { addresses: ['192.0.2.0/28'], localSharing: true }),
+    ...['n1', 'n2', 'n3'].map((name) => node(name, { name })),
+    ...sharing('a', 1, 'n1', 'n2'),
+    ...sharing('b', 2, 'n2', 'n3'),
+  ]
+  const withoutN2 = [l2Ad('one', on('n1')), l2Ad('three', on('n3'))]
+  const change = { before: world([...objects, L2]), after: world([...objects, ...withoutN2]) }
+  const slicesOf = (key: string) => change.before.slices.get(key)
+  assert.deepEqual(
+    predictEffects(change, { ...NO_CLUSTER_FACTS, slicesOf }).map(({ service, because }) => [
+      service,
+      because,
+    ]),
+    [['default/b', 'sharersElsewhere']],
+  )
 })
