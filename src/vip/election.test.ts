@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { elect } from '../../test/support/objects/hash-election.ts'
 import { address, type Family } from '../net/address.ts'
-import { elect } from '../reconciler/speaker/election/elect.ts'
 import { parseVipMember, printVipMetadata, type VipDecision, VipElection } from './election.ts'
 
 const VIP = address('192.0.2.10')

@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { address } from '../../src/net/address.ts'
-import { elect } from '../../src/reconciler/speaker/election/elect.ts'
 import { until } from '../../tools/lab/until.ts'
 import { story } from '../support/harness/story.ts'
+import { elect } from '../support/objects/hash-election.ts'
 import type { Component } from '../support/site/component-process.ts'
 import {
   type GuestSite,

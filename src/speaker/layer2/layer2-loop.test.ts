@@ -17,13 +17,14 @@ import {
   slice,
   world,
 } from '../../../test/support/objects/build.ts'
+import { elect } from '../../../test/support/objects/hash-election.ts'
 import {
   FakeMembers,
   FakeOwnership,
   startSpeaker,
 } from '../../../test/support/processes/start-speaker.ts'
 import { address } from '../../net/address.ts'
-import { Elections, elect } from '../../reconciler/speaker/election/elect.ts'
+import { Elections } from '../../reconciler/speaker/election/elect.ts'
 import { parseLanLinks } from '../../reconciler/speaker/election/node-lans.ts'
 
 // The speaker under test runs on n1. The hash elects n2 for 192.0.2.1 and n1 for 192.0.2.2.

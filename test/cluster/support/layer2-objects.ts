@@ -2,7 +2,7 @@
 // kubelet would create. The speakers find each other through these Pods.
 
 import { parseAddress } from '../../../src/net/address.ts'
-import { elect } from '../../../src/reconciler/speaker/election/elect.ts'
+import { elect } from '../../support/objects/hash-election.ts'
 import { addressOfNode, NAMESPACE, type NodeName, objectText, SHOP } from './objects.ts'
 
 /** Addresses in the subnet of the LAN, so that clients ask who has them. No machine has one of them. */

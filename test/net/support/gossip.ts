@@ -9,8 +9,8 @@ import { GOSSIP_PROFILES } from '../../../src/membership/settings.ts'
 import { deriveKey, hashKey, type KeyBytes } from '../../../src/membership/wire/seal.ts'
 import { address as parsed } from '../../../src/net/address.ts'
 import { openLog } from '../../../src/program/log.ts'
-import { elect } from '../../../src/reconciler/speaker/election/elect.ts'
 import { eventually } from '../../support/harness/eventually.ts'
+import { elect } from '../../support/objects/hash-election.ts'
 
 /** Not the default port, which may be in use on this machine. */
 export const GOSSIP_PORT = 17_946

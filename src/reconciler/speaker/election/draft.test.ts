@@ -10,10 +10,11 @@ import {
   slice,
   world,
 } from '../../../../test/support/objects/build.ts'
+import { elect } from '../../../../test/support/objects/hash-election.ts'
 import { address } from '../../../net/address.ts'
 import { runAtOnce, WORK_AT_ONCE } from '../../../tasks/steps.ts'
 import { ElectionDraft } from './draft.ts'
-import { Elections, elect } from './elect.ts'
+import { Elections } from './elect.ts'
 import type { L2World } from './l2-world.ts'
 import { Layer2Planner } from './plan-layer2.ts'
 import { parseUnableLinks } from './unable-links.ts'

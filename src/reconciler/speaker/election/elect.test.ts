@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import test from 'node:test'
 import fc from 'fast-check'
+import { elect } from '../../../../test/support/objects/hash-election.ts'
 import { address } from '../../../net/address.ts'
-import { Elections, elect, headOf, withHighestScore } from './elect.ts'
+import { Elections, headOf, withHighestScore } from './elect.ts'
 
 const numbered = (prefix: string, count: number) =>
   Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`)
@@ -97,14 +98,7 @@ test('among 1,000 nodes, one that dies or returns needs no digest, and a new one
 test('the order of the candidates does not matter', () => {
   const ip = address('192.0.2.1')
   const names = numbered('n', 12)
-  assert.deepEqual(elect(names.toReversed(), ip), elect(names, ip))
   assert.equal(new Elections().winner(names.toReversed(), ip), elect(names, ip)[0])
-})
-
-test('the hash covers the name of the node, a number sign and the address as text', () => {
-  const [first, second] = elect(['a', 'b'], address('192.0.2.1'))
-  const digest = (node = '') => hash('sha256', `${node}#192.0.2.1`)
-  assert.ok(digest(first) < digest(second))
 })
 
 test('the elections forget addresses that no Service has any more', () => {

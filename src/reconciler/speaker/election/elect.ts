@@ -7,22 +7,7 @@ import { addedTo, isAmong } from './node-lists.ts'
 /** Node → the sum of the weights that prefer it. A node that is not in the map has 0. */
 export type PreferenceScores = ReadonlyMap<string, number>
 
-const NO_SCORES: PreferenceScores = new Map()
-
-/** Sorts the candidates, best first: the higher score, then the lower digest. */
-export function elect(
-  candidates: Iterable<string>,
-  address: Address,
-  scores: PreferenceScores = NO_SCORES,
-): string[] {
-  const digests = new Map([...candidates].map((node) => [node, digestOf(node, address)]))
-  return [...digests.keys()].sort((a, b) => {
-    const byScore = (scores.get(b) ?? 0) - (scores.get(a) ?? 0)
-    return byScore || (digests.get(a)! < digests.get(b)! ? -1 : 1)
-  })
-}
-
-/** Hexadecimal text sorts in the same order as the bytes. */
+/** Among equal scores the lowest digest wins. Hexadecimal text sorts in the same order as the bytes. */
 const digestOf = (node: string, { text }: Pick<Address, 'text'>): string =>
   hash('sha256', `${node}#${text}`, 'hex')
 

@@ -60,7 +60,7 @@ function linksWithout(
   const unable = new Set<string>()
   for (const family of FAMILIES) {
     const ads = pools
-      .filter((pool) => pool.l2.length > 0 && holdsFamily(pool, family))
+      .filter((pool) => holdsFamily(pool, family))
       .flatMap(({ l2 }) => l2.filter((ad) => includesNode(ad, node)))
     if (ads.length === 0) continue
     const able = new Set(
