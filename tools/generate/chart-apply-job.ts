@@ -1,6 +1,5 @@
 // Pure. The Job that runs `ferrule apply` for the objects in the values. The controller applies them too, so no Service waits for
 // the Job. As a hook, it reports a rejection to Helm, Flux and Argo CD. It is the only writer with `rbac.create=false` or an image of 0.4.0.
-import { CLASS_VALUE } from './chart-kept.ts'
 import { APPLIED_RESOURCES } from './chart-objects.ts'
 
 const OWN_NAMESPACE = '{{ .Release.Namespace | quote }}'
@@ -75,7 +74,7 @@ const CLUSTER_RULES = `  # Which Services use a pool, and what the selectors of 
     verbs: [list]`
 
 export const APPLY_JOB_SPEC = `{{- define "ferrule.applyJobSpec" -}}
-{{- $account := index . 1 }}{{ with index . 0 -}}
+{{- $account := index . 1 }}{{ $class := index . 2 }}{{ with index . 0 -}}
 spec:
   # The command itself repeats what may succeed later.
   backoffLimit: 0
@@ -100,7 +99,7 @@ spec:
             - apply
             - --filename=/etc/ferrule/objects.json
             - --namespace={{ .Release.Namespace }}
-            {{- with ${CLASS_VALUE} }}
+            {{- with $class }}
             - --lb-class={{ . }}
             {{- end }}
             {{- with (.Values.frrk8s).namespace }}
@@ -126,7 +125,8 @@ spec:
 {{- end -}}
 `
 
-export const APPLY_JOB_TEMPLATE = `{{- if include "ferrule.objects" . | fromJsonArray }}
+export const APPLY_JOB_TEMPLATE = `{{- $objects := include "ferrule.objects" . }}
+{{- if fromJsonArray $objects }}
 {{- /* k3s uninstalls a failed release, or never upgrades it again. So under its HelmChart, a failed Job must not fail the release. */}}
 {{- $isHook := true }}
 {{- if and .Values.rbac.create (.Capabilities.APIVersions.Has "helm.cattle.io/v1/HelmChart") }}
@@ -140,8 +140,8 @@ export const APPLY_JOB_TEMPLATE = `{{- if include "ferrule.objects" . | fromJson
 {{- $outlivesRun := or $isOnlyRendered (not $isHook) }}
 {{- /* Helm would not adopt an account or a Role that a failed hook has left. */}}
 {{- $name := ternary "ferrule-apply" "ferrule-apply-job" $isHook }}
-{{- $spec := include "ferrule.applyJobSpec" (list . $name) }}
-{{- $digest := cat (include "ferrule.objects" .) $spec | sha256sum | trunc 10 }}
+{{- $spec := include "ferrule.applyJobSpec" (list . $name $loadBalancerClass) }}
+{{- $digest := cat $objects $spec | sha256sum | trunc 10 }}
 ${hook('v1', 'ServiceAccount')}
 {{- if .Values.rbac.create }}
 ${permissions('Role', OWN_RULES)}

@@ -3,7 +3,7 @@
 
 /** Helm's statements, which add one sentence to `$problems` for each conflict. */
 export const CONFLICTS = `{{- $prometheus := .Values.prometheus }}{{ $controller := .Values.controller }}{{ $speaker := .Values.speaker }}
-{{- $metricsPort := include "ferrule.metricsPort" . }}
+{{- $metricsPort := toString $prometheusMetricsPort }}
 {{- if and (include "ferrule.hasOldMetricsPort" .) (not (has $metricsPort (list "9120" "0"))) }}
   {{- $problems = append $problems "prometheus.metricsPort: in MetalLB 0.13 to 0.15 this is the port without HTTPS; set prometheus.plainMetricsPort to it too, or remove prometheus.rbacProxy and speaker.frr.metricsPort to use it for HTTPS" }}
 {{- end }}

@@ -1,22 +1,44 @@
 // Pure. The parts of the chart that depend on more than one value: on what the cluster has already, or on the chart for
 // which the values were written. In `helm template`, `lookup` finds nothing, so the chart renders a new installation.
 
+import { SETTINGS } from '../../src/operator/settings.ts'
 import { KEPT_VALUES } from './chart-kept.ts'
 import { VALUES_WITH_NAMES } from './chart-names.ts'
 
-/** Settings whose value a template completes. */
-export const COMPLETED_VALUES: ReadonlyMap<string, string> = new Map([
-  ['speaker.stateVolume', '(include "ferrule.stateVolume" .)'],
-  ['prometheus.metricsPort', '(int (include "ferrule.metricsPort" .))'],
+/** Helm's expression for each value that a template computes, by its path. It may use the variables of earlier entries. */
+const COMPLETED_VALUES: ReadonlyMap<string, string> = new Map([
+  ['speaker.stateVolume', 'include "ferrule.stateVolume" .'],
+  ['prometheus.metricsPort', 'int (include "ferrule.metricsPort" .)'],
   ...['additionalLabels', 'annotations'].map((key): [string, string] => [
     `prometheus.serviceMonitor.${key}`,
-    `(include "ferrule.ofMonitors" (list . "${key}") | fromYaml)`,
+    `include "ferrule.ofMonitors" (list . "${key}") | fromYaml`,
   ]),
-  ['parentMark', '(include "ferrule.parentMark" . | fromJson)'],
-  ['objectsSecret', '(include "ferrule.objectsSecret" .)'],
+  ['parentMark', 'include "ferrule.parentMark" . | fromJson'],
+  ['objectsSecret', 'include "ferrule.objectsSecret" .'],
   ...VALUES_WITH_NAMES,
   ...KEPT_VALUES,
+  ...SETTINGS.filter(({ edits }) => edits.some((edit) => edit.do === 'image')).map(
+    ({ path }): [string, string] => [
+      `${path.join('.')}.name`,
+      `include "ferrule.image" (list . .Values.${path.join('.')})`,
+    ],
+  ),
 ])
+
+/** `$speakerStateVolume` for `speaker.stateVolume`. Undefined unless a template computes the value. */
+export const variableOf = (path: string): string | undefined =>
+  COMPLETED_VALUES.has(path)
+    ? `$${path.replaceAll(/\.(\w)/g, (_, letter: string) => letter.toUpperCase())}`
+    : undefined
+
+/** Defines each variable that a template uses at its head, because every `include` may ask the API server again. */
+export function withVariables(template: string): string {
+  return [...COMPLETED_VALUES].reduceRight((text, [path, expression]) => {
+    const variable = variableOf(path)!
+    const isUsed = new RegExp(`\\${variable}\\b`).test(text)
+    return isUsed ? `{{- ${variable} := ${expression} }}\n${text}` : text
+  }, template)
+}
 
 /** Helm fails on an object that another tool has installed, and frr-k8s may have left its CRDs. */
 export const crdCondition = (name: string): string =>

@@ -11,16 +11,14 @@ export function withNullForKept(setting: InstallSetting): InstallSetting {
   return { ...setting, about, schema: setting.schema.nullable(), initial: null }
 }
 
-const KEPT = '(include "ferrule.unmentioned" . | fromJson).kept'
-const ownOrKept = (name: string): string => `(.Values.${name} | default ${KEPT}.${name})`
-
-export const CLASS_VALUE = ownOrKept('loadBalancerClass')
-
 export const KEPT_VALUES: readonly (readonly [path: string, value: string])[] = [
-  ...KEPT_WHEN_NULL.map((name) => [name, ownOrKept(name)] as const),
+  ['unmentioned', 'include "ferrule.unmentioned" . | fromJson'],
+  ...KEPT_WHEN_NULL.map(
+    (name) => [name, `.Values.${name} | default $unmentioned.kept.${name}`] as const,
+  ),
   [
     'speaker.extraArgs',
-    `(concat (.Values.speaker.extraArgs | default list) (get ${KEPT} "speaker.extraArgs" | default list))`,
+    'concat (.Values.speaker.extraArgs | default list) (get $unmentioned.kept "speaker.extraArgs" | default list)',
   ],
 ]
 

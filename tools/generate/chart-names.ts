@@ -80,23 +80,27 @@ export const DERIVED_SETTINGS: readonly InstallSetting[] = [
   ]),
 ]
 
-const nameOf = (part: string): string => `(include "ferrule.metallbName" (list . "${part}"))`
+const nameOf = (part: string): string => `include "ferrule.metallbName" (list . "${part}")`
 
 export const VALUES_WITH_NAMES: readonly (readonly [path: string, value: string])[] = [
   ...COMPONENTS.flatMap((component): [string, string][] => [
     [`${component}Name`, nameOf(component)],
     [
       `${component}Selector`,
-      `(include "ferrule.metallbSelector" (list . "${component}") | fromYaml)`,
+      `include "ferrule.metallbSelector" (list . "${component}") | fromYaml`,
     ],
     [
       `${component}.serviceAccount.name`,
-      `(.Values.${component}.serviceAccount.name | default ${nameOf(component)})`,
+      `.Values.${component}.serviceAccount.name | default $${component}Name`,
+    ],
+    [
+      `${component}OfMetallb`,
+      `include "ferrule.workloadOfMetallb" (list . "${component}") | fromJson`,
     ],
   ]),
-  ['speaker.secretName', `(.Values.speaker.secretName | default ${nameOf('memberlist')})`],
-  ['speaker.memberlist.mlLabels', '(include "ferrule.gossipLabels" .)'],
-  ['controller.strategy', '(include "ferrule.controllerStrategy" . | fromYaml)'],
+  ['speaker.secretName', `.Values.speaker.secretName | default (${nameOf('memberlist')})`],
+  ['speaker.memberlist.mlLabels', 'include "ferrule.gossipLabels" .'],
+  ['controller.strategy', 'include "ferrule.controllerStrategy" . | fromYaml'],
 ]
 
 export const NAME_TEMPLATES = `{{/* The beginning of the names in a release of MetalLB, or empty for Ferrule's own names. */}}
@@ -168,7 +172,7 @@ app.kubernetes.io/name={{ .Values.nameOverride | default "metallb" }},app.kubern
  * Helm cannot run `ferrule check`, which finds the same settings. test/kube/helm-values.test.ts compares the two.
  */
 export const LOST_SETTINGS = `{{- range $role := list "controller" "speaker" }}
-{{- with include "ferrule.workloadOfMetallb" (list $ $role) | fromJson }}
+{{- with ternary $speakerOfMetallb $controllerOfMetallb (eq $role "speaker") }}
   {{- $values := index $.Values $role }}{{ $pod := .spec.template.spec }}{{ $container := first $pod.containers }}
   {{- $extra := $values.extraArgs | default list }}
   {{- $lost := list }}

@@ -74,7 +74,7 @@ data:
   # Always present: after a failed release, Helm would not remove the key.
   allowServiceLoss: {{ .Values.allowServiceLoss | default false | toString | b64enc }}
 {{- end }}
-{{- if include "ferrule.objectsSecret" . }}
+{{- if $objectsSecret }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -100,7 +100,7 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ferrule-objects}
 subjects:
   - kind: ServiceAccount
-    name: {{ .Values.controller.serviceAccount.name | default (include "ferrule.metallbName" (list . "controller")) | default "controller" | quote }}
+    name: {{ $controllerServiceAccountName | default "controller" | quote }}
     namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 `

@@ -28,13 +28,13 @@ const KINDS_OF_USERS = [
 ]
 
 /** Helm's statements, which add one sentence to `$problems` if the upgrade would take Services down, or fail halfway. */
-export const HARMFUL_UPGRADES = `{{- $speakerName := include "ferrule.metallbName" (list . "speaker") | default "speaker" }}
-{{- if and .Release.IsUpgrade (not (include "ferrule.parentMark" . | fromJson)) }}
+export const HARMFUL_UPGRADES = `{{- $daemonSet := $speakerName | default "speaker" }}
+{{- if and .Release.IsUpgrade (not $parentMark) }}
   {{- $installed := include "ferrule.workload" (list . "controller") | fromJson }}
   {{- with dig "metadata" "annotations" "${PARENT_ANNOTATION}" "" $installed }}
     {{- $problems = append $problems (printf "Ferrule is a dependency of your chart %s, whose objects and values this upgrade would delete; upgrade that chart instead. To give it up, first remove the annotation ${PARENT_ANNOTATION} from the Deployment %s" . $installed.metadata.name) }}
   {{- end }}
-  {{- if include "ferrule.workloadOfMetallb" (list . "controller") | fromJson }}
+  {{- if $controllerOfMetallb }}
     {{- $deleted := list }}
     {{- range $kind := list
 ${KINDS_OF_USERS.map(([apiVersion, kind]) => `      (list "${apiVersion}" "${kind}")`).join('\n')}
@@ -42,7 +42,7 @@ ${KINDS_OF_USERS.map(([apiVersion, kind]) => `      (list "${apiVersion}" "${kin
       {{- if $.Capabilities.APIVersions.Has (join "/" $kind) }}
         {{- range (lookup (first $kind) (last $kind) $.Release.Namespace "").items }}
           {{- $isOfFrrK8s := contains "frr-k8s" (cat .metadata.name (dig "labels" "helm.sh/chart" "" .metadata)) }}
-          {{- $isOfMetallb := and (eq (first $kind) "apps/v1") (or $isOfFrrK8s (has .metadata.name (list $installed.metadata.name $speakerName))) }}
+          {{- $isOfMetallb := and (eq (first $kind) "apps/v1") (or $isOfFrrK8s (has .metadata.name (list $installed.metadata.name $daemonSet))) }}
           {{- $stays := eq (dig "annotations" "helm.sh/resource-policy" "" .metadata) "keep" }}
           {{- if and (include "ferrule.isOfRelease" (list $ .)) (not $isOfMetallb) (not $stays) }}
             {{- $deleted = append $deleted (cat (last $kind) .metadata.name) }}
@@ -56,7 +56,7 @@ ${KINDS_OF_USERS.map(([apiVersion, kind]) => `      (list "${apiVersion}" "${kin
   {{- end }}
 {{- end }}
 {{- /* Helm 3 patches the parent's pools after it has stopped MetalLB's controller, and before it changes the webhook. */}}
-{{- if and (include "ferrule.parentMark" . | fromJson) (include "ferrule.workloadOfMetallb" (list . "controller") | fromJson) }}
+{{- if and $parentMark $controllerOfMetallb }}
   {{- $webhooks := lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" "metallb-webhook-configuration" }}
   {{- if and $webhooks.webhooks (eq (first $webhooks.webhooks).failurePolicy "Fail") }}
     {{- range (lookup "metallb.io/v1beta1" "IPAddressPool" .Release.Namespace "").items }}
@@ -69,7 +69,7 @@ ${KINDS_OF_USERS.map(([apiVersion, kind]) => `      (list "${apiVersion}" "${kin
 {{- if and .Release.IsUpgrade .Values.speaker.enabled (not .Values.allowServiceLoss) (not (include "ferrule.workload" (list . "speaker") | fromJson)) }}
   {{- range (lookup "apps/v1" "DaemonSet" .Release.Namespace "").items }}
     {{- if and (include "ferrule.isOfRelease" (list $ .)) (eq (dig "labels" "app.kubernetes.io/component" "" .spec.template.metadata) "speaker") }}
-      {{- $problems = append $problems (printf "fullnameOverride, nameOverride and metallbNames: the DaemonSet %s would become %s, which stops all speakers at once; keep these values as they were, or set allowServiceLoss" .metadata.name $speakerName) }}
+      {{- $problems = append $problems (printf "fullnameOverride, nameOverride and metallbNames: the DaemonSet %s would become %s, which stops all speakers at once; keep these values as they were, or set allowServiceLoss" .metadata.name $daemonSet) }}
     {{- end }}
   {{- end }}
 {{- end }}`

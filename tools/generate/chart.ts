@@ -8,7 +8,7 @@ import { printSpot, within } from '../../src/operator/places.ts'
 import type { InstallSetting } from '../../src/operator/setting.ts'
 import { NAMESPACE, SETTINGS } from '../../src/operator/settings.ts'
 import { APPLY_JOB_SPEC, APPLY_JOB_TEMPLATE } from './chart-apply-job.ts'
-import { CONTEXT_TEMPLATES, crdCondition } from './chart-context.ts'
+import { CONTEXT_TEMPLATES, crdCondition, withVariables } from './chart-context.ts'
 import { KEPT_NOTES, KEPT_TEMPLATES, withNullForKept } from './chart-kept.ts'
 import { DERIVED_SETTINGS, NAME_SETTINGS, NAME_TEMPLATES } from './chart-names.ts'
 import { OBJECT_HELPERS, OBJECT_SETTINGS, OBJECTS_TEMPLATE } from './chart-objects.ts'
@@ -52,7 +52,7 @@ export function buildChart({ files, version, mark }: ChartSource): ChartFile[] {
     'apply-job.yaml': APPLY_JOB_TEMPLATE,
     'from-metallb/speaker.yaml': METALLB_SPEAKER_TEMPLATE,
     'from-metallb/first/reused-values.yaml': REUSED_VALUES_TEMPLATE,
-  }).map(([name, text]) => ({ path: `templates/${name}`, content: `{{- /* ${mark} */}}\n${text}` }))
+  }).map(([name, text]) => ({ path: `templates/${name}`, content: withHead(mark, text) }))
   return [
     { path: 'Chart.yaml', content: `# ${mark}\n${chartYaml(version, appVersion)}` },
     { path: 'values.yaml', content: renderValues(settings, `${mark} ${VALUES_HEAD}`) },
@@ -139,13 +139,15 @@ function templateFile(
     }
   })
   const [first] = templates
-  const head = `{{- /* ${mark} */}}\n`
   const isOneCondition = templates.every(({ condition }) => condition === first!.condition)
   const bodies = isOneCondition
     ? onlyIf(first!.condition, templates.map(({ text }) => text).join('---\n'))
     : templates.map(({ condition, text }) => onlyIf(condition, `---\n${text}`)).join('')
-  return [{ path: `templates/${path}`, content: head + bodies }]
+  return [{ path: `templates/${path}`, content: withHead(mark, bodies) }]
 }
+
+const withHead = (mark: string, template: string): string =>
+  `{{- /* ${mark} */}}\n${withVariables(template)}`
 
 const onlyIf = (condition: string, text: string) =>
   condition === '' ? text : `{{- if ${condition} }}\n${text}{{- end }}\n`
