@@ -16,11 +16,15 @@ import type { ImageSetting } from './setting.ts'
 import { type InstallSettings, NAMESPACE, SETTINGS } from './settings.ts'
 
 /** Keeps the order of `base`, in which the objects can be applied. */
-export function buildObjects(base: readonly KubeObject[], settings: InstallSettings): KubeObject[] {
+export function buildObjects(
+  base: readonly KubeObject[],
+  settings: InstallSettings,
+  table = SETTINGS,
+): KubeObject[] {
   const objects: Objects = new Map(
     base.map((object) => [installKey(object), structuredClone(object) as JsonMap]),
   )
-  const edits = SETTINGS.flatMap((setting) => {
+  const edits = table.flatMap((setting) => {
     const written = valueAt(settings, setting.path)
     // A default changes nothing, also where it is 0.
     const given = written === setting.initial ? undefined : written
@@ -64,8 +68,8 @@ function applyEdit(objects: Objects, edit: ObjectEdit, value: Json): void {
 }
 
 function edited(before: Json | undefined, edit: ObjectEdit, value: Json): Json | undefined {
-  // An empty setting changes nothing. But 0 is a value for a number that the manifest has.
-  if (isEmptyValue(value) && !(value === 0 && before !== undefined)) return before
+  // An empty setting changes nothing. But 0 and false are values where they are not the default.
+  if (isEmptyValue(value) && value !== 0 && value !== false) return before
   switch (edit.do) {
     case 'set':
       return edit.as ? edit.as(String(value)) : value

@@ -1,12 +1,13 @@
 // Drill: clients. Every way to install Ferrule creates the same objects: kustomize, install.yaml, the Helm chart and
-// the operator, with and without settings. install.test.ts applies them to a real API server.
+// the operator, with and without settings. chart.test.ts compares the chart's defaults, and install.test.ts applies the
+// objects to a real API server.
 
 import assert from 'node:assert/strict'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { execa } from 'execa'
-import { parseAllDocuments, stringify } from 'yaml'
+import { stringify } from 'yaml'
 import { readBase } from '../../src/operator/base.ts'
 import { installKey, type KubeObject } from '../../src/operator/kube-object.ts'
 import { buildObjects } from '../../src/operator/objects.ts'
@@ -16,6 +17,7 @@ import { installCases } from '../support/installation/install-cases.ts'
 import { ROOT, read } from '../support/repository/source.ts'
 import { type Helm, openHelm } from './support/helm.ts'
 import { programPath, skipWithoutHelm, skipWithoutKube } from './support/programs.ts'
+import { byHelm, byKey, objectsIn } from './support/rendered-objects.ts'
 
 const CHART = join(ROOT, 'charts/ferrule')
 const SUITE = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'
@@ -52,39 +54,6 @@ const METALLB_DEFAULTS = {
   },
 }
 
-function objectsIn(yaml: string): KubeObject[] {
-  const documents = parseAllDocuments(yaml)
-  const all = 'empty' in documents ? [] : documents
-  return all.map((one) => one.toJS() as KubeObject | null).filter((one) => one !== null)
-}
-
-const byKey = (objects: readonly KubeObject[]) =>
-  new Map(objects.map((one): [string, unknown] => [installKey(one), normalized(one)]).toSorted())
-
-/** Helm does not create the namespace, so the comparison with the chart ignores it. */
-const byHelm = (objects: readonly KubeObject[]) =>
-  byKey(objects.filter(({ kind }) => kind !== 'Namespace'))
-
-/**
- * Removes empty maps and lists, because the API server treats them like missing fields. Also removes the annotations
- * that only Helm uses.
- */
-function normalized(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(normalized)
-  if (typeof value !== 'object' || value === null) return value
-  const entries = Object.entries(value)
-    .filter(([key]) => !['helm.sh/resource-policy', 'ferrule.dev/parent-chart'].includes(key))
-    .map(([key, one]) => [key, normalized(one)] as const)
-  return Object.fromEntries(entries.filter(([key, one]) => KEPT_EMPTY.has(key) || !isEmpty(one)))
-}
-
-/** `emptyDir: {}` defines a volume, so it has a meaning although it is empty. */
-const KEPT_EMPTY = new Set(['emptyDir'])
-const isEmpty = (value: unknown) =>
-  value === undefined ||
-  value === null ||
-  (typeof value === 'object' && Object.keys(value).length === 0)
-
 suite('ways to install', { skip }, () => {
   const folder = temporaryFolder()
   let helm: Helm
@@ -111,10 +80,6 @@ suite('ways to install', { skip }, () => {
     const { stdout } = await execa(await programPath('kubectl'), ['kustomize', folder.path('own')])
     assert.match(stdout, /- emptyDir: \{\}\n +name: state\n/)
     assert.doesNotMatch(stdout, /hostPath:/)
-  })
-
-  test('the chart without values yields the same objects', async () => {
-    assert.deepEqual(byHelm(await template()), byHelm(buildObjects(BASE, {})))
   })
 
   for (const { name, path, settings } of installCases()) {

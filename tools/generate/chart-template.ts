@@ -1,6 +1,6 @@
 // Pure. Turns an object of manifests/ into a Helm template: the same YAML with its comments, and Helm
 // expressions where settings land. `objects.ts` carries out the same edits on objects, and
-// test/kube/install-paths.test.ts checks that both yield the same.
+// test/kube/chart.test.ts and install-paths.test.ts check that both yield the same.
 import assert from 'node:assert/strict'
 import { type Document, isMap, isScalar, isSeq, type Scalar, stringify, visit } from 'yaml'
 import { isEmptyValue, type ObjectEdit, printSpot } from '../../src/operator/places.ts'
@@ -172,9 +172,9 @@ function testOf(setting: InstallSetting): string {
   if (typeof setting.initial === 'boolean') return `if ${value}`
   // Helm reads numbers as floats, and prints a million as 1e+06.
   if (setting.initial === 0) return `with int64 ${value}`
-  // Where null is the default, 0 is a value.
+  // Where null is the default, 0 and false are values.
   if (setting.initial === null)
-    return `with ternary "" (toString (int64 ${value})) (kindIs "invalid" ${value})`
+    return `with ternary "" (toJson ${value}) (kindIs "invalid" ${value})`
   return `with ${value}`
 }
 
@@ -198,7 +198,7 @@ const linesOfYaml =
 const linesOfNewKey =
   ({ initial }: InstallSetting, key: string): TemplateLines =>
   (indent) => {
-    if (typeof initial === 'object') {
+    if (typeof initial === 'object' && initial !== null) {
       return [`${key}:`, ...linesOfYaml('.')(indent + 2).map((line) => `  ${line}`)]
     }
     return [`${key}: {{ . ${typeof initial === 'string' ? '| quote ' : ''}}}`]
@@ -233,24 +233,36 @@ function writeSet(pending: PendingEdit, place: YamlPlace): void {
 /** Stands for the value while `as` of an edit puts text around it. */
 const VALUE = 'VALUE'
 
-function writeScalar({ edit, setting, tokens }: PendingEdit, node: Scalar): void {
-  assert(edit.do === 'set')
-  const value = valuePath(setting)
-  const base = node.value
-  // Where the schema allows an empty text, it means the value of the manifest.
-  const hasFallback = typeof base === 'string' && setting.schema.safeParse('').success
-  const fallback = hasFallback ? ` | default ${JSON.stringify(base)}` : ''
-  const made = edit.as?.(VALUE)
-  if (typeof setting.initial === 'boolean') {
-    const [on, off] = [made, base].map((some) => JSON.stringify(some))
-    node.value = tokens.word(`{{ if ${value} }}${on}{{ else }}${off}{{ end }}`)
-  } else if (typeof made === 'string' && made !== VALUE) {
-    node.value = made.replace(VALUE, tokens.word(`{{ ${value} }}`))
-  } else {
-    const quote = typeof base === 'string' ? ' | quote' : ''
-    node.value = tokens.word(`{{ ${value}${fallback}${quote} }}`)
-  }
+function writeScalar(pending: PendingEdit, node: Scalar): void {
+  node.value = pending.tokens.word(scalarExpression(pending, node.value))
   node.type = 'PLAIN'
+}
+
+/** `base` is the value in the manifest. A setting with an empty default leaves it there. */
+function scalarExpression({ edit, setting }: PendingEdit, base: unknown): string {
+  assert(edit.do === 'set')
+  const { initial, schema, path } = setting
+  const value = valuePath(setting)
+  const made = edit.as?.(VALUE)
+  const isSwitch = typeof initial === 'boolean' && made !== undefined
+  assert(
+    isSwitch || (initial !== 0 && initial !== false) || initial === base,
+    `${path.join('.')} needs a nullable schema and null as its default: the manifest has ${base}, so ${initial} must be a value`,
+  )
+  const isInText = typeof made === 'string' && made !== VALUE
+  const isText = typeof base === 'string'
+  const print = (operand: string): string =>
+    isInText
+      ? made.replace(VALUE, () => `{{ ${operand} }}`)
+      : `{{ ${operand}${isText ? ' | quote' : ''} }}`
+  const orBase = (text: string): string =>
+    `{{ ${testOf(setting)} }}${text}{{ else }}${JSON.stringify(base)}{{ end }}`
+  if (isSwitch) return orBase(JSON.stringify(made))
+  // Where the schema allows an empty text, it means the value of the manifest.
+  if (isText && !isInText && schema.safeParse('').success)
+    return print(`${value} | default ${JSON.stringify(base)}`)
+  if (!isEmptyValue(initial)) return print(value)
+  return orBase(print(initial === false ? value : '.'))
 }
 
 function writeMerge(pending: PendingEdit, place: YamlPlace): void {

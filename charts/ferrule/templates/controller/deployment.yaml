@@ -129,7 +129,7 @@ spec:
             {{- with $loadBalancerClass }}
             - --lb-class={{ . }}
             {{- end }}
-            {{- with ternary "" (toString (int64 .Values.gracePeriodMs)) (kindIs "invalid" .Values.gracePeriodMs) }}
+            {{- with ternary "" (toJson .Values.gracePeriodMs) (kindIs "invalid" .Values.gracePeriodMs) }}
             - --grace-period-ms={{ . }}
             {{- end }}
             {{- if .Values.ignoreFRRConfigurations }}
