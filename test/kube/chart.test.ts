@@ -20,6 +20,14 @@ import { byHelm, objectsIn } from './support/rendered-objects.ts'
 
 const CHART = join(ROOT, 'charts/ferrule')
 
+const ALL_BUT_CRDS = [
+  'crds.enabled=false',
+  'networkpolicies.enabled=true',
+  ...['serviceMonitor', 'podMonitor', 'prometheusRule'].map(
+    (kind) => `prometheus.${kind}.enabled=true`,
+  ),
+]
+
 interface ScalarRow {
   readonly schema: z.ZodType
   readonly initial: Json
@@ -101,7 +109,7 @@ suite('the chart', { skip: await skipWithoutHelm() }, () => {
     cpSync(CHART, folder.path('reused'), { recursive: true })
     for (const { chart } of releasedCharts()) {
       folder.write('reused/values.yaml', await helm.run(['show', 'values', chart]))
-      const values = ['-f', folder.path('reused/values.yaml'), '--set=crds.enabled=false']
+      const values = ['-f', folder.path('reused/values.yaml'), `--set=${ALL_BUT_CRDS}`]
       assert.equal(
         await template(folder.path('reused'), ...values),
         await template(CHART, ...values),

@@ -74,6 +74,10 @@ function valuePath({ path, initial }: InstallSetting): string {
   return path.slice(1).reduce((group, key) => `(${group}).${key}`, `.Values.${path[0]}`)
 }
 
+/** For `hasKey` and `omit`, which fail on a missing map. */
+const mapPath = (setting: InstallSetting): string =>
+  variableOf(setting.path.join('.')) ?? `(${valuePath(setting)} | default dict)`
+
 function placesOf({ edit, document }: PendingEdit): YamlPlace[] {
   const found = findPlaces(document, edit.at.path)
   assert(found.length > 0, `manifests/ have nothing at ${printSpot(edit.at)}`)
@@ -90,7 +94,7 @@ class Conditions {
     if (edit.do === 'keep') this.#collectKeep(pending, edit.unless)
     // Keys that the user sets replace those of the manifest.
     if (edit.do === 'merge' && !edit.baseWins && isEmptyValue(setting.initial)) {
-      for (const { node } of placesOf(pending)) this.#collectMerge(valuePath(setting), node)
+      for (const { node } of placesOf(pending)) this.#collectMerge(mapPath(setting), node)
     }
   }
 
@@ -283,7 +287,7 @@ function writeMerge(pending: PendingEdit, place: YamlPlace): void {
   }
   const baseKeys = node.items.map(keyText).filter((name) => !HelmTokens.isToken(name))
   const added = edit.baseWins
-    ? `omit ${value} ${baseKeys.map((name) => JSON.stringify(name)).join(' ')}`
+    ? `omit ${mapPath(setting)} ${baseKeys.map((name) => JSON.stringify(name)).join(' ')}`
     : value
   const lines: TemplateLines = (indent) => [
     `{{- with ${added} }}`,

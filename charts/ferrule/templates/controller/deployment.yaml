@@ -24,7 +24,7 @@ metadata:
     component: controller
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: controller
-    {{- with omit (.Values.controller).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- with omit ((.Values.controller).labels | default dict) "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
   {{- with $parentMark }}
@@ -67,17 +67,17 @@ spec:
         {{- if not (hasKey $controllerSelector "app.kubernetes.io/component") }}
         app.kubernetes.io/component: controller
         {{- end }}
-        {{- with omit (.Values.controller).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+        {{- with omit ((.Values.controller).labels | default dict) "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- with $controllerSelector }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.controller).podAnnotations "prometheus.io/scrape")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey ((.Values.controller).podAnnotations | default dict) "prometheus.io/scrape")) }}
         prometheus.io/scrape: "true"
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.controller).podAnnotations "prometheus.io/port")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey ((.Values.controller).podAnnotations | default dict) "prometheus.io/port")) }}
         prometheus.io/port: {{ .Values.prometheus.plainMetricsPort | quote }}
         {{- end }}
         {{- with (.Values.controller).podAnnotations }}
@@ -92,7 +92,7 @@ spec:
       # On shutdown the leader releases its lease, so that the other replica does not wait until it expires.
       terminationGracePeriodSeconds: 10
       nodeSelector:
-        {{- if not (hasKey (.Values.controller).nodeSelector "kubernetes.io/os") }}
+        {{- if not (hasKey ((.Values.controller).nodeSelector | default dict) "kubernetes.io/os") }}
         kubernetes.io/os: linux
         {{- end }}
         {{- with (.Values.controller).nodeSelector }}

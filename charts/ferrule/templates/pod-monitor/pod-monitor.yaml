@@ -8,10 +8,10 @@ metadata:
   name: metallb
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- if not (hasKey ((.Values.prometheus).podMonitor).additionalLabels "app") }}
+    {{- if not (hasKey (((.Values.prometheus).podMonitor).additionalLabels | default dict) "app") }}
     app: metallb
     {{- end }}
-    {{- if not (hasKey ((.Values.prometheus).podMonitor).additionalLabels "app.kubernetes.io/name") }}
+    {{- if not (hasKey (((.Values.prometheus).podMonitor).additionalLabels | default dict) "app.kubernetes.io/name") }}
     app.kubernetes.io/name: metallb
     {{- end }}
     {{- with ((.Values.prometheus).podMonitor).additionalLabels }}

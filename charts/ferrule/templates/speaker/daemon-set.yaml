@@ -33,7 +33,7 @@ metadata:
     component: speaker
     app.kubernetes.io/name: metallb
     app.kubernetes.io/component: speaker
-    {{- with omit (.Values.speaker).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- with omit ((.Values.speaker).labels | default dict) "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
@@ -72,7 +72,7 @@ spec:
         {{- if not (hasKey $speakerSelector "app.kubernetes.io/component") }}
         app.kubernetes.io/component: speaker
         {{- end }}
-        {{- with omit (.Values.speaker).labels "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+        {{- with omit ((.Values.speaker).labels | default dict) "app" "component" "app.kubernetes.io/name" "app.kubernetes.io/component" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- with $speakerSelector }}
@@ -80,13 +80,13 @@ spec:
         {{- end }}
       annotations:
         # The container that `kubectl logs` and `kubectl exec` use without -c.
-        {{- if not (hasKey (.Values.speaker).podAnnotations "kubectl.kubernetes.io/default-container") }}
+        {{- if not (hasKey ((.Values.speaker).podAnnotations | default dict) "kubectl.kubernetes.io/default-container") }}
         kubectl.kubernetes.io/default-container: speaker
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.speaker).podAnnotations "prometheus.io/scrape")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey ((.Values.speaker).podAnnotations | default dict) "prometheus.io/scrape")) }}
         prometheus.io/scrape: "true"
         {{- end }}
-        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey (.Values.speaker).podAnnotations "prometheus.io/port")) }}
+        {{- if and .Values.prometheus.plainMetricsPort .Values.prometheus.scrapeAnnotations (not (hasKey ((.Values.speaker).podAnnotations | default dict) "prometheus.io/port")) }}
         prometheus.io/port: {{ .Values.prometheus.plainMetricsPort | quote }}
         {{- end }}
         {{- with (.Values.speaker).podAnnotations }}
@@ -103,7 +103,7 @@ spec:
       # before it stops answering for them.
       terminationGracePeriodSeconds: 10
       nodeSelector:
-        {{- if not (hasKey (.Values.speaker).nodeSelector "kubernetes.io/os") }}
+        {{- if not (hasKey ((.Values.speaker).nodeSelector | default dict) "kubernetes.io/os") }}
         kubernetes.io/os: linux
         {{- end }}
         {{- with (.Values.speaker).nodeSelector }}
