@@ -5,6 +5,7 @@ import { type EndpointSlice, isLocalOnly } from '../../src/api/core.ts'
 import { refOfKind } from '../../src/config/objects.ts'
 import { SliceIndex } from '../../src/kube/cluster/slice-index.ts'
 import type { ObjectChange } from '../../src/kube/source.ts'
+import { printLossReason } from '../../src/reconciler/prediction/effect-words.ts'
 import { Offers, offeringNodes } from '../../src/reconciler/prediction/offers.ts'
 import {
   type AnnounceReason,
@@ -69,8 +70,9 @@ export function assertTrueWords(
     )
   for (const { key, bgp, l2 } of plans.flatMap(({ services }) => services)) {
     for (const decision of hasPolicyCluster(key) ? [bgp, l2] : []) {
-      if (decision?.announce === false)
-        reject(explainReason(decision), key, 'src/reconciler/speaker/announce-reasons.ts')
+      if (decision?.announce !== false) continue
+      reject(explainReason(decision), key, 'src/reconciler/speaker/announce-reasons.ts')
+      reject(printLossReason(decision.because), key, 'src/reconciler/prediction/effect-words.ts')
     }
   }
   for (const [key, { addresses }] of verdicts) {
@@ -102,7 +104,7 @@ export function compareSliceFilter(world: L2World, arrivals: readonly ObjectChan
     assert.deepEqual(
       planSpeaker({ ...world, slices }).services,
       services,
-      `the plan changes when Pods move to ${node}, but src/kube/cluster/slice-index.ts starts no pass`,
+      `the plan changes when Pods move to ${node}, but src/kube/cluster/slice-index.ts starts no pass; the rule belongs into needsOwnPod`,
     )
   }
 }
