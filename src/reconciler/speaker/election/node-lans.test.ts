@@ -14,7 +14,8 @@ import { l2DecisionOf } from '../../../../test/support/objects/decisions.ts'
 import { link, NO_CARRIER } from '../../../../test/support/objects/links.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
 import type { L2Decision } from './announce-l2.ts'
-import { parseLanLinks, printLanLinks } from './node-lans.ts'
+import { lanLinksOf, parseLanLinks, printLanLinks } from './node-lans.ts'
+import { Layer2Planner } from './plan-layer2.ts'
 import { unableLinksOf } from './unable-links.ts'
 
 const NODES = ['n1', 'n2', 'n3']
@@ -134,6 +135,36 @@ for (const [name, others, own, expected, options] of [
   ['a guess, with the only Pod', ON_CARD, BARE, 'yes', { onlyPodOn: 'n3' }],
   ['a guess that the advertisement names', ON_CARD, BARE, 'yes', { interfaces: ['eth1', 'eno2'] }],
   ['a guess that the advertisement prefers', ON_CARD, BARE, 'yes', { preferred: 'n3' }],
+  [
+    'a guess, and the cables of the others have just come back',
+    [{ ...card('eth1', V4), ...RETURNED }],
+    BARE,
+    'otherOwner n2',
+  ],
+  [
+    'its cable has just come back, and the others have no carrier',
+    [dead(card('eth1', V4))],
+    [{ ...card('eth1', V4), ...RETURNED }],
+    'yes',
+  ],
+  [
+    'a guess that has just come back, and the others have no carrier',
+    [dead(card('eth1', V4))],
+    [{ ...card('eno2'), ...RETURNED }],
+    'yes',
+  ],
+  [
+    'its untagged interface has only a subnet of the other family',
+    ON_CARD,
+    [card('eth1', 'fd00:9::/64')],
+    `interfaceDown n2 ${OUTSIDE}`,
+  ],
+  [
+    'its cable is pulled, and the others only guess',
+    BARE,
+    [dead(card('eth1', V4))],
+    'interfaceDown n2 eth1: it has no carrier',
+  ],
   ['a guess beside 0.4.0', ON_CARD, BARE, 'yes', { marksGuesses: false }],
   ['it has another subnet of the same LAN', [card('eth0', '10.0.0.0/24', V4)], [GOSSIP], 'yes'],
   ['it has a wider mask', ON_CARD, [card('eth1', '192.0.0.0/16')], 'yes'],
@@ -222,5 +253,37 @@ test('all nodes elect the same node, which answers if any node has a working int
       if (links.flat().some(isAble)) assert.ok(decisions.some(({ announce }) => announce))
     }),
     { numRuns: 300 },
+  )
+})
+
+test('the addresses of one pool in two LANs each go to the node in their LAN', () => {
+  const subnets = {
+    n1: ['192.0.2.0/25', 'fd00:1::/65'],
+    n2: ['192.0.2.128/25', 'fd00:1:0:0:8000::/65'],
+    n3: ['10.0.0.0/8'],
+  }
+  const ips = ['192.0.2.4', '192.0.2.200', 'fd00:1::4', 'fd00:1:0:0:8000::4']
+  const base = world([
+    pool('p', [V4, V6]),
+    l2Ad('a'),
+    ...ips.flatMap((ip, at) => [
+      service(`s${at}`, {}, { ips: [ip] }),
+      slice(`s${at}`, [{ addresses: ['10.1.0.1'] }]),
+    ]),
+  ])
+  const lans = new Map(
+    Object.entries(subnets).map(([name, own]) => [name, lanLinksOf([card('eth0', ...own)])]),
+  )
+  const { services } = new Layer2Planner().plan({
+    ...base,
+    ...PLAN_FLAGS,
+    members: new Set(NODES),
+    lans,
+    node: 'n3',
+    hostname: 'n3',
+  })
+  assert.deepEqual(
+    services.map(({ l2 }) => !l2!.announce && l2!.owner),
+    ['n1', 'n2', 'n1', 'n2'],
   )
 })

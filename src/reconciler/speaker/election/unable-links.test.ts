@@ -15,7 +15,13 @@ import { l2DecisionOf } from '../../../../test/support/objects/decisions.ts'
 import { NO_CARRIER } from '../../../../test/support/objects/links.ts'
 import type { L2Link } from '../../../l2/layer2.ts'
 import type { L2Decision } from './announce-l2.ts'
-import { isMute, parseUnableLinks, printUnableLinks, unableLinksOf } from './unable-links.ts'
+import {
+  answeringLinks,
+  isMute,
+  parseUnableLinks,
+  printUnableLinks,
+  unableLinksOf,
+} from './unable-links.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 const V4 = pool('v4', ['192.0.2.0/24'])
@@ -215,4 +221,19 @@ test('all nodes elect the same node, and one that can answer if there is any', (
     }),
     { numRuns: 300 },
   )
+})
+
+test('the text for the metadata marks a returned interface, and leaves out a name that would change its meaning', () => {
+  assert.equal(printUnableLinks(new Set(['a,b/4', 'eth1/4~', 'eth1/6~', 'eth2/6'])), 'eth2/6,eth1~')
+})
+
+test('a status names the interfaces that answer, unless a node has one for each Pod', () => {
+  const some = [
+    link('arp', true, false),
+    link('ndp', false),
+    { ...link('back', false, false), isUnsteady: true } as const,
+  ]
+  assert.deepEqual(answeringLinks([...some, link('dead', false, false)]), some)
+  const many = Array.from({ length: 33 }, (_, at) => link(`veth${at}`))
+  assert.deepEqual([answeringLinks(many.slice(1))?.length, answeringLinks(many)], [32, undefined])
 })
