@@ -7,13 +7,13 @@ import { DaemonLinks, type RunningSnapshot, type ShortenConf } from '../daemons/
 import { DaemonWatch } from '../daemons/daemons.ts'
 import { findUnsendable, type Vtys } from '../daemons/send.ts'
 import { withoutCommonRoutes } from '../diff/common-routes.ts'
-import { countCommands, diffTrees } from '../diff/diff.ts'
+import { type ConfigDifference, countCommands, diffTrees } from '../diff/diff.ts'
 import type { LateSetting, SessionReset } from '../diff/resets.ts'
 import { withoutPassword } from '../diff/router-diff.ts'
 import { changesSessions, withoutStarts, withRouteMapDelay } from '../raw/own-lines.ts'
 import { RawKeeper, type RawKeeperOptions } from '../raw/raw-text.ts'
 import type { RawRejection } from '../raw/screen.ts'
-import { extrasIn, splitConf } from '../raw/split.ts'
+import { type ConfParts, extrasIn, splitConf } from '../raw/split.ts'
 import { readSessions } from '../sessions/parse.ts'
 import {
   flushQueue,
@@ -207,9 +207,11 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     })
   }
 
-  async #presentBase(): Promise<BaseConfig> {
-    const known = await this.#known()
-    return known ? this.#knownBase(known) : await this.#readBase({ isCorrection: false })
+  async #presentBase(): Promise<Pick<BaseConfig, 'tree' | 'vtys'>> {
+    const applied = await this.#trustApplied()
+    if (applied) return { tree: this.#treeOf(applied), vtys: applied.vtys }
+    const { tree, vtys } = await this.#read()
+    return { tree: this.#readBack.asSent(tree), vtys }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -234,95 +236,126 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   }
 
   async #apply(text: string, change?: ShortChange): Promise<ApplyResult> {
-    const started = performance.now()
     await this.#raw.load(
       () => this.#storedText(),
       () => this.#running(),
     )
+    return (await this.#applyWithoutReading(text, change)) ?? (await this.#applyAfterReading(text))
+  }
+
+  /** The shortcut. In any doubt it returns undefined, also after it has sent lines: a person may have changed FRR. */
+  async #applyWithoutReading(text: string, change?: ShortChange): Promise<ApplyResult | undefined> {
+    const startedAt = performance.now()
     const isSince = change !== undefined && change.since === this.#applied?.text
-    const applied = await this.#known({ isOfRoutes: isSince && text !== change.since })
-    const isShort = isSince && applied !== undefined && !this.#readBack.hasForms
+    const applied = await this.#trustApplied({ isOfRoutes: isSince && text !== change.since })
+    const isShort = isSince && !this.#readBack.hasForms
     const { own, raw } = splitConf(isShort ? change.after : text)
-    this.#startupLines.follow(own + this.#raw.text)
-    const known = raw === this.#raw.text ? applied : undefined
+    if (!applied || raw !== this.#raw.text) return undefined
+    this.#startupLines.follow(own + raw)
     const parts = change?.parts ?? [text]
-    if (known?.text === text) return { kind: 'unchanged', ...(await this.#persist(parts, true)) }
-    const base = known
-      ? this.#knownBase(known, isShort ? change.before : known.text)
-      : await this.#readBase({ isCorrection: true })
-    const hasWaited =
-      !this.#applied && (await this.#raw.awaitLoad(() => this.#storedText(), this.#checks.loadedAt))
-    if (hasWaited) return await this.#applyAfresh(text)
-    const daemons = [...base.vtys.keys()]
-    const wanted = parseTree(own, this.#raw.overlay)
-    const unsendable = findUnsendable(wanted)
-    if (unsendable) return { kind: 'rejected', ...unsendable, restored: true }
-    const difference = diffTrees(base.tree, partOf(daemons, wanted), this.#version)
-    const resets = await this.#withoutKeptIds(difference.resets)
-    const isRawDue =
-      raw !== this.#raw.text ||
-      (raw !== '' && changesSessions(difference)) ||
-      (!this.#applied && !(await this.#raw.observe()).isWhole)
-    const mayReset = isRawDue || resets.length > 0
-    const needsReading = mayReset || (this.#readBack.hasForms && changesSessions(difference))
-    if (needsReading && known) return await this.#applyAfresh(text)
+    if (text === applied.text) return { kind: 'unchanged', ...(await this.#persist(parts, true)) }
+
+    const tree = this.#treeOf(isShort ? { ...applied, text: change.before } : applied)
+    const base = { tree, vtys: applied.vtys, missing: new Map(), startedAt }
+    const plan = await this.#plan(base, own)
+    if (plan.kind === 'rejected') return plan
     this.#applied = undefined
-    const before = mayReset ? await this.sessions() : []
-    const rejection = isRawDue
-      ? await this.#sendWithRaw(base, own, raw)
-      : await this.#sender.send(base, difference, { rollsBack: !known })
-    // A known base may be out of date because a person changed FRR.
-    if (rejection && known) return await this.#applyAfresh(text)
-    if (rejection) {
-      // The lines before the rejected one may have ended sessions.
-      const failure = await this.#sender.renew(base, { before, resets })
-      return failure ? { ...rejection, restored: false, isCostly: true } : rejection
-    }
-    const target = partOf(daemons, isRawDue ? parseTree(own, this.#raw.overlay) : wanted)
-    const done = isRawDue ? diffTrees(base.tree, target, this.#version) : difference
-    const commands = Math.max(countCommands(done), Number(isRawDue))
-    const ignoredLines = commands > 0 && !known ? await this.#sender.confirm(base.vtys, target) : []
-    const ofRenewal = await this.#sender.renew(base, { before, resets: done.resets })
-    if (ofRenewal) return ofRenewal
-    // The reachable daemons have their part. The caller must still learn that another one has not.
-    const lacking = DAEMONS.find(
-      (daemon) => !base.vtys.has(daemon) && !isEmptyTree(ownedBy(daemon, wanted)),
-    )
-    if (lacking && known) return await this.#applyAfresh(text)
-    if (lacking) throw base.missing.get(lacking)
-    this.#applied = { text, daemons }
-    this.#accepted = this.#applied
-    if (known) this.#checks.planAfterChange(this.#options.checkAfterMs)
-    else this.#checks.plan()
+    // Only a reading shows what an edit does to sessions, to raw text, and to lines that FRR prints in its own form.
+    if (plan.resets.length > 0) return undefined
+    if ((raw !== '' || this.#readBack.hasForms) && changesSessions(plan.difference))
+      return undefined
+
+    const rejection = await this.#sender.send(base, plan.difference, { rollsBack: false })
+    if (rejection || plan.absentDaemon) return undefined
+    this.#accept(text, base)
+    this.#checks.planAfterChange(this.#options.checkAfterMs)
     const file = await this.#persist(parts, isShort)
-    if (commands === 0) return { kind: 'unchanged', ...file }
-    const ms = performance.now() - started
-    const ofRaw = done.resets.filter(
-      (reset) => isRawDue && !difference.resets.some((it) => sameValue(it, reset)),
-    )
-    return {
-      kind: 'applied',
-      commands,
-      resets: [...resets, ...ofRaw],
-      late: done.late,
-      ignoredLines,
-      ms,
-      ...file,
+    return { ...resultOf(base, plan, []), ...file }
+  }
+
+  async #applyAfterReading(text: string): Promise<ApplyResult> {
+    const { own, raw } = splitConf(text)
+    const base = await this.#readBase(own)
+    const plan = await this.#plan(base, own)
+    if (plan.kind === 'rejected') return plan
+    const isRawDue = await this.#isRawDue(raw, plan)
+
+    this.#applied = undefined
+    const before = isRawDue || plan.resets.length > 0 ? await this.sessions() : []
+    const sent = isRawDue
+      ? await this.#sendWithRaw(base, plan, { own, raw })
+      : ((await this.#sender.send(base, plan.difference)) ?? plan)
+    if (sent.kind === 'rejected') {
+      // The lines before the rejected one may have ended sessions.
+      const failure = await this.#sender.renew(base, { before, resets: plan.resets })
+      return failure ? { ...sent, restored: false, isCostly: true } : sent
+    }
+
+    const ignoredLines = sent.commands > 0 ? await this.#sender.confirm(base.vtys, sent.wanted) : []
+    const rejection = await this.#sender.renew(base, { before, resets: sent.difference.resets })
+    if (rejection) return rejection
+    // The reachable daemons have their part. The caller must still learn that another one has not.
+    if (plan.absentDaemon) throw base.missing.get(plan.absentDaemon)
+    this.#accept(text, base)
+    this.#checks.plan()
+    const file = await this.#persist([text], false)
+    return { ...resultOf(base, sent, ignoredLines), ...file }
+  }
+
+  /** The last applied configuration, where a reading costs too much: changes of routes come in bursts, and a large one blocks bgpd. */
+  async #trustApplied({ isOfRoutes = false } = {}): Promise<TrustedConfig | undefined> {
+    const applied = this.#applied
+    if (!applied || (!isOfRoutes && this.#bytes <= SMALL_BYTES)) return undefined
+    const vtys = await this.#links.openVtys(applied.daemons)
+    return vtys && { ...applied, vtys }
+  }
+
+  /** Reads again if vtysh was still loading frr.conf. */
+  async #readBase(own: string): Promise<BaseConfig> {
+    for (;;) {
+      const startedAt = performance.now()
+      this.#startupLines.follow(own + this.#raw.text)
+      const { tree, vtys, missing } = await this.#read()
+      if (this.#leaveForeign(tree, this.#accepted && this.#treeOf(this.#accepted)))
+        this.#otherWriter.noteCorrection(performance.now())
+      const base = { tree: this.#readBack.asSent(tree), vtys, missing, startedAt }
+      if (this.#applied) return base
+      if (!(await this.#raw.awaitLoad(() => this.#storedText(), this.#checks.loadedAt))) return base
     }
   }
 
-  /** Starts from what FRR runs now. */
-  #applyAfresh(text: string): Promise<ApplyResult> {
-    this.#applied = undefined
-    return this.#apply(text)
+  async #plan({ tree, vtys }: BaseConfig, own: string): Promise<ChangePlan | RejectedLine> {
+    const whole = parseTree(own, this.#raw.overlay)
+    const unsendable = findUnsendable(whole)
+    if (unsendable) return { kind: 'rejected', ...unsendable, restored: true }
+    const wanted = partOf([...vtys.keys()], whole)
+    const difference = diffTrees(tree, wanted, this.#version)
+    return {
+      kind: 'planned',
+      wanted,
+      difference,
+      commands: countCommands(difference),
+      resets: await this.#withoutKeptIds(difference.resets),
+      absentDaemon: DAEMONS.find((it) => !vtys.has(it) && !isEmptyTree(ownedBy(it, whole))),
+    }
   }
 
-  /** Ferrule's own lines first, as in the file. They stay when FRR rejects the raw text. */
+  async #isRawDue(raw: string, { difference }: ChangePlan): Promise<boolean> {
+    if (raw !== this.#raw.text || (raw !== '' && changesSessions(difference))) return true
+    return !this.#applied && !(await this.#raw.observe()).isWhole
+  }
+
+  #accept(text: string, { vtys }: BaseConfig): void {
+    this.#applied = { text, daemons: [...vtys.keys()] }
+    this.#accepted = this.#applied
+  }
+
+  /** Ferrule's own lines first, as in the file. They stay when FRR rejects the raw text. Adds the text's effects to the plan. */
   async #sendWithRaw(
     base: BaseConfig,
-    own: string,
-    raw: string,
-  ): Promise<RejectedLine | undefined> {
+    plan: ChangePlan,
+    { own, raw }: ConfParts,
+  ): Promise<ChangePlan | RejectedLine> {
     if (!base.vtys.has('bgpd')) throw base.missing.get('bgpd')
     const version = this.#version
     const screened = raw !== this.#raw.text && (await this.#raw.screen(raw, version))
@@ -331,7 +364,7 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     const treeOf = (text: string, overlay: Overlay): ConfigTree =>
       partOf([...base.vtys.keys()], parseTree(text, overlay))
     // For all daemons: the raw text has its own connections, and may find a daemon that has started since `base`.
-    const wanted = (overlay: Overlay): ConfigTree =>
+    const ownWith = (overlay: Overlay): ConfigTree =>
       partOf(DAEMONS, parseTree(withRouteMapDelay(own), overlay))
     const send = (overlay: Overlay) =>
       this.#sender.send(base, withoutStarts(diffTrees(base.tree, treeOf(own, overlay), version)))
@@ -342,18 +375,25 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     if (rejection) return rejection
     await this.#startupLines.settled()
     const asSent = (running: ConfigTree) => this.#readBack.asSent(running)
-    const failure = await this.#raw.apply({ text: raw, version, wanted, asSent })
+    const failure = await this.#raw.apply({ text: raw, version, wanted: ownWith, asSent })
     this.#startupLines.follow(own + this.#raw.text)
-    const target = treeOf(own, this.#raw.overlay)
+    const wanted = treeOf(own, this.#raw.overlay)
     // This ends the delay, and FRR may still reject one of Ferrule's lines that had to wait.
     const tree = asSent(await this.#readReachable(base.vtys))
-    const late = await this.#sender.send({ ...base, tree }, diffTrees(tree, target, version))
-    if (!failure) return late && { ...late, restored: false }
-    const isCostly = diffTrees(target, treeOf(own, failure.tried), version).resets.length > 0
-    return {
-      ...rawRejection(failure, equalTrees(target, base.tree)),
-      ...(isCostly ? { isCostly } : {}),
+    const late = await this.#sender.send({ ...base, tree }, diffTrees(tree, wanted, version))
+    if (failure) {
+      const isCostly = diffTrees(wanted, treeOf(own, failure.tried), version).resets.length > 0
+      return {
+        ...rawRejection(failure, equalTrees(wanted, base.tree)),
+        ...(isCostly && { isCostly }),
+      }
     }
+    if (late) return { ...late, restored: false }
+    const difference = diffTrees(base.tree, wanted, this.#version)
+    const isOfRaw = (reset: SessionReset): boolean =>
+      !plan.difference.resets.some((it) => sameValue(it, reset))
+    const resets = [...plan.resets, ...difference.resets.filter(isOfRaw)]
+    return { ...plan, wanted, difference, resets, commands: countCommands(difference) || 1 }
   }
 
   #persist(parts: readonly string[], mayWait: boolean): Promise<{ fileError?: string }> {
@@ -369,27 +409,6 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
   /** Ferrule's own lines of a configuration, with the effects of the raw text in force. */
   #treeOf({ daemons, text }: AppliedConfig): ConfigTree {
     return partOf(daemons, parseTree(splitConf(text).own, this.#raw.overlay))
-  }
-
-  #knownBase({ daemons, vtys, text }: KnownConfig, before = text): BaseConfig {
-    return { tree: this.#treeOf({ daemons, text: before }), vtys, missing: new Map() }
-  }
-
-  /** The last applied configuration, where a reading costs too much: changes of routes come in bursts, and a large one blocks bgpd. */
-  async #known({ isOfRoutes = false } = {}): Promise<KnownConfig | undefined> {
-    const applied = this.#applied
-    if (!applied || (!isOfRoutes && this.#bytes <= SMALL_BYTES)) return undefined
-    const vtys = await this.#links.openVtys(applied.daemons)
-    return vtys && { ...applied, vtys }
-  }
-
-  async #readBase({ isCorrection }: { isCorrection: boolean }): Promise<BaseConfig> {
-    const { tree, vtys, missing } = await this.#read()
-    const before = isCorrection ? this.#accepted && this.#treeOf(this.#accepted) : undefined
-    if (isCorrection && this.#leaveForeign(tree, before)) {
-      this.#otherWriter.noteCorrection(performance.now())
-    }
-    return { tree: this.#readBack.asSent(tree), vtys, missing }
   }
 
   /**
@@ -426,17 +445,17 @@ export class FrrClient extends EventEmitter<{ change: [] }> implements AsyncDisp
     if (!vtys) return
     const runsRaw = (await this.#raw.observe()).isWhole
     if (runsRaw && (await this.#runsPlainly(applied))) return this.#checks.plan()
-    const target = this.#treeOf(applied)
+    const wanted = this.#treeOf(applied)
     const { loadedAt } = this.#checks
     const isLoaded = performance.now() > loadedAt
     if (isLoaded && this.#readBack.hasFormsFrom(loadedAt)) {
       // Lines of the old frr.conf may have appeared during the measurement.
       this.#readBack.forget()
-      await this.#sender.confirm(vtys, target)
+      await this.#sender.confirm(vtys, wanted)
     }
     const read = await this.#readReachable(vtys)
-    this.#leaveForeign(read, target)
-    if (runsRaw && equalTrees(this.#readBack.asSent(read), target)) return this.#checks.plan()
+    this.#leaveForeign(read, wanted)
+    if (runsRaw && equalTrees(this.#readBack.asSent(read), wanted)) return this.#checks.plan()
     const sentence =
       'FRR does not run the configuration that it received; the next pass corrects it'
     const isNews = isLoaded && this.#sender.ignoredLines.length === 0
@@ -480,12 +499,35 @@ interface AppliedConfig {
   readonly daemons: readonly Daemon[]
 }
 
-interface KnownConfig extends AppliedConfig {
-  readonly vtys: Vtys
-}
+type TrustedConfig = AppliedConfig & { readonly vtys: Vtys }
 
 /** The configuration that a change starts from, without the lines of missing daemons. */
-type BaseConfig = Pick<RunningSnapshot, 'tree' | 'vtys' | 'missing'>
+interface BaseConfig extends Pick<RunningSnapshot, 'tree' | 'vtys' | 'missing'> {
+  /** The duration of the change counts from here. */
+  readonly startedAt: number
+}
+
+interface ChangePlan {
+  readonly kind: 'planned'
+  /** The part of the daemons that answer. */
+  readonly wanted: ConfigTree
+  readonly difference: ConfigDifference
+  readonly commands: number
+  readonly resets: readonly SessionReset[]
+  /** A daemon that has lines in the configuration, and does not answer. */
+  readonly absentDaemon: Daemon | undefined
+}
+
+function resultOf(
+  base: BaseConfig,
+  sent: ChangePlan,
+  ignoredLines: readonly string[],
+): ApplyResult {
+  const { commands, resets, difference } = sent
+  if (commands === 0) return { kind: 'unchanged' }
+  const ms = performance.now() - base.startedAt
+  return { kind: 'applied', commands, resets, late: difference.late, ignoredLines, ms }
+}
 
 const rawRejection = (
   { at, context, line, text }: RawRejection & Pick<RejectedLine, 'context'>,
