@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { pathOf, RESOURCES, type Resource } from '../src/kube/client/resources.ts'
-import { drainCondition } from '../src/report/drain-condition.ts'
+import { reportDrain } from '../src/report/drain-condition.ts'
 import { forEachAtOnce } from '../src/tasks/at-once.ts'
 import { addControlPlane, ControlPlane } from '../test/cluster/support/control-plane.ts'
 import { NAMESPACE, namespaceText, objectText } from '../test/cluster/support/objects.ts'
@@ -219,7 +219,7 @@ await moveAddresses('node-43')
 await openPage('No node is known to announce', 'cluster-node-down')
 await setStatus(POD, own('node-43'), ready('True'))
 await moveAddresses('node-18')
-const drained = drainCondition({
+const { condition: drained } = reportDrain({
   causes: [{ because: 'drainLabel' }],
   isMixed: false,
   hasIbgp: false,

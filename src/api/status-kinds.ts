@@ -67,6 +67,15 @@ export const ReportedNetwork = z.strictObject({
 })
 export type ReportedNetwork = z.output<typeof ReportedNetwork>
 
+const ReportedDrain = z.strictObject({
+  reason: text('The reason of the condition. It differs until these facts are written, too.'),
+  // No enum, as for the cause of a conflict.
+  causes: texts('Each cause as one word, such as `drainLabel`, `cordon` or `notReady`.'),
+  why: text('The causes in words.'),
+  progress: text('What the drain waits for, or how it has ended.'),
+})
+export type ReportedDrain = z.output<typeof ReportedDrain>
+
 /** MetalLB, and Ferrule before 0.4.0, write none of these fields. */
 const stateFacts = {
   errors: z
@@ -133,6 +142,7 @@ const stateFacts = {
       description:
         'Other nodes whose speakers have left the gossip, at most 1,000. At most three speakers report them.',
     }),
+  drain: ReportedDrain.optional().meta({ description: `The facts of \`${DRAIN_CONDITION}\`.` }),
   delivery: z.array(DeliveryFault).optional().meta({
     description: 'What may keep this node from delivering the packets of Services.',
   }),

@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { MAIN } from '../../test/support/repository/program.ts'
 import { ROOT } from '../../test/support/repository/source.ts'
-import { type DrainFacts, drainCondition } from '../report/drain-condition.ts'
+import { type DrainFacts, reportDrain } from '../report/drain-condition.ts'
 
 test('drain and undrain say what remains, and their exit codes follow', async () => {
   using files = temporaryFolder()
@@ -32,13 +32,17 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
 
   const dir = join(files.dir, '.status/ConfigurationState/metallb-system')
   await mkdir(dir, { recursive: true })
-  async function report(facts: Partial<DrainFacts>): Promise<void> {
+  async function report(facts: Partial<DrainFacts>, reworded?: string): Promise<void> {
     const usual = { causes: [{ because: 'cordon' }], isMixed: false, hasIbgp: false } as const
+    const { condition, drain } = reportDrain({ ...usual, ...facts })
     const state = {
       apiVersion: 'metallb.io/v1beta1',
       kind: 'ConfigurationState',
       metadata: { name: 'speaker-n1' },
-      status: { conditions: [drainCondition({ ...usual, ...facts })] },
+      // A released speaker writes only the sentence.
+      status: reworded
+        ? { conditions: [{ ...condition, message: reworded }], drain }
+        : { conditions: [condition] },
     }
     await writeFile(join(dir, 'speaker-n1.yaml'), JSON.stringify(state))
   }
@@ -60,4 +64,13 @@ test('drain and undrain say what remains, and their exit codes follow', async ()
     await ferrule('explain', 'web'),
     /Layer 2: node n2 would answer.*\n {2}Node n1: this node is avoided/,
   )
+
+  for (const reworded of [undefined, 'Other words']) {
+    await report({ causes: [{ because: 'drainLabel' }], waitsFor: 'layer2' }, reworded)
+    assert.match(
+      await ferrule('drain', 'n1', '--timeout=0'),
+      /^1 .*label: its layer 2 addresses have not moved yet$/s,
+    )
+    assert.match(await ferrule('undrain', 'n1', '--timeout=0'), /^1 .*has not reported that/)
+  }
 })

@@ -2,7 +2,7 @@
 
 import { DRAIN_LABEL } from '../api/annotations.ts'
 import { nodeIn, readClaims, readWorld } from '../inspect/asked-world.ts'
-import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
+import { drainReports, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
 import { openReader } from '../inspect/object-reader.ts'
 import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { holdersIn } from '../kube/cluster/service-reports.ts'
@@ -12,7 +12,7 @@ import type { CommandHelp } from '../program/help.ts'
 import { print, warn } from '../program/print.ts'
 import { textTable } from '../program/table.ts'
 import { previewDrain } from '../reconciler/speaker/drain-outlook.ts'
-import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
+import { readStates, reportedAvoidance } from '../report/reported-states.ts'
 import type { SessionReport } from '../report/session-states.ts'
 import { evidenceIn, withoutApiServerIn } from '../report/verdict/evidence.ts'
 import { nodeFactsIn } from '../report/verdict/node-facts.ts'
@@ -56,10 +56,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     return 0
   }
   let state = NO_REPORT
-  for await (const condition of drainConditions(node, { timeoutMs: given.timeout.ms, signal })) {
-    if (!condition) continue
-    const { status, reason, message } = condition
-    const now = message.slice(message.indexOf('; ') + 2)
+  for await (const report of drainReports(node, { timeoutMs: given.timeout.ms, signal })) {
+    if (!report) continue
+    const { status, reason } = report.condition
+    const now = report.drain.progress
     if (status === 'True') {
       const isWhole = reason === 'Drained'
       print(`Node ${name} is drained${isWhole ? ':' : ', but'} ${now}.`)
@@ -93,7 +93,7 @@ async function preview(
   const sessions = await reader.reports<SessionReport>('BGPSessionState')
   const reports = { isLive: reader.isLive, sessions, states, speakers }
   const evidence = evidenceIn(reports, world)
-  const knownCauses = reportedAvoidance(reportedConditions(states), withoutApiServerIn(evidence))
+  const knownCauses = reportedAvoidance(readStates(states), withoutApiServerIn(evidence))
   const node = nodeIn(world, name)
   const rows = previewDrain(
     { ...world, ...given, ...running, knownCauses, node, hostname: node },

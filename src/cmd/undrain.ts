@@ -1,11 +1,11 @@
 // `ferrule undrain`: lets a drained node attract traffic again.
 import { DRAIN_LABEL } from '../api/annotations.ts'
-import { drainConditions, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
+import { drainReports, nodeArgument, openDrainedNode } from '../inspect/drained-node.ts'
 import { OBJECTS_USAGE, objectsFlags } from '../inspect/objects-flags.ts'
 import { durationFlag, parseFlags } from '../program/flags.ts'
 import type { CommandHelp } from '../program/help.ts'
 import { print } from '../program/print.ts'
-import { explainAvoidance } from '../reconciler/speaker/avoidance.ts'
+import { printAvoided } from '../report/drain-condition.ts'
 
 const flags = {
   timeout: durationFlag('How long to wait for the speaker. After that the exit code is 1.', 60),
@@ -24,12 +24,10 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
   const name = nodeArgument(rest)
   using node = await openDrainedNode(given, name, signal)
   await node.setLabel(false)
-  for await (const condition of drainConditions(node, { timeoutMs: given.timeout.ms, signal })) {
-    const [causes] = condition?.message.split('; ') ?? []
-    if (causes?.includes(explainAvoidance([{ because: 'drainLabel' }]))) continue
-    print(
-      causes ? `Node ${name} has lost the label. ${causes}.` : `Node ${name} is no longer avoided.`,
-    )
+  for await (const report of drainReports(node, { timeoutMs: given.timeout.ms, signal })) {
+    if (report?.drain.causes.includes('drainLabel')) continue
+    if (report) print(`Node ${name} has lost the label. ${printAvoided(report.drain.why)}.`)
+    else print(`Node ${name} is no longer avoided.`)
     return 0
   }
   throw new Error(

@@ -2,19 +2,19 @@
 // Both commands use the caller's own permissions.
 import { setTimeout as delay } from 'node:timers/promises'
 import { DRAIN_LABEL } from '../api/annotations.ts'
-import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { editNodeLabel } from '../folder/node-label.ts'
 import { readReports } from '../folder/status-folder.ts'
 import { isStatus } from '../kube/client/api-error.ts'
 import { UsageError } from '../program/flags.ts'
-import type { NodeCondition, SpeakerStateReport } from '../report/node-conditions.ts'
+import type { DrainReport } from '../report/node-conditions.ts'
+import { drainIn, type StateReport } from '../report/reported-states.ts'
 import { stateNameOf } from '../report/status-objects.ts'
 import { accessTo, type ObjectsFlags } from './objects-flags.ts'
 
 export interface DrainedNode extends Disposable {
   setLabel(isWanted: boolean): Promise<void>
   /** Undefined while the speaker has no ConfigurationState. */
-  state(): Promise<SpeakerStateReport | undefined>
+  state(): Promise<StateReport | undefined>
   /** True if the node is known to have no speaker. */
   lacksSpeaker(): Promise<boolean>
 }
@@ -40,7 +40,7 @@ async function inFolder({ objects }: ObjectsFlags, node: string): Promise<Draine
       throw new UsageError(`no file in ${objects} has a Node "${node}"`)
     },
     state: async () =>
-      readReports<SpeakerStateReport>(objects, 'ConfigurationState', name).find(
+      readReports<StateReport>(objects, 'ConfigurationState', name).find(
         ({ metadata }) => metadata.name === name,
       ),
     lacksSpeaker: async () => false,
@@ -70,7 +70,7 @@ async function inCluster(
     },
     state() {
       const path = pathOf(RESOURCES.ConfigurationState, { namespace, name: stateNameOf({ node }) })
-      return client.request<SpeakerStateReport>({ path, signal }).catch((error) => {
+      return client.request<StateReport>({ path, signal }).catch((error) => {
         if (isStatus(error, 404)) return undefined
         throw error
       })
@@ -86,14 +86,14 @@ async function inCluster(
 
 const POLL_MS = 500
 
-/** Yields the condition TrafficDrained again and again, until the time is over. Undefined: the speaker reports none. */
-export async function* drainConditions(
+/** Yields the speaker's report again and again, until the time is over. Undefined: it reports no drain. */
+export async function* drainReports(
   node: DrainedNode,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
-): AsyncGenerator<NodeCondition | undefined> {
+): AsyncGenerator<DrainReport | undefined> {
   const end = performance.now() + timeoutMs
   for (;;) {
-    yield (await node.state())?.status?.conditions?.find(({ type }) => type === DRAIN_CONDITION)
+    yield drainIn((await node.state())?.status)
     if (performance.now() >= end) return
     await delay(POLL_MS, undefined, { signal })
   }

@@ -9,10 +9,10 @@ import { printCause } from '../program/words.ts'
 import { peersByNode } from '../reconciler/prediction/offers.ts'
 import { printUnready, unreadySpeakers } from '../report/cluster-status.ts'
 import { type Explanation, explainService } from '../report/explain.ts'
-import { reportedAvoidance, reportedConditions } from '../report/node-conditions.ts'
+import { reportedConditions } from '../report/node-conditions.ts'
 import { printOtherClass } from '../report/remarks/addresses.ts'
 import { remarksOnSetUp } from '../report/remarks/set-up.ts'
-import { printReported, readStates } from '../report/reported-states.ts'
+import { printReported, readStates, reportedAvoidance } from '../report/reported-states.ts'
 import { faultySessionsIn } from '../report/sessions-down.ts'
 import { printConflict, printUnanswered } from '../report/verdict/address-faults.ts'
 import { evidenceIn, type SpeakerReports, withoutApiServerIn } from '../report/verdict/evidence.ts'
@@ -48,7 +48,7 @@ export function explainedService(
   const states = readStates(reports.states ?? [])
   const conditions = reportedConditions(reports.states ?? [])
   const outdated = withoutApiServerIn(evidence)
-  const knownCauses = reportedAvoidance(conditions, outdated)
+  const knownCauses = reportedAvoidance(states, outdated)
   const world = { ...objects, ...given, ...running, knownCauses }
   const nodes = node === undefined ? [...world.nodes.keys()] : [node]
   const asked = world.services.get(service)!
@@ -80,7 +80,7 @@ export function explainedService(
   const doubtful = unreadySpeakers(speakers).filter((node) =>
     explanation.nodes.some((row) => row.node === node && row.announced),
   )
-  const remarks = remarksOnSetUp(world, { decisions, states, verdicts: all, conditions })
+  const remarks = remarksOnSetUp(world, { decisions, states, verdicts: all })
   const isAnnounced = verdicts.length > 0 && verdicts.every(({ cause }) => !cause)
   const areSlicesUnread = unread.some(({ name }) => name === 'endpointslices')
   const slices = areSlicesUnread ? [] : (world.slices.get(service) ?? [])

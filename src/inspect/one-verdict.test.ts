@@ -730,16 +730,16 @@ test('status and explain say that only an avoided node has a route', () => {
 })
 
 test('status names the drained node, and not the unhealthy one, when both have a route', () => {
-  const avoidedFor = (message: string) => ({
-    conditions: [{ type: 'TrafficDrained', status: 'True', reason: 'LastNode', message } as const],
+  const avoidedFor = (cause: string) => ({
+    conditions: [
+      { type: 'TrafficDrained', status: 'True', reason: 'LastNode', message: '' } as const,
+    ],
+    drain: { reason: 'LastNode', causes: [cause], why: '', progress: '' },
   })
   const { status } = ask([...BGP, web()], {
     routes: [claim('n1', 'r1'), claim('n2', 'r1')],
     sessions: sessions(UP, UP),
-    states: [
-      state('n1', avoidedFor('its Node is not Ready')),
-      state('n2', avoidedFor('it is cordoned')),
-    ],
+    states: [state('n1', avoidedFor('notReady')), state('n2', avoidedFor('cordon'))],
   })
   assert.deepEqual(status.match(/\w+(?=: is avoided, but still gets)/g), ['n2'])
 })

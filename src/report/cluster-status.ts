@@ -143,9 +143,7 @@ export function examineCluster(observation: ClusterObservation): ClusterFindings
   )
   const remarks =
     objects && !observation.skipsRemarks
-      ? mergeRemarks(
-          remarksOnSetUp(objects.world, { decisions: decisions(), states, verdicts, conditions }),
-        )
+      ? mergeRemarks(remarksOnSetUp(objects.world, { decisions: decisions(), states, verdicts }))
       : []
   // A warning that does not know its Services may be the cause of any that is not announced.
   const telling = remarks.filter(({ services, severity, code }) =>

@@ -2,7 +2,7 @@
 import { DRAIN_CONDITION } from '../api/status-kinds.ts'
 import { countedNoun, printCause, someNames } from '../program/words.ts'
 import { type AvoidCause, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
-import type { NodeCondition } from './node-conditions.ts'
+import type { DrainReport } from './node-conditions.ts'
 import type { HeirGap } from './verdict/heirs.ts'
 
 export interface DrainFacts {
@@ -37,16 +37,18 @@ const STEPS = {
 
 type Outcome = readonly [reason: string, words: string]
 
-export function drainCondition(facts: DrainFacts): NodeCondition {
+export function reportDrain(facts: DrainFacts): DrainReport {
   const obstacle = obstacleIn(facts)
-  const [reason, words] = obstacle ?? endOf(facts)
+  const [reason, progress] = obstacle ?? endOf(facts)
+  const why = explainAvoidance(facts.causes)
+  const message = `${printAvoided(why)}; ${progress}`
   return {
-    type: DRAIN_CONDITION,
-    status: obstacle ? 'False' : 'True',
-    reason,
-    message: `The node is avoided, because ${explainAvoidance(facts.causes)}; ${words}`,
+    condition: { type: DRAIN_CONDITION, status: obstacle ? 'False' : 'True', reason, message },
+    drain: { reason, causes: facts.causes.map(({ because }) => because), why, progress },
   }
 }
+
+export const printAvoided = (why: string): string => `The node is avoided, because ${why}`
 
 const MIXED =
   'layer 2 cannot move addresses beside speakers of MetalLB or of older versions: use the label node.kubernetes.io/exclude-from-external-load-balancers'

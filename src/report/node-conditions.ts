@@ -1,16 +1,25 @@
 // Pure. The conditions of a speaker's ConfigurationState; `drain-condition.ts` has the words of TrafficDrained. Commands and the status page show
 // the same sentences.
 
-import { DRAIN_CONDITION, HANDOVER_CONDITION, PING_CONDITION } from '../api/status-kinds.ts'
+import {
+  DRAIN_CONDITION,
+  HANDOVER_CONDITION,
+  PING_CONDITION,
+  type ReportedDrain,
+} from '../api/status-kinds.ts'
 import { compareText } from '../config/problem.ts'
 import { someNames } from '../program/words.ts'
-import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
 
 export interface NodeCondition {
   readonly type: string
   readonly status: 'True' | 'False' | 'Unknown'
   readonly reason: string
   readonly message: string
+}
+
+export interface DrainReport {
+  readonly condition: NodeCondition
+  readonly drain: ReportedDrain
 }
 
 /** A condition with the node that reports it. */
@@ -34,19 +43,6 @@ export const reportedConditions = (states: readonly SpeakerStateReport[]): Repor
         }),
     )
     .sort((a, b) => compareText(a.node, b.node))
-
-/** For the plans of a command, which cannot see the health gate of a node. */
-export function reportedAvoidance(
-  conditions: readonly ReportedCondition[],
-  withoutApiServer: readonly string[] = [],
-): KnownCauses {
-  const drains = conditions.filter(({ type }) => type === DRAIN_CONDITION)
-  const causes = new Map(drains.map(({ node, message }) => [node, reportedCauses(message)]))
-  for (const node of withoutApiServer) {
-    causes.set(node, [...(causes.get(node) ?? []), { because: 'noApiServer' }])
-  }
-  return causes
-}
 
 /** One line for all nodes that report the same. */
 export const conditionLines = (conditions: readonly ReportedCondition[]): string[] =>

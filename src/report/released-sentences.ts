@@ -1,9 +1,11 @@
-// Pure. Parses the sentences in which speakers and controllers up to 0.3.0 report their errors. Later ones report fields, too,
-// but an old CRD drops those. No other file reads a fact out of a sentence.
+// Pure. Parses the sentences of released versions, for facts that they do not report as fields. Later versions report both,
+// but an old CRD drops the fields. No other file reads a fact out of a sentence.
 
-import type { ConfigurationStateStatus } from '../api/status-kinds.ts'
+import type { ConfigurationStateStatus, ReportedDrain } from '../api/status-kinds.ts'
 import { NODE_VALUE_MISSING, type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
 import { API_REJECTS, STATUS_REFUSED } from '../kube/source.ts'
+import { ALL_AVOID_CAUSES, explainAvoidance } from '../reconciler/speaker/avoidance.ts'
+import type { NodeCondition } from './node-conditions.ts'
 import { CONFLICT_ADVICE } from './verdict/address-faults.ts'
 
 type SummaryFields = Required<Pick<ConfigurationStateStatus, 'errors' | 'conflicts' | 'unanswered'>>
@@ -12,6 +14,7 @@ const PROBLEM = /^([A-Z]\w+) (?:([^/ ]+)\/)?([^ :]+)(?: ([^ :]+))?: (.+)$/
 const CONFLICT =
   /^(another machine|another speaker|node "([^"]+)") \(([^,)]+)(?:, ([^)]+))?\) answers for "([^"]+)" on interface "([^"]+)" of node "[^"]+" with protocol "layer2"(, so this node does not)?(?:; it still answers on "([^"]+)")?(: the gossip)?/
 const UNANSWERED = /^node "[^"]+" is elected, but cannot answer for "([^"]+)": (.+)$/
+const AVOIDED = /^The node is avoided, because ([^;]*); (.*)$/s
 
 /** Takes `errorSummary` of a ConfigurationState. */
 export function parseErrorSummary(summary: string): SummaryFields {
@@ -57,4 +60,11 @@ function parseConflict(message: string): SummaryFields['conflicts'][number] | un
     ...(silence && { isSilent: true }),
     ...(others && { answersOn: others.split(', ') }),
   }
+}
+
+/** Takes the condition TrafficDrained. */
+export function parseDrain({ reason, message }: NodeCondition): ReportedDrain {
+  const [, why = '', progress = message] = AVOIDED.exec(message) ?? []
+  const causes = ALL_AVOID_CAUSES.filter((cause) => why.includes(explainAvoidance([cause])))
+  return { reason, causes: causes.map(({ because }) => because), why, progress }
 }

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { problemAt } from '../config/problem.ts'
-import { printReported, readStates } from './reported-states.ts'
+import { type AvoidCause, nodeRankOf } from '../reconciler/speaker/avoidance.ts'
+import { reportDrain } from './drain-condition.ts'
+import {
+  drainIn,
+  printReported,
+  readStates,
+  reportedAvoidance,
+  type StateReport,
+} from './reported-states.ts'
 import { configurationState } from './status-objects.ts'
 import {
   CONFLICT_CODE,
@@ -121,4 +129,53 @@ test('one dead interface is one sentence', () => {
   assert.deepEqual(faultLines([], unanswered), [
     'node "n1" is elected, but cannot answer for "192.0.2.0": eth0: it has no carrier (the same for 114 more addresses: 192.0.2.1, 192.0.2.2, 192.0.2.3 and 111 more)',
   ])
+})
+
+const rankIn = (status: NonNullable<StateReport['status']>): string =>
+  nodeRankOf(
+    reportedAvoidance(readStates([{ metadata: { name: 'speaker-n1' }, status }])).get('n1') ?? [],
+  )
+
+// The sentences are those of 0.4.0, whose commands look for them.
+const AVOIDED: [AvoidCause[], string, string][] = [
+  [[{ because: 'drainLabel' }], 'drained', 'it has the label ferrule.dev/drain'],
+  [[{ because: 'taint', detail: 'a/b' }], 'drained', 'it has a taint that --drain-on names (a/b)'],
+  [
+    [{ because: 'cordon' }, { because: 'notReady' }],
+    'unhealthy',
+    'it is cordoned, and its Node is not Ready',
+  ],
+  [[{ because: 'notReadySinceBoot' }], 'unhealthy', 'its Node has not been Ready since it booted'],
+  [[{ because: 'proxyUnhealthy' }], 'unhealthy', 'kube-proxy reports that it is not healthy'],
+  [[{ because: 'noProxyRules' }], 'unhealthy', 'its proxy has written no rules since the boot'],
+  [
+    [{ because: 'noPodNetwork' }],
+    'unhealthy',
+    'it has not reached the Pods of other nodes since the boot',
+  ],
+  [[{ because: 'recovering' }], 'unhealthy', 'it has been healthy for less than 10 seconds'],
+]
+
+for (const [causes, rank, why] of AVOIDED) {
+  test(`a node is ${rank} by the fields alone, and by the released sentence alone: ${why}`, () => {
+    const facts = { causes, isMixed: false, hasIbgp: false, staying: ['a/web'], whyUnseen: 'x' }
+    const { condition, drain } = reportDrain(facts)
+    const progress = 'no other node serves a/web; it is unknown whether new connections arrive: x'
+    assert.equal(condition.message, `The node is avoided, because ${why}; ${progress}`)
+    assert.deepEqual(drainIn({ conditions: [condition] })?.drain, drain)
+    assert.equal(rankIn({ conditions: [condition] }), rank)
+    assert.equal(rankIn({ conditions: [{ ...condition, message: 'Other words' }], drain }), rank)
+  })
+}
+
+test('a cause of a later version counts as a drain, and fields without their condition as none', () => {
+  const { condition, drain } = reportDrain({ causes: [], isMixed: false, hasIbgp: false })
+  assert.equal(rankIn({ conditions: [condition], drain: { ...drain, causes: ['new'] } }), 'drained')
+  assert.equal(rankIn({ drain: { ...drain, causes: ['notReady'] } }), 'usual')
+})
+
+test('a drain that has ended does not show the progress of the write before', () => {
+  const facts = { causes: [], isMixed: false, hasIbgp: false }
+  const [moving, ended] = [reportDrain({ ...facts, waitsFor: 'network' }), reportDrain(facts)]
+  assert.deepEqual(drainIn({ conditions: [ended.condition], drain: moving.drain }), ended)
 })

@@ -1,11 +1,16 @@
 // Pure. Reads the ConfigurationStates of the controller and the speakers. Only these processes know some of the facts: what FRR
 // rejects on a node, which addresses other machines have, and which Services the API server does not let the controller write.
-import type { ConfigurationStateStatus, ReportedConflict } from '../api/status-kinds.ts'
+import {
+  type ConfigurationStateStatus,
+  DRAIN_CONDITION,
+  type ReportedConflict,
+} from '../api/status-kinds.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import type { SpeakerPod } from '../kube/cluster/speaker-pods.ts'
 import type { RunningFlags } from '../program/component-flags.ts'
-import type { SpeakerStateReport } from './node-conditions.ts'
-import { parseErrorSummary } from './released-sentences.ts'
+import { type KnownCauses, reportedCauses } from '../reconciler/speaker/avoidance.ts'
+import type { DrainReport, SpeakerStateReport } from './node-conditions.ts'
+import { parseDrain, parseErrorSummary } from './released-sentences.ts'
 import type { NodeConflict, NodeUnanswered } from './verdict/address-faults.ts'
 
 export interface StateReport extends SpeakerStateReport {
@@ -35,6 +40,7 @@ export const readStates = (states: readonly StateReport[]): ReportedState[] =>
       reporter,
       node,
       errors,
+      drain: drainIn(status)?.drain,
       conflicts: withCauses(conflicts, status.errorSummary).map((conflict) => ({
         ...conflict,
         node: node ?? reporter,
@@ -53,6 +59,31 @@ function withCauses(conflicts: ReportedConflict[], summary = ''): ReportedConfli
     const cause = causes.get(conflict.mac)
     return cause ? { ...conflict, cause } : conflict
   })
+}
+
+/** Undefined while the node is not avoided. */
+export function drainIn(status: StateReport['status']): DrainReport | undefined {
+  const condition = status?.conditions?.find(({ type }) => type === DRAIN_CONDITION)
+  if (!condition) return undefined
+  // The speaker writes the condition in one request, and the fields in the next one.
+  const drain = status?.drain?.reason === condition.reason ? status.drain : parseDrain(condition)
+  return { condition, drain }
+}
+
+/** For the plans of a command, which cannot see the health gate of a node. */
+export function reportedAvoidance(
+  states: readonly ReportedState[],
+  withoutApiServer: readonly string[] = [],
+): KnownCauses {
+  const causes = new Map(
+    states.flatMap(({ node, drain }) =>
+      node && drain ? [[node, reportedCauses(drain.causes)]] : [],
+    ),
+  )
+  for (const node of withoutApiServer) {
+    causes.set(node, [...(causes.get(node) ?? []), { because: 'noApiServer' }])
+  }
+  return causes
 }
 
 export const printReported = (problem: Problem): string =>

@@ -207,10 +207,10 @@ function errorFields(problems: readonly Problem[]): ConfigurationStateStatus {
   return { errors, ...(all.length > ERRORS_MAX && { moreErrors: all.length - ERRORS_MAX }) }
 }
 
-/** Adds conditions after the first one. Returns `before` while nothing differs. */
+/** Adds conditions after the first one, and their facts. Returns `before` while nothing differs. */
 export function withConditions(
   state: ConfigurationState,
-  more: readonly NodeCondition[],
+  { conditions: more, ...facts }: SpeakerFacts & { readonly conditions: readonly NodeCondition[] },
   now: number,
   before?: ConfigurationState,
 ): ConfigurationState {
@@ -220,7 +220,7 @@ export function withConditions(
     return { ...condition, lastTransitionTime: isSame ? was.lastTransitionTime : printTime(now) }
   })
   const conditions = [...(state.status.conditions ?? []).slice(0, 1), ...timed]
-  return keepIdentity(before, { ...state, status: { ...state.status, conditions } })
+  return keepIdentity(before, { ...state, status: { ...state.status, ...facts, conditions } })
 }
 
 /** The maximum for one problem. A field can have a megabyte, and the sentence repeats it. */

@@ -21,6 +21,12 @@ const FACTS = {
   node: 'n1',
   version: '0.5.0',
   conflicts: [{ ...CONFLICT, cause: 'otherCluster' as const }],
+  drain: {
+    reason: 'Moving',
+    causes: ['cordon'],
+    why: 'it is cordoned',
+    progress: 'its addresses have not moved',
+  },
   waitingClusters: [MACHINE],
   withoutApiServer: { nodes: ['n2'], since: '2027-01-01T00:00:00Z' },
   routedInterfaces: [{ name: 'eth1', insteadOf: 'eth0', subnets: ['192.0.2.0/24'] }],

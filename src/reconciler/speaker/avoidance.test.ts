@@ -65,7 +65,7 @@ for (const [causes, rank] of [
   [[...DRAINED, { because: 'notReadySinceBoot' }], 'unhealthy'],
 ] as [AvoidCause[], string][]) {
   test(`speaker and command give the same rank where ${explainAvoidance(causes)}`, () => {
-    const reported = reportedCauses(`The node is avoided, because ${explainAvoidance(causes)}; …`)
+    const reported = reportedCauses(causes.map(({ because }) => because))
     assert.deepEqual([causes, reported].map(nodeRankOf), [rank, rank])
   })
 }

@@ -8,7 +8,7 @@ import type { PlanFlags } from '../../program/component-flags.ts'
 /** From the best to the worst. A drained node still forwards, and an unhealthy one may not. */
 export type NodeRank = 'usual' | 'drained' | 'unhealthy'
 
-/** Commands find the sentences of the rank `unhealthy` in the reports of speakers, also of earlier versions. */
+/** Speakers report the names. Released commands look for the sentences, so neither may change. */
 const AVOID_CAUSES = {
   drainLabel: { rank: 'drained', sentence: `it has the label ${DRAIN_LABEL}` },
   cordon: { rank: 'drained', sentence: 'it is cordoned' },
@@ -72,11 +72,15 @@ export const avoidedNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
 export const unhealthyNodes = (world: AvoidanceWorld): ReadonlySet<string> =>
   new Set(world.nodes.keys().filter((name) => allCauses(world, name).some(isUnhealthy)))
 
-/** The causes that a command takes from the message of a speaker. They give the node the same rank. */
-export function reportedCauses(message: string): AvoidCause[] {
-  const faults = (Object.keys(AVOID_CAUSES) as AvoidCause['because'][])
-    .map((because) => ({ because }))
-    .filter((cause) => isUnhealthy(cause) && message.includes(explainAvoidance([cause])))
+export const ALL_AVOID_CAUSES = Object.keys(AVOID_CAUSES).map(
+  (because) => ({ because }) as AvoidCause,
+)
+
+/** The causes that a command takes from the names in a speaker's report. They give the node the same rank. */
+export function reportedCauses(names: readonly string[]): AvoidCause[] {
+  const faults = ALL_AVOID_CAUSES.filter(
+    (cause) => isUnhealthy(cause) && names.includes(cause.because),
+  )
   return faults.length > 0 ? faults : [{ because: 'reported' }]
 }
 

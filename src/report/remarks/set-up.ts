@@ -10,8 +10,7 @@ import type { World } from '../../config/world.ts'
 import type { ServiceDecision } from '../../ipam/decision.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
 import { nodeRankOf } from '../../reconciler/speaker/avoidance.ts'
-import { type ReportedCondition, reportedAvoidance } from '../node-conditions.ts'
-import type { ReportedState } from '../reported-states.ts'
+import { type ReportedState, reportedAvoidance } from '../reported-states.ts'
 import { displacedWarnings } from '../session-warnings.ts'
 import { printWaitingCluster, waitingWarnings } from '../verdict/address-faults.ts'
 import type { ServiceVerdict } from '../verdict/findings.ts'
@@ -28,7 +27,6 @@ export interface SetUpFacts {
   readonly decisions: readonly ServiceDecision[]
   readonly states: readonly ReportedState[]
   readonly verdicts?: ReadonlyMap<string, ServiceVerdict>
-  readonly conditions?: readonly ReportedCondition[]
 }
 
 export const remarksOnSetUp = (world: SetUpWorld, facts: SetUpFacts): Problem[] => [
@@ -89,8 +87,8 @@ function waitingClusters({ states, decisions }: SetUpFacts): Problem[] {
 }
 
 /** An avoided node cannot see whether the routers have another path. */
-function onlyAvoided({ verdicts, conditions = [] }: SetUpFacts): Problem[] {
-  const avoided = reportedAvoidance(conditions)
+function onlyAvoided({ verdicts, states }: SetUpFacts): Problem[] {
+  const avoided = reportedAvoidance(states)
   if (avoided.size === 0) return []
   const isUnhealthy = (node: string): boolean => nodeRankOf(avoided.get(node) ?? []) === 'unhealthy'
   const staying = [...(verdicts?.values() ?? [])].flatMap(({ service, addresses }) =>

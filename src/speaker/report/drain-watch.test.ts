@@ -91,8 +91,8 @@ function watching(objects: Given[], ring: Omit<NonNullable<DrainInput['layer2']>
       watch.follow(given, { ...input, ...more })
       await new Promise(setImmediate)
     }
-    const { status, reason, message } = watch.follow(given, { ...input, ...more })!
-    return `${status} ${reason}: ${message.slice(message.indexOf('; ') + 2)}`
+    const { condition, drain } = watch.follow(given, { ...input, ...more })!
+    return `${condition.status} ${condition.reason}: ${drain.progress}`
   }
   const undrain = () => watch.follow({ ...given, nodes: world([node('n1')]).nodes }, input)
   return { at, facts, given, undrain }

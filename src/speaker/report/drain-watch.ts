@@ -14,9 +14,9 @@ import {
 } from '../../reconciler/speaker/drain-outlook.ts'
 import type { L2World } from '../../reconciler/speaker/election/l2-world.ts'
 import type { SpeakerPlan } from '../../reconciler/speaker/plan.ts'
-import { type DrainFacts, drainCondition } from '../../report/drain-condition.ts'
+import { type DrainFacts, reportDrain } from '../../report/drain-condition.ts'
 import type { HandoverState } from '../../report/handover-condition.ts'
-import type { NodeCondition } from '../../report/node-conditions.ts'
+import type { DrainReport } from '../../report/node-conditions.ts'
 import type { SpeakerReports } from '../../report/verdict/evidence.ts'
 import { findHeirGap, type HeirGap } from '../../report/verdict/heirs.ts'
 import type { BgpState } from '../bgp/bgp-loop.ts'
@@ -93,7 +93,7 @@ export class DrainWatch implements Disposable {
   #outlook: { readonly input: object; readonly value: Outlook } | undefined
   #move: Move | undefined
   #timer: NodeJS.Timeout | undefined
-  #condition: NodeCondition | undefined
+  #report: DrainReport | undefined
   #isStopped = false
 
   constructor(options: DrainWatchOptions, wake: () => void) {
@@ -102,27 +102,22 @@ export class DrainWatch implements Disposable {
   }
 
   /** Undefined while the node is not avoided. */
-  follow(world: SpeakerWorld, input: DrainInput): NodeCondition | undefined {
+  follow(world: SpeakerWorld, input: DrainInput): DrainReport | undefined {
     const { plan, layer2 } = input
     const causes = whyAvoided(world, world.node)
     clearTimeout(this.#timer)
     if (causes.length === 0) {
       this.#endMove()
-      this.#outlook = this.#condition = undefined
+      this.#outlook = this.#report = undefined
       return undefined
     }
-    if (this.#isStopped && this.#condition) return this.#condition
+    if (this.#isStopped && this.#report) return this.#report
     const isMixed = !!layer2?.members && !layer2.avoided && (plan.l2?.statuses.length ?? 0) > 0
     const hasIbgp = neighborsOf(plan).some(({ isInternal }) => isInternal)
-    this.#condition = drainCondition({
-      causes,
-      isMixed,
-      hasIbgp,
-      ...this.#progressOf(world, input),
-    })
-    const everyMs = LOOK_EVERY_MS[this.#condition.status === 'True' ? 'drained' : 'moving']
+    this.#report = reportDrain({ causes, isMixed, hasIbgp, ...this.#progressOf(world, input) })
+    const everyMs = LOOK_EVERY_MS[this.#report.condition.status === 'True' ? 'drained' : 'moving']
     if (!isMixed) this.#timer = setTimeout(this.#wake, everyMs).unref()
-    return this.#condition
+    return this.#report
   }
 
   /** The last condition stays. */

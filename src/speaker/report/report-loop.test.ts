@@ -1,6 +1,7 @@
 // Proves what a running speaker reports about its LAN: other clusters, its own silence, and two interfaces.
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { eventually } from '../../../test/support/harness/eventually.ts'
 import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { l2Ad, node, pool, service, slice, world } from '../../../test/support/objects/build.ts'
 import { startSpeaker } from '../../../test/support/processes/start-speaker.ts'
@@ -72,4 +73,16 @@ test('the state names the version, and the interface that answers because of a r
   const [state] = readReports<StateReport>(files.dir, 'ConfigurationState', '')
   assert.deepEqual(state!.status!.routedInterfaces, [{ name: 'eth1', ...routed }])
   assert.equal(state!.status!.version, version())
+})
+
+test('the state has the facts of a drain as long as it has the condition', async () => {
+  using files = temporaryFolder()
+  const { component } = startSpeaker(files.dir)
+  const causes = () =>
+    readReports<StateReport>(files.dir, 'ConfigurationState', '')[0]?.status?.drain?.causes
+  await component.pass(world([node('n1', { 'ferrule.dev/drain': '' })]))
+  await eventually(() => assert.deepEqual(causes(), ['drainLabel']))
+  await component.pass(world([node('n1')]))
+  await component.finish()
+  assert.equal(causes(), undefined)
 })

@@ -287,7 +287,7 @@ export class ReportLoop {
 
   #reportConditions(world: SpeakerWorld, input: DrainInput & Pick<LoopStates, 'handover'>): void {
     const { source, metrics, log } = this.#options
-    const drain = this.#drain.follow(world, input)
+    const { condition: drain, ...facts } = this.#drain.follow(world, input) ?? {}
     const before = this.#conditions.find(({ type }) => type === DRAIN_CONDITION)
     if (drain && !before) source.followAllEndpoints?.()
     if (drain?.reason !== before?.reason) {
@@ -308,12 +308,8 @@ export class ReportLoop {
       conditions.flatMap((some) => some ?? []),
     )
     metrics.recordConditions(this.#conditions)
-    const state = withConditions(
-      this.#configurationState!,
-      this.#conditions,
-      Date.now(),
-      this.#written,
-    )
+    const more = { ...facts, conditions: this.#conditions }
+    const state = withConditions(this.#configurationState!, more, Date.now(), this.#written)
     if (state === this.#written) return
     this.#written = state
     source.setStatusObjects('ConfigurationState', reporterLabels(this.#options), [state])

@@ -251,6 +251,29 @@ spec:
                     required:
                       - node
                       - since
+                drain:
+                  description: The facts of `TrafficDrained`.
+                  type: object
+                  properties:
+                    reason:
+                      description: The reason of the condition. It differs until these facts are written, too.
+                      type: string
+                    causes:
+                      description: Each cause as one word, such as `drainLabel`, `cordon` or `notReady`.
+                      type: array
+                      items:
+                        type: string
+                    why:
+                      description: The causes in words.
+                      type: string
+                    progress:
+                      description: What the drain waits for, or how it has ended.
+                      type: string
+                  required:
+                    - reason
+                    - causes
+                    - why
+                    - progress
                 delivery:
                   description: What may keep this node from delivering the packets of Services.
                   type: array
