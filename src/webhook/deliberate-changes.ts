@@ -16,11 +16,9 @@ export const TO_DELETE_USED = `change or delete these peers first, or annotate t
 const TO_MOVE =
   'to move addresses to this pool, remove them from their present pool first, in the same apply: Services keep them for the grace period only'
 
-export function adviceOnOverlap(problems: readonly Problem[]): string[] {
-  const isWithOtherPool = ({ code, message }: Problem) =>
-    code === 'overlap' && !message.includes('of the same pool')
-  return problems.some(isWithOtherPool) ? [TO_MOVE] : []
-}
+/** Takes the conflicts with other objects. An overlap within one pool is an error of the pool itself. */
+export const adviceOnOverlap = (conflicts: readonly Problem[]): string[] =>
+  conflicts.some(({ code }) => code === 'overlap') ? [TO_MOVE] : []
 
 const MEANWHILE: Readonly<Record<WriteProblems['inForce'], string>> = {
   lastVersion: IN_FORCE,

@@ -662,6 +662,7 @@ test('the annotation lets no error of the object itself pass, and no rejection o
   for (const meta of [marked(), marked('a')]) {
     const answer = createPool(['10.0.0.0/24', '10.0.0.0/25'], meta, web)
     assertDenied(answer, /of the same pool; an address may be in one pool only$/)
+    assert.equal(answer.warnings, undefined)
   }
 })
 
