@@ -1,6 +1,7 @@
 // Pure. The conflicts that the worker has reported and not yet ended, and their words in the log.
 import { address } from '../net/address.ts'
 import { contains, prefix } from '../net/prefix.ts'
+import type { ProcessRole } from '../program/log.ts'
 import type { L2Conflict, L2Link } from './layer2.ts'
 
 /**
@@ -27,18 +28,18 @@ export const conflictFieldsOf = ({ address, interface: link, mac, ip, answersOn 
   ...(answersOn && { answersOn }),
 })
 
-const CAUSE_MESSAGES = {
-  otherCluster: 'a speaker of another cluster answers for an address that this node owns',
-  waitingCluster: 'a speaker of another cluster waits for an address that this node announces',
-  deafSpeaker:
-    'another speaker announces an address of this node, and answers no probe: it sends, but does not receive',
-  noApiServer: 'this node has lost the API server, so it leaves an address to another speaker',
-} as const
+const causeMessages = (role: ProcessRole) => ({
+  otherCluster: `a ${role} of another cluster answers for an address that this node owns`,
+  waitingCluster: `a ${role} of another cluster waits for an address that this node announces`,
+  deafSpeaker: `another ${role} announces an address of this node, and answers no probe: it sends, but does not receive`,
+  noApiServer: `this node has lost the API server, so it leaves an address to another ${role}`,
+})
 
-export function conflictMessageOf({ cause, isSpeaker, isSilent, answersOn }: L2Conflict): string {
-  if (cause) return CAUSE_MESSAGES[cause]
+export function conflictMessageOf(conflict: L2Conflict, role: ProcessRole): string {
+  const { cause, isSpeaker, isSilent, answersOn } = conflict
+  if (cause) return causeMessages(role)[cause]
   if (isSpeaker) {
-    return 'another speaker answers for an address that this node owns, too: the gossip between them is blocked'
+    return `another ${role} answers for an address that this node owns, too: the gossip between them is blocked`
   }
   if (answersOn) {
     return 'another machine has an address that this node owns, so this node answers for it only on other interfaces'

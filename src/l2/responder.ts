@@ -2,7 +2,7 @@
 // needs. Nothing is started or loaded before the first address, so that a node that speaks only BGP
 // does not load koffi.
 import { EventEmitter } from 'node:events'
-import type { Log } from '../program/log.ts'
+import type { Log, ProcessRole } from '../program/log.ts'
 import { FrameCounters } from './counters.ts'
 import {
   CurrentConflicts,
@@ -32,6 +32,7 @@ export interface L2Options {
   /** Interfaces that answer in promiscuous mode; `none` if left out. */
   readonly promiscuous?: PromiscuousMode
   readonly log: Log
+  readonly role?: ProcessRole
   /** Period in which each address is announced again; 0: only when it is new. */
   readonly refreshEveryMs?: number
   /** The limit of gratuitous announcements on each card or bond. */
@@ -70,6 +71,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   readonly #options: L2Options
   readonly #counters = new FrameCounters()
   readonly #wanted = new WantedAddresses((slot) => this.#counters.reset(slot))
+  readonly #role: ProcessRole
   readonly #conflicts = new CurrentConflicts()
   #links: readonly L2Link[] = []
   #excluded: readonly string[]
@@ -96,6 +98,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
   constructor(options: L2Options) {
     super()
     this.#options = options
+    this.#role = options.role ?? 'speaker'
     this.#excluded = options.excluded ?? []
   }
 
@@ -256,7 +259,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
         this.#isStalled = true
         this.#options.log.warn(
           { op: 'layer2', event: 'mainThreadHung' },
-          'the speaker was too busy to answer the other speakers for a second, so it left its addresses on layer 2 to every node that took them over',
+          `the ${this.#role} was too busy to answer the other ${this.#role}s for a second, so it left its addresses on layer 2 to every node that took them over`,
         )
         // The next pass applies the table of now.
         this.emit('change')
@@ -298,7 +301,7 @@ class Responder extends EventEmitter<ResponderEvents> implements Layer2 {
     this.#conflicts.put(conflict)
     this.#options.log.warn(
       { ...conflictFieldsOf(conflict), event: 'conflict' },
-      conflictMessageOf(this.#withCause(conflict)),
+      conflictMessageOf(this.#withCause(conflict), this.#role),
     )
     this.emit('conflict')
   }

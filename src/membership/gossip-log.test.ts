@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openLog } from '../program/log.ts'
+import { openLog, type ProcessRole } from '../program/log.ts'
 import { GossipLog } from './gossip-log.ts'
 
-function open() {
+function open(role?: ProcessRole) {
   const lines: Record<string, unknown>[] = []
   const write = (line: string) => {
     const { ts: _, ...rest } = JSON.parse(line) as Record<string, unknown>
     lines.push(rest)
   }
-  return { news: new GossipLog(openLog('info', { write })), lines }
+  return { news: new GossipLog(openLog('info', { write }), role), lines }
 }
 
 test('dropped packets are counted each time and logged once in ten minutes', () => {
@@ -81,4 +81,17 @@ test('an unreachable speaker is logged as info, a packet that cannot be sent as 
     ],
   )
   assert.deepEqual(news.counts(), { dropped: {}, happened: { notExchanged: 2, notSent: 1 } })
+})
+
+test('the lines of `ferrule vip` name members and their key file, not speakers and their Secret', () => {
+  const { news, lines } = open('member')
+  news.member('joined', '192.0.2.1', 2)
+  news.dropped('sealed', 0)
+  assert.deepEqual(
+    lines.map(({ msg }) => msg),
+    [
+      'member "192.0.2.1" joined the gossip',
+      'the gossip port receives encrypted packets, but this member has no key; another member has a key file',
+    ],
+  )
 })

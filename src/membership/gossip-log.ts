@@ -1,6 +1,6 @@
 // Pure. Turns what happens in the ring into counts and log lines. Separate because any host on the network can
 // cause some of these events, so how often each one is logged is a question of its own.
-import type { Log } from '../program/log.ts'
+import type { Log, ProcessRole } from '../program/log.ts'
 import type { SwimFact } from './swim/event.ts'
 import { endpointText, type GossipEndpoint } from './wire/endpoint.ts'
 import type { DropReason } from './wire/message.ts'
@@ -10,11 +10,13 @@ const REPEAT_MS = 600_000
 
 export class GossipLog {
   readonly #log: Log
+  readonly #role: ProcessRole
   readonly #dropped = new Map<string, number>()
   readonly #happened = new Map<string, number>()
   readonly #loggedAt = new Map<string, number>()
 
-  constructor(log: Log) {
+  constructor(log: Log, role: ProcessRole = 'speaker') {
+    this.#role = role
     this.#log = log
   }
 
@@ -37,32 +39,30 @@ export class GossipLog {
     this.count(change)
     const { event, text } = MEMBER_CHANGES[change]
     const shown = metadata?.replaceAll(SECRET, '#***')
-    this.#log.info(
-      { event, member, members, metadata: shown },
-      `speaker of node "${member}" ${text}`,
-    )
+    const who = this.#role === 'speaker' ? 'speaker of node' : this.#role
+    this.#log.info({ event, member, members, metadata: shown }, `${who} "${member}" ${text}`)
   }
 
   revived(): void {
     this.count('revived')
-    this.#log.info({ event: 'revived' }, 'a speaker reported this one as dead to the others')
+    this.#log.info({ event: 'revived' }, `a ${this.#role} reported this one as dead to the others`)
   }
 
   cutOff(isCutOff: boolean): void {
     const text = isCutOff
-      ? 'this speaker has lost most others, so it leaves its addresses to them'
-      : 'this speaker reaches most others again'
+      ? `this ${this.#role} has lost most others, so it leaves its addresses to them`
+      : `this ${this.#role} reaches most others again`
     this.#log.info({ event: isCutOff ? 'cutOff' : 'reachesOthers' }, text)
   }
 
   keyChanged(): void {
-    this.#log.info({ event: 'keyTaken' }, 'all speakers have and use the new memberlist key')
+    this.#log.info({ event: 'keyTaken' }, `all ${this.#role}s have and use the new memberlist key`)
   }
 
   keyChangeUnfinished(): void {
     this.#log.warn(
       { event: 'keyChangeUnfinished' },
-      'the previous memberlist key expired before all speakers confirmed the new one; a speaker without the new key is alone, and has to restart',
+      `the previous memberlist key expired before all ${this.#role}s confirmed the new one; a ${this.#role} without the new key is alone, and has to restart`,
     )
   }
 
@@ -71,17 +71,17 @@ export class GossipLog {
     if (!this.#isDue(`dropped:${reason}`, now)) return
     this.#log.warn(
       { event: 'gossipDropped', reason, ...(from && { from: endpointText(from) }) },
-      DROP_TEXTS[reason] ?? 'the gossip port receives data that cannot be decoded',
+      dropTexts(this.#role)[reason] ?? 'the gossip port receives data that cannot be decoded',
     )
   }
 
-  trouble(what: keyof typeof TROUBLE_TEXTS, now: number, error?: Error): void {
+  trouble(what: keyof ReturnType<typeof troubleTexts>, now: number, error?: Error): void {
     this.count(what)
     // Speakers that start together cannot all reach each other at once, which is no reason for a warning.
     const level = what === 'notExchanged' ? 'info' : 'warn'
     this.#log[this.#isDue(what, now) ? level : 'debug'](
       { event: what, ...(error && { error }) },
-      TROUBLE_TEXTS[what],
+      troubleTexts(this.#role)[what],
     )
   }
 
@@ -97,11 +97,14 @@ export class GossipLog {
       case 'accused':
         this.#log.debug(
           { event: 'accused', member: fact.accusation.node },
-          'this speaker calls another one dead',
+          `this ${this.#role} calls another one dead`,
         )
         return
       case 'refuted':
-        this.#log.info({ event: 'refuted' }, 'another speaker suspected this one, which refuted it')
+        this.#log.info(
+          { event: 'refuted' },
+          `another ${this.#role} suspected this one, which refuted it`,
+        )
         return
       case 'late':
         this.#log.debug(
@@ -131,7 +134,7 @@ export class GossipLog {
           refused: endpointText(fact.rejected),
         }),
       },
-      WARNINGS[fact.what],
+      warningTexts(this.#role)[fact.what],
     )
   }
 
@@ -160,32 +163,32 @@ const MEMBER_CHANGES = {
   changed: { event: 'memberUpdated', text: 'has new metadata' },
 }
 
-const DROP_TEXTS: Partial<Record<DropReason, string>> = {
-  'no-key':
-    "the gossip port receives packets that this speaker's key does not open; do all speakers have the same Secret and the same key length?",
-  'not-sealed': 'the gossip port receives unencrypted packets; a speaker runs without the key',
-  sealed:
-    'the gossip port receives encrypted packets, but this speaker has no key; another speaker has a Secret',
+const KEY_SOURCES = { speaker: 'Secret', member: 'key file' }
+
+const dropTexts = (role: ProcessRole): Partial<Record<DropReason, string>> => ({
+  'no-key': `the gossip port receives packets that this ${role}'s key does not open; do all ${role}s have the same ${KEY_SOURCES[role]} and the same key length?`,
+  'not-sealed': `the gossip port receives unencrypted packets; a ${role} runs without the key`,
+  sealed: `the gossip port receives encrypted packets, but this ${role} has no key; another ${role} has a ${KEY_SOURCES[role]}`,
   label: 'the gossip port receives packets with a label, which belong to another ring',
-}
+})
 
 type FactToWarn = Extract<
   SwimFact,
   { what: 'conflict' | 'incompatible' | 'unlisted' | 'full' | 'spared' }
 >
 
-const WARNINGS: Readonly<Record<FactToWarn['what'], string>> = {
-  conflict: 'two speakers have the same node name; the one that was here first is kept',
+const warningTexts = (role: ProcessRole): Readonly<Record<FactToWarn['what'], string>> => ({
+  conflict: `two ${role}s have the same node name; the one that was here first is kept`,
   incompatible: 'a table of members is refused: this node and the others have no common version',
-  unlisted: 'another speaker answers, but does not accept this one as a member',
+  unlisted: `another ${role} answers, but does not accept this one as a member`,
   full: 'the table of members is full; this node is ignored',
-  spared: 'so many speakers are silent that this node itself seems cut off; none is called dead',
-}
+  spared: `so many ${role}s are silent that this node itself seems cut off; none is called dead`,
+})
 
-const TROUBLE_TEXTS = {
+const troubleTexts = (role: ProcessRole) => ({
   notSent: 'a gossip packet could not be sent',
-  notExchanged: 'a speaker does not answer over TCP; this one will ask again',
+  notExchanged: `a ${role} does not answer over TCP; this one will ask again`,
   noLine:
     'cannot keep a standing connection to a neighbor; heartbeats replace it, and cost more CPU time',
   evicted: 'too many gossip connections are open; one was closed to make room',
-}
+})

@@ -2,7 +2,7 @@
 // the protocol. Every event goes through `#dispatch`, one after the other, which also runs the effects. The
 // protocol alone (swim.ts) decides who is alive.
 import { EventEmitter } from 'node:events'
-import type { Log } from '../program/log.ts'
+import type { Log, ProcessRole } from '../program/log.ts'
 import { steadyNow as now } from '../tasks/repeat.ts'
 import { type Acceptor, openAcceptor } from './acceptor.ts'
 import { GossipLog } from './gossip-log.ts'
@@ -48,6 +48,7 @@ export interface MembersOptions {
   /** Limits the growing pause between two joins of one address. */
   readonly joinPauseMaxMs?: number
   readonly log: Log
+  readonly role?: ProcessRole
 }
 
 export interface MemberRow {
@@ -177,7 +178,7 @@ class RunningMember extends EventEmitter<{ change: []; revived: [] }> implements
     super()
     const { name, bindAddress, port, meta, settings, fastDetector = true } = options
     this.#options = options
-    this.#log = new GossipLog(options.log)
+    this.#log = new GossipLog(options.log, options.role)
     this.#meta = meta ?? new Uint8Array()
     this.#keys = new GossipKeys(options.keyBytes)
     this.#keys.replace([options.secret])

@@ -5,6 +5,8 @@ import type { LogLevel } from '../api/specs/metallb.ts'
 import { describe } from '../net/describe.ts'
 
 export type Log = Pick<Logger, 'debug' | 'info' | 'warn' | 'error'> & { child: Logger['child'] }
+/** The word for a process in the lines of the gossip and of layer 2. `ferrule vip` has members. */
+export type ProcessRole = 'speaker' | 'member'
 /** The log of a process. Its children change their level with it. */
 export interface RootLog extends Log {
   setLevel(level: LogLevel): void

@@ -48,6 +48,7 @@ export class VipGossip implements AsyncDisposable {
       settings: SETTINGS,
       joinPauseMaxMs: JOIN_EVERY_MS,
       log,
+      role: 'member',
     }).catch(skipMissingAddress)
     this.members?.on('change', onChange)
     this.own = this.members && own

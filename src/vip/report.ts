@@ -165,10 +165,3 @@ function countStandbys({ self, others }: VipState, { text, family }: Address): n
     .filter(({ server, lacks }) => server === 'ready' && !lacks.includes(family))
     .filter(({ isHolder }) => !isHolder).length
 }
-
-/** The lines of the gossip and of layer 2 name speakers and their Secret, which would send a reader to the wrong Pod. */
-export function logForMembers(log: Log): Log {
-  const inOwnWords = (text: string): string =>
-    text.replaceAll(/speaker(?: of node)?/g, 'member').replace('Secret', 'key file')
-  return log.child({}, { serializers: { msg: inOwnWords } })
-}

@@ -19,7 +19,7 @@ import { VipGossip } from './gossip.ts'
 import { ApiChecker, type ApiHealth, stepApiHealth, UNCHECKED } from './health.ts'
 import { KernelAddresses } from './kernel-addresses.ts'
 import { findVipPlace } from './place.ts'
-import { logForMembers, type VipParts, VipReport, type VipState } from './report.ts'
+import { type VipParts, VipReport, type VipState } from './report.ts'
 
 const CHECK_EVERY_MS = 500
 /** All waits of the election end within so many checks after a change. Then one pass a second is enough. */
@@ -49,13 +49,14 @@ export async function runVip(flags: VipFlags, log: Log, signal: AbortSignal): Pr
   }
   signal.addEventListener('abort', onChange)
   // The others take over when this member leaves, so that comes after layer 2 and the kernel have let go.
-  await using gossip = new VipGossip({ flags, secret, log: logForMembers(log), onChange })
+  await using gossip = new VipGossip({ flags, secret, log, onChange })
   await using layer2 = await openL2({
     excluded: allBut(flags.interface),
     refreshEveryMs: REFRESH_EVERY_MS,
     startWorker: startInlineWorker,
     skipsProbe: flags.l2SkipProbe,
-    log: logForMembers(log),
+    log,
+    role: 'member',
     onAnswered: (addresses) => {
       driver.answered = addresses
       onChange()
