@@ -85,7 +85,7 @@ export function withForce(
     // A raw text gives way alone.
     if (isOfRawText(problem) || isPartly(inForce.draft))
       return { ...problem, isPartlyInForce: true }
-    return { ...problem, message: message + inForceAfter(message), isInForce: true }
+    return { ...problem, message: message + inForceAfter(message), fault: message, isInForce: true }
   })
 }
 

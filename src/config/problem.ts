@@ -25,6 +25,8 @@ export interface Problem extends ObjectRef {
   readonly transient?: true
   /** The object stays in force as it was accepted last. Absent: it is left out. */
   readonly isInForce?: true
+  /** Present if `message` also says that the last version stays in force: the message without that clause. */
+  readonly fault?: string
   /** A part of the object is in force. */
   readonly isPartlyInForce?: true
   /** Another program writes the same status of a configuration object or of a report. */

@@ -14,7 +14,7 @@ import type { SettingsInUse } from '../frr/sessions/settings-in-use.ts'
 import type { AnnounceReason } from '../reconciler/speaker/announce-reasons.ts'
 import type { FrrModel } from '../render/model.ts'
 import type { NodeCondition } from '../report/node-conditions.ts'
-import { parseErrorSummary } from '../report/released-sentences.ts'
+import { parseErrorSummary, parseTroubleSource } from '../report/released-sentences.ts'
 import type { SpeakerContact } from '../report/speaker-contacts.ts'
 import type { UnreachedService } from '../report/verdict/unreached.ts'
 
@@ -161,8 +161,9 @@ const Unreached = z.object({
   only: z.array(z.string()).exactOptional(),
   isUncertain: z.literal(true).exactOptional(),
 })
+const Trouble = z.object({ source: z.string().optional(), subject: z.string(), text: z.string() })
 const Report = z.object({
-  troubles: z.array(z.object({ subject: z.string(), text: z.string() })).default([]),
+  troubles: z.array(Trouble).default([]),
   unreached: z.object({ rows: z.array(Unreached) }).optional(),
   speaker: z.object({
     sessions: z.object({ rows: z.array(SessionSettings) }),
@@ -181,8 +182,8 @@ export function readSpeakerMemory(text: string): SpeakerMemory {
     ...others,
     settings: new Map(sessions.rows.map((row) => [placeKey(row), row])),
     // The command asks FRR itself.
-    troubles: troubles.flatMap(({ subject, text }) =>
-      subject.startsWith('FRR') ? [] : `${subject} ${text}`,
+    troubles: troubles.flatMap(({ subject, text, source = parseTroubleSource(subject) }) =>
+      source === 'frr' ? [] : `${subject} ${text}`,
     ),
     unreached: unreached?.rows ?? [],
   }

@@ -345,4 +345,5 @@ test('no semicolon follows the question of a suggestion', () => {
   }
   const [problem] = snapshot.world(0).problems
   assert.match(problem!.message, /did you mean "fast"\? The version accepted last stays in force$/)
+  assert.match(problem!.fault!, /did you mean "fast"\?$/)
 })

@@ -100,6 +100,7 @@ export function statusProblems({ speaker, controller }: ProcessStatus): Map<stri
 }
 
 export interface OngoingTrouble {
+  readonly source: 'frr' | 'apiServer' | 'pass'
   readonly subject: string
   readonly text: string
   /** The text for the list of changes when the trouble ends. */
@@ -116,6 +117,7 @@ export function statusTroubles({
 }: ProcessStatus): Map<string, OngoingTrouble> {
   const all = [...(speaker?.silent ?? [])].map(
     ([daemon, why]): OngoingTrouble => ({
+      source: 'frr',
       subject: `FRR's ${daemon}`,
       text: `does not answer: ${why}`,
       over: 'answers again',
@@ -123,6 +125,7 @@ export function statusTroubles({
   )
   if (outage !== undefined) {
     all.push({
+      source: 'apiServer',
       subject: 'The API server',
       text: `does not answer, so Ferrule continues with the last known objects: ${outage}`,
       over: 'answers again',
@@ -130,6 +133,7 @@ export function statusTroubles({
   }
   if (failure !== undefined) {
     all.push({
+      source: 'pass',
       subject: 'The last pass',
       text: `failed and will be repeated: ${failure}`,
       over: 'succeeded',

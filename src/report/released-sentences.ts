@@ -1,5 +1,5 @@
 // Pure. Parses the sentences of released versions, for facts that they do not report as fields. Later versions report both,
-// but an old CRD drops the fields. No other file reads a fact out of a sentence.
+// but an old CRD drops the fields. No other file takes a sentence of Ferrule apart.
 
 import type { ConfigurationStateStatus, ReportedDrain } from '../api/status-kinds.ts'
 import { NODE_VALUE_MISSING, type Problem, REFUSED_BY_FRR } from '../config/problem.ts'
@@ -68,3 +68,7 @@ export function parseDrain({ reason, message }: NodeCondition): ReportedDrain {
   const causes = ALL_AVOID_CAUSES.filter((cause) => why.includes(explainAvoidance([cause])))
   return { reason, causes: causes.map(({ because }) => because), why, progress }
 }
+
+/** Takes the subject of a trouble in `/status.json`. Only the source that a reader asks for. */
+export const parseTroubleSource = (subject: string): string =>
+  subject.startsWith('FRR') ? 'frr' : ''

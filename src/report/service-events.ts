@@ -14,9 +14,13 @@ export interface ServiceEvent {
   readonly type: 'Normal' | 'Warning'
   readonly reason: string
   readonly message: string
+  /** A shorter message, for a line that begins with the Service. */
+  readonly brief?: string
+  /** The message without what differs between Services. */
+  readonly outline?: string
 }
 
-interface EventWithCause extends Pick<ServiceEvent, 'type' | 'reason' | 'message'> {
+interface EventWithCause extends Omit<ServiceEvent, 'key' | 'identity'> {
   /** The event is sent again only when this text changes. */
   readonly cause: string
 }
@@ -69,7 +73,7 @@ function eventsOf(decision: ServiceDecision): EventWithCause[] {
     ...unknown,
     ...lossEvents(decision),
     ...addressEvents(decision),
-    ...causeEvents(decision),
+    ...causeEvents(decision).map((event) => ({ ...event, outline: decision.sentence ?? '' })),
     ...mismatches,
   ]
 }
@@ -85,9 +89,9 @@ function lossEvents({ key, lost }: ServiceDecision): EventWithCause[] {
 function addressEvents({ addresses, fresh, pool, lost }: ServiceDecision): EventWithCause[] {
   if (fresh.length === 0) return []
   const what = fresh.length < addresses.length && !lost ? 'additional address' : 'address'
-  return [
-    normal('IPAllocated', `the Service gets the ${what} ${fresh.join(', ')} from pool "${pool}"`),
-  ]
+  const brief = `${what} ${fresh.join(', ')} from pool "${pool}"`
+  const outline = `${what} from pool "${pool}"`
+  return [{ ...normal('IPAllocated', `the Service gets the ${brief}`), brief, outline }]
 }
 
 /** Reasons that need nothing from a user: the Service is not ready yet, or not for Ferrule. */

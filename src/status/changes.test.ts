@@ -7,7 +7,7 @@ import {
   speakerIn,
   worldOf,
 } from '../../test/support/monitoring/status-scenes.ts'
-import { world } from '../../test/support/objects/build.ts'
+import { service, world } from '../../test/support/objects/build.ts'
 import type { ProcessStatus } from '../report/process-status.ts'
 import { statusChanges } from './changes.ts'
 import { remember, startMemory } from './memory.ts'
@@ -161,6 +161,14 @@ test('reports many new addresses in one line', () => {
       (name, at) => `good: office/${name} address 192.0.2.${[20, 17, 18][at]} from pool "office"`,
     ),
   ])
+})
+
+test('reports many Services that wait for the same reason in one line', () => {
+  const waiting = controllerIn(world(['a', 'b', 'c', 'd', 'e'].map((name) => service(name))))
+  assert.match(
+    linesOf({ controller: controllerIn(world([])) }, { controller: waiting }).join('\n'),
+    /^bad: 5 Services [^"\n]*pool[^"\n]*: default\/a, default\/b, default\/c, …$/,
+  )
 })
 
 test('the first look after a start reports no changes of sessions', () => {

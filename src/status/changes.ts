@@ -20,6 +20,9 @@ import type { StatusChange } from './status-report.ts'
 /** A change without its time. */
 export type UntimedChange = Omit<StatusChange, 'at'>
 
+/** `outline` is the text without what differs between Services, such as their addresses. */
+type AlikeChange = UntimedChange & { readonly outline?: string | undefined }
+
 export function statusChanges(before: ProcessStatus, after: ProcessStatus): UntimedChange[] {
   return [
     ...troubleChanges(before, after),
@@ -156,7 +159,7 @@ function leaderChanges(
 function announceChanges(
   before: SpeakerStatus | undefined,
   after: SpeakerStatus | undefined,
-): UntimedChange[] {
+): AlikeChange[] {
   const [old, now] = [before?.plan?.services ?? [], after?.plan?.services ?? []]
   if (hasSameItems(old, now)) return []
   const moves = layer2Moves(old, now)
@@ -167,37 +170,42 @@ function announceChanges(
   return [...moves, ...others.map(announceChange)]
 }
 
-function announceChange(change: ReturnType<typeof announcementChanges>[number]): UntimedChange {
-  const { key: subject, addresses } = change
+function announceChange(change: ReturnType<typeof announcementChanges>[number]): AlikeChange {
   const by = change.protocol === 'bgp' ? 'by BGP' : 'on layer 2'
-  const at = addresses.length === 0 ? '' : ` (${addresses.join(', ')})`
-  const topic = 'service'
   switch (change.kind) {
     case 'announced':
-      return { topic, tone: 'good', subject, text: `announced ${by} from pool ${change.pool}${at}` }
+      return serviceChange(change, 'good', `announced ${by} from pool ${change.pool}`)
     case 'withdrawn': {
       const reason = change.reason === 'serviceDeleted' ? 'the Service was deleted' : change.reason
-      return { topic, tone: 'bad', subject, text: `no longer announced ${by}: ${reason}${at}` }
+      return serviceChange(change, 'bad', `no longer announced ${by}: ${reason}`)
     }
     case 'failed':
-      return { topic, tone: 'bad', subject, text: `not announced ${by}: ${change.because}${at}` }
+      return serviceChange(change, 'bad', `not announced ${by}: ${change.because}`)
   }
+}
+
+function serviceChange(
+  { key: subject, addresses }: Pick<ServiceAnnouncement, 'key' | 'addresses'>,
+  tone: StatusChange['tone'],
+  outline: string,
+): AlikeChange {
+  const text = addresses.length === 0 ? outline : `${outline} (${addresses.join(', ')})`
+  return { topic: 'service', tone, subject, text, outline }
 }
 
 /** Services whose addresses moved from one node to another on layer 2, this one or others. */
 function layer2Moves(
   before: readonly ServiceAnnouncement[],
   after: readonly ServiceAnnouncement[],
-): UntimedChange[] {
+): AlikeChange[] {
   const { gone, fresh } = listChange(before, after)
   const slotOf = ({ key, addresses }: ServiceAnnouncement) => `${key} ${addresses[0]}`
   const known = new Map(gone.flatMap(bySlot).map((slot) => [slotOf(slot), slot]))
-  return fresh.flatMap(bySlot).flatMap((announcement): UntimedChange[] => {
+  return fresh.flatMap(bySlot).flatMap((announcement): AlikeChange[] => {
     const last = known.get(slotOf(announcement))
     const [from, to] = [ownerOf(last), ownerOf(announcement)]
     if (from === undefined || to === undefined || from === to) return []
-    const text = `moved on layer 2 from ${from} to ${to} (${announcement.addresses.join(', ')})`
-    return [{ topic: 'service', tone: 'plain', subject: announcement.key, text }]
+    return [serviceChange(announcement, 'plain', `moved on layer 2 from ${from} to ${to}`)]
   })
 }
 
@@ -211,16 +219,11 @@ function ownerOf(announcement: ServiceAnnouncement | undefined): string | undefi
 function addressChanges(
   before: ControllerStatus | undefined,
   after: ControllerStatus | undefined,
-): UntimedChange[] {
+): AlikeChange[] {
   if (!after?.plan || after.plan === before?.plan) return []
-  return serviceEvents(before?.plan, after.plan).map(({ key, type, message }): UntimedChange => {
-    return {
-      topic: 'service',
-      tone: type === 'Warning' ? 'bad' : 'good',
-      subject: key,
-      // The subject stands before the text.
-      text: message.replace(/^the Service gets the /, ''),
-    }
+  return serviceEvents(before?.plan, after.plan).map(({ key, type, message, brief, outline }) => {
+    const tone = type === 'Warning' ? 'bad' : 'good'
+    return { topic: 'service', tone, subject: key, text: brief ?? message, outline }
   })
 }
 
@@ -229,14 +232,17 @@ const ONE_BY_ONE_MAX = 4
 const EXAMPLES = 3
 
 /** Thousands of Services may change at once. One line for all of them leaves the older changes visible. */
-function groupAlike(all: readonly UntimedChange[]): UntimedChange[] {
-  const kinds = Map.groupBy(all, ({ topic, tone, text }) => `${topic} ${tone} ${outlineOf(text)}`)
+function groupAlike(all: readonly AlikeChange[]): UntimedChange[] {
+  const kinds = Map.groupBy(
+    all,
+    ({ topic, tone, text, outline = text }) => `${topic} ${tone} ${outline}`,
+  )
   return [...kinds.values()].flatMap((group) => {
-    if (group.length <= ONE_BY_ONE_MAX) return group
-    const { topic, tone, text } = group[0]!
+    if (group.length <= ONE_BY_ONE_MAX) return group.map(({ outline: _, ...change }) => change)
+    const { topic, tone, text, outline = text } = group[0]!
     const some = group.slice(0, EXAMPLES).map(({ subject }) => subject)
     const subject = countedNoun(group.length, NOUNS[topic] ?? 'change')
-    return [{ topic, tone, subject, text: `${outlineOf(text)}: ${some.join(', ')}, …` }]
+    return [{ topic, tone, subject, text: `${outline}: ${some.join(', ')}, …` }]
   })
 }
 
@@ -245,10 +251,3 @@ const NOUNS: Partial<Record<StatusChange['topic'], string>> = {
   session: 'session',
   problem: 'problem',
 }
-
-/** Removes what differs between objects: addresses in brackets, names in quotes. */
-const outlineOf = (text: string): string =>
-  text
-    .replace(/ \([^()]*\)$/, '')
-    .replace(/\b(address) .* (from pool)/, '$1 $2')
-    .replace(/^"[^"]*": /, '')

@@ -48,7 +48,8 @@ export function remember(before: StatusMemory, status: ProcessStatus, now: numbe
     status,
     sessions: rememberSessions(before.sessions, status, now),
     changes: addReasons(changes, status),
-    troubles: [...statusTroubles(status).values()].map(({ subject, text }) => ({
+    troubles: [...statusTroubles(status).values()].map(({ source, subject, text }) => ({
+      source,
       subject,
       text,
       since: troubles.get(subject)?.since ?? now,

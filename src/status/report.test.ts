@@ -206,8 +206,9 @@ test('troubles of the process are separate from problems of objects', () => {
   const silent = new Map([['bgpd', 'no such file']])
   const status = { speaker: speakerIn({ silent }), outage: 'connection refused' }
   assert.deepEqual(reportIn(status).troubles, [
-    { subject: "FRR's bgpd", text: 'does not answer: no such file', since: NOW },
+    { source: 'frr', subject: "FRR's bgpd", text: 'does not answer: no such file', since: NOW },
     {
+      source: 'apiServer',
       subject: 'The API server',
       since: NOW,
       text: 'does not answer, so Ferrule continues with the last known objects: connection refused',
@@ -261,4 +262,12 @@ test('the report contains no password', () => {
   )
   assert.ok(text.includes('tor-p') && text.includes('tor-q'))
   assert.ok(!text.includes(secret))
+})
+
+test('the row of a problem has the version in force as a field, and not in its message', () => {
+  const { plan, ...others } = speakerIn({ world: worldOf(BAD_POOL) })
+  const words = { message: 'is wrong, and more words', fault: 'is wrong', isInForce: true } as const
+  const problems = [{ ...plan!.problems[0]!, ...words }]
+  const [row] = reportIn({ speaker: { ...others, plan: { ...plan!, problems } } }).problems.rows
+  assert.deepEqual([row!.message, row!.inForce], ['is wrong', 'lastVersion'])
 })

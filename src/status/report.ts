@@ -1,7 +1,6 @@
 // Pure. Builds the report for `/status.json`. Its size has a limit, however large the cluster is.
 
 import type { HistoryEntry } from '../api/history.ts'
-import { IN_FORCE } from '../config/acceptance.ts'
 import { OWN_KINDS } from '../config/objects.ts'
 import { type Problem, printProblem } from '../config/problem.ts'
 import {
@@ -105,7 +104,7 @@ function roleNames({ speaker, controller, cluster }: StatusMemory['status']): st
 
 function problemRow(problem: Problem, { problems }: StatusMemory, now: number): ProblemRow {
   const { kind, namespace, name, path } = problem
-  const message = problem.message.replace(new RegExp(`;? ${IN_FORCE}`, 'i'), '')
+  const message = problem.fault ?? problem.message
   const since = problems.get(printProblem(problem)) ?? now
   const inForce = inForceOf(problem)
   return { kind, namespace, name, path, message, since, ...(inForce ? { inForce } : {}) }

@@ -61,6 +61,8 @@ export interface ListedRows<Row> {
 }
 
 export interface TroubleRow {
+  /** `frr`, `apiServer` or `pass`. */
+  readonly source: string
   readonly subject: string
   readonly text: string
   readonly since: number

@@ -1,6 +1,9 @@
 // Pure. All reasons why a node does not announce a Service, each with its sentence. Log, events, `explain` and the
 // status page use this one list. The reasons are MetalLB's words where MetalLB has one, because users search for them.
 
+export const printTakenBy = (rival: string): string =>
+  `${rival} has its address; this node answers when that machine has stopped`
+
 export const ANNOUNCE_REASONS = {
   notLoadBalancer: 'the Service is not of type LoadBalancer',
   otherClass: 'the Service belongs to another load balancer class',
@@ -35,7 +38,7 @@ export const ANNOUNCE_REASONS = {
   noInterface: 'this node has none of the interfaces that the advertisement names',
   noWorkingInterface: 'the elected node has no interface that can answer for it',
   interfaceDown: 'the interfaces that may answer for it on this node cannot do so now',
-  addressTaken: 'another machine has its address; this node answers when that machine has stopped',
+  addressTaken: printTakenBy('another machine'),
   addressOfNode: 'the address belongs to another node, whose kernel answers for it',
   addressOfGateway: 'the address is a default gateway of this node, so no speaker answers for it',
   // A plan knows nothing of sessions and of other speakers, so only the verdict gives the reasons from here on.

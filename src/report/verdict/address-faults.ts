@@ -10,7 +10,7 @@ import { type Problem, problemAt } from '../../config/problem.ts'
 import type { World } from '../../config/world.ts'
 import type { L2Conflict } from '../../l2/layer2.ts'
 import { countedNoun, someNames } from '../../program/words.ts'
-import { ANNOUNCE_REASONS, type AnnounceReason } from '../../reconciler/speaker/announce-reasons.ts'
+import { type AnnounceReason, printTakenBy } from '../../reconciler/speaker/announce-reasons.ts'
 import { bySlot, type Layer2Announcement } from '../../reconciler/speaker/announcements.ts'
 import type { UnansweredAddress } from '../../reconciler/speaker/election/announce-l2.ts'
 import { REACH_API_SERVER } from '../without-api-server.ts'
@@ -136,7 +136,7 @@ export const printWaitingCluster = (machine: OtherMachine): string =>
 export function printWhySilent(conflict: ReportedConflict): string {
   if (conflict.isSpeaker)
     return `another speaker answers for it: ${adviceOn(conflict) ?? conflict.cause}`
-  return ANNOUNCE_REASONS.addressTaken.replace('another machine', printRival(conflict))
+  return printTakenBy(printRival(conflict))
 }
 
 /** The cause and its remedy. Undefined for a machine of which nothing more is known. */
