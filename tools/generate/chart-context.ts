@@ -26,7 +26,7 @@ const COMPLETED_VALUES: ReadonlyMap<string, string> = new Map([
 ])
 
 /** `$speakerStateVolume` for `speaker.stateVolume`. Undefined unless a template computes the value. */
-export const variableOf = (path: string): string | undefined =>
+export const helmVariableOf = (path: string): string | undefined =>
   COMPLETED_VALUES.has(path)
     ? `$${path.replaceAll(/\.(\w)/g, (_, letter: string) => letter.toUpperCase())}`
     : undefined
@@ -34,7 +34,7 @@ export const variableOf = (path: string): string | undefined =>
 /** Defines each variable that a template uses at its head, because every `include` may ask the API server again. */
 export function withVariables(template: string): string {
   return [...COMPLETED_VALUES].reduceRight((text, [path, expression]) => {
-    const variable = variableOf(path)!
+    const variable = helmVariableOf(path)!
     const isUsed = new RegExp(`\\${variable}\\b`).test(text)
     return isUsed ? `{{- ${variable} := ${expression} }}\n${text}` : text
   }, template)

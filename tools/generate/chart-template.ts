@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { type Document, isMap, isScalar, isSeq, type Scalar, stringify, visit } from 'yaml'
 import { isEmptyValue, type ObjectEdit, printSpot } from '../../src/operator/places.ts'
 import type { InstallSetting } from '../../src/operator/setting.ts'
-import { variableOf } from './chart-context.ts'
+import { helmVariableOf } from './chart-context.ts'
 import {
   addItem,
   addKey,
@@ -68,7 +68,7 @@ export function isObject(document: Document, object: string): boolean {
  * its group. So a new setting has an empty default, and the parentheses let Helm read it below a missing group.
  */
 function valuePath({ path, initial }: InstallSetting): string {
-  const completed = variableOf(path.join('.'))
+  const completed = helmVariableOf(path.join('.'))
   if (completed) return completed
   if (!isEmptyValue(initial)) return `.Values.${path.join('.')}`
   return path.slice(1).reduce((group, key) => `(${group}).${key}`, `.Values.${path[0]}`)
@@ -76,7 +76,7 @@ function valuePath({ path, initial }: InstallSetting): string {
 
 /** For `hasKey` and `omit`, which fail on a missing map. */
 const mapPath = (setting: InstallSetting): string =>
-  variableOf(setting.path.join('.')) ?? `(${valuePath(setting)} | default dict)`
+  helmVariableOf(setting.path.join('.')) ?? `(${valuePath(setting)} | default dict)`
 
 function placesOf({ edit, document }: PendingEdit): YamlPlace[] {
   const found = findPlaces(document, edit.at.path)
@@ -308,7 +308,7 @@ function writeImage({ setting, tokens }: PendingEdit, container: unknown): void 
   const value = valuePath(setting)
   const image = container.get('image', true) ?? container.get('value', true)
   assert(isScalar(image))
-  image.value = tokens.word(`{{ ${variableOf([...setting.path, 'name'].join('.'))} | quote }}`)
+  image.value = tokens.word(`{{ ${helmVariableOf([...setting.path, 'name'].join('.'))} | quote }}`)
   if (container.has('value')) return
   const at = container.items.findIndex((pair) => keyText(pair) === 'image')
   const pullPolicy: TemplateLines = () => [
