@@ -32,6 +32,11 @@ export const CHECKS: readonly Job[] = [
   command('checks', 'lint and format', 'biome', 'check', '--error-on-warnings', '.'),
 ]
 
+/** The other jobs only compute, so a fresh machine runs them while it installs programs. */
+export const needsSetUp = ({ tier }: Job): boolean => !['checks', 'pure', 'sim'].includes(tier)
+
+export const PACKAGES = command('set-up', 'packages', 'node', 'src/main.ts', 'setup', 'test')
+
 /** The jobs that have to pass before these can start. */
 export function setUpFor(jobs: readonly Job[]): Job[] {
   // Tests that start Ferrule start this bundle, see test/support/repository/program.ts.
@@ -41,7 +46,7 @@ export function setUpFor(jobs: readonly Job[]): Job[] {
   // All jobs of a run have the same TEST_KUBE.
   const withKube = jobs.find(({ needsKube }) => needsKube)
   return [
-    ...(jobs.some(({ tier }) => tier !== 'pure' && tier !== 'checks') ? [bundle] : []),
+    ...(jobs.some(needsSetUp) ? [bundle] : []),
     ...(jobs.some(({ needsArm64 }) => needsArm64) ? [arm64] : []),
     ...(withKube ? [{ ...programs, env: withKube.env }] : []),
   ]

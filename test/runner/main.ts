@@ -2,7 +2,7 @@
 // side, each of them once. selection.ts has its arguments.
 import { availableParallelism } from 'node:os'
 import { readSeconds, writeSeconds } from './earlier-runs.ts'
-import { type Job, setUpFor } from './jobs.ts'
+import { type Job, PACKAGES, setUpFor } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJob, stopJobs } from './run-job.ts'
 import { runJobs } from './schedule.ts'
@@ -39,9 +39,10 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 for (const { name, jobs, isBusy } of stages) {
   const started = performance.now()
-  const isReady = (await Promise.all(setUpFor(jobs).map((job) => run(job)))).every(Boolean)
+  const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
+  const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
   const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
-  if (isReady) await runJobs({ jobs, width, seconds, run })
+  await runJobs({ jobs, width, seconds, isReady, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)

@@ -98,6 +98,7 @@ test('the longest jobs start first, and measurements run last and alone', async 
       job('long'),
     ],
     width: 2,
+    isReady: Promise.resolve(true),
     seconds: new Map([
       ['short', 1],
       ['long', 900],
@@ -112,6 +113,29 @@ test('the longest jobs start first, and measurements run last and alone', async 
   })
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
+
+for (const [isGood, later] of [
+  [true, ['net', 'alone']],
+  [false, []],
+] as const) {
+  test(`only pure jobs run during a set-up that ${isGood ? 'passes' : 'fails'}`, async () => {
+    const setUp = Promise.withResolvers<boolean>()
+    const started: string[] = []
+    const job = (name: string, tier: 'net' | 'pure') => ({ name, tier, argv: [], env: {} })
+    const ended = runJobs({
+      jobs: [job('net', 'net'), { ...job('alone', 'net'), isAlone: true }, job('pure', 'pure')],
+      width: 4,
+      seconds: new Map(),
+      isReady: setUp.promise,
+      run: async ({ name }) => started.push(name),
+    })
+    await new Promise(setImmediate)
+    assert.deepEqual(started, ['pure'])
+    setUp.resolve(isGood)
+    await ended
+    assert.deepEqual(started, ['pure', ...later])
+  })
+}
 
 test('the summary has the time of each tier and the cause of each failure, and the run fails', (t) => {
   const { mock } = t.mock.method(console, 'log', () => {})

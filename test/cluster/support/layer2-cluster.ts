@@ -2,8 +2,8 @@
 // that asks who has an address. The speakers gossip. Only some nodes run FRR, because layer 2 must work without it.
 
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { replaceFile } from '../../../src/tasks/replace-file.ts'
 import type { LabFrr } from '../../../tools/lab/frr.ts'
 import { type Lan, macOf, type Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
@@ -11,7 +11,14 @@ import { eventually } from '../../support/harness/eventually.ts'
 import { nodeText } from '../../support/objects/many-services.ts'
 import type { Component } from '../../support/site/component-process.ts'
 import { buildSite, frrFlagsOf } from '../../support/site/site.ts'
-import { addControlPlane, ControlPlane, fetchIn, PATIENCE, type Parts } from './control-plane.ts'
+import {
+  addControlPlane,
+  type ClusterOptions,
+  ControlPlane,
+  fetchIn,
+  PATIENCE,
+  type Parts,
+} from './control-plane.ts'
 import { layer2Text, POOL4, POOL6, podName, podText, VISITOR6 } from './layer2-objects.ts'
 import {
   addressOfNode,
@@ -41,7 +48,7 @@ export interface Layer2Node {
   readonly mac: string
 }
 
-export interface Layer2ClusterOptions {
+export interface Layer2ClusterOptions extends Pick<ClusterOptions, 'controllerArgs'> {
   /** Three nodes by default. */
   readonly names?: readonly NodeName[]
   /** Nodes that run FRR. */
@@ -65,7 +72,8 @@ export interface Layer2ClusterOptions {
 export const openLayer2Cluster = (options: Layer2ClusterOptions = {}): Promise<Layer2Cluster> =>
   buildSite(undefined, async (site) => {
     const { names = NAMES, speakerFlags = [], everyMs, isDualHomed, preload, entry } = options
-    const parts = await addControlPlane(site, { controllerArgs: ['--ml-secret-name', KEY_SECRET] })
+    const controllerArgs = ['--ml-secret-name', KEY_SECRET, ...(options.controllerArgs ?? [])]
+    const parts = await addControlPlane(site, { controllerArgs })
     const serving = isDualHomed
       ? { lan: 'serving', ifname: 'eth1' }
       : { lan: 'lan', ifname: 'eth0' }
@@ -131,19 +139,22 @@ export class Layer2Cluster extends ControlPlane {
     await this.applyWithStatus(this.names.map((name) => podText(name)).join(''))
     await this.apply(poolText('all', `"${POOL4}", "${POOL6}"`) + layer2Text('all', advertisement))
     await this.controller.start()
-    await this.#mountKey()
+    await this.mountKey()
     for (const { speaker } of this.nodes) await speaker.start()
   }
 
-  /** Waits for the Secret with the gossip key and writes its file. A kubelet also starts no speaker before that. */
-  async #mountKey(): Promise<void> {
-    const key = async () => {
-      const path = `/api/v1/namespaces/${NAMESPACE}/secrets/${KEY_SECRET}`
-      const { data } = await this.client.request<{ data: { secretkey: string } }>({ path })
-      return Buffer.from(data.secretkey, 'base64')
+  /** Waits for the Secret with the gossip key, writes its files, and returns the key. A kubelet also starts no speaker before that. */
+  async mountKey(): Promise<string> {
+    const path = `/api/v1/namespaces/${NAMESPACE}/secrets/${KEY_SECRET}`
+    const secret = () => this.client.request<{ data: Record<string, string> }>({ path })
+    const { data } = await until('the controller makes the key', secret, PATIENCE)
+    // Speakers must never see the new key without the previous one.
+    const { secretkey = '', ...others } = data
+    for (const [name, text] of Object.entries({ ...others, secretkey })) {
+      const file = join(this.site.dir, KEY_DIR, name)
+      await replaceFile(file, Buffer.from(text, 'base64'), { mode: 0o600 })
     }
-    const found = await until('the controller makes the key', key, PATIENCE)
-    await writeFile(join(this.site.dir, KEY_DIR, 'secretkey'), found, { mode: 0o600 })
+    return secretkey
   }
 
   /** Adds a machine to the LAN in which layer 2 answers. The addresses have a prefix length. */
@@ -181,13 +192,17 @@ export class Layer2Cluster extends ControlPlane {
   plugServing = (node: NodeName) => this.lan.plug(this.node(node).netns, 'eth1')
   unplugServing = (node: NodeName) => this.lan.unplug(this.node(node).netns, 'eth1')
 
+  async whoAnswers(address: string): Promise<readonly string[]> {
+    const mark = this.visitor.capture.mark()
+    // A second owner may miss one question, but not five.
+    for (let round = 0; round < ROUNDS; round++) await this.visitor.reaches(address)
+    return this.#answering(address, mark)
+  }
+
   /** Waits until this node, and no other, answers for the address. */
   async answeredBy(address: string, node: NodeName): Promise<void> {
     await eventually(async () => {
-      const mark = this.visitor.capture.mark()
-      // A second owner may miss one question, but not five.
-      for (let round = 0; round < ROUNDS; round++) await this.visitor.reaches(address)
-      assert.deepEqual(this.#answering(address, mark), [node], `who answers for ${address}`)
+      assert.deepEqual(await this.whoAnswers(address), [node], `who answers for ${address}`)
     }, PATIENCE.timeoutMs)
   }
 
