@@ -55,7 +55,7 @@ const CHECKS: Readonly<
 
 const VERBS = {
   npm: wordsOf(`
-    audit ci install link pack test
+    audit ci install link pack pkg test
   `),
   kubectl: wordsOf(`
     annotate api-resources apply auth cluster-info config cordon cp create debug delete
