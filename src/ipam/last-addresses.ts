@@ -82,7 +82,6 @@ export class LastAddresses {
   #remember({ key, addresses }: ServiceDecision): void {
     this.#gone.delete(key)
     this.#gone.set(key, addresses)
-    const [oldest] = this.#gone.keys()
-    if (this.#gone.size > GONE_MAX && oldest !== undefined) this.#gone.delete(oldest)
+    if (this.#gone.size > GONE_MAX) this.#gone.delete(this.#gone.keys().next().value!)
   }
 }

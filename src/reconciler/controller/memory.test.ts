@@ -267,3 +267,58 @@ test('no Service gets or keeps the address of the API server, but keeps its othe
     ],
   )
 })
+
+test('a Service that returns leaves its former address of a common reservation to a later user', () => {
+  const reservations = [
+    { namespace: 'default', serviceSelector: {}, addresses: ['10.0.0.2', '10.0.0.3'] },
+  ]
+  const run = new ControllerRun(lan({ reservations }), service('early'))
+  run.delete(service('early'))
+  run.apply(lan({ reservations, retainFor: '1h' }), service('late'))
+  run.delete(service('late'))
+  assert.deepEqual(run.apply(service('early')), { early: '10.0.0.3' })
+})
+
+test('a restored status takes no retained address, even in the same namespace', () => {
+  const run = new ControllerRun(lan({ retainFor: '1h' }), service('web'))
+  run.delete(service('web'))
+  assert.deepEqual(run.apply(service('copy', {}, { ips: ['10.0.0.0'] })), { copy: '10.0.0.1' })
+})
+
+test('a new Service under an old name does not inherit the claim of the old one', () => {
+  const sharing = (name: string, port: number, uid: string, created: number) =>
+    service(
+      name,
+      { ports: [port] },
+      { uid, created, ips: ['10.0.0.0'], annotations: { 'metallb.io/allow-shared-ip': 'k' } },
+    )
+  const run = new ControllerRun(
+    lan(),
+    sharing('a', 1, 'first', 1),
+    sharing('b', 2, 'b', 2),
+  ).withGracePeriod(10_000)
+  assert.deepEqual(run.apply(sharing('a', 2, 'second', 3)), { a: '10.0.0.1', b: '10.0.0.0' })
+})
+
+test('a Service with several addresses shares none of them when it gets a sharing key', () => {
+  const count = { 'ferrule.dev/address-count': '2' }
+  const run = new ControllerRun(lan({ maxAddressesPerService: 2 }), annotated(count))
+  const answers = run.apply(
+    annotated({ ...count, 'metallb.io/allow-shared-ip': 'k' }),
+    sharer('new', 1),
+  )
+  assert.deepEqual(answers, { new: '10.0.0.2', web: '10.0.0.0 10.0.0.1 invalidCount' })
+})
+
+test('a Service loses its decision when it is deleted together with an edit of the pool', () => {
+  const objects = [service('kept'), service('gone')]
+  const { memory, plan } = new ControllerRun(lan(), ...objects)
+  const { decisions } = planController(world([lan({ disabled: true }), objects[0]!]), {
+    ...memory,
+    previous: plan,
+  })
+  assert.deepEqual(
+    decisions.map(({ key }) => key),
+    ['default/kept'],
+  )
+})

@@ -190,6 +190,13 @@ test('a pool does not move to a prefix that is too small for one of its ranges',
   assert.equal(ipv6Of(run).network, A)
 })
 
+test('a restored Service keeps its address, and waits for the network for its second family', () => {
+  const annotations = { 'metallb.io/ip-allocated-from-pool': 'home' }
+  const run = new ControllerRun(home(), service('web', DUAL, { ips: ['192.0.2.207'], annotations }))
+  assert.equal(run.pass().web, '192.0.2.207 networkUnknown')
+  assert.equal(run.report(onAll(LAN, A)).web, '192.0.2.207 2001:db8:a::1000')
+})
+
 test('without Node objects, the nodes that report choose the network', () => {
   const run = new ControllerRun(home())
   run.report(onAll(LAN, A))

@@ -463,6 +463,24 @@ for (const [title, given, reports, headline, causes] of [
   })
 }
 
+test('the headline names a fault before a Service without an advertisement', () => {
+  const routed = [pool('b', ['198.51.100.0/24']), service('a', {}, { ips: ['198.51.100.1'] })]
+  const given = [...BASE, ...routed, R1, bgpAd('a', { ipAddressPools: ['a'] }), WEB]
+  const unreached = unreachedAmong(
+    verdictsOf(given, {
+      sessions: NAMES.map((name) => session(name, { bgpStatus: 'Idle' })),
+    }).values(),
+  )
+  assert.deepEqual(
+    unreached.map(({ reason, addresses }) => [reason, ...addresses]),
+    [
+      ['NoAdvertisement', '198.51.100.1'],
+      ['SessionsDown', V4],
+    ],
+  )
+  assert.equal(unreachedHeadline(unreached), 'no node announces default/web and 1 more')
+})
+
 const OWN_ROUTE = { routes: [claim('n1', 'r1')] }
 const N2_IS = (bgpStatus: string) => ({
   sessions: [session('n1'), session('n2', { bgpStatus }), session('n3', { bgpStatus: 'Idle' })],

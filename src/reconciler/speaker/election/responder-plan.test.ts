@@ -14,6 +14,7 @@ import {
 } from '../../../../test/support/objects/build.ts'
 import { link, NO_CARRIER } from '../../../../test/support/objects/links.ts'
 import { runAtOnce } from '../../../tasks/steps.ts'
+import { bySlot } from '../announcements.ts'
 import type { Holding, L2World } from './l2-world.ts'
 import { Layer2Planner, withoutSilent } from './plan-layer2.ts'
 
@@ -273,3 +274,70 @@ for (const [title, given, isInUse] of [
     assert.equal(runAtOnce(new Layer2Planner().isInUse(worldOf(given))), isInUse)
   })
 }
+
+/** Of each slot of each Service, as n1 sees them. */
+const ownersOf = (given: readonly Given[], options: Partial<L2World> = {}) =>
+  planOf([ALL, ...given], { ...ALL_ALIVE, ...options })
+    .services.flatMap(bySlot)
+    .map(({ l2 }) => (l2!.announce ? 'n1' : l2!.owner))
+const unable = (byNode: Record<string, string>) => ({
+  unable: new Map(Object.entries(byNode).map(([name, key]) => [name, new Set([key])])),
+})
+
+for (const [title, options, owner, insteadOf] of [
+  ['the link of another node is down', unable({ n1: '*/4' }), 'n3', undefined],
+  ['the link of the first node has just come back', unable({ n3: '*/4~' }), 'n2', 'n3'],
+  ['that is the only link', unable({ n1: '*/4', n2: '*/4', n3: '*/4~' }), 'n3', undefined],
+  [
+    'a later claim is of the first node',
+    holding({ n2: { since: 1 }, n3: { since: 2 } }),
+    'n2',
+    undefined,
+  ],
+] as const) {
+  test(`the owner is ${owner} when ${title}`, () => {
+    const { l2 } = planOf([ALL, ...NODES, ...web(V4)], { ...ALL_ALIVE, ...options }).services[0]!
+    assert.deepEqual([!l2!.announce && l2!.owner, l2!.insteadOf], [owner, insteadOf])
+  })
+}
+
+test('a node with old objects stands by where it has a Pod, if the advertisement selects it', () => {
+  const local = [
+    ...NODES,
+    service('web', { externalTrafficPolicy: 'Local' }, { ips: [V4] }),
+    podsOn('web', 'n1', 'n2'),
+  ]
+  const answers = (advertisement: Given, isBehind: boolean) =>
+    planOf([advertisement, ...local], { ...ALL_ALIVE, isBehind }).l2!.addresses.length > 0
+  assert.deepEqual(
+    [answers(ALL, false), answers(ALL, true), answers(ONLY_N2, true)],
+    [false, true, false],
+  )
+})
+
+const NINE = Array.from({ length: 9 }, (_, at) => `192.0.2.${at + 1}`)
+
+test('spread gives an address to the same node, whatever the name of its Service is', () => {
+  const ownersWith = (ips: readonly string[]) =>
+    ownersOf(
+      ips.flatMap((ip, at) => [service(`s${at}`, {}, { ips: [ip] }), podsOn(`s${at}`, 'n1')]),
+      holding({}, 'spread'),
+    )
+  assert.deepEqual(ownersWith(NINE.toReversed()).toReversed(), ownersWith(NINE))
+})
+
+test('a node that gets the label for exclusion moves no slot of another node', () => {
+  const before = ownersOf([...NODES, ...web(...NINE)])
+  for (const name of ['n2', 'n3']) {
+    const excluded = node(name, { 'node.kubernetes.io/exclude-from-external-load-balancers': '' })
+    const after = ownersOf([
+      ...NODES.filter(({ metadata }) => metadata.name !== name),
+      excluded,
+      ...web(...NINE),
+    ])
+    assert.deepEqual(
+      after.map((owner, at) => owner !== before[at]),
+      before.map((owner) => owner === name),
+    )
+  }
+})
