@@ -44,7 +44,7 @@ export class ApiChecker implements Disposable {
   readonly #flags: HealthFlags
   readonly #protocol: typeof http | typeof https
   readonly #agent: http.Agent
-  /** Dropped after each failure: kubeadm may write the files later, and renews them. */
+  /** Dropped with a failed connection: kubeadm may write the files later, and renews them. Node keeps connections by context. */
   #context: SecureContext | Error | undefined
   /** Counts the answers and TLS handshakes of all checks. A slow server still has them, and one that hangs does not. */
   #signsOfLife = 0
@@ -70,8 +70,8 @@ export class ApiChecker implements Disposable {
       await this.#ask(context instanceof Error ? createSecureContext({ ca: [] }) : context)
       return { result: 'passed', level: 'ready' }
     } catch (error) {
-      this.#context = undefined
       const { code = '' } = error as NodeJS.ErrnoException
+      if (code !== NOT_READY) this.#context = undefined
       const hint = /CERT|SIGNATURE/.test(code) ? '; is --health-ca the CA of the API server?' : ''
       const why = context instanceof Error ? describe(context) : describe(error) + hint
       if (code === 'ECONNREFUSED') return { result: 'refused', level: 'dead', why }
@@ -98,7 +98,8 @@ export class ApiChecker implements Disposable {
         if (statusCode === 200) return resolve()
         // The connection would keep a client certificate that has expired.
         if (isDenied(statusCode)) socket.destroy()
-        reject(new Error(printStatus(statusCode, body)))
+        const code = isDenied(statusCode) ? undefined : NOT_READY
+        reject(Object.assign(new Error(printStatus(statusCode, body)), { code }))
       })
     })
     request.on('error', reject).on('socket', (socket) => {
@@ -109,6 +110,9 @@ export class ApiChecker implements Disposable {
     await promise
   }
 }
+
+/** The code of an answer after which the connection stays open. */
+const NOT_READY = 'NOT_READY'
 
 const isDenied = (status: number): boolean => status === 401 || status === 403
 
