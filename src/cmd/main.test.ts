@@ -1,4 +1,5 @@
 // Runs the program as users do: the bundle that ships, and once the sources, which start more slowly.
+
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +12,7 @@ import { startFakeApiServer } from '../../test/support/api-server/fake-api-serve
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { serviceYaml, temporaryFolder } from '../../test/support/harness/folder.ts'
 import { freePort } from '../../test/support/harness/free-port.ts'
-import { buildBundle } from '../../tools/images/build.ts'
+import { putBundle } from '../../test/support/repository/bundle.ts'
 import { DESCRIPTORS } from '../api/kinds.ts'
 import type { Problem } from '../config/problem.ts'
 import { pathOf, type ServedKind } from '../kube/client/resources.ts'
@@ -21,7 +22,7 @@ const ROOT = join(import.meta.dirname, '../..')
 const shipped = temporaryFolder()
 const MAIN = shipped.path('dist/main.js')
 before(async () => {
-  await buildBundle(shipped.path('dist'))
+  await putBundle(shipped.path('dist'))
   for (const name of ['templates', 'package.json']) {
     cpSync(join(ROOT, name), shipped.path(name), { recursive: true })
   }

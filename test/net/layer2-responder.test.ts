@@ -6,13 +6,13 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, before, suite, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { buildBundle } from '../../tools/images/build.ts'
 import { type Net, type Netns, openNet, uniquePrefix } from '../../tools/lab/netns.ts'
 import { isRunning } from '../../tools/lab/process.ts'
 import { anyExists } from '../../tools/setup/packages.ts'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
 import { skipOutsideCi } from '../support/harness/skip.ts'
+import { putBundle } from '../support/repository/bundle.ts'
 import type { NodeOptions } from './support/layer2-node.ts'
 import {
   everyAnswer,
@@ -584,7 +584,7 @@ suite('layer 2', { skip: skipOutsideCi(missing) }, () => {
   test('the worker of the bundle answers too', async () => {
     await pair()
     using folder = temporaryFolder()
-    await buildBundle(folder.path('dist'))
+    await putBundle(folder.path('dist'))
     const entry = pathToFileURL(folder.path('dist/layer2-worker.js')).href
     await responder({ entry, addresses: [[V4]] })
     await answered(V4, await macIn(node, 'eth0'))

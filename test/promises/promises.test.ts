@@ -12,9 +12,16 @@ const records = readRecords()
 const changelog = read('CHANGELOG.md')
 const declarations = declarationsIn(changelog)
 const released = records.map(({ version }) => version)
+// Most cases are equal in several releases, so each text is asked once.
+const inputs = records.flatMap((record) => Object.values(record.inputs))
+const today = await observe(ROOT, Object.fromEntries(inputs.map((it) => [JSON.stringify(it), it])))
 const found = new Map<string, readonly string[]>()
 for (const record of records) {
-  found.set(record.version, differences(record, await observe(ROOT, record.inputs)))
+  const answers = Object.entries(record.inputs).map(([name, input]) => [
+    name,
+    today.answers[JSON.stringify(input)],
+  ])
+  found.set(record.version, differences(record, { ...today, answers: Object.fromEntries(answers) }))
 }
 
 for (const [version, lines] of found) {

@@ -15,6 +15,8 @@ const OUTPUT_MAX = 20_000
 const ENV = {
   // The drills try the other versions.
   TEST_FRR: 'images',
+  // API servers, kubectl, Helm and the compiler spend a sixth of their time on garbage with Go's default.
+  GOGC: '400',
   ...process.env,
   PATH: [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter),
   // Tests start Ferrule hundreds of times. With compiled code at hand each start takes a third less processor time.

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 export interface UntilOptions {
   /** After this time the wait fails. */
   timeoutMs?: number
-  /** The pause between two checks. It is longer after a slow check, see `pauseMs`. */
+  /** The pause between two checks. It is longer after a slow check, see `pauseMs`. Default: `usualPauseMs`. */
   everyMs?: number
   signal?: AbortSignal
 }
@@ -17,6 +17,9 @@ export interface UntilOptions {
 export const pauseMs = (started: number, leastMs: number): number =>
   Math.max(leastMs, 2 * (performance.now() - started))
 
+/** Checks become rarer in a long wait, which therefore ends up to 5 % later. A measurement names its own pause. */
+export const usualPauseMs = (waitedMs: number): number => Math.min(waitedMs / 20, 250)
+
 /**
  * Resolves with the first value that is neither undefined nor false. A check that throws counts as "not yet",
  * because a daemon that is starting answers with errors. The last error becomes the cause of a timeout.
@@ -24,9 +27,10 @@ export const pauseMs = (started: number, leastMs: number): number =>
 export async function until<T>(
   what: string,
   check: () => T | Promise<T>,
-  { timeoutMs = 60_000, everyMs = 20, signal }: UntilOptions = {},
+  { timeoutMs = 60_000, everyMs, signal }: UntilOptions = {},
 ): Promise<Exclude<T, undefined | false>> {
-  const deadline = performance.now() + timeoutMs
+  const since = performance.now()
+  const deadline = since + timeoutMs
   for (;;) {
     signal?.throwIfAborted()
     const started = performance.now()
@@ -40,6 +44,7 @@ export async function until<T>(
     if (performance.now() >= deadline) {
       throw new Error(`waited ${timeoutMs / 1000} s in vain: ${what}`, { cause })
     }
-    await delay(pauseMs(started, everyMs), undefined, signal ? { signal } : {})
+    const leastMs = everyMs ?? Math.max(20, usualPauseMs(started - since))
+    await delay(pauseMs(started, leastMs), undefined, signal ? { signal } : {})
   }
 }

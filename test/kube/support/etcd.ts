@@ -81,9 +81,9 @@ const FLAGS = [
   `--listen-peer-urls=unix://${MEMBERS}`,
   `--initial-advertise-peer-urls=unix://${MEMBERS}`,
   `--initial-cluster=test=unix://${MEMBERS}`,
-  // A single member waits this long before it elects itself.
-  '--heartbeat-interval=10',
-  '--election-timeout=100',
+  // A single member waits this long before it elects itself. Shorter times cost an idle etcd much processor time.
+  '--heartbeat-interval=50',
+  '--election-timeout=250',
   // Test data need not survive a power failure, and waiting for a busy disk would slow down every write.
   '--unsafe-no-fsync',
 ]

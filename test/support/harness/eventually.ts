@@ -1,6 +1,6 @@
 // Waits for a condition in the outside world. Tests use this instead of a fixed sleep.
 import { setTimeout as delay } from 'node:timers/promises'
-import { pauseMs } from '../../../tools/lab/until.ts'
+import { pauseMs, usualPauseMs } from '../../../tools/lab/until.ts'
 
 /** A test may stop `performance.now`, and a failed wait must still end. */
 const realNow = performance.now.bind(performance)
@@ -10,7 +10,8 @@ const realNow = performance.now.bind(performance)
  * the last error. A longer limit names its reason.
  */
 export async function eventually<T>(check: () => T | Promise<T>, withinMs = 60_000): Promise<T> {
-  const deadline = realNow() + withinMs
+  const since = realNow()
+  const deadline = since + withinMs
   for (;;) {
     const started = performance.now()
     try {
@@ -18,6 +19,6 @@ export async function eventually<T>(check: () => T | Promise<T>, withinMs = 60_0
     } catch (error) {
       if (realNow() > deadline) throw error
     }
-    await delay(pauseMs(started, 2))
+    await delay(pauseMs(started, Math.max(2, usualPauseMs(realNow() - since))))
   }
 }
