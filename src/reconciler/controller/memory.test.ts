@@ -1,8 +1,9 @@
 // What a running controller remembers from pass to pass: former addresses, grace periods, and retained addresses.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pool, service, world } from '../../../test/support/objects/build.ts'
+import { build, pool, service, world } from '../../../test/support/objects/build.ts'
 import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
+import { refOf } from '../../config/parse.ts'
 import { planController } from './plan.ts'
 
 const HOUR = 3_600_000
@@ -158,7 +159,8 @@ test('of a common reservation, a new Service takes an address that waits for no 
 
 test('a later reservation does not move a restored address that the controller has accepted', () => {
   const run = new ControllerRun(lan({ retainFor: '1h' }))
-  run.apply(service('web', {}, { ips: ['10.0.0.2'] }))
+  const annotations = { 'metallb.io/ip-allocated-from-pool': 'a' }
+  run.apply(service('web', {}, { ips: ['10.0.0.2'], annotations }))
   assert.deepEqual(run.apply(lan({ retainFor: '1h', ...reservedFor('other', '10.0.0.2') })), {
     web: '10.0.0.2',
   })
@@ -321,4 +323,38 @@ test('a Service loses its decision when it is deleted together with an edit of t
     decisions.map(({ key }) => key),
     ['default/kept'],
   )
+})
+
+test('a Service that is deleted while its write is under way has its address retained', () => {
+  const run = new ControllerRun(lan({ retainFor: '1h' }))
+  const object = service('web')
+  run.snapshot.update([{ ref: refOf(object), object }])
+  run.plan = planController(run.snapshot.world(run.now), { ...run.memory, previous: run.plan })
+  run.delete(object)
+  assert.deepEqual(retainedIn(run), ['10.0.0.0 web'])
+})
+
+test('the old entries that an earlier leader writes late do not shorten or reorder the newer ones', () => {
+  const spec = { addresses: ['10.0.0.0/30'], retainFor: '2h' }
+  const run = new ControllerRun(pool('a', spec), service('web'))
+  run.delete(service('web'))
+  const since = new Date(run.now - HOUR).toISOString()
+  const retained = ['web', 'old'].map((serviceName, at) => ({
+    address: `10.0.0.${at}`,
+    namespace: 'default',
+    serviceName,
+    since,
+  }))
+  run.apply(build('IPAddressPool', 'a', { spec, status: { retained } }))
+  assert.deepEqual(retainedIn(run), ['10.0.0.0 web', '10.0.0.1 old'])
+  run.after(HOUR)
+  assert.deepEqual(retainedIn(run), ['10.0.0.0 web'])
+})
+
+test('the status of a restored Service ends the retention of its address', () => {
+  const run = new ControllerRun(lan({ retainFor: '1h' }), service('web'))
+  const restored = run.snapshot.world(run.now).services.get('default/web')!
+  run.delete(restored)
+  run.apply(restored)
+  assert.deepEqual(retainedIn(run), [])
 })

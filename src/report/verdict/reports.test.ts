@@ -298,6 +298,12 @@ const ROWS: [string, Given[], Reports, string][] = [
     },
     'announced n2',
   ],
+  [
+    'a node without a speaker has left a session that was up',
+    [...BGP, LOCAL],
+    { routes: [claim('n2', 'r1')], speakers: [pod('n1')], sessions: [session('n2')] },
+    'notAnnounced noSpeaker (node n2)',
+  ],
   ['two nodes answer', [...LAYER2, WEB], { owners: [claim('n3'), claim('n1')] }, 'announced n1 n3'],
   [
     'the elected node has no named interface',

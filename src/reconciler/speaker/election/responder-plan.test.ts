@@ -341,3 +341,8 @@ test('a node that gets the label for exclusion moves no slot of another node', (
     )
   }
 })
+
+test('a node that answers for one slot also names the slot that it cannot answer for', () => {
+  const { l2 } = planOf([ALL, ...web(V4, '192.0.2.5')], { gateways: new Set([V4]) }).services[0]!
+  assert.deepEqual([l2!.announce, l2!.unanswered?.map(({ address }) => address)], [true, [V4]])
+})
