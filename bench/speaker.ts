@@ -253,8 +253,7 @@ class ReplayedSpeaker implements AsyncDisposable {
       ...PLAN_FLAGS,
     }
     const source = {
-      setStatusObjects: () => {},
-      settled: async () => {},
+      writes: { setObjects: () => {}, flush: async () => {} },
     } as unknown as ObjectSource
     const metrics = new Metrics({ speaker: true })
     const component = new Speaker(options, {

@@ -5,9 +5,9 @@ import {
   reject,
   startFakeApiServer,
 } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import * as build from '../../test/support/objects/build.ts'
 import type { RawObject } from '../api/kinds.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { pathOf, RESOURCES, type ServedKind } from '../kube/client/resources.ts'
 import { NO_FENCE } from '../kube/write/write.ts'

@@ -1,8 +1,9 @@
 // Uses a fake API server. test/kube/webhook.test.ts does the same with a real one.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { reject, startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
-import { openAccess } from '../kube/client/access.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { getSecret, patchWhereNeeded, saveSecret } from './certificate-store.ts'
 

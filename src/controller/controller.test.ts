@@ -41,7 +41,7 @@ test('a pass waits for no write, and fails as long as a write fails', async () =
   await pass()
   await passDue
   await assert.rejects(pass(), /cannot write .*\.status/)
-  await assert.rejects(source.settled())
+  await assert.rejects(source.writes.flush())
   files.remove('.status')
   await eventually(() => assert.ok(existsSync(files.path(STATUS))))
   await eventually(pass)
@@ -107,7 +107,7 @@ test('the controller reports a grace period once, and calls for a pass at its en
 test('a second writer of its ConfigurationState leaves the configuration valid', async (t) => {
   using files = temporaryFolder({})
   await using source = sourceAt(files.dir)
-  const written = t.mock.method(source, 'setStatusObjects')
+  const written = t.mock.method(source.writes, 'setObjects')
   const metrics = new Metrics({ controller: true })
   const ref = { kind: 'ConfigurationState', namespace: NAMESPACE, name: 'controller' }
   const problems = [contestedStatus(ref, '"controller"')]

@@ -154,11 +154,11 @@ export class Controller implements ProcessComponent {
     this.#recordRejections(world)
     this.#warn(world)
     this.#report(world)
-    source.setPoolStatuses(plan.pools)
-    source.setServiceStatuses(writes)
-    if (hasSpeaker && !previous) await source.settled()
+    source.writes.setPools(plan.pools)
+    source.writes.setServices(writes)
+    if (hasSpeaker && !previous) await source.writes.flush()
     // The queue repeats the write. The failed pass puts it into the log, the metrics and the status page.
-    const failure = source.writeFailure()
+    const failure = source.writes.controller.failure()
     if (failure) throw failure
   }
 
@@ -218,6 +218,6 @@ export class Controller implements ProcessComponent {
     const findings = [...problems, ...this.#warnings]
     this.#state = configurationState(reporter, findings, world.now, this.#state)
     const labels = reporterLabels(reporter)
-    this.#edges.source.setStatusObjects('ConfigurationState', labels, [this.#state])
+    this.#edges.source.writes.setObjects('ConfigurationState', labels, [this.#state])
   }
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { eventually } from '../../test/support/harness/eventually.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { removeDepartedSpeakers } from './departed-speakers.ts'
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { reject, startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { SIDE_BY_SIDE } from '../../test/support/harness/side-by-side.ts'
 import { problemsOfController } from '../config/concerned.ts'
 import { printProblem } from '../config/problem.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { openMemberlistSecret } from './memberlist-secret.ts'
 

@@ -10,10 +10,10 @@ import {
   reject,
   startFakeApiServer,
 } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { temporaryFolder } from '../../test/support/harness/folder.ts'
 import { freePort } from '../../test/support/harness/free-port.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { openLog } from '../program/log.ts'
 import { vouchesFor } from '../webhook/ca-bundle.ts'

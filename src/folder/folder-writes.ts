@@ -1,4 +1,5 @@
 // Writes the statuses of a folder in the background, through the same queues as those of a cluster.
+
 import { basename } from 'node:path'
 import { ALLOCATED_FROM_POOL } from '../api/annotations.ts'
 import type { Ingress, Service } from '../api/core.ts'
@@ -12,6 +13,7 @@ import {
   type PoolCounters,
   type ServiceWrite,
   type StatusObject,
+  type StatusWrites,
   type Takeover,
   WRITE_EVERY_MS,
   writtenPoolStatus,
@@ -40,7 +42,7 @@ const AT_ONCE = 32
 /** No namespace can have this name. */
 const NO_NAMESPACE = '_cluster'
 
-export class FolderWrites {
+export class FolderWrites implements StatusWrites {
   readonly controller: ControllerWrites
   readonly #options: FolderWritesOptions
   /** Each Service as the passes know it, by `namespace/name`. */

@@ -288,14 +288,14 @@ test('removes the status of a deleted object, but not of one that cannot be read
   files.write('a.yaml', 'kind: [\n')
   {
     await using folder = open(files)
-    folder.setPoolStatuses(new Map())
-    await folder.settled()
+    folder.writes.setPools(new Map())
+    await folder.writes.flush()
     assert.ok(existsSync(path))
   }
   files.write('a.yaml', '# nothing\n')
   await using folder = open(files)
-  folder.setPoolStatuses(new Map())
-  await folder.settled()
+  folder.writes.setPools(new Map())
+  await folder.writes.flush()
   assert.ok(!existsSync(path))
 })
 

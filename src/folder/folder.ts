@@ -2,17 +2,9 @@
 // `folder-files.ts` reads the user's files, `status-folder.ts` the statuses, and `folder-writes.ts` writes them.
 import { statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import type { Labels } from '../api/fields/selector.ts'
 import { parseObject } from '../config/parse.ts'
 import type { ObjectRef, Problem } from '../config/problem.ts'
-import type {
-  ObjectChange,
-  ObjectSource,
-  PoolCounters,
-  ServiceWrite,
-  StatusObject,
-  Takeover,
-} from '../kube/source.ts'
+import type { ObjectChange, ObjectSource } from '../kube/source.ts'
 import type { FileObject } from './file-objects.ts'
 import { remarksOnFiles } from './file-set.ts'
 import { FolderFiles } from './folder-files.ts'
@@ -58,7 +50,7 @@ export class Folder implements ObjectSource {
   readonly #status: StatusFolder
   readonly #statusDir: string
   readonly #dirtyStatus = new Set<string>()
-  readonly #writes: FolderWrites
+  readonly writes: FolderWrites
   readonly #touched = new Set<string>()
   readonly #watches: TreeWatch[] = []
   readonly #rescan: NodeJS.Timeout | undefined
@@ -83,7 +75,7 @@ export class Folder implements ObjectSource {
     using _held = this.#tree.hold()
     this.#user = new FolderFiles({ tree: this.#tree, namespace, onStill, onError, isReadOnly })
     this.#status = new StatusFolder(this.#statusDir, this.#tree)
-    this.#writes = new FolderWrites({
+    this.writes = new FolderWrites({
       ...options,
       user: this.#user,
       status: this.#status,
@@ -105,7 +97,7 @@ export class Folder implements ObjectSource {
     // An object with a mistake stays at the version before it.
     const earlier = this.#user.takeEarlier().map((entry) => this.#changeTo(entry))
     const changes = [...earlier, ...[...keys].map((key) => this.#changeOf(key))]
-    for (const change of changes) this.#writes.noteTaken(change)
+    for (const change of changes) this.writes.noteTaken(change)
     return changes
   }
 
@@ -115,7 +107,7 @@ export class Folder implements ObjectSource {
     const found = [
       ...files.problems(),
       ...this.#status.problems(),
-      ...this.#writes.controller.problems(),
+      ...this.writes.controller.problems(),
     ]
     const remarks = found.length > 0 ? [] : remarksOnFiles(files)
     const inFolder = [...found, ...remarks.map((remark) => ({ ...file, ...remark }))]
@@ -128,41 +120,13 @@ export class Folder implements ObjectSource {
     return this.#user.mayHold(name)
   }
 
-  setServiceStatuses(writes: readonly ServiceWrite[]): void {
-    this.#writes.setServices(writes)
-  }
-
-  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void {
-    this.#writes.setPools(pools)
-  }
-
-  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void {
-    this.#writes.setObjects(kind, labels, desired)
-  }
-
-  writeFailure(): Error | undefined {
-    return this.#writes.controller.failure()
-  }
-
-  hasHeldBackWrites(): boolean {
-    return this.#writes.controller.hasHeldBack
-  }
-
-  settled(kind?: string): Promise<void> {
-    return this.#writes.flush(kind)
-  }
-
-  removeRivals(kind: string, takeover: Takeover): Promise<void> {
-    return this.#writes.removeRivals(kind, takeover)
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     for (const watch of this.#watches) watch[Symbol.dispose]()
     clearInterval(this.#rescan)
     clearTimeout(this.#return)
     clearImmediate(this.#reading)
     this.#dirty = () => {}
-    await this.#writes.stop()
+    await this.writes.stop()
     await this.#user[Symbol.asyncDispose]()
   }
 

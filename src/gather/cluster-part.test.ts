@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { KINDS } from '../api/kinds.ts'
-import { openAccess } from '../kube/client/access.ts'
 import type { Client } from '../kube/client/client.ts'
 import { resourceOf } from '../kube/client/resources.ts'
 import { gatherCluster } from './cluster-part.ts'

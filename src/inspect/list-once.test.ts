@@ -8,9 +8,9 @@ import {
   reject,
   startFakeApiServer,
 } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { SIDE_BY_SIDE } from '../../test/support/harness/side-by-side.ts'
 import { NAMESPACE } from '../../test/support/objects/build.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { kindsOf, pathOf, RESOURCES, type ServedKind } from '../kube/client/resources.ts'
 import { type ClusterListing, type ListOptions, listOnce } from './list-once.ts'

@@ -6,9 +6,9 @@ import {
   reply,
   startFakeApiServer,
 } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { describe } from '../net/describe.ts'
 import { reviewCaller } from './caller.ts'
-import { openAccess } from './client/access.ts'
 import { openClient } from './client/client.ts'
 
 const USER = {

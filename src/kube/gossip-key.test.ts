@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
-import { openAccess } from './client/access.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { openClient } from './client/client.ts'
 import { changeGossipKey } from './gossip-key.ts'
 

@@ -116,24 +116,30 @@ export interface ObjectSource extends AsyncDisposable {
   followPodCounts?(): void
   /** Those of a Service, with the changes on other nodes that the passes did not get. */
   latestSlices?(service: string): readonly EndpointSlice[]
-  /**
-   * Replaces the desired statuses of Services. Like the two methods below, it returns at once. A queue writes what differs,
-   * and repeats what fails. A status that the API server rejects becomes one of the `problems`.
-   */
-  setServiceStatuses(writes: readonly ServiceWrite[]): void
+  readonly writes: StatusWrites
+}
+
+/**
+ * The `set` methods return at once. A queue writes what differs, and repeats what fails. A status that the API server rejects
+ * becomes one of the source's `problems`.
+ */
+export interface StatusWrites {
+  setServices(writes: readonly ServiceWrite[]): void
   /** Takes the counters of all pools in force, by name. */
-  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void
+  setPools(pools: ReadonlyMap<string, PoolCounters>): void
   /**
    * Makes the status objects of this kind with these labels exactly the desired ones: creates, corrects and
    * removes. Pass an unchanged status as the same object; that costs no comparison.
    */
-  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void
-  /** Why the status of a Service or a pool cannot be written at the moment, other than by a rejection of that object. */
-  writeFailure(): Error | undefined
-  /** Whether addresses of the last plan wait until other Services have given them up. The next pass writes them. */
-  hasHeldBackWrites(): boolean
+  setObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void
+  readonly controller: {
+    /** Why the status of a Service or a pool cannot be written at the moment, other than by a rejection of that object. */
+    failure(): Error | undefined
+    /** Whether addresses of the last plan wait until other Services have given them up. The next pass writes them. */
+    readonly hasHeldBack: boolean
+  }
   /** Waits for all writes, or for those of one kind of status objects. Throws when one has failed, other than by a rejection. */
-  settled(kind?: string): Promise<void>
+  flush(kind?: string): Promise<void>
   /**
    * Removes, once, the status objects of this kind by which other nodes claim Services that this node has
    * taken over. If the other node is dead, it cannot remove them itself.

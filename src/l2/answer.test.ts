@@ -3,10 +3,11 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { CAPTURED } from '../../test/support/captures/captured-frames.ts'
 import { address } from '../net/address.ts'
-import { Answerer, type AnsweringState, type FrameAnswer, REPLY_MAX_BYTES } from './answer.ts'
+import { Answerer, type AnsweringState, type FrameAnswer } from './answer.ts'
 import { RANK_BYTES } from './layer2.ts'
 import { AddressTable, type AnsweringLink, addressEntryOf, bytesOf } from './table.ts'
 import {
+  ARP_FRAME_BYTES,
   type ArpPacket,
   emptyArp,
   readArp,
@@ -15,7 +16,15 @@ import {
   writeArpRank,
 } from './wire/arp.ts'
 import { frameOf, OUTCOME, OUTCOME_NAMES } from './wire/frame.ts'
-import { ALL_NODES, emptyNdp, type NdpPacket, readNdp, readNdpRank, writeNdp } from './wire/ndp.ts'
+import {
+  ALL_NODES,
+  emptyNdp,
+  NDP_FRAME_BYTES,
+  type NdpPacket,
+  readNdp,
+  readNdpRank,
+  writeNdp,
+} from './wire/ndp.ts'
 
 const NODE = 0x02000000aa01
 const NODE_2 = 0x02000000aa02
@@ -372,7 +381,7 @@ test('no input makes a reply that exceeds its place or concerns an unknown addre
         const outcome = answerer[hear](frameOf(bytes, index, packetType), { bytes: tx, at: 7 })
         assert.equal(outcome.length > 0, outcome.outcome === OUTCOME.answered)
         assert.equal(outcome.length > 0, outcome.asked !== undefined)
-        assert.ok(outcome.length <= REPLY_MAX_BYTES)
+        assert.ok(outcome.length <= Math.max(ARP_FRAME_BYTES, NDP_FRAME_BYTES))
         assert.ok(OUTCOME_NAMES[outcome.outcome] !== undefined)
         const rest = [...tx.subarray(0, 7), ...tx.subarray(7 + outcome.length)]
         assert.ok(rest.every((byte) => byte === 0xaa))

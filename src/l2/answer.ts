@@ -6,7 +6,6 @@ import type { DisputeTable } from './disputes/dispute-table.ts'
 import { RANK_BYTES, TENURE_BYTES } from './layer2.ts'
 import { type AddressEntry, type AddressTable, type AnsweringLink, isAnnouncedOn } from './table.ts'
 import {
-  ARP_FRAME_BYTES,
   ARP_REPLY,
   ARP_REQUEST,
   type ArpPacket,
@@ -31,7 +30,6 @@ import {
   emptyNdp,
   isUnspecified,
   multicastMac,
-  NDP_FRAME_BYTES,
   type NdpPacket,
   NEIGHBOR_ADVERTISEMENT,
   OVERRIDE,
@@ -59,8 +57,6 @@ export interface ReplyPlace {
   bytes: Uint8Array
   at: number
 }
-
-export const REPLY_MAX_BYTES = Math.max(ARP_FRAME_BYTES, NDP_FRAME_BYTES)
 
 /** The answerer reuses one object for all frames, so copy a field before you keep it. */
 export interface FrameAnswer {

@@ -11,9 +11,10 @@ import {
   table,
   toward,
 } from '../../test/support/gossip/gossip-streams.ts'
+import { decodeStream } from '../../test/support/gossip/whole-stream.ts'
 import { eventually } from '../../test/support/harness/eventually.ts'
 import { exchangeTables, pingOnStream } from './outgoing-streams.ts'
-import { decodeStream, encodeStream } from './wire/stream.ts'
+import { encodeStream } from './wire/stream.ts'
 
 const PLAIN = { keys: [] }
 const KEY = new Uint8Array(32).fill(7)

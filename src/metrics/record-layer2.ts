@@ -1,18 +1,11 @@
 // Metrics of layer 2 and of the gossip, which a speaker and `ferrule vip` share.
+import type { L2Counters } from '../l2/layer2.ts'
+import type { GossipCounters } from '../membership/members.ts'
 import { GOSSIP_METRICS, LAYER2_METRICS, type Metric } from './catalogue.ts'
 import { type MetricSample, type MetricSeries, samplesBy } from './series.ts'
 
-/** Counters of one address since this node first answered for it. */
-export interface AddressCounters {
-  readonly address: string
-  readonly requests: number
-  readonly responses: number
-  readonly gratuitous: number
-  readonly conflicts: number
-}
-
 export interface Layer2View {
-  counters(): readonly AddressCounters[]
+  counters(): readonly L2Counters[]
   /** Received packets by outcome. */
   frames(): Readonly<Record<string, number>>
   restarts(): number
@@ -24,7 +17,7 @@ export class Layer2Metrics {
   #view = NO_LAYER2
 
   constructor(series: MetricSeries) {
-    const each = (metric: Metric, value: (of: AddressCounters) => number) =>
+    const each = (metric: Metric, value: (of: L2Counters) => number) =>
       series.sampled(metric, () =>
         this.#view.counters().map((of): MetricSample => [{ ip: of.address }, value(of)]),
       )
@@ -43,15 +36,7 @@ export class Layer2Metrics {
 
 export interface GossipView {
   list(): readonly { readonly state: string }[]
-  counters(): {
-    readonly health: number
-    readonly lines: number
-    readonly packetsIn: number
-    readonly packetsOut: number
-    readonly streamsIn: number
-    readonly dropped: Readonly<Record<string, number>>
-    readonly happened: Readonly<Record<string, number>>
-  }
+  counters(): GossipCounters
 }
 
 /** Each state has a series, also with 0 members. */

@@ -1,5 +1,6 @@
 // Checks which pages each port of a component serves, and to whom. A fake API server decides about tokens;
 // test/kube asks a real one.
+
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { request as requestPlain } from 'node:http'
@@ -8,9 +9,9 @@ import { networkInterfaces } from 'node:os'
 import { text } from 'node:stream/consumers'
 import test from 'node:test'
 import { reply, startFakeApiServer } from '../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../test/support/api-server/open-access.ts'
 import { freePort } from '../../test/support/harness/free-port.ts'
 import type { HttpRoute } from '../http/routes.ts'
-import { openAccess } from '../kube/client/access.ts'
 import { openClient } from '../kube/client/client.ts'
 import { listeningFlags, sharedFlags } from '../program/component-flags.ts'
 import { onlyFlags, UsageError } from '../program/flags.ts'

@@ -90,8 +90,8 @@ async function runOnce(running: ProcessOptions, passes: Passes): Promise<number>
   const { components, log, source } = running
   const pass = async () => {
     await passes.run()
-    if (!source.hasHeldBackWrites()) return
-    await source.settled()
+    if (!source.writes.controller.hasHeldBack) return
+    await source.writes.flush()
     await passes.run()
   }
   try {
@@ -108,7 +108,7 @@ async function runOnce(running: ProcessOptions, passes: Passes): Promise<number>
 /** Finishes every component, also when one of them fails. */
 async function finishAll({ components, source }: ProcessOptions): Promise<void> {
   await together(components.map(async (component) => await component.finish?.())).finally(() =>
-    source.settled?.(),
+    source.writes.flush(),
   )
 }
 

@@ -79,11 +79,11 @@ test('a node with a name of 253 characters writes all its statuses', {
     ...new SessionStates(namespace).of({ node, sessions, resets: new Map(), now: 0 }).objects,
     nodeState,
   ]
-  for (const object of objects) cluster.setStatusObjects(object.kind, labels, [object])
+  for (const object of objects) cluster.writes.setObjects(object.kind, labels, [object])
   const state = configurationState({ namespace, node }, [], 0)
-  cluster.setStatusObjects(state.kind, reporterLabels({ namespace, node }), [state])
-  await cluster.settled()
-  await cluster.removeRivals('ServiceL2Status', { node, services: new Set([service]) })
+  cluster.writes.setObjects(state.kind, reporterLabels({ namespace, node }), [state])
+  await cluster.writes.flush()
+  await cluster.writes.removeRivals('ServiceL2Status', { node, services: new Set([service]) })
 
   const kinds = [...objects, state].map(({ kind }) => kind).join()
   const read = (path: string) =>

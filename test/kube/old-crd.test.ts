@@ -55,8 +55,8 @@ for (const [version, commit, kept] of [
     await cluster.ready
 
     const state = configurationState({ ...reporter, facts: FACTS }, [], 0)
-    cluster.setStatusObjects(state.kind, reporterLabels(reporter), [state])
-    await cluster.settled()
+    cluster.writes.setObjects(state.kind, reporterLabels(reporter), [state])
+    await cluster.writes.flush()
 
     const { items } = JSON.parse(await server.kubectl('get', state.kind, '-A', '-o', 'json'))
     const { conditions: _, ...status } = items[0].status

@@ -19,9 +19,7 @@ export interface SessionPlace {
   readonly peer: string
 }
 
-export interface BgpSession extends SessionPlace {
-  /** RFC 4271 §8.2.2, with FRR's additions: `Idle (Admin)`, `Clearing`. */
-  readonly state: string
+interface SessionProgress {
   readonly isUp: boolean
   /** The time when the session came up, in milliseconds since 1970. Undefined while it is not up. */
   readonly upAt?: number
@@ -40,6 +38,11 @@ export interface BgpSession extends SessionPlace {
   readonly answers?: number
   /** Present while messages wait for the neighbor: the number of those that bgpd has sent before them. */
   readonly queuedAfter?: number
+}
+
+export interface BgpSession extends SessionPlace, SessionProgress {
+  /** RFC 4271 §8.2.2, with FRR's additions: `Idle (Admin)`, `Clearing`. */
+  readonly state: string
   /** Numbers of prefixes that the neighbor has from FRR, by IP family. */
   readonly sent: { readonly 4: number; readonly 6: number }
   /** Undefined while the session is not up. */
@@ -131,7 +134,7 @@ export interface BfdCounters extends SessionPlace {
 export const placeKey = ({ vrf, peer }: SessionPlace): string => `${vrf} ${peer}`
 
 /** A session that this node should have, with FRR's view of it. */
-export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
+export interface PeerSession extends SessionPlace, SessionProgress, Partial<SettingsInUse> {
   /** The name of the BGPPeer. */
   readonly name: string
   /** Only for a BGPPeer with `spec.fromNode`. */
@@ -145,13 +148,6 @@ export interface PeerSession extends SessionPlace, Partial<SettingsInUse> {
   readonly timers?: SessionTimers
   /** `Unknown` while FRR does not answer or does not have the neighbor yet. */
   readonly state: string
-  readonly isUp: boolean
-  readonly upAt?: number
-  readonly startedAt?: number
-  readonly established: number
-  readonly dropped: number
-  readonly answers?: number
-  readonly queuedAfter?: number
   /** Numbers of prefixes that FRR sent, and that it should send. */
   readonly sent: BgpSession['sent']
   readonly wanted: BgpSession['sent']

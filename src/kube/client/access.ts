@@ -5,12 +5,6 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import type { Access, ClientTls, Credentials } from './credentials.ts'
 
-/** For a server that needs no credentials, like `kubectl proxy` or a fake one. */
-export function openAccess(server: string, headers: Record<string, string> = {}): Access {
-  const credentials: Credentials = { headers, tls: {} }
-  return { server: new URL(server), credentials: async () => credentials, forget: () => {} }
-}
-
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 export interface PodEnvironment {

@@ -7,8 +7,8 @@ import {
   reply,
   startFakeApiServer,
 } from '../../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { describe } from '../../net/describe.ts'
-import { openAccess } from './access.ts'
 import { ApiError } from './api-error.ts'
 import { openClient } from './client.ts'
 import type { Access } from './credentials.ts'

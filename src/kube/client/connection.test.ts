@@ -19,12 +19,13 @@ import {
   type FakeServerOptions,
   startFakeApiServer,
 } from '../../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { eventually } from '../../../test/support/harness/eventually.ts'
 import { temporaryFolder } from '../../../test/support/harness/folder.ts'
 import { execInPod } from '../../gather/pod-exec.ts'
 import { describe } from '../../net/describe.ts'
 import { makeCa, makeServer } from '../../webhook/x509.ts'
-import { kubeconfigAccess, openAccess, podAccess } from './access.ts'
+import { kubeconfigAccess, podAccess } from './access.ts'
 import { openClient } from './client.ts'
 import { Connection } from './connection.ts'
 

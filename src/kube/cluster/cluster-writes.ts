@@ -1,15 +1,17 @@
 // Writes the statuses of a cluster in the background. The desired statuses count only for the term in which they were
 // planned: when a controller leads again, another one may have given their addresses away.
+
 import type { Service } from '../../api/core.ts'
 import type { Labels } from '../../api/fields/selector.ts'
 import type { AnyObject } from '../../api/kinds.ts'
 import type { Problem } from '../../config/problem.ts'
 import { together } from '../../tasks/at-once.ts'
-import type { StatusKind } from '../client/resources.ts'
-import type { PoolCounters, ServiceWrite, StatusObject } from '../source.ts'
+import { RESOURCES, type StatusKind } from '../client/resources.ts'
+import type { PoolCounters, ServiceWrite, StatusObject, StatusWrites, Takeover } from '../source.ts'
 import { ControllerWrites, type PlannedWrite } from '../write/controller-writes.ts'
 import { writePool, writeService } from '../write/write.ts'
 import type { KindCopy } from './kind-copy.ts'
+import { removeRivalsOf } from './layer2-holders.ts'
 import { StatusMirrors, type StatusMirrorsOptions } from './status-mirrors.ts'
 
 export interface ClusterWritesOptions extends StatusMirrorsOptions {
@@ -17,7 +19,7 @@ export interface ClusterWritesOptions extends StatusMirrorsOptions {
   readonly clock?: (() => number) | undefined
 }
 
-export class ClusterWrites implements AsyncDisposable {
+export class ClusterWrites implements StatusWrites, AsyncDisposable {
   readonly controller: ControllerWrites
   readonly #options: ClusterWritesOptions
   readonly #mirrors: StatusMirrors
@@ -47,8 +49,13 @@ export class ClusterWrites implements AsyncDisposable {
     if (this.#joinTerm()) this.controller.setPools(pools)
   }
 
-  setObjects(kind: StatusKind, labels: Labels, desired: readonly StatusObject[]): void {
-    if (this.#joinTerm()) this.#mirrors.set(kind, labels, desired)
+  setObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void {
+    if (this.#joinTerm()) this.#mirrors.set(kind as StatusKind, labels, desired)
+  }
+
+  async removeRivals(kind: StatusKind, takeover: Takeover): Promise<void> {
+    const { namespace } = this.#options
+    await removeRivalsOf(this.#options, { resource: RESOURCES[kind], namespace }, takeover)
   }
 
   problems(): Problem[] {

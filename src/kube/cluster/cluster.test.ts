@@ -271,7 +271,7 @@ suite('a cluster as a source', SIDE_BY_SIDE, () => {
     server.intercept = () => false
     now = 1_000
     await writeServices(cluster, writes)
-    assert.ok(cluster.hasHeldBackWrites())
+    assert.ok(cluster.writes.controller.hasHeldBack)
     assert.deepEqual(taken(fake), ['Service/old'])
     await writeServices(cluster, writes.slice(0, 1))
     const ingresses = ['old', 'new'].map((name) => {
@@ -295,13 +295,13 @@ suite('a cluster as a source', SIDE_BY_SIDE, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/late')])
+    cluster.writes.setServices([write('192.0.2.1', 'a', 'default/late')])
     const answer = await asked.promise
     const third = write('192.0.2.3', 'a', 'default/third')
-    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/other'), third])
+    cluster.writes.setServices([write('192.0.2.1', 'a', 'default/other'), third])
     await eventually(() => assert.ok(server.get(fake.path('Service', 'third'))?.status))
     answer()
-    await cluster.settled()
+    await cluster.writes.flush()
     assert.equal(server.get(fake.path('Service', 'other'))?.status, undefined)
     assert.deepEqual(taken(fake), ['Service/late', 'Service/third'])
   })
@@ -319,9 +319,9 @@ suite('a cluster as a source', SIDE_BY_SIDE, () => {
     const { cluster, server } = fake
     await cluster.ready
     cluster.takeChanges()
-    cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/late')])
+    cluster.writes.setServices([write('192.0.2.1', 'a', 'default/late')])
     const answer = await asked.promise
-    const pass = () => cluster.setServiceStatuses([write('192.0.2.1', 'a', 'default/other')])
+    const pass = () => cluster.writes.setServices([write('192.0.2.1', 'a', 'default/other')])
     pass()
     cluster.onChange(pass)
     assert.deepEqual(fake.writes(), { 'PATCH services/status': 1 })
@@ -378,7 +378,7 @@ suite('a cluster as a source', SIDE_BY_SIDE, () => {
     cluster.takeChanges()
     const firstPass = Promise.withResolvers<number>()
     cluster.onChange(() => firstPass.resolve(fake.writes()['PATCH services/status'] ?? 0))
-    cluster.setServiceStatuses(
+    cluster.writes.setServices(
       names.map((name, at) => write(`192.0.2.${at}`, 'a', `default/${name}`)),
     )
     assert.ok((await firstPass.promise) > 200 - 64, 'only the writes under way are missing')
@@ -402,7 +402,7 @@ suite('a cluster as a source', SIDE_BY_SIDE, () => {
     fence.lead()
     server.intercept = () => false
     now = 600_000
-    await cluster.settled()
+    await cluster.writes.flush()
     assert.deepEqual([fake.writes(), cluster.problems()], [before, []])
     await writeServices(cluster, [write('192.0.2.2')])
     assert.ok(server.get(fake.path('Service', 'web'))?.status)

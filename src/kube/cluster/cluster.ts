@@ -13,18 +13,10 @@ import {
   placesOf,
   RESOURCES,
   type ServedKind,
-  type StatusKind,
   selectionOf,
   type VersionedObject,
 } from '../client/resources.ts'
-import type {
-  ObjectChange,
-  ObjectSource,
-  PoolCounters,
-  ServiceWrite,
-  StatusObject,
-  Takeover,
-} from '../source.ts'
+import type { ObjectChange, ObjectSource } from '../source.ts'
 import { Outages } from '../watch/outages.ts'
 import { type Sink, Watcher } from '../watch/watch.ts'
 import { type Fence, NO_FENCE } from '../write/write.ts'
@@ -37,7 +29,6 @@ import {
   nodeFilter,
   withRestoredStatus,
 } from './kind-copy.ts'
-import { removeRivalsOf } from './layer2-holders.ts'
 import { OwnFrrConfigurations } from './own-frr-configurations.ts'
 import { SliceIndex } from './slice-index.ts'
 import type { TroubleReporter } from './status-mirror.ts'
@@ -93,7 +84,7 @@ export class Cluster implements ObjectSource {
   readonly #awaited = new Map<KindCopy, () => void>()
   readonly #slices: SliceIndex
   readonly #outages: Outages
-  readonly #writes: ClusterWrites
+  readonly writes: ClusterWrites
   readonly #stop = new AbortController()
   readonly #watches: readonly Promise<void>[]
   /** Absent: all FRRConfigurations are kept. */
@@ -106,9 +97,9 @@ export class Cluster implements ObjectSource {
     this.#options = options
     this.#slices = new SliceIndex(options.node)
     this.#outages = new Outages(options)
-    this.#writes = new ClusterWrites({
+    this.writes = new ClusterWrites({
       ...options,
-      ...this.#writing,
+      fence: options.fence ?? NO_FENCE,
       copyOf: (kind) => this.#copy(kind),
       nodeNamed: (name) => this.#nodeNamed(name),
       trouble: this.#trouble,
@@ -166,7 +157,7 @@ export class Cluster implements ObjectSource {
         (problem): Problem =>
           elsewhere.includes(problem.name) ? { ...problem, severity: 'warning' } : problem,
       ),
-      ...this.#writes.problems(),
+      ...this.writes.problems(),
     ]
   }
 
@@ -176,49 +167,14 @@ export class Cluster implements ObjectSource {
     return this.#outages.outage(copies.map((copy) => this.#nameOf(copy)))
   }
 
-  setServiceStatuses(writes: readonly ServiceWrite[]): void {
-    this.#writes.setServices(writes)
-  }
-
-  setPoolStatuses(pools: ReadonlyMap<string, PoolCounters>): void {
-    this.#writes.setPools(pools)
-  }
-
-  setStatusObjects(kind: string, labels: Labels, desired: readonly StatusObject[]): void {
-    this.#writes.setObjects(kind as StatusKind, labels, desired)
-  }
-
-  writeFailure(): Error | undefined {
-    return this.#writes.controller.failure()
-  }
-
-  hasHeldBackWrites(): boolean {
-    return this.#writes.controller.hasHeldBack
-  }
-
-  settled(kind?: string): Promise<void> {
-    return this.#writes.flush(kind)
-  }
-
-  async removeRivals(kind: string, takeover: Takeover): Promise<void> {
-    const { namespace } = this.#options
-    const resource = RESOURCES[kind as StatusKind]
-    await removeRivalsOf(this.#writing, { resource, namespace }, takeover)
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort()
     this.#dirty = () => {}
-    await Promise.all([...this.#watches, this.#writes[Symbol.asyncDispose]()])
+    await Promise.all([...this.#watches, this.writes[Symbol.asyncDispose]()])
   }
 
   #now(): number {
     return this.#options.clock?.() ?? performance.now()
-  }
-
-  get #writing() {
-    const { client, fence = NO_FENCE } = this.#options
-    return { client, fence }
   }
 
   #copy(kind: ServedKind): KindCopy {
@@ -336,14 +292,14 @@ export class Cluster implements ObjectSource {
   #reportServices(copy: KindCopy): void {
     if (this.#options.component === 'speaker' && copy.hasOnlyNew(lacksAddress)) {
       this.#addressTimer ??= setTimeout(() => this.#reportDirty(), ADDRESS_WAIT_MS).unref()
-    } else this.#writes.controller.noteServices()
+    } else this.writes.controller.noteServices()
   }
 
   #put(kind: ServedKind, copy: KindCopy, object: VersionedObject): void {
     if (kind === 'FRRConfiguration' && this.#ownFrrConfigurations?.isOfOtherNodes(copy, object))
       return
     const change = copy.put(object)
-    const { services, pools } = this.#writes.controller
+    const { services, pools } = this.writes.controller
     if (kind === 'Node' && object.metadata.name === this.#options.node)
       this.#ownFrrConfigurations?.noteOwnNode()
     if (kind === 'IPAddressPool') {
@@ -368,7 +324,7 @@ export class Cluster implements ObjectSource {
   #forget(kind: ServedKind, last: ObjectChange): void {
     if (kind === 'EndpointSlice') this.#slices.forgetSlice(last)
     if (kind !== 'Service') return
-    this.#writes.controller.services.forget(`${last.ref.namespace}/${last.ref.name}`)
+    this.writes.controller.services.forget(`${last.ref.namespace}/${last.ref.name}`)
     this.#slices.note({ ref: last.ref })
   }
 

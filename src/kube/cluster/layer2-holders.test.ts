@@ -6,10 +6,10 @@ import {
   startFakeApiServer,
 } from '../../../test/support/api-server/fake-api-server.ts'
 import { type FakeCluster, fakeCluster } from '../../../test/support/api-server/fake-cluster.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { eventually } from '../../../test/support/harness/eventually.ts'
 import type { Labels } from '../../api/fields/selector.ts'
 import { shortLabel } from '../../api/short-name.ts'
-import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
 import { isRival } from '../source.ts'
 import { listReports, watchHolders } from './layer2-holders.ts'
@@ -191,7 +191,7 @@ const putStatuses = ({ put }: Omit<FakeCluster, 'cluster'>) => {
 
 test('removes the statuses of other nodes about the Services that this node took over', async () => {
   await using fake = await fakeCluster({ component: 'speaker' }, putStatuses)
-  await fake.cluster.removeRivals('ServiceL2Status', TAKEOVER)
+  await fake.cluster.writes.removeRivals('ServiceL2Status', TAKEOVER)
   const deleted = fake.server.asked.filter(({ method }) => method === 'DELETE')
   const names = deleted.map(({ path }) => path.slice(path.lastIndexOf('/') + 1))
   assert.deepEqual(names.sort(), ['n2-web', 'n3-web'])
@@ -207,7 +207,7 @@ test('a node with a long name does not take its own status for a rival', async (
     put('ServiceL2Status', 'rival', {}, { labels: labelsOf('n2', 'web') })
   })
   assert.equal(isRival(labelsOf(shortLabel(node), 'web'), { ...TAKEOVER, node }), false)
-  await fake.cluster.removeRivals('ServiceL2Status', { ...TAKEOVER, node })
+  await fake.cluster.writes.removeRivals('ServiceL2Status', { ...TAKEOVER, node })
   const isLeft = (name: string) => fake.server.get(fake.path('ServiceL2Status', name)) !== undefined
   assert.deepEqual(['own', 'rival'].map(isLeft), [true, false])
 })
@@ -222,7 +222,10 @@ test('a rival that is already deleted is no failure; a missing permission is one
       return true
     }
   })
-  await fake.cluster.removeRivals('ServiceL2Status', TAKEOVER)
+  await fake.cluster.writes.removeRivals('ServiceL2Status', TAKEOVER)
   status = 403
-  await assert.rejects(fake.cluster.removeRivals('ServiceL2Status', TAKEOVER), /writes failed/)
+  await assert.rejects(
+    fake.cluster.writes.removeRivals('ServiceL2Status', TAKEOVER),
+    /writes failed/,
+  )
 })

@@ -1,9 +1,10 @@
 // Tests cases that need a certain order or time of answers and events. `cluster.test.ts` has the others.
+
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { startFakeApiServer } from '../../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { eventually } from '../../../test/support/harness/eventually.ts'
-import { openAccess } from '../client/access.ts'
 import { type ApiRequest, type Client, openClient } from '../client/client.ts'
 import type { ListPart } from '../client/list-items.ts'
 import { pathOf, RESOURCES } from '../client/resources.ts'

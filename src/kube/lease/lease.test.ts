@@ -7,12 +7,12 @@ import {
   reply,
   startFakeApiServer,
 } from '../../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { eventually } from '../../../test/support/harness/eventually.ts'
 import { freePort } from '../../../test/support/harness/free-port.ts'
 import { LEADER_WATCH } from '../../api/annotations.ts'
 import type { AnswerRoute } from '../../http/routes.ts'
 import { openServer } from '../../http/server.ts'
-import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
 import { HEARD_MS, LATE_MS, SILENT_MS } from './election.ts'
 import { LEADER_PATH } from './leader-watch.ts'

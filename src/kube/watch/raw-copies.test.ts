@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startFakeApiServer } from '../../../test/support/api-server/fake-api-server.ts'
+import { openAccess } from '../../../test/support/api-server/open-access.ts'
 import { eventually } from '../../../test/support/harness/eventually.ts'
-import { openAccess } from '../client/access.ts'
 import { openClient } from '../client/client.ts'
 import { openRawCopies } from './raw-copies.ts'
 

@@ -1,4 +1,5 @@
 // Streams that no member sends, and the parts of them that Ferrule can still use.
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -9,6 +10,7 @@ import {
   streamMessage,
 } from '../../../test/support/gossip/arbitrary-message.ts'
 import { hex, KEY, RING } from '../../../test/support/gossip/gossip-vectors.ts'
+import { decodeStream } from '../../../test/support/gossip/whole-stream.ts'
 import { compressMessage, encodeMapMessage, MESSAGE_TYPE } from './bodies.ts'
 import {
   type DropReason,
@@ -19,7 +21,7 @@ import {
 } from './message.ts'
 import { type MapToPack, packMap } from './msgpack.ts'
 import { SEAL_BYTES, sealFrame } from './seal.ts'
-import { decodeStream, encodeStream, StreamReader } from './stream.ts'
+import { encodeStream, StreamReader } from './stream.ts'
 
 const PLAIN = { keys: [] }
 const SEAL = { key: KEY, nonce: hex('0102030405060708090a0b0c') }

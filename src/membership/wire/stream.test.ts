@@ -15,9 +15,10 @@ import {
   streamMessageOf,
   VECTORS,
 } from '../../../test/support/gossip/gossip-vectors.ts'
+import { decodeStream } from '../../../test/support/gossip/whole-stream.ts'
 import { NODE_STATES, type PushPull, type PushPullNode, type StreamMessage } from './message.ts'
 import type { EncodeOptions } from './packet.ts'
-import { decodeStream, encodeStream, StreamReader } from './stream.ts'
+import { encodeStream, StreamReader } from './stream.ts'
 
 const PLAIN = { keys: [] }
 const NONCE = hex('0102030405060708090a0b0c')

@@ -124,11 +124,6 @@ export class StreamReader {
   }
 }
 
-/** Decodes a whole stream at once. */
-export function decodeStream(bytes: Uint8Array, options: DecodeOptions): StreamProgress {
-  return new StreamReader(options).push(bytes)
-}
-
 /** The bytes that arrived so far. Reads nothing twice, except a map that was cut in two. */
 class Input {
   readonly #max: number

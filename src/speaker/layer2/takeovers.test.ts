@@ -24,14 +24,15 @@ const plan = (...services: string[]): Plan => {
 function takeovers(latest: Plan, areDecisive = false, lateMs = 0) {
   const steps: string[] = []
   let now = 0
-  const source = {
-    settled: async () => {
+  const writes = {
+    flush: async () => {
       now += lateMs
     },
     removeRivals: async (_kind: string, { services }: { services: ReadonlySet<string> }) => {
       steps.push([...services].join())
     },
   }
+  const source = { writes }
   const delay = async (ms: number) => steps.push(`waits ${ms / SECOND} s`)
   const options = { node: 'n1', source, areDecisive, delay, log: openLog('none'), clock: () => now }
   return { all: new Takeovers(options, () => latest), steps, source }
@@ -64,12 +65,12 @@ test('nothing is removed for a Service that went back to the other node meanwhil
 
 test('nothing is removed until the statuses of this node are written', async () => {
   const { all, steps, source } = takeovers(plan('b'))
-  const { settled } = source
-  source.settled = () => Promise.reject(new Error('no answer'))
+  const { flush } = source.writes
+  source.writes.flush = () => Promise.reject(new Error('no answer'))
   all.note(plan('b'), plan('b:n2'))
   await assert.rejects(all.finish(), /no answer/)
   assert.equal(steps.length, 0)
-  source.settled = settled
+  source.writes.flush = flush
   await eventually(() => assert.deepEqual(steps, ['b']))
 })
 

@@ -2,7 +2,7 @@
 // remove its own.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ObjectSource, Takeover } from '../../kube/source.ts'
+import type { StatusWrites, Takeover } from '../../kube/source.ts'
 import { WriteQueue } from '../../kube/write/write-queue.ts'
 import { logWriteError } from '../../process/object-source.ts'
 import type { Log } from '../../program/log.ts'
@@ -17,7 +17,7 @@ const REUNION_MS = 2_000
 
 export interface TakeoversOptions {
   readonly node: string
-  readonly source: Pick<ObjectSource, 'settled' | 'removeRivals'>
+  readonly source: { readonly writes: Pick<StatusWrites, 'flush' | 'removeRivals'> }
   readonly log: Log
   /** True with `--l2-ownership=sticky` and `spread`, where speakers choose owners by these statuses. */
   readonly areDecisive: boolean
@@ -62,14 +62,15 @@ export class Takeovers {
     const { areDecisive, delay = pause, source, node } = this.#options
     const taken = new Map(this.#taken)
     const [since = this.#now()] = taken.values()
-    await source.settled(KIND)
+    await source.writes.flush(KIND)
     // A late write means that this node may have been cut off, and that the others are alive. The gossip gets time to
     // find out, before this node removes statuses that decide about owners.
     if (areDecisive && this.#now() - since > PROMPT_MS) await delay(REUNION_MS)
     const plan = this.#latestPlan()
     const own = new Set(plan?.l2?.statuses.map(({ service }) => service))
     const services = own.intersection(taken)
-    if (services.size > 0) await source.removeRivals(KIND, { node, services, ...partnersIn(plan) })
+    if (services.size > 0)
+      await source.writes.removeRivals(KIND, { node, services, ...partnersIn(plan) })
     for (const [key, at] of taken) if (this.#taken.get(key) === at) this.#taken.delete(key)
     // The queue would take the next takeover for a correction of this one.
     return false

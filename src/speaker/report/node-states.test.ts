@@ -26,7 +26,9 @@ function reporting(conf = `${CONF}hidden\n`) {
   const states = new NodeStates({
     node: 'n1',
     source: {
-      setStatusObjects: (_kind, _labels, objects) => void written.push(objects as FrrNodeState[]),
+      writes: {
+        setObjects: (_kind, _labels, objects) => void written.push(objects as FrrNodeState[]),
+      },
     },
     frr: {
       running: async () => {

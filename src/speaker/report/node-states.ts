@@ -10,7 +10,7 @@ import { homeNamespaceOf } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
 import { labelsOfNode, type World } from '../../config/world.ts'
 import { renderTree } from '../../frr/syntax/tree.ts'
-import type { ObjectSource, StatusObject } from '../../kube/source.ts'
+import type { StatusObject, StatusWrites } from '../../kube/source.ts'
 import { WriteQueue } from '../../kube/write/write-queue.ts'
 import type { Log } from '../../program/log.ts'
 import { withoutSecrets } from '../../render/print.ts'
@@ -19,7 +19,7 @@ import type { FrrEdge } from '../bgp/conf-sender.ts'
 
 export interface NodeStatesOptions {
   readonly node: string
-  readonly source: Pick<ObjectSource, 'setStatusObjects'>
+  readonly source: { readonly writes: Pick<StatusWrites, 'setObjects'> }
   readonly frr: Pick<FrrEdge, 'running'>
   readonly log: Log
 }
@@ -88,7 +88,7 @@ export class NodeStates {
     this.#dueAt = undefined
     const states =
       conversion && reload ? [stateOf(node, conversion, reload, await this.#readText())] : []
-    source.setStatusObjects('FRRNodeState', nodeLabel(node), states)
+    source.writes.setObjects('FRRNodeState', nodeLabel(node), states)
     return true
   }
 

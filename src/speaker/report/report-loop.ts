@@ -182,7 +182,7 @@ export class ReportLoop {
   finish(): Promise<void> {
     const writers = [this.#sessions, this.#takeovers, this.#nodeStates]
     return together(writers.map((writer) => writer.finish())).finally(() =>
-      this.#options.source.settled(),
+      this.#options.source.writes.flush(),
     )
   }
 
@@ -198,7 +198,7 @@ export class ReportLoop {
     if (!bgpStatuses) return
     const { node, source } = this.#options
     const objects = this.#bgpStatuses.of({ node, bgpStatuses })
-    source.setStatusObjects('ServiceBGPStatus', nodeLabel(node), objects)
+    source.writes.setObjects('ServiceBGPStatus', nodeLabel(node), objects)
   }
 
   #reportLayer2(world: World, state: Layer2State, before: Layer2State | undefined): void {
@@ -220,7 +220,7 @@ export class ReportLoop {
     // A cluster that never used layer 2 has no ServiceL2Status to watch or remove.
     if (!plan.l2 && !before?.plan.l2) return
     const objects = this.#l2Statuses.of({ node, ...plan })
-    source.setStatusObjects('ServiceL2Status', nodeLabel(node), objects)
+    source.writes.setObjects('ServiceL2Status', nodeLabel(node), objects)
   }
 
   #reportPlan(world: World, bgp: BgpState, layer2: Layer2State | undefined): void {
@@ -312,7 +312,7 @@ export class ReportLoop {
     const state = withConditions(this.#configurationState!, more, Date.now(), this.#written)
     if (state === this.#written) return
     this.#written = state
-    source.setStatusObjects('ConfigurationState', reporterLabels(this.#options), [state])
+    source.writes.setObjects('ConfigurationState', reporterLabels(this.#options), [state])
   }
 
   /** Commands and the controller need these for their verdicts and notes. */

@@ -3,7 +3,7 @@
 import { keepIdentity } from '../../config/incremental/same.ts'
 import type { HomeNamespaces } from '../../config/objects.ts'
 import type { PeerSession, SentPrefixes } from '../../frr/sessions/sessions.ts'
-import type { ObjectSource } from '../../kube/source.ts'
+import type { StatusWrites } from '../../kube/source.ts'
 import type { ObjectEvent } from '../../kube/write/event-book.ts'
 import type { Log } from '../../program/log.ts'
 import type { BgpPlan } from '../../reconciler/speaker/plan-bgp.ts'
@@ -18,7 +18,7 @@ import { rawTextOf } from './surplus-prefixes.ts'
 export interface SessionReportsOptions {
   readonly node: string
   readonly namespace: string
-  readonly source: Pick<ObjectSource, 'setStatusObjects'>
+  readonly source: { readonly writes: Pick<StatusWrites, 'setObjects'> }
   readonly sessions: SessionMonitor
   readonly log: Log
   readonly record?: ((event: ObjectEvent) => void) | undefined
@@ -127,7 +127,7 @@ export class SessionReports {
       resets: sessions.resets(),
       now: performance.now(),
     })
-    source.setStatusObjects('BGPSessionState', nodeLabel(node), objects)
+    source.writes.setObjects('BGPSessionState', nodeLabel(node), objects)
     return nextAt
   }
 

@@ -194,14 +194,16 @@ export class SimNode extends Host {
   }
 
   #source(): TakeoversOptions['source'] {
-    return {
-      settled: async () => {
+    const writes: TakeoversOptions['source']['writes'] = {
+      flush: async () => {
         do await delay(this.reachesApi ? 10 : 1_000)
         while (!this.reachesApi)
       },
       removeRivals: async (_, { node, services }) =>
         this.cluster.removeStatuses((claim) => claim.node !== node && services.has(claim.service)),
     }
+    // Released speakers call the source itself.
+    return Object.assign({ writes }, { settled: writes.flush, removeRivals: writes.removeRivals })
   }
 
   /** It answers for the addresses that the hash gives it. After each change, it announces them for five seconds. */

@@ -1,12 +1,13 @@
 // A fake API server for `kubectl exec`. It speaks the WebSocket protocol itself, because no package
 // that Ferrule uses offers a WebSocket server.
+
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { openAccess } from '../../../src/kube/client/access.ts'
+import { openAccess } from './open-access.ts'
 
 export const [STDOUT, STDERR, STATUS] = [1, 2, 3]
 export const SUCCESS = JSON.stringify({ status: 'Success' })

@@ -1,6 +1,7 @@
 // An API server in memory, for failures that a real one cannot produce on command: a lost
 // connection, an expired watch, an invalid answer. Objects, versions, watches and patches behave as
 // in a real API server; the tests in test/kube check the same behaviour against a real one.
+
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import {
   constants,
@@ -9,11 +10,11 @@ import {
   type ServerHttp2Session,
 } from 'node:http2'
 import type { AddressInfo, Socket } from 'node:net'
-import { openAccess } from '../../../src/kube/client/access.ts'
 import type { Access } from '../../../src/kube/client/credentials.ts'
 import { parseExact, printExact } from '../../../src/kube/client/exact-json.ts'
 import { makeCa, makeServer } from '../../../src/webhook/x509.ts'
 import { resetSocket } from '../sockets/reset-socket.ts'
+import { openAccess } from './open-access.ts'
 
 export interface FakeObject {
   apiVersion: string

@@ -1,6 +1,6 @@
 // A `Cluster` connected to the API server in memory. Knows the path of each kind there.
+
 import { CLUSTER_SCOPED } from '../../../src/api/kinds.ts'
-import { openAccess } from '../../../src/kube/client/access.ts'
 import { type Client, openClient } from '../../../src/kube/client/client.ts'
 import type { ServedKind } from '../../../src/kube/client/resources.ts'
 import { pathOf, RESOURCES } from '../../../src/kube/client/resources.ts'
@@ -11,6 +11,7 @@ import {
 } from '../../../src/kube/cluster/cluster.ts'
 import { NAMESPACE } from '../objects/build.ts'
 import { type FakeApiServer, type FakeObject, startFakeApiServer } from './fake-api-server.ts'
+import { openAccess } from './open-access.ts'
 
 export interface FakeCluster extends AsyncDisposable {
   readonly server: FakeApiServer

@@ -11,8 +11,8 @@ export function writeServices(
   source: ObjectSource,
   writes: readonly ServiceWrite[],
 ): Promise<void> {
-  source.setServiceStatuses(writes)
-  return source.settled()
+  source.writes.setServices(writes)
+  return source.writes.flush()
 }
 
 export function writeCounters(
@@ -20,8 +20,8 @@ export function writeCounters(
   name: string,
   counters: PoolCounters,
 ): Promise<void> {
-  source.setPoolStatuses(new Map([[name, counters]]))
-  return source.settled()
+  source.writes.setPools(new Map([[name, counters]]))
+  return source.writes.flush()
 }
 
 export function writeObjects(
@@ -30,6 +30,6 @@ export function writeObjects(
   labels: Labels,
   desired: readonly StatusObject[],
 ): Promise<void> {
-  source.setStatusObjects(kind, labels, desired)
-  return source.settled()
+  source.writes.setObjects(kind, labels, desired)
+  return source.writes.flush()
 }

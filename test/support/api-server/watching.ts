@@ -1,9 +1,10 @@
 // Starts a watch on an API server in memory and records the changes that it reports.
+
 import assert from 'node:assert/strict'
-import { openAccess } from '../../../src/kube/client/access.ts'
 import { type Client, openClient } from '../../../src/kube/client/client.ts'
 import { eventually } from '../harness/eventually.ts'
 import { startFakeApiServer } from './fake-api-server.ts'
+import { openAccess } from './open-access.ts'
 
 type Server = Awaited<ReturnType<typeof startFakeApiServer>>
 
