@@ -1,4 +1,4 @@
-// Long. Peers with and without an address on one interface, each with BFD. FRR names every BFD session by an address,
+// Peers with and without an address on one interface, each with BFD. FRR names every BFD session by an address,
 // so the session of an unnumbered peer has to be found by its interface, and must not be that of another peer.
 
 import assert from 'node:assert/strict'
