@@ -1,9 +1,7 @@
 // The runner of `npm test`, `npm run test:…`, `make test` and `make drills`. Starts the processes of a run side by
 // side, each of them once. selection.ts has its arguments.
-
 import { availableParallelism } from 'node:os'
 import { readSeconds, writeSeconds } from './earlier-runs.ts'
-import { hasTimeToSpare } from './idle.ts'
 import { type Job, PACKAGES, setUpFor } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJob, stopJobs } from './run-job.ts'
@@ -44,9 +42,7 @@ for (const { name, jobs, isBusy } of stages) {
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
   const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
-  // The drills have limits that a sudden load would break.
-  const hasRoom = name === 'tests' ? hasTimeToSpare : undefined
-  await runJobs({ jobs, width, seconds, isReady, hasRoom, run })
+  await runJobs({ jobs, width, seconds, isReady, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)

@@ -137,25 +137,6 @@ for (const [isGood, later] of [
   })
 }
 
-for (const [isIdle, most] of [
-  [true, 3],
-  [false, 2],
-] as const) {
-  test(`${most} jobs run at once on a machine that is ${isIdle ? 'idle' : 'busy'}`, async () => {
-    const nextTurn = () => new Promise(setImmediate)
-    const slots = new Set<number | undefined>()
-    await runJobs({
-      jobs: [...'abcdefgh'].map((name) => ({ name, tier: 'net', argv: [], env: {} })),
-      width: 2,
-      seconds: new Map(),
-      isReady: Promise.resolve(true),
-      hasRoom: () => nextTurn().then(() => isIdle),
-      run: (_, slot) => nextTurn().then(() => slots.add(slot)),
-    })
-    assert.equal(slots.size, most)
-  })
-}
-
 test('the summary has the time of each tier and the cause of each failure, and the run fails', (t) => {
   const { mock } = t.mock.method(console, 'log', () => {})
   const failures = ['✖ a route\nError: no route\n    at hears (hearing.ts:1)\n  [cause]: timeout']

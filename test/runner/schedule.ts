@@ -3,10 +3,8 @@ import { type Job, needsSetUp } from './jobs.ts'
 
 export interface Schedule {
   readonly jobs: readonly Job[]
-  /** The number of jobs at a time. */
+  /** The largest number of jobs at a time. */
   readonly width: number
-  /** With it, up to half as many again start, each when this resolves with true. */
-  readonly hasRoom?: (() => Promise<boolean>) | undefined
   /** The duration of each job in an earlier run. Jobs without one start after the others that are long. */
   readonly seconds: ReadonlyMap<string, number>
   /** Resolves when the set-up has ended, with false if it has failed. Until then only jobs that need none run. */
@@ -19,8 +17,7 @@ export interface Schedule {
 const LONG_SECONDS = 300
 const USUAL_SECONDS = 60
 
-export async function runJobs(schedule: Schedule): Promise<void> {
-  const { jobs, width, seconds, isReady, hasRoom, run } = schedule
+export async function runJobs({ jobs, width, seconds, isReady, run }: Schedule): Promise<void> {
   const length = ({ name, isLong }: Job) =>
     seconds.get(name) ?? (isLong ? LONG_SECONDS : USUAL_SECONDS)
   const waiting = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
@@ -39,15 +36,7 @@ export async function runJobs(schedule: Schedule): Promise<void> {
     await setUp
     await work(slot)
   }
-  const extraWorker = async (slot: number) => {
-    while (hasRoom && (await setUp) && waiting.length > 0) {
-      const job = (await hasRoom()) && next()
-      if (job) await run(job, slot)
-    }
-  }
-  await Promise.all(
-    Array.from({ length: 1.5 * width }, (_, slot) => (slot < width ? worker : extraWorker)(slot)),
-  )
+  await Promise.all(Array.from({ length: width }, (_, slot) => worker(slot)))
   if (!hasSetUp) return
   for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
 }
