@@ -29,7 +29,8 @@ bench: node_modules ## measure against the budgets, as ratios within one run
 clean: ## remove what was built; packages cached outside the tree stay
 	rm -rf node_modules dist
 
-# npm ci starts from nothing; it runs only when the lock file is newer than the last install.
+# npm ci starts from nothing; it runs only when the lock file is newer than the last install. A checkout needs no bundle.
 node_modules: package.json package-lock.json
-	npm ci --no-fund --no-audit
+	npm ci --no-fund --no-audit --ignore-scripts
+	@npm run --silent prebuild
 	@touch node_modules
