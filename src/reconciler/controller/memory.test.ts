@@ -1,4 +1,4 @@
-// What a running controller remembers from pass to pass: former addresses, grace periods, and retained addresses.
+// A running controller remembers these from pass to pass: former addresses, grace periods, and retained addresses.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { build, pool, service, world } from '../../../test/support/objects/build.ts'

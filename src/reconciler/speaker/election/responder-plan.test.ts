@@ -1,4 +1,4 @@
-// What one node gives its responder and writes into statuses: addresses, ranks, and the parts of a Service that it answers for.
+// A node gives its responder addresses and ranks, and writes into statuses which parts of a Service it answers for.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
