@@ -1,17 +1,16 @@
-#!/bin/sh
-':' //; export MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 MALLOC_TRIM_THRESHOLD_=131072; exec node --max-semi-space-size=2 --initial-old-space-size=32 --heap-growing-percent=50 --no-maglev --no-parallel-scavenge "$0" "$@"
+#!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 node --max-semi-space-size=2 --initial-old-space-size=32
 // Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
 // Linux and macOS. A checkout runs its TypeScript sources, a package its bundle.
-//
-// The shell runs the second line, and becomes Node, which reads a string and a comment there. The settings do not fit
-// into the first line, because Linux before 5.1 reads only 127 bytes of it.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { setFlagsFromString } from 'node:v8'
 
-// The settings save memory after a burst of Services (docs/design.md#memory). They stand only in the second line:
+// These flags and the first line save memory after a burst of Services (docs/design.md#memory). The first line has
+// only what must be set before Node starts, because Linux before 5.1 reads 127 bytes of it. A shell line would have
+// room for all, but dash drops variables with a dot or a hyphen in their names, which a kubeconfig's plugin may read.
 //   MALLOC_…                 the C library returns freed memory to the kernel
 //   max-semi-space-size      new objects take a few MB
 //   initial-old-space-size   the first full collection comes early
@@ -20,6 +19,7 @@ import { fileURLToPath } from 'node:url'
 //   no-parallel-scavenge     new objects are so few that waking other threads costs more than it saves
 // V8's optimize-for-size saves as much, but makes large passes several times slower. Its max-opt=1 saves a little
 // more and slows bursts down; max-opt=2 gains nothing.
+const FLAGS = ['--heap-growing-percent=50', '--no-maglev', '--no-parallel-scavenge']
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const bundle = join(root, 'dist/main.js')
@@ -27,13 +27,14 @@ const source = join(root, 'src/main.ts')
 const entry = existsSync(source) ? source : bundle
 
 if (Number(process.versions.node.split('.')[0]) >= 24) {
+  for (const flag of FLAGS) setFlagsFromString(flag)
   // Loading the bundle would start the optimizing compiler already (src/process/late-optimizer.ts).
   if (['controller', 'speaker', 'vip'].includes(process.argv[2]))
-    (await import('node:v8')).setFlagsFromString('--no-turbofan')
+    setFlagsFromString('--no-turbofan')
   await import(entry)
 } else {
   const node = join(findNodePackage(), 'bin/node')
-  const args = [...process.execArgv, entry, ...process.argv.slice(2)]
+  const args = [...process.execArgv, ...FLAGS, entry, ...process.argv.slice(2)]
   const child = spawn(node, args, { stdio: 'inherit', argv0: process.argv[1] })
   // The child handles signals. This process passes them on, and ends with the child's exit code.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT', 'SIGHUP']) {

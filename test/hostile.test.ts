@@ -1,6 +1,7 @@
 // Long. A thousand hostile requests and objects, some random and some grown from honest ones, for everything that
 // strangers can reach. No request may stop the process, keep an honest one from its answer, or exceed the memory that
 // the manifests allow. SEED=… tries other ones.
+
 import assert from 'node:assert/strict'
 import { fork } from 'node:child_process'
 import { createSocket } from 'node:dgram'
@@ -18,11 +19,12 @@ import { eventually } from './support/harness/eventually.ts'
 import { serviceYaml, temporaryFolder } from './support/harness/folder.ts'
 import { freePort } from './support/harness/free-port.ts'
 import { ROOT, read } from './support/repository/source.ts'
+import { nodeAsShipped } from './support/site/component-process.ts'
 
 const ROUNDS = 25
 const OF_EACH_SORT = 10
 const GOSSIP = { address: '127.90.1.1', port: await freePort() }
-const FLAGS = /exec node (.*) "\$0"/.exec(read('bin/ferrule.js'))![1]!.split(' ')
+const FLAGS = (await nodeAsShipped()).filter((word) => word.startsWith('--'))
 
 const PEER = { myASN: 64512, peerASN: 64513, peerAddress: '192.0.2.1', holdTime: '90s' }
 const POOL = { addresses: ['192.0.2.0/24', '2001:db8::1-2001:db8::9'], autoAssign: true }

@@ -51,7 +51,7 @@ test('Linux before 5.1 reads the whole first line of the command', () => {
   assert.ok(readFileSync(COMMAND).indexOf('\n') <= 127)
 })
 
-test('a link to the command keeps its name and arguments, and Node 24 gets the settings that save memory', async () => {
+test('a link to the command keeps its name, arguments and variables, and Node 24 gets the settings that save memory', async () => {
   folder.write(
     'spy.cjs',
     `const { versions, execArgv, env, argv } = process
@@ -62,13 +62,14 @@ test('a link to the command keeps its name and arguments, and Node 24 gets the s
   symlinkSync(COMMAND, link)
   const args = ['check', '--help', '--objects', `two words, '$HOME' "*"`]
   for (const PATH of PATHS) {
-    const env = { PATH, NODE_OPTIONS: `--require=${folder.path('spy.cjs')}` }
+    const env = { PATH, 'a.b-c': 'kept', NODE_OPTIONS: `--require=${folder.path('spy.cjs')}` }
     const { stdout, stderr } = await execa(link, args, { env, extendEnv: false })
     assert.match(stdout, /^Usage: kubectl ferrule check/)
     const seen = JSON.parse(stderr)
     assert.deepEqual(seen.args, args)
     assert.ok(seen.execArgv.includes('--max-semi-space-size=2'), stderr)
     assert.equal(seen.env.MALLOC_ARENA_MAX, '1')
+    assert.equal(seen.env['a.b-c'], 'kept')
   }
 })
 

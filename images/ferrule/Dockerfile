@@ -18,7 +18,7 @@ COPY images/frr/Dockerfile images/frr/newest images/frr/compare-version /build/f
 ARG FRR_VERSION=same
 RUN if [ "$FRR_VERSION" = same ]; then FRR_VERSION=$(sed -n 's/^ARG FRR_VERSION=//p' /build/frr/Dockerfile); fi \
  && sh /build/frr/newest "$FRR_VERSION"
-# nft, conntrack and bridge are for the hand-over, nft also for --answer-ping, ip also for must-gather, dash for bin/ferrule.js and, with coreutils, for people.
+# nft, conntrack and bridge are for the hand-over, nft also for --answer-ping, ip also for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
 RUN cat /build/ferrule/left-out >> /build/left-out \
  && sh /build/assemble /image /build/left-out \
       base-files coreutils dash ca-certificates conntrack frr iproute2 iputils-ping libstdc++6 netcat-openbsd nftables \

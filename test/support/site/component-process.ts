@@ -35,8 +35,9 @@ export async function nodeAsShipped(
   node: readonly string[] = [process.execPath],
 ): Promise<string[]> {
   const command = await readFile(join(ROOT, 'bin/ferrule.js'), 'utf8')
-  const [, variables, flags] = /export (.*); exec node (.*) "\$0"/.exec(command)!
-  return ['env', ...variables!.split(' '), ...node, ...flags!.split(' ')]
+  const [, variables, early] = /-S (.*) node (.*)/.exec(command)!
+  const late = /const FLAGS = (.*)/.exec(command)![1]!.match(/--[^']+/g)!
+  return ['env', ...variables!.split(' '), ...node, ...early!.split(' '), ...late]
 }
 
 export class Component {
