@@ -10,7 +10,7 @@ import {
   reportedAvoidance,
   type StateReport,
 } from './reported-states.ts'
-import { configurationState } from './status-objects.ts'
+import { configurationState, stateNameOf } from './status-objects.ts'
 import {
   CONFLICT_CODE,
   faultFields,
@@ -178,4 +178,16 @@ test('a drain that has ended does not show the progress of the write before', ()
   const facts = { causes: [], isMixed: false, hasIbgp: false }
   const [moving, ended] = [reportDrain({ ...facts, waitsFor: 'network' }), reportDrain(facts)]
   assert.deepEqual(drainIn({ conditions: [ended.condition], drain: moving.drain }), ended)
+})
+
+test('a node whose name is too long for its ConfigurationState gets its rank', () => {
+  const node = `${'rack.'.repeat(50)}n1`
+  const facts = { causes: [{ because: 'notReady' }], isMixed: false, hasIbgp: false } as const
+  const { condition, drain } = reportDrain(facts)
+  const name = stateNameOf({ node })
+  assert.notEqual(name, `speaker-${node}`)
+  const states = readStates([
+    { metadata: { name }, status: { node, conditions: [condition], drain } },
+  ])
+  assert.equal(nodeRankOf(reportedAvoidance(states).get(node) ?? []), 'unhealthy')
 })

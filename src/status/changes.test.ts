@@ -201,3 +201,19 @@ test('adds the reason that FRR gives a moment later to the last change', () => {
   const words = last.changes.filter(({ subject }) => subject === 'tor-b').map(({ text }) => text)
   assert.deepEqual(words, ['down (Hold Timer Expired)', 'up', 'down'])
 })
+
+test('reports many equal problems in one line, and keeps what differs in the brackets of others', () => {
+  const linesFor = (detail: (name: string) => string) => {
+    const problems = ['a', 'b', 'c', 'd', 'e'].map((name) => ({
+      ...bad.plan!.problems[0]!,
+      name,
+      message: `is wrong (${detail(name)})`,
+    }))
+    return linesOf({ speaker: well }, { speaker: { ...well, plan: { ...well.plan!, problems } } })
+  }
+  assert.match(linesFor(() => 'the same').join('\n'), /^bad: 5 problems .*\(the same\): .*, …$/)
+  assert.deepEqual(
+    linesFor((name) => name).map((line) => line.slice(-3)),
+    ['(a)', '(b)', '(c)', '(d)', '(e)'],
+  )
+})
