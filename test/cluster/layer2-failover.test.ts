@@ -33,6 +33,7 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     await home()
   }
 
+  let hasFailed = false
   const speaker = () => cluster.node('n1').speaker
   for (const [what, fail, repair] of [
     ['its speaker is told to end', () => speaker().kill('SIGTERM'), () => speaker().start()],
@@ -45,6 +46,9 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
     ['its cable is unplugged', () => cluster.unplug('n1'), () => cluster.plug('n1')],
   ] as const) {
     step(`${what}: another node gets the traffic in time, until the owner is back`, async (t) => {
+      // After a quick return, only memberlist's slow detection may accuse the node for a minute.
+      if (hasFailed) await restartAll()
+      hasFailed = true
       await cluster.heardByAll()
       const { capture } = cluster.visitor
       const [mark, since] = [capture.mark(), Date.now()]
@@ -58,8 +62,6 @@ suite('the owner of an address fails', { skip: await skipWithoutCluster() }, () 
       await answered('n2')
       await repair()
       await home()
-      // After such a quick return, only memberlist's slow detection may accuse the node for a minute.
-      await restartAll()
       assertWithinLimit(t, { what, value: at - since, limit: FAILOVER_MS, unit: 'ms' })
     })
   }

@@ -1,18 +1,16 @@
 // Long. Layer 2 from objects to the LAN: which node answers for a Service, to which machine the kernel of a client
 // sends, and what users see. There are three nodes. The third one runs no FRR, and must work all the same.
+
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../support/harness/eventually.ts'
 import { story } from '../support/harness/story.ts'
 import { startWitness } from '../support/lab/witness.ts'
+import { addReturnSteps } from './layer2-returns.ts'
 import { skipWithoutCluster } from './support/control-plane.ts'
+import { addresses } from './support/failover-cluster.ts'
 import { type Layer2Cluster, openLayer2Cluster } from './support/layer2-cluster.ts'
-import {
-  ElectedAddresses,
-  layer2ServiceText,
-  layer2Text,
-  ownerOf,
-} from './support/layer2-objects.ts'
+import { layer2ServiceText, layer2Text, ownerOf } from './support/layer2-objects.ts'
 import {
   addressOfNode,
   advertisementText,
@@ -26,7 +24,6 @@ import {
 } from './support/objects.ts'
 import { assigned, Shop } from './support/shop.ts'
 
-const addresses = new ElectedAddresses(NAMES)
 /** One address of each node, which the node always answers. See `answeredByNobody`. */
 const FENCES = NAMES.map((node) => addresses.take(node))
 
@@ -155,6 +152,8 @@ suite('layer 2, from objects to the LAN', { skip: await skipWithoutCluster() }, 
       await untilStatuses('brief', [])
     },
   )
+
+  addReturnSteps(step, () => cluster)
 
   // Last, because the interface keeps its new name. The node has no FRR, because zebra 8.4 can lose the
   // address of a renamed interface.

@@ -9,8 +9,10 @@ export interface Job {
   readonly tier: Tier | 'checks' | 'set-up'
   readonly argv: readonly string[]
   readonly env: Readonly<Record<string, string>>
-  /** Nothing runs beside it. */
+  /** Only background jobs run beside it. */
   readonly isAlone?: boolean
+  /** It has the lowest priority, and so uses the processor time that other jobs leave. */
+  readonly isBackground?: boolean
   /** It takes minutes. */
   readonly isLong?: boolean
   /** It waits until the programs of Kubernetes are installed. */
@@ -66,7 +68,10 @@ export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Jo
         command(tier, `${tier} tests ${index + 1}`, ...testArgv(chunk, flags)),
       )
     }),
-    ...files.filter((file) => !isShared(file)).map((file) => fileJob(file, flags)),
+    ...files
+      .filter((file) => !isShared(file))
+      // A simulation has its own clock, so it does not mind waiting.
+      .map((file) => ({ ...fileJob(file, flags), isBackground: file.tier === 'sim' })),
   ]
 }
 

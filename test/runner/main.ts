@@ -22,7 +22,9 @@ const results = new Results()
 const seconds = await readSeconds()
 
 async function run(job: Job, slot?: number): Promise<boolean> {
-  const env = { ...job.env, ...(slot !== undefined && { TEST_SLOT: String(slot) }) }
+  // On busy processors, the further threads of a Go program only spin.
+  const beside = slot !== undefined && { TEST_SLOT: String(slot), GOMAXPROCS: '1' }
+  const env = { ...job.env, ...beside }
   const end = await runJob({ ...job, env }, (report) => results.add(report))
   if (end.output) console.log(`${job.name} also printed:\n${end.output}\n`)
   seconds.set(job.name, end.seconds)

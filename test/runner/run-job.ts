@@ -16,7 +16,7 @@ const ENV = {
   // The drills try the other versions.
   TEST_FRR: 'images',
   // API servers, kubectl, Helm and the compiler spend a sixth of their time on garbage with Go's default.
-  GOGC: '400',
+  GOGC: '250',
   ...process.env,
   PATH: [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter),
   // Tests start Ferrule hundreds of times. With compiled code at hand each start takes a third less processor time.
@@ -39,10 +39,10 @@ export interface JobEnd {
 
 export async function runJob(job: Job, onReport: (report: FileReport) => void): Promise<JobEnd> {
   const started = performance.now()
-  const [command = '', ...args] = job.argv
+  const [command = '', ...args] = [...(job.isBackground ? ['nice', '-n19'] : []), ...job.argv]
   const env = { ...ENV, ...job.env }
   const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const
-  const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS
+  const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS * (job.isBackground ? 3 : 1)
   const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout })
   running.add(child)
   let output = ''

@@ -114,6 +114,31 @@ test('the longest jobs start first, and measurements run last and alone', async 
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
 
+test('background jobs hold up no other job, and the run waits for them', async () => {
+  const job = (name: string, more = {}) => ({
+    name,
+    tier: 'net' as const,
+    argv: [],
+    env: {},
+    ...more,
+  })
+  const measured = Promise.withResolvers<void>()
+  const ended: string[] = []
+  const slow = { isBackground: true }
+  await runJobs({
+    jobs: [job('slow', slow), job('slow too', slow), job('alone', { isAlone: true }), job('usual')],
+    width: 1,
+    seconds: new Map(),
+    isReady: Promise.resolve(true),
+    run: async ({ name, isAlone, isBackground }) => {
+      if (isBackground) await measured.promise.then(() => new Promise(setImmediate))
+      if (isAlone) measured.resolve()
+      ended.push(name)
+    },
+  })
+  assert.deepEqual(ended, ['usual', 'alone', 'slow', 'slow too'])
+})
+
 for (const [isGood, later] of [
   [true, ['net', 'alone']],
   [false, []],

@@ -1,9 +1,10 @@
 // Runs jobs side by side, the longest first. Jobs that measure time or memory run afterwards, one at a time.
+// Background jobs have workers of their own.
 import { type Job, needsSetUp } from './jobs.ts'
 
 export interface Schedule {
   readonly jobs: readonly Job[]
-  /** The largest number of jobs at a time. */
+  /** The largest number of jobs at a time, without those in the background. */
   readonly width: number
   /** The duration of each job in an earlier run. Jobs without one start after the others that are long. */
   readonly seconds: ReadonlyMap<string, number>
@@ -20,7 +21,12 @@ const USUAL_SECONDS = 60
 export async function runJobs({ jobs, width, seconds, isReady, run }: Schedule): Promise<void> {
   const length = ({ name, isLong }: Job) =>
     seconds.get(name) ?? (isLong ? LONG_SECONDS : USUAL_SECONDS)
-  const waiting = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
+  const sorted = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
+  const waiting = sorted.filter(({ isBackground }) => !isBackground)
+  const background = sorted.filter(({ isBackground }) => isBackground)
+  const backgroundWorkers = Array.from({ length: Math.ceil(width / 2) }, async () => {
+    for (let job = background.shift(); job; job = background.shift()) await run(job)
+  })
   let hasSetUp = false
   const setUp = isReady.then((isGood) => (hasSetUp = isGood))
   const next = () => {
@@ -37,6 +43,6 @@ export async function runJobs({ jobs, width, seconds, isReady, run }: Schedule):
     await work(slot)
   }
   await Promise.all(Array.from({ length: width }, (_, slot) => worker(slot)))
-  if (!hasSetUp) return
-  for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
+  if (hasSetUp) for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
+  await Promise.all(backgroundWorkers)
 }

@@ -17,8 +17,8 @@ export interface UntilOptions {
 export const pauseMs = (started: number, leastMs: number): number =>
   Math.max(leastMs, 2 * (performance.now() - started))
 
-/** Checks become rarer in a long wait, which therefore ends up to 5 % later. A measurement names its own pause. */
-export const usualPauseMs = (waitedMs: number): number => Math.min(waitedMs / 20, 250)
+/** Checks become rarer in a long wait, which therefore ends up to 10 % later. A measurement names its own pause. */
+export const usualPauseMs = (waitedMs: number): number => Math.min(waitedMs / 10, 250)
 
 /**
  * Resolves with the first value that is neither undefined nor false. A check that throws counts as "not yet",

@@ -9,7 +9,7 @@ import { pathOf, RESOURCES, type ServedKind } from '../../../src/kube/client/res
 import type { Netns } from '../../../tools/lab/netns.ts'
 import { until } from '../../../tools/lab/until.ts'
 import type { Access } from '../../kube/support/access.ts'
-import { type ApiServer, addApiServer } from '../../kube/support/api-server.ts'
+import { APPLY, type ApiServer, addApiServer } from '../../kube/support/api-server.ts'
 import { skipWithoutKube } from '../../kube/support/programs.ts'
 import type { Component } from '../../support/site/component-process.ts'
 import { installedFrr, skipOf } from '../../support/site/frr-versions.ts'
@@ -102,7 +102,7 @@ export class ControlPlane implements AsyncDisposable {
   /** Installs manifests/ without the webhook, which no Pod would answer. The roles run as processes, not in Pods. */
   async install(): Promise<void> {
     const { server } = this
-    const apply = (...what: string[]) => server.kubectl('apply', '--server-side', ...what)
+    const apply = (...what: string[]) => server.kubectl(...APPLY, ...what)
     await apply('-f', join(MANIFESTS, 'namespace.yaml'), '-f', join(MANIFESTS, 'crds'))
     await server.crdsEstablished()
     for (const component of COMPONENTS) await apply('-k', join(MANIFESTS, component))

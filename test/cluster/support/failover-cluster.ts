@@ -14,13 +14,18 @@ export const unmoved = [addresses.take('n2', 'n3'), addresses.take('n3', 'n2')] 
 export async function openFailoverCluster(): Promise<Layer2Cluster> {
   await using stack = new AsyncDisposableStack()
   const cluster = stack.use(await openLayer2Cluster({ frr: ['n1', 'n2'] }))
+  await serveAll(cluster)
+  stack.move()
+  return cluster
+}
+
+/** Creates the three Services, and waits until their owners answer. */
+export async function serveAll(cluster: Layer2Cluster): Promise<void> {
   const texts = [moving, ...unmoved].map(
     (address, at) => layer2ServiceText(`web-${at}`, { address }) + endpointsText(`web-${at}`, 'n3'),
   )
   await cluster.apply(texts.join(''))
   await allAnswered(cluster, 'n1')
-  stack.move()
-  return cluster
 }
 
 /** Waits until this node answers for `moving`, and the others for their own addresses. */

@@ -16,6 +16,9 @@ import { Etcd } from './etcd.ts'
 import { forwardPort, type PortForward } from './port-forward.ts'
 import { programPath } from './programs.ts'
 
+/** The server rejects unknown fields of such an apply anyway. kubectl's own check would first load the OpenAPI schema. */
+export const APPLY = ['apply', '--server-side', '--validate=false']
+
 export interface ApiServerOptions {
   /** For data, keys and logs. The caller removes it after disposing of the server. */
   readonly dir: string
@@ -149,14 +152,14 @@ export class ApiServer implements AsyncDisposable {
 
   /** Installs the CRDs of manifests/, and creates these namespaces. */
   async installCrds(...namespaces: readonly string[]): Promise<void> {
-    await this.kubectl('apply', '--server-side', '-f', join(ROOT, 'manifests/crds'))
+    await this.kubectl(...APPLY, '-f', join(ROOT, 'manifests/crds'))
     await this.crdsEstablished()
     for (const name of namespaces) await this.kubectl('create', 'namespace', name)
   }
 
   /** Server-side apply of YAML. */
   async apply(yaml: string, ...args: string[]): Promise<string> {
-    return await this.#kubectl(['apply', '--server-side', '-f', '-', ...args], yaml)
+    return await this.#kubectl([...APPLY, '-f', '-', ...args], yaml)
   }
 
   /** Deletes the objects in this YAML. */

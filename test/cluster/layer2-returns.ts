@@ -1,31 +1,28 @@
-// Long. The owner of an address loses its link, its address or the API server, or hangs. In the end every address has
-// exactly one owner.
+// The steps of layer2.test.ts in which the owner of an address loses its link, its address or the API server, or hangs. In
+// the end every address has exactly one owner.
 
 import assert from 'node:assert/strict'
-import { after, before, suite, test } from 'node:test'
 import { framesOf, ROUNDS } from '../../src/l2/announce/link-queue.ts'
 import { addressEntryOf } from '../../src/l2/table.ts'
 import { address as parsed } from '../../src/net/address.ts'
 import { kill } from '../../tools/lab/process.ts'
 import { eventually } from '../support/harness/eventually.ts'
-import { story } from '../support/harness/story.ts'
-import { PATIENCE, skipWithoutCluster } from './support/control-plane.ts'
-import { addresses, allAnswered, openFailoverCluster, unmoved } from './support/failover-cluster.ts'
+import type { Story } from '../support/harness/story.ts'
+import { PATIENCE } from './support/control-plane.ts'
+import { addresses, allAnswered, serveAll, unmoved } from './support/failover-cluster.ts'
 import type { CapturedFrame } from './support/frame-capture.ts'
 import type { Layer2Cluster } from './support/layer2-cluster.ts'
 import { layer2ServiceText, podText } from './support/layer2-objects.ts'
 import { addressOfNode, endpointsText, type NodeName } from './support/objects.ts'
 import { whileUnreachable } from './support/outage.ts'
 
-suite('the owner of an address goes and returns', { skip: await skipWithoutCluster() }, () => {
+/** n1 has another address after these steps. */
+export function addReturnSteps(step: Story['step'], opened: () => Layer2Cluster): void {
   let cluster: Layer2Cluster
-  const { step, runSteps } = story()
-  test('all steps pass, in order', runSteps)
-
-  before(async () => {
-    cluster = await openFailoverCluster()
+  step('three more Services get their owners', async () => {
+    cluster = opened()
+    await serveAll(cluster)
   })
-  after(() => cluster?.[Symbol.asyncDispose]())
 
   const answered = (owner: 'n1' | 'n2') => allAnswered(cluster, owner)
   const home = () => answered('n1')
@@ -129,4 +126,4 @@ suite('the owner of an address goes and returns', { skip: await skipWithoutClust
       }
     },
   )
-})
+}
