@@ -9,10 +9,10 @@ export interface Job {
   readonly tier: Tier | 'checks' | 'set-up'
   readonly argv: readonly string[]
   readonly env: Readonly<Record<string, string>>
-  /** Only background jobs run beside it. */
+  /** Only a filler runs beside it. */
   readonly isAlone?: boolean
-  /** It has the lowest priority, and so uses the processor time that other jobs leave. */
-  readonly isBackground?: boolean
+  /** It starts when the other jobs leave a processor idle, or after them. */
+  readonly isFiller?: boolean
   /** It takes minutes. */
   readonly isLong?: boolean
   /** It waits until the programs of Kubernetes are installed. */
@@ -70,8 +70,8 @@ export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Jo
     }),
     ...files
       .filter((file) => !isShared(file))
-      // A simulation has its own clock, so it does not mind waiting.
-      .map((file) => ({ ...fileJob(file, flags), isBackground: file.tier === 'sim' })),
+      // Simulations only compute, while most tests of networks wait.
+      .map((file) => ({ ...fileJob(file, flags), isFiller: file.tier === 'sim' })),
   ]
 }
 

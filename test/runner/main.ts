@@ -1,7 +1,9 @@
 // The runner of `npm test`, `npm run test:…`, `make test` and `make drills`. Starts the processes of a run side by
 // side, each of them once. selection.ts has its arguments.
+
 import { availableParallelism } from 'node:os'
 import { readSeconds, writeSeconds } from './earlier-runs.ts'
+import { isIdle } from './idle.ts'
 import { type Job, PACKAGES, setUpFor } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJob, stopJobs } from './run-job.ts'
@@ -44,7 +46,7 @@ for (const { name, jobs, isBusy } of stages) {
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
   const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
-  await runJobs({ jobs, width, seconds, isReady, run })
+  await runJobs({ jobs, width, seconds, isReady, isIdle, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)

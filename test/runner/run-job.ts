@@ -39,10 +39,10 @@ export interface JobEnd {
 
 export async function runJob(job: Job, onReport: (report: FileReport) => void): Promise<JobEnd> {
   const started = performance.now()
-  const [command = '', ...args] = [...(job.isBackground ? ['nice', '-n19'] : []), ...job.argv]
+  const [command = '', ...args] = job.argv
   const env = { ...ENV, ...job.env }
   const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const
-  const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS * (job.isBackground ? 3 : 1)
+  const timeout = job.tier === 'set-up' ? undefined : LIMIT_MS
   const child = spawn(command, args, { cwd: ROOT, env, stdio: [...stdio], timeout })
   running.add(child)
   let output = ''

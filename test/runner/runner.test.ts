@@ -99,6 +99,7 @@ test('the longest jobs start first, and measurements run last and alone', async 
     ],
     width: 2,
     isReady: Promise.resolve(true),
+    isIdle: async () => true,
     seconds: new Map([
       ['short', 1],
       ['long', 900],
@@ -114,30 +115,33 @@ test('the longest jobs start first, and measurements run last and alone', async 
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
 
-test('background jobs hold up no other job, and the run waits for them', async () => {
-  const job = (name: string, more = {}) => ({
-    name,
-    tier: 'net' as const,
-    argv: [],
-    env: {},
-    ...more,
+for (const [isIdle, order] of [
+  [true, ['usual', 'filler', 'alone']],
+  [false, ['usual', 'alone', 'filler']],
+] as const) {
+  test(`a filler starts ${isIdle ? 'at once on an idle' : 'last on a busy'} machine`, async () => {
+    const job = (name: string, marks = {}) => ({
+      name,
+      tier: 'sim' as const,
+      argv: [],
+      env: {},
+      ...marks,
+    })
+    const started: string[] = []
+    await runJobs({
+      jobs: [job('filler', { isFiller: true }), job('alone', { isAlone: true }), job('usual')],
+      width: 1,
+      seconds: new Map(),
+      isReady: Promise.resolve(true),
+      isIdle: () => new Promise(setImmediate).then(() => isIdle),
+      run: async ({ name }) => {
+        started.push(name)
+        await new Promise(setImmediate)
+      },
+    })
+    assert.deepEqual(started, order)
   })
-  const measured = Promise.withResolvers<void>()
-  const ended: string[] = []
-  const slow = { isBackground: true }
-  await runJobs({
-    jobs: [job('slow', slow), job('slow too', slow), job('alone', { isAlone: true }), job('usual')],
-    width: 1,
-    seconds: new Map(),
-    isReady: Promise.resolve(true),
-    run: async ({ name, isAlone, isBackground }) => {
-      if (isBackground) await measured.promise.then(() => new Promise(setImmediate))
-      if (isAlone) measured.resolve()
-      ended.push(name)
-    },
-  })
-  assert.deepEqual(ended, ['usual', 'alone', 'slow', 'slow too'])
-})
+}
 
 for (const [isGood, later] of [
   [true, ['net', 'alone']],
@@ -152,6 +156,7 @@ for (const [isGood, later] of [
       width: 4,
       seconds: new Map(),
       isReady: setUp.promise,
+      isIdle: async () => true,
       run: async ({ name }) => started.push(name),
     })
     await new Promise(setImmediate)

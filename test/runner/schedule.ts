@@ -1,15 +1,17 @@
 // Runs jobs side by side, the longest first. Jobs that measure time or memory run afterwards, one at a time.
-// Background jobs have workers of their own.
+// Fillers use the processor time that is left.
 import { type Job, needsSetUp } from './jobs.ts'
 
 export interface Schedule {
   readonly jobs: readonly Job[]
-  /** The largest number of jobs at a time, without those in the background. */
+  /** The largest number of jobs at a time, without one filler. */
   readonly width: number
   /** The duration of each job in an earlier run. Jobs without one start after the others that are long. */
   readonly seconds: ReadonlyMap<string, number>
   /** Resolves when the set-up has ended, with false if it has failed. Until then only jobs that need none run. */
   readonly isReady: Promise<boolean>
+  /** Takes a moment to find out. */
+  readonly isIdle: () => Promise<boolean>
   /** Jobs that run at the same time have different slots, from 0 on. */
   readonly run: (job: Job, slot?: number) => Promise<unknown>
 }
@@ -18,15 +20,13 @@ export interface Schedule {
 const LONG_SECONDS = 300
 const USUAL_SECONDS = 60
 
-export async function runJobs({ jobs, width, seconds, isReady, run }: Schedule): Promise<void> {
+export async function runJobs(schedule: Schedule): Promise<void> {
+  const { jobs, width, seconds, isReady, isIdle, run } = schedule
   const length = ({ name, isLong }: Job) =>
     seconds.get(name) ?? (isLong ? LONG_SECONDS : USUAL_SECONDS)
   const sorted = jobs.filter(({ isAlone }) => !isAlone).toSorted((a, b) => length(b) - length(a))
-  const waiting = sorted.filter(({ isBackground }) => !isBackground)
-  const background = sorted.filter(({ isBackground }) => isBackground)
-  const backgroundWorkers = Array.from({ length: Math.ceil(width / 2) }, async () => {
-    for (let job = background.shift(); job; job = background.shift()) await run(job)
-  })
+  const waiting = sorted.filter(({ isFiller }) => !isFiller)
+  const fillers = sorted.filter(({ isFiller }) => isFiller)
   let hasSetUp = false
   const setUp = isReady.then((isGood) => (hasSetUp = isGood))
   const next = () => {
@@ -42,7 +42,18 @@ export async function runJobs({ jobs, width, seconds, isReady, run }: Schedule):
     await setUp
     await work(slot)
   }
-  await Promise.all(Array.from({ length: width }, (_, slot) => worker(slot)))
+  const fill = async () => {
+    while (fillers.length > 0) {
+      const job = (await isIdle()) && fillers.shift()
+      if (job) await run(job)
+    }
+  }
+  const onAllSlots = (task: (slot: number) => Promise<void>) =>
+    Promise.all(Array.from({ length: width }, (_, slot) => task(slot)))
+
+  const filled = fill()
+  await onAllSlots(worker)
   if (hasSetUp) for (const job of jobs.filter(({ isAlone }) => isAlone)) await run(job)
-  await Promise.all(backgroundWorkers)
+  waiting.push(...fillers.splice(0))
+  await Promise.all([onAllSlots(work), filled])
 }
