@@ -4,10 +4,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 
 const WATCH_MS = 1000
 
-/** Watches for a second. True if the processors together were idle for more than half of it. */
+/** Watches for a second. True if the processors together were idle for a third of it. */
 export async function isIdle(): Promise<boolean> {
   const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0)
   const before = idleMs()
   await delay(WATCH_MS)
-  return idleMs() - before > WATCH_MS / 2
+  return idleMs() - before > WATCH_MS / 3
 }

@@ -9,10 +9,8 @@ export interface Job {
   readonly tier: Tier | 'checks' | 'set-up'
   readonly argv: readonly string[]
   readonly env: Readonly<Record<string, string>>
-  /** Only a filler runs beside it. */
+  /** Nothing runs beside it. */
   readonly isAlone?: boolean
-  /** It starts when the other jobs leave a processor idle, or after them. */
-  readonly isFiller?: boolean
   /** It takes minutes. */
   readonly isLong?: boolean
   /** It waits until the programs of Kubernetes are installed. */
@@ -68,10 +66,7 @@ export function jobsOf(files: readonly TestFile[], flags: readonly string[]): Jo
         command(tier, `${tier} tests ${index + 1}`, ...testArgv(chunk, flags)),
       )
     }),
-    ...files
-      .filter((file) => !isShared(file))
-      // Simulations only compute, while most tests of networks wait.
-      .map((file) => ({ ...fileJob(file, flags), isFiller: file.tier === 'sim' })),
+    ...files.filter((file) => !isShared(file)).map((file) => fileJob(file, flags)),
   ]
 }
 

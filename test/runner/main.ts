@@ -11,8 +11,8 @@ import { runJobs } from './schedule.ts'
 import { selectStages, USAGE } from './selection.ts'
 import { testFiles } from './tiers.ts'
 
-/** More than one, because most tests wait for the timers of a protocol. */
-const JOBS_PER_PROCESSOR = 2
+/** The most. Many tests only wait for the timers of a protocol. */
+const JOBS_PER_PROCESSOR = 3
 
 const stages = selectStages(process.argv.slice(2), testFiles())
 if (typeof stages === 'string') {
@@ -45,8 +45,9 @@ for (const { name, jobs, isBusy } of stages) {
   const started = performance.now()
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
-  const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
-  await runJobs({ jobs, width, seconds, isReady, isIdle, run })
+  const least = availableParallelism()
+  const most = isBusy ? least : least * JOBS_PER_PROCESSOR
+  await runJobs({ jobs, least, most, seconds, isReady, isIdle, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)

@@ -97,9 +97,10 @@ test('the longest jobs start first, and measurements run last and alone', async 
       job('alone too', true),
       job('long'),
     ],
-    width: 2,
-    isReady: Promise.resolve(true),
+    least: 1,
+    most: 2,
     isIdle: async () => true,
+    isReady: Promise.resolve(true),
     seconds: new Map([
       ['short', 1],
       ['long', 900],
@@ -115,31 +116,27 @@ test('the longest jobs start first, and measurements run last and alone', async 
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
 
-for (const [isIdle, order] of [
-  [true, ['usual', 'filler', 'alone']],
-  [false, ['usual', 'alone', 'filler']],
+for (const [machine, isIdle, slots] of [
+  ['an idle', true, [0, 1, 2]],
+  ['a busy', false, [0, 1]],
 ] as const) {
-  test(`a filler starts ${isIdle ? 'at once on an idle' : 'last on a busy'} machine`, async () => {
-    const job = (name: string, marks = {}) => ({
-      name,
-      tier: 'sim' as const,
-      argv: [],
-      env: {},
-      ...marks,
-    })
-    const started: string[] = []
+  test(`${slots.length} jobs run at a time on ${machine} machine`, async () => {
+    const aMoment = () => new Promise(setImmediate)
+    const used: number[] = []
     await runJobs({
-      jobs: [job('filler', { isFiller: true }), job('alone', { isAlone: true }), job('usual')],
-      width: 1,
+      jobs: [...'abcdefg'].map((name) => ({ name, tier: 'net', argv: [], env: {} })),
+      least: 2,
+      most: 3,
       seconds: new Map(),
       isReady: Promise.resolve(true),
-      isIdle: () => new Promise(setImmediate).then(() => isIdle),
-      run: async ({ name }) => {
-        started.push(name)
-        await new Promise(setImmediate)
+      isIdle: () => aMoment().then(() => isIdle),
+      run: async (_, slot) => {
+        used.push(slot!)
+        for (let moment = 0; moment < 10; moment++) await aMoment()
       },
     })
-    assert.deepEqual(started, order)
+    assert.equal(used.length, 7)
+    assert.deepEqual(new Set(used), new Set(slots))
   })
 }
 
@@ -153,10 +150,11 @@ for (const [isGood, later] of [
     const job = (name: string, tier: 'net' | 'pure') => ({ name, tier, argv: [], env: {} })
     const ended = runJobs({
       jobs: [job('net', 'net'), { ...job('alone', 'net'), isAlone: true }, job('pure', 'pure')],
-      width: 4,
+      least: 4,
+      most: 4,
+      isIdle: async () => true,
       seconds: new Map(),
       isReady: setUp.promise,
-      isIdle: async () => true,
       run: async ({ name }) => started.push(name),
     })
     await new Promise(setImmediate)

@@ -33,7 +33,7 @@ export interface TestFile {
   readonly drill: string | undefined
   /**
    * Its first line says `Alone.`, because it measures time or memory, or it is a drill with kubelets, whose probes
-   * fail on a busy machine. Only a simulation may run beside it.
+   * fail on a busy machine. Nothing runs beside it.
    */
   readonly isAlone: boolean
   /** Its first line says `Long.`, because it takes minutes. It starts first. */
