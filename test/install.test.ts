@@ -67,19 +67,20 @@ const originalName = ({ kind, metadata }: KubeObject): string =>
 const keysOf = (objects: readonly KubeObject[]) =>
   objects.map((one) => `${one.kind}/${originalName(one)}`)
 const KEYS = keysOf(UNCHANGED)
+const KEYS_ALONE = new Map(CASES.map((one) => [one, keysOf(buildObjects(BASE, one.settings))]))
 
 test('combined settings add and remove the same objects as each alone, in the same order', () => {
+  const before = structuredClone(BASE)
   fc.assert(
     fc.property(together, (some) => {
       const all = some.map(({ settings }) => settings)
       const settings = all.reduce<unknown>((sum, one) => merged(sum, one), {}) as InstallSettings
-      const before = structuredClone(BASE)
       const objects = buildObjects(BASE, settings)
       assert.deepEqual(BASE, before)
       assert.deepEqual(buildObjects(BASE, settings), objects)
 
       const keys = keysOf(objects)
-      const alone = all.map((one) => keysOf(buildObjects(BASE, one)))
+      const alone = some.map((one) => KEYS_ALONE.get(one)!)
       for (const key of KEYS) {
         if (alone.every((one) => one.includes(key))) assert.ok(keys.includes(key), `${key} is lost`)
       }

@@ -1,9 +1,7 @@
 // The runner of `npm test`, `npm run test:…`, `make test` and `make drills`. Starts the processes of a run side by
 // side, each of them once. selection.ts has its arguments.
-
 import { availableParallelism } from 'node:os'
 import { readSeconds, writeSeconds } from './earlier-runs.ts'
-import { isIdle } from './idle.ts'
 import { type Job, PACKAGES, setUpFor } from './jobs.ts'
 import { Results } from './results.ts'
 import { runJob, stopJobs } from './run-job.ts'
@@ -11,8 +9,8 @@ import { runJobs } from './schedule.ts'
 import { selectStages, USAGE } from './selection.ts'
 import { testFiles } from './tiers.ts'
 
-/** The most. Many tests only wait for the timers of a protocol. */
-const JOBS_PER_PROCESSOR = 3
+/** More than one, because most tests wait for the timers of a protocol. */
+const JOBS_PER_PROCESSOR = 2
 
 const stages = selectStages(process.argv.slice(2), testFiles())
 if (typeof stages === 'string') {
@@ -45,9 +43,8 @@ for (const { name, jobs, isBusy } of stages) {
   const started = performance.now()
   const setUp = [...(process.argv.includes('all') ? [PACKAGES] : []), ...setUpFor(jobs)]
   const isReady = Promise.all(setUp.map((job) => run(job))).then((ends) => ends.every(Boolean))
-  const least = availableParallelism()
-  const most = isBusy ? least : least * JOBS_PER_PROCESSOR
-  await runJobs({ jobs, least, most, seconds, isReady, isIdle, run })
+  const width = (isBusy ? 1 : JOBS_PER_PROCESSOR) * availableParallelism()
+  await runJobs({ jobs, width, seconds, isReady, run })
   results.endStage(name, (performance.now() - started) / 1000)
 }
 await writeSeconds(seconds)

@@ -97,9 +97,7 @@ test('the longest jobs start first, and measurements run last and alone', async 
       job('alone too', true),
       job('long'),
     ],
-    least: 1,
-    most: 2,
-    isIdle: async () => true,
+    width: 2,
     isReady: Promise.resolve(true),
     seconds: new Map([
       ['short', 1],
@@ -116,30 +114,6 @@ test('the longest jobs start first, and measurements run last and alone', async 
   assert.deepEqual(started, ['long', 'marked', 'new', 'short', 'alone', 'alone too'])
 })
 
-for (const [machine, isIdle, slots] of [
-  ['an idle', true, [0, 1, 2]],
-  ['a busy', false, [0, 1]],
-] as const) {
-  test(`${slots.length} jobs run at a time on ${machine} machine`, async () => {
-    const aMoment = () => new Promise(setImmediate)
-    const used: number[] = []
-    await runJobs({
-      jobs: [...'abcdefg'].map((name) => ({ name, tier: 'net', argv: [], env: {} })),
-      least: 2,
-      most: 3,
-      seconds: new Map(),
-      isReady: Promise.resolve(true),
-      isIdle: () => aMoment().then(() => isIdle),
-      run: async (_, slot) => {
-        used.push(slot!)
-        for (let moment = 0; moment < 10; moment++) await aMoment()
-      },
-    })
-    assert.equal(used.length, 7)
-    assert.deepEqual(new Set(used), new Set(slots))
-  })
-}
-
 for (const [isGood, later] of [
   [true, ['net', 'alone']],
   [false, []],
@@ -150,9 +124,7 @@ for (const [isGood, later] of [
     const job = (name: string, tier: 'net' | 'pure') => ({ name, tier, argv: [], env: {} })
     const ended = runJobs({
       jobs: [job('net', 'net'), { ...job('alone', 'net'), isAlone: true }, job('pure', 'pure')],
-      least: 4,
-      most: 4,
-      isIdle: async () => true,
+      width: 4,
       seconds: new Map(),
       isReady: setUp.promise,
       run: async ({ name }) => started.push(name),
