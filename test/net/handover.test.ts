@@ -183,6 +183,8 @@ suite('in two racks', { skip }, () => {
       process.kill(speaker.pid, 'SIGCONT')
     }
     assert.deepEqual(await through(), ['n1', 'n1'])
+    // Its report is still that from before the pause.
+    await eventually(() => nft(netns, 'list table ip ferrule; list table ip6 ferrule'))
     await allReady(site)
     await site.route('n2')
     await assertAlive(talks)
