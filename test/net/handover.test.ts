@@ -184,7 +184,7 @@ suite('in two racks', { skip }, () => {
     }
     assert.deepEqual(await through(), ['n1', 'n1'])
     // Its report is still that from before the pause.
-    await eventually(() => nft(netns, 'list table ip ferrule; list table ip6 ferrule'))
+    for (const ip of ['ip', 'ip6']) await eventually(() => nft(netns, `list table ${ip} ferrule`))
     await allReady(site)
     await site.route('n2')
     await assertAlive(talks)
