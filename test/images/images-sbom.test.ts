@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { z } from 'zod'
 import { type Docker, openDocker } from '../../tools/images/docker.ts'
@@ -69,13 +69,16 @@ suite('the bills of materials of the images', { skip: await skipWithoutDocker() 
       assert.ok(licensed.length / listed.length > 0.7, 'most packages have a licence')
     })
 
-    test(`${which}: every package with a copyright file is listed`, async () => {
+    test(`${which}: every licence in /usr/share/doc belongs to a listed package`, async () => {
+      const listed = [...partsOf(which, 'pkg:deb/'), ...partsOf(which, 'pkg:generic/nodejs')]
+      // The folder of libgcc-s1 is a link to that of gcc-14-base, which is not installed.
+      const folders = listed.map(({ name }) => `/usr/share/doc/${name}`)
+      const targets = (await inImage(images[which], 'realpath', ...folders)).split('\n')
+      const known = new Set([...folders, ...targets].map((folder) => basename(folder)))
       const docs = (await inImage(images[which], 'ls', '/usr/share/doc')).split('\n')
-      const names = new Set(partsOf(which, 'pkg:deb/').map(({ name }) => name))
       assert.deepEqual(
-        docs.filter((name) => !names.has(name)),
+        docs.filter((name) => !known.has(name)),
         [],
-        'packages with a copyright file that are not listed',
       )
     })
 
