@@ -1,6 +1,6 @@
 module ferrule.test/membership
 
-go 1.24.0
+go 1.27.0
 
 require github.com/hashicorp/memberlist v0.3.1
 

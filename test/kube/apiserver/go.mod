@@ -2,7 +2,7 @@
 // To change the version, edit k8s.io/kubernetes and the modules below it, then run `go mod tidy`.
 module ferrule.test/kube
 
-go 1.24.0
+go 1.27.0
 
 // Copied from the go.mod of k8s.io/kubernetes, because its commands are tested with this setting.
 godebug default=go1.24

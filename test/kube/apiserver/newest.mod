@@ -2,7 +2,10 @@
 // end, then run `go mod tidy -modfile=newest.mod`.
 module ferrule.test/kube
 
-go 1.26.0
+go 1.27.0
+
+// As in the go.mod of k8s.io/kubernetes.
+godebug default=go1.26
 
 tool k8s.io/kubernetes/cmd/kube-apiserver
 

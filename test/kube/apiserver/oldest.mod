@@ -2,7 +2,10 @@
 // the end, then run `go mod tidy -modfile=oldest.mod`.
 module ferrule.test/kube
 
-go 1.24.0
+go 1.27.0
+
+// This old version of Kubernetes was not made for later defaults.
+godebug default=go1.24
 
 tool k8s.io/kubernetes/cmd/kube-apiserver
 

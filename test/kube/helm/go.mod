@@ -1,7 +1,7 @@
 // Helm for the tests of the chart. test/kube/support/programs.ts builds it if it finds none elsewhere.
 module ferrule/test/kube/helm
 
-go 1.24.0
+go 1.27.0
 
 tool helm.sh/helm/v3/cmd/helm
 

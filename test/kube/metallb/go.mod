@@ -3,7 +3,7 @@
 // go.universe.tf/metallb, then run `go mod tidy`.
 module ferrule.test/metallb
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/metallb/frr-k8s/cmd/frr-k8s-controller
