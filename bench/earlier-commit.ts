@@ -3,6 +3,7 @@ import { cp, mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { installPackagesOf, unpackCommit } from '../test/support/repository/release.ts'
 import type { Measured } from './figures.ts'
 
 const ROOT = join(import.meta.dirname, '..')
@@ -16,10 +17,8 @@ export async function measureCommit(
 ): Promise<readonly Measured[]> {
   const dir = await mkdtemp(join(tmpdir(), 'ferrule-before-'))
   try {
-    await execa('git', ['archive', '--end-of-options', commit, ...PRODUCT], {
-      cwd: ROOT,
-      buffer: false,
-    }).pipe('tar', ['-x', '-C', dir])
+    await unpackCommit(commit, dir, PRODUCT)
+    await symlink(await installPackagesOf(commit), join(dir, 'src/node_modules'))
     for (const name of HARNESS) await cp(join(ROOT, name), join(dir, name), { recursive: true })
     await symlink(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
     const json = join(dir, 'rows.json')

@@ -1,17 +1,43 @@
 // Earlier releases, from the history of this repository.
-import { mkdirSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
+import { holdLock } from '../../../tools/lab/process.ts'
+import { cacheDir } from '../../../tools/setup/cache-dir.ts'
 import { ROOT } from './source.ts'
 
 /** The commit of each release. */
 export const RELEASES = { '0.2.0': 'c990f48', '0.3.0': 'bb729c00', '0.4.0': 'b3aee55f' } as const
 
-/** Returns its entry point. It uses the packages of this checkout. */
+/** Returns its entry point. */
 export async function unpackRelease(commit: string, dir: string): Promise<string> {
   mkdirSync(dir)
-  const archive = ['-C', ROOT, 'archive', commit]
-  await execa('git', archive, { buffer: { stdout: false } }).pipe('tar', ['-x', '-C', dir])
-  symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'))
+  await unpackCommit(commit, dir)
+  symlinkSync(await installPackagesOf(commit), join(dir, 'node_modules'))
   return join(dir, 'src/main.ts')
+}
+
+/** Returns a `node_modules` with the packages of that commit: its code may not work with those of this checkout. */
+export async function installPackagesOf(commit: string): Promise<string> {
+  const lockFile = ['rev-parse', '--verify', '--end-of-options', `${commit}:package-lock.json`]
+  const { stdout: hash } = await execa('git', lockFile, { cwd: ROOT })
+  const dir = join(cacheDir(process.env), 'npm', hash)
+  mkdirSync(dir, { recursive: true })
+  await using _ = await holdLock(join(dir, 'lock'))
+  if (!existsSync(join(dir, 'complete'))) {
+    await unpackCommit(commit, dir, ['package.json', 'package-lock.json'])
+    const flags = ['--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund']
+    await execa('npm', ['ci', ...flags], { cwd: dir })
+    writeFileSync(join(dir, 'complete'), '')
+  }
+  return join(dir, 'node_modules')
+}
+
+export async function unpackCommit(
+  commit: string,
+  dir: string,
+  paths: readonly string[] = [],
+): Promise<void> {
+  const archive = ['-C', ROOT, 'archive', '--end-of-options', commit, ...paths]
+  await execa('git', archive, { buffer: { stdout: false } }).pipe('tar', ['-x', '-C', dir])
 }
