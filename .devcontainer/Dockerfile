@@ -3,4 +3,4 @@ ARG BASE=debian:trixie-slim
 FROM ${BASE}
 RUN apt-get -q update \
  && DEBIAN_FRONTEND=noninteractive apt-get -qy install --no-install-recommends \
-      ca-certificates git golang-go less make npm procps xz-utils
+      ca-certificates git golang-go less libatomic1 make npm procps xz-utils

@@ -47,7 +47,7 @@ class Client {
     const samples: number[] = []
     for (let i = -WARM_UP; i < requests; i++) {
       // The pause lets the responder fall asleep. This process polls on, so that it stays awake.
-      for (const end = performance.now() + GAP_MS; performance.now() < end; ) this.receive()
+      for (const end = performance.now() + GAP_MS; performance.now() < end;) this.receive()
       const target = targets[(i + WARM_UP) % targets.length]!
       const began = performance.now()
       this.ask(target)

@@ -72,7 +72,7 @@ async function idleShares(components: readonly Component[], ms: number): Promise
 
 /** Ferrule writes status files after the routes. Waits until one second passes without a new file. */
 async function allWritten(node: WholeNode): Promise<void> {
-  for (let before = -1; ; ) {
+  for (let before = -1; ;) {
     const { length } = await node.statusFiles()
     if (length === before) return
     before = length

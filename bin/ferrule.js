@@ -1,5 +1,5 @@
 #!/usr/bin/env -S MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=65536 node --max-semi-space-size=2 --initial-old-space-size=32
-// Starts Ferrule with Node 24, also when an older Node runs this file: an optional dependency contains Node 24 for
+// Starts Ferrule with Node 26, also when an older Node runs this file: an optional dependency contains Node 26 for
 // Linux and macOS. A checkout runs its TypeScript sources, a package its bundle.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -26,7 +26,7 @@ const bundle = join(root, 'dist/main.js')
 const source = join(root, 'src/main.ts')
 const entry = existsSync(source) ? source : bundle
 
-if (Number(process.versions.node.split('.')[0]) >= 24) {
+if (Number(process.versions.node.split('.')[0]) >= 26) {
   for (const flag of FLAGS) setFlagsFromString(flag)
   // Loading the bundle would start the optimizing compiler already (src/process/late-optimizer.ts).
   if (['controller', 'speaker', 'vip'].includes(process.argv[2]))
@@ -49,16 +49,16 @@ function findNodePackage() {
   const name = Object.keys(optionalDependencies).find((name) =>
     name.endsWith(`-${platform}-${arch}`),
   )
-  const needs = `ferrule: this is Node ${process.versions.node}, and Ferrule needs Node 24 or later.`
+  const needs = `ferrule: this is Node ${process.versions.node}, and Ferrule needs Node 26 or later.`
   if (name === undefined) {
-    console.error(`${needs} It brings none for ${platform} on ${arch}: install Node 24.`)
+    console.error(`${needs} It brings none for ${platform} on ${arch}: install Node 26.`)
     process.exit(1)
   }
   try {
     return dirname(createRequire(import.meta.url).resolve(`${name}/package.json`))
   } catch {
     console.error(
-      `${needs} The npm package ${name}, which brings it, is not installed: install without --omit=optional, or run Ferrule with Node 24.`,
+      `${needs} The npm package ${name}, which brings it, is not installed: install without --omit=optional, or run Ferrule with Node 26.`,
     )
     process.exit(1)
   }

@@ -105,7 +105,7 @@ async function post(port: number, path: string, body: string, localAddress = '12
 async function send(to: { host: string; port: number; localAddress?: string }, bytes: Uint8Array) {
   const socket = connect({ ...to, allowHalfOpen: true })
   const parts: Buffer[] = []
-  socket.on('error', () => {}).on('data', (part) => parts.push(part))
+  socket.on('error', () => {}).on('data', (part: Buffer) => parts.push(part))
   socket.end(bytes)
   await new Promise((resolve) => socket.on('close', resolve))
   return Buffer.concat(parts)

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readBase } from '../src/operator/base.ts'
 import { installKey, installRank, type KubeObject } from '../src/operator/kube-object.ts'
 import { buildObjects } from '../src/operator/objects.ts'
@@ -69,9 +69,9 @@ const keysOf = (objects: readonly KubeObject[]) =>
 const KEYS = keysOf(UNCHANGED)
 const KEYS_ALONE = new Map(CASES.map((one) => [one, keysOf(buildObjects(BASE, one.settings))]))
 
-test('combined settings add and remove the same objects as each alone, in the same order', () => {
+test('combined settings add and remove the same objects as each alone, in the same order', async () => {
   const before = structuredClone(BASE)
-  fc.assert(
+  await fc.assert(
     fc.property(together, (some) => {
       const all = some.map(({ settings }) => settings)
       const settings = all.reduce<unknown>((sum, one) => merged(sum, one), {}) as InstallSettings

@@ -51,11 +51,11 @@ test('Linux before 5.1 reads the whole first line of the command', () => {
   assert.ok(readFileSync(COMMAND).indexOf('\n') <= 127)
 })
 
-test('a link to the command keeps its name, arguments and variables, and Node 24 gets the settings that save memory', async () => {
+test('a link to the command keeps its name, arguments and variables, and Node 26 gets the settings that save memory', async () => {
   folder.write(
     'spy.cjs',
     `const { versions, execArgv, env, argv } = process
-    if (parseInt(versions.node) >= 24) console.error(JSON.stringify({ execArgv, env, args: argv.slice(2) }))`,
+    if (parseInt(versions.node) >= 26) console.error(JSON.stringify({ execArgv, env, args: argv.slice(2) }))`,
   )
   folder.write('a folder/empty', '')
   const link = folder.path('a folder/kubectl-ferrule')

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { KindName, RawObject } from '../src/api/kinds.ts'
 import type { OwnKind } from '../src/config/objects.ts'
 import { parseObject, refOf } from '../src/config/parse.ts'
@@ -238,13 +238,13 @@ function confirmAsTold(cluster: Cluster, value: string): number {
 const anyChange = fc.record({
   to: anyValidSet,
   /** One for each write: its place in the order, and the pause after it. */
-  steps: fc.infiniteStream(
-    fc.record({ place: fc.nat(99), pauseMs: any(0, 0, 0, 0, 4_000, GRACE_MS) }),
-  ),
+  steps: fc.iterator(fc.record({ place: fc.nat(99), pauseMs: any(0, 0, 0, 0, 4_000, GRACE_MS) }), {
+    minLength: Infinity,
+  }),
   canAnnotate: any(true, true, false),
 })
 
-test('every valid state can be reached through the webhook, and equals a fresh start', (t) => {
+test('every valid state can be reached through the webhook, and equals a fresh start', async (t) => {
   const seen = { changes: 0, writes: 0, rejections: 0, confirmations: 0 }
   const changes = fc.array(anyChange, { minLength: 1, maxLength: 3 })
   const property = fc.property(anyValidSet, changes, (first, changes) => {
@@ -254,7 +254,7 @@ test('every valid state can be reached through the webhook, and equals a fresh s
       const staying = to.filter((object) => cluster.stored.has(keyOf(object)))
       const writes = [...new Set([...cluster.stored.keys(), ...wanted.keys()])]
         .filter((key) => !isDeepStrictEqual(cluster.stored.get(key)?.spec, wanted.get(key)?.spec))
-        .map((key) => ({ key, ...steps.next().value }))
+        .map((key) => ({ key, ...steps.next().value! }))
         .sort((a, b) => a.place - b.place)
       for (const { key, pauseMs } of writes) {
         // The annotation of the last change stays in Git.
@@ -281,7 +281,7 @@ test('every valid state can be reached through the webhook, and equals a fresh s
       seen.writes += writes.length
     }
   })
-  fc.assert(property, { numRuns: RUNS, endOnFailure: true })
+  await fc.assert(property, { numRuns: RUNS, endOnFailure: true })
   t.diagnostic(JSON.stringify(seen))
   assert.ok(seen.rejections > seen.changes, 'the drawn changes need the annotation')
 })

@@ -23,7 +23,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -51,7 +51,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # The oldest version that the README names.
+      # An older Node.js starts the version 26 that the package brings.
       - uses: actions/setup-node@v5
         with:
           node-version: 20

@@ -57,7 +57,7 @@ function routesOf({ nodes, services }: Size): number {
 
 /** Waits until the components have written what a start causes. */
 async function quiet({ requests }: Site): Promise<void> {
-  for (let before = -1; ; ) {
+  for (let before = -1; ;) {
     await requests.read()
     const writes = requests.all.filter(
       ({ verb, resource }) => isWrite(verb) && resource !== 'leases',

@@ -21,7 +21,7 @@ RUN if [ "$FRR_VERSION" = same ]; then FRR_VERSION=$(sed -n 's/^ARG FRR_VERSION=
 # nft, conntrack and bridge are for the hand-over, nft also for --answer-ping, ip also for must-gather, coreutils for the first line of bin/ferrule.js and, with a shell, for people.
 RUN cat /build/ferrule/left-out >> /build/left-out \
  && sh /build/assemble /image /build/left-out \
-      base-files coreutils dash ca-certificates conntrack frr iproute2 iputils-ping libstdc++6 netcat-openbsd nftables \
+      base-files coreutils dash ca-certificates conntrack frr iproute2 iputils-ping libatomic1 libstdc++6 netcat-openbsd nftables \
  && ln -s nc.openbsd /image/usr/bin/nc \
  && install -D -m 0644 /etc/ssl/certs/ca-certificates.crt -t /image/etc/ssl/certs \
  && grep -E '^(root|nobody):' /etc/passwd > /image/etc/passwd \
@@ -38,7 +38,7 @@ ARG SNAPSHOT=
 # `ferrule images` runs program.ts itself, so that the registry and the credentials of the user's npm stay outside.
 ARG PREBUILT=
 COPY images/debian/install /build/
-RUN [ -n "$PREBUILT" ] || sh /build/install ca-certificates npm
+RUN [ -n "$PREBUILT" ] || sh /build/install ca-certificates libatomic1 npm
 WORKDIR /clone
 ARG NPM_CONFIG_REGISTRY
 ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt

@@ -111,7 +111,7 @@ async function openBrowser(named: string, url: string): Promise<void> {
   const program = named || (process.platform === 'darwin' ? 'open' : 'xdg-open')
   // The browser stays when this command ends.
   const browser = execa(program, [url], { stdio: 'ignore', detached: true, reject: false })
-  browser.unref()
+  browser.nodeChildProcess.unref()
   if ((await browser).failed)
     warn(`${program} did not open a browser; open the address above yourself`)
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   basicAuth,
   bfdProfile,
@@ -255,8 +255,8 @@ const BAG: readonly Given[] = [
 ]
 const anyBag = fc.shuffledSubarray(BAG as Given[])
 
-test('the order of the objects does not matter', () => {
-  fc.assert(
+test('the order of the objects does not matter', async () => {
+  await fc.assert(
     fc.property(anyBag, anyBag, (first, then) => {
       const sorted = (list: Given[]) => [...list].sort((a, b) => BAG.indexOf(a) - BAG.indexOf(b))
       const a = after(first, then)
@@ -267,8 +267,8 @@ test('the order of the objects does not matter', () => {
   )
 })
 
-test('resolving the same objects again gives the same result', () => {
-  fc.assert(
+test('resolving the same objects again gives the same result', async () => {
+  await fc.assert(
     fc.property(anyBag, anyBag, (first, then) => {
       const once = after(first, then)
       const twice = run(then, once.accepted)
@@ -284,8 +284,8 @@ function restarted(accepted: Accepted, then: readonly Given[]): Accepted | undef
   return acceptedBefore(parseStored(JSON.parse(text), NAMESPACE), configObjects(then))
 }
 
-test('a restart before or after an edit changes nothing', () => {
-  fc.assert(
+test('a restart before or after an edit changes nothing', async () => {
+  await fc.assert(
     fc.property(anyBag, anyBag, (first, then) => {
       const { accepted } = run(first)
       const { config, sentences, accepted: last } = run(then, accepted)
@@ -299,8 +299,8 @@ test('a restart before or after an edit changes nothing', () => {
   )
 })
 
-test('additional objects never displace objects in service', () => {
-  fc.assert(
+test('additional objects never displace objects in service', async () => {
+  await fc.assert(
     fc.property(anyBag, anyBag, (first, more) => {
       const isConfig = (one: Given) => !['Node', 'Namespace', 'Secret'].includes(one.kind)
       const surroundings = BAG.filter((one) => !isConfig(one))
@@ -314,8 +314,8 @@ test('additional objects never displace objects in service', () => {
   )
 })
 
-test('problems are sorted and have no duplicates', () => {
-  fc.assert(
+test('problems are sorted and have no duplicates', async () => {
+  await fc.assert(
     fc.property(anyBag, (given) => {
       const { problems } = resolveConfig(configObjects(given))
       assert.deepEqual(problems, [...problems].sort(compareProblems))

@@ -109,9 +109,7 @@ export function addAd<Ad>(ads: AdsByPool<Ad>, draft: AdDraft<Ad>): void {
     return
   }
   for (const name of names) {
-    const list = ads.byName.get(name)
-    if (list) list.push(draft)
-    else ads.byName.set(name, [draft])
+    ads.byName.getOrInsert(name, []).push(draft)
   }
 }
 

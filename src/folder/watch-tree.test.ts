@@ -15,14 +15,19 @@ function watchOf(files: TemporaryFolder) {
   return { watch, paths, reported, [Symbol.dispose]: () => watch[Symbol.dispose]() }
 }
 
-test('chokidar reports a change without listing the directory', async (t) => {
-  const listing = t.mock.method(FSWatcher.prototype, '_readdirp')
+test('chokidar reports a change without listing the directory or reading the file', async (t) => {
+  const listing = t.mock.method(FSWatcher.prototype, 'createScanStream')
+  const events = t.mock.method(FSWatcher.prototype, 'emitEvent')
   using files = temporaryFolder({ 'deep/old~/a.yaml': '1' })
   using tree = watchOf(files)
   await tree.watch.ready
   files.write('deep/old~/a.yaml', '2')
   await tree.reported('deep/old~/a.yaml')
+  // While the new directory gets its watch, chokidar has time to read the file.
+  files.write('deep/old~/new/b.yaml', '1')
+  await tree.reported('deep/old~/new')
   assert.equal(listing.mock.callCount(), 0)
+  assert.deepEqual(new Set(events.mock.calls.map((call) => call.arguments[0])), new Set(['addDir']))
 })
 
 test('watches a directory that replaces another one', async () => {

@@ -20,19 +20,29 @@ export interface TreeWatchOptions {
 const DEPTH_MAX = 32
 
 /**
- * Watches one directory and nothing else. chokidar has no options for that. Both methods are in its types, but not in
- * its documentation. After an update, the compiler checks that they exist, and a test that no event lists files.
+ * Watches one directory and nothing else. chokidar has no options for that. The methods are in its types, but not in
+ * its documentation. After an update, the compiler checks that they exist, and a test that chokidar reads no files.
  */
 class DirectoryWatcher extends FSWatcher {
-  /** Denies every listing. chokidar would call lstat for all files of the directory after each event. */
-  override _throttle(): false {
-    return false
+  readonly #dir: string
+
+  constructor(dir: string) {
+    // On macOS, the default backend would watch all directories below, too.
+    super({ backend: 'native' })
+    this.#dir = dir
   }
 
-  /** Reports a missing directory, too. chokidar would silently watch its parent instead. */
-  override _handleError(error: Error): false {
+  /** chokidar would call lstat after each event, and watch the parent of a missing directory. */
+  override isIgnored(path: string): boolean {
+    return resolve(path) !== resolve(this.#dir)
+  }
+
+  /** Denies every listing. chokidar would call lstat for all files of the directory. */
+  override createScanStream(): undefined {}
+
+  /** Reports a missing directory, too. */
+  override handleError(error: unknown): void {
     if (!this.closed) this.emit('error', error)
-    return false
   }
 }
 
@@ -105,8 +115,7 @@ export class TreeWatch implements Disposable {
   /** Resolves when the watch has begun, or was closed before that. */
   #watch(dir: string, identity: string): Promise<void> {
     const begun = Promise.withResolvers<void>()
-    // With `atomic`, chokidar would ignore a directory whose name ends with a tilde.
-    const watcher = new DirectoryWatcher({ atomic: false })
+    const watcher = new DirectoryWatcher(dir)
     watcher.on('ready', begun.resolve)
     watcher.on('raw', (_, name) => this.#handle(dir, name))
     watcher.on('error', (error) => {

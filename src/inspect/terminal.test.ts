@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { fitHeight, fitLine, fitTable, paint, type TerminalLine } from './terminal.ts'
 
 const COLUMNS = [
@@ -39,10 +39,10 @@ test('a very narrow terminal cuts the line', () => {
   ])
 })
 
-test('no line is wider than the terminal, for any text', () => {
+test('no line is wider than the terminal, for any text', async () => {
   const text = fc.string({ unit: 'binary', maxLength: 40 })
   const rows = fc.array(fc.array(text, { minLength: 4, maxLength: 4 }), { maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.integer({ min: 1, max: 90 }), (cells, width) => {
       for (const line of plain(fitTable(COLUMNS, cells, width))) {
         assert.ok([...line].length <= width, `${JSON.stringify(line)} in ${width}`)

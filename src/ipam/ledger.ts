@@ -191,9 +191,7 @@ function enter(ledger: AddressLedger, pool: string, used: UsedAddress, terms: Sh
   else ledger.usage.set(pool, { 4: 0, 6: 0, [family]: 1 })
   if (terms.sharing === '') return
   const group = sharingGroup(pool, family, terms)
-  const list = ledger.shared.get(group)
-  if (list) list.push(used)
-  else ledger.shared.set(group, [used])
+  ledger.shared.getOrInsert(group, []).push(used)
 }
 
 const sharingGroup = (pool: string, family: Family, terms: SharingTerms) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pool, world } from '../../test/support/objects/build.ts'
 import { addressOf, isBuggy } from '../net/address.ts'
 import { capacityOf, MAX_COUNT } from './pool-index.ts'
@@ -28,8 +28,8 @@ for (const [addresses, avoids, v4, v6] of [
     assert.deepEqual(capacity([...addresses], avoids), { 4: v4, 6: v6 }))
 }
 
-test('the capacity of any prefix equals the number of addresses that avoidBuggyIPs leaves', () => {
-  fc.assert(
+test('the capacity of any prefix equals the number of addresses that avoidBuggyIPs leaves', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 2000 }),
       fc.integer({ min: 20, max: 32 }),

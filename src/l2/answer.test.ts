@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CAPTURED } from '../../test/support/captures/captured-frames.ts'
 import { address } from '../net/address.ts'
 import { Answerer, type AnsweringState, type FrameAnswer } from './answer.ts'
@@ -360,7 +360,7 @@ test('an address that another machine has gets no answer, on this interface only
   assert.equal(hearArp(CAPTURED.arpRequest).outcome.outcome, 'answered')
 })
 
-test('no input makes a reply that exceeds its place or concerns an unknown address', () => {
+test('no input makes a reply that exceeds its place or concerns an unknown address', async () => {
   const garbage = fc.oneof(
     fc.uint8Array({ maxLength: 120 }),
     fc
@@ -374,7 +374,7 @@ test('no input makes a reply that exceeds its place or concerns an unknown addre
         return bytes
       }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(garbage, fc.nat(5), fc.nat(5), (bytes, index, packetType) => {
       for (const hear of ['arp', 'ndp'] as const) {
         tx.fill(0xaa)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { address, addressOf } from '../net/address.ts'
 import { AddressTable, addressEntryOf, bytesOf } from './table.ts'
 import { readU32 } from './wire/bytes.ts'
@@ -15,8 +15,8 @@ const anyAddress = fc.oneof(
   fc.bigInt({ min: 0n, max: 9n }).map((low) => addressOf(6, (0x20010db8n << 96n) + low)),
 )
 
-test('finds exactly the addresses that were put and not removed, by text and by bytes', () => {
-  fc.assert(
+test('finds exactly the addresses that were put and not removed, by text and by bytes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(anyAddress, fc.boolean())), (steps) => {
       const table = new AddressTable()
       const expected = new Set<string>()

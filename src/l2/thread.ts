@@ -103,7 +103,7 @@ export class WorkerThread {
     process.once('exit', stopBeforeExit)
     let why: Error | undefined
     this.#worker.on('message', onReport)
-    this.#worker.on('error', (error) => {
+    this.#worker.on('error', (error: Error) => {
       why = error
     })
     this.#worker.on('exit', (code) => {

@@ -122,7 +122,7 @@ class Connection {
     this.#options = options
     this.#reader = new StreamReader(options.receiving(addressOfPeer(socket)))
     this.#timer = this.#deadline()
-    socket.on('data', (chunk) => this.#read(chunk))
+    socket.on('data', (chunk: Buffer) => this.#read(chunk))
     socket.on('end', () => this.#readEnd())
     // The peer is gone. If it is a member, probes will find out.
     socket.on('error', () => socket.destroy())

@@ -217,7 +217,7 @@ async function ask(question: StreamMessage, request: StreamRequest): Promise<Str
     timer = rejectAfterTimeout('answer')
     socket.write(encodeStream(question, request.sending(host)))
   })
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     const progress = reader.push(chunk)
     if ('drop' in progress) reject(new Error(`the answer cannot be decoded (${progress.drop})`))
     if (!('message' in progress)) return

@@ -53,8 +53,7 @@ async function readIfPresent(path: string): Promise<string | undefined> {
 }
 
 type ParsedGossipSettings =
-  | { readonly settings: GossipSettings }
-  | { readonly problems: readonly string[] }
+  { readonly settings: GossipSettings } | { readonly problems: readonly string[] }
 
 /** Parses the text of config.json. */
 export function parseGossipSettings(text: string): ParsedGossipSettings {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addressOf, compareAddresses, parseAddress } from './address.ts'
 
 for (const [text, expected] of [
@@ -35,8 +35,8 @@ for (const text of [
   test(`"${text}" is no address`, () => assert.equal(parseAddress(text), undefined))
 }
 
-test('the text of any address parses back to the same address', () => {
-  fc.assert(
+test('the text of any address parses back to the same address', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(4 as const, 6 as const),
       fc.bigInt(0n, (1n << 128n) - 1n),

@@ -8,14 +8,7 @@ import { connect } from 'node:net'
  * `silent`: no answer at all. `failed`: the node itself could not ask.
  */
 export type KnockAnswer =
-  | 'open'
-  | 'closed'
-  | 'refused'
-  | 'rejected'
-  | 'noRoute'
-  | 'noMachine'
-  | 'silent'
-  | 'failed'
+  'open' | 'closed' | 'refused' | 'rejected' | 'noRoute' | 'noMachine' | 'silent' | 'failed'
 
 export interface KnockTarget {
   readonly host: string

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { address, addressOf } from './address.ts'
 import {
   contains,
@@ -55,9 +55,9 @@ test('a range becomes the shortest list of prefixes', () => {
   assert.deepEqual(split('fc00::', 'fc00::ffff'), ['fc00::/112'])
 })
 
-test('the prefixes of any range cover it without gap or overlap', () => {
+test('the prefixes of any range cover it without gap or overlap', async () => {
   const end = fc.bigInt(0n, (1n << 32n) - 1n)
-  fc.assert(
+  await fc.assert(
     fc.property(end, end, (a, b) => {
       const [first, last] = a < b ? [a, b] : [b, a]
       let next = first

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Condition } from '../api/fields/condition.ts'
 import { conditionsOf, type InstallResult, resultOf, transitionOf } from './conditions.ts'
 import type { Rollout } from './rollout.ts'
@@ -92,8 +92,8 @@ const results: fc.Arbitrary<InstallResult> = fc.oneof(
   }),
 )
 
-test('the API server accepts the conditions of any history, and an equal result changes none', () => {
-  fc.assert(
+test('the API server accepts the conditions of any history, and an equal result changes none', async () => {
+  await fc.assert(
     fc.property(fc.array(results, { minLength: 1, maxLength: 5 }), (story) => {
       let stood: Condition[] = []
       for (const [index, result] of story.entries()) {

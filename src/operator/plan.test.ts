@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type InstalledObject, installKey, type KubeObject, OPERATOR_LABEL } from './kube-object.ts'
 import {
   type AppliedDigests,
@@ -165,8 +165,8 @@ const objects = fc.uniqueArray(
   { selector: ([kind, name]) => `${kind}/${name}` },
 )
 
-test('from any state one pass completes the installation, a second finds nothing to do, and users’ objects stay', () => {
-  fc.assert(
+test('from any state one pass completes the installation, a second finds nothing to do, and users’ objects stay', async () => {
+  await fc.assert(
     fc.property(fc.array(objects, { minLength: 1, maxLength: 4 }), objects, (story, users) => {
       const server = new Cluster()
       const own = users.map(([kind, name, data]) => built(kind, `users-${name}`, data))

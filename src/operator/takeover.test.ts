@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { FieldTree, InstalledObject, ManagedFields } from './kube-object.ts'
 import { FIELD_MANAGER, formerManagers, takeOverFields } from './takeover.ts'
 
@@ -88,8 +88,8 @@ const treesOf = (depth: number): fc.Arbitrary<FieldTree> =>
 const pathsIn = (tree: FieldTree, at = ''): string[] =>
   Object.entries(tree).flatMap(([key, one]) => [`${at}/${key}`, ...pathsIn(one, `${at}/${key}`)])
 
-test('a takeover loses no field, leaves others only metadata, and is complete', () => {
-  fc.assert(
+test('a takeover loses no field, leaves others only metadata, and is complete', async () => {
+  await fc.assert(
     fc.property(fc.array(treesOf(4), { maxLength: 4 }), (written) => {
       const entries = written.map((fields, index) => wrote(`manager-${index}`, fields))
       const after = takeOverFields(object(entries))

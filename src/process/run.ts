@@ -29,7 +29,7 @@ export interface ProcessOptions extends PassesOptions {
 const FINISH_MS = 5_000
 /**
  * By default V8 optimizes thousands of functions in a burst of Services, which costs CPU time and memory. The flag
- * cannot stand among those of bin/ferrule.js, which Node 20 runs, too.
+ * cannot stand among those of bin/ferrule.js, which older versions of Node run, too.
  */
 const OPTIMIZE_LATE = '--invocation-count-for-turbofan=20000'
 

@@ -141,9 +141,7 @@ export class WorldSnapshot {
       if (isIgnored(kind, this.#ignored)) continue
       if (this.#note(change)) this.#isStale = true
       if (change.problems && !KEPT_BY_RESOLVE.has(kind)) continue
-      const list = edits.get(kind) ?? []
-      edits.set(kind, list)
-      list.push([keyInKind(change.ref), change.object])
+      edits.getOrInsert(kind, []).push([keyInKind(change.ref), change.object])
     }
     for (const [kind, list] of edits) {
       if (kind === 'EndpointSlice') this.#updateSlices(list)

@@ -191,9 +191,7 @@ class RouterNetworks {
   }
 
   #id(ad: PrefixAd): number {
-    const id = this.#idOf.get(ad) ?? this.#idOf.size
-    this.#idOf.set(ad, id)
-    return id
+    return this.#idOf.getOrInsert(ad, this.#idOf.size)
   }
 }
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ListText } from './list-text.ts'
 
-test('the text of each version of a list is that of its items', () => {
+test('the text of each version of a list is that of its items', async () => {
   const edit = fc.record({ at: fc.nat(600), gone: fc.nat(200), fresh: fc.nat(200) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { maxLength: 12 }), (edits) => {
       const list = new ListText<number>()
       const print = (one: number) => `${one},`

@@ -18,7 +18,7 @@ export class ListText<T> {
   of(items: readonly T[], print: (item: T) => string): string[] {
     const chunks: Chunk<T>[] = []
     let start = 0
-    for (let at = 0; at < items.length; ) {
+    for (let at = 0; at < items.length;) {
       const known = at === start || at - start >= CHUNK_MIN ? this.#chunkAt(items, at) : undefined
       if (known && at > start) chunks.push(...chunksOf(items.slice(start, at), print))
       if (known) chunks.push(known)

@@ -18,10 +18,7 @@ function replace(key: string, value: unknown): unknown {
   return isTextual(value) ? value.text : value
 }
 
-// ES2026; TypeScript's library does not know it yet.
-const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown }
-
-const exact = (value: bigint) => rawJSON(String(value))
+const exact = (value: bigint) => JSON.rawJSON(String(value))
 
 /** Addresses, prefixes, selectors and communities print as their canonical text. */
 function isTextual(value: unknown): value is { text: string } {

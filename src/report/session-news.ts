@@ -45,10 +45,7 @@ export type SessionChange = { readonly session: PeerSession } & (
 
 /** MetalLB's words, except for the last two. */
 export type RemovalReason =
-  | 'removedFromConfig'
-  | 'filteredByNodeSelector'
-  | 'refusedByFrr'
-  | 'nodeValueMissing'
+  'removedFromConfig' | 'filteredByNodeSelector' | 'refusedByFrr' | 'nodeValueMissing'
 
 /** Compares two moments, so that each transition is reported once, however often a pass runs. */
 export function sessionChanges(

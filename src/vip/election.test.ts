@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { elect } from '../../test/support/objects/hash-election.ts'
 import { address, type Family } from '../net/address.ts'
 import { parseVipMember, printVipMetadata, type VipDecision, VipElection } from './election.ts'
@@ -133,7 +133,7 @@ test('the kernel of the former holder is excused for a short time only', () => {
   assert.deepEqual(members[1]!.last!.claim!.kernelMacs, [])
 })
 
-test('after drawn failures, the best member of each side is its only holder, and stays', () => {
+test('after drawn failures, the best member of each side is its only holder, and stays', async () => {
   const change = fc.record({
     server: fc.constantFrom(...Object.keys(LEVELS)),
     lacks: fc.constantFrom<Family[]>([], [4], [6]),
@@ -161,7 +161,7 @@ test('after drawn failures, the best member of each side is its only holder, and
       if (best) assert.ok(best.includes(holders[0]!))
     }
   })
-  fc.assert(holds, { numRuns: 100 })
+  await fc.assert(holds, { numRuns: 100 })
 })
 
 test('a holder whose link returns waits, and old news of the others does not confirm it', () => {

@@ -203,7 +203,7 @@ suite('the operator', { skip: await skipWithoutControllers() }, () => {
         const { generation, conditions } = await conditionsOf()
         assert.equal(conditions[0]?.observedGeneration, generation)
       })
-      if (note) await untilAvailable(new RegExp(escaped(`Without effect here: ${note}`)))
+      if (note) await untilAvailable(new RegExp(RegExp.escape(`Without effect here: ${note}`)))
       if (shows.length === 0) assert.deepEqual(await templates(), plain)
     })
   }
@@ -513,8 +513,6 @@ interface Conditions {
   readonly Available?: ConditionOf
   readonly Degraded?: ConditionOf
 }
-
-const escaped = (text: string) => text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')
 
 /** `scale deployment controller …` → `deployment controller`. */
 function readBack(change: readonly string[]): string[] {

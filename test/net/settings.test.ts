@@ -39,7 +39,7 @@ for (const version of await frrVersions()) {
 
     test(`FRR runs every setting as it was wanted (SEED=${SEED})`, async () => {
       for (const seed of [SEED, SEED + 1, SEED]) {
-        const objects = objectsWithSettings({ seed, peers: 160 })
+        const objects = await objectsWithSettings({ seed, peers: 160 })
         await site.runs(await site.textOf(objects))
       }
       await site.frr.stop()

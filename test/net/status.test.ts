@@ -309,7 +309,7 @@ class Terminal implements AsyncDisposable {
     const terminal = new Terminal(
       execa('script', ['-qefc', sized, '/dev/null'], { stdin: 'pipe', reject: false }),
     )
-    await once(terminal.#program, 'spawn')
+    await once(terminal.#program.nodeChildProcess, 'spawn')
     return terminal
   }
 

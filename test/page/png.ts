@@ -88,7 +88,7 @@ function decode(png: Buffer): Image {
   assert.ok(png.subarray(0, 8).equals(SIGNATURE), 'this is not a PNG file')
   const parts: Buffer[] = []
   let [width, height, channels] = [0, 0, 0]
-  for (let at = 8; at < png.length; ) {
+  for (let at = 8; at < png.length;) {
     const length = png.readUInt32BE(at)
     const type = png.toString('latin1', at + 4, at + 8)
     const data = png.subarray(at + 8, at + 8 + length)

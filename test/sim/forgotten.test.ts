@@ -34,7 +34,7 @@ function believedMs({ size, seed, awayMs, cutOff, end }: Return) {
   cluster[end](dead!)
   clock.runUntil(clock.now + awayMs)
   network.cut(new Set())
-  for (const until = clock.now + 40_000; clock.now < until; ) {
+  for (const until = clock.now + 40_000; clock.now < until;) {
     clock.runUntil(clock.now + 50)
     const believers = rest.filter(sees)
     if (believers.some((one) => returned.has(one))) believed.returned += 50

@@ -46,7 +46,7 @@ export const BUNDLE_OPTIONS: BuildOptions = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   minifySyntax: true,
   // Node keeps the source text in memory. Names stay readable, because stack traces contain them.
   minifyWhitespace: true,

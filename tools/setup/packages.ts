@@ -193,6 +193,12 @@ export const PACKAGES: readonly NeededPackage[] = [
     purpose: 'drills',
   },
   {
+    package: 'libatomic1-arm64-cross',
+    files: ['/usr/aarch64-linux-gnu/lib/libatomic.so.1'],
+    for: 'the libraries of Node for arm64',
+    purpose: 'drills',
+  },
+  {
     package: 'chromium',
     files: ['/usr/bin/chromium'],
     for: 'tests of the status page',

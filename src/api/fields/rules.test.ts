@@ -51,9 +51,8 @@ const PLACES = DEFINITIONS.map(buildCrd).flatMap(({ spec }) =>
   ]),
 )
 
-const escaped = (text: string) => text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')
 const patternOf = (message: string) =>
-  new RegExp(`^${message.split('…').map(escaped).join('.*')}$`, 's')
+  new RegExp(`^${message.split('…').map(RegExp.escape).join('.*')}$`, 's')
 
 test('every CEL rule has an object that breaks it, except for rules about a change', () => {
   const broken = ({ at, rule }: Place) =>

@@ -207,8 +207,7 @@ function* preferenceMistakes(
   const known = new Map<string, number>()
   for (const [index, { prefixes, localPref = 0 }] of toAdvertise.withLocalPref.entries()) {
     for (const { text } of prefixes) {
-      const before = known.get(text) ?? localPref
-      known.set(text, before)
+      const before = known.getOrInsert(text, localPref)
       if (before === localPref) continue
       const message = `${text} has localPref ${before} already; give it one value`
       yield mistake([...path, 'withLocalPref', index, 'localPref'], 'local-pref-conflict', message)

@@ -62,10 +62,14 @@ export function addPartToNodes(
   for (const node of namesMatching(part.nodeSelectors, nodes)) {
     if (part.exceptOn.has(node)) continue
     for (const session of sessionsOfFrrConfiguration(part)) {
-      add(places.sessions, `${node} ${neighborKey(session.peer)}`, { owner, session })
+      places.sessions
+        .getOrInsert(`${node} ${neighborKey(session.peer)}`, [])
+        .push({ owner, session })
     }
     for (const { vrf, asn, routerID } of part.routers) {
-      add(places.routers, `${node} ${vrf}`, { owner, asn, routerID: routerID?.text })
+      places.routers
+        .getOrInsert(`${node} ${vrf}`, [])
+        .push({ owner, asn, routerID: routerID?.text })
     }
   }
 }
@@ -75,8 +79,8 @@ export function addPeerToParts(places: PartsByNode, peer: Peer, nodes: readonly 
   const session = opinionOf(peer)
   const { myASN: asn, routerID, vrf = '' } = peer
   for (const node of namesMatching(peer.nodeSelectors, nodes)) {
-    add(places.sessions, `${node} ${neighborKey(peer)}`, { owner, session })
-    add(places.routers, `${node} ${vrf}`, { owner, asn, routerID: routerID?.text })
+    places.sessions.getOrInsert(`${node} ${neighborKey(peer)}`, []).push({ owner, session })
+    places.routers.getOrInsert(`${node} ${vrf}`, []).push({ owner, asn, routerID: routerID?.text })
   }
 }
 
@@ -89,12 +93,6 @@ const opinionOf = (peer: Peer): ResolvedSession => ({
   nextHops: {},
   routes: [],
 })
-
-function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key)
-  if (list) list.push(item)
-  else lists.set(key, [item])
-}
 
 /** Statements of one object that no other may contradict. */
 export interface Claims {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { listChange, SortedResults, withChange } from './sorted-lists.ts'
 
 const compare = (a: number, b: number) => a - b
@@ -13,8 +13,8 @@ const versions = fc.array(fc.array(fc.nat(60), { maxLength: 30, size: 'max' })).
   })
 })
 
-test('a list with its change is the next version', () => {
-  fc.assert(
+test('a list with its change is the next version', async () => {
+  await fc.assert(
     fc.property(versions, (lists) => {
       for (const [at, list] of lists.entries()) {
         const before = lists[at - 1] ?? []
@@ -24,9 +24,9 @@ test('a list with its change is the next version', () => {
   )
 })
 
-test('results are built for new items only, and items without one are left out', () => {
+test('results are built for new items only, and items without one are left out', async () => {
   const resultOf = (one: number) => (one % 3 === 0 ? undefined : `r${one}`)
-  fc.assert(
+  await fc.assert(
     fc.property(versions, (lists) => {
       const results = new SortedResults<number, string>(compare)
       for (const [at, list] of lists.entries()) {

@@ -122,7 +122,7 @@ export function placeOf<Key, T extends Key>(
   start = 0,
 ): number {
   let low = start
-  for (let high = list.length; low < high; ) {
+  for (let high = list.length; low < high;) {
     const middle = (low + high) >> 1
     if (compare(list[middle]!, item) < 0) low = middle + 1
     else high = middle

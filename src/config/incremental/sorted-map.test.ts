@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SortedMap } from './sorted-map.ts'
 
 const key = fc.integer({ min: 0, max: 200 }).map(String)
 const edit = fc.tuple(key, fc.option(fc.nat(), { nil: undefined }))
 
-test('after any edits the map equals a sorted Map, and older copies are unchanged', () => {
-  fc.assert(
+test('after any edits the map equals a sorted Map, and older copies are unchanged', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(edit, { maxLength: 40 }), { maxLength: 8 }), (rounds) => {
       let map = new SortedMap<number>()
       const model = new Map<string, number>()
@@ -44,14 +44,14 @@ test('after any edits the map equals a sorted Map, and older copies are unchange
   )
 })
 
-test('long runs of new and removed keys split and join leaves', () => {
+test('long runs of new and removed keys split and join leaves', async () => {
   const run = fc.record({
     from: fc.nat(900),
     count: fc.nat(400),
     value: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
   })
   const all = Array.from({ length: 1300 }, (_, at) => String(at).padStart(4, '0'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(run, { maxLength: 3 }), { maxLength: 6 }), (rounds) => {
       const copies = [new SortedMap<number>()]
       const model = new Map<string, number | undefined>()

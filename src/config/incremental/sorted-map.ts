@@ -49,7 +49,7 @@ export class SortedMap<V> implements ReadonlyMap<string, V> {
     const { gone, fresh } = listChange(before.#leaves, this.#leaves)
     const [old, now] = [joined(...gone), joined(...fresh)]
     const changed = new Set<string>()
-    for (let from = 0, to = 0; from < old.keys.length || to < now.keys.length; ) {
+    for (let from = 0, to = 0; from < old.keys.length || to < now.keys.length;) {
       const a = old.keys[from]
       const b = now.keys[to]
       if (Object.is(a, b)) {
@@ -95,7 +95,7 @@ export class SortedMap<V> implements ReadonlyMap<string, V> {
   /** The place of the last leaf that does not begin after the key, or 0. */
   #leafAt(key: string): number {
     let low = 0
-    for (let high = this.#leaves.length - 1; low < high; ) {
+    for (let high = this.#leaves.length - 1; low < high;) {
       const middle = (low + high + 1) >> 1
       if (key < this.#leaves[middle]!.keys[0]!) high = middle - 1
       else low = middle

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { VtyServer, type VtyServerOptions } from '../../../test/support/frr/vty-server.ts'
 import { LINE_BYTES_MAX, parseReplies, Vty } from './vty.ts'
 
@@ -47,10 +47,10 @@ test('replies come in order, even byte by byte', async () => {
   )
 })
 
-test('replies parse the same wherever the bytes are split', () => {
+test('replies parse the same wherever the bytes are split', async () => {
   const text = fc.string({ unit: 'grapheme-ascii' }).map((one) => one.replaceAll('\0', ''))
   const answers = fc.array(fc.tuple(text, fc.nat(255)), { maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(answers, fc.nat(), (all, cut) => {
       const bytes = Buffer.concat(all.map(([one, status]) => reply(one, status)))
       const at = bytes.length === 0 ? 0 : cut % bytes.length

@@ -121,7 +121,7 @@ export class Vty implements AsyncDisposable {
     for (const line of lines) assertSendable(line)
     const replies: VtyReply[] = []
     let rejected = false
-    for (let next = 0; next < lines.length && !rejected; ) {
+    for (let next = 0; next < lines.length && !rejected;) {
       const batch = nextBatch(lines, next)
       next += batch.length
       for (const reply of await this.#exchange(batch)) {

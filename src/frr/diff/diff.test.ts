@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { config } from '../../../test/support/frr/arbitrary-config.ts'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import type { PlacedLine } from '../syntax/placed-lines.ts'
@@ -32,8 +32,8 @@ function assertRuns(frr: SimulatedFrr, wanted: string): void {
   assert.equal(frr.text(), wanted)
 }
 
-test('the commands turn the running configuration into the wanted one', () => {
-  fc.assert(
+test('the commands turn the running configuration into the wanted one', async () => {
+  await fc.assert(
     fc.property(pair, ([from, to]) => {
       const frr = running(from)
       for (const step of stepsOf(difference(frr.text(), to))) send(frr, step)
@@ -49,8 +49,8 @@ test('the commands turn the running configuration into the wanted one', () => {
   )
 })
 
-test('undo commands, newest first, roll back from any step', () => {
-  fc.assert(
+test('undo commands, newest first, roll back from any step', async () => {
+  await fc.assert(
     fc.property(pair, fc.nat(), ([from, to], at) => {
       const frr = running(from)
       const steps = stepsOf(difference(from, to))
@@ -63,8 +63,8 @@ test('undo commands, newest first, roll back from any step', () => {
   )
 })
 
-test('a network that stays is never absent and always has the route-map of its class', () => {
-  fc.assert(
+test('a network that stays is never absent and always has the route-map of its class', async () => {
+  await fc.assert(
     fc.property(pair, ([from, to]) => {
       const stay = [...networksOf(parseTree(from))].filter((one) =>
         networksOf(parseTree(to)).has(one),
@@ -85,9 +85,9 @@ test('a network that stays is never absent and always has the route-map of its c
   )
 })
 
-test('commands that reset a session follow all changes of networks', () => {
+test('commands that reset a session follow all changes of networks', async () => {
   const sameAsn = config({ vrfs: ['red'], asns: [64512] })
-  fc.assert(
+  await fc.assert(
     fc.property(sameAsn, sameAsn, (from, to) => {
       const change = difference(from, to)
       const steps = stepsOf(change)

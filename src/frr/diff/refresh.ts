@@ -17,7 +17,7 @@ export function editedMaps(running: ConfigTree, wanted: ConfigTree): ReadonlyMap
   const dirty = changedLists(running, wanted)
   const touched = new Map<string, Touched>()
   // Maps call other maps, so repeat until a round finds no further one.
-  for (let known = -1; known !== touched.size; ) {
+  for (let known = -1; known !== touched.size;) {
     known = touched.size
     for (const { name, before, after } of entriesOf(running, wanted)) {
       const same = before && after && equalTrees(before, after)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { config } from '../../../test/support/frr/arbitrary-config.ts'
 import {
   equalTrees,
@@ -182,8 +182,8 @@ test('each daemon owns its part, and no daemon owns lines that FRR reads at its 
   assert.equal(renderTree(ownedBy('bfdd', tree)), renderTree(parseTree(inProfile(''))))
 })
 
-test('a rendered tree parses to an equal tree', () => {
-  fc.assert(
+test('a rendered tree parses to an equal tree', async () => {
+  await fc.assert(
     fc.property(config({ vrfs: ['red'], asns: [64512] }), (text) => {
       const tree = parseTree(text)
       assert.ok(equalTrees(parseTree(renderTree(tree)), tree))
@@ -192,7 +192,7 @@ test('a rendered tree parses to an equal tree', () => {
   )
 })
 
-test('any text parses, and its rendering is stable', () => {
+test('any text parses, and its rendering is stable', async () => {
   const word = fc.constantFrom(
     ...['router', 'bgp', '1', 'no', 'neighbor', 'a', 'exit', 'end', 'bfd', 'profile', 'route-map'],
     ...[
@@ -208,7 +208,7 @@ test('any text parses, and its rendering is stable', () => {
     ],
   )
   const line = fc.array(word, { maxLength: 5 }).map((words) => words.join(' '))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 20 }), (lines) => {
       const once = renderTree(parseTree(lines.join('\n')))
       assert.equal(renderTree(parseTree(once)), once)
@@ -217,9 +217,9 @@ test('any text parses, and its rendering is stable', () => {
   )
 })
 
-test('a tree minus itself is empty, and merging the difference restores it', () => {
+test('a tree minus itself is empty, and merging the difference restores it', async () => {
   const trees = config({ vrfs: ['red'], asns: [64512] }).map(parseTree)
-  fc.assert(
+  await fc.assert(
     fc.property(trees, trees, (a, b) => {
       assert.ok(isEmptyTree(subtractTree(a, a)))
       assert.ok(equalTrees(mergeTrees(b, subtractTree(a, b)), mergeTrees(b, a)))

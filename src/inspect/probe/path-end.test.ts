@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FINDINGS, OBJECT_CAUSES } from '../../report/verdict/findings.ts'
 import { failingOf, type PathFacts, type Samples } from './facts.ts'
 import { decidePathEnd } from './path-end.ts'
@@ -110,7 +110,7 @@ for (const [what, found, expected, words] of CASES) {
   })
 }
 
-test('the probe fails exactly if a connection does, and then names a next step', () => {
+test('the probe fails exactly if a connection does, and then names a next step', async () => {
   const names = ['open', 'closed', 'idle', 'reset', 'stalled', 'refused', 'noMachine', 'silent']
   const answers = fc.dictionary(fc.constantFrom(...names), fc.integer({ min: 1, max: 9 }), {
     minKeys: 1,
@@ -123,9 +123,9 @@ test('the probe fails exactly if a connection does, and then names a next step',
     mayBeIcmp: fc.boolean(),
     faults: fc.constantFrom([], reported('NoWayBack', true), reported('OtherWayBack', false)),
   })
-  fc.assert(
-    fc.property(answers, fc.array(answers, { maxLength: 3 }), more, (...parts) => {
-      const found = facts(...parts)
+  await fc.assert(
+    fc.property(answers, fc.array(answers, { maxLength: 3 }), more, (first, others, rest) => {
+      const found = facts(first, others, rest)
       const path = probedPath(found, decidePathEnd(found))
       assert.equal(hasFailed({ paths: [path], notes: [] }, [found.verdict]), failingOf(found) > 0)
       assert.equal(path.remedy === undefined, path.end === 'nowhere')

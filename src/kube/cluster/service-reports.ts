@@ -41,8 +41,7 @@ export function claimIn({ metadata, status = {} }: ServiceReport): Claim | undef
 export function holdersIn(claims: Iterable<Claim>): Holders {
   const holders = new Map<string, Map<string, Holding>>()
   for (const { service, node, ...holding } of claims) {
-    const nodes = holders.get(service) ?? new Map<string, Holding>()
-    holders.set(service, nodes)
+    const nodes = holders.getOrInsert(service, new Map<string, Holding>())
     if (holding.since < (nodes.get(node)?.since ?? Infinity)) nodes.set(node, holding)
   }
   return holders

@@ -2,7 +2,7 @@
 // heartbeats at random, with an API server that carries out some writes late, and with a Lease that somebody deletes.
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type CurrentLease,
   ELECTION_TIMES,
@@ -182,8 +182,8 @@ const phase = fc.record({
   ),
 })
 
-test('two controllers never write at the same time on a bad network, and one leads soon on a good one', () => {
-  fc.assert(
+test('two controllers never write at the same time on a bad network, and one leads soon on a good one', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 4 }),
       fc.array(phase, { minLength: 3, maxLength: 12 }),

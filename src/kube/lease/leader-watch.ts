@@ -5,7 +5,6 @@
 import {
   createHmac,
   createPublicKey,
-  createSecretKey,
   generateKeyPairSync,
   type KeyObject,
   randomBytes,
@@ -28,8 +27,7 @@ const ANSWER_MAX = 200
 
 /** The leader's side. */
 export class LeaderAnswers {
-  /** Given bytes, Node.js 24 throws and catches two errors for each hash. */
-  readonly #secret = createSecretKey(randomBytes(32))
+  readonly #secret = randomBytes(32)
   #standBy: { readonly key: string; readonly publicKey: KeyObject | undefined } | undefined
   heard: LeaderHeard | undefined
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PacketBudget } from './link-queue.ts'
 
-test('no second has more packets than the rate and one burst', () => {
+test('no second has more packets than the rate and one burst', async () => {
   const gaps = fc.array(fc.tuple(fc.integer({ min: 0, max: 300 }), fc.integer({ min: 1, max: 50 })))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1000 }), gaps, (perSecond, asks) => {
       const budget = new PacketBudget(perSecond)
       const sent: { at: number; packets: number }[] = []
@@ -25,8 +25,8 @@ test('no second has more packets than the rate and one burst', () => {
   )
 })
 
-test('at the time of readyAt the budget allows an announcement', () => {
-  fc.assert(
+test('at the time of readyAt the budget allows an announcement', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 0.1, max: 1e5, noNaN: true }), (perSecond) => {
       const budget = new PacketBudget(perSecond)
       budget.refill(0)

@@ -132,7 +132,7 @@ export class FrameSender {
   }
 
   flush(): void {
-    for (let from = 0; from < this.#count; ) {
+    for (let from = 0; from < this.#count;) {
       const sent = sendMessages(this.#fd, this.#batch.vectorAt(from), this.#count - from)
       for (let nth = from; nth < from + sent; nth++) {
         const slot = this.#slots[nth]!

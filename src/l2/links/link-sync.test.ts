@@ -29,7 +29,7 @@ const ALL = ['lo', 'br0', 'eth1', 'eth0']
 const withoutEth1 = (bytes: Uint8Array): Uint8Array => {
   const view = new DataView(bytes.buffer)
   const parts: Uint8Array[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + ((view.getUint32(at, true) + 3) & ~3)
     const isEth1 = view.getUint16(at + 4, true) === 16 && view.getInt32(at + 20, true) === 3
     if (!isEth1) parts.push(bytes.subarray(at, end))

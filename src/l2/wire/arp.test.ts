@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CAPTURED } from '../../../test/support/captures/captured-frames.ts'
 import { type ArpPacket, emptyArp, readArp, writeArp, writeGratuitousArp } from './arp.ts'
 import { frameOf, OUTCOME, OUTCOME_NAMES } from './frame.ts'
@@ -29,8 +29,8 @@ function read(bytes: Uint8Array): ArpPacket | string {
   return outcome === OUTCOME.answered ? into : OUTCOME_NAMES[outcome]!
 }
 
-test('an ARP packet is the same after writing and reading it, at any position of a buffer', () => {
-  fc.assert(
+test('an ARP packet is the same after writing and reading it, at any position of a buffer', async () => {
+  await fc.assert(
     fc.property(packet, fc.integer({ min: 0, max: 100 }), (written, at) => {
       const bytes = new Uint8Array(200).fill(0xaa)
       const length = writeArp(bytes, at, written)
@@ -109,8 +109,8 @@ for (const [what, at, value] of [
   })
 }
 
-test('random bytes are rejected as ARP with a reason', () => {
-  fc.assert(
+test('random bytes are rejected as ARP with a reason', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       assert.ok(typeof read(bytes) === 'string')
     }),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BROADCAST, isUnicastMac, macText, readMac, writeMac } from './bytes.ts'
 
-test('a hardware address is the same after writing and reading it, at any position of a buffer', () => {
-  fc.assert(
+test('a hardware address is the same after writing and reading it, at any position of a buffer', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: BROADCAST }),
       fc.integer({ min: 0, max: 9 }),

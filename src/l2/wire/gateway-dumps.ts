@@ -217,7 +217,7 @@ const isDefault = (message: Uint8Array): boolean =>
 /** Messages, attributes and next hops all begin with their length, and are padded to four bytes. */
 function recordsIn(bytes: Uint8Array): Uint8Array[] {
   const records: Uint8Array[] = []
-  for (let at = 0; at + 4 <= bytes.length; ) {
+  for (let at = 0; at + 4 <= bytes.length;) {
     const length = bytes[at]! + 256 * bytes[at + 1]!
     if (length < 4 || at + length > bytes.length) break
     records.push(bytes.subarray(at, at + length))

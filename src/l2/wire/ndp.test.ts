@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CAPTURED } from '../../../test/support/captures/captured-frames.ts'
 import { address } from '../../net/address.ts'
 import { bytesOf } from '../table.ts'
@@ -66,8 +66,8 @@ const packet = fc
   )
   .map((made) => (made.type === NEIGHBOR_SOLICITATION ? { ...made, flags: 0 } : made))
 
-test('an NDP packet is the same after writing and reading it, at any position of a buffer', () => {
-  fc.assert(
+test('an NDP packet is the same after writing and reading it, at any position of a buffer', async () => {
+  await fc.assert(
     fc.property(packet, fc.integer({ min: 0, max: 100 }), (written, at) => {
       const bytes = new Uint8Array(200).fill(0xaa)
       const length = writeNdp(bytes, at, written)
@@ -216,11 +216,11 @@ test('reads a signed message with hundreds of bytes of options (SEND)', () => {
   assert.equal((read(bytes) as NdpPacket).linkLayer, X)
 })
 
-test('random bytes are rejected as NDP with a reason, even with a right checksum', () => {
+test('random bytes are rejected as NDP with a reason, even with a right checksum', async () => {
   const damage = fc.array(
     fc.tuple(fc.integer({ min: 54, max: 85 }), fc.integer({ min: 0, max: 255 })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 120 }), damage, (bytes, changes) => {
       assert.ok(typeof read(bytes) === 'string')
       const damaged = solicitation((copy) => {

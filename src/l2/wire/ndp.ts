@@ -102,7 +102,7 @@ export function readNdp(frame: Frame, packet: NdpPacket): OutcomeCode {
 function readOptions(bytes: Uint8Array, from: number, end: number, packet: NdpPacket): OutcomeCode {
   const wanted = linkLayerOptionOf(packet.type)
   packet.linkLayer = 0
-  for (let at = from; at < end; ) {
+  for (let at = from; at < end;) {
     // RFC 4861 §4.6: lengths count units of eight bytes, and an option of length zero voids the whole packet.
     const size = at + 1 < end ? bytes[at + 1]! * 8 : 0
     if (size === 0 || at + size > end) return OUTCOME.option

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { narrowFilter } from './address-filter.ts'
 import { emptyArp, writeArp, writeGratuitousArp } from './arp.ts'
 import {
@@ -153,13 +153,13 @@ function passes(family: 4 | 6, own: number[], { from = 0, target = 0, mac = OTHE
 }
 
 for (const family of [4, 6] as const) {
-  test(`IPv${family}: a narrow filter passes every frame from or about an own address`, () => {
+  test(`IPv${family}: a narrow filter passes every frame from or about an own address`, async () => {
     const words = fc.array(fc.integer({ min: 1, max: 2 ** 32 - 1 }), { maxLength: 50, size: 'max' })
     const passesAll = (own: number[]) =>
       own.every(
         (word) => passes(family, own, { from: word }) && passes(family, own, { target: word }),
       )
-    fc.assert(fc.property(words, passesAll), { numRuns: 40 })
+    await fc.assert(fc.property(words, passesAll), { numRuns: 40 })
   })
 
   test(`IPv${family}: a narrow filter drops frames about other addresses, unless this node sent them`, () => {

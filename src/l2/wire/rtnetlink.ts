@@ -185,7 +185,7 @@ export const decodeAddressBirths = (bytes: Uint8Array): number[] =>
 export function netlinkMessagesIn(bytes: Uint8Array): Uint8Array[] {
   const messages: Uint8Array[] = []
   const view = viewOf(bytes)
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const length = view.getUint32(at, true)
     if (length < HEADER_BYTES || at + length > bytes.length) break
     messages.push(bytes.subarray(at, at + length))
@@ -286,7 +286,7 @@ function decodeAddress(kind: AddressMessage['kind'], body: Uint8Array): AddressM
 export function attributesOf(bytes: Uint8Array): Map<number, Uint8Array> {
   const attributes = new Map<number, Uint8Array>()
   const view = viewOf(bytes)
-  for (let at = 0; at + 4 <= bytes.length; ) {
+  for (let at = 0; at + 4 <= bytes.length;) {
     const length = view.getUint16(at, true)
     if (length < 4 || at + length > bytes.length) break
     const type = view.getUint16(at + 2, true) & 0x3fff

@@ -70,7 +70,7 @@ function startProbe(ring: GossipRing, now: number): void {
 /** The next other member in the order of the round. Undefined when a whole round holds none. */
 function nextCandidate(ring: GossipRing): NodeEntry | undefined {
   const { prober } = ring
-  for (let rounds = 0; rounds < 2; ) {
+  for (let rounds = 0; rounds < 2;) {
     const name = prober.round.names[prober.round.next++]
     if (name === undefined) {
       rounds++

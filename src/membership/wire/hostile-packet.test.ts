@@ -1,7 +1,7 @@
 // Packets that no member sends. Each is dropped with a reason and costs Ferrule next to nothing.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   packetMessage,
   receiverOf,
@@ -143,8 +143,8 @@ test('the number of parts of a packet is limited', () => {
 
 const messages = fc.array(packetMessage, { minLength: 1, maxLength: 5 })
 
-test('a packet cut anywhere throws no error and yields no invented message', () => {
-  fc.assert(
+test('a packet cut anywhere throws no error and yields no invented message', async () => {
+  await fc.assert(
     fc.property(messages, sending, (sent, how) => {
       const bytes = encodePacket(sent, how)
       for (let length = 0; length < bytes.length; length++) {
@@ -166,8 +166,8 @@ function assertNoneInvented(packet: DecodedPacket, sent: readonly PacketMessage[
   for (const one of known) assert.ok(sent.some((own) => sameMessage(own, one)))
 }
 
-test('a packet with a flipped bit throws no error, and yields no message if it was sealed', () => {
-  fc.assert(
+test('a packet with a flipped bit throws no error, and yields no message if it was sealed', async () => {
+  await fc.assert(
     fc.property(messages, sending, fc.nat(), (sent, how, at) => {
       const bytes = Buffer.from(encodePacket(sent, how))
       const bit = at % (bytes.length * 8)
@@ -190,10 +190,10 @@ test('the version of a seal is not sealed: version 0 cuts off what looks like pa
   assert.deepEqual(decodePacket(bytes, { keys: [seal.key] }).messages, [ack])
 })
 
-test('random bytes throw no error', () => {
+test('random bytes throw no error', async () => {
   const types = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12]
   const noise = fc.uint8Array({ maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...types), noise, (type, bytes) => {
       const { messages, drops } = decodePacket(Uint8Array.of(type, ...bytes), PLAIN)
       assert.ok(messages.length + drops.length > 0 || type === 7)

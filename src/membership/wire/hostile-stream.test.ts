@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   pushPull,
   receiverOf,
@@ -38,8 +38,8 @@ const ROW: PushPullNode = {
 const TABLE: PushPull = { kind: 'pushPull', join: true, nodes: [ROW], userState: new Uint8Array() }
 const received = (message: StreamMessage, drops: readonly DropReason[] = []) => ({ message, drops })
 
-test('a stream with a flipped bit throws no error, and yields no message if it was sealed', () => {
-  fc.assert(
+test('a stream with a flipped bit throws no error, and yields no message if it was sealed', async () => {
+  await fc.assert(
     fc.property(streamMessage, sending, fc.nat(), (message, how, at) => {
       const bytes = Buffer.from(encodeStream(message, how))
       const bit = at % (bytes.length * 8)
@@ -51,9 +51,9 @@ test('a stream with a flipped bit throws no error, and yields no message if it w
   )
 })
 
-test('random bytes throw no error', () => {
+test('random bytes throw no error', async () => {
   const noise = fc.uint8Array({ maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.values(MESSAGE_TYPE)), noise, (type, bytes) => {
       const progress = decodeStream(Uint8Array.of(type, ...bytes), PLAIN)
       assert.equal(Object.keys(progress).length, 'message' in progress ? 2 : 1)
@@ -62,8 +62,8 @@ test('random bytes throw no error', () => {
   )
 })
 
-test('a truncated message in a complete frame is dropped, not waited for', () => {
-  fc.assert(
+test('a truncated message in a complete frame is dropped, not waited for', async () => {
+  await fc.assert(
     fc.property(pushPull, fc.boolean(), fc.nat(), (table, isCompressed, at) => {
       const whole = encodeStream(table, {})
       const cut = whole.subarray(0, at % whole.length)

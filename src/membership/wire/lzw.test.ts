@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { hex, type LargeLzw, VECTORS } from '../../../test/support/gossip/gossip-vectors.ts'
 import { deflateLzw, inflateLzw } from './lzw.ts'
 import { tryDecode } from './message.ts'
@@ -39,10 +39,10 @@ for (const { n, inSha256, lzwLen, lzwSha256 } of VECTORS.lzw.filter(isLarge)) {
   })
 }
 
-test('inflating returns the deflated bytes', () => {
+test('inflating returns the deflated bytes', async () => {
   const few = fc.uint8Array({ maxLength: 6000, max: 3 })
   const any = fc.uint8Array({ maxLength: 6000 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(few, any), (bytes) => {
       assert.deepEqual(inflated(deflateLzw(bytes)), bytes)
     }),
@@ -56,8 +56,8 @@ test('truncated bytes are refused', () => {
   }
 })
 
-test('random bytes never inflate beyond the limit', () => {
-  fc.assert(
+test('random bytes never inflate beyond the limit', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), fc.nat({ max: 5000 }), (bytes, max) => {
       const result = inflated(bytes, max)
       if (result instanceof Uint8Array) assert.ok(result.length <= max)

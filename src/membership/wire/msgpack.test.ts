@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { hex } from '../../../test/support/gossip/gossip-vectors.ts'
 import { tryDecode } from './message.ts'
 import { packMap, readMap, ShortMapError } from './msgpack.ts'
@@ -113,8 +113,8 @@ test('a truncated map says how many bytes are missing at least', () => {
   }
 })
 
-test('random bytes are read or refused', () => {
-  fc.assert(
+test('random bytes are read or refused', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       assert.equal(typeof read(Uint8Array.of(0x83, ...bytes)), 'object')
     }),

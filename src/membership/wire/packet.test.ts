@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   packetMessage,
   receiverOf,
@@ -161,8 +161,8 @@ const ALIVE: Alive = {
 
 const messages = fc.array(packetMessage, { minLength: 1, maxLength: 5 })
 
-test('decoding returns the encoded messages', () => {
-  fc.assert(
+test('decoding returns the encoded messages', async () => {
+  await fc.assert(
     fc.property(messages, sending, (sent, how) => {
       const packet = decodePacket(encodePacket(sent, how), receiverOf(how))
       assert.deepEqual(packet, all(...sent))

@@ -1,13 +1,7 @@
 // Pure. memberlist's encryption: the sealed frame (version, nonce, AES-GCM ciphertext, tag), the label in front
 // of it, and the key that MetalLB derives from its Secret. Datagrams and streams both use these.
 import assert from 'node:assert/strict'
-import {
-  createCipheriv,
-  createDecipheriv,
-  createSecretKey,
-  hash,
-  type KeyObject,
-} from 'node:crypto'
+import { createCipheriv, createDecipheriv, hash } from 'node:crypto'
 import { DecodeError } from './message.ts'
 
 /**
@@ -53,21 +47,13 @@ function cipherOf(key: Uint8Array): (typeof CIPHERS)[keyof typeof CIPHERS] {
   return cipher
 }
 
-const KEY_OBJECTS = new WeakMap<Uint8Array, KeyObject>()
-
-/** Given bytes, Node.js 24 throws and catches two errors for each cipher, which costs more than the cipher does. */
-function keyObjectOf(key: Uint8Array): KeyObject {
-  if (!KEY_OBJECTS.has(key)) KEY_OBJECTS.set(key, createSecretKey(key))
-  return KEY_OBJECTS.get(key)!
-}
-
 /**
  * Writes version 1, which every member with protocol 2 or later reads. `associated` is authenticated with
  * the frame, but not part of it.
  */
 export function sealFrame(plain: Uint8Array, { key, nonce }: Seal, associated: Uint8Array): Buffer {
   assert(nonce.length === NONCE_BYTES, `a nonce has ${NONCE_BYTES} bytes, not ${nonce.length}`)
-  const cipher = createCipheriv(cipherOf(key), keyObjectOf(key), nonce).setAAD(associated)
+  const cipher = createCipheriv(cipherOf(key), key, nonce).setAAD(associated)
   const sealed = [cipher.update(plain), cipher.final()]
   return Buffer.concat([Uint8Array.of(1), nonce, ...sealed, cipher.getAuthTag()])
 }
@@ -103,7 +89,7 @@ function openWith(
   const nonce = frame.subarray(1, 1 + NONCE_BYTES)
   const tag = frame.subarray(-TAG_BYTES)
   const options = { authTagLength: TAG_BYTES }
-  const decipher = createDecipheriv(cipherOf(key), keyObjectOf(key), nonce, options)
+  const decipher = createDecipheriv(cipherOf(key), key, nonce, options)
     .setAAD(associated)
     .setAuthTag(tag)
   const plain = decipher.update(frame.subarray(1 + NONCE_BYTES, -TAG_BYTES))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   receiverOf,
   sending,
@@ -114,8 +114,8 @@ test('the reader of a sealed stream needs the head first, then all the rest', ()
   assert.deepEqual(reader.push(bytes), received(ACK), 'further bytes change nothing')
 })
 
-test('a stream in pieces of any size gives the same message, and the reader never waits for too many bytes', () => {
-  fc.assert(
+test('a stream in pieces of any size gives the same message, and the reader never waits for too many bytes', async () => {
+  await fc.assert(
     fc.property(streamMessage, sending, fc.integer({ min: 1, max: 64 }), (message, how, step) => {
       const bytes = encodeStream(message, how)
       const reader = new StreamReader(receiverOf(how))

@@ -2,7 +2,7 @@
 // The single cases are in controller/plan.test.ts.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { NAMESPACE, pool, rejection, service, world } from '../../../test/support/objects/build.ts'
 import { ALLOCATED_FROM_POOL } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
@@ -184,8 +184,8 @@ function assertValid(w: World, plan: ControllerPlan): void {
   assert.equal(plan.decisions.filter((one) => !one.because && one.addresses.length === 0).length, 0)
 }
 
-test('two Services get the same address only when they may share it', () => {
-  fc.assert(
+test('two Services get the same address only when they may share it', async () => {
+  await fc.assert(
     fc.property(anyWorld, (w) => assertValid(w, planController(w))),
     { numRuns: RUNS },
   )
@@ -202,8 +202,8 @@ const leavesRetainingPool = (one: Service) =>
   one.spec.type !== 'LoadBalancer' &&
   heldAddresses(one).some(({ text }) => text.startsWith('10.4.'))
 
-test('a plan that was applied leads to no further writes and events', () => {
-  fc.assert(
+test('a plan that was applied leads to no further writes and events', async () => {
+  await fc.assert(
     fc.property(anyWorld, (w) => {
       fc.pre(!w.services.values().some(leavesRetainingPool))
       const retention = new Retention()
@@ -221,9 +221,9 @@ test('a plan that was applied leads to no further writes and events', () => {
   )
 })
 
-test('the plan depends neither on the memo nor on the order of the Services', () => {
+test('the plan depends neither on the memo nor on the order of the Services', async () => {
   const memo = new ControllerMemo()
-  fc.assert(
+  await fc.assert(
     fc.property(anyWorld, (w) => {
       const plan = planController(w)
       assert.deepEqual(planController(w, { memo }), plan)
@@ -253,8 +253,8 @@ const someChange = fc.oneof(
   },
 )
 
-test('after random changes, the plan equals that of a controller which begins anew', () => {
-  fc.assert(
+test('after random changes, the plan equals that of a controller which begins anew', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(someChange, { maxLength: 3 }), { maxLength: 15 }), (rounds) => {
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
       const memo = new ControllerMemo()
@@ -289,8 +289,8 @@ test('after random changes, the plan equals that of a controller which begins an
   )
 })
 
-test('a Service keeps its address when other Services are created and deleted', () => {
-  fc.assert(
+test('a Service keeps its address when other Services are created and deleted', async () => {
+  await fc.assert(
     fc.property(anyServices, fc.subarray(NAMES), fc.subarray(NAMES), (services, early, gone) => {
       const among = (names: readonly string[]) => (one: Service) =>
         names.includes(one.metadata.name)
@@ -319,8 +319,8 @@ test('a Service keeps its address when other Services are created and deleted', 
   )
 })
 
-test('the plan is valid after every single Service, in whatever order they are created', () => {
-  fc.assert(
+test('the plan is valid after every single Service, in whatever order they are created', async () => {
+  await fc.assert(
     fc.property(
       anyServices.chain((list) => fc.shuffledSubarray([...list], { minLength: list.length })),
       (arriving) => {

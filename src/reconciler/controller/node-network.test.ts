@@ -1,7 +1,7 @@
 // Pools with `nodeNetwork`: which network they choose, and what their Services keep.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   bgpAd,
   build,
@@ -357,10 +357,10 @@ const anyStep = fc.oneof(
   fc.constant({ restarts: true }),
 )
 
-test('with drawn networks, restarts and deletions, every Service has the host parts that it had first', () => {
+test('with drawn networks, restarts and deletions, every Service has the host parts that it had first', async () => {
   const moves = new Set<string>()
   const partsOf = (text = '') => text.split(' ').map((at) => /[^.:]*$/.exec(at)![0])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 25, size: 'max' }), (steps) => {
       const run = started(home({}, SETTINGS), A)
       const first = run.apply(...SERVICES)

@@ -2,7 +2,7 @@
 // reads only the statuses of Services, and knows the rules of docs/addresses.md. The single cases are in set-aside.test.ts.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { namespace, pool, service } from '../../../test/support/objects/build.ts'
 import { ControllerRun } from '../../../test/support/objects/controller-run.ts'
 import type { Service } from '../../api/core.ts'
@@ -344,8 +344,8 @@ class Users {
   }
 }
 
-test('no stranger gets a reserved or retained address, and Services that are created again get theirs back', (t) => {
-  fc.assert(
+test('no stranger gets a reserved or retained address, and Services that are created again get theirs back', async (t) => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60, size: 'max' }), (steps) => {
       const users = new Users()
       for (const step of steps) users.take(step)

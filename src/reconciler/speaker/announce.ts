@@ -187,8 +187,7 @@ const VARIANTS = new WeakMap<BgpAd, Record<string, BgpAd>>()
 
 /** The same object for equal changes, because the route table knows an advertisement by its identity. */
 function variantOf(ad: BgpAd, changes: Partial<BgpAd>): BgpAd {
-  const known = VARIANTS.get(ad) ?? {}
-  VARIANTS.set(ad, known)
+  const known = VARIANTS.getOrInsert(ad, {})
   const key = JSON.stringify(changes)
   known[key] ??= { ...ad, ...changes }
   return known[key]

@@ -1,7 +1,7 @@
 // `localSharing` with drawn Pods. The oracle knows only which node has which Pod, and asks the planners of all nodes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   bgpAd,
   l2Ad,
@@ -99,9 +99,9 @@ function answers(scene: Scene, planners: Map<string, Layer2Planner>, more: Parti
 
 const layer2Planners = () => new Map(NODES.map((name) => [name, new Layer2Planner()]))
 
-test('with BGP, exactly the nodes that serve most Services announce, as the offers predict', () => {
+test('with BGP, exactly the nodes that serve most Services announce, as the offers predict', async () => {
   const planners = NODES.map(() => new BgpPlanner())
-  fc.assert(
+  await fc.assert(
     fc.property(anyScene, (scene) => {
       const objects = worldOf(scene)
       const best = bestAmong(scene, scene.advertised)
@@ -129,9 +129,9 @@ test('with BGP, exactly the nodes that serve most Services announce, as the offe
 })
 
 for (const mode of [undefined, 'sticky', 'spread'] as const) {
-  test(`on layer 2 with ${mode ?? 'hash'}, one living node answers, and it serves most Services`, () => {
+  test(`on layer 2 with ${mode ?? 'hash'}, one living node answers, and it serves most Services`, async () => {
     const planners = layer2Planners()
-    fc.assert(
+    await fc.assert(
       fc.property(anyScene, fc.constantFrom(...NODES), (scene, holder) => {
         const holders = new Map([['default/mail', new Map([[holder, { since: 1 }]])]])
         const found = answers(scene, planners, mode && { ownership: { mode, holders } })
@@ -162,8 +162,8 @@ test('beside an earlier speaker, each Service elects alone', () => {
   ])
 })
 
-test('in the grace period after the field is removed, the same one node answers', () => {
-  fc.assert(
+test('in the grace period after the field is removed, the same one node answers', async () => {
+  await fc.assert(
     fc.property(anyScene, (scene) => {
       const before = answers(scene, layer2Planners())
       assert.deepEqual(answers({ ...scene, isTakenBack: true }, layer2Planners()), before)

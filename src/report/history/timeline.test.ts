@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type HistoryEntry, historySchema } from '../../api/history.ts'
 import { printEntry, printSubject } from './entries.ts'
 import type { HistoryObservation as Seen } from './observations.ts'
@@ -302,8 +302,8 @@ const drawnScene = fc
     return scene
   })
 
-test('each drawn entry was true at its time, and each duration reaches back to its fault', () => {
-  fc.assert(
+test('each drawn entry was true at its time, and each duration reaches back to its fault', async () => {
+  await fc.assert(
     fc.property(drawnScene, (scene) => {
       let faultAt: number | undefined
       for (const { at, reason, durationMs } of play(scene).history.entries) {
@@ -318,8 +318,8 @@ test('each drawn entry was true at its time, and each duration reaches back to i
   )
 })
 
-test('after any drawn scene, a new leader adds nothing', () => {
-  fc.assert(
+test('after any drawn scene, a new leader adds nothing', async () => {
+  await fc.assert(
     fc.property(drawnScene, (scene) => {
       const entries = stored(play(scene))
       assert.deepEqual(stored(play({ 999: Object.values(scene).at(-1)! }, begun(entries))), entries)

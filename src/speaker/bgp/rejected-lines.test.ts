@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SimulatedFrr } from '../../../test/support/frr/simulated-frr.ts'
 import { VtyServer } from '../../../test/support/frr/vty-server.ts'
 import { stopClock } from '../../../test/support/harness/stopped-clock.ts'
@@ -311,7 +311,7 @@ for (const count of [1, 2, 3]) {
   test(`FRR rejects ${count} of the lines that it gets: all others arrive`, async (t) => {
     stopClock(t)
     const picks = fc.array(fc.nat(), { minLength: count, maxLength: count })
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.option(site),
       fc.constantFrom('no', 'with file', 'without file'),
       site,

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   bgpAd,
   extras,
@@ -93,9 +93,9 @@ const FIRST = [
   ...NAMES.map((name, at) => service(name, {}, { ips: [ADDRESSES[at]!] })),
 ]
 
-test('plans, frr.conf and commands after random changes equal those of a speaker that begins anew', () => {
+test('plans, frr.conf and commands after random changes equal those of a speaker that begins anew', async () => {
   let shortened = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { minLength: 1, maxLength: 12 }), (rounds) => {
       const snapshot = new WorldSnapshot({ namespace: NAMESPACE, lbClass: '' })
       const planWarm = warmPlanner()

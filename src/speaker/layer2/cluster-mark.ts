@@ -17,6 +17,6 @@ function markOf(uid: string | undefined, nodes: World['nodes']): number {
 }
 
 function firstNodeOf(nodes: World['nodes']): string {
-  const first = nodes.keys().reduce((a, b) => (a < b ? a : b))
+  const first = [...nodes.keys()].sort()[0]!
   return [first, ...nodes.get(first)!.status.addresses.map(({ address }) => address)].join()
 }

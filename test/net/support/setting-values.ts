@@ -1,6 +1,6 @@
 // Objects with every value of a field that is worth a try in FRR's configuration: the smallest and the largest, the
 // default written out, and unusual spellings. Combinations that Ferrule rejects are left out.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BFD_PROFILE_FIELDS } from '../../../src/api/specs/bfd-profile.ts'
 import { BGP_PEER_FIELDS } from '../../../src/api/specs/bgp-peer.ts'
 import { WELL_KNOWN } from '../../../src/api/specs/community.ts'
@@ -114,20 +114,26 @@ export interface SettingsOptions {
 }
 
 /** The peers have the same addresses for every seed, and other settings. */
-export function objectsWithSettings({ seed, peers: count }: SettingsOptions): Given[] {
+export async function objectsWithSettings({
+  seed,
+  peers: count,
+}: SettingsOptions): Promise<Given[]> {
   const alone = Object.entries(PEER_VALUES).flatMap(([field, values]) =>
     values.map((value) => ({ [field]: value })),
   )
-  const random = fc.sample(combinationOf(PEER_VALUES).filter(isPossible), { seed, numRuns: count })
+  const random = await fc.sample(combinationOf(PEER_VALUES).filter(isPossible), {
+    seed,
+    numRuns: count,
+  })
   const settings = [...alone, ...random]
   const shift = seed % settings.length
   const left = [...settings.slice(shift), ...settings.slice(0, shift)]
   const peers = Array.from({ length: count }, (_, at) => peerAt(at, left))
   return [
     node('n1', {}, { addresses: [{ type: 'InternalIP', address: '192.0.2.11' }] }),
-    ...profiles(seed),
+    ...(await profiles(seed)),
     ...peers.flat(),
-    ...advertisements(seed),
+    ...(await advertisements(seed)),
   ]
 }
 
@@ -183,10 +189,10 @@ function placeOf(at: number): Record<string, unknown> {
   }
 }
 
-function profiles(seed: number): Given[] {
+async function profiles(seed: number): Promise<Given[]> {
   const ends = Object.entries(PROFILE_VALUES)
   const endsAt = (at: number) => Object.fromEntries(ends.map(([field, all]) => [field, all.at(at)]))
-  const random = fc.sample(combinationOf(PROFILE_VALUES), { seed, numRuns: 20 })
+  const random = await fc.sample(combinationOf(PROFILE_VALUES), { seed, numRuns: 20 })
   return [
     bfdProfile('plain'),
     bfdProfile('smallest', endsAt(0)),
@@ -197,11 +203,11 @@ function profiles(seed: number): Given[] {
 }
 
 /** One Service for each advertisement. */
-function advertisements(seed: number): Given[] {
+async function advertisements(seed: number): Promise<Given[]> {
   const alone = Object.entries(ATTRIBUTE_VALUES).flatMap(([field, values]) =>
     values.map((value) => ({ [field]: value })),
   )
-  const random = fc.sample(combinationOf(ATTRIBUTE_VALUES), { seed, numRuns: 5 })
+  const random = await fc.sample(combinationOf(ATTRIBUTE_VALUES), { seed, numRuns: 5 })
   const specs = [...alone, ...random, ...COMMUNITIES.map((communities) => ({ communities }))]
   return specs.flatMap((_, at) => {
     const name = `ad-${at}`

@@ -1,6 +1,6 @@
 // Generates random FRR configurations in the shape Ferrule renders. They are small enough to read when a
 // test fails, and two of them share neighbors, networks and classes.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const CLASSES = [1, 2, 3]
 const NEIGHBORS = ['10.0.0.2', '10.0.0.3', 'fd00::2']

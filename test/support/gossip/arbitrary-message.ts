@@ -1,6 +1,6 @@
 // Random gossip messages for property tests: names of every length and script, numbers at their
 // limits, nodes in every state.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type GossipMessage,
   NODE_STATES,

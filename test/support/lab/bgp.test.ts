@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encodeMessage, encodeOpen, parseOpen, readMessage, TYPE } from './bgp.ts'
 import { parseUpdate } from './bgp-update.ts'
 
@@ -94,9 +94,9 @@ test('an UPDATE cut anywhere never throws, and never reads past its end', () => 
   }
 })
 
-test('random bytes never throw', () => {
+test('random bytes never throw', async () => {
   const bytes = fc.uint8Array({ maxLength: 80 }).map((array) => Buffer.from(array))
-  fc.assert(fc.property(bytes, (body) => [parseUpdate(body), parseOpen(body)].length === 2))
+  await fc.assert(fc.property(bytes, (body) => [parseUpdate(body), parseOpen(body)].length === 2))
 })
 
 for (const asn of [64512, 4_200_000_000]) {

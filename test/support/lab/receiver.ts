@@ -36,7 +36,7 @@ export function receive({ asn, listen, port, habit, tell }: ReceiverOptions): Se
   const say = (what: What<ReceiverEvent>) => tell({ ...what, at: now() } as ReceiverEvent)
   const server = createServer({ noDelay: true }, (socket) => {
     const session = new Session(socket, { asn, habit }, say)
-    socket.on('data', (bytes) => session.feed(bytes))
+    socket.on('data', (bytes: Buffer) => session.feed(bytes))
     socket.on('error', (error) => session.end(error.message))
     socket.on('close', () => session.end('connection closed'))
   })

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 
 /**
- * libuv rejects the reset of a socket that is sending its FIN. Node 24 then never frees the handle,
+ * libuv rejects the reset of a socket that is sending its FIN. Node then never frees the handle,
  * and the process spins at its exit. So such a socket gets a plain close.
  */
 export function resetSocket(socket: Socket): void {

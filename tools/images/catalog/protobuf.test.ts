@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeStrings, encodeProto } from './protobuf.ts'
 
 test('a message is encoded as the guide of Protocol Buffers shows it', () => {
@@ -10,8 +10,8 @@ test('a message is encoded as the guide of Protocol Buffers shows it', () => {
   )
 })
 
-test('strings of any length are decoded, and a truncated message is not', () => {
-  fc.assert(
+test('strings of any length are decoded, and a truncated message is not', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), fc.string({ size: 'large' }), (field, text) => {
       const bytes = encodeProto({ [field]: text.repeat(3) })
       assert.deepEqual(decodeStrings(bytes), new Map([[field, text.repeat(3)]]))

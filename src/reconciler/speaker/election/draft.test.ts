@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   l2Ad,
   node,
@@ -22,10 +22,10 @@ import { parseUnableLinks } from './unable-links.ts'
 const NODES = Array.from({ length: 200 }, (_, at) => `n${at}`)
 const ADDRESSES = Array.from({ length: 500 }, (_, at) => address(`10.20.${at >> 8}.${at & 255}`))
 
-test('a draft says exactly whether this node wins, and otherwise names a node that beats it', () => {
+test('a draft says exactly whether this node wins, and otherwise names a node that beats it', async () => {
   const some = NODES.slice(0, 12)
   const [nodes, addresses] = [fc.constantFrom(...some), fc.constantFrom(...ADDRESSES)]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(some), nodes, addresses, (candidates, own, ip) => {
       const draft = new ElectionDraft(new Elections())
       draft.allow(0)
@@ -48,7 +48,7 @@ test('a draft needs few digests for an address, and its elections finish in shor
 
   // Each pass may stop after one step.
   const steps: number[] = []
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const before = elections.digests
     isDone = draft.finish().next().done === true
     steps.push(elections.digests - before)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { elect } from '../../../../test/support/objects/hash-election.ts'
 import { address } from '../../../net/address.ts'
 import { Elections, headOf, withHighestScore } from './elect.ts'
@@ -41,10 +41,10 @@ test('two nodes get a similar number of 255 addresses: 134 and 121', () => {
   assert.equal(won.length, 134)
 })
 
-test('the remembered digests never change the winner', () => {
+test('the remembered digests never change the winner', async () => {
   const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { maxLength: 30 })
   const ips = fc.nat(3).map((at) => address(`192.0.2.${at}`))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(names, ips), { maxLength: 12 }), (rounds) => {
       const elections = new Elections()
       for (const [candidates, ip] of rounds) {
@@ -54,7 +54,7 @@ test('the remembered digests never change the winner', () => {
   )
 })
 
-test('the winner is right while nodes come and go, also when many heads are equal', () => {
+test('the winner is right while nodes come and go, also when many heads are equal', async () => {
   const ip = address('192.0.2.1')
   const firstDigit = (node: string) => Number.parseInt(hash('sha256', `${node}#192.0.2.1`)[0]!, 16)
   const all = numbered('n', 40)
@@ -62,7 +62,7 @@ test('the winner is right while nodes come and go, also when many heads are equa
     maxLength: 60,
     size: 'max',
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(all), rounds, fc.boolean(), (first, changes, hasTies) => {
       const elections = hasTies ? new Elections(firstDigit) : new Elections()
       let alive = new Set(first)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   l2Ad,
   node,
@@ -232,7 +232,7 @@ test('the text names only interfaces of advertisements, and leaves out dead ones
   assert.equal(printLanLinks([], 'n1', links), '')
 })
 
-test('all nodes elect the same node, which answers if any node has a working interface in the subnet', () => {
+test('all nodes elect the same node, which answers if any node has a working interface in the subnet', async () => {
   const subnets = fc.subarray([V4, V6, '10.0.0.0/24'])
   const state = fc.constantFrom<Partial<L2Link>>({}, {}, NO_CARRIER, RETURNED)
   const some = (name: string) =>
@@ -241,7 +241,7 @@ test('all nodes elect the same node, which answers if any node has a working int
     .tuple(some('eth0'), some('eth1'), some('eth1.100'))
     .chain((all) => fc.subarray(all))
   const situation = fc.tuple(fc.tuple(ofNode, ofNode, ofNode), fc.subarray(['eth0', 'eth1.100']))
-  fc.assert(
+  await fc.assert(
     fc.property(situation, ([links, interfaces]) => {
       const decisions = decide(links, { interfaces })
       const owners = decisions.map((decision, at) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Given,
   l2Ad,
@@ -242,8 +242,8 @@ function situationOf({ webs, ...rest }: typeof anyWorld extends fc.Arbitrary<inf
   return { named, situation: { ...rest, services, holding } }
 }
 
-test('all nodes and all Services of an address agree on an owner, and a holder that can win keeps the address', () => {
-  fc.assert(
+test('all nodes and all Services of an address agree on an owner, and a holder that can win keeps the address', async () => {
+  await fc.assert(
     fc.property(anyWorld, (given) => {
       const { named, situation } = situationOf(given)
       const owners = ownersIn(worldIn(situation))
@@ -269,8 +269,8 @@ test('all nodes and all Services of an address agree on an owner, and a holder t
 
 const includedIn = ([ad]: readonly Given[]): string[] => (ad === ALL ? NODES : ['n1', 'n2'])
 
-test('the owners stay the same after some of them have begun to hold their addresses', () => {
-  fc.assert(
+test('the owners stay the same after some of them have begun to hold their addresses', async () => {
+  await fc.assert(
     fc.property(anyWorld, (given) => {
       const { named, situation } = situationOf(given)
       const before = ownersIn(worldIn(situation))
@@ -285,8 +285,8 @@ test('the owners stay the same after some of them have begun to hold their addre
   )
 })
 
-test('the order of members and holders does not matter', () => {
-  fc.assert(
+test('the order of members and holders does not matter', async () => {
+  await fc.assert(
     fc.property(anyWorld, (given) => {
       const { situation } = situationOf(given)
       const base = worldIn(situation)
@@ -322,14 +322,14 @@ test('a decision is kept until the holder of its address changes', () => {
   assert.deepEqual(planner.plan(hash).services, new Layer2Planner().plan(hash).services)
 })
 
-test('of nodes that cannot hear each other and all answer, the elected one has the lowest rank', () => {
+test('of nodes that cannot hear each other and all answer, the elected one has the lowest rank', async () => {
   const drawn = fc.record({
     ip: fc.constantFrom(...ips(12)),
     holders: fc.subarray(['n1@3', 'n2@2', 'n3@2']),
     isHash: fc.boolean(),
     config: fc.constantFrom([ALL], [ALL, preferring('n3')]),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, ({ ip, holders, isHash, config }) => {
       const services = web('web', { ip })
       const holding: Record<string, string[]> = holders.length > 0 ? { web: holders } : {}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Given,
   l2Ad,
@@ -71,7 +71,7 @@ const situations = fc
   .tuple(fc.integer({ min: 2, max: 50 }), fc.integer({ min: 2, max: 16 }), fc.nat(200))
   .map(([nodes, slots, first]) => ({ nodes: namesOf(nodes), ips: ipsOf(slots, first) }))
 
-test('the loads of the nodes differ by at most one, and all speakers agree', () => {
+test('the loads of the nodes differ by at most one, and all speakers agree', async () => {
   const property = fc.property(situations, fc.nat(), (situation, pick) => {
     const given = worldOf(situation)
     const owners = ownersIn(given)
@@ -79,10 +79,10 @@ test('the loads of the nodes differ by at most one, and all speakers agree', () 
     assertEven(owners, situation.nodes)
     assert.deepEqual(ownersIn({ ...given, node: owners[pick % owners.length]! }), owners)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('a node that dies, or is avoided, moves no slot of another node', () => {
+test('a node that dies, or is avoided, moves no slot of another node', async () => {
   const property = fc.property(situations, fc.nat(), (situation, pick) => {
     const given = worldOf(situation)
     const before = ownersIn(given)
@@ -95,7 +95,7 @@ test('a node that dies, or is avoided, moves no slot of another node', () => {
     assertEven(after, without(given, gone).members!)
     assert.deepEqual(ownersIn({ ...given, avoided: new Set([gone]) }), after)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 /** Each event ends a node or starts it again. n1 lives on. */
@@ -109,7 +109,7 @@ const histories = fc.tuple(situations, fc.array(fc.nat(), { maxLength: 8 })).map
   return { ...at, states }
 })
 
-test('the order of events does not matter', () => {
+test('the order of events does not matter', async () => {
   const property = fc.property(histories, ({ states, ...situation }) => {
     const given = worldOf(situation)
     const witness = new Layer2Planner()
@@ -118,10 +118,10 @@ test('the order of events does not matter', () => {
       assert.deepEqual(ownersIn(now, witness), ownersIn(now))
     }
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('with sticky ownership a death moves no other slot, and the loads become even again', () => {
+test('with sticky ownership a death moves no other slot, and the loads become even again', async () => {
   const property = fc.property(histories, ({ states, ...situation }) => {
     const given = worldOf(situation)
     let owners = ownersIn(given)
@@ -136,7 +136,7 @@ test('with sticky ownership a death moves no other slot, and the loads become ev
       ;[owners, deadBefore] = [next, dead]
     }
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })
 
 const THREE = { nodes: namesOf(3), ips: ipsOf(3) }

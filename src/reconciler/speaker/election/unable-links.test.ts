@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Given,
   l2Ad,
@@ -187,7 +187,7 @@ for (const [name, given, unable, expected, more] of [
   })
 }
 
-test('all nodes elect the same node, and one that can answer if there is any', () => {
+test('all nodes elect the same node, and one that can answer if there is any', async () => {
   const interfaces = fc.subarray(['eth0', 'eth1', 'eth2'])
   const words = fc.subarray(['*/4', '*/6', 'eth0', 'eth1', 'eth1/4', 'eth2/6'])
   const selected = fc.subarray(NODES, { minLength: 1 })
@@ -198,7 +198,7 @@ test('all nodes elect the same node, and one that can answer if there is any', (
     last: fc.integer({ min: 1, max: 250 }),
     isV6: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(situation, ({ ads: drawn, unable, last, isV6 }) => {
       const given = drawn.map((ad, at) =>
         l2Ad(`a${at}`, { interfaces: ad.interfaces, nodeSelectors: ad.selected.map(hostname) }),
