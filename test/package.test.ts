@@ -73,11 +73,11 @@ test('a link to the command keeps its name, arguments and variables, and Node 26
   }
 })
 
-test('the package has the licence of every package that the source maps name, and of those that they hide', () => {
+test('the package has the licence of every package that the source maps name, and of koffi', () => {
   const sources = find('dist/*.map').flatMap((map) => JSON.parse(read(map)).sources as string[])
   const folderOfPackage = /node_modules\/(?:.*node_modules\/)?(?:@[^/]+\/)?[^/]+/
   const mapped = sources.flatMap((path) => folderOfPackage.exec(path)?.[0] ?? [])
-  const packages = new Set([...mapped, 'node_modules/koffi', 'node_modules/jsep'])
+  const packages = new Set([...mapped, 'node_modules/koffi'])
   assert.ok(packages.size > 50, `only ${packages.size} packages`)
   const shipped = readFileSync(folder.path('package/dist/THIRD-PARTY-LICENSES.txt'), 'utf8')
   const lacking = [...packages].filter((path) => {

@@ -14,15 +14,6 @@ export interface BundledPackage {
 /** Matches the folder of a file's package: `node_modules/a/node_modules/@b/c` for `…/@b/c/x.js`. */
 const PACKAGE = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/
 
-/** These packages publish files with the code of other packages inside, which esbuild cannot see. */
-const INLINED: Readonly<Record<string, readonly string[]>> = {
-  'node_modules/jsonpath-plus': [
-    'node_modules/jsep',
-    'node_modules/@jsep-plugin/assignment',
-    'node_modules/@jsep-plugin/regex',
-  ],
-}
-
 /** The packages' folders, relative to the repository. */
 export function bundledFolders({ outputs }: Pick<Metafile, 'outputs'>): string[] {
   const inputs = Object.values(outputs).flatMap(({ inputs }) =>
@@ -31,7 +22,7 @@ export function bundledFolders({ outputs }: Pick<Metafile, 'outputs'>): string[]
     ),
   )
   const folders = inputs.flatMap((path) => PACKAGE.exec(path)?.[0] ?? [])
-  return [...new Set(folders.flatMap((folder) => [folder, ...(INLINED[folder] ?? [])]))].sort()
+  return [...new Set(folders)].sort()
 }
 
 export async function describePackages(
