@@ -128,7 +128,8 @@ suite('in two racks', { skip }, () => {
       assertWithinLimit(t, {
         what: `${path}, direct against passed`,
         value,
-        limit: 1 / 0.8,
+        // The kernel's cost of the tunnel varies with the machine, from 1.15 to 1.3.
+        limit: heir === 'n2' ? 1.25 : 1.4,
         unit: 'times',
       })
     })
