@@ -94,8 +94,12 @@ test(`on against off, in ${ROUNDS} rounds from seed ${SEED}`, {
     assert.ok(answered > 0, `${kind} got no answer`)
     t.diagnostic(`${kind}, ${answered} answers; failed on / off: ${cells.join(', ')}`)
   }
-  const lost = Object.values(results).map((all) => sum(all.map(({ toDeadOwner }) => toDeadOwner)))
-  t.diagnostic(`UDP queries to a dead owner, on / off: ${lost.join(' / ')}`)
+  const onAndOff = (figure: 'toDeadOwner' | 'lostAnswers') =>
+    Object.values(results)
+      .map((all) => sum(all.map((result) => result[figure])))
+      .join(' / ')
+  t.diagnostic(`UDP queries to a dead owner, on / off: ${onAndOff('toDeadOwner')}`)
+  t.diagnostic(`answers that died with their node, on / off: ${onAndOff('lostAnswers')}`)
   assert.deepEqual(worse, [])
   assert.ok(
     results.off.some(({ failures }) => failures.some(STORIES.moves)),

@@ -106,6 +106,7 @@ export async function playRound(site: HandoverSite, round: Round) {
   }
   const deadAt = Date.now()
   const boot = victim && (await powerOff(site, victim))
+  const cutAt = Date.now()
   let routedAt = 0
   if (victim === pair[pausesMs.length % 2]) {
     await delay(DETECTION_MS)
@@ -122,10 +123,14 @@ export async function playRound(site: HandoverSite, round: Round) {
     victim &&
     sentAt > deadAt - 100 &&
     sentAt < deadAt + DETECTION_MS + LATER_MS
-  const counted = failures.filter((some) => !isRouterLate(some))
+  // By chance, a node dies between the server's ACK and its answer. That client sends nothing more, so nothing can reset it.
+  const isAnswerLost = ({ isAcknowledged, sentAt }: TrafficFailure) =>
+    victim && isAcknowledged && sentAt > deadAt - 100 && sentAt <= cutAt
+  const counted = failures.filter((some) => !isRouterLate(some) && !isAnswerLost(some))
   return {
     boot,
     answers,
+    lostAnswers: failures.filter(isAnswerLost).length,
     toDeadOwner: counted.filter(isToDeadOwner).length,
     failures: counted
       .filter((some) => !isToDeadOwner(some))

@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import { memoryOf, setOption } from '../../../src/l2/kernel/libc.ts'
+import { memoryOf, readOption, setOption } from '../../../src/l2/kernel/libc.ts'
 import { type Random, seededRandom } from '../../sim/random.ts'
 
 export const TRAFFIC_PORTS = { plain: 80, lossy: 81, damaged: 82, dns: 53 } as const
@@ -12,6 +12,7 @@ export const TRAFFIC_PORTS = { plain: 80, lossy: 81, damaged: 82, dns: 53 } as c
 const WARM_UP_MS = 2_700
 const RUN_MS = 12_000
 export const GIVE_UP_MS = 8_000
+const IPPROTO_TCP = 6
 
 export type TrafficClass = keyof typeof CLIENTS
 
@@ -22,6 +23,8 @@ export interface TrafficFailure {
   readonly sentAt: number
   /** Until the client knew. */
   readonly waitMs: number
+  /** The client gave up, although the server had acknowledged all that it sent. */
+  readonly isAcknowledged: boolean
 }
 
 export interface TrafficResult {
@@ -35,7 +38,7 @@ interface ClientContext {
   /** No other client has this port, or the next three. */
   readonly ownPort: number
   readonly isOver: () => boolean
-  readonly note: (isAnswered: boolean, sentAt: number) => void
+  readonly note: (isAnswered: boolean, sentAt: number, socket?: Socket) => void
 }
 
 /** Whether the server has sent so many bytes in all. It greets with six, and then echoes. */
@@ -59,6 +62,16 @@ function open(host: string, port: number, localPort = 0): Socket {
   return socket.on('error', () => socket.destroy())
 }
 
+const fdOf = (socket: Socket): number => Reflect.get(socket, '_handle').fd
+
+function isAcknowledged(socket: Socket | undefined): boolean {
+  if (!socket || socket.destroyed) return false
+  const [TCP_INFO, UNACKED_AT] = [11, 24]
+  const value = memoryOf(UNACKED_AT + 4)
+  const isRead = readOption(fdOf(socket), { level: IPPROTO_TCP, name: TCP_INFO, value })
+  return isRead && value.view.getUint32(UNACKED_AT, true) === 0
+}
+
 interface Habit {
   readonly port?: number
   readonly bytes?: number
@@ -78,28 +91,28 @@ const talker =
         const sentAt = Date.now()
         socket.write(Buffer.alloc(bytes))
         isAlive = await received(socket, 6 + sent * bytes)
-        note(isAlive, sentAt)
+        note(isAlive, sentAt, socket)
         await delay(isAlive ? pauseMs * random.between(0.5, 1.5) : 20)
       }
       const endedAt = Date.now()
       if (isAlive) await received(socket.end(), Infinity)
       // A client whose close hangs sits out the next changes. Uncounted, that would favor the site that has broken it.
-      if (isAlive && !socket.destroyed) note(false, endedAt)
+      if (isAlive && !socket.destroyed) note(false, endedAt, socket)
       socket.destroy()
     }
   }
 
 /** Its first keepalive comes after all changes, and Linux sends the next one 75 s later. */
 async function listener({ host, note }: ClientContext): Promise<void> {
-  const [IPPROTO_TCP, TCP_KEEPINTVL] = [6, 5]
+  const TCP_KEEPINTVL = 5
   const idleMs = RUN_MS - 2_000
   const socket = open(host, TRAFFIC_PORTS.plain)
   await received(socket, 6)
   const dueAt = Date.now() + idleMs
   const value = memoryOf(4)
   value.view.setInt32(0, 75, true)
-  const { fd } = Reflect.get(socket.setKeepAlive(true, idleMs), '_handle')
-  setOption(fd, { level: IPPROTO_TCP, name: TCP_KEEPINTVL, value })
+  socket.setKeepAlive(true, idleMs)
+  setOption(fdOf(socket), { level: IPPROTO_TCP, name: TCP_KEEPINTVL, value })
   await Promise.race([new Promise((end) => socket.on('close', end)), delay(idleMs + 2_500)])
   socket.write('?')
   note(await received(socket, 7), dueAt)
@@ -176,9 +189,10 @@ if (import.meta.main) {
         random: seededRandom(Number(seed) + at),
         ownPort: Number(firstPort) + 4 * at,
         isOver: () => Date.now() > endAt,
-        note(isAnswered, sentAt) {
+        note(isAnswered, sentAt, socket) {
+          const failure = { kind, host, sentAt, waitMs: Date.now() - sentAt }
           if (isAnswered) result.answers[kind] = (result.answers[kind] ?? 0) + 1
-          else result.failures.push({ kind, host, sentAt, waitMs: Date.now() - sentAt })
+          else result.failures.push({ ...failure, isAcknowledged: isAcknowledged(socket) })
         },
       }),
     ),
