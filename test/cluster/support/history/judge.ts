@@ -64,7 +64,8 @@ export function judgeHistory(played: PlayedHistory): HistoryJudgement {
   for (const phases of subjects.map(lasting)) {
     for (const [at, phase] of phases.entries()) {
       const round = rounds.findLast(({ from }) => from <= phase.from + SAMPLE_MS)
-      if (!round) continue
+      // The first sample shows the state before all faults, which is no change.
+      if (!round || phase.from === samples[0]!.at) continue
       const [entry, gap, before] = [entryOf(phase), gapAt(phase.from), phases[at - 1]]
       const what = `${round.what}: ${phase.topic} of ${phase.subject}, ${phase.state} at ${printClock(phase.from)}`
       if (gap) inGaps++
