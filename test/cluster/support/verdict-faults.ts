@@ -160,7 +160,7 @@ export function drawFault(site: VerdictSite, random: Random): DrawnFault {
           (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rule}; }`,
         )
         const told = await speaker.tells(
-          /"event":"(?:serviceAnnounced|serviceWithdrawn|addressConflict)"|dead/,
+          /"event":"(?:serviceAnnounced|serviceWithdrawn|addressConflict|memberDead)"/,
         )
         await netns.exec(['nft', '-f', '-'], {
           input: `table inet drill {\n${chains.join('\n')}\n}\n`,
