@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { isDeepStrictEqual } from 'node:util'
+import * as fc from 'fast-check'
 import { endpointSliceSchema, nodeSchema, secretSchema, serviceSchema } from './core.ts'
+import { labelValue, selectorOfLabels } from './fields/selector.ts'
 
 const typed = (kind: string, metadata: object, fields: object = {}) => ({
   apiVersion: 'v1',
@@ -36,6 +39,59 @@ test('an endless annotation is shortened, and still equals only itself', () => {
   assert.match(keptOf(endless), /^x{60}… \(250000 characters, at most 1024 are read; \w{64}\)$/)
   assert.equal(keptOf(endless), keptOf(endless))
   assert.notEqual(keptOf(`${endless}a`), keptOf(`${endless}b`))
+})
+
+const keptSpec = (spec: object) =>
+  serviceSchema.parse(typed('Service', {}, { spec: { ...LOAD_BALANCER.spec, ...spec } })).spec
+
+/** So few letters that keys and values contain each other. */
+const word = fc.stringMatching(/^[ab]{1,8}$/)
+const labelList = (maxLength: number) =>
+  fc.uniqueArray(fc.tuple(word, fc.oneof(word, fc.constant(''))), {
+    selector: ([key]) => key,
+    maxLength,
+    size: 'max',
+  })
+
+test('selectors of any length stay equal, or different', () => {
+  const textOf = (selector: object) => selectorOfLabels(keptSpec({ selector }).selector).text
+  fc.assert(
+    fc.property(labelList(40), labelList(1), (common, more) => {
+      const first = Object.fromEntries(common)
+      const second = Object.fromEntries([...common.toReversed(), ...more])
+      assert.equal(textOf(first) === textOf(second), isDeepStrictEqual(first, second))
+      const digest = keptSpec({ selector: first }).selector
+      assert.equal(textOf(first) === textOf(digest), isDeepStrictEqual(first, digest))
+    }),
+  )
+})
+
+test('a Service has each of its labels and no other, however many they are', () => {
+  fc.assert(
+    fc.property(labelList(200), fc.array(word, { minLength: 20 }), (list, keys) => {
+      const labels = Object.fromEntries(list)
+      const { metadata } = serviceSchema.parse(typed('Service', { labels }, LOAD_BALANCER))
+      for (const key of keys) assert.equal(labelValue(metadata.labels, key), new Map(list).get(key))
+    }),
+  )
+})
+
+test('a Service keeps all ports, and the details of the first 100 of each protocol', () => {
+  const ports = ['UDP', 'TCP'].flatMap((protocol) =>
+    Array.from({ length: 101 }, (_, at) => ({ protocol, port: at + 1, targetPort: 'web' })),
+  )
+  const expected = ports.map((port) => (port.port > 100 ? { ...port, targetPort: 101 } : port))
+  assert.deepEqual(keptSpec({ ports }).ports, expected)
+})
+
+test('managedFields of any depth do not keep a Service from being read', () => {
+  const deep = JSON.parse(`${'{"f:a":'.repeat(9_000)}{}${'}'.repeat(9_000)}`)
+  const managedFields = [
+    { manager: 'rival', fieldsV1: { 'f:status': { 'f:loadBalancer': { 'f:ingress': {} } } } },
+    { manager: 'tenant', fieldsV1: deep },
+  ]
+  const { metadata } = serviceSchema.parse(typed('Service', { managedFields }, LOAD_BALANCER))
+  assert.equal(metadata.statusWriter, 'rival')
 })
 
 test('a Service that is no load balancer keeps only what shows that it was one', () => {

@@ -1,6 +1,8 @@
 // Pure. Kubernetes' own kinds, with the fields that Ferrule keeps in memory. Every other field is dropped as an
 // object arrives, from a cluster or from a folder, because a cluster has thousands of these objects. To read
-// another field, add it to its schema here; nothing else has to change.
+// another field, add it to its schema here; nothing else has to change. Tenants write Services and EndpointSlices, and
+// the API server limits only the size of the whole object. So each list, map and text of these kinds needs a limit here.
+import { hash } from 'node:crypto'
 import * as z from 'zod'
 import { parseAddress } from '../net/address.ts'
 import {
@@ -15,7 +17,7 @@ import {
 import { hasWritten, rivalIn } from './field-managers.ts'
 import { type Metadata, metadata, orDefaults } from './fields/fields.ts'
 import { Secret } from './fields/secret.ts'
-import type { Labels } from './fields/selector.ts'
+import { type Labels, packLabels } from './fields/selector.ts'
 
 const typeFields = { apiVersion: z.string(), kind: z.string() }
 
@@ -67,6 +69,57 @@ const ownConditions = z
     all.filter(({ type }) => type === ASSIGNED_CONDITION || type === ANNOUNCED_CONDITION),
   )
 
+const SELECTOR_DIGEST = 'ferrule.dev/selector-digest'
+const SELECTOR_LABELS_MAX = 20
+
+/**
+ * Ferrule only compares the selectors of Services, so one label with a digest can stand for a long one. A selector that has
+ * this label itself gets a digest too, or it could pass for another.
+ */
+function shortSelector(selector: Labels): Labels {
+  const keys = Object.keys(selector)
+  if (keys.length <= SELECTOR_LABELS_MAX && !keys.includes(SELECTOR_DIGEST)) return selector
+  const sorted = keys.sort().map((key) => [key, selector[key]])
+  // The value of a label has at most 63 characters.
+  return { [SELECTOR_DIGEST]: hash('sha224', JSON.stringify(sorted)) }
+}
+
+const servicePort = z
+  .object({
+    protocol: z.string().default('TCP'),
+    port: z.int().min(1).max(65535),
+    /** For `explain --probe`. */
+    nodePort: z.int().optional().catch(undefined),
+    /** These two are for `explain`, and for the warning about a name that no Pod has. */
+    name: z.string().transform(shortText).optional().catch(undefined),
+    targetPort: z
+      .union([z.int(), z.string().regex(/\D/).transform(shortText)])
+      .optional()
+      .catch(undefined),
+  })
+  // The default of the API server, so that a file gives the same.
+  .transform((port) => ({ ...port, targetPort: port.targetPort || port.port }))
+type PortOfService = Readonly<z.output<typeof servicePort>>
+
+const NAMED_PORTS_MAX = 100
+/** By protocol, then by number. All Services share these objects, so there are at most 65,535 for each protocol. */
+const BARE_PORTS = new Map<string, Map<number, PortOfService>>()
+
+/** Every port counts when Services share an address. Reports show only the first ones of each protocol, so the others keep no details. */
+function shortPorts(ports: readonly PortOfService[]): readonly PortOfService[] {
+  if (ports.length <= NAMED_PORTS_MAX) return ports
+  const byProtocol = Map.groupBy(ports, ({ protocol }) => protocol)
+  const first = new Set(byProtocol.values().flatMap((list) => list.slice(0, NAMED_PORTS_MAX)))
+  return ports.map((port) => (first.has(port) ? port : barePort(port)))
+}
+
+const barePort = ({ protocol, port }: PortOfService): PortOfService =>
+  BARE_PORTS.getOrInsertComputed(protocol, () => new Map()).getOrInsertComputed(port, () => ({
+    protocol,
+    port,
+    targetPort: port,
+  }))
+
 const serviceSpec = z.object({
   type: z.string().default('ClusterIP'),
   clusterIP: z.string().default(''),
@@ -83,36 +136,15 @@ const serviceSpec = z.object({
     .transform((all) => all.slice(0, 2 * ADDRESSES_PER_SERVICE_MAX))
     .optional()
     .catch(undefined),
-  /** For `explain --probe`. */
-  loadBalancerSourceRanges: z
-    .array(z.string().transform(shortText))
-    .max(1_000)
-    .optional()
-    .catch(undefined),
-  selector: z.record(z.string(), z.string()).default({}),
-  ports: z
-    .array(
-      z
-        .object({
-          protocol: z.string().default('TCP'),
-          port: z.int().min(1).max(65535),
-          /** For `explain --probe`. */
-          nodePort: z.int().optional().catch(undefined),
-          /** These two are for `explain`, and for the warning about a name that no Pod has. */
-          name: z.string().transform(shortText).optional().catch(undefined),
-          targetPort: z
-            .union([z.int(), z.string().regex(/\D/).transform(shortText)])
-            .optional()
-            .catch(undefined),
-        })
-        // The default of the API server, so that a file gives the same.
-        .transform((port) => ({ ...port, targetPort: port.targetPort || port.port })),
-    )
-    .default([]),
+  /** For `explain --probe`. The API server accepts any number of blanks around a range. */
+  loadBalancerSourceRanges: z.array(z.string().max(64)).max(1_000).optional().catch(undefined),
+  selector: z.record(z.string(), z.string()).default({}).transform(shortSelector),
+  ports: z.array(servicePort).default([]).transform(shortPorts),
 })
 const NO_SPEC = serviceSpec.parse({})
 
 const writtenMetadata = metadata.extend({
+  labels: metadata.shape.labels.transform(packLabels),
   annotations: z.record(z.string(), z.string()).default({}).transform(serviceAnnotations),
   /** Set while finalizers delay its deletion. It keeps its address until they are done. */
   deletionTimestamp: z.string().nullish().catch(undefined),
@@ -239,11 +271,12 @@ const writtenSlice = z.object({
   endpoints: z.array(endpoint).nullish(),
   /** No field of Kubernetes. A process adds it to keep the `readyPods` of this node only. Empty: of no node. */
   ownNode: z.string().optional().catch(undefined),
-  /** Their names, which are those of the Service's ports. */
+  /** Their names, which are those of the Service's ports. Absent if there are too many: a part would prove nothing. */
   ports: z
     .array(z.object({ name: z.string().nullish() }))
+    .max(NAMED_PORTS_MAX)
     .nullable()
-    .transform((list) => list?.slice(0, 100).map(({ name }) => shortText(name ?? '')) ?? [])
+    .transform((list) => list?.map(({ name }) => shortText(name ?? '')) ?? [])
     .optional()
     .catch(undefined),
 })

@@ -29,13 +29,20 @@ export function rivalIn(
     .at(-1)?.manager
 }
 
-/** The program has written the field of this name, at any depth. */
+/** Ferrule asks for no deeper field than a CRD's `spec.conversion.webhook.clientConfig.caBundle`. */
+const DEPTH_MAX = 5
+
+/**
+ * The program has written the field of this name. Anybody who may write an object can also write its `managedFields`, with
+ * so many levels that a search without a limit overflows the stack.
+ */
 export const hasWritten =
-  (field: string) =>
+  (field: string, depth: number = DEPTH_MAX) =>
   ({ fieldsV1 = {} }: FieldsOfWriter): boolean =>
     field in fieldsV1 ||
-    Object.values(fieldsV1).some(
-      (child) => isObject(child) && hasWritten(field)({ fieldsV1: child }),
-    )
+    (depth > 1 &&
+      Object.values(fieldsV1).some(
+        (child) => isObject(child) && hasWritten(field, depth - 1)({ fieldsV1: child }),
+      ))
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null

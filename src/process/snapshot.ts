@@ -314,14 +314,11 @@ export class WorldSnapshot {
 
   #updateSlices(edits: readonly [string, AnyObject | undefined][]): void {
     const touched = new Map<string, Map<string, EndpointSlice>>()
-    const of = (service: string) => {
-      const known = (this.#slices.get(service) ?? []).map(
-        (slice) => [nameOf(slice), slice] as const,
+    const of = (service: string) =>
+      touched.getOrInsertComputed(
+        service,
+        () => new Map(this.#slices.get(service)?.map((slice) => [nameOf(slice), slice])),
       )
-      const slices = touched.get(service) ?? new Map(known)
-      touched.set(service, slices)
-      return slices
-    }
     for (const [key, after] of edits) {
       const before = this.#all('EndpointSlice').get(key)
       if (before) of(serviceKeyOfSlice(before)).delete(nameOf(before))

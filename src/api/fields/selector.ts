@@ -64,8 +64,30 @@ export function selectorOfLabels(labels: Labels): Selector {
   return typeof selector === 'string' ? EVERYTHING : selector
 }
 
+/** No label has this key. */
+const PACKED = ''
+const UNPACKED_MAX = 100
+
+/**
+ * The API server accepts over 100,000 labels on one object, and each takes 70 bytes as a property. None may be dropped,
+ * because the next selector may name it. So many labels become one text, which only `labelValue` and selectors can read.
+ */
+export const packLabels = (labels: Labels): Labels =>
+  Object.keys(labels).length > UNPACKED_MAX ? { [PACKED]: JSON.stringify(labels) } : labels
+
+export function labelValue(labels: Labels, key: string): string | undefined {
+  const packed = labels[PACKED]
+  if (packed === undefined) return Object.hasOwn(labels, key) ? labels[key] : undefined
+  // No key and no value has a quotation mark.
+  const before = `"${key}":"`
+  const at = packed.indexOf(before)
+  if (at < 0) return undefined
+  const start = at + before.length
+  return packed.slice(start, packed.indexOf('"', start))
+}
+
 function meets({ key, operator, values }: Requirement, labels: Labels): boolean {
-  const value = Object.hasOwn(labels, key) ? labels[key] : undefined
+  const value = labelValue(labels, key)
   switch (operator) {
     case 'Equals':
     case 'In':

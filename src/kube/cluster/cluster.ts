@@ -322,7 +322,7 @@ export class Cluster implements ObjectSource {
   }
 
   #forget(kind: ServedKind, last: ObjectChange): void {
-    if (kind === 'EndpointSlice') this.#slices.forgetSlice(last)
+    if (kind === 'EndpointSlice') this.#slices.forget(last)
     if (kind !== 'Service') return
     this.writes.controller.services.forget(`${last.ref.namespace}/${last.ref.name}`)
     this.#slices.note({ ref: last.ref })

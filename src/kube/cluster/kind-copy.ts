@@ -27,6 +27,8 @@ export interface ChangeFilter {
   isNeeded(change: ObjectChange): boolean
   /** True when every plan is the same with both versions. The passes keep the one that they have, until `report`. */
   isEquivalent?(before: ObjectChange, now: ObjectChange): boolean
+  /** Takes the last state of an object that has changed or is gone. */
+  forget?(last: ObjectChange): void
 }
 
 export class KindCopy {
@@ -147,6 +149,7 @@ export class KindCopy {
     // The store keeps its own version when that is newer than the answer to a write.
     const isStored = this.#store.get(key) === change
     if (!isStored || (before && this.#isNoChange(before, change))) return undefined
+    if (before) this.#filter.forget?.(before)
     if (this.#listed && how === 'put') this.#listed.add(key)
     else this.#reportChanged(key, change)
     return change

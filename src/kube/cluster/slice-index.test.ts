@@ -114,3 +114,12 @@ for (const [policy, hasLayer2, ask] of [
     }
   })
 }
+
+test('a slice whose label names another Service leaves nothing with the first one', () => {
+  const index = new SliceIndex('n1')
+  const slices = new KindCopy(RESOURCES.EndpointSlice, '', index)
+  index.note(slices.put(object('a', {}, 'web'))!)
+  index.note(slices.put(object('a', {}, 'other'))!)
+  assert.deepEqual([...index.keysOf('shop/web')], [])
+  assert.deepEqual([...index.keysOf('shop/other')], ['shop/a'])
+})

@@ -52,8 +52,8 @@ export class SliceIndex implements ChangeFilter {
     this.#slices.set(service, keys.size > 1 ? keys : keyInKind(ref))
   }
 
-  /** Takes the last state of a removed slice. */
-  forgetSlice({ ref, object }: ObjectChange): void {
+  /** A slice that has changed may belong to another Service now. Otherwise `note` adds it again. */
+  forget({ ref, object }: ObjectChange): void {
     if (!object) return
     const keys = this.keysOf(serviceKeyOfSlice(object))
     keys.delete(keyInKind(ref))

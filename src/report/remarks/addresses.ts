@@ -2,6 +2,7 @@
 // `externalIPs` that belong to a pool or to the API server, and a request under another class. None of these moves an address.
 import { ADDRESS_POOL, LOAD_BALANCER_IPS, userAnnotation } from '../../api/annotations.ts'
 import type { Service } from '../../api/core.ts'
+import { labelValue } from '../../api/fields/selector.ts'
 import { didYouMean, nearest } from '../../config/nearest.ts'
 import { refOfKind } from '../../config/objects.ts'
 import { type Problem, problemAt } from '../../config/problem.ts'
@@ -62,7 +63,7 @@ export const printOtherClass = (own: string, { lbClass }: Pick<World, 'lbClass'>
   `it has ${printClass(own)}, and Ferrule serves Services with ${printClass(lbClass)}`
 
 const isOfGateway = ({ metadata }: Service): boolean =>
-  'gateway.networking.k8s.io/gateway-name' in metadata.labels
+  labelValue(metadata.labels, 'gateway.networking.k8s.io/gateway-name') !== undefined
 
 /** A second installation reads the same annotations, and its pools may have the same names. So only the address decides. */
 function ignoredRequest(service: Service, index: PoolIndex, lbClass: string): Problem[] {

@@ -6,7 +6,7 @@ export interface Figure {
   readonly what: string
   readonly value: number
   readonly limit: number
-  readonly unit: 'ms' | 'MB' | 'connections' | 'packets' | 'times'
+  readonly unit: 'ms' | 'kB' | 'MB' | 'connections' | 'packets' | 'times'
 }
 
 export function assertWithinLimit(t: StepContext, { what, value, limit, unit }: Figure): void {
