@@ -16,7 +16,7 @@ import { contradictions } from '../../config/advertisements.ts'
 import { type BgpAd, includesNode, needsOwnPod, type Pool } from '../../config/config.ts'
 import { hasServedClass, otherStatusWriter, type World } from '../../config/world.ts'
 import { type PoolAndAddresses, type PoolIndex, partInPool } from '../../ipam/pool-index.ts'
-import { type Address, parseAddress } from '../../net/address.ts'
+import { type Address, parseAddress, widthOf } from '../../net/address.ts'
 import { contains, type Prefix, prefix, prefixAround } from '../../net/prefix.ts'
 import type { PlanFlags } from '../../program/component-flags.ts'
 import type { AnnounceReason } from './announce-reasons.ts'
@@ -126,6 +126,7 @@ export function decideBgp(context: BgpContext, input: ServiceInput<BgpWait>): Bg
     ? ranked.map((ad) => asWeighted(ad, wait?.weight ?? wantedWeight))
     : ranked
   const routes = routesOf(addresses, own)
+  if (needsOwnPod(service.spec)) routes.push(...addresses.flatMap((at) => hostRoutesOf(at, own)))
   if (routes.length === 0) return no('linkLocal', pool)
   // The result of `filter` has room for 16 more items, and this list stays in memory. A copy has none.
   const decision = { announce: true, pool: pool.name, routes: routes.slice() } as const
@@ -238,12 +239,31 @@ export function allocatedAddresses(service: Service): Address[] | undefined {
 
 export function routesOf(addresses: readonly Address[], ads: readonly BgpAd[]): AnnouncedRoute[] {
   const routes = addresses.flatMap((at) =>
-    ads.map((ad) => ({
-      prefix: prefixAround(at, at.family === 4 ? ad.aggregationLength : ad.aggregationLengthV6),
-      ad,
-    })),
+    ads.map((ad) => ({ prefix: prefixAround(at, lengthFor(at, ad)), ad })),
   )
   return routes.filter((route) => !isLinkLocal(route.prefix))
+}
+
+const lengthFor = ({ family }: Address, ad: BgpAd): number =>
+  family === 4 ? ad.aggregationLength : ad.aggregationLengthV6
+
+/**
+ * Nodes without a Pod of this Service announce its aggregate for other Services. A host route wins over that in every router.
+ * Each peer gets it with the attributes of the longest prefix that it has for the address, so only the next hops change.
+ */
+function hostRoutesOf(address: Address, ads: readonly BgpAd[]): AnnouncedRoute[] {
+  const width = widthOf(address.family)
+  const aggregating = ads.filter((ad) => lengthFor(address, ad) < width)
+  return aggregating.flatMap((ad) => {
+    const longer = ads.filter((other) => lengthFor(address, other) > lengthFor(address, ad))
+    const exceptPeers = longer.flatMap(({ peers }) => peers)
+    const isCovered =
+      longer.some(({ peers }) => peers.length === 0) ||
+      (ad.peers.length > 0 && ad.peers.every((name) => exceptPeers.includes(name)))
+    const host = prefixAround(address, width)
+    if (isCovered || isLinkLocal(host)) return []
+    return { prefix: host, ad: longer.length > 0 ? variantOf(ad, { exceptPeers }) : ad }
+  })
 }
 
 export function haveConflict(pool: Pool, ads: readonly BgpAd[]): boolean {

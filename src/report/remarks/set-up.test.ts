@@ -29,7 +29,6 @@ const routed = (addresses: string, ad = {}) => [
   bgpAd('all', ad),
   peer('r1'),
 ]
-const local = (name: string) => service(name, { externalTrafficPolicy: 'Local' })
 const annotated = (key: string, name = 'web') => service(name, {}, { annotations: { [key]: 'x' } })
 const endpoints = (name: string, ports: unknown = undefined) =>
   build(
@@ -164,24 +163,6 @@ const ROWS: [string, Given[], StateReport['status'], string[], RegExp?][] = [
     [...routed('192.0.2.64/28'), WEB],
     REPORTED,
     ['note pool-inside-subnet: default/web'],
-  ],
-  [
-    'an aggregate with the policy Local',
-    [...routed('10.9.0.0/24', { aggregationLength: 24 }), local('a'), WEB],
-    undefined,
-    ['warning aggregated-local: default/a'],
-  ],
-  [
-    'the Service is alone in it',
-    [...routed('10.9.0.0/24', { aggregationLength: 24 }), local('a')],
-    undefined,
-    [],
-  ],
-  [
-    'host routes beside it',
-    [...routed('10.9.0.0/24', { aggregationLength: 24 }), bgpAd('hosts'), local('a'), WEB],
-    undefined,
-    [],
   ],
   [
     'IPv6 without such a peer',

@@ -1,5 +1,5 @@
 # Two Services with policy Local are in one /24, and one of them has an endpoint on this node. This node
-# announces the aggregate for it, and so also attracts traffic for the other Service.
+# announces the aggregate and a host route for it. The other Service's node sends the other host route.
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
 metadata:
