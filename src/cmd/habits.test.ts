@@ -1,6 +1,7 @@
 // The habits of kubectl's users, with the program as they start it.
 import assert from 'node:assert/strict'
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { after, test } from 'node:test'
 import { execa } from 'execa'
 import { parse } from 'yaml'
@@ -64,11 +65,32 @@ test('explain -w prints the answer again when it changes', async () => {
   assert.equal((await watching).exitCode, 0)
 })
 
-test('ui opens a page with the verdict of status', async () => {
-  writeFileSync(files.path('browser'), '#!/bin/sh\necho "$1" > opened\n', { mode: 0o755 })
+test('ui serves only its own user, and leaves no file behind', async (t) => {
+  writeFileSync(files.path('browser'), '#!/bin/sh\necho "$@" > opened\n', { mode: 0o755 })
   const serving = start(['ui', '--objects', files.dir, '--browser', './browser'])
+  t.after(() => serving.kill())
+  const url = String((await serving[Symbol.asyncIterator]().next()).value)
+  const token = /^http:\/\/127\.0\.0\.1:\d+\/(\w{32})\/$/.exec(url)![1]!
+  const opened = () => readFileSync(files.path('opened'), 'utf8').trim()
+  await eventually(() => assert.ok(readFileSync(opened(), 'utf8').includes(url)))
+  assert.ok(!opened().includes(token), 'every user can read the arguments of the browser')
+  assert.equal(statSync(opened()).mode & 0o077, 0)
+  const wrong = ['', `${token.slice(1)}/`, `${token}0/`, `${'0'.repeat(32)}/`]
+  for (const page of ['', 'status.json', 'events', 'explain?service=default/web', 'unknown']) {
+    for (const prefix of wrong) {
+      const answer = await fetch(new URL(`/${prefix}${page}`, url))
+      assert.equal(answer.status, 403)
+      assert.doesNotMatch(await answer.text(), new RegExp(`${token}|web`))
+    }
+  }
+  serving.kill('SIGINT')
+  await serving
+  assert.ok(!existsSync(dirname(opened())))
+})
+
+test('ui serves a page with the verdict of status', async () => {
+  const serving = start(['ui', '--objects', files.dir, '--browser', 'none'])
   const { value: url } = await serving[Symbol.asyncIterator]().next()
-  await eventually(() => assert.equal(readFileSync(files.path('opened'), 'utf8'), `${url}\n`))
   const { headline } = (await (await fetch(`${url}status.json`)).json()) as {
     headline: { text: string }
   }

@@ -1,5 +1,10 @@
 // `ferrule ui`: serves the page of the whole cluster on this machine, and opens it in the browser. It reads the API server
 // with the user's own permissions, so it needs no forwarded port, and works while no controller does.
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { homedir, tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { execa } from 'execa'
 import { onlyLocal } from '../http/gate.ts'
 import type { HttpAnswer } from '../http/routes.ts'
@@ -35,7 +40,7 @@ export const help: CommandHelp = {
   usage: `ui ${OBJECTS_USAGE} [--port PORT]`,
   about: [
     'Opens a page in your browser that shows all nodes, pools and Services, failures first. Click the name of a Service to see its explanation.',
-    'The command reads the API server with your permissions every few seconds, until Ctrl-C. Every user of this machine can open the page.',
+    'The command reads the API server with your permissions every few seconds, until Ctrl-C. The address that it prints has a random token, so other users of this machine cannot open the page.',
     RUNNING_FLAGS_HELP,
   ],
   examples: {
@@ -77,12 +82,25 @@ export async function run(args: string[], signal: AbortSignal): Promise<number> 
     feed = stack.use(new StatusFeed({ look: () => status! }))
     const routes = new Map([...pageRoutes(), ...feed.routes(), ['/explain', { answer }]])
     const onError = (error: unknown) => warn(`ferrule: ${describe(error)}`)
+    const pathToken = randomBytes(16).toString('hex')
     const { port } = stack.use(
-      await openServer({ host: LOOPBACK, port: given.port, routes, gate: onlyLocal, onError }),
+      await openServer({
+        host: LOOPBACK,
+        port: given.port,
+        routes,
+        pathToken,
+        gate: onlyLocal,
+        onError,
+      }),
     )
-    const url = `http://${LOOPBACK}:${port}/`
+    const url = `http://${LOOPBACK}:${port}/${pathToken}/`
     print(url)
-    void openBrowser(given.browser, url)
+    if (given.browser === 'none') continue
+    try {
+      void openBrowser(given.browser, await writeForwarder(url, stack))
+    } catch (error) {
+      warn(`cannot open a browser: ${describe(error)}; open the address above yourself`)
+    }
   }
   return 0
 }
@@ -109,11 +127,21 @@ const statusOf = ({ findings: cluster, read }: ClusterView): ProcessStatus => ({
   controller: read && { kind: 'controller', isLeading: true, plan: read.allocation },
 })
 
-async function openBrowser(named: string, url: string): Promise<void> {
-  if (named === 'none') return
+/** Every user can read the arguments of a process. So the browser gets a file that only this user can read, and that leads to `url`. */
+async function writeForwarder(url: string, stack: AsyncDisposableStack): Promise<string> {
+  // Ubuntu's browsers are snaps, which see neither /tmp nor hidden folders.
+  const parent = existsSync('/snap') ? homedir() : tmpdir()
+  const folder = stack.use(await mkdtempDisposable(join(parent, 'ferrule-ui-')))
+  const file = join(folder.path, 'open.html')
+  const html = `<!doctype html><meta http-equiv="refresh" content="0; url=${url}">\n`
+  await writeFile(file, html, { mode: 0o600 })
+  return file
+}
+
+async function openBrowser(named: string, file: string): Promise<void> {
   const program = named || (process.platform === 'darwin' ? 'open' : 'xdg-open')
   // The browser stays when this command ends.
-  const browser = execa(program, [url], { stdio: 'ignore', detached: true, reject: false })
+  const browser = execa(program, [file], { stdio: 'ignore', detached: true, reject: false })
   browser.nodeChildProcess.unref()
   if ((await browser).failed)
     warn(`${program} did not open a browser; open the address above yourself`)

@@ -1,6 +1,6 @@
-// Pure. Decides who may read pages that are not open to everybody: clients on this machine, or clients
-// whose token the API server accepts.
-import { createHash } from 'node:crypto'
+// Pure. Decides who may read pages that are not open to everybody: clients on this machine, clients that know the
+// token in the path, or clients whose token the API server accepts.
+import { createHash, hash, timingSafeEqual } from 'node:crypto'
 import { isIP } from 'node:net'
 import { isLoopback } from '../net/address.ts'
 import type { HttpAnswer } from './routes.ts'
@@ -38,6 +38,22 @@ export const onlyLocal: Gate = ({ from, host }) => {
 function isPlainHost(host: string): boolean {
   const name = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
   return name === 'localhost' || isIP(name) !== 0
+}
+
+/**
+ * `/PATH` of `/TOKEN/PATH`, or undefined. In the path, a token reaches every relative link and every new tab. A cookie would
+ * also go to the servers of other users, because browsers do not separate cookies by port.
+ */
+export function pathBehind(token: string, path: string): string | undefined {
+  const prefix = `/${token}/`
+  const digestOf = (text: string) => hash('sha256', text, 'buffer')
+  const isRight = timingSafeEqual(digestOf(path.slice(0, prefix.length)), digestOf(prefix))
+  return isRight ? path.slice(prefix.length - 1) : undefined
+}
+
+export const WRONG_TOKEN: HttpAnswer = {
+  status: 403,
+  text: 'open the whole address that the command has printed; it changes with each start\n',
 }
 
 export interface AccessQuestion {

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { TLSSocket, TlsOptions } from 'node:tls'
-import type { AccessRequest, Gate } from './gate.ts'
+import { type AccessRequest, type Gate, pathBehind, WRONG_TOKEN } from './gate.ts'
 import { OpenConnections } from './open-connections.ts'
 import { EventStreams, rejectionOf, sendAnswer, TOO_MANY_REQUESTS } from './reply.ts'
 import { type AnswerSlot, RequestLimits } from './request-limits.ts'
@@ -37,6 +37,8 @@ export interface ServerOptions {
   readonly tls?: ServerTls | undefined
   /** Checks access to routes that are not open. Absent: everybody has access. */
   readonly gate?: Gate | undefined
+  /** Every path begins with `/TOKEN`. Other requests learn nothing, not even the routes. */
+  readonly pathToken?: string
   readonly onError: (error: unknown) => void
   /** Limit for a complete request, for a pause while sending or reading, and for a TLS handshake. */
   readonly timeoutMs?: number
@@ -164,10 +166,11 @@ export class StatusServer implements AsyncDisposable {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { routes, onError, timeoutMs = TIMEOUT_MS } = this.#options
+    const { routes, pathToken, onError, timeoutMs = TIMEOUT_MS } = this.#options
     if (request.socket.destroyed) return
     response.once('close', this.#connections.use(request.socket))
-    const path = pathOf(request)
+    const path = pathToken ? pathBehind(pathToken, pathOf(request)) : pathOf(request)
+    if (path === undefined) return sendAnswer(request, response, WRONG_TOKEN)
     const route = routes.get(path)
     const rejection = rejectionOf(request, routes, route)
     if (rejection) return sendAnswer(request, response, rejection)

@@ -1,6 +1,8 @@
 // Drill: manual. Tests in a real browser that a Service on the page of `ferrule ui` opens its explanation.
 import assert from 'node:assert/strict'
+import { readlinkSync, writeFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
 import { execa } from 'execa'
 import { eventually } from '../support/harness/eventually.ts'
 import { temporaryFolder } from '../support/harness/folder.ts'
@@ -63,6 +65,25 @@ test('a Service opens the text of explain, by mouse, keyboard and URL', { skip }
 
   await page.goto(`${url}#explain=shop/gone`)
   await dialog.getByText('There is no such Service.').waitFor()
+})
+
+test('the file for the browser leads to the page, in two tabs and after a reload', {
+  skip,
+}, async (t) => {
+  using files = temporaryFolder({ 'pool.yaml': POOL, 'web.yaml': webWith('a') })
+  const args = [MAIN, 'ui', '--objects', files.dir, '--browser', files.path('browser')]
+  writeFileSync(files.path('browser'), '#!/bin/sh\nln -s "$1" "$0.html"\n', { mode: 0o755 })
+  const ui = execa(process.execPath, args, { reject: false })
+  t.after(() => ui.kill())
+  const file = await eventually(() => readlinkSync(files.path('browser.html')))
+  await using browser = await openBrowser()
+  await using seen = await visit(browser, 'about:blank')
+  for (const page of [seen.page, await seen.page.context().newPage()]) {
+    await page.goto(pathToFileURL(file).href, { waitUntil: 'commit' })
+    await page.locator('#addresses a').click()
+    await page.reload()
+    await page.getByRole('dialog').getByText('from pool a').waitFor()
+  }
 })
 
 test('the page of a controller has no such link', { skip }, async () => {
